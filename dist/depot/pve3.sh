@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='edbff4064514f736993d74d0f3f3b7685913b575e72595e8ea1014e2423ce098'
+digest='dccca9f52a86a51ba865aaaf0e1976015a6530869dc1b295a33f80f75e7f7071'
 # Sets up node pve3 of the Proxmox VE cluster depot: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -599,7 +599,7 @@ links_work() {
 
 # ---------------------------------------------------------------------------
 # A member of a cluster: root of one node gets into the others, corosync connects them, and pmxcfs may write.
-# CHAPTER membership dc3fa20d602c9a03d653d406f062af73b9f2337abf8d220742c7ed45580894f8
+# CHAPTER membership af8ce64fb1983db3dd2d7b7a30fbd2f170691736d6457a231b8fb894525fa1e0
 
 # need_earlier_steps [ADDRESS]: what pvecm needs of steps that --only or --from leaves out.
 need_earlier_steps() {
@@ -687,24 +687,27 @@ run_pvecm() {
 # copy_cluster: keeps /etc/pve, with corosync's key and configuration, as copies/DATE: the last five that differ.
 copy_cluster() {
     copies=$state_dir/copies
-    copy=$copies/$(date -u +%Y-%m-%dT%H%M%SZ)
-    last_copy=$(copies_by_age "$copy" | head -n 1)
+    new_copy=$copies/$(date -u +%Y-%m-%dT%H%M%SZ)
+    last_copy=$(copies_by_age "$new_copy" | head -n 1)
     umask 077
-    rm -rf "$copies/.new" || cannot_write "$copies"
-    mkdir -p "$copies/.new" || cannot_write "$copies"
+    { rm -rf "$copies/.new" && mkdir -p "$copies/.new"; } || cannot_write "$copies"
     run sqlite3 copy_database /var/lib/pve-cluster/config.db "$copies/.new/config.db" ||
         stop 'cannot copy the database of /etc/pve' "Is the disk full? See: df -h. Or is the database damaged? See: sqlite3 $copies/.new/config.db 'PRAGMA quick_check'. Earlier copies stay in $copies."
     if is_member; then cp /etc/corosync/authkey /etc/corosync/corosync.conf "$copies/.new" || cannot_write "$copies"; fi
     flush_all
-    { rm -rf "$copy" && mv "$copies/.new" "$copy"; } || cannot_write "$copies"
+    { rm -rf "$new_copy" && mv "$copies/.new" "$new_copy"; } || cannot_write "$copies"
     umask 022
-    if [ "$copy" != "$last_copy" ] && diff -r -q "$copy" "$last_copy" >/dev/null 2>&1; then rm -r "$last_copy"; fi
-    copies_by_age "$copy" | tail -n +6 | xargs -r rm -r
+    # The new copy takes the place of the last one if they are alike; within one second they have the same name.
+    if [ "$new_copy" != "$last_copy" ] && diff -r -q "$new_copy" "$last_copy" >/dev/null 2>&1; then
+        rm -r "$last_copy"
+    fi
+    copies_by_age "$new_copy" | tail -n +6 | xargs -r rm -r
 }
 
 # copy_database PATH COPY: copies the database of pmxcfs, with its log, as it is at one moment. Never open the one in
 # use with SQLite: pmxcfs holds no locks (main in pmxcfs.c), so SQLite would remove the log and later changes.
 copy_database() {
+    # The copy is good if neither file has changed meanwhile.
     for _ in 1 2 3 4 5 6 7 8 9 10; do
         cp "$1" "$2" || return 1
         cp "$(existing "$1-wal")" "$2-wal" || return 1
@@ -719,6 +722,7 @@ copy_database() {
 
 # copies_by_age NEW: prints all copies, the last one first. Those dated later than NEW had a wrong clock: they are old.
 copies_by_age() {
+    # They are sorted by a 0 before the name of these, and a 1 before all others.
     find "${1%/*}" -maxdepth 1 -name '2*' 2>/dev/null | awk -v new="$1" '{ print ($0 <= new) $0 }' | sort -r | cut -c 2-
 }
 
@@ -758,12 +762,13 @@ make_root_key() {
 
 # ---------------------------------------------------------------------------
 # How sshd lets root in.
-# CHAPTER root-login c2f1f827f1d2b40bde44655d63d18b238888b141d44973926bb9bfa9eff9478e
+# CHAPTER root-login 0d24b5cd3c78b05e8ebc7031868013c6243b5b40091e681dd98b97203cebf780
 
 # sshd_says USER ADDRESS [OPTION VALUE]: prints what is in force for a login from there. It is given all that a
 # connection has: if a Match block asks for anything else, it prints nothing (match_cfg_line of OpenSSH 7.9).
 sshd_says() {
-    /usr/sbin/sshd -T -C "user=$1,host=$2,addr=$2,laddr=0.0.0.0,lport=22" ${3:+"$3" "$4"} 2>/dev/null
+    reached_at=$(ip route get "$2" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
+    /usr/sbin/sshd -T -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" ${3:+"$3" "$4"} 2>/dev/null
 }
 
 # root_login: prints sshd's PermitRootLogin for all whom no Match singles out, in the spelling of this system.
@@ -818,19 +823,39 @@ Match User root Address $root_from
 # what_keeps_root_out pubkey|password [OPTION VALUE]: prints the settings that shut out root of the other nodes, if sshd
 # is started with this option. Passwords are needed only by pvecm, which knows only port 22.
 what_keeps_root_out() {
+    root_groups=" $(id -Gn root) "
     for other in $other_nodes; do
-        sshd_says root "${other#*=}" ${2:+"$2" "$3"}
-    done | sort -u | awk -v by="$1" -v groups=" $(id -Gn root) " '
-        $0 == by "authentication no" || /^deny(users|groups) (root|[*])$/ { print }
-        /^permitrootlogin / && $2 != "yes" && (by == "password" || $2 !~ /-password$/) { print }
-        /^authenticationmethods / && $0 !~ (" (any|" (by == "password" ? by : "publickey") ")( |$)") { print }
-        /^authorizedkeysfile / && by == "pubkey" && !/[.]ssh\/authorized_keys( |$)|\/etc\/pve\// { print }
-        /^allow(users|groups) / || by == "password" && /^listenaddress / { names[$1] = names[$1] " " $2 }
-        $1 == "allowgroups" && index(groups, " " $2 " ") { names[$1] = names[$1] " root" }
-        $1 == "denygroups" && $2 != "root" && index(groups, " " $2 " ") { print }
-        END {
-            for (list in names) if (names[list] !~ / (root|[rot]*[*?][rot*?]*)( |@|$)|:22( |$)/) print list names[list]
-        }' | paste -s -d ';' -
+        sshd_says root "${other#*=}" ${2:+"$2" "$3"} |
+            awk -v by="$1" -v from="${other#*=}" -v groups="$root_groups" "$awk_names"'
+            $0 == by "authentication no" { print }
+            /^permitrootlogin / && $2 != "yes" && (by == "password" || $2 !~ /-password$/) { print }
+            /^authenticationmethods / && $0 !~ (" (any|" (by == "password" ? by : "publickey") ")( |$)") { print }
+            /^authorizedkeysfile / && by == "pubkey" && !/[.]ssh\/authorized_keys( |$)|\/etc\/pve\// { print }
+            /^allow(users|groups) / || by == "password" && /^listenaddress / { names[$1] = names[$1] " " $2 }
+            /^(allow|deny)(users|groups) / && means_root($2) { if (/^deny/) print; else lets_in[$1] }
+            /^listenaddress .*:22$/ { lets_in[$1] }
+            END { for (list in names) if (!(list in lets_in)) print list names[list] }
+
+            # means_root(USER[@HOST,...]): a name in the place of an address is given the benefit of the doubt
+            # (match_user in match.c of OpenSSH).
+            function means_root(entry,    part, host, i, is_meant) {
+                split(entry, part, "@")
+                if ($1 ~ /groups$/ ? groups !~ " " pattern(entry) " " : "root" !~ "^" pattern(part[1]) "$") return 0
+                for (i = split(part[2], host, ","); i > 0; i--) {
+                    is_excepted = sub(/^!/, "", host[i])
+                    is_it = is_within(from, host[i]) || from ~ "^" pattern(host[i]) "$"
+                    if (is_it && is_excepted) return 0
+                    if (is_it || /^allow/ && host[i] ~ /[a-zA-Z:]/ && !is_excepted) is_meant = 1
+                }
+                return part[2] == "" || is_meant
+            }
+            function pattern(text) {
+                gsub(/[^A-Za-z0-9_*?-]/, "[.]", text)
+                gsub(/[?]/, "[^ ]", text)
+                gsub(/[*]/, "[^ ]*", text)
+                return text
+            }'
+    done | sort -u | paste -s -d ';' -
 }
 
 # ---------------------------------------------------------------------------
@@ -898,7 +923,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 b918178fbba907c1dc3e38bb4a29f0db655d67bc71a1df2575e69a2c4892af53
+# RUNTIME 0.3.0 ifupdown2 a7588befe8f8f574e4719fef3d2fa479e62da3316e77e051485deb087c31ed58
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -906,27 +931,34 @@ is_as_packaged() {
 # ---------------------------------------------------------------------------
 # The hands: code that can change a node. To compare it with the text that was read:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS f33f2c731ca4b0184beffcfba098c2d0aaa07cdf46c2547ca3b812a863621705
+# HANDS c6d472914a779dd0ad7caed1f290e7d023c07f9cb394d67406a6c64ae5116a29
 
-# Each gets what it works on as arguments. These variables are shared, and say how far the run is:
-#   call, phase  what it was called for; "need" while requirements are looked at, then "want"
-#   step         the step that runs; "on_change" is the service that has to be told when it changes a file
-#   stage        "yes" while files only get ready for the switch of the network
-#   log          once something may be changed; descriptor 8 writes to it, and 9 is the lock
-#   undo         the function that takes back what cannot stay half done
+# A hand gets what it works on as arguments. Beside them it may read what is the same for a whole run:
+#   of the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
+#   of the command line     call, and the options only, overwrite, activate, confirm, receipt_to
+#   places                  script_file; state_dir, which is the store; switch, the folder of the network's switch
+# These say how far the run is:
+#   phase        "need" while requirements are looked at, then "want"
+#   step         the step that runs; on_change is the service that has to be told when the step changes a file
+#   log          set once something may be changed; descriptor 8 writes to the log, and 9 holds the lock
+#   undo         the function to call if the run ends early: it takes back what must not stay half done
+#   unit_...     what look_at_unit has last found out about a unit
+# Functions that are not defined here are eyes, further down: they only look or speak. Of them refuse and stop end the
+# run. line_break is that one character.
 
 # --- A run: its lock, its log, its commands, its receipt
 
-# take_lock [SECONDS]: lets no other run change this node, and waits that long for one that does. If a run is killed,
-# the command that it was running keeps the lock; at its own end a run frees it, whatever it leaves running.
+# take_lock [SECONDS]: keeps other runs from changing this node. With SECONDS it waits that long for one that does.
+# A run frees the lock at its end; if it is killed, the command that it was running holds the lock until that ends.
 take_lock() {
-    if ! command -v flock >/dev/null; then refuse 'the command flock is missing: install the package util-linux'; fi
+    command -v flock >/dev/null || refuse 'the command flock is missing: install the package util-linux'
     private_directories /run/pvegen
-    true >>/run/pvegen/lock || refuse 'cannot create a lock under /run/pvegen' # a failed exec would end the shell
+    # The file is tried first, for an exec that fails would end the shell without our message.
+    true >>/run/pvegen/lock || refuse 'cannot create a lock under /run/pvegen'
     exec 9>>/run/pvegen/lock
     trap 'flock -u 9' EXIT
     if flock -n 9; then return 0; fi
-    lock_held='another pvegen script is running on this node; wait until it ends'$(exec 9>&- && lock_holder) # which is not to find itself
+    lock_held='another pvegen script is running on this node; wait until it ends'$(lock_holder)
     if [ -z "${1:-}" ]; then refuse "$lock_held"; fi
     announce "$1 s at most: $lock_held"
     flock -w "$1" 9 || refuse "$lock_held"
@@ -938,16 +970,17 @@ private_directories() {
     if [ -n "$(others_write "$@")" ]; then refuse "others than root can write to one of these, or it is no directory: $*. Look at it, then move it away."; fi
 }
 
-# arm: opens the log and the store. From here on the node may be changed, and the log has all that is said.
-arm() {
+# begin_changes: opens the log and the store. From here on the node may be changed, and all that is said is logged.
+begin_changes() {
     private_directories /var/log/pvegen /var/lib/pvegen
     log_file=/var/log/pvegen/$cluster.log
-    if [ -L "$log_file" ] || ! true >>"$log_file"; then refuse 'cannot write the log under /var/log/pvegen'; fi
+    { [ ! -L "$log_file" ] && true >>"$log_file"; } || refuse 'cannot write the log under /var/log/pvegen'
     log=$log_file
     exec 8>>"$log"
     printf '\n# %s %s %s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$node" "$call${overwrite:+ --overwrite}" >&8
+    # A network that waits for the next boot gives way to a run that includes the step "bridge".
     if [ -e "$switch/is-for-reboot" ] && comes_to bridge; then
-        switch_undo
+        end_switch
         remark 'The network that an earlier run prepared for the next boot is cancelled.'
     fi
     open_store
@@ -959,19 +992,9 @@ arm() {
 run() {
     run_what=$1
     shift
-    # The log has what people would type: without functions (of chapters) that hand it text or secrets.
-    run_typed=$(as_typed "$@" | sed -E 's/^(in_utf8|with_[a-z_]+|show_token) //')
-    if [ "$1" = in_utf8 ]; then run_typed=$(in_letters "$run_typed"); fi
-    # Its output goes to a file: if we are killed, a pipe would break. Without room for a file it is run all the same.
+    # The output goes to a file: a pipe would break if we are killed. Without room for a file it is thrown away.
     run_file=$(mktemp /run/pvegen/output.XXXXXX 2>/dev/null) || run_file=/dev/null
-    case $run_typed in
-        # What has a time limit may take long.
-        'timeout '*) announce "$run_typed" ;;
-        *)
-            note "+ $run_typed"
-            if [ -t 1 ]; then tell_if_slow "$run_typed" "$run_file" 9>&- & fi
-            ;;
-    esac
+    tell_command "$run_file" "$@"
     "$@" </dev/null >"$run_file" 2>&1 8>&-
     run_status=$?
     run_output=$(tail -n 5 "$run_file")
@@ -981,73 +1004,65 @@ run() {
     return "$run_status"
 }
 
-# forget_receipts [verify]: removes earlier receipts, or only those of verify: none says "ok" if this run is killed.
+# forget_receipts [verify]: removes earlier receipts, or those of verify alone, so that a killed run leaves no old "ok".
 forget_receipts() {
     rm -f "/var/log/pvegen/$cluster.${1:-}"*receipt* 2>/dev/null
 }
 
-# write_receipt STATUS: puts it in its place, whole, and prints its digest. It runs in a subshell of its own.
+# write_receipt STATUS: writes the receipt to $receipt_to, and prints its digest. It runs in a subshell.
 write_receipt() {
     umask 077
-    # Copying the text may lose blanks at ends of lines.
+    # It has no control characters, and no blanks at the ends of lines: copying the text may lose those.
     receipt_text=$(receipt_lines "$1" | tr -d '\000-\011\013-\037\177' | sed 's/ *$//')
     receipt_sum=$(printf '%s\n' "$receipt_text" | sha256sum | short_digest)
     if [ -z "$receipt_sum" ]; then return 1; fi
-    if ! mkdir -p "${receipt_to%/*}/" || [ -n "$(others_write "${receipt_to%/*}/.")" ]; then return 1; fi
-    receipt_new=$receipt_to.new.$$ # several verify may run at a time
+    mkdir -p "${receipt_to%/*}/" || return 1
+    if [ -n "$(others_write "${receipt_to%/*}/.")" ]; then return 1; fi
+    receipt_new=$receipt_to.new.$$ # verify takes no lock, so several may write at a time
     trap 'rm -f "$receipt_new"' EXIT
     printf '%s\n' "$receipt_text" "digest $receipt_sum" >"$receipt_new" || return 1
     replace "$receipt_new" "$receipt_to" && printf '%s\n' "$receipt_sum"
 }
 
-# --- The store, below $state_dir: what was there before our first change, on the disk before that change.
-#   first/PATH       what stood there; nothing where nothing did
+# --- The store, $state_dir: it has how everything was at first, and is on the disk before each change
+#   first/PATH       the original file; nothing where there was none
 #   written/PATH     what we wrote last, but no secrets
-#   paths            a line for each content that a step wrote: STEP SERVICE SHA-256 PATH
-#   units            a line for each thing done to a unit, with how it was before that: UNIT FILE ACTIVE STEP VERB
+#   paths            a heading with "#", then a line for each content that a step wrote: STEP SERVICE SHA-256 PATH
+#   units            a line for each thing done to a unit, and how it was before: UNIT ENABLED ACTIVE STEP VERB
 #   pending/SERVICE  is there while the service has yet to be told of a change
-#   links            which of our interfaces were down before our first switch of the network, and their MTU
-#   STEP/end         a script of the step, for a rollback: it ends what the step has running
+#   links            which interfaces were down before our first switch of the network, and their MTU
+#   STEP/end         a script that a rollback runs: it ends what the step has running
+#   index, admitted  left by scripts up to 0.2.0: their "paths", and their mark that root may log in by password
 
-# open_store: makes the store. Scripts up to 0.2.0 have left an "index", from which "paths" is made. Its lines are:
-# STEP:BLOCK,... SERVICE KIND MODE OWNER SHA-256-OF-FIRST SHA-256-OF-OURS PART-OF-OTHERS PATH; "-" is none.
+# open_store: makes the store, or brings one of an earlier script up to date.
 open_store() {
-    # Without its lists our own files would be taken for the originals.
-    if ! grep -q -s '^#' "$state_dir/paths" "$state_dir/index" && [ -n "$(ls -A "$state_dir/first" 2>/dev/null)" ]; then
+    # Without the list of paths our own files would be taken for the originals.
+    if [ -n "$(ls -A "$state_dir/first" 2>/dev/null)" ] && ! has_list paths && ! has_list index; then
         stop "$state_dir/paths is damaged: it records what was there before our first change" "The original files are in $state_dir/first: restore them by hand, or restore $state_dir from a backup. To continue without them: mv $state_dir $state_dir.old"
     fi
     if [ -e "$state_dir/admitted" ]; then refuse "an earlier script has let root log in by password on this node; end that first: sh $state_dir/close.sh close"; fi
     (umask 077 && mkdir -p "$state_dir/first" "$state_dir/written" "$state_dir/pending") || cannot_write
     touch "$state_dir/units" || cannot_write
-    if grep -q -s '^#' "$state_dir/index" || ! grep -q -s '^#' "$state_dir/paths"; then
-        save "$state_dir/paths" "$(awk '
-            BEGIN { print "# STEP SERVICE SHA-256 PATH" }
-            !/^#/ && / \// {
-                path = substr($0, index($0, " /"))
-                sum = $8 == "-" ? $7 : "-"
-                gsub(/:[^,]*/, "", $1)
-                for (i = split($1, step, ","); i; i--) print step[i], $2, sum path
-            }
-        ' "$(existing "$state_dir/index")")$line_break"
-    fi
-    # Scripts up to 0.2.0 stop at this, and so does their "close".
+    if has_list index || ! has_list paths; then save "$state_dir/paths" "$(paths_of_index)$line_break"; fi
+    # Scripts up to 0.2.0 would damage this store. They stop at an index that is no list.
     save "$state_dir/index" "see paths$line_break"
     tidy
 }
 
-# tidy: removes temporary files that this run or a killed one left. Before the log is open they may be another run's,
-# and while a switch can still be undone switch_undo needs them.
+# tidy: removes temporary files that this run or a killed one left.
 tidy() {
-    if [ -z "$log" ] || [ "$undo" = switch_undo ]; then return 0; fi
-    while read -r _ _ _ left; do
-        left=$(beside "$left")
-        rm -f "$left" "$left.pub"
+    # Until the log is open they may be another run's; and until a switch has ended it needs them.
+    if [ -z "$log" ] || [ "$undo" = end_switch ]; then return 0; fi
+    while read -r _ _ _ listed; do
+        left=$(beside "$listed")
+        rm -f "$left" "$left.pub" # ssh-keygen makes the second
     done <"$(existing "$state_dir/paths")"
     rm -f "$state_dir"/*.new "$state_dir"/sed*
 }
 
-# keep PATH CONTENT [edited]: copies what stands there into first/, once, and records CONTENT as what we are about to
-# write. In an "edited" file others have lines, too: what they have changed since is to stay after a rollback.
+# keep PATH CONTENT [edited]: copies the original into first/, once, and lists CONTENT as what we are about to write.
+# In an "edited" file others have lines, too. False where they have changed ours: then CONTENT is not listed, and a
+# rollback leaves the file.
 keep() {
     mkdir -p "$state_dir/first${1%/*}" "$state_dir/written${1%/*}" || cannot_write
     if ! grep -q -e "$(at_end "$1")" "$state_dir/paths"; then
@@ -1057,28 +1072,36 @@ keep() {
             { copy_whole "$1" "$state_dir/first$1" && flush "$state_dir/first$1"; } || cannot_write
         fi
     fi
-    # The note lasts until the service has been told of the change. The network needs none: the switch does it.
-    if [ -n "${on_change#network}" ]; then true >"$state_dir/pending/$on_change" || cannot_write; fi
-    # Where lines of others cannot be told from ours the file does not count as ours, and a rollback leaves it.
-    if [ -z "${3:-}" ] || merge_into_first "$1" edited; then take_over "$1" "$2"; fi
+    case $on_change in
+        '' | network) ;; # the network is told by its switch
+        *) true >"$state_dir/pending/$on_change" || cannot_write ;;
+    esac
+    if [ -n "${3:-}" ]; then merge_into_first "$1" edited || return 1; fi
+    list_path "$1" "$2"
 }
 
-# take_over PATH CONTENT: records that as our work; the file itself is not touched.
-take_over() {
+# list_path PATH CONTENT: adds the SHA-256 of the content to "paths": a file that has it is our work.
+list_path() {
     add_line paths "$step ${on_change:--} $(printf '%s' "$2" | sha256sum | cut -c -64) $1"
-    # Files that are staged for the switch of the network are copied by switch_undo, if the new network is kept.
-    if [ -n "$2" ] && [ -z "$stage" ]; then save "$state_dir/written$1" "$2"; fi
 }
 
-# keep_unit VERB: records the state that look_at_unit has just found, before systemctl does this to the unit.
+# take_over PATH CONTENT: has a file count as our work that somebody has given the described content by hand.
+take_over() {
+    list_path "$1" "$2"
+    save "$state_dir/written$1" "$2"
+}
+
+# keep_unit UNIT VERB: lists how look_at_unit has just found the unit, before systemctl does this to it.
 keep_unit() {
-    if [ "$unit_state" = busy ]; then unit_active=active; fi # systemd itself is about to start it
-    add_line units "$unit $unit_file $unit_active $step $1"
+    was_active=$unit_active
+    if [ "$unit_state" = busy ]; then was_active=active; fi # systemd itself is about to start it
+    add_line units "$1 $unit_file $was_active $step $2"
 }
 
-# add_line LIST LINE: adds it where it is not there yet. Half a line, left by a full disk, would spoil the next.
+# add_line LIST LINE: adds it unless it is there. The list is replaced whole: a full disk could leave half a line.
 add_line() {
     if grep -q -F -x -e "$2" "$state_dir/$1"; then return 0; fi
+    # "awk 1" is a cat that ends the last line, if that is yet to be done.
     { awk 1 "$state_dir/$1" && printf '%s\n' "$2"; } >"$state_dir/list.new" || cannot_write
     replace "$state_dir/list.new" "$state_dir/$1" || cannot_write
 }
@@ -1088,19 +1111,20 @@ save() {
     { printf '%s' "$2" >"$state_dir/save.new" && replace "$state_dir/save.new" "$1"; } || cannot_write
 }
 
-# --- Files are replaced whole and at once, with the owner, mode and attributes of before
+# --- Files are replaced whole and at once, and keep their owner, mode and attributes
 
-# write_file PATH CONTENT [MODE] [edited]: replaces the file, or makes it; with the mode "link" a link to CONTENT.
+# write_file PATH CONTENT [MODE] [edited]: replaces the file, or makes it. The mode "link" makes a link to CONTENT.
 write_file() {
-    keep "$1" "$2" "${4:-}"
+    if keep "$1" "$2" "${4:-}"; then save "$state_dir/written$1" "$2"; fi
     new_file=$(beside "$1")
     rm -f "$new_file"
     if [ "${3:-}" = link ]; then
         ln -s "$2" "$new_file" || cannot_write "$1"
     else
+        # The new file has its owner and mode before its content, which may be a secret.
+        true >"$new_file" || cannot_write "$1"
         if [ -e "$1" ]; then copy_whole "$1" "$new_file" || cannot_write "$1"; fi
-        # The mode comes first, for the content may be a secret.
-        if [ -n "${3:-}" ]; then { true >>"$new_file" && chmod "$3" "$new_file"; } || cannot_write "$1"; fi
+        if [ -n "${3:-}" ]; then chmod "$3" "$new_file" || cannot_write "$1"; fi
         printf '%s' "$2" >"$new_file" || cannot_write "$1"
     fi
     if ! is_accepted "$new_file" "$1"; then
@@ -1110,25 +1134,25 @@ write_file() {
     replace "$new_file" "$1" || cannot_write "$1"
 }
 
-# replace NEW PATH: renames the new file to the path, once it is on the disk: there always is a whole one.
+# replace NEW PATH: renames the new file to the path, once it is on the disk. So a power cut leaves no half file.
 replace() {
     flush "$1" && mv -fT "$1" "$2" && flush "${2%/*}/"
 }
 
-# copy_whole PATH COPY: copies it with owner, mode, access list and all other attributes, or not at all.
+# copy_whole PATH COPY: copies it with owner, mode, access list and all other attributes; false if one is left out.
 copy_whole() {
     cp -aT --preserve=xattr --remove-destination "$1" "$2"
 }
 
-# flush PATH: waits until its data is on the disk. sync of old systems takes no name, warns, and writes out everything.
+# flush PATH: waits until its data is on the disk. An old sync ignores the path with a warning, and flushes all.
 flush() {
     if [ -L "$1" ]; then set -- "${1%/*}/"; fi # a link is on the disk with its directory
     sync "$1" 2>/dev/null
 }
 
-# flush_all: the same for all in /etc and the store. Other file systems may wait for a server for ever.
+# flush_all: flushes the file systems of /etc and of the store. Not the others: one on a dead server would hang.
 flush_all() {
-    sync -f /etc/. "$state_dir/." 2>/dev/null || flush /etc/.
+    sync -f /etc/. "$state_dir/." 2>/dev/null || flush /etc/. # an old sync has no -f
 }
 
 # cannot_write [PATH]: ends the run; without a path it is the store that cannot be written.
@@ -1138,7 +1162,7 @@ cannot_write() {
     stop "cannot write $1" 'Is the disk full or read-only? Can its file system keep all attributes of the file? See: df -h; mount; getfattr -d -m - FILE; dmesg | tail'
 }
 
-# remember_build: adds this script to the builds that apply has run here, of which newest.sh is the last one.
+# remember_build: adds the digest of this script to the list "builds" in the store, and copies it to newest.sh.
 remember_build() {
     last_build=$(tail -n 1 "$(existing "$state_dir/builds")")
     if [ "$last_build" = "$digest" ] && cmp -s "$script_file" "$state_dir/newest.sh"; then return 0; fi
@@ -1152,80 +1176,54 @@ remember_build() {
     save "$state_dir/builds" "$builds$line_break"
 }
 
-# --- Rollback: the steps backwards, every path and unit as it was before our first change, but for what a cluster needs
+# --- Rollback: every path and unit becomes as it was before our first change, but for what a cluster needs
 
-# On a member of a cluster only this is undone: files of the first list's steps, units of the second's.
-member_undoes_files='mirror packages rrdcached time watch web'
-member_undoes_units='time watch'
-
-# roll_back: looks at all that the steps have done, the last one first, then undoes it, and ends the run.
+# roll_back: names what cannot be restored, then undoes the steps, the last one first, and ends the run.
 roll_back() {
-    stays=0 blocked=''
-    arm
-    if command -v end_admission >/dev/null; then end_admission; fi
+    begin_changes
+    if command -v end_admission >/dev/null; then end_admission; fi # only scripts with the call "admit" have it
     roll_steps=${only:-$(steps_backwards)}
-    for phase in need want; do
-        for step in $roll_steps; do roll_back_step "$step"; done
-        subtest_end
-    done
+    find_blocked_paths "$roll_steps"
+    phase=want
+    for step in $roll_steps; do roll_back_step "$step"; done
+    subtest_end
     tidy
-    if [ -z "$(sed '/^#/d' "$state_dir/paths" "$state_dir/units")" ]; then
-        # Nothing is left to restore: the store goes, but for copies of the cluster's state. The originals go first, for
-        # without their list they would stop the next run.
-        rm -rf "$state_dir/first"
-        find "$state_dir" -mindepth 1 -maxdepth 1 ! -name copies -exec rm -rf '{}' +
-        rmdir "$state_dir" /var/lib/pvegen 2>/dev/null
-    fi
-    finish_rollback "$stays"
+    if [ -z "$(sed '/^#/d' "$state_dir/paths" "$state_dir/units")" ]; then remove_store; fi
+    finish_rollback
 }
 
-# roll_back_step STEP: restores its paths, then its units; in phase "need" it only looks whether it can.
+# remove_store: removes all of it but the copies of the cluster's state.
+remove_store() {
+    rm -rf "$state_dir/first" # before the lists: originals without a list would stop the next run
+    find "$state_dir" -mindepth 1 -maxdepth 1 ! -name copies -exec rm -rf '{}' +
+    rmdir "$state_dir" /var/lib/pvegen 2>/dev/null
+}
+
+# roll_back_step STEP: restores its paths, then its units.
 roll_back_step() {
-    # What is in a folder comes before the folder.
-    roll_paths=$(sed -n "s/^$1 [^ ]* [^ ]* //p" "$state_dir/paths" | sort -r -u)
-    roll_units=$(undoing_units "$1")
-    needed=''
-    # corosync's key without a cluster was left by a create or join that was broken off.
-    if { is_member || [ -e /etc/corosync/authkey ]; } && ! is_word "$1" "$member_undoes_units"; then
-        # What is "needed" stays as it is; units only read their restored files.
-        needed=$(printf '%s\n' "$roll_units" | grep -v ':reload')
-        roll_units=$(printf '%s\n' "$roll_units" | grep ':reload')
-        if ! is_word "$1" "$member_undoes_files"; then
-            needed=$roll_paths${needed:+$line_break$needed}
-            roll_paths='' roll_units=''
-        fi
-    fi
-    if [ "$phase" = want ] && [ -n "$roll_paths$roll_units$needed" ]; then
+    roll_paths=$(step_has "$1" path)
+    roll_units=$(step_has "$1" unit)
+    roll_kept=$(step_has "$1" kept)
+    if [ -n "$roll_paths$roll_units$roll_kept" ]; then
         subtest "$1"
-        if [ -n "$needed" ]; then
-            stays=$((stays + 1))
-            point ok "$(printf '%s\n' "$needed" | awk '{ sub(/:[a-z-]*$/, "") } NF && !names[$0]++')" 'SKIP the cluster needs it'
-        fi
+        tell_kept "$roll_kept"
         if [ -e "$state_dir/$1/end" ]; then /bin/sh "$state_dir/$1/end" >/dev/null 2>&1; fi
-        # With half of its files two interfaces would have one address: then all of the network stays as it is.
-        if [ "$1" = bridge ] && ! roll_back_network "$roll_paths"; then
-            rm -rf "$switch"
-            blocked=$blocked$line_break/etc/hosts$line_break
-            point ok /etc/hosts 'SKIP kept: it belongs to the network, which stays'
-            return 0
-        fi
     fi
-    IFS=$line_break # names may have blanks
-    for path in $roll_paths; do
-        unset IFS
-        if [ "$phase" = need ]; then is_blocked "$path"; else put_back "$path"; fi
-    done
-    unset IFS
-    if [ "$phase" = need ]; then return 0; fi
-    # shellcheck disable=SC2086 # they are words
-    put_back_units "$1" $roll_units || return 0
-    if [ -z "$needed" ]; then sed -i "/ $1 [a-z]*\$/d" "$state_dir/units" || cannot_write; fi
+    if [ "$1" = bridge ] && ! roll_back_network "$roll_paths"; then
+        rm -rf "$switch"
+        block_names
+        return 0
+    fi
+    for_each_line put_back "$roll_paths"
+    put_back_units "$1" "$roll_units" || return 0
+    # The step's lines leave the list of units.
+    if [ -z "$roll_kept" ]; then sed -i "/ $1 [a-z]*\$/d" "$state_dir/units" || cannot_write; fi
 }
 
-# put_back PATH: restores it as it was first, with what others have changed in it since; or leaves it, and says why.
+# put_back PATH: restores the original, with what others have changed in it since; or leaves the path, and says why.
 put_back() {
     if is_blocked "$1"; then return 0; fi
-    if [ -n "$only" ] && sed "/^$only /d" "$state_dir/paths" | grep -q -e "$(at_end "$1")"; then
+    if [ -n "$only" ] && is_of_other_steps "$1" "$only"; then
         point ok "$1" 'SKIP kept: other steps have changed it, too; rollback without --only'
         return 0
     fi
@@ -1233,19 +1231,22 @@ put_back() {
     if [ -d "$1" ] && [ ! -L "$1" ]; then
         if rmdir "$1" 2>/dev/null; then changed "$1" 'removed'; else point ok "$1" 'SKIP kept: it is not empty'; fi
     elif ! merge_into_first "$1"; then
-        leave "$1"
+        tell_left "$1"
         return 0
     elif is_first "$1"; then
         same "$1"
     elif restore "$1"; then
-        if ! is_there "$1"; then way_back='removed'; fi
-        changed "$1" "$way_back"
+        if is_there "$1"; then changed "$1" "$way_back"; else changed "$1" 'removed'; fi
     else
         failed "cannot write $1" help 'Is the disk full or read-only? Can its file system keep all attributes of the file? See: df -h; mount; getfattr -d -m - FILE; dmesg | tail'
         return 0
     fi
+    forget_path "$1"
+}
+
+# forget_path PATH: takes it out of the store. A directory stays there: copies below it may still be needed.
+forget_path() {
     { sed -i "\\|$(at_end "$1")|d" "$state_dir/paths" && flush "$state_dir/paths"; } || cannot_write
-    # A directory stays: below it there may be copies that are still needed.
     rm -f "$state_dir/first$1" "$state_dir/written$1" 2>/dev/null
 }
 
@@ -1261,104 +1262,78 @@ restore() {
     fi
 }
 
-# merge_into_first PATH [edited]: has the original in the store get all that others have changed in the file since our
-# last write, so that a rollback keeps it. False where that was in the same lines: the original stays as it is.
+# merge_into_first PATH [edited]: gives the original in the store all that others have changed in the file since we
+# wrote it, so that a rollback keeps that. False, with the original as it was, where they have changed lines of ours.
 merge_into_first() {
     if is_ours "$1"; then return 0; fi
-    original=$(existing "$state_dir/first$1")
-    written=$state_dir/written$1 theirs=$state_dir/theirs.new last=$state_dir/last.new merged=$state_dir/merged.new
-    # Scripts up to 0.2.0 kept no copy of a file with marks, and may have removed lines themselves.
-    if [ ! -e "$written" ]; then
-        written=$original
-        if [ -z "${2:-}" ] && grep -q -v -x -F -f "$1" "$original"; then return 1; fi
-    fi
     if [ -L "$1" ]; then return 1; fi
-    without_blocks "$1" >"$theirs" || return 1
-    without_blocks "$written" >"$last" || return 1
-    if [ "$1" = "$sshd_config" ]; then
-        # pvecm has put "yes" in the first such line, or added one, unless one said "yes" already
-        # (PVE/Cluster/Setup.pm: setup_sshd_config).
-        root_line=$(grep -m 1 -e '^#*PermitRootLogin' "$last")
-        grep -q -x 'PermitRootLogin yes' "$last" ||
-            sed -i "/^PermitRootLogin yes\$/${root_line:+c }${root_line:-d}" "$theirs"
-    fi
-    copy_whole "$1" "$merged" || cannot_write # for its owner and mode; the text comes from diff3
-    # The original may lack its last line end: awk adds it.
-    awk 1 "$original" | merged_text "$theirs" "$last" - >"$merged" || return 1
-    rm -f "$theirs" "$last" "$theirs.new"
-    # Where nothing was, and only our lines are there, nothing comes back.
-    if [ ! -s "$merged" ] && [ "$original" = /dev/null ]; then return 0; fi
+    original=$(existing "$state_dir/first$1")
+    written=$(last_written "$1" "${2:-}") || return 1
+    without_blocks "$written" >"$state_dir/last.new" || return 1
+    their_text "$1" "$state_dir/last.new" >"$state_dir/theirs.new" || return 1
+    merged=$state_dir/merged.new
+    copy_whole "$1" "$merged" || cannot_write # for its owner and mode
+    merged_text "$state_dir/theirs.new" "$state_dir/last.new" "$original" >"$merged" || return 1
+    rm -f "$state_dir/theirs.new" "$state_dir/last.new"
+    # Where there was no file, and it has no lines but ours, there is still no original.
+    if [ "$original" = /dev/null ] && [ ! -s "$merged" ]; then return 0; fi
     replace "$merged" "$state_dir/first$1" || cannot_write
 }
 
-# merged_text THEIRS LAST FIRST: prints the first text with all that is new in theirs since our last one. Where both
-# have added lines all stay; where both have changed one it fails.
-merged_text() {
-    diff3 -m -L theirs -L last -L first "$1" "$2" "$3" >"$1.new" || [ "$?" = 1 ] || return 1
-    awk '
-        # Somebody has put back what was there first.
-        /^<<<<<<< last$/ { part = "ours"; next }
-        /^<<<<<<< theirs$/ { part = "theirs"; next }
-        part != "" && /^[|][|][|][|][|][|][|] last$/ { part = "last"; next }
-        part != "" && /^=======$/ { part = "first"; next }
-        part != "" && /^>>>>>>> first$/ { part = ""; next }
-        part == "last" { exit 1 }
-        part != "ours" { print }' "$1.new"
+# put_back_units STEP LIST: runs systemctl for each UNIT:VERB of the list; false where a unit is left as it is.
+put_back_units() {
+    if [ -n "$2" ] && guests_need "$1"; then return 1; fi
+    units_status=0
+    for undoing in $2; do
+        put_back_unit "${undoing%:*}" "${undoing##*:}" || units_status=1
+    done
+    return "$units_status"
 }
 
-# put_back_units STEP UNIT:VERB...: undoes what the step did to units; false where one of them is left as it is.
-put_back_units() {
-    guests=$(find /etc/pve/local/[ql]* /run/qemu-server -name '*.conf' -o -name '*.pid' 2>/dev/null)
-    if [ "$#" -gt 1 ] && [ -n "$guests" ] && is_word "$1" 'services create join manager'; then
-        failed "the services keep running: guests are on this node: $guests" help 'Move or remove the guests of this node, then run rollback again.'
+# put_back_unit UNIT VERB: has systemctl do it, unless the unit is gone.
+put_back_unit() {
+    if [ "$1 $2" = 'pve-cluster stop' ] && [ -s /root/.ssh/authorized_keys ]; then
+        # Root's keys are a link into /etc/pve, which goes with pve-cluster (PVE/Cluster/Setup.pm: setup_ssh_keys).
+        # sed changes no line, but puts a file in the place of the link.
+        sed -i -e '' /root/.ssh/authorized_keys || cannot_write /root/.ssh
+    fi
+    look_at_unit "$1"
+    if [ "$unit_load" != not-found ] && ! run "$1" systemctl "$2" "$1"; then
+        failed "systemctl $2 $1 failed" help "See why: systemctl status $1; journalctl -b -u $1"
         return 1
     fi
-    shift
-    units_left=0
-    for undoing in "$@"; do
-        if [ "$undoing" = pve-cluster:stop ] && [ -s /root/.ssh/authorized_keys ]; then
-            # Root's keys are a link into /etc/pve (PVE/Cluster/Setup.pm: setup_ssh_keys): sed makes it a file.
-            sed -i -e '' /root/.ssh/authorized_keys || cannot_write /root/.ssh
-        fi
-        look_at_unit "${undoing%:*}"
-        undoing=${undoing##*:}
-        if [ "$unit_load" = not-found ] || run "$unit" systemctl "$undoing" "$unit"; then
-            rm -f "$state_dir/pending/$unit"
-            changed "$unit" "$undoing"
-        else
-            failed "systemctl $undoing $unit failed" help "See why: systemctl status $unit; journalctl -b -u $unit"
-            units_left=1
-        fi
-    done
-    return "$units_left"
+    rm -f "$state_dir/pending/$1"
+    changed "$1" "$2"
 }
 
 # --- Services, and the certificate of one
 
-# set_unit UNIT VERB...: has systemctl do it. After a start it waits for the unit.
+# set_unit UNIT VERB...: has systemctl do each of these. Whether a start has worked is seen by waiting for the unit.
 set_unit() {
-    look_at_unit "$1"
+    changed_unit=$1
     shift
-    for unit_verb in "$@"; do
-        keep_unit "$unit_verb"
-        # One that has failed too often is not even tried any more.
-        if [ "$unit_verb-$unit_active" = start-failed ]; then systemctl reset-failed "$unit_id" >/dev/null 2>&1; fi
-        if ! run "$unit" systemctl "$unit_verb" "$unit_id" && [ "$unit_verb" != start ]; then return 1; fi
+    look_at_unit "$changed_unit"
+    for verb in "$@"; do
+        keep_unit "$changed_unit" "$verb"
+        if [ "$verb" = start ]; then
+            # systemd does not even try to start a unit that has failed too often.
+            if [ "$unit_active" = failed ]; then systemctl reset-failed "$unit_id" >/dev/null 2>&1; fi
+            run "$changed_unit" systemctl start "$unit_id"
+            wait_for_start "$changed_unit"
+        else
+            run "$changed_unit" systemctl "$verb" "$unit_id" || return 1
+        fi
     done
-    if [ "$unit_verb" = start ]; then
-        wait_for "$unit" "$limit_unit" find_verbs
-        # If it does not run now, want_unit says so, and "differs" must not say "start: done".
-        if [ -n "$unit_verbs" ]; then differs_how=''; fi
-    fi
 }
 
-# tell_unit UNIT COMMAND...: runs what tells the unit of a change. That may start it, so its state is recorded first.
+# tell_unit UNIT COMMAND...: runs what tells the unit of a change. That may start it, so its state is listed first.
 tell_unit() {
-    look_at_unit "$1"
+    changed_unit=$1
     shift
-    keep_unit tell
-    run "$unit" "$@" || return 1
-    rm -f "$state_dir/pending/$unit"
+    look_at_unit "$changed_unit"
+    keep_unit "$changed_unit" tell
+    run "$changed_unit" "$@" || return 1
+    rm -f "$state_dir/pending/$changed_unit"
 }
 
 # make_certificate: has pvecm make the node's certificate, and pveproxy show it.
@@ -1369,108 +1344,204 @@ make_certificate() {
 
 # --- The switch of the network
 
-# It is a transaction, and systemd supervises it. No matter how pvegen-switch ends (ExecStart: network_try),
-# network_back (ExecStopPost) brings back the old network, unless the new one was kept. pvegen-switch-boot does so at a
-# boot, before the network starts.
+# It is a transaction, and systemd supervises it. The unit pvegen-switch runs network_try, which brings up the new
+# network and tests it. However that ends, systemd then runs network_back, which brings back the old network unless the
+# new one was kept. After a power cut the unit pvegen-switch-boot does so, before the network starts.
 
-# Its folder. One file's name says how far it is: is-for-now or is-for-reboot, then is-trying, then is-kept or
-# is-restored.
-#   old/ new/    the network's files, which "paths" lists
-#   before       what ran, as commands that would make it so
-#   state        what is described, in the same form; "carried": what else has to go on
-#   must-answer  whom the new network must reach; "missing": what it lacked when it was last looked at
-#   not-back     what the old network lacked once it was back; "refusal": why systemd did not begin the switch
-#   manual       is there if a person has to confirm the new network, "proof" if not; "confirmed", once that is done
+# All of it is in this folder:
+#   is-...       says how far it is: is-for-now or is-for-reboot, then is-trying, then is-kept or is-restored
+#   old/ new/    the network's files before and after; "paths" lists them
+#   before       what ran before, as commands that would make it so
+#   state        what is described, in the same form; empty in a rollback
+#   carried      what ran before and has to run afterwards, too, though it is not described
+#   must-answer  whom the new network must reach
+#   manual       is there if a person has to confirm the new network; "confirmed" once that is done
+#   missing      what the new network lacked at its last test; "not-back": what the old one lacked once it was back
 switch=/etc/pvegen-switch
 
-# switch_over: tries the described network, in a rollback the first one. Unless that is kept, an apply ends.
+# switch_over: tries the described network, in a rollback the first one. False where that is not kept.
 switch_over() {
-    undo=switch_undo
-    # HA's watchdog resets a node that lacks the cluster for a minute (watchdog-mux.c of pve-ha-manager).
-    if [ -e /run/watchdog-mux.active ] && [ "$activate" = now ] && [ "$confirm_within" -gt 30 ]; then
-        confirm_within=30
-        announce 'High availability is in use: its watchdog resets a node that is without the cluster for a minute. So the new network has 30 s to pass its test. For more, first run: systemctl stop pve-ha-lrm pve-ha-crm; afterwards start both.'
-    fi
+    undo=end_switch
     admin=$(administrator)
-    prepare_switch "$admin"
-    if [ "$activate" = reboot ]; then
-        # The steps after this one wait for the network.
-        if [ "$confirm" = manual ]; then announce "Log in within $confirm_within s of that boot, and run: sh $again confirm. Otherwise the old network is restored."; fi
-        subtest_end
-        out "1..$top"
-        end 1 "The new network starts at the next boot; until then nothing changes. Reboot, then continue with the remaining steps: sh $again apply"
-    fi
+    test_seconds=$(time_for_test)
+    prepare_switch "$admin" "$test_seconds"
+    if [ "$activate" = reboot ]; then finish_before_boot "$test_seconds"; fi # this ends the run
     # The login over this very network may die, now or later: that must not stop us.
     trap '' HUP
-    announce_switch "$admin"
-    finish_switch
-    if [ -e "$switch/is-for-now" ]; then
-        stop 'systemd does not start the unit that switches the network' 'The network was not changed. See: systemctl status; df -h /etc /run /var/lib' "$(cat "$switch/refusal")"
-    fi
-    while IFS= read -r logged; do note "$logged"; done <"$switch/log"
-    if [ ! -e "$switch/is-kept" ]; then
-        why_not_kept
-        if [ "$call" = rollback ]; then
-            switch_undo
-            failed "the original network did not pass its test within $confirm_within s: the present one stays" help "$why"
-            return 1
-        fi
-        stop "the new network did not pass its test within $confirm_within s; the old one is restored" "$why Is the cable in the right port, the VLAN correct, the gateway up? To allow more time: --confirm-within SECONDS. To test it yourself from a new login: sh $again apply --confirm manual"
-    fi
-    if [ "$call" = apply ]; then
-        while read -r path; do
-            changed "$path" 'change'
-            detail diff "$(difference "$switch/old$path" "$(existing "$path")")"
-        done <"$switch/paths"
-    fi
-    switch_undo
+    announce_switch "$admin" "$test_seconds"
+    await_switch
+    tell_switch "$test_seconds" # unless the new network is kept, an apply stops here
+    switch_status=$?
+    end_switch
+    return "$switch_status"
 }
 
-# prepare_switch ADMIN: writes all that is needed later, while there is room and the network works.
+# await_switch: has systemd run the switch, unless it does already, and waits until it is kept or taken back.
+await_switch() {
+    # If the unit has ended with neither, even network_back was killed. Started again, it goes straight to that.
+    for starts_left in 5 4 3 2 1 0; do
+        while systemctl is-active pvegen-switch | grep -q -x -E -e 'active|(de)?activating'; do sleep 0.2; done
+        if [ -e "$switch/is-kept" ] || [ -e "$switch/is-restored" ]; then return 0; fi
+        # On a disk that has turned read-only no file can say how the switch ends: another start is in vain.
+        if [ "$starts_left" = 0 ] || [ ! -w "$switch" ]; then break; fi
+        within "$limit_unit" systemctl start pvegen-switch 8>&- 9>&- 2>"$switch/refusal" || break
+    done
+    # systemd has failed us: the old network comes back from here.
+    if [ -w "$switch" ]; then network_back >>"$switch/log" 2>&1; fi
+}
+
+# end_switch: takes back a new network that is still being tried, and removes the folder and the units.
+end_switch() {
+    undo=''
+    systemctl stop pvegen-switch 2>/dev/null
+    if [ -e "$switch/is-trying" ]; then await_switch; fi
+    if [ -e "$switch/is-kept" ]; then
+        keep_new_network
+    elif [ -e "$state_dir/paths-before.new" ]; then
+        mv "$state_dir/paths-before.new" "$state_dir/paths"
+    fi
+    # Without is-... and the units nothing acts on the rest, should we be killed here.
+    rm -rf "$switch"/is-* /etc/systemd/system/pvegen-switch* /etc/systemd/system/*/pvegen-switch*
+    rm -rf "$switch"
+    systemctl daemon-reload
+    systemctl reset-failed pvegen-switch 2>/dev/null
+    tidy
+}
+
+# keep_new_network: copies the files of a network that has passed its test into written/, but for those that keep has
+# not listed.
+keep_new_network() {
+    rm -f "$state_dir/paths-before.new"
+    while read -r path; do
+        if [ -e "$switch/new$path" ] && is_listed "$path"; then
+            cp "$switch/new$path" "$state_dir/written$path" || cannot_write
+        fi
+    done <"$switch/paths" 2>/dev/null
+    if [ -s "$switch/state" ]; then keep_resolver last; fi # it was the switch of an apply
+    if [ -e "$switch/resolv.first" ]; then mv -f "$switch/resolv.first" /etc/resolv.conf; fi # see roll_back_network
+}
+
+# end_earlier_switch: brings the switch of a run that is gone to its end, before anything else is done.
+end_earlier_switch() {
+    # Scripts up to 0.2.0 kept a copy of themselves here, which ends their switch.
+    for earlier in /var/lib/pvegen/*/network/script.sh; do
+        if [ ! -e "$earlier" ]; then continue; fi
+        /bin/sh "$earlier" network-settle || refuse "a script of an earlier version is switching the network; see ${earlier%/*}/log"
+    done
+    rm -f /run/pvegen/output.* # what "run" leaves if it is killed
+    if [ -e "$switch/is-for-reboot" ]; then
+        # It stays for now: once the requirements are met, begin_changes may cancel it.
+        if waits_for_boot; then refuse 'the new network starts at the next boot: reboot, then run apply again. For another one instead, build and apply a new script before the reboot'; fi
+    elif [ -e "$switch" ]; then
+        say_switch
+        if [ -e "$switch/is-trying" ]; then
+            await_switch
+            say_switch
+        fi
+        end_switch
+    fi
+}
+
+# confirm_switch: keeps the new network, for the administrator has logged in over it and says so.
+confirm_switch() {
+    # Where no network is being tried the firewall may be, if the script has that chapter. Then the run ends there.
+    if [ ! -e "$switch/is-trying" ] && command -v keep_firewall >/dev/null; then keep_firewall; fi
+    begin_call bridge
+    # The file is renamed to is-kept or is-restored, and soon removed. Held open, it still shows its last name.
+    { command exec 7<"$switch/is-trying"; } 2>/dev/null || end_call 1 'no new network waits for confirmation'
+    if [ -s "$switch/missing" ]; then say "$(why_not_kept)"; fi
+    touch "$switch/confirmed" 2>/dev/null
+    while [ -e "$switch/is-trying" ] && systemctl is-active pvegen-switch >/dev/null; do sleep 0.2; done
+    case $(readlink "/proc/$$/fd/7") in
+        */is-kept*) say 'The new network is kept. The run that switched it continues; if it has ended, run it again.' ;;
+        *) end_call 1 'too late: the old network is being restored' ;;
+    esac
+}
+
+# keep_resolver first|last: copies /etc/resolv.conf into the store: "first" before our change, "last" after it. The
+# programs that bring up the network replace that file, and what somebody had written there would be lost.
+keep_resolver() {
+    if [ ! -f /etc/resolv.conf ] || [ -L /etc/resolv.conf ]; then return 0; fi
+    # If it is still as our last change left it, it is no original.
+    if [ "$1" = first ] && cmp -s "$state_dir/resolv.last" /etc/resolv.conf; then return 0; fi
+    cp -a /etc/resolv.conf "$state_dir/resolv.$1" || cannot_write
+}
+
+# roll_back_network PATHS: switches to the original files; false where the network stays as it is. It is all of them or
+# none: with half of them two interfaces would have one address.
+roll_back_network() {
+    for path in $1; do
+        if [ -d "$path" ] || is_first "$path"; then continue; fi
+        if is_blocked "$path"; then return 1; fi
+        if ! merge_into_first "$path"; then
+            tell_left "$path"
+            return 1
+        fi
+        first_text=$(cat "$state_dir/first$path" 2>/dev/null && printf x) # the x keeps line ends at its end
+        stage "$path" "${first_text%x}"
+    done
+    if [ ! -e "$switch" ]; then return 0; fi # all are the originals already
+    can_switch_back || return 1
+    # /etc/resolv.conf comes back only if nobody has changed it since.
+    if [ -e "$state_dir/resolv.first" ] && cmp -s "$state_dir/resolv.last" /etc/resolv.conf; then
+        cp -a "$state_dir/resolv.first" "$switch" || cannot_write "$switch"
+    fi
+    switch_over || return 1
+    changed 'running network' 'restored'
+}
+
+# --- What a switch needs is written before it begins
+
+# prepare_switch ADMIN SECONDS: writes all that is needed later, while there is room and the network works. ADMIN is
+# the address from which somebody is logged in; the new network has SECONDS to pass its test.
 prepare_switch() {
     (umask 077 && mkdir -p "$switch") || cannot_write "$switch"
+    # systemd runs a copy of this script. It has to be the very one that was checked at the start.
     cp "$script_file" "$switch/script.sh" || cannot_write "$switch"
-    # Another version may have been put in its place meanwhile.
     [ "$(sed 2d "$switch/script.sh" | sha256sum)" = "$digest  -" ] ||
         stop "$script_file was changed or removed while it was running" 'The network was not changed. Run the script again.'
-    (cd "$switch" && touch paths state before log "$confirm") || cannot_write "$switch"
-    network_text >"$switch/old-text" || cannot_write "$switch"
-    if [ -e /etc/resolv.conf ]; then cp -a /etc/resolv.conf "$switch" || cannot_write "$switch"; fi
-    # If the new network is not kept, the store gets this list back. It has its name only when it is whole.
-    cp "$state_dir/paths" "$state_dir/copy.new" || cannot_write "$state_dir"
-    mv "$state_dir/copy.new" "$state_dir/paths-before.new" || cannot_write "$state_dir"
-    all_that_runs >"$switch/before" || cannot_write "$switch"
-    # Where no path of this step is recorded yet this is our first switch: a rollback needs to know how all was.
-    if ! grep -q -e '^bridge ' "$state_dir/paths"; then
-        sed -n -E 's/^ip link set ([^ ]* (down|mtu .*))$/\1/p' "$switch/before" >"$state_dir/links" || cannot_write "$state_dir"
-        # What was set by hand is in no file, and gone after a boot: so is this copy.
-        cp "$switch/before" "/run/pvegen/$cluster.ran" || cannot_write /run/pvegen
-    fi
-    [ "$call" = rollback ] || keep_resolver first
-    # After a boot only what files say runs: there is nothing else to bring back.
-    [ "$activate" = now ] || true >"$switch/before"
+    (cd "$switch" && touch paths state before log) || cannot_write "$switch"
+    if [ "$confirm" = manual ]; then touch "$switch/manual" || cannot_write "$switch"; fi
+    keep_old_network
     if [ "$call" = apply ]; then
+        keep_resolver first
         printf '%s\n' "$network_state" >"$switch/state" || cannot_write "$switch"
-        stage=yes
-        network_files
-        stage=''
+        stage_described_files # calls stage_file for each that differs
     fi
     carried >"$switch/carried" || cannot_write "$switch"
     who_answers "$1" >"$switch/must-answer" || cannot_write "$switch"
-    write_units || stop 'cannot enable the unit that would restore the old network at the next boot' 'The network was not changed. See: systemctl status; df -h /etc /run /var/lib'
+    write_units "$2" || stop 'cannot enable the unit that would restore the old network at the next boot' 'The network was not changed. See: systemctl status; df -h /etc /run /var/lib'
     flush_all || cannot_write "$switch"
     touch "$switch/is-for-$activate" || cannot_write "$switch"
     flush_all
 }
 
-# stage_file PATH CONTENT [edited]: stages it, and keeps what is there now for a rollback.
+# keep_old_network: writes down how the network is now, for the way back.
+keep_old_network() {
+    network_text >"$switch/old-text" || cannot_write "$switch"
+    if [ -e /etc/resolv.conf ]; then cp -a /etc/resolv.conf "$switch" || cannot_write "$switch"; fi
+    # If the new network is not kept, the store gets this list back. The copy has its name only when it is whole.
+    cp "$state_dir/paths" "$state_dir/copy.new" || cannot_write
+    mv "$state_dir/copy.new" "$state_dir/paths-before.new" || cannot_write
+    all_that_runs >"$switch/before" || cannot_write "$switch"
+    # If the step has written no path yet, this is our first switch, and a rollback is to bring back this very state.
+    if ! grep -q -e '^bridge ' "$state_dir/paths"; then
+        sed -n -E 's/^ip link set ([^ ]* (down|mtu .*))$/\1/p' "$switch/before" >"$state_dir/links" || cannot_write
+        # What was set by hand lasts until the next boot, and so does this copy.
+        cp "$switch/before" "/run/pvegen/$cluster.ran" || cannot_write /run/pvegen
+    fi
+    # A boot brings up only what files say: there is nothing else to carry over or to bring back.
+    if [ "$activate" = reboot ]; then true >"$switch/before"; fi
+}
+
+# stage_file PATH CONTENT [edited]: keeps the original for a rollback, and stages the new content.
 stage_file() {
     keep "$@"
-    [ -d "${1%/*}" ] || keep "${1%/*}" ''
+    if [ ! -d "${1%/*}" ]; then keep "${1%/*}" ''; fi # a rollback is to remove the new directory, too
     stage "$1" "$2"
 }
 
-# stage PATH CONTENT: notes that the file is to have this content after the switch, or is to be gone.
+# stage PATH CONTENT: puts the file into old/, and with this content into new/. Without content the switch removes it.
 stage() {
     (umask 077 && mkdir -p "$switch/old${1%/*}" "$switch/new${1%/*}") || cannot_write "$switch"
     printf '%s\n' "$1" >>"$switch/paths" || cannot_write "$switch"
@@ -1484,17 +1555,15 @@ stage() {
     fi
 }
 
-# write_units: writes what systemd supervises the switch by. Type=simple: up to systemd 232 a start that fails or
-# takes too long has no ExecStopPost. That is there twice, for the first may be killed.
+# write_units SECONDS: writes the two units. The first has a limit for its run, not for its start: up to systemd 232 no
+# ExecStopPost follows a start that fails. It has that line twice, for the first network-back may be killed.
 write_units() {
-    # A boot takes its time before there is a network.
-    [ "$activate" = now ] || confirm_within=$((confirm_within + 60))
     cat >/etc/systemd/system/pvegen-switch.service <<END || return 1
 [Unit]
 Description=The switch of the network that pvegen began
 [Service]
 ExecStart=/bin/sh $switch/script.sh network-try
-RuntimeMaxSec=$confirm_within
+RuntimeMaxSec=$1
 ExecStopPost=-/bin/sh $switch/script.sh network-back
 ExecStopPost=/bin/sh $switch/script.sh network-back
 TimeoutStopSec=300
@@ -1512,127 +1581,9 @@ END
     ln -sf ../pvegen-switch-boot.service /etc/systemd/system/multi-user.target.wants/ && systemctl daemon-reload
 }
 
-# finish_switch: starts the switch, or lets it go on, and waits for its end. Where systemd fails, the old network
-# comes back from here.
-finish_switch() {
-    # If even network_back was killed, the unit is started once more, and runs it again.
-    for attempt in 1 2 3 4 5 last; do
-        while systemctl is-active pvegen-switch | grep -q -e '^active' -e 'ing$'; do sleep 0.2; done
-        if [ -e "$switch/is-kept" ] || [ -e "$switch/is-restored" ]; then return 0; fi
-        # If the disk has turned read-only, no file can say how the switch ends: another start is in vain.
-        if [ "$attempt" = last ] || [ ! -w "$switch" ]; then break; fi
-        within "$limit_unit" systemctl start pvegen-switch 8>&- 9>&- 2>"$switch/refusal" || break
-    done
-    [ ! -w "$switch" ] || network_back >>"$switch/log" 2>&1
-}
-
-# switch_undo: removes all that is left of the switch. Unless the new network was kept, the old one is there then.
-switch_undo() {
-    undo=''
-    systemctl stop pvegen-switch 2>/dev/null
-    [ ! -e "$switch/is-trying" ] || finish_switch
-    if [ -e "$switch/is-kept" ]; then
-        rm -f "$state_dir/paths-before.new"
-        # Its files are our work now, but for one where lines of others cannot be told from ours (see keep).
-        while read -r path; do
-            if [ ! -e "$switch/new$path" ]; then continue; fi
-            if is_first "$path" || grep -q -e " $(sum_of "$path")$(at_end "$path")" "$state_dir/paths"; then
-                cp "$switch/new$path" "$state_dir/written$path" || cannot_write
-            fi
-        done <"$switch/paths" 2>/dev/null
-        # An apply has said what is to run; a rollback, perhaps, what was in resolv.conf at first.
-        [ ! -s "$switch/state" ] || keep_resolver last
-        [ ! -e "$switch/resolv.first" ] || mv -f "$switch/resolv.first" /etc/resolv.conf
-    elif [ -e "$state_dir/paths-before.new" ]; then
-        mv "$state_dir/paths-before.new" "$state_dir/paths"
-    fi
-    # In this order a boot, or another run, may find the rest of it without harm.
-    rm -rf "$switch"/is-* /etc/systemd/system/pvegen-switch* /etc/systemd/system/*/pvegen-switch*
-    rm -rf "$switch"
-    systemctl daemon-reload
-    systemctl reset-failed pvegen-switch 2>/dev/null
-    tidy
-}
-
-# settle_last_switch: brings the switch of a run that is gone to its end, before anything else.
-settle_last_switch() {
-    for other_switch in /var/lib/pvegen/*/network/script.sh; do
-        if [ ! -e "$other_switch" ]; then continue; fi
-        # Scripts up to 0.2.0 kept a copy of themselves there, which ends their switch.
-        /bin/sh "$other_switch" network-settle || refuse "a script of an earlier version is switching the network; see ${other_switch%/*}/log"
-    done
-    rm -f /run/pvegen/output.*
-    if [ ! -e "$switch" ]; then return 0; fi
-    if [ -e "$switch/is-for-reboot" ]; then
-        # A rollback, or another script, cancels that if its steps include the network: see arm.
-        if [ "$call" = apply ] && { ! comes_to bridge || grep -q -x -e "digest='$digest'" "$switch/script.sh"; }; then
-            refuse 'the new network starts at the next boot: reboot, then run apply again. For another one instead, build and apply a new script before the reboot'
-        fi
-        return 0
-    fi
-    say_switch
-    if [ -e "$switch/is-trying" ]; then
-        finish_switch
-        say_switch
-    fi
-    switch_undo
-}
-
-# confirm_switch: keeps the new network, for the administrator has logged in over it and says so.
-confirm_switch() {
-    if [ ! -e "$switch/is-trying" ] && command -v keep_firewall >/dev/null; then keep_firewall; fi
-    begin_call bridge
-    { command exec 7<"$switch/is-trying"; } 2>/dev/null || end_call 1 'no new network waits for confirmation'
-    why_not_kept
-    [ ! -s "$switch/missing" ] || say "$why"
-    touch "$switch/confirmed" 2>/dev/null
-    while [ -e "$switch/is-trying" ] && systemctl is-active pvegen-switch >/dev/null; do sleep 0.2; done
-    # The run that waits for the end removes this file at once, but the open descriptor still shows its last name.
-    case $(readlink "/proc/$$/fd/7") in
-        */is-kept*) say 'The new network is kept. The run that switched it continues; if it has ended, run it again.' ;;
-        *) end_call 1 'too late: the old network is being restored' ;;
-    esac
-}
-
-# keep_resolver first|last: copies /etc/resolv.conf into the store. The network's own programs replace it, and no file
-# of theirs says what somebody had written there before.
-keep_resolver() {
-    if [ ! -f /etc/resolv.conf ] || [ -L /etc/resolv.conf ]; then return 0; fi
-    # After our last switch it is ours, and no original, unless somebody has edited it since.
-    if [ "$1" = first ] && cmp -s "$state_dir/resolv.last" /etc/resolv.conf; then return 0; fi
-    cp -a /etc/resolv.conf "$state_dir/resolv.$1" || cannot_write "$state_dir"
-}
-
-# roll_back_network PATHS: has the first network run again. All or nothing: with half of its files two interfaces
-# would have one address.
-roll_back_network() {
-    for path in $1; do
-        if [ -d "$path" ] || is_first "$path"; then continue; fi
-        if is_blocked "$path"; then return 1; fi
-        if ! merge_into_first "$path"; then
-            leave "$path"
-            return 1
-        fi
-        first_text=$(cat "$state_dir/first$path" 2>/dev/null && printf x)
-        stage "$path" "${first_text%x}"
-    done
-    if [ ! -e "$switch" ]; then return 0; fi
-    phase=need
-    network_lacks=yes # has need_switchable look for guests, too
-    need_switchable
-    phase=want
-    if [ "$points_bad" -gt 0 ]; then return 1; fi
-    # /etc/resolv.conf comes back only if nobody has changed it since.
-    if [ -e "$state_dir/resolv.first" ] && cmp -s "$state_dir/resolv.last" /etc/resolv.conf; then
-        cp -a "$state_dir/resolv.first" "$switch" || cannot_write "$switch"
-    fi
-    switch_over || return 1
-    changed 'running network' 'restored'
-}
-
 # --- What systemd runs of a switch: it outlives the run, its terminal and the login
 
-# switch_part: does the part that systemd called for.
+# switch_part: does the part that systemd has called the script for. Its output goes to the log, if that can be written.
 switch_part() {
     if { true >>"$switch/log"; } 2>/dev/null; then exec >>"$switch/log" 2>&1; fi
     case $call in
@@ -1642,13 +1593,13 @@ switch_part() {
     esac
 }
 
-# network_try: brings up the new network, and waits until it is proved and kept. What has begun is not begun again,
-# only taken back.
+# network_try: brings up the new network, and keeps it once it passes its test. systemd ends it when the time is over.
 network_try() {
     if [ -e "$switch/at-boot" ]; then
-        rm "$switch/at-boot"
+        rm "$switch/at-boot" # the boot brings it up: see network_boot
     else
-        mv "$switch/is-for-now" "$switch/is-trying" || exit 1 # it was begun before: network_back takes it back
+        # At a second start this fails, and network_back follows at once.
+        mv "$switch/is-for-now" "$switch/is-trying" || exit 1
         flush "$switch/"
         change_network new
         run_missing "$switch/carried"
@@ -1659,53 +1610,53 @@ network_try() {
         printf '%s' "$path" >"$switch/missing"
         exit 1
     done <"$switch/paths"
-    until is_proved && mv "$switch/is-trying" "$switch/is-kept"; do sleep 1; done
+    until passes_test && mv "$switch/is-trying" "$switch/is-kept"; do sleep 1; done
     flush_all
 }
 
-# is_proved: whether all runs that is to run, and all answer who must; or a person says so. What is missing is in
-# "missing".
-is_proved() {
-    # Not sysctl lines: udev may set them anew at any time.
-    lacked=$(grep -h -v -e '^sysctl' "$switch/state" "$switch/carried" | missing settings)
-    while [ -z "$lacked" ] && read -r asked asked_on; do
-        answers "$asked" "$asked_on" || lacked="an answer from $asked"
-    done <"$switch/must-answer"
+# passes_test: writes down what the new network lacks. True if a person has confirmed it, or if it lacks nothing and
+# nobody has to.
+passes_test() {
+    lacked=$(what_is_lacking)
     printf '%s' "$lacked" >"$switch/missing"
     if [ -e "$switch/confirmed" ]; then return 0; fi
     [ -z "$lacked" ] && [ ! -e "$switch/manual" ]
 }
 
-# network_back: brings back the old network, files first, then what its own commands leave out.
+# network_back: brings back the old network: its files, what they bring up, and then all else that ran before.
 network_back() {
     if [ ! -e "$switch/is-trying" ]; then return 0; fi
     # While the node shuts down nothing can be started, and the next boot brings up the network.
     if [ "$(systemctl is-system-running)" != stopping ]; then
-        # On a disk that has turned read-only the new files cannot be undone.
+        # On a disk that has turned read-only the old files cannot come back, but what ran before can.
         if [ -w "$switch" ]; then change_network old; else clear_interfaces; fi
+        # What a start has made before it was cut short is known to no stop.
+        for made in $(made_by_switch); do logged ip link delete "$made"; done
         run_missing "$switch/before"
         missing settings <"$switch/before" >"$switch/not-back"
-        cmp -s "$switch/resolv.conf" /etc/resolv.conf || mv -f "$switch/resolv.conf" /etc/resolv.conf
+        if ! cmp -s "$switch/resolv.conf" /etc/resolv.conf; then mv -f "$switch/resolv.conf" /etc/resolv.conf; fi
     fi
-    network_boot # puts the old files in their places, if that is yet to be done, and says that it is
+    put_network old
+    mv "$switch/is-trying" "$switch/is-restored"
+    flush_all
 }
 
-# network_boot: before the network starts, begins what is for this boot, and takes back what the last one left
-# undecided.
+# network_boot: runs at a boot, before the network starts. It takes back a switch that was cut short, and begins one
+# that waits for this boot, unless somebody has edited the network's files since.
 network_boot() {
     if [ -e "$switch/is-trying" ]; then
         put_network old
+        mv "$switch/is-trying" "$switch/is-restored"
     elif [ ! -e "$switch/is-for-reboot" ]; then
         return 0
     elif network_text | cmp -s - "$switch/old-text"; then
         cp -a /etc/resolv.conf "$switch"
         touch "$switch/at-boot" && mv "$switch/is-for-reboot" "$switch/is-trying" && flush "$switch/" && put_network new
         systemctl --no-block start pvegen-switch
-        return 0
     else
         printf '%s\n' 'the network'\''s files were edited before that boot' >"$switch/missing"
+        mv "$switch/is-for-reboot" "$switch/is-restored"
     fi
-    mv "$switch"/is-* "$switch/is-restored"
     flush_all
 }
 
@@ -1715,65 +1666,54 @@ put_network() {
         new_file=$(beside "$path")
         if [ -e "$switch/$1$path" ]; then
             mkdir -p "${path%/*}"
-            # On a full disk one more name for the same file needs no room.
+            # If the disk is too full for a copy, a hard link does: it needs no room.
             if cp -a "$switch/$1$path" "$new_file" || ln -f "$switch/$1$path" "$new_file"; then
                 mv -f "$new_file" "$path"
             fi
         else
             rm -f "$path" "$new_file"
-            # An interface's folder that is new goes with its files.
-            rmdir "${path%/*}"
+            rmdir "${path%/*}" # an interface's folder goes with its last file
         fi 2>/dev/null
     done <"$switch/paths"
     flush_all
 }
 
-# clear_interfaces [up [old|new]]: takes ours out of bridges and bonds, and their addresses away: nothing stays that no
-# file says. With "up" those that were up before the switch stay so; with "up new" an apply touches only
-# those that leave a bridge or bond, or begin anew.
+# clear_interfaces: clears each of ours, and takes it down.
 clear_interfaces() {
-    ipv6_is_off=$(sysctl -n -e net/ipv6/conf/default/disable_ipv6)
-    for interface in $network_interfaces; do
-        if [ ! -e "/sys/class/net/$interface" ]; then continue; fi
-        if [ "${2:-}" = new ] && [ -s "$switch/state" ] && ! begins_anew "$interface"; then
-            if [ ! -e "/sys/class/net/$interface/master" ]; then continue; fi
-            if grep -q -e " $interface master " "$switch/state"; then continue; fi
-        fi
-        becomes=down
-        if [ -n "${1:-}" ] && grep -q -s -e " $interface up" "$switch/before"; then becomes=up; fi
-        # ifupdown2 asks for no lease where a client still runs (_up in addons/dhcp.py).
-        for client in "/run/dhclient.$interface.pid" "/run/dhclient6.$interface.pid"; do
-            if [ -e "$client" ]; then (set -x && dhclient -x -pf "$client" "$interface"); fi
-        done
-        (
-            set -x
-            ip address flush "$interface"
-            ip link set "$interface" nomaster "$becomes"
-        )
-        # Off and on again, IPv6 has no route left. ifupdown2 has it off on ports (_add_ports in addons/bridge.py).
-        for off in 1 "$ipv6_is_off"; do
-            sysctl -q -w "net/ipv6/conf/$interface/disable_ipv6=$off" 2>/dev/null
-        done
-    done
+    for interface in $network_interfaces; do clear_interface "$interface" down; done
 }
 
-# begins_anew INTERFACE: a described address replaces a lease, or joins an address with a peer, at which ifreload would
-# stop (process_addresses in addons/address.py).
-begins_anew() {
-    grep -q -e "^ip address .* dev $1\$" "$switch/state" && grep -q -E -e " (valid_lft|peer) .* dev $1\$" "$switch/before"
+# clear_interface NAME up|down: takes away its addresses, its routes, and its place in a bridge or bond.
+clear_interface() {
+    if [ ! -e "/sys/class/net/$1" ]; then return 0; fi
+    # ifupdown2 asks for no lease where a client still runs (_up in addons/dhcp.py).
+    for client in "/run/dhclient.$1.pid" "/run/dhclient6.$1.pid"; do
+        if [ -e "$client" ]; then logged dhclient -x -pf "$client" "$1"; fi
+    done
+    logged ip address flush "$1"
+    logged ip link set "$1" nomaster "$2"
+    # Turned off, IPv6 loses its routes. Then it is as on a new interface, which on a port it was not.
+    for off in 1 "$(sysctl -n -e net/ipv6/conf/default/disable_ipv6)"; do
+        sysctl -q -w "net/ipv6/conf/$1/disable_ipv6=$off" 2>/dev/null
+    done
 }
 
 # run_missing FILE: runs those of its commands that have something to do.
 run_missing() {
-    # A gateway that only a route leads to needs that one first.
+    # Three times, for a route may need one that comes after it.
     for _ in 1 2 3; do
-        # "add" would refuse a second route to the same place, and only the first default route counts.
+        # "add" fails where there is a route to the same place: a default route replaces it, others go behind it.
         missing settings <"$1" | sed 's/ route add default / route replace default /; s/ route add / route append /' |
             while read -r line; do
                 # shellcheck disable=SC2086 # it is made of words
-                (set -x && $line)
+                logged $line
             done
     done
+}
+
+# logged COMMAND...: shows it in the log of the switch, and runs it.
+logged() {
+    (set -x && "$@")
 }
 
 # --- Only with ifupdown: the switch of the network
@@ -1782,33 +1722,34 @@ run_missing() {
 change_network() {
     # Without the folder of its lock ifupdown2 says that another one is running (lockFile in its utils.py).
     mkdir -p /run/network
+    # Only scripts for Proxmox VE 6 have the chapter "classic", which sets is_classic where there is no ifupdown2.
     if [ -n "${is_classic:-}" ]; then change_by_classic "$1"; else change_by_reload "$1"; fi
-    # ifreload does not bring up what is marked allow-hotplug.
+    # Neither brings up what is marked allow-hotplug. Classic ifupdown has taken down those of others, too.
     for named in $(network_text | sed -n 's/\r$//; s/^allow-hotplug//p'); do
-        if [ -n "${is_classic:-}" ] || is_word "$named" "$network_interfaces"; then apart ifup "$named"; fi
+        if [ -n "${is_classic:-}" ] || is_word "$named" "$network_interfaces"; then in_own_unit ifup "$named"; fi
     done
 }
 
-# change_by_reload old|new: has ifupdown2 apply the file as it is. On each interface it would remove what no file says
-# (ports: addons/bridge.py, addresses: addons/address.py): so those of others are left out.
+# change_by_reload old|new: has ifupdown2 apply these files.
 change_by_reload() {
-    # Links stay up, for some take long to come up again. What leaves a bridge does so first, or ifupdown2 finds it with
-    # IPv6 off.
-    clear_interfaces up "$1"
-    put_network "$1"
-    set --
-    for named in $(network_text | awk '$1 == "iface" { print $2 }' | sort -u); do
-        if is_word "$named" "$network_interfaces" || [ ! -e "/sys/class/net/$named" ]; then continue; fi
-        # \Z is the end of a name in Python. A "$" would have systemd-run warn of variables.
-        set -- "$@" -X "^$named\\Z"
+    # Ours are cleared first, or ifupdown2 finds one that leaves a bridge with IPv6 off. Links that were up stay so,
+    # for some take long to come up again.
+    for interface in $network_interfaces; do
+        if [ "$1" = new ] && can_stay "$interface"; then continue; fi
+        if grep -q -s -e " $interface up" "$switch/before"; then link_is=up; else link_is=down; fi
+        clear_interface "$interface" "$link_is"
     done
-    apart ifreload -a "$@"
+    put_network "$1"
+    # Interfaces of others are left out by -X: ifreload would remove their ports and addresses that no file has
+    # (addons/bridge.py, addons/address.py). \Z ends a pattern in Python; a "$" would have systemd-run warn.
+    set --
+    for named in $(interfaces_of_others); do set -- "$@" -X "^$named\\Z"; done
+    in_own_unit ifreload -a "$@"
 }
 
-# apart COMMAND...: runs it so that what it leaves running, such as what keeps a lease, outlives this unit. One that
-# hangs is ended.
-apart() {
-    (set -x && timeout -k 5 60 systemd-run --quiet --scope "$@")
+# in_own_unit COMMAND...: runs it for a minute at most. What it leaves running, as a client of DHCP, outlives our unit.
+in_own_unit() {
+    logged timeout -k 5 60 systemd-run --quiet --scope "$@"
 }
 
 # ---------------------------------------------------------------------------
@@ -1859,7 +1800,7 @@ END
     if [ -n "$password_fd" ]; then read_password; fi
     if [ "$call" = apply ] || [ "$call" = rollback ]; then
         take_lock
-        settle_last_switch
+        end_earlier_switch
     fi
     if [ "$call" = rollback ]; then roll_back; fi
     subtest requirements
@@ -1872,7 +1813,7 @@ END
         if [ -z "$text$quiet" ]; then out "$(printf '%s' "$tap" | people | grep '^#  ')" lines; fi
         refuse "requirements not met: $bad; nothing was changed"
     fi
-    if [ "$call" = apply ]; then arm; fi
+    if [ "$call" = apply ]; then begin_changes; fi
     phase=want
     each_step
     subtest_end
@@ -2060,7 +2001,7 @@ interrupted() {
     trap '' HUP INT TERM
     tidy
     # This may take a while, and whoever has pressed ^C is to know.
-    if [ "$undo" = switch_undo ] && [ -e "$switch/is-trying" ]; then announce 'the old network is being restored; please wait'; fi
+    if [ "$undo" = end_switch ] && [ -e "$switch/is-trying" ]; then announce 'the old network is being restored; please wait'; fi
     break_off "$1" "INTERRUPTED in step $step; no file is half written"
 }
 
@@ -2323,6 +2264,19 @@ within() {
     done
 }
 
+# tell_command FILE COMMAND...: logs it as people would type it, without the function that hands it text or a secret.
+# On a terminal it is shown, too, if it takes long; the file is there as long as it runs.
+tell_command() {
+    told_file=$1
+    shift
+    told_typed=$(as_typed "$@" | sed -E 's/^(in_utf8|with_[a-z_]+|show_token) //')
+    if [ "$1" = in_utf8 ]; then told_typed=$(in_letters "$told_typed"); fi
+    # What has a time limit may take long.
+    case $told_typed in 'timeout '*) announce "$told_typed" && return 0 ;; esac
+    note "+ $told_typed"
+    if [ -t 1 ]; then tell_if_slow "$told_typed" "$told_file" 9>&- & fi
+}
+
 # tell_if_slow COMMAND FILE: says that it still runs if the file, which goes with its end, is there after two seconds.
 tell_if_slow() {
     sleep 2
@@ -2331,8 +2285,9 @@ tell_if_slow() {
     announce "$1"
 }
 
-# lock_holder: says which process has the lock, to end a sentence.
+# lock_holder: says which process has the lock, to end a sentence. It runs in a subshell.
 lock_holder() {
+    exec 9>&- # or it would find itself
     lock_pid=$(find /proc/[0-9]*/fd -lname /run/pvegen/lock 2>/dev/null | cut -d / -f 3 |
         sort -n | grep -v -x -m 1 -e $$)
     if [ -z "$lock_pid" ]; then return 0; fi
@@ -2541,6 +2496,11 @@ at_end() {
     printf '%s\n' " $1" | sed 's/[.*\[]/\\&/g; s/$/$/'
 }
 
+# is_listed PATH: what is there is the original, or has a digest that the store lists for it.
+is_listed() {
+    is_first "$1" || grep -q -e " $(sum_of "$1")$(at_end "$1")" "$state_dir/paths"
+}
+
 # is_ours PATH: what is there is the original or something that we wrote, and nobody has touched it since.
 is_ours() {
     # Scripts up to 0.2.0 had an index.
@@ -2654,6 +2614,28 @@ without_blocks() {
 
 # --- What a rollback has to undo, and what it leaves
 
+# On a member of a cluster only this is undone: files of the first list's steps, units of the second's.
+member_undoes_files='mirror packages rrdcached time watch web'
+member_undoes_units='time watch'
+
+# has_list paths|index: tells whether the store has that list, which begins with a heading.
+has_list() {
+    grep -q -s '^#' "$state_dir/$1"
+}
+
+# paths_of_index: prints the list of scripts up to 0.2.0, if there is one, as "paths" has it. Its lines are:
+# STEP:BLOCK,... SERVICE KIND MODE OWNER SHA-256-OF-FIRST SHA-256-OF-OURS PART-OF-OTHERS PATH; "-" is none.
+paths_of_index() {
+    awk '
+        BEGIN { print "# STEP SERVICE SHA-256 PATH" }
+        !/^#/ && / \// {
+            path = substr($0, index($0, " /"))
+            sum = $8 == "-" ? $7 : "-"
+            gsub(/:[^,]*/, "", $1)
+            for (i = split($1, step, ","); i; i--) print step[i], $2, sum path
+        }' "$(existing "$state_dir/index")"
+}
+
 # steps_backwards: prints all steps, the last one first; at the end those that only the store has still. The network
 # comes before the names, which are to be right for the one that the node has then.
 steps_backwards() {
@@ -2688,29 +2670,89 @@ undoing_units() {
         function undo(verb) { if (!seen[$1, verb]++) print $1 ":" verb }' | tac
 }
 
-# is_blocked PATH: whether something keeps its original from coming back. With the requirements it says what, once.
-is_blocked() {
-    case $blocked in *"$line_break$1$line_break"*) return 0 ;; esac
-    if [ "$phase" = want ] || is_first "$1"; then return 1; fi
+# step_has STEP path|unit|kept: prints the paths that a rollback restores, what is in a folder before the folder; or
+# what it does to units; or what it keeps of both, for the cluster needs it. Units may still read restored files.
+step_has() {
+    path_is=path unit_is=unit reload_is=unit
+    # corosync's key without a cluster was left by a create or join that was broken off.
+    if is_member || [ -e /etc/corosync/authkey ]; then
+        if ! is_word "$1" "$member_undoes_units"; then unit_is=kept; fi
+        if ! is_word "$1" "$member_undoes_files"; then path_is=kept reload_is=nothing; fi
+    fi
+    if [ "$2" = "$path_is" ]; then sed -n "s/^$1 [^ ]* [^ ]* //p" "$state_dir/paths" | sort -r -u; fi
+    undoing_units "$1" | awk -v asked="$2" -v unit="$unit_is" -v reload="$reload_is" 'asked == (/:reload/ ? reload : unit)'
+}
+
+# for_each_line FUNCTION TEXT: calls it with each line, which may have blanks.
+for_each_line() {
+    IFS=$line_break
+    for each_line in $2; do
+        unset IFS
+        "$1" "$each_line"
+    done
+    unset IFS
+}
+
+# find_blocked_paths STEPS: names those of their paths whose originals cannot come back, and lists them in $blocked.
+find_blocked_paths() {
+    phase=need blocked=$line_break steps_kept=0
+    for step in $1; do for_each_line need_restorable "$(step_has "$step" path)"; done
+    subtest_end
+}
+
+# need_restorable PATH: nothing keeps its original from coming back.
+need_restorable() {
+    if is_blocked "$1" || is_first "$1"; then return 0; fi
     if is_accepted "$state_dir/first$1" "$1"; then
-        if need_replaceable "$1"; then return 1; fi
+        if need_replaceable "$1"; then return 0; fi
     else
         need_failed "the program that reads $1 rejects the new content; the file is left as it was" 'Fix the file first: the error is shown above.'
     fi
-    blocked=$blocked$line_break$1$line_break
+    blocked=$blocked$1$line_break
 }
 
-# leave PATH: says that others have changed it since, and how it differs from the original.
-leave() {
+# is_blocked PATH: tells whether a rollback has said that it stays as it is.
+is_blocked() {
+    case $blocked in *"$line_break$1$line_break"*) ;; *) return 1 ;; esac
+}
+
+# block_names: has /etc/hosts stay as it is, for the network does.
+block_names() {
+    blocked=$blocked/etc/hosts$line_break
+    point ok /etc/hosts 'SKIP kept: it belongs to the network, which stays'
+}
+
+# is_of_other_steps PATH STEP: tells whether others than this one have written it, too.
+is_of_other_steps() {
+    sed "/^$2 /d" "$state_dir/paths" | grep -q -e "$(at_end "$1")"
+}
+
+# guests_need STEP: tells whether guests of this node need its services, and says so.
+guests_need() {
+    guests=$(find /etc/pve/local/[ql]* /run/qemu-server -name '*.conf' -o -name '*.pid' 2>/dev/null)
+    if [ -z "$guests" ] || ! is_word "$1" 'services create join manager'; then return 1; fi
+    failed "the services keep running: guests are on this node: $guests" help 'Move or remove the guests of this node, then run rollback again.'
+}
+
+# tell_kept LINES: names the paths and units of a step that stay for the cluster, if there are any.
+tell_kept() {
+    if [ -z "$1" ]; then return 0; fi
+    steps_kept=$((steps_kept + 1))
+    point ok "$(printf '%s\n' "$1" | awk '{ sub(/:[a-z-]*$/, "") } !names[$0]++')" 'SKIP the cluster needs it'
+}
+
+# tell_left PATH: says that others have changed it since, and how it differs from the original.
+tell_left() {
     failed "$1 was changed by somebody else since; it is left as it is" diff "$(difference "$state_dir/first$1" "$(existing "$1")")" \
         help "The original file: $state_dir/first$1. If that is not there, there was none at first."
 }
 
-# finish_rollback KEPT: ends a rollback; so many steps stay as they are, for the cluster needs them.
+# finish_rollback: ends a rollback, and says what stays.
 finish_rollback() {
     out "1..$top"
-    if [ "$1" -gt 0 ]; then
-        remark "Kept for the cluster: $1. rollback never removes a node from cluster $cluster. To do that yourself: on another member, pvecm delnode $node; clean this node as the manual of Proxmox VE says; then run rollback here again."
+    if [ "$steps_kept" -gt 0 ]; then
+        look_member
+        remark "Kept for the cluster: $steps_kept. rollback never removes a node from cluster $cluster. To do that yourself: on another member, pvecm delnode $node; clean this node as the manual of Proxmox VE says; then run rollback here again."
         if [ "$member_nodes" = "$node" ]; then
             remark 'This node is alone in it: these commands dissolve it, and guests and /etc/pve stay.'
             out "$(printf '# %s\n' 'systemctl stop pve-cluster corosync' 'pmxcfs -l' 'rm /etc/pve/corosync.conf' \
@@ -2721,6 +2763,46 @@ finish_rollback() {
     if [ "$bad" -gt 0 ]; then end 1 "Not restored: $bad; see above. The original files are in $state_dir/first."; fi
     if [ "$top$only" = 0 ]; then end 0 'Nothing to restore: no script of this cluster has changed this node.'; fi
     end 0 "Done. Restored: $changes."
+}
+
+# --- What others have changed in a file since we wrote it
+
+# last_written PATH [edited]: prints the name of our copy of it. Scripts up to 0.2.0 kept none of a file with marks:
+# then the original serves. False where that has lines which the file has lost, for such a script may have removed them.
+last_written() {
+    if [ -e "$state_dir/written$1" ]; then
+        printf '%s\n' "$state_dir/written$1"
+    else
+        existing "$state_dir/first$1"
+        [ -n "$2" ] || ! grep -q -s -v -x -F -f "$1" "$state_dir/first$1"
+    fi
+}
+
+# their_text PATH LAST: prints the file without our blocks. In sshd's, pvecm has put "yes" into the first line about
+# root or added one, unless one said so already (PVE/Cluster/Setup.pm: setup_sshd_config): that is as in LAST again.
+their_text() {
+    without_blocks "$1" >/dev/null || return 1
+    undo_pvecm=''
+    if [ "$1" = "$sshd_config" ] && ! grep -q -x 'PermitRootLogin yes' "$2"; then
+        root_line=$(grep -m 1 -e '^#*PermitRootLogin' "$2")
+        undo_pvecm="/^PermitRootLogin yes\$/${root_line:+c }${root_line:-d}"
+    fi
+    without_blocks "$1" | sed -e "$undo_pvecm"
+}
+
+# merged_text THEIRS LAST FIRST: prints the first text with all that is new in theirs since our last one. Where both
+# have added lines all stay; where both have changed one it fails.
+merged_text() {
+    # Status 1 of diff3 is a conflict, which it marks.
+    { awk 1 "$3" | diff3 -m -L theirs -L last -L first "$1" "$2" - || [ "$?" = 1 ] || echo '>>>>>>> failed'; } | awk '
+        # Somebody has put back what was there first.
+        /^<<<<<<< last$/ { part = "ours"; next }
+        /^<<<<<<< theirs$/ { part = "theirs"; next }
+        part != "" && /^[|][|][|][|][|][|][|] last$/ { part = "last"; next }
+        part != "" && /^=======$/ { part = "first"; next }
+        part != "" && /^>>>>>>> first$/ { part = ""; next }
+        part == "last" || />>>>>>> failed$/ { exit 1 }
+        part != "ours" { print }'
 }
 
 # --- Requirements
@@ -2944,6 +3026,12 @@ want_unit() {
     esac
 }
 
+# wait_for_start UNIT: waits until systemd is done with it. Unless it runs then, "differs" is not to say "start: done".
+wait_for_start() {
+    wait_for "$1" "$limit_unit" find_verbs
+    if [ -n "$unit_verbs" ]; then differs_how=''; fi
+}
+
 # find_verbs: sets $unit_verbs to what systemctl has to do with $unit; false while systemd itself is at it.
 find_verbs() {
     look_at_unit "$unit"
@@ -3045,6 +3133,16 @@ awk_names='
         return text
     }
 
+    # is_within(ADDRESS, NETWORK): both are of IPv4, and the network with its length has the address.
+    function is_within(address, network,    one, other, i, size) {
+        if (split(address, one, ".") != 4 || split(network, other, /[.\/]/) != 5) return 0
+        for (i = 1; i <= 4; i++) {
+            for (size = 1; other[5] < 8 * i && size < 256; other[5]++) size *= 2
+            if (int(one[i] / size) != int(other[i] / size)) return 0
+        }
+        return 1
+    }
+
     # gives_way(OLD, NEW): whether a described address takes the place of this one: 3 if the node is known by it, 2 if
     # only the last number differs, 1 if another one may have to. An interface has one of each network of IPv6.
     function gives_way(old, new) {
@@ -3120,8 +3218,9 @@ awk_names='
     function find_heirs(    nic) {
         for (nic in has_address) if (heir_of(nic) != nic) heir[nic] = heir_of(nic)
     }
-    function print_moves(    nic) {
-        for (nic in heir) print nic ":" heir[nic]
+    function print_moves(    nic, old) {
+        if (mode == "moves") for (nic in heir) print nic ":" heir[nic]
+        if (mode == "addresses") for (old in became) print old "=" became[old]
     }
 
     # note_words(PART): has_word[PART, WORD] for each word of $0, and has_word[PART "-port", NAME] for each port that
@@ -3146,7 +3245,7 @@ awk_names='
             command ~ /[ \t\/](vconfig|ifenslave)[ \t]/ ||
             command ~ /[ \t\/]ifconfig[ \t].*[ \t](mtu|txqueuelen|-?promisc|hw)([ \t\r]|$)/ ||
             command ~ /\/sys\/class\/net\// || command ~ /^[ \t]*(mtu|hwaddress|slaves|[a-z]+-offload)/ ||
-            command ~ /^[ \t]*(bridge|bond|vlan|link|ethernet|hardware|offload|driver)[-_]/
+            command ~ /^[ \t]*(bridge|bond|vlan|link|ethernet|hardware|offload|driver|wpa)[-_]/
     }
 
     # moved(COMMANDS, OLD, NEW): as they are once NEW has the address of OLD.
@@ -3179,15 +3278,16 @@ what_runs() {
         done
     } 2>/dev/null | awk '
         /^-[46]$/ { family = $0; next }
-        { gsub(/[ \t\\]+/, " ") }
+        { gsub(/[ \t\\]+/, " "); sub(/ rto_min lock/, " rto_min") }
         family { if (is_made()) print_way(); next }
         $2 ~ /:$/ { print_link(); next }
         $4 !~ /^(127[.]|::1\/|fe80:)/ && !/ (temporary|mngtmpaddr|kernel_ra) / { print_address() }
 
         # is_made: somebody has made this rule or route. As of the kernel ifupdown2 adds a gateway, too.
         function is_made() {
-            if (/^(0|3276[67]): / || /\[/ || / table local( |$)/ || / proto (ra|redirect)( |$)/) return 0
-            if (/^(local|broadcast|multicast|anycast) /) return 0
+            if (/^(0|3276[67]): / || /\[/ || / proto (ra|redirect)( |$)/) return 0
+            # Of their own routes of IPv6 old kernels do not say so.
+            if (family == "-6" && /^(local|multicast|anycast) | table local( |$)/) return 0
             return /^default / || !/ proto kernel( |$)/
         }
         function print_way(    line, i) {
@@ -3315,8 +3415,8 @@ switch_network() {
     if [ "$call" != apply ] && [ -e "$switch" ]; then say_switch; fi
     # Guests keep their network where only how the files are written has changed.
     if [ -n "$network_lacks" ] || { is_word network "$network_differs" && [ -z "$guests" ]; }; then
-        [ "$call" = apply ] || network_files
-        [ "$call" = verify ] || differs 'running network' 'switch it; systemd restores the old one unless the new one passes its test' "$network_lacks" switch_over
+        if [ "$call" != apply ]; then network_files; fi
+        if [ "$call" != verify ]; then differs 'running network' 'switch it; systemd restores the old one unless the new one passes its test' "$network_lacks" switch_over; fi
     else
         network_files
     fi
@@ -3361,33 +3461,54 @@ need_switchable() {
     fi
 }
 
-# announce_switch ADMIN: says what people have to know before their network is switched.
-announce_switch() {
-    if [ -n "$1" ] && ! grep -q -x -F -e "$1" "$switch/must-answer"; then
-        announce "$1, from which you are logged in, does not answer to ping: the test of the new network is made without it."
-    fi
-    announce "The network is being switched: a login over it may hang for some seconds. systemd restores the old one after $confirm_within s unless the new one passes its test."
-    if [ "$confirm" = manual ]; then
-        announce "The new network is being brought up. Log in again over it, and within $confirm_within s run: sh $again confirm. Otherwise the old one is restored."
+# can_switch_back: tells whether the requirements of a switch are met in a rollback, and names those that are not.
+can_switch_back() {
+    phase=need network_lacks=all
+    need_switchable
+    phase=want
+    [ "$points_bad" = 0 ]
+}
+
+# waits_for_boot: tells whether this is an apply that would not cancel the switch which is prepared for the next boot.
+waits_for_boot() {
+    if [ "$call" != apply ]; then return 1; fi
+    ! comes_to bridge || grep -q -x -e "digest='$digest'" "$switch/script.sh"
+}
+
+# stage_described_files: has each file of the network that differs from the description get ready for the switch.
+stage_described_files() {
+    stage=yes
+    network_files
+    stage=''
+}
+
+# time_for_test: prints the seconds that a new network has. A boot takes its time before there is one; and HA's
+# watchdog resets a node that lacks the cluster for a minute (watchdog-mux.c of pve-ha-manager).
+time_for_test() {
+    if [ "$activate" = reboot ]; then
+        echo $((confirm_within + 60))
+    elif [ -e /run/watchdog-mux.active ] && [ "$confirm_within" -gt 30 ]; then
+        echo 30
+    else
+        echo "$confirm_within"
     fi
 }
 
-# say_switch: says how an earlier run's switch has ended, or is going.
-say_switch() {
-    why_not_kept
-    [ ! -e "$switch/is-for-reboot" ] || remark 'the new network starts at the next boot: reboot, then run apply again. For another one instead, build and apply a new script before the reboot'
-    [ ! -e "$switch/is-kept" ] || remark 'An earlier run switched the network: the new one passed its test and is kept.'
-    [ ! -e "$switch/is-restored" ] || remark "An earlier run tried to switch the network: the old one is restored. $why"
-    [ ! -e "$switch/is-trying" ] || remark "An earlier run is still switching the network: apply waits for the result and continues. To keep the new one: sh $again confirm"
+# what_is_lacking: prints what is to run after the switch and does not; or else the first who must answer and does not.
+what_is_lacking() {
+    # Not settings of the kernel, nor links that are to be down: udev and others may change those at any time.
+    grep -h -v -e '^sysctl' -e ' down$' "$switch/state" "$switch/carried" | missing settings | grep . && return 0
+    while read -r asked asked_on; do
+        if ! answers "$asked" "$asked_on"; then printf '%s\n' "an answer from $asked" && break; fi
+    done <"$switch/must-answer"
 }
 
-# why_not_kept: puts what was missing last into $why, as sentences.
-why_not_kept() {
-    why='No error was found: nobody confirmed it in time, or the test was interrupted.'
-    lacked=$(tr '\n' ';' <"$(existing "$switch/missing")")
-    [ -z "$lacked" ] || why="Last missing: ${lacked%;}."
-    lacked=$(tr '\n' ';' <"$(existing "$switch/not-back")")
-    [ -z "$lacked" ] || why="$why ""The old network came back without this; do it by hand: ${lacked%;}."
+# made_by_switch: prints those of our interfaces that are there now, and were not before it.
+made_by_switch() {
+    if [ ! -s "$switch/before" ]; then return 0; fi
+    for made in $network_interfaces; do
+        if [ -e "/sys/class/net/$made" ] && ! grep -q -F -e " set $made " "$switch/before"; then echo "$made"; fi
+    done
 }
 
 # who_answers ADMIN: prints all described gateways, and of the other nodes, the administrator and today's gateway
@@ -3420,18 +3541,74 @@ administrator() {
     done 2>/dev/null | head -n 1
 }
 
+# --- What is said of a switch of the network
+
+# announce_switch ADMIN SECONDS: says what people have to know before their network is switched.
+announce_switch() {
+    if [ "$2" -lt "$confirm_within" ]; then announce 'High availability is in use: its watchdog resets a node that is without the cluster for a minute. So the new network has 30 s to pass its test. For more, first run: systemctl stop pve-ha-lrm pve-ha-crm; afterwards start both.'; fi
+    if [ -n "$1" ] && ! grep -q -x -F -e "$1" "$switch/must-answer"; then
+        announce "$1, from which you are logged in, does not answer to ping: the test of the new network is made without it."
+    fi
+    announce "The network is being switched: a login over it may hang for some seconds. systemd restores the old one after $2 s unless the new one passes its test."
+    if [ "$confirm" = manual ]; then announce "The new network is being brought up. Log in again over it, and within $2 s run: sh $again confirm. Otherwise the old one is restored."; fi
+}
+
+# finish_before_boot SECONDS: ends a run whose later steps wait for the network of the next boot.
+finish_before_boot() {
+    if [ "$confirm" = manual ]; then announce "Log in within $1 s of that boot, and run: sh $again confirm. Otherwise the old network is restored."; fi
+    subtest_end
+    out "1..$top"
+    end 1 "The new network starts at the next boot; until then nothing changes. Reboot, then continue with the remaining steps: sh $again apply"
+}
+
+# tell_switch SECONDS: says how the switch has ended. Unless it is kept an apply stops, and a rollback gets false.
+tell_switch() {
+    if [ -e "$switch/is-for-now" ]; then
+        stop 'systemd does not start the unit that switches the network' 'The network was not changed. See: systemctl status; df -h /etc /run /var/lib' "$(cat "$switch/refusal")"
+    fi
+    while IFS= read -r log_line; do note "$log_line"; done <"$switch/log"
+    if [ ! -e "$switch/is-kept" ]; then
+        why=$(why_not_kept)
+        if [ "$call" = apply ]; then stop "the new network did not pass its test within $1 s; the old one is restored" "$why If an answer is missing: is the cable in the right port, the VLAN correct, the gateway up? To allow more time: --confirm-within SECONDS. To test it yourself from a new login: sh $again apply --confirm manual"; fi
+        failed "the original network did not pass its test within $1 s: the present one stays" help "$why"
+        return 1
+    fi
+    if [ "$call" = rollback ]; then return 0; fi
+    while read -r path; do
+        changed "$path" 'change'
+        detail diff "$(difference "$switch/old$path" "$(existing "$path")")"
+    done <"$switch/paths"
+}
+
+# say_switch: says how an earlier run's switch has ended, or is going.
+say_switch() {
+    why=$(why_not_kept)
+    if [ -e "$switch/is-for-reboot" ]; then remark 'the new network starts at the next boot: reboot, then run apply again. For another one instead, build and apply a new script before the reboot'; fi
+    if [ -e "$switch/is-kept" ]; then remark 'An earlier run switched the network: the new one passed its test and is kept.'; fi
+    if [ -e "$switch/is-restored" ]; then remark "An earlier run tried to switch the network: the old one is restored. $why"; fi
+    if [ -e "$switch/is-trying" ]; then remark "An earlier run is still switching the network: apply waits for the result and continues. To keep the new one: sh $again confirm"; fi
+}
+
+# why_not_kept: prints what was missing last, as sentences.
+why_not_kept() {
+    why='No error was found: nobody confirmed it in time, or the test was interrupted.'
+    lacked=$(tr '\n' ';' <"$(existing "$switch/missing")")
+    if [ -n "$lacked" ]; then why="Last missing: ${lacked%;}."; fi
+    lacked=$(tr '\n' ';' <"$(existing "$switch/not-back")")
+    if [ -n "$lacked" ]; then why="$why ""The old network came back without this; do it by hand: ${lacked%;}."; fi
+    printf '%s\n' "$why"
+}
+
 # --- What hangs on an interface that gives its address to another one, or becomes a port
 
 # need_nothing_lost: all of it goes along with the address, or is refused by its name.
 need_nothing_lost() {
-    [ -z "$overwrite" ] || return 0
+    if [ -n "$overwrite" ]; then return 0; fi
     need_own_purpose
     need_cable
     need_name_servers
-    for bridge in $network_bridges; do
-        # With the bridge goes what stands on it.
-        hanging=$(! is_made_anew "$bridge" || stands_on "$bridge")
-        [ -z "$hanging" ] || need_failed "$bridge is made anew, and takes away what stands on it" "$hanging -- End it first, and start it again afterwards; then run the script again. To switch all the same: sh $again apply --overwrite"
+    for bridge in $(find /sys/class/net/*/bridge -prune 2>/dev/null | cut -d / -f 5); do
+        if is_made_anew "$bridge"; then need_nothing_on "$bridge"; fi
     done
     # Pairs NIC:HEIR: who gives an address to whom, then who is to be whose port.
     for pair in $(
@@ -3440,22 +3617,33 @@ need_nothing_lost() {
             printf '%s\n' "$network_lacks" | sed -n 's/^ip link set \([^ ]*\) master /\1:/p'
         } | awk -F : '!seen[$1]++'
     ); do
-        nic=${pair%:*}
-        heir=${pair#*:}
-        strays=$(lines_naming "$nic" "$heir" | awk -v giver="$nic" -v taker="$heir" "$awk_names"'
-            { line[NR] = $0; is_there[$0] }
-            END { for (i = 1; i <= NR; i++) if (is_lost(line[i])) print line[i] }
-
-            # is_lost(LINE): it is about the address of the giver, and the same is not there for the taker.
-            function is_lost(line,    at, then) {
-                at = index(line, ": ")
-                if (is_of_link(substr(line, at + 1))) return 0
-                then = renamed(substr(line, 1, at), giver, taker) moved(substr(line, at + 1), giver, taker)
-                return then != line && !(then in is_there)
-            }')
-        [ -z "$strays" ] || need_failed "the address of $nic moves to $heir, but other parts of the system use $nic" \
-            "$strays -- These would stop working. Add the same for $heir beside each (before $heir exists, too), or remove $nic there, then run the script again. To ignore them: sh $again apply --overwrite"
+        need_unused_nic "${pair%:*}" "${pair#*:}"
     done
+    for pair in $(new_network addresses); do need_unused_address "${pair%=*}" "${pair#*=}"; done
+}
+
+# need_nothing_on BRIDGE: nothing stands on it that the network's files do not bring back.
+need_nothing_on() {
+    hanging=$(stands_on "$1" | while read -r _ _ name how; do
+        if ! network_text | grep -q -w -F -e "$name"; then printf '%s\n' "in use: $name $how"; fi
+    done)
+    [ -z "$hanging" ] || need_failed "$1 is made anew, and takes away what stands on it" "$hanging -- End it first, and start it again afterwards; then run the script again. To switch all the same: sh $again apply --overwrite"
+}
+
+# need_unused_nic NIC HEIR: nothing that stays behind needs the address on this interface.
+need_unused_nic() {
+    strays=$(left_behind "$1" "$2")
+    [ -z "$strays" ] || need_failed "the address of $1 moves to $2, but other parts of the system use $1" \
+        "$strays -- These would stop working. Add the same for $2 beside each (before $2 exists, too), or remove $1 there, then run the script again. To ignore them: sh $again apply --overwrite"
+    if [ -z "$strays" ]; then tell_unknown "$1" "$2"; fi
+}
+
+# need_unused_address OLD NEW: nothing needs an address that gives way. Rules of routing go with it.
+need_unused_address() {
+    strays=$({ left_behind "$1" "$2" && routes_cut_off "$1"; } | grep -v -e '^in force: from ')
+    [ -z "$strays" ] || need_failed "the address $1 gives way to $2, but other parts of the system need it" \
+        "$strays -- These would stop working. Change or remove each (a server can listen on all addresses), or keep the old address beside the new one (addresses), then run the script again. To ignore them: sh $again apply --overwrite"
+    if [ -z "$strays" ]; then tell_unknown "$1" "$2"; fi
 }
 
 # need_own_purpose: no network of another purpose is connected with the node's: not that of guests, on a bridge that
@@ -3514,7 +3702,60 @@ has_cable() {
     grep -q -s -x 1 "/sys/class/net/$1/carrier"
 }
 
-# lines_naming NIC HEIR: prints "WHERE: LINE" of what is in use or in force, and of what the next start of a service
+# --- Who uses an interface or an address that gives way to another one
+
+# left_behind OLD NEW: prints the lines that are about the old one, unless the same is there for the new one.
+left_behind() {
+    lines_naming "$1" "$2" | awk -v old="$1" -v new="$2" "$awk_names"'
+        {
+            line[NR] = $0
+            means[NR] = /^in force: / ? spelled_out(spelled_out($0, old, new), new, old) : $0
+            is_there[means[NR]]
+        }
+        END { for (i = 1; i <= NR; i++) if (is_lost(means[i])) print line[i] }
+
+        function is_lost(text,    at, then) {
+            at = index(text, ": ")
+            if (is_of_link(substr(text, at + 1))) return 0
+            then = renamed(substr(text, 1, at), old, new) moved(substr(text, at + 1), old, new)
+            return then != text && !(then in is_there)
+        }
+        # spelled_out(RULE, NAME, OTHER): with the name for each pattern that means it and not the other, as "eth+".
+        function spelled_out(rule, name, other,    start) {
+            for (start = name; start != "" && index(other, start) != 1; sub(/.$/, "", start))
+                gsub(" " start "[+*]", " " name, rule)
+            return rule
+        }'
+}
+
+# routes_cut_off OLD: prints the routes whose router only this address reaches, unless they are described anew.
+routes_cut_off() {
+    { printf '%s\n' "$network_state" | sed 's/^/described /' && what_runs; } | awk -v old="$1" "$awk_names"'
+        { is_described = sub(/^described /, "") }
+        $2 == "address" { if (!is_described && bare($4) == old) going = $4; else stays[$4] }
+        is_described { if ($3 == "route") is_anew[$5]; next }
+        $6 == "via" && is_within($7, going) && (!($5 in is_anew) || / table /) {
+            for (network in stays) if (is_within($7, network)) next
+            print "its router is out of reach: " $0
+        }'
+}
+
+# tell_unknown OLD NEW: names what may need the old one, though no script can know: files of other programs, and what
+# runs without a line in the network's files.
+tell_unknown() {
+    unknown=$(grep -r -l -s -I -E -e "^[^#;]*\<$1\>" --exclude-dir=pve --exclude-dir=net --exclude-dir=network \
+        --exclude-dir=udev --exclude-dir=.git --exclude=hosts --exclude=issue /etc |
+        xargs -r -d '\n' grep -L -w -F -e "$2" | paste -s -d ' ' -)
+    if [ -n "$unknown" ]; then note "also: ""$2 takes the place of $1. See whether these files need that, too: $unknown"; fi
+    unknown=$({ network_text | sed 's/^/files /' && what_runs; } | awk -v old="$1" "$awk_names"'
+        $1 == "files" { note_words("files"); next }
+        { place = $2 == "address" ? $4 : $5 == "default" ? $7 : $5 }
+        $2 == "link" || interface() != old || / (valid_lft|proto) / || $5 == "default" && !/ (metric|table) / { next }
+        !(("files", bare(place)) in has_word) { printf "%s", ($2 == "address" ? ", address " $4 : ", route " $5) }')
+    if [ -n "$unknown" ]; then note "also: ""no file of the network has this, which goes from $1 to $2 until the next boot; if something sets it at a boot, correct that: ${unknown#, }"; fi
+}
+
+# lines_naming OLD NEW: prints "WHERE: LINE" of what is in use or in force, and of what the next start of a service
 # or of the node reads.
 lines_naming() {
     commands=$(new_network whole everywhere | sed -n 's|^[[:blank:]]*\([a-z-]*up[[:blank:]]\)|/etc/network/interfaces: \1|p')
@@ -3536,17 +3777,18 @@ lines_naming() {
                     /etc/net/*-p* /etc/net/ifaces/*/if*-p*
             } | grep -o -E -e '/(root|opt|usr/local|etc/network)/[^] ;|&<>()"]+' | sort -u) \
             /etc/rc.local /etc/rc.d/rc.local /etc/cron* /var/spool/cron /etc/systemd/system /etc/sysctl.* \
-            /etc/network/if-*.d /etc/net/*-p* /etc/net/sysctl.conf /etc/iptables* /etc/nftables* /etc/sysconfig \
+            /etc/network/if-*.d /etc/network/routes /etc/net/*-p* /etc/net/sysctl.conf "$sshd_config" "$sshd_config.d" \
+            /etc/iptables* /etc/nftables* /etc/sysconfig \
             /etc/ufw /etc/ferm /etc/shorewall /etc/firewalld/zones "/etc/pve/nodes/$node/host.fw" /etc/default \
             /etc/dnsmasq.* /etc/kea /etc/ra* /etc/ndppd.conf /etc/keepalived /etc/ucarp /etc/frr /etc/quagga \
             /etc/bird* /etc/wireguard /etc/openvpn /etc/ipsec.* /etc/swanctl /etc/ppp/peers /etc/samba /etc/iscsi
     } | tr -d "\"'\r" | sed 's/:[[:blank:]]*/: /; s/ *$//' | grep -v -E -e '^[^:]*: ([#;]|//|Description=|GRUB_)' |
-        grep -w -F -e "$1" -e "$2"
+        awk -v old="$1" -v new="$2" 'index($0, old) || index($0, new) || /^in force: .*[+*]/'
 }
 
 # stands_on NIC [HEIR]: prints what no longer works on a port of a bridge: interfaces of certain kinds, and programs
 # that are bound to the NIC. Clients of DHCP are started anew with the network. VLANs do not work on a port of a bond,
-# nor on a bridge that gives its address to a NIC, and its port with it.
+# nor on a bridge that gives its address to a NIC, and its port with it. Of an address it prints who listens there.
 stands_on() {
     kinds='macvlan|macvtap|ipvlan|ipvtap'
     new_upper=$(printf '%s\n' "$network_state" | sed -n "s/^ip link set $1 master //p")
@@ -3566,7 +3808,7 @@ stands_on() {
             sub(/[@:].*/, "", $2)
             print "in use: " $2 " is a tunnel over " nic
         }
-        $5 ~ "%" nic ":" && $5 !~ /^\[?fe80:|:(68|546)$/ && !seen[$5]++ {
+        ($5 ~ "%" nic ":" || $2 == "LISTEN" && $5 ~ "^[[]?" nic "]?:") && $5 !~ /^\[?fe80:|:(68|546)$/ && !seen[$5]++ {
             program = match($0, /"[^"]*"/) ? substr($0, RSTART + 1, RLENGTH - 2) : "a program"
             print "in use: " program " is bound to " nic " (" $5 ")"
         }'
@@ -3600,16 +3842,19 @@ carried() {
         sed 's/^/described /' "$switch/state"
         grep -r -h -e '' "$switch/old" | sed 's/^/old /'
         grep -r -h -e '' "$switch/new" | sed 's/^/new /'
+        network_text | sed 's/^/files /'
         sed -n -e 's/^ip address/holders &/p' -e 's/^ip link add/holders &/p' -e 's/^ip link .* master/holders &/p' "$switch/before"
         sed 's/^/running /' "$switch/before"
-        [ "$call" != rollback ] || first_links | sed 's/^/first /'
+        if [ "$call" = rollback ]; then first_links | sed 's/^/first /'; fi
     } 2>/dev/null | awk -v ours=" $network_interfaces " "$awk_names"'
         { part = $1; sub(/^[a-z]+ /, "") }
-        part == "old" || part == "new" { note_words(part); next }
+        part ~ /^(old|new|files)$/ { note_words(part); next }
         {
             name = interface()
             is_ours = index(ours, " " name " ")
-            place = bare($2 == "address" || $2 == "link" ? $4 : $5)
+            is_way_out = $5 == "default" && !/ table /
+            place = bare($2 ~ /^(address|link)$/ || $5 == "lladdr" ? $4 : is_way_out ? $7 : $5)
+            comes_by_itself = / (valid_lft|expires) / || / proto / && !/ proto (boot|static|kernel)( |$)/
         }
         part == "described" { describe(); next }
         part == "holders" {
@@ -3619,16 +3864,18 @@ carried() {
             if ($5 == "master") is_port[$4]
             next
         }
-        part == "first" { if (is_ours) print; next }
+        part == "first" { if (is_ours && ($1 == "sysctl" || $2 == "link" || is_still_by_hand())) print; next }
+        { runs[place] }
         $1 == "sysctl" { if (is_setting_carried()) print; next }
         $2 == "link" { carry_link(); next }
         # A rollback takes our interfaces back to what they were at first.
-        is_ours && (!is_described || $5 == "default" && !/ table /) { next }
+        is_ours && !is_described { next }
+        # The first way out gives way to the described one. Those behind it have a metric, and stay.
+        is_ours && is_way_out && (!ways_out[$2]++ && ($2 in has_gateway) || !/ metric /) { next }
         $2 == "address" && (place in holder) { next }
         # Another router is described.
         $3 == "route" && place != "" && (place in is_way) && !/ table / { next }
-        is_gone(place) { next }
-        / (valid_lft|expires) / || / proto / && !/ proto (boot|static|kernel)( |$)/ { next }
+        is_gone(place) || comes_by_itself { next }
         # With the address goes its rule. A route goes on without it.
         match($0, / (src|from) [^ ]+/) && is_gone(bare(substr($0, RSTART + 5, RLENGTH - 5))) {
             if ($3 == "rule") next
@@ -3641,6 +3888,9 @@ carried() {
             sub(/^ /, "", place)
             return place != "" && (("old", place) in has_word) && !(("new", place) in has_word)
         }
+        function is_still_by_hand() {
+            return (place in runs) && !comes_by_itself && !(("files", place) in has_word || ("new", place) in has_word)
+        }
         function describe() {
             is_described = 1
             read_state()
@@ -3648,11 +3898,14 @@ carried() {
             if ($3 == "route" && $5 != "default") is_way[place]
             if ($2 == "address" && place ~ /:/) has_ipv6[name]
             # ifupdown2 cannot add it while another interface still has it (_add_delete_gateway in addons/address.py).
-            if ($5 == "default") print $0 ($2 == "-4" ? " onlink" : "")
+            if (is_way_out) print $0 ($2 == "-4" ? " onlink" : "")
+            if (is_way_out) has_gateway[$2]
         }
         # A port stays one, unless only the old files say so. An MTU that is not the usual one stays, and goes with the
         # address, too. What stands on an interface may have to follow a described one.
         function carry_link(    to) {
+            # What somebody has taken down stays so, though its files bring it up.
+            if ($5 == "down" && !is_ours && is_described && ("files", place) in has_word) print
             if ($5 == "master" && !is_ours)
                 if (!(("old-port", name) in has_word) || ("new-port", name) in has_word) print
             if ($5 != "mtu" || $6 == 1500 || name in is_stacked || name == "lo" || is_ours && !is_described) return
@@ -3680,7 +3933,7 @@ carried() {
 
 # first_links: prints how our interfaces were before our first switch, as far as no file says it.
 first_links() {
-    grep -s -e '^sysctl' "/run/pvegen/$cluster.ran"
+    grep -s -v -e '^ip link' "/run/pvegen/$cluster.ran"
     # Classic ifupdown leaves an MTU that its file no longer has.
     grep -s ' mtu ' "$state_dir/links" | while read -r named size; do
         grep -r -h -e '' "$switch/new" | awk -v name="$named" '
@@ -3962,6 +4215,23 @@ guests_stay() {
     grep -q -s -F -e 'tap|veth' /usr/share/ifupdown2/addons/bridge.py
 }
 
+# can_stay INTERFACE: tells whether an apply need not clear it. It must if it leaves a bridge or bond, or if
+# a described address takes the place of a lease, or joins one with a peer (process_addresses in addons/address.py).
+can_stay() {
+    if [ ! -s "$switch/state" ]; then return 1; fi
+    if grep -q -e "^ip address .* dev $1\$" "$switch/state"; then
+        if grep -q -E -e " (valid_lft|peer) .* dev $1\$" "$switch/before"; then return 1; fi
+    fi
+    [ ! -e "/sys/class/net/$1/master" ] || grep -q -e " $1 master " "$switch/state"
+}
+
+# interfaces_of_others: prints those that are there and have a stanza, but are not described.
+interfaces_of_others() {
+    for named in $(network_text | awk '$1 == "iface" { print $2 }' | sort -u); do
+        if [ -e "/sys/class/net/$named" ] && ! is_word "$named" "$network_interfaces"; then echo "$named"; fi
+    done
+}
+
 # want_interfaces <<END: the file has these stanzas. A line with "# if new" comes only with a new stanza, or with the
 # new option before it.
 want_interfaces() {
@@ -4022,7 +4292,7 @@ beside_leases() {
 
 # is_made_anew BRIDGE: classic ifupdown takes away each bridge that it takes down.
 is_made_anew() {
-    [ -n "${is_classic:-}" ] && [ -e "/sys/class/net/$1" ]
+    [ -n "${is_classic:-}" ] && goes_down "$1"
 }
 
 # what_boots: prints what the files bring up, as what_runs does: addresses and ports.
@@ -4059,9 +4329,9 @@ files_of() {
 
 # --- Only with ifupdown: /etc/network/interfaces as it is to be
 
-# new_network whole|moves [everywhere]: prints the new file, or which interface gives its address to which, as
-# "eth0:vmbr0". What else its stanza has, such as routes, goes with the address; what is of the link stays, in a
-# stanza at the end. "everywhere": as if all that the file takes in stood there.
+# new_network whole|moves|addresses [everywhere]: prints the new file; or which interface gives its address to which, as
+# "eth0:vmbr0"; or which address gives way to which, as OLD=NEW. Routes and the like go with the address; what is of the
+# link stays, in a stanza at the end. "everywhere": as if all that the file takes in stood there.
 new_network() {
     if [ -n "${2:-}" ]; then
         interfaces_now=$(network_text | awk 1 && printf x)
@@ -4099,7 +4369,7 @@ new_network() {
             add(stanza, $1 == "iface" ? "\niface " nic " inet manual" : $0)
         }
         END {
-            if (mode == "moves") { print_moves(); exit }
+            if (mode != "whole") { print_moves(); exit }
             if (unclear != "") { printf "unclear%s", unclear; exit }
             if (!is_up["lo"]) print "auto lo\niface lo inet loopback\n"
             for (to in mtu_of) if (!has_mtu[to]) add_mtu(to, mtu_of[to])

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import desk
 import pytest
-from test_hands import EXPANSION, PARSER, walk
+from test_hands import EXPANSION, PARSER, text, walk, words
 
 from pvegen.shell.halves import names
 from pvegen.shell.reach import functions
@@ -17,7 +17,7 @@ LONGEST = 120
 # Text for people, or for another program: one word of the shell, which cannot be broken; and a long value.
 TEXT = re.compile(r"'(?:[^']|'\\'')*'|\"(?:[^\"\\]|\\.)*\"")
 # Lines of the scripts of examples, and what they may become.
-SIZES = {"office/pve1": 4130, "mypve/pve1": 4135, "company/pve1": 5190}
+SIZES = {"office/pve1": 4400, "mypve/pve1": 4420, "company/pve1": 5460}
 # Where one statement follows another.
 BODIES = {
     "case_item", "command_substitution", "compound_statement", "do_group", "elif_clause", "else_clause", "if_statement", "program", "subshell",
@@ -26,6 +26,13 @@ STATEMENTS = {
     "case_statement", "command", "compound_statement", "declaration_command", "for_statement", "if_statement", "list", "negated_command",
     "pipeline", "redirected_statement", "subshell", "test_command", "variable_assignment", "while_statement",
 }  # fmt: skip
+# What ends a function or a run, where a test has failed.
+ERRORS = {"cannot_write", "end_call", "refuse", "return", "stop"}
+CONDITIONS = {"if_statement", "elif_clause", "while_statement"}
+# What is said to people.
+MESSAGE = r'(?:refuse|stop|say|announce) ".*'
+# What somebody has to read before running a script as root.
+CHARACTERS_OF_HANDS = 41_459
 
 
 def too_long(line: str) -> bool:
@@ -74,6 +81,50 @@ def test_hands_get_what_they_work_on() -> None:
     assert len(found) <= 8, found
 
 
+@pytest.mark.parametrize("script", ["office/pve1", "mypve/pve1"])
+def test_the_comment_above_the_hands_lists_all_that_they_share(script: str) -> None:
+    (_, top), *parts = functions(hands_of(script).partition("\n\n")[2])
+    listed = re.compile("|".join(re.findall(r"[a-z_]+(?:[.]{3})?", top)).replace("...", r"\w+"))
+    unlisted = {}
+    for name, function in parts:
+        sets, reads, _ = names(re.sub(r"(?m)^\s*#.*|" + MESSAGE, "", function))
+        unlisted |= {variable: name for variable in reads - sets if not listed.fullmatch(variable)}
+    assert unlisted == {}
+
+
+def decisions_by_or(shell: str) -> list[str]:
+    """The lists in which "||" follows a test, and leads to something else than an error."""
+    found = []
+    for node in walk(PARSER.parse(EXPANSION.sub("$x", shell).encode()).root_node):
+        if node.type != "list" or text(node.children[-2]) != "||" or not re.match(r"(\{ )?[!\[] ", text(node)):
+            continue
+        last = next((one for one in walk(node.children[-1]) if one.type == "command"), None)
+        if node.parent.type not in CONDITIONS and last is not None and words(last)[0] not in ERRORS:
+            found.append(text(node))
+    return found
+
+
+@pytest.mark.parametrize(
+    ("shell", "count"),
+    [("[ -e x ] || rm y", 1), ("! a || b || rm y", 2), ("[ -e x ] || stop no", 0), ("if [ -e x ] || y; then z; fi", 0)],
+)
+def test_a_decision_by_or_is_seen(shell: str, count: int) -> None:
+    assert len(decisions_by_or(shell)) == count
+
+
+@pytest.mark.parametrize("manager", ["etcnet", "ifupdown2"])
+def test_hands_decide_by_if(manager: str) -> None:
+    runtime = desk.renderer().runtime(manager)
+    pieces = [*runtime.pieces, *(piece for chapter in runtime.chapters for piece in chapter.pieces)]
+    hands = [function for piece in pieces if "hands" in piece.name for _, function in functions(piece.text)]
+    assert [found for function in hands for found in decisions_by_or(function)] == []
+
+
 @pytest.mark.parametrize("script", SIZES)
 def test_scripts_do_not_grow_without_need(script: str) -> None:
     assert (desk.DIST / f"{script}.sh").read_text("utf-8").count("\n") <= SIZES[script]
+
+
+@pytest.mark.parametrize("script", SIZES)
+def test_hands_stay_short(script: str) -> None:
+    assert len(hands_of(script)) <= CHARACTERS_OF_HANDS

@@ -11,8 +11,10 @@ from pathlib import Path
 
 from .state import State
 
-OWN_ADDRESSES = ("10.0.0.251", "10.0.0.250")
-"""The node's own, and the one that an addition gives it in its place."""
+OWN_ADDRESSES = ("10.0.0.251", "10.0.0.250", "10.1.0.251")
+"""The node's own, and those that additions give it in its place."""
+BY_ADDRESS = ("firewall rule", "program bound to an address")
+"""Rules whose things work only as long as the node has the addresses that they name."""
 SETTINGS = ("sysctl", "MTU", "MAC address", "way of the link", "bridge option", "stands on another")
 """Rules that ask nothing more of an interface that is gone: that is said once."""
 
@@ -70,6 +72,13 @@ def lost(was: State, now: State, *, restored: bool = False) -> list[Violation]:
             found += [Violation(name, text) for text in _missing(name, rule, was, now, old, new)]
             found += [Violation(name, text) for text in _added(name, was, now, new, links, restored=restored)]
     return found
+
+
+def orphans(was: State, now: State) -> list[str]:
+    """What still names an address that the node has given up."""
+    had, has = ({what.partition("/")[0] for _, what in one["address"]} for one in (was, now))
+    things = [" ".join(where) for rule in BY_ADDRESS for where in now[rule]]
+    return [thing for thing in things if (had - has) & set(re.findall(r"[\d.]+", thing))]
 
 
 def _unused(state: State, bridge: str) -> bool:

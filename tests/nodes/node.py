@@ -50,6 +50,11 @@ class Node:
         return any(form.whole for form in self.words.forms) or (addition is not None and addition.whole)
 
     @property
+    def reboots(self) -> bool:
+        """Whether it does between `apply` and `rollback`."""
+        return all(form.reboots for form in self.words.forms)
+
+    @property
     def nics(self) -> dict[str, list[str]]:
         """As a sandbox takes them; their addresses stand in the node's own files."""
         added = additions()[self.words.way].nics if self.imported else ()

@@ -62,7 +62,9 @@ class Form:
     programs: what the node needs of .debian; kernel: what it needs of the kernel, a word of kernel.py;
     systems: the only ones that have it; unless, with_: parts that it cannot be beside, or be without;
     whole: whether the whole script has to run, and not its network alone;
-    changes: an expression for what any description of the node changes of the part.
+    changes: an expression for what any description of the node changes of the part;
+    told: what no script can take along or tell from what is harmless: it may be lost if the script has named it;
+    reboots: whether the node does between `apply` and `rollback`.
     """
 
     part: str
@@ -84,6 +86,8 @@ class Form:
     with_: str = ""
     whole: bool = False
     changes: str = ""
+    told: str = ""
+    reboots: bool = True
 
     def __str__(self) -> str:
         return f"{self.part}.{self.name}"

@@ -58,9 +58,13 @@ def _addresses(parts: Parts) -> Iterator[tuple[tuple[str, str], str]]:
 def _routes(parts: Parts) -> Iterator[tuple[tuple[str, str], str]]:
     """But for those that the kernel makes of addresses."""
     for one in _read(parts, "route show table all") + _read(parts, "-6 route show table all"):
-        if one.get("table") != "local" and (one.get("protocol") != "kernel" or "gateway" in one):
-            what = f"{one['dst']} table {one.get('table', 'main')} metric {one.get('metric', 0)}"
-            yield (one.get("dev", "-"), what), f"via {one.get('gateway', '-')} src {one.get('prefsrc', '-')}"
+        if one.get("protocol") == "kernel" and "gateway" not in one:
+            continue
+        what = f"{one['dst']} table {one.get('table', 'main')} metric {one.get('metric', 0)}"
+        for hop in one.get("nexthops", [one]):
+            which = f" hop {hop['gateway']}" if hop is not one else ""
+            way = f"via {hop.get('gateway', '-')} src {one.get('prefsrc', '-')} {one.get('metrics', '')}"
+            yield (hop.get("dev", "-"), what + which), way.strip()
 
 
 def _rules(parts: Parts) -> Iterator[tuple[tuple[str, str], str]]:
@@ -145,18 +149,27 @@ def _queues(parts: Parts) -> Iterator[tuple[tuple[str, str], str]]:
 
 
 def _firewall(parts: Parts) -> Iterator[tuple[tuple[str, str], str]]:
-    chain = ""
+    """A rule for a pattern, such as "eth*", is one for each interface that it means."""
+    chain, links = "", [link["ifname"] for link in _links(parts)]
     for line in parts["firewall"].splitlines():
         if line.endswith("{"):
             chain = " ".join(line.split())
         elif line.strip(" \t}"):
-            yield ("-", f"{chain} {re.sub(r'counter packets [0-9]+ bytes [0-9]+', 'counter', line.strip())}"), "there"
+            rule = f"{chain} {re.sub(r'counter packets [0-9]+ bytes [0-9]+', 'counter', line.strip())}"
+            pattern = re.search(r'"(\w+)[*]"', rule)
+            meant = [rule.replace(pattern[0], name) for name in links if name.startswith(pattern[1])] if pattern else [rule]
+            yield from ((("-", one), "there") for one in meant)
 
 
 def _bound(parts: Parts) -> Iterator[tuple[tuple[str, str], str]]:
     for address, name, port in re.findall(r"(\S+)%([\w.]+?):(\d+)\s", parts["sockets"]):
         if not address.lstrip("[").startswith("fe80"):
             yield (name, f"port {port}"), "bound"
+
+
+def _listening(parts: Parts) -> Iterator[tuple[tuple[str, str], str]]:
+    for address, port in re.findall(r"(?m)^tcp +LISTEN +\d+ +\d+ +(10[.][\d.]+):(\d+)\s", parts["sockets"]):
+        yield ("-", f"{address} port {port}"), "listens"
 
 
 def _set_up(parts: Parts) -> Iterator[tuple[tuple[str, str], str]]:
@@ -225,6 +238,7 @@ FINDERS: dict[str, Finder] = {
     "traffic control": _queues,
     "firewall rule": _firewall,
     "program bound to an interface": _bound,
+    "program bound to an address": _listening,
     "program set up for an interface": _set_up,
     "line of a file": _lines,
     "remark below its interface": _remarks,

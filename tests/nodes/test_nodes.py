@@ -12,7 +12,9 @@ from .parts import parts
 from .trial import trial
 from .words import words_of
 
-NODES = Path(__file__).with_name("each-submission.txt").read_text("utf-8").splitlines()
+LINES = Path(__file__).with_name("each-submission.txt").read_text("utf-8").splitlines()
+NODES = {words: named.split(", ") if named else [] for words, _, named in (line.partition(" | ") for line in LINES)}
+"""{a node's words: what its refusal names}. One that names nothing is set up: who refuses all loses nothing."""
 
 
 @pytest.mark.sandbox
@@ -21,6 +23,8 @@ NODES = Path(__file__).with_name("each-submission.txt").read_text("utf-8").split
 def test_nothing_is_lost(text: str) -> None:
     told = trial(words_of(text))
     assert told.violations == [], f"{told.end}\n{command(told.words)}"
+    assert told.end.startswith("refused: " if NODES[text] else "went through"), told.end
+    assert [named for named in NODES[text] if named not in told.end] == [], told.end
 
 
 def test_each_part_is_tried() -> None:

@@ -18,7 +18,8 @@ pytestmark = [pytest.mark.sandbox, pytest.mark.ci]
 
 WITH_ALL = (
     "pve-9 storage-nic.jumbo guest-bridge.with-address route.with-its-end rule.of-arrival neighbour.permanent queue.longer "
-    "sysctl.by-proc firewall.nft-of-guests macvlan.by-hand program.bound-to-the-nic program-of-the-nic.pppoe"
+    "sysctl.by-proc firewall.nft-of-guests macvlan.by-hand program.bound-to-the-nic program-of-the-nic.pppoe "
+    "server.listens-on-the-address"
 )
 """A node that has something for each rule; what some of them need beside it is in MORE."""
 MORE = "tc qdisc replace dev eth0 root tbf rate 100mbit burst 32k latency 50ms"

@@ -12,7 +12,7 @@ from scripts import support
 
 from . import described
 from .cables import Apart, Leasing
-from .compare import OWN_ADDRESSES, home, lost
+from .compare import OWN_ADDRESSES, home, lost, orphans
 from .node import Node
 from .state import State, state
 from .told import Told, said
@@ -23,7 +23,7 @@ NOTHING_TO_DO = "Nothing to do|There is nothing for apply to change"
 """The latter where a password is left to people."""
 IN_TIME = ("--confirm-within", str(50 * LONGEST))
 """An emulated machine on a busy host takes minutes to switch."""
-GATEWAYS = ("10.0.0.1/24", "fd00:5::1/64")
+GATEWAYS = ("10.0.0.1/24", "10.1.0.1/24", "fd00:5::1/64")
 KEPT = "Kept for the cluster"
 """What a rollback says on a member, whose network the others need as it is."""
 BY_ITS_START = r"/etc/corosync/corosync\.conf|#PermitRootLogin"
@@ -82,8 +82,10 @@ class _Trial:
             self.told.add("apply goes through or refuses", f"{status}: {said(text)}")
         else:
             self.told.end = "went through"
-            self.applied(booted, before, changes)
-        self.taken_back(before if status else booted, changes)
+            remarks = "".join(re.findall(r"# also: .*", text))
+            named = [re.escape(form.told) for form in self.node.words.forms if form.told and form.told in remarks]
+            self.applied(booted, before, "|".join([changes, *named]))
+        self.taken_back(booted if self.node.reboots and not status else before, changes)
 
     def call(self, *words: str) -> tuple[int, str]:
         """Runs the script; gives its exit status and what it says."""
@@ -126,6 +128,8 @@ class _Trial:
 
     def applied(self, booted: State, before: State, changes: str) -> None:
         self.compare(before, changes)
+        for orphan in orphans(before, state(self.box)):
+            self.told.add("nothing waits for an address that is gone", orphan)
         if self.box.run("ping -c 1 -W 2 10.0.0.1").status:
             self.told.add("the gateway is reached", "no answer after apply")
         way_out = self.box.run("ip route get 10.0.0.1").stdout
@@ -134,8 +138,9 @@ class _Trial:
         if self.box.run("ip -4 -o address show | grep -v ' valid_lft forever' && ! pgrep dhc").status == 0:
             self.told.add("an address that ends has a client that renews it", "it is gone when the lease ends")
         self.nothing_to_do("a second apply has nothing to do")
-        self.box.reboot()
-        self.compare(booted, changes, "after a reboot: ")
+        if self.node.reboots:
+            self.box.reboot()
+            self.compare(booted, changes, "after a reboot: ")
 
     def taken_back(self, was: State, changes: str) -> None:
         status, text = self.call("rollback", *IN_TIME)

@@ -462,6 +462,22 @@ def test_an_interrupt_brings_the_old_network_back() -> None:
 
 
 @pytest.mark.ci
+def test_a_bridge_that_was_half_made_goes_with_the_new_network() -> None:
+    """The start of etcnet is cut short between making the bridge and bringing it up; its stop knows nothing of that."""
+    with node("etcnet") as nodes:
+        box = nodes["pve1"]
+        before = network(box)
+        brctl = box.run("command -v brctl").check().stdout.strip()
+        box.run(f"mv {brctl} {brctl}.real").check()
+        box.put(brctl, f'#!/bin/sh\n[ "$1" != addif ] || {{ >/run/hung; sleep 1000; }}\nexec {brctl}.real "$@"\n', 0o755)
+        with under_way(nodes, "--confirm-within", "600") as done:
+            wait(box, "[ -e /run/hung ]", 30)
+            box.run("pkill -INT -f '^/bin/sh /root/pve1.sh apply'")
+        assert done[0].status == 130
+        assert network(box) == before
+
+
+@pytest.mark.ci
 def test_killed_while_a_new_file_is_copied() -> None:
     """Neither the copy nor the interface's new folder stays."""
     with node("etcnet") as nodes:

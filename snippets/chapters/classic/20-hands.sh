@@ -1,8 +1,9 @@
-# change_by_classic old|new: it takes down by the old file what is up, and brings up by the new one.
+# change_by_classic old|new: takes down all that is up, puts these files in their places, and brings up what they say.
 change_by_classic() {
-    [ -e "$switch/up" ] || ifquery --state | sed '/^lo=/d; s/=.*//' >"$switch/up"
+    # The list of what was up before the switch serves on the way back, too.
+    if [ ! -e "$switch/up" ]; then ifquery --state | sed '/^lo=/d; s/=.*//' >"$switch/up"; fi
     # shellcheck disable=SC2046 # they are words
-    apart ifdown $(ifquery --state | sed '/^lo=/d; s/=.*//' | tac)
+    in_own_unit ifdown $(ifquery --state | sed '/^lo=/d; s/=.*//' | tac)
     clear_interfaces
     # ifup and the scripts for bridges leave what they have set for IPv6.
     for interface in $network_interfaces; do
@@ -10,16 +11,17 @@ change_by_classic() {
             cat "/proc/sys/net/ipv6/conf/default/$setting" >"/proc/sys/net/ipv6/conf/$interface/$setting"
         done
     done 2>/dev/null
-    # ifup stops at a command that fails, as one does that adds a rule of routing which is still there.
+    # Rules of routing that the file adds are deleted: adding one again would fail, and ifup would stop at that.
     network_text | sed -n -E 's/^[[:blank:]]*[a-z-]*up[[:blank:]]+([^ ]*ip (-[46] )?rule) add ([^;&|]*).*/\1 del \3/p' |
         while read -r line; do
             # shellcheck disable=SC2086 # it is made of words
-            (set -x && $line)
+            logged $line
         done
     put_network "$1"
-    apart ifup -a
-    # What somebody has brought up. In a rollback, which has no state, that was we.
+    in_own_unit ifup -a
+    # What was up without an "auto" line comes up again; but a rollback, which has no "state", leaves ours down.
     while read -r named; do
-        { [ ! -s "$switch/state" ] && is_word "$named" "$network_interfaces"; } || apart ifup "$named" </dev/null
+        if [ ! -s "$switch/state" ] && is_word "$named" "$network_interfaces"; then continue; fi
+        in_own_unit ifup "$named" </dev/null
     done <"$switch/up"
 }

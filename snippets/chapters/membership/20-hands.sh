@@ -9,24 +9,27 @@ run_pvecm() {
 # copy_cluster: keeps /etc/pve, with corosync's key and configuration, as copies/DATE: the last five that differ.
 copy_cluster() {
     copies=$state_dir/copies
-    copy=$copies/$(date -u +%Y-%m-%dT%H%M%SZ)
-    last_copy=$(copies_by_age "$copy" | head -n 1)
+    new_copy=$copies/$(date -u +%Y-%m-%dT%H%M%SZ)
+    last_copy=$(copies_by_age "$new_copy" | head -n 1)
     umask 077
-    rm -rf "$copies/.new" || cannot_write "$copies"
-    mkdir -p "$copies/.new" || cannot_write "$copies"
+    { rm -rf "$copies/.new" && mkdir -p "$copies/.new"; } || cannot_write "$copies"
     run sqlite3 copy_database /var/lib/pve-cluster/config.db "$copies/.new/config.db" ||
         stop {{ m("cluster.no_copy") }} {{ m("cluster.no_copy_do", copies=v("$copies")) }}
     if is_member; then cp /etc/corosync/authkey /etc/corosync/corosync.conf "$copies/.new" || cannot_write "$copies"; fi
     flush_all
-    { rm -rf "$copy" && mv "$copies/.new" "$copy"; } || cannot_write "$copies"
+    { rm -rf "$new_copy" && mv "$copies/.new" "$new_copy"; } || cannot_write "$copies"
     umask 022
-    if [ "$copy" != "$last_copy" ] && diff -r -q "$copy" "$last_copy" >/dev/null 2>&1; then rm -r "$last_copy"; fi
-    copies_by_age "$copy" | tail -n +6 | xargs -r rm -r
+    # The new copy takes the place of the last one if they are alike; within one second they have the same name.
+    if [ "$new_copy" != "$last_copy" ] && diff -r -q "$new_copy" "$last_copy" >/dev/null 2>&1; then
+        rm -r "$last_copy"
+    fi
+    copies_by_age "$new_copy" | tail -n +6 | xargs -r rm -r
 }
 
 # copy_database PATH COPY: copies the database of pmxcfs, with its log, as it is at one moment. Never open the one in
 # use with SQLite: pmxcfs holds no locks (main in pmxcfs.c), so SQLite would remove the log and later changes.
 copy_database() {
+    # The copy is good if neither file has changed meanwhile.
     for _ in 1 2 3 4 5 6 7 8 9 10; do
         cp "$1" "$2" || return 1
         cp "$(existing "$1-wal")" "$2-wal" || return 1
@@ -41,5 +44,6 @@ copy_database() {
 
 # copies_by_age NEW: prints all copies, the last one first. Those dated later than NEW had a wrong clock: they are old.
 copies_by_age() {
+    # They are sorted by a 0 before the name of these, and a 1 before all others.
     find "${1%/*}" -maxdepth 1 -name '2*' 2>/dev/null | awk -v new="$1" '{ print ($0 <= new) $0 }' | sort -r | cut -c 2-
 }

@@ -5,7 +5,8 @@
 # sshd_says USER ADDRESS [OPTION VALUE]: prints what is in force for a login from there. It is given all that a
 # connection has: if a Match block asks for anything else, it prints nothing (match_cfg_line of OpenSSH 7.9).
 sshd_says() {
-    /usr/sbin/sshd -T -C "user=$1,host=$2,addr=$2,laddr=0.0.0.0,lport=22" ${3:+"$3" "$4"} 2>/dev/null
+    reached_at=$(ip route get "$2" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
+    /usr/sbin/sshd -T -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" ${3:+"$3" "$4"} 2>/dev/null
 }
 
 # root_login: prints sshd's PermitRootLogin for all whom no Match singles out, in the spelling of this system.
@@ -60,17 +61,37 @@ Match User root Address $root_from
 # what_keeps_root_out pubkey|password [OPTION VALUE]: prints the settings that shut out root of the other nodes, if sshd
 # is started with this option. Passwords are needed only by pvecm, which knows only port 22.
 what_keeps_root_out() {
+    root_groups=" $(id -Gn root) "
     for other in $other_nodes; do
-        sshd_says root "${other#*=}" ${2:+"$2" "$3"}
-    done | sort -u | awk -v by="$1" -v groups=" $(id -Gn root) " '
-        $0 == by "authentication no" || /^deny(users|groups) (root|[*])$/ { print }
-        /^permitrootlogin / && $2 != "yes" && (by == "password" || $2 !~ /-password$/) { print }
-        /^authenticationmethods / && $0 !~ (" (any|" (by == "password" ? by : "publickey") ")( |$)") { print }
-        /^authorizedkeysfile / && by == "pubkey" && !/[.]ssh\/authorized_keys( |$)|\/etc\/pve\// { print }
-        /^allow(users|groups) / || by == "password" && /^listenaddress / { names[$1] = names[$1] " " $2 }
-        $1 == "allowgroups" && index(groups, " " $2 " ") { names[$1] = names[$1] " root" }
-        $1 == "denygroups" && $2 != "root" && index(groups, " " $2 " ") { print }
-        END {
-            for (list in names) if (names[list] !~ / (root|[rot]*[*?][rot*?]*)( |@|$)|:22( |$)/) print list names[list]
-        }' | paste -s -d ';' -
+        sshd_says root "${other#*=}" ${2:+"$2" "$3"} |
+            awk -v by="$1" -v from="${other#*=}" -v groups="$root_groups" "$awk_names"'
+            $0 == by "authentication no" { print }
+            /^permitrootlogin / && $2 != "yes" && (by == "password" || $2 !~ /-password$/) { print }
+            /^authenticationmethods / && $0 !~ (" (any|" (by == "password" ? by : "publickey") ")( |$)") { print }
+            /^authorizedkeysfile / && by == "pubkey" && !/[.]ssh\/authorized_keys( |$)|\/etc\/pve\// { print }
+            /^allow(users|groups) / || by == "password" && /^listenaddress / { names[$1] = names[$1] " " $2 }
+            /^(allow|deny)(users|groups) / && means_root($2) { if (/^deny/) print; else lets_in[$1] }
+            /^listenaddress .*:22$/ { lets_in[$1] }
+            END { for (list in names) if (!(list in lets_in)) print list names[list] }
+
+            # means_root(USER[@HOST,...]): a name in the place of an address is given the benefit of the doubt
+            # (match_user in match.c of OpenSSH).
+            function means_root(entry,    part, host, i, is_meant) {
+                split(entry, part, "@")
+                if ($1 ~ /groups$/ ? groups !~ " " pattern(entry) " " : "root" !~ "^" pattern(part[1]) "$") return 0
+                for (i = split(part[2], host, ","); i > 0; i--) {
+                    is_excepted = sub(/^!/, "", host[i])
+                    is_it = is_within(from, host[i]) || from ~ "^" pattern(host[i]) "$"
+                    if (is_it && is_excepted) return 0
+                    if (is_it || /^allow/ && host[i] ~ /[a-zA-Z:]/ && !is_excepted) is_meant = 1
+                }
+                return part[2] == "" || is_meant
+            }
+            function pattern(text) {
+                gsub(/[^A-Za-z0-9_*?-]/, "[.]", text)
+                gsub(/[?]/, "[^ ]", text)
+                gsub(/[*]/, "[^ ]*", text)
+                return text
+            }'
+    done | sort -u | paste -s -d ';' -
 }

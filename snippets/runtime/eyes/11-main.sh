@@ -43,7 +43,7 @@ END
     if [ -n "$password_fd" ]; then read_password; fi
     if [ "$call" = apply ] || [ "$call" = rollback ]; then
         take_lock
-        settle_last_switch
+        end_earlier_switch
     fi
     if [ "$call" = rollback ]; then roll_back; fi
     subtest requirements
@@ -56,7 +56,7 @@ END
         if [ -z "$text$quiet" ]; then out "$(printf '%s' "$tap" | people | grep '^#  ')" lines; fi
         refuse {{ m("need.failed", count=v("$bad")) }}
     fi
-    if [ "$call" = apply ]; then arm; fi
+    if [ "$call" = apply ]; then begin_changes; fi
     phase=want
     each_step
     subtest_end

@@ -60,7 +60,7 @@ interrupted() {
     trap '' HUP INT TERM
     tidy
     # This may take a while, and whoever has pressed ^C is to know.
-    if [ "$undo" = switch_undo ] && [ -e "$switch/is-trying" ]; then announce {{ m("text.coming_back") }}; fi
+    if [ "$undo" = end_switch ] && [ -e "$switch/is-trying" ]; then announce {{ m("text.coming_back") }}; fi
     break_off "$1" {{ m("end.interrupted", step=v("$step")) }}
 }
 

@@ -37,6 +37,19 @@ within() {
     done
 }
 
+# tell_command FILE COMMAND...: logs it as people would type it, without the function that hands it text or a secret.
+# On a terminal it is shown, too, if it takes long; the file is there as long as it runs.
+tell_command() {
+    told_file=$1
+    shift
+    told_typed=$(as_typed "$@" | sed -E 's/^(in_utf8|with_[a-z_]+|show_token) //')
+    if [ "$1" = in_utf8 ]; then told_typed=$(in_letters "$told_typed"); fi
+    # What has a time limit may take long.
+    case $told_typed in 'timeout '*) announce "$told_typed" && return 0 ;; esac
+    note "+ $told_typed"
+    if [ -t 1 ]; then tell_if_slow "$told_typed" "$told_file" 9>&- & fi
+}
+
 # tell_if_slow COMMAND FILE: says that it still runs if the file, which goes with its end, is there after two seconds.
 tell_if_slow() {
     sleep 2
@@ -45,8 +58,9 @@ tell_if_slow() {
     announce "$1"
 }
 
-# lock_holder: says which process has the lock, to end a sentence.
+# lock_holder: says which process has the lock, to end a sentence. It runs in a subshell.
 lock_holder() {
+    exec 9>&- # or it would find itself
     lock_pid=$(find /proc/[0-9]*/fd -lname /run/pvegen/lock 2>/dev/null | cut -d / -f 3 |
         sort -n | grep -v -x -m 1 -e $$)
     if [ -z "$lock_pid" ]; then return 0; fi

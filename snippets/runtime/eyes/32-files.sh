@@ -86,6 +86,11 @@ at_end() {
     printf '%s\n' " $1" | sed 's/[.*\[]/\\&/g; s/$/$/'
 }
 
+# is_listed PATH: what is there is the original, or has a digest that the store lists for it.
+is_listed() {
+    is_first "$1" || grep -q -e " $(sum_of "$1")$(at_end "$1")" "$state_dir/paths"
+}
+
 # is_ours PATH: what is there is the original or something that we wrote, and nobody has touched it since.
 is_ours() {
     # Scripts up to 0.2.0 had an index.

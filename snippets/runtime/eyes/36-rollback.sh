@@ -1,5 +1,27 @@
 # --- What a rollback has to undo, and what it leaves
 
+# On a member of a cluster only this is undone: files of the first list's steps, units of the second's.
+member_undoes_files={{ steps | selectattr("member_undoes") | map(attribute="name") | join(" ") | string }}
+member_undoes_units={{ steps | selectattr("member_undoes", "eq", ("files", "units")) | map(attribute="name") | join(" ") | string }}
+
+# has_list paths|index: tells whether the store has that list, which begins with a heading.
+has_list() {
+    grep -q -s '^#' "$state_dir/$1"
+}
+
+# paths_of_index: prints the list of scripts up to 0.2.0, if there is one, as "paths" has it. Its lines are:
+# STEP:BLOCK,... SERVICE KIND MODE OWNER SHA-256-OF-FIRST SHA-256-OF-OURS PART-OF-OTHERS PATH; "-" is none.
+paths_of_index() {
+    awk '
+        BEGIN { print "# STEP SERVICE SHA-256 PATH" }
+        !/^#/ && / \// {
+            path = substr($0, index($0, " /"))
+            sum = $8 == "-" ? $7 : "-"
+            gsub(/:[^,]*/, "", $1)
+            for (i = split($1, step, ","); i; i--) print step[i], $2, sum path
+        }' "$(existing "$state_dir/index")"
+}
+
 # steps_backwards: prints all steps, the last one first; at the end those that only the store has still. The network
 # comes before the names, which are to be right for the one that the node has then.
 steps_backwards() {
@@ -34,29 +56,89 @@ undoing_units() {
         function undo(verb) { if (!seen[$1, verb]++) print $1 ":" verb }' | tac
 }
 
-# is_blocked PATH: whether something keeps its original from coming back. With the requirements it says what, once.
-is_blocked() {
-    case $blocked in *"$line_break$1$line_break"*) return 0 ;; esac
-    if [ "$phase" = want ] || is_first "$1"; then return 1; fi
+# step_has STEP path|unit|kept: prints the paths that a rollback restores, what is in a folder before the folder; or
+# what it does to units; or what it keeps of both, for the cluster needs it. Units may still read restored files.
+step_has() {
+    path_is=path unit_is=unit reload_is=unit
+    # corosync's key without a cluster was left by a create or join that was broken off.
+    if is_member || [ -e /etc/corosync/authkey ]; then
+        if ! is_word "$1" "$member_undoes_units"; then unit_is=kept; fi
+        if ! is_word "$1" "$member_undoes_files"; then path_is=kept reload_is=nothing; fi
+    fi
+    if [ "$2" = "$path_is" ]; then sed -n "s/^$1 [^ ]* [^ ]* //p" "$state_dir/paths" | sort -r -u; fi
+    undoing_units "$1" | awk -v asked="$2" -v unit="$unit_is" -v reload="$reload_is" 'asked == (/:reload/ ? reload : unit)'
+}
+
+# for_each_line FUNCTION TEXT: calls it with each line, which may have blanks.
+for_each_line() {
+    IFS=$line_break
+    for each_line in $2; do
+        unset IFS
+        "$1" "$each_line"
+    done
+    unset IFS
+}
+
+# find_blocked_paths STEPS: names those of their paths whose originals cannot come back, and lists them in $blocked.
+find_blocked_paths() {
+    phase=need blocked=$line_break steps_kept=0
+    for step in $1; do for_each_line need_restorable "$(step_has "$step" path)"; done
+    subtest_end
+}
+
+# need_restorable PATH: nothing keeps its original from coming back.
+need_restorable() {
+    if is_blocked "$1" || is_first "$1"; then return 0; fi
     if is_accepted "$state_dir/first$1" "$1"; then
-        if need_replaceable "$1"; then return 1; fi
+        if need_replaceable "$1"; then return 0; fi
     else
         need_failed {{ m("file.rejected", path=v("$1")) }} {{ m("file.rejected_do") }}
     fi
-    blocked=$blocked$line_break$1$line_break
+    blocked=$blocked$1$line_break
 }
 
-# leave PATH: says that others have changed it since, and how it differs from the original.
-leave() {
+# is_blocked PATH: tells whether a rollback has said that it stays as it is.
+is_blocked() {
+    case $blocked in *"$line_break$1$line_break"*) ;; *) return 1 ;; esac
+}
+
+# block_names: has /etc/hosts stay as it is, for the network does.
+block_names() {
+    blocked=$blocked/etc/hosts$line_break
+    point ok /etc/hosts {{ m("rollback.names") }}
+}
+
+# is_of_other_steps PATH STEP: tells whether others than this one have written it, too.
+is_of_other_steps() {
+    sed "/^$2 /d" "$state_dir/paths" | grep -q -e "$(at_end "$1")"
+}
+
+# guests_need STEP: tells whether guests of this node need its services, and says so.
+guests_need() {
+    guests=$(find /etc/pve/local/[ql]* /run/qemu-server -name '*.conf' -o -name '*.pid' 2>/dev/null)
+    if [ -z "$guests" ] || ! is_word "$1" 'services create join manager'; then return 1; fi
+    failed {{ m("rollback.guests", guests=v("$guests")) }} help {{ m("rollback.guests_do") }}
+}
+
+# tell_kept LINES: names the paths and units of a step that stay for the cluster, if there are any.
+tell_kept() {
+    if [ -z "$1" ]; then return 0; fi
+    steps_kept=$((steps_kept + 1))
+    point ok "$(printf '%s\n' "$1" | awk '{ sub(/:[a-z-]*$/, "") } !names[$0]++')" {{ m("rollback.needed") }}
+}
+
+# tell_left PATH: says that others have changed it since, and how it differs from the original.
+tell_left() {
     failed {{ m("rollback.left", path=v("$1")) }} diff "$(difference "$state_dir/first$1" "$(existing "$1")")" \
         help {{ m("rollback.first", copy=v("$state_dir/first$1")) }}
 }
 
-# finish_rollback KEPT: ends a rollback; so many steps stay as they are, for the cluster needs them.
+# finish_rollback: ends a rollback, and says what stays.
 finish_rollback() {
     out "1..$top"
-    if [ "$1" -gt 0 ]; then
-        remark {{ m("rollback.stays", count=v("$1"), cluster=v("$cluster"), node=v("$node")) }}
+    if [ "$steps_kept" -gt 0 ]; then
+        look_member
+        remark {{ m("rollback.stays", count=v("$steps_kept"), cluster=v("$cluster"), node=v("$node")) }}
         if [ "$member_nodes" = "$node" ]; then
             remark {{ m("rollback.alone") }}
             out "$(printf '# %s\n' 'systemctl stop pve-cluster corosync' 'pmxcfs -l' 'rm /etc/pve/corosync.conf' \

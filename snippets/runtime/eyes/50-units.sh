@@ -81,6 +81,12 @@ want_unit() {
     esac
 }
 
+# wait_for_start UNIT: waits until systemd is done with it. Unless it runs then, "differs" is not to say "start: done".
+wait_for_start() {
+    wait_for "$1" "$limit_unit" find_verbs
+    if [ -n "$unit_verbs" ]; then differs_how=''; fi
+}
+
 # find_verbs: sets $unit_verbs to what systemctl has to do with $unit; false while systemd itself is at it.
 find_verbs() {
     look_at_unit "$unit"

@@ -29,6 +29,16 @@ awk_names='
         return text
     }
 
+    # is_within(ADDRESS, NETWORK): both are of IPv4, and the network with its length has the address.
+    function is_within(address, network,    one, other, i, size) {
+        if (split(address, one, ".") != 4 || split(network, other, /[.\/]/) != 5) return 0
+        for (i = 1; i <= 4; i++) {
+            for (size = 1; other[5] < 8 * i && size < 256; other[5]++) size *= 2
+            if (int(one[i] / size) != int(other[i] / size)) return 0
+        }
+        return 1
+    }
+
     # gives_way(OLD, NEW): whether a described address takes the place of this one: 3 if the node is known by it, 2 if
     # only the last number differs, 1 if another one may have to. An interface has one of each network of IPv6.
     function gives_way(old, new) {
@@ -104,8 +114,9 @@ awk_names='
     function find_heirs(    nic) {
         for (nic in has_address) if (heir_of(nic) != nic) heir[nic] = heir_of(nic)
     }
-    function print_moves(    nic) {
-        for (nic in heir) print nic ":" heir[nic]
+    function print_moves(    nic, old) {
+        if (mode == "moves") for (nic in heir) print nic ":" heir[nic]
+        if (mode == "addresses") for (old in became) print old "=" became[old]
     }
 
     # note_words(PART): has_word[PART, WORD] for each word of $0, and has_word[PART "-port", NAME] for each port that
@@ -130,7 +141,7 @@ awk_names='
             command ~ /[ \t\/](vconfig|ifenslave)[ \t]/ ||
             command ~ /[ \t\/]ifconfig[ \t].*[ \t](mtu|txqueuelen|-?promisc|hw)([ \t\r]|$)/ ||
             command ~ /\/sys\/class\/net\// || command ~ /^[ \t]*(mtu|hwaddress|slaves|[a-z]+-offload)/ ||
-            command ~ /^[ \t]*(bridge|bond|vlan|link|ethernet|hardware|offload|driver)[-_]/
+            command ~ /^[ \t]*(bridge|bond|vlan|link|ethernet|hardware|offload|driver|wpa)[-_]/
     }
 
     # moved(COMMANDS, OLD, NEW): as they are once NEW has the address of OLD.

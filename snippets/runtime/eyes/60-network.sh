@@ -12,15 +12,16 @@ what_runs() {
         done
     } 2>/dev/null | awk '
         /^-[46]$/ { family = $0; next }
-        { gsub(/[ \t\\]+/, " ") }
+        { gsub(/[ \t\\]+/, " "); sub(/ rto_min lock/, " rto_min") }
         family { if (is_made()) print_way(); next }
         $2 ~ /:$/ { print_link(); next }
         $4 !~ /^(127[.]|::1\/|fe80:)/ && !/ (temporary|mngtmpaddr|kernel_ra) / { print_address() }
 
         # is_made: somebody has made this rule or route. As of the kernel ifupdown2 adds a gateway, too.
         function is_made() {
-            if (/^(0|3276[67]): / || /\[/ || / table local( |$)/ || / proto (ra|redirect)( |$)/) return 0
-            if (/^(local|broadcast|multicast|anycast) /) return 0
+            if (/^(0|3276[67]): / || /\[/ || / proto (ra|redirect)( |$)/) return 0
+            # Of their own routes of IPv6 old kernels do not say so.
+            if (family == "-6" && /^(local|multicast|anycast) | table local( |$)/) return 0
             return /^default / || !/ proto kernel( |$)/
         }
         function print_way(    line, i) {

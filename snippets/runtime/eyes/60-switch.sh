@@ -17,8 +17,8 @@ switch_network() {
     if [ "$call" != apply ] && [ -e "$switch" ]; then say_switch; fi
     # Guests keep their network where only how the files are written has changed.
     if [ -n "$network_lacks" ] || { is_word network "$network_differs" && [ -z "$guests" ]; }; then
-        [ "$call" = apply ] || network_files
-        [ "$call" = verify ] || differs {{ m("net.running") }} {{ m("switch.how") }} "$network_lacks" switch_over
+        if [ "$call" != apply ]; then network_files; fi
+        if [ "$call" != verify ]; then differs {{ m("net.running") }} {{ m("switch.how") }} "$network_lacks" switch_over; fi
     else
         network_files
     fi
@@ -63,33 +63,54 @@ need_switchable() {
     fi
 }
 
-# announce_switch ADMIN: says what people have to know before their network is switched.
-announce_switch() {
-    if [ -n "$1" ] && ! grep -q -x -F -e "$1" "$switch/must-answer"; then
-        announce {{ m("switch.mute", address=v("$1")) }}
-    fi
-    announce {{ m("net.switching", seconds=v("$confirm_within")) }}
-    if [ "$confirm" = manual ]; then
-        announce {{ m("switch.confirm", seconds=v("$confirm_within"), again=v("$again")) }}
+# can_switch_back: tells whether the requirements of a switch are met in a rollback, and names those that are not.
+can_switch_back() {
+    phase=need network_lacks=all
+    need_switchable
+    phase=want
+    [ "$points_bad" = 0 ]
+}
+
+# waits_for_boot: tells whether this is an apply that would not cancel the switch which is prepared for the next boot.
+waits_for_boot() {
+    if [ "$call" != apply ]; then return 1; fi
+    ! comes_to bridge || grep -q -x -e "digest='$digest'" "$switch/script.sh"
+}
+
+# stage_described_files: has each file of the network that differs from the description get ready for the switch.
+stage_described_files() {
+    stage=yes
+    network_files
+    stage=''
+}
+
+# time_for_test: prints the seconds that a new network has. A boot takes its time before there is one; and HA's
+# watchdog resets a node that lacks the cluster for a minute (watchdog-mux.c of pve-ha-manager).
+time_for_test() {
+    if [ "$activate" = reboot ]; then
+        echo $((confirm_within + 60))
+    elif [ -e /run/watchdog-mux.active ] && [ "$confirm_within" -gt 30 ]; then
+        echo 30
+    else
+        echo "$confirm_within"
     fi
 }
 
-# say_switch: says how an earlier run's switch has ended, or is going.
-say_switch() {
-    why_not_kept
-    [ ! -e "$switch/is-for-reboot" ] || remark {{ m("switch.reboot") }}
-    [ ! -e "$switch/is-kept" ] || remark {{ m("switch.was_kept") }}
-    [ ! -e "$switch/is-restored" ] || remark {{ m("switch.was_reverted", why=v("$why")) }}
-    [ ! -e "$switch/is-trying" ] || remark {{ m("switch.undecided", again=v("$again")) }}
+# what_is_lacking: prints what is to run after the switch and does not; or else the first who must answer and does not.
+what_is_lacking() {
+    # Not settings of the kernel, nor links that are to be down: udev and others may change those at any time.
+    grep -h -v -e '^sysctl' -e ' down$' "$switch/state" "$switch/carried" | missing settings | grep . && return 0
+    while read -r asked asked_on; do
+        if ! answers "$asked" "$asked_on"; then printf '%s\n' {{ m("switch.answer", address=v("$asked")) }} && break; fi
+    done <"$switch/must-answer"
 }
 
-# why_not_kept: puts what was missing last into $why, as sentences.
-why_not_kept() {
-    why={{ m("switch.nothing_seen") }}
-    lacked=$(tr '\n' ';' <"$(existing "$switch/missing")")
-    [ -z "$lacked" ] || why={{ m("switch.seen", seen=v("${lacked%;}")) }}
-    lacked=$(tr '\n' ';' <"$(existing "$switch/not-back")")
-    [ -z "$lacked" ] || why="$why "{{ m("switch.not_back", seen=v("${lacked%;}")) }}
+# made_by_switch: prints those of our interfaces that are there now, and were not before it.
+made_by_switch() {
+    if [ ! -s "$switch/before" ]; then return 0; fi
+    for made in $network_interfaces; do
+        if [ -e "/sys/class/net/$made" ] && ! grep -q -F -e " set $made " "$switch/before"; then echo "$made"; fi
+    done
 }
 
 # who_answers ADMIN: prints all described gateways, and of the other nodes, the administrator and today's gateway

@@ -2,14 +2,12 @@
 
 # need_nothing_lost: all of it goes along with the address, or is refused by its name.
 need_nothing_lost() {
-    [ -z "$overwrite" ] || return 0
+    if [ -n "$overwrite" ]; then return 0; fi
     need_own_purpose
     need_cable
     need_name_servers
-    for bridge in $network_bridges; do
-        # With the bridge goes what stands on it.
-        hanging=$(! is_made_anew "$bridge" || stands_on "$bridge")
-        [ -z "$hanging" ] || need_failed {{ m("net.anew", bridge=v("$bridge")) }} {{ m("net.anew_do", found=v("$hanging"), again=v("$again")) }}
+    for bridge in $(find /sys/class/net/*/bridge -prune 2>/dev/null | cut -d / -f 5); do
+        if is_made_anew "$bridge"; then need_nothing_on "$bridge"; fi
     done
     # Pairs NIC:HEIR: who gives an address to whom, then who is to be whose port.
     for pair in $(
@@ -18,22 +16,33 @@ need_nothing_lost() {
             printf '%s\n' "$network_lacks" | sed -n 's/^ip link set \([^ ]*\) master /\1:/p'
         } | awk -F : '!seen[$1]++'
     ); do
-        nic=${pair%:*}
-        heir=${pair#*:}
-        strays=$(lines_naming "$nic" "$heir" | awk -v giver="$nic" -v taker="$heir" "$awk_names"'
-            { line[NR] = $0; is_there[$0] }
-            END { for (i = 1; i <= NR; i++) if (is_lost(line[i])) print line[i] }
-
-            # is_lost(LINE): it is about the address of the giver, and the same is not there for the taker.
-            function is_lost(line,    at, then) {
-                at = index(line, ": ")
-                if (is_of_link(substr(line, at + 1))) return 0
-                then = renamed(substr(line, 1, at), giver, taker) moved(substr(line, at + 1), giver, taker)
-                return then != line && !(then in is_there)
-            }')
-        [ -z "$strays" ] || need_failed {{ m("net.strays", nic=v("$nic"), bridge=v("$heir")) }} \
-            {{ m("net.strays_do", lines=v("$strays"), nic=v("$nic"), bridge=v("$heir"), again=v("$again")) }}
+        need_unused_nic "${pair%:*}" "${pair#*:}"
     done
+    for pair in $(new_network addresses); do need_unused_address "${pair%=*}" "${pair#*=}"; done
+}
+
+# need_nothing_on BRIDGE: nothing stands on it that the network's files do not bring back.
+need_nothing_on() {
+    hanging=$(stands_on "$1" | while read -r _ _ name how; do
+        if ! network_text | grep -q -w -F -e "$name"; then printf '%s\n' "in use: $name $how"; fi
+    done)
+    [ -z "$hanging" ] || need_failed {{ m("net.anew", bridge=v("$1")) }} {{ m("net.anew_do", found=v("$hanging"), again=v("$again")) }}
+}
+
+# need_unused_nic NIC HEIR: nothing that stays behind needs the address on this interface.
+need_unused_nic() {
+    strays=$(left_behind "$1" "$2")
+    [ -z "$strays" ] || need_failed {{ m("net.strays", nic=v("$1"), bridge=v("$2")) }} \
+        {{ m("net.strays_do", lines=v("$strays"), nic=v("$1"), bridge=v("$2"), again=v("$again")) }}
+    if [ -z "$strays" ]; then tell_unknown "$1" "$2"; fi
+}
+
+# need_unused_address OLD NEW: nothing needs an address that gives way. Rules of routing go with it.
+need_unused_address() {
+    strays=$({ left_behind "$1" "$2" && routes_cut_off "$1"; } | grep -v -e '^in force: from ')
+    [ -z "$strays" ] || need_failed {{ m("net.old_address", old=v("$1"), new=v("$2")) }} \
+        {{ m("net.old_address_do", lines=v("$strays"), again=v("$again")) }}
+    if [ -z "$strays" ]; then tell_unknown "$1" "$2"; fi
 }
 
 # need_own_purpose: no network of another purpose is connected with the node's: not that of guests, on a bridge that
@@ -90,62 +99,4 @@ need_cable() {
 # has_cable INTERFACE: of one that is down nobody can tell.
 has_cable() {
     grep -q -s -x 1 "/sys/class/net/$1/carrier"
-}
-
-# lines_naming NIC HEIR: prints "WHERE: LINE" of what is in use or in force, and of what the next start of a service
-# or of the node reads.
-lines_naming() {
-    commands=$(new_network whole everywhere | sed -n 's|^[[:blank:]]*\([a-z-]*up[[:blank:]]\)|/etc/network/interfaces: \1|p')
-    {
-        stands_on "$1" "$2"
-        # The rules that the file makes for the heir are as good as in force.
-        printf '%s\n' "$commands" | sed -e p -e "/ $2 /!d" -e 's/.*tables.* -[AI] /in force: -A /' \
-            -e 's/.* rule add /in force: /; s/ table / lookup /; s/ pr[a-z]* [0-9]*//'
-        { iptables-save; ip6tables-save; ip rule show; ip -6 rule show; nft list ruleset; } 2>/dev/null |
-            sed 's/^[0-9]*:*[[:blank:]]*/in force: /; s/ -m [tu][cd]p / /; s|/32 | |; s/ from all / /'
-        files_of "$1" "$2"
-        # The scripts that these and the file's lines call are read, too.
-        # shellcheck disable=SC2046 # names without blanks
-        grep -r -s -I -H -w -F -e "$1" -e "$2" \
-            --exclude='*.sample' --exclude='*.bak' --exclude='*.orig' --exclude='*~' --exclude='*.*-old' \
-            $({
-                printf '%s\n' "$commands"
-                grep -r -s -h -v -e '^[[:blank:]]*#' /etc/rc.local /etc/cron* /var/spool/cron /etc/systemd/system \
-                    /etc/net/*-p* /etc/net/ifaces/*/if*-p*
-            } | grep -o -E -e '/(root|opt|usr/local|etc/network)/[^] ;|&<>()"]+' | sort -u) \
-            /etc/rc.local /etc/rc.d/rc.local /etc/cron* /var/spool/cron /etc/systemd/system /etc/sysctl.* \
-            /etc/network/if-*.d /etc/net/*-p* /etc/net/sysctl.conf /etc/iptables* /etc/nftables* /etc/sysconfig \
-            /etc/ufw /etc/ferm /etc/shorewall /etc/firewalld/zones "/etc/pve/nodes/$node/host.fw" /etc/default \
-            /etc/dnsmasq.* /etc/kea /etc/ra* /etc/ndppd.conf /etc/keepalived /etc/ucarp /etc/frr /etc/quagga \
-            /etc/bird* /etc/wireguard /etc/openvpn /etc/ipsec.* /etc/swanctl /etc/ppp/peers /etc/samba /etc/iscsi
-    } | tr -d "\"'\r" | sed 's/:[[:blank:]]*/: /; s/ *$//' | grep -v -E -e '^[^:]*: ([#;]|//|Description=|GRUB_)' |
-        grep -w -F -e "$1" -e "$2"
-}
-
-# stands_on NIC [HEIR]: prints what no longer works on a port of a bridge: interfaces of certain kinds, and programs
-# that are bound to the NIC. Clients of DHCP are started anew with the network. VLANs do not work on a port of a bond,
-# nor on a bridge that gives its address to a NIC, and its port with it.
-stands_on() {
-    kinds='macvlan|macvtap|ipvlan|ipvtap'
-    new_upper=$(printf '%s\n' "$network_state" | sed -n "s/^ip link set $1 master //p")
-    if [ -z "$new_upper" ] && [ -d "/sys/class/net/$1/bridge" ]; then new_upper=${2:-}; fi
-    if [ -n "$new_upper" ] && ! is_word "$new_upper" "$network_bridges"; then kinds="$kinds|vlan"; fi
-    # Described VLANs that are to stand on another interface.
-    leaving=$(printf '%s\n' "$network_state" | sed -n "/ link $1 type /d; s/^ip link add \([^ ]*\) link .*/\1/p" | tr '\n' ' ')
-    {
-        ip -d -o link show
-        ss -a -n -p -t -u -w
-    } 2>/dev/null | awk -v nic="$1" -v leaving=" $leaving" -v kinds=" ($kinds) " '
-        $2 ~ "@" nic ":$" && $0 ~ kinds {
-            sub(/@.*/, "", $2)
-            if (!index(leaving, " " $2 " ")) print "in use: " $2 " stands on " nic
-        }
-        / (vxlan|gre|gretap|ipip|sit) / && index($0 " ", " dev " nic " ") {
-            sub(/[@:].*/, "", $2)
-            print "in use: " $2 " is a tunnel over " nic
-        }
-        $5 ~ "%" nic ":" && $5 !~ /^\[?fe80:|:(68|546)$/ && !seen[$5]++ {
-            program = match($0, /"[^"]*"/) ? substr($0, RSTART + 1, RLENGTH - 2) : "a program"
-            print "in use: " program " is bound to " nic " (" $5 ")"
-        }'
 }

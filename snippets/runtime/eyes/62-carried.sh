@@ -26,16 +26,19 @@ carried() {
         sed 's/^/described /' "$switch/state"
         grep -r -h -e '' "$switch/old" | sed 's/^/old /'
         grep -r -h -e '' "$switch/new" | sed 's/^/new /'
+        network_text | sed 's/^/files /'
         sed -n -e 's/^ip address/holders &/p' -e 's/^ip link add/holders &/p' -e 's/^ip link .* master/holders &/p' "$switch/before"
         sed 's/^/running /' "$switch/before"
-        [ "$call" != rollback ] || first_links | sed 's/^/first /'
+        if [ "$call" = rollback ]; then first_links | sed 's/^/first /'; fi
     } 2>/dev/null | awk -v ours=" $network_interfaces " "$awk_names"'
         { part = $1; sub(/^[a-z]+ /, "") }
-        part == "old" || part == "new" { note_words(part); next }
+        part ~ /^(old|new|files)$/ { note_words(part); next }
         {
             name = interface()
             is_ours = index(ours, " " name " ")
-            place = bare($2 == "address" || $2 == "link" ? $4 : $5)
+            is_way_out = $5 == "default" && !/ table /
+            place = bare($2 ~ /^(address|link)$/ || $5 == "lladdr" ? $4 : is_way_out ? $7 : $5)
+            comes_by_itself = / (valid_lft|expires) / || / proto / && !/ proto (boot|static|kernel)( |$)/
         }
         part == "described" { describe(); next }
         part == "holders" {
@@ -45,16 +48,18 @@ carried() {
             if ($5 == "master") is_port[$4]
             next
         }
-        part == "first" { if (is_ours) print; next }
+        part == "first" { if (is_ours && ($1 == "sysctl" || $2 == "link" || is_still_by_hand())) print; next }
+        { runs[place] }
         $1 == "sysctl" { if (is_setting_carried()) print; next }
         $2 == "link" { carry_link(); next }
         # A rollback takes our interfaces back to what they were at first.
-        is_ours && (!is_described || $5 == "default" && !/ table /) { next }
+        is_ours && !is_described { next }
+        # The first way out gives way to the described one. Those behind it have a metric, and stay.
+        is_ours && is_way_out && (!ways_out[$2]++ && ($2 in has_gateway) || !/ metric /) { next }
         $2 == "address" && (place in holder) { next }
         # Another router is described.
         $3 == "route" && place != "" && (place in is_way) && !/ table / { next }
-        is_gone(place) { next }
-        / (valid_lft|expires) / || / proto / && !/ proto (boot|static|kernel)( |$)/ { next }
+        is_gone(place) || comes_by_itself { next }
         # With the address goes its rule. A route goes on without it.
         match($0, / (src|from) [^ ]+/) && is_gone(bare(substr($0, RSTART + 5, RLENGTH - 5))) {
             if ($3 == "rule") next
@@ -67,6 +72,9 @@ carried() {
             sub(/^ /, "", place)
             return place != "" && (("old", place) in has_word) && !(("new", place) in has_word)
         }
+        function is_still_by_hand() {
+            return (place in runs) && !comes_by_itself && !(("files", place) in has_word || ("new", place) in has_word)
+        }
         function describe() {
             is_described = 1
             read_state()
@@ -74,11 +82,14 @@ carried() {
             if ($3 == "route" && $5 != "default") is_way[place]
             if ($2 == "address" && place ~ /:/) has_ipv6[name]
             # ifupdown2 cannot add it while another interface still has it (_add_delete_gateway in addons/address.py).
-            if ($5 == "default") print $0 ($2 == "-4" ? " onlink" : "")
+            if (is_way_out) print $0 ($2 == "-4" ? " onlink" : "")
+            if (is_way_out) has_gateway[$2]
         }
         # A port stays one, unless only the old files say so. An MTU that is not the usual one stays, and goes with the
         # address, too. What stands on an interface may have to follow a described one.
         function carry_link(    to) {
+            # What somebody has taken down stays so, though its files bring it up.
+            if ($5 == "down" && !is_ours && is_described && ("files", place) in has_word) print
             if ($5 == "master" && !is_ours)
                 if (!(("old-port", name) in has_word) || ("new-port", name) in has_word) print
             if ($5 != "mtu" || $6 == 1500 || name in is_stacked || name == "lo" || is_ours && !is_described) return
@@ -106,7 +117,7 @@ carried() {
 
 # first_links: prints how our interfaces were before our first switch, as far as no file says it.
 first_links() {
-    grep -s -e '^sysctl' "/run/pvegen/$cluster.ran"
+    grep -s -v -e '^ip link' "/run/pvegen/$cluster.ran"
     # Classic ifupdown leaves an MTU that its file no longer has.
     grep -s ' mtu ' "$state_dir/links" | while read -r named size; do
         grep -r -h -e '' "$switch/new" | awk -v name="$named" '

@@ -1,15 +1,16 @@
 # --- A run: its lock, its log, its commands, its receipt
 
-# take_lock [SECONDS]: lets no other run change this node, and waits that long for one that does. If a run is killed,
-# the command that it was running keeps the lock; at its own end a run frees it, whatever it leaves running.
+# take_lock [SECONDS]: keeps other runs from changing this node. With SECONDS it waits that long for one that does.
+# A run frees the lock at its end; if it is killed, the command that it was running holds the lock until that ends.
 take_lock() {
-    if ! command -v flock >/dev/null; then refuse {{ m("lock.no_flock") }}; fi
+    command -v flock >/dev/null || refuse {{ m("lock.no_flock") }}
     private_directories /run/pvegen
-    true >>/run/pvegen/lock || refuse {{ m("lock.failed") }} # a failed exec would end the shell
+    # The file is tried first, for an exec that fails would end the shell without our message.
+    true >>/run/pvegen/lock || refuse {{ m("lock.failed") }}
     exec 9>>/run/pvegen/lock
     trap 'flock -u 9' EXIT
     if flock -n 9; then return 0; fi
-    lock_held={{ m("lock.held") }}$(exec 9>&- && lock_holder) # which is not to find itself
+    lock_held={{ m("lock.held") }}$(lock_holder)
     if [ -z "${1:-}" ]; then refuse "$lock_held"; fi
     announce {{ m("text.waits", what=v("$lock_held"), seconds=v("$1")) }}
     flock -w "$1" 9 || refuse "$lock_held"
@@ -21,16 +22,17 @@ private_directories() {
     if [ -n "$(others_write "$@")" ]; then refuse {{ m("lock.planted", paths=v("$*")) }}; fi
 }
 
-# arm: opens the log and the store. From here on the node may be changed, and the log has all that is said.
-arm() {
+# begin_changes: opens the log and the store. From here on the node may be changed, and all that is said is logged.
+begin_changes() {
     private_directories /var/log/pvegen /var/lib/pvegen
     log_file=/var/log/pvegen/$cluster.log
-    if [ -L "$log_file" ] || ! true >>"$log_file"; then refuse {{ m("log.failed") }}; fi
+    { [ ! -L "$log_file" ] && true >>"$log_file"; } || refuse {{ m("log.failed") }}
     log=$log_file
     exec 8>>"$log"
     printf '\n# %s %s %s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$node" "$call${overwrite:+ --overwrite}" >&8
+    # A network that waits for the next boot gives way to a run that includes the step "bridge".
     if [ -e "$switch/is-for-reboot" ] && comes_to bridge; then
-        switch_undo
+        end_switch
         remark {{ m("switch.cancelled") }}
     fi
     open_store
@@ -42,19 +44,9 @@ arm() {
 run() {
     run_what=$1
     shift
-    # The log has what people would type: without functions (of chapters) that hand it text or secrets.
-    run_typed=$(as_typed "$@" | sed -E 's/^(in_utf8|with_[a-z_]+|show_token) //')
-    if [ "$1" = in_utf8 ]; then run_typed=$(in_letters "$run_typed"); fi
-    # Its output goes to a file: if we are killed, a pipe would break. Without room for a file it is run all the same.
+    # The output goes to a file: a pipe would break if we are killed. Without room for a file it is thrown away.
     run_file=$(mktemp /run/pvegen/output.XXXXXX 2>/dev/null) || run_file=/dev/null
-    case $run_typed in
-        # What has a time limit may take long.
-        'timeout '*) announce "$run_typed" ;;
-        *)
-            note "+ $run_typed"
-            if [ -t 1 ]; then tell_if_slow "$run_typed" "$run_file" 9>&- & fi
-            ;;
-    esac
+    tell_command "$run_file" "$@"
     "$@" </dev/null >"$run_file" 2>&1 8>&-
     run_status=$?
     run_output=$(tail -n 5 "$run_file")
@@ -64,20 +56,21 @@ run() {
     return "$run_status"
 }
 
-# forget_receipts [verify]: removes earlier receipts, or only those of verify: none says "ok" if this run is killed.
+# forget_receipts [verify]: removes earlier receipts, or those of verify alone, so that a killed run leaves no old "ok".
 forget_receipts() {
     rm -f "/var/log/pvegen/$cluster.${1:-}"*receipt* 2>/dev/null
 }
 
-# write_receipt STATUS: puts it in its place, whole, and prints its digest. It runs in a subshell of its own.
+# write_receipt STATUS: writes the receipt to $receipt_to, and prints its digest. It runs in a subshell.
 write_receipt() {
     umask 077
-    # Copying the text may lose blanks at ends of lines.
+    # It has no control characters, and no blanks at the ends of lines: copying the text may lose those.
     receipt_text=$(receipt_lines "$1" | tr -d '\000-\011\013-\037\177' | sed 's/ *$//')
     receipt_sum=$(printf '%s\n' "$receipt_text" | sha256sum | short_digest)
     if [ -z "$receipt_sum" ]; then return 1; fi
-    if ! mkdir -p "${receipt_to%/*}/" || [ -n "$(others_write "${receipt_to%/*}/.")" ]; then return 1; fi
-    receipt_new=$receipt_to.new.$$ # several verify may run at a time
+    mkdir -p "${receipt_to%/*}/" || return 1
+    if [ -n "$(others_write "${receipt_to%/*}/.")" ]; then return 1; fi
+    receipt_new=$receipt_to.new.$$ # verify takes no lock, so several may write at a time
     trap 'rm -f "$receipt_new"' EXIT
     printf '%s\n' "$receipt_text" "digest $receipt_sum" >"$receipt_new" || return 1
     replace "$receipt_new" "$receipt_to" && printf '%s\n' "$receipt_sum"

@@ -1,4 +1,4 @@
-# remember_build: adds this script to the builds that apply has run here, of which newest.sh is the last one.
+# remember_build: adds the digest of this script to the list "builds" in the store, and copies it to newest.sh.
 remember_build() {
     last_build=$(tail -n 1 "$(existing "$state_dir/builds")")
     if [ "$last_build" = "$digest" ] && cmp -s "$script_file" "$state_dir/newest.sh"; then return 0; fi

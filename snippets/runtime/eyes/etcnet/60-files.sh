@@ -2,9 +2,20 @@
 
 # What they have can be told line by line. "options" is the last: without it etcnet passes an interface over.
 network_names='brctl iplink ipneigh sysctl.conf ipv4address ipv6address ipv4rule ipv6rule ipv4route ipv6route resolv.conf options'
+# How an option is turned on, and off, for grep -i -E (is_yes and is_no in etcnet's functions).
+is_on='=.?(y|true|on|1)' is_not_on='=.?(n|false|off|0)'
 
 # network_files: the files of our interfaces say what is described; all else in them stays.
 network_files() {
+    overruling=$(files_that_overrule)
+    if [ -n "$overruling" ]; then
+        if [ -n "$network_lacks" ]; then
+            need {{ m("net.overruled", files=v("${overruling% }")) }} {{ m("net.overruled_do") }} false
+        elif [ "$phase" = want ]; then
+            point ok /etc/net/ifaces {{ m("net.overruled_left", files=v("${overruling% }")) }}
+        fi
+        return 0
+    fi
     # A check changes nothing: what it has found with the requirements still is so.
     [ "$call-$phase" = check-want ] || files_text=$(new_network whole && echo whole)
     case $phase-$files_text in
@@ -31,6 +42,22 @@ network_files() {
     done
 }
 
+# files_that_overrule: prints what etcnet reads in place of our interfaces' files, or after them: those for this host,
+# and further options that decide how one comes up (profiled_filename_is and pickup_options in its functions).
+files_that_overrule() {
+    if [ -s /etc/net/hosttab ]; then host='*'; else host=$node; fi # there it may have any name
+    for made in $network_interfaces; do
+        made=/etc/net/ifaces/$made
+        # shellcheck disable=SC2231 # it may be a pattern
+        for other in "$made"@$host "$made@$node".* "$made"/*@$host "$made"/*"@$node".* "$made/selectprofile"; do
+            if [ -s "$other" ]; then printf '%s ' "$other"; fi
+        done
+        if [ ! -d "$made/options.d" ]; then continue; fi
+        grep -r -l -i -E -e "^(HOST=|BOOTPROTO=.?(dhcp|ipv4ll)|DISABLED$is_on|ONBOOT$is_not_on)" \
+            --exclude='*~' --exclude='*.rpm*' "$made/options.d" | tr '\n' ' '
+    done
+}
+
 # beside_leases: prints whose lease has described addresses beside it: etcnet gives an interface the one or the other
 # (config-ipv4).
 beside_leases() {
@@ -46,14 +73,15 @@ beside_leases() {
 # described_files: prints what is described, and what our interfaces have to say because the defaults say otherwise.
 described_files() {
     defaults=/etc/net/ifaces/default/options
-    if grep -q -s -E -e "^BOOTPROTO=[\"']?(dhcp|ipv4ll)" "$defaults"*; then
+    if grep -r -q -s -E -e "^BOOTPROTO=[\"']?(dhcp|ipv4ll)" "$defaults"*; then
         network_file | sed 's/~BOOTPROTO=static/:BOOTPROTO=static/'
     else
         network_file
     fi
     # As the package of NetworkManager has them.
     network_file | sed -n 's|/options.TYPE=| |p' | while read -r made made_type; do
-        grep -s -h -o -i -E -e "^(DISABLED|NM_CONTROLLED)=[\"']?(yes|true|1|on)" "$defaults" "$defaults-$made_type" |
+        grep -r -s -h -o -i -E -e "^(DISABLED|NM_CONTROLLED)$is_on" \
+            "$defaults" "$defaults.d" "$defaults-$made_type" "$defaults-$made_type.d" |
             sed "s|^|$made/options:|; s|=.*|=no|"
     done
 }
@@ -77,7 +105,7 @@ need_not_disabled() {
     dormant=$(grep -E -e "^HOST=(.*[^A-Za-z0-9_.-])?($our_names)([^A-Za-z0-9_.-]|\$)" /dev/null \
         $(grep -l -s -E -e '^TYPE=.?(bri|bond)' /etc/net/ifaces/*/options | while read -r starting; do
             if [ -d "/sys/class/net/$(basename "${starting%/options}")" ]; then continue; fi
-            grep -L -i -E -e '^(DISABLED=.?(yes|true|on|1)|ONBOOT=.?(no|false|off|0))' "$starting"
+            grep -L -i -E -e "^(DISABLED$is_on|ONBOOT$is_not_on)" "$starting"
         done) |
         grep -v -E -e "^/etc/net/ifaces/($our_names)/")
     [ -z "$dormant" ] || need_failed {{ m("net.dormant", path=v("${dormant%%/options*}"), what=v("${dormant#*:}")) }} \
@@ -97,7 +125,7 @@ guests_stay() {
 
 # is_made_anew BRIDGE: etcnet takes away each bridge that it stops.
 is_made_anew() {
-    [ -e "/sys/class/net/$1" ]
+    goes_down "$1"
 }
 
 # what_boots: prints what the files bring up, as what_runs does: addresses and ports.
@@ -118,9 +146,10 @@ what_boots() {
 # files_of NIC HEIR: prints hooks, which need not name their interface; the firewall that etcnet makes for each, where
 # it is on; and what other interfaces have that may name them.
 files_of() {
-    has_firewall=$(grep -s -H -i -E -e '^CONFIG_FW=.?(yes|true|on|1)' \
+    has_firewall=$(grep -r -s -H -i -E -e "^CONFIG_FW$is_on" \
         "/etc/net/ifaces/$1/options" "/etc/net/ifaces/$2/options" /etc/net/ifaces/default/options*)
     [ -z "$has_firewall" ] || printf '%s\n' "$has_firewall"
+    grep -r -s -H -i -E -e "^CONFIG_(FW|IPV6)$is_on" "/etc/net/ifaces/$1/options.d" "/etc/net/ifaces/$2/options.d"
     for owner in /etc/net/ifaces/*; do
         find "$owner" -name 'if*-p*' ! -name '*[.~]*' \
             -exec grep -H -E -e '(ip|ip6?tables|route|nft|sysctl) |/proc/sys/' '{}' + 2>/dev/null

@@ -1,13 +1,13 @@
 # --- Only with etcnet: the files of our interfaces as they are to be
 
-# new_network whole|moves: prints the new files, as lines FILE:LINE, and "FILE as it is" for each that is so already;
-# or which interface gives its address to which, as "eth0:vmbr0". Routes, name servers and settings go with the
-# address.
+# new_network whole|moves|addresses: prints the new files, as lines FILE:LINE, and "FILE as it is" for each that is so
+# already; or which interface gives its address to which, as "eth0:vmbr0"; or which address gives way to which, as
+# OLD=NEW. Routes, name servers and settings go with the address.
 new_network() {
     # shellcheck disable=SC2086 # they are words
     files_now=$(cd /etc/net/ifaces 2>/dev/null && grep -r -s -e '' $network_interfaces | sort -s -t : -k 1,1)
-    # The defaults of NICs may turn on what those of bridges do not.
-    ipv6_by_type=$(grep -s -i -E -e '^CONFIG_IPV6=.?(yes|true|on|1)' /etc/net/ifaces/default/options-eth)
+    # The files that turn IPv6 on beside an interface's own options. Those for NICs do not count for a bridge.
+    ipv6_by=$(grep -r -l -s -i -E -e "^CONFIG_IPV6$is_on" /etc/net/ifaces/default /etc/net/ifaces/*/options.d)
     {
         printf '= state\n%s\n= lacks\n%s\n' "$network_state" "${network_lacks:-}"
         printf '= leases\n'
@@ -17,7 +17,7 @@ new_network() {
         for part in leases addresses lines; do printf '= %s\n%s\n' "$part" "$files_now"; done
         printf '= described\n'
         described_files
-    } | awk -v mode="$1" -v files=" $network_names " -v own_now="${own_now:-}" -v has_ipv6="$ipv6_by_type" \
+    } | ipv6_by="$ipv6_by" awk -v mode="$1" -v files=" $network_names " -v own_now="${own_now:-}" \
         "$awk_names$awk_lines"'
         $1 == "=" {
             part = $2
@@ -36,7 +36,7 @@ new_network() {
         part == "addresses" { note_addresses() }
         part == "lines" { take_over() }
         part == "described" { describe() }
-        END { if (mode == "moves") print_moves(); else print_files() }'
+        END { if (mode == "whole") print_files(); else print_moves() }'
 }
 
 # Of new_network. path[N], line[N]: the N-th line of the new files; option[N]: what it sets; means[N]: what it says,
@@ -92,8 +92,8 @@ awk_lines='
         if (says == "BOOTPROTO dhcp6") asks_for_ipv6[to]
         if (sets == "HOST" && says != "HOST none") had_port[nic]
         if (file == "iplink" && match(says, /mtu [0-9]+/)) mtu_of[nic] = substr(says, RSTART, RLENGTH)
-        if (file == "ipv6address" && to != nic && has_ipv6 != "" && !is_twice[to, "options", "CONFIG_IPV6 yes"]++)
-            add_option(to, "CONFIG_IPV6", "yes")
+        if (file == "ipv6address" && to != nic && has_ipv6("default/options-eth"))
+            if (!is_twice[to, "options", "CONFIG_IPV6 yes"]++) add_option(to, "CONFIG_IPV6", "yes")
         if (file !~ /^(ipv|ipneigh|resolv|sysctl)/ && says != "CONFIG_IPV6 yes") to = nic
         if (to == nic || file != "options") is_there[to, file]
         if (says != "" && is_twice[to, file, says]++ && (to != nic || file != "options")) return
@@ -104,6 +104,9 @@ awk_lines='
         option[line_of[path[lines], sets]] = ""
         line_of[path[lines], sets] = lines
     }
+
+    # has_ipv6(OPTIONS): that file turns it on, or one in its folder.
+    function has_ipv6(options) { return ENVIRON["ipv6_by"] ~ ("/" options "([.]d/|\n|$)") }
 
     function add_option(to, name, value) {
         add(to "/options", name "=" value)
@@ -141,6 +144,7 @@ awk_lines='
             text = "BOOTPROTO=dhcp6"
             says = "BOOTPROTO dhcp6"
         }
+        if (says == "CONFIG_IPV6 yes" && has_ipv6("(default|" nic ")/options")) mark = "~"
         is_own = file == "ipv4address" && !has_own[nic]++
         for (i = 1; i <= lines; i++) {
             if (path[i] != nic "/" file) continue

@@ -34,6 +34,23 @@ guests_stay() {
     grep -q -s -F -e 'tap|veth' /usr/share/ifupdown2/addons/bridge.py
 }
 
+# can_stay INTERFACE: tells whether an apply need not clear it. It must if it leaves a bridge or bond, or if
+# a described address takes the place of a lease, or joins one with a peer (process_addresses in addons/address.py).
+can_stay() {
+    if [ ! -s "$switch/state" ]; then return 1; fi
+    if grep -q -e "^ip address .* dev $1\$" "$switch/state"; then
+        if grep -q -E -e " (valid_lft|peer) .* dev $1\$" "$switch/before"; then return 1; fi
+    fi
+    [ ! -e "/sys/class/net/$1/master" ] || grep -q -e " $1 master " "$switch/state"
+}
+
+# interfaces_of_others: prints those that are there and have a stanza, but are not described.
+interfaces_of_others() {
+    for named in $(network_text | awk '$1 == "iface" { print $2 }' | sort -u); do
+        if [ -e "/sys/class/net/$named" ] && ! is_word "$named" "$network_interfaces"; then echo "$named"; fi
+    done
+}
+
 # want_interfaces <<END: the file has these stanzas. A line with "# if new" comes only with a new stanza, or with the
 # new option before it.
 want_interfaces() {
@@ -94,7 +111,7 @@ beside_leases() {
 
 # is_made_anew BRIDGE: classic ifupdown takes away each bridge that it takes down.
 is_made_anew() {
-    [ -n "${is_classic:-}" ] && [ -e "/sys/class/net/$1" ]
+    [ -n "${is_classic:-}" ] && goes_down "$1"
 }
 
 # what_boots: prints what the files bring up, as what_runs does: addresses and ports.

@@ -1,8 +1,8 @@
 # --- Only with ifupdown: /etc/network/interfaces as it is to be
 
-# new_network whole|moves [everywhere]: prints the new file, or which interface gives its address to which, as
-# "eth0:vmbr0". What else its stanza has, such as routes, goes with the address; what is of the link stays, in a
-# stanza at the end. "everywhere": as if all that the file takes in stood there.
+# new_network whole|moves|addresses [everywhere]: prints the new file; or which interface gives its address to which, as
+# "eth0:vmbr0"; or which address gives way to which, as OLD=NEW. Routes and the like go with the address; what is of the
+# link stays, in a stanza at the end. "everywhere": as if all that the file takes in stood there.
 new_network() {
     if [ -n "${2:-}" ]; then
         interfaces_now=$(network_text | awk 1 && printf x)
@@ -40,7 +40,7 @@ new_network() {
             add(stanza, $1 == "iface" ? "\niface " nic " inet manual" : $0)
         }
         END {
-            if (mode == "moves") { print_moves(); exit }
+            if (mode != "whole") { print_moves(); exit }
             if (unclear != "") { printf "unclear%s", unclear; exit }
             if (!is_up["lo"]) print "auto lo\niface lo inet loopback\n"
             for (to in mtu_of) if (!has_mtu[to]) add_mtu(to, mtu_of[to])

@@ -7,22 +7,22 @@ change_network() {
     clear_interfaces
     put_network "$1"
     by_service start
-    # It passes over what is not to start by itself, though somebody has started it (start in network.init).
+    # The start has passed over interfaces with ONBOOT=no (start in network.init): those that were up come up again.
     sed -n 's/^ip link set \([^ ]*\) up$/\1/p' "$switch/before" | while read -r started; do
         if [ -d "/etc/net/ifaces/$started" ] && ! ip link show up dev "$started" 2>/dev/null | grep -q .; then
-            (set -x && timeout -k 5 60 ifup "$started" </dev/null)
+            logged timeout -k 5 60 ifup "$started" </dev/null
         fi
     done
 }
 
-# by_service VERB: has the network's own service do it. What it is still at, which may hang, is killed before.
+# by_service start|stop: has etcnet's service do it. A start or stop that is still under way may hang: it is killed.
 by_service() {
     for _ in 1 2 3 4 5; do
-        case $(systemctl is-active "$network_unit" 2>/dev/null) in *ing) ;; *) break ;; esac
+        case $(systemctl is-active "$network_unit" 2>/dev/null) in activating | deactivating) ;; *) break ;; esac
         systemctl kill --signal=KILL "$network_unit" 2>/dev/null
         sleep 1
     done
-    # Too many starts in a short time are refused.
+    # systemd refuses too many starts in a short time: this resets its count.
     systemctl reset-failed "$network_unit" >/dev/null 2>&1
-    (set -x && timeout -k 5 60 systemctl "$1" "$network_unit")
+    logged timeout -k 5 60 systemctl "$1" "$network_unit"
 }

@@ -4,31 +4,32 @@
 change_network() {
     # Without the folder of its lock ifupdown2 says that another one is running (lockFile in its utils.py).
     mkdir -p /run/network
+    # Only scripts for Proxmox VE 6 have the chapter "classic", which sets is_classic where there is no ifupdown2.
     if [ -n "${is_classic:-}" ]; then change_by_classic "$1"; else change_by_reload "$1"; fi
-    # ifreload does not bring up what is marked allow-hotplug.
+    # Neither brings up what is marked allow-hotplug. Classic ifupdown has taken down those of others, too.
     for named in $(network_text | sed -n 's/\r$//; s/^allow-hotplug//p'); do
-        if [ -n "${is_classic:-}" ] || is_word "$named" "$network_interfaces"; then apart ifup "$named"; fi
+        if [ -n "${is_classic:-}" ] || is_word "$named" "$network_interfaces"; then in_own_unit ifup "$named"; fi
     done
 }
 
-# change_by_reload old|new: has ifupdown2 apply the file as it is. On each interface it would remove what no file says
-# (ports: addons/bridge.py, addresses: addons/address.py): so those of others are left out.
+# change_by_reload old|new: has ifupdown2 apply these files.
 change_by_reload() {
-    # Links stay up, for some take long to come up again. What leaves a bridge does so first, or ifupdown2 finds it with
-    # IPv6 off.
-    clear_interfaces up "$1"
-    put_network "$1"
-    set --
-    for named in $(network_text | awk '$1 == "iface" { print $2 }' | sort -u); do
-        if is_word "$named" "$network_interfaces" || [ ! -e "/sys/class/net/$named" ]; then continue; fi
-        # \Z is the end of a name in Python. A "$" would have systemd-run warn of variables.
-        set -- "$@" -X "^$named\\Z"
+    # Ours are cleared first, or ifupdown2 finds one that leaves a bridge with IPv6 off. Links that were up stay so,
+    # for some take long to come up again.
+    for interface in $network_interfaces; do
+        if [ "$1" = new ] && can_stay "$interface"; then continue; fi
+        if grep -q -s -e " $interface up" "$switch/before"; then link_is=up; else link_is=down; fi
+        clear_interface "$interface" "$link_is"
     done
-    apart ifreload -a "$@"
+    put_network "$1"
+    # Interfaces of others are left out by -X: ifreload would remove their ports and addresses that no file has
+    # (addons/bridge.py, addons/address.py). \Z ends a pattern in Python; a "$" would have systemd-run warn.
+    set --
+    for named in $(interfaces_of_others); do set -- "$@" -X "^$named\\Z"; done
+    in_own_unit ifreload -a "$@"
 }
 
-# apart COMMAND...: runs it so that what it leaves running, such as what keeps a lease, outlives this unit. One that
-# hangs is ended.
-apart() {
-    (set -x && timeout -k 5 60 systemd-run --quiet --scope "$@")
+# in_own_unit COMMAND...: runs it for a minute at most. What it leaves running, as a client of DHCP, outlives our unit.
+in_own_unit() {
+    logged timeout -k 5 60 systemd-run --quiet --scope "$@"
 }

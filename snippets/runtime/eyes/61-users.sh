@@ -1,0 +1,111 @@
+# --- Who uses an interface or an address that gives way to another one
+
+# left_behind OLD NEW: prints the lines that are about the old one, unless the same is there for the new one.
+left_behind() {
+    lines_naming "$1" "$2" | awk -v old="$1" -v new="$2" "$awk_names"'
+        {
+            line[NR] = $0
+            means[NR] = /^in force: / ? spelled_out(spelled_out($0, old, new), new, old) : $0
+            is_there[means[NR]]
+        }
+        END { for (i = 1; i <= NR; i++) if (is_lost(means[i])) print line[i] }
+
+        function is_lost(text,    at, then) {
+            at = index(text, ": ")
+            if (is_of_link(substr(text, at + 1))) return 0
+            then = renamed(substr(text, 1, at), old, new) moved(substr(text, at + 1), old, new)
+            return then != text && !(then in is_there)
+        }
+        # spelled_out(RULE, NAME, OTHER): with the name for each pattern that means it and not the other, as "eth+".
+        function spelled_out(rule, name, other,    start) {
+            for (start = name; start != "" && index(other, start) != 1; sub(/.$/, "", start))
+                gsub(" " start "[+*]", " " name, rule)
+            return rule
+        }'
+}
+
+# routes_cut_off OLD: prints the routes whose router only this address reaches, unless they are described anew.
+routes_cut_off() {
+    { printf '%s\n' "$network_state" | sed 's/^/described /' && what_runs; } | awk -v old="$1" "$awk_names"'
+        { is_described = sub(/^described /, "") }
+        $2 == "address" { if (!is_described && bare($4) == old) going = $4; else stays[$4] }
+        is_described { if ($3 == "route") is_anew[$5]; next }
+        $6 == "via" && is_within($7, going) && (!($5 in is_anew) || / table /) {
+            for (network in stays) if (is_within($7, network)) next
+            print "its router is out of reach: " $0
+        }'
+}
+
+# tell_unknown OLD NEW: names what may need the old one, though no script can know: files of other programs, and what
+# runs without a line in the network's files.
+tell_unknown() {
+    unknown=$(grep -r -l -s -I -E -e "^[^#;]*\<$1\>" --exclude-dir=pve --exclude-dir=net --exclude-dir=network \
+        --exclude-dir=udev --exclude-dir=.git --exclude=hosts --exclude=issue /etc |
+        xargs -r -d '\n' grep -L -w -F -e "$2" | paste -s -d ' ' -)
+    if [ -n "$unknown" ]; then note "also: "{{ m("net.unknown_files", old=v("$1"), new=v("$2"), files=v("$unknown")) }}; fi
+    unknown=$({ network_text | sed 's/^/files /' && what_runs; } | awk -v old="$1" "$awk_names"'
+        $1 == "files" { note_words("files"); next }
+        { place = $2 == "address" ? $4 : $5 == "default" ? $7 : $5 }
+        $2 == "link" || interface() != old || / (valid_lft|proto) / || $5 == "default" && !/ (metric|table) / { next }
+        !(("files", bare(place)) in has_word) { printf "%s", ($2 == "address" ? ", address " $4 : ", route " $5) }')
+    if [ -n "$unknown" ]; then note "also: "{{ m("net.by_hand", old=v("$1"), new=v("$2"), found=v("${unknown#, }")) }}; fi
+}
+
+# lines_naming OLD NEW: prints "WHERE: LINE" of what is in use or in force, and of what the next start of a service
+# or of the node reads.
+lines_naming() {
+    commands=$(new_network whole everywhere | sed -n 's|^[[:blank:]]*\([a-z-]*up[[:blank:]]\)|/etc/network/interfaces: \1|p')
+    {
+        stands_on "$1" "$2"
+        # The rules that the file makes for the heir are as good as in force.
+        printf '%s\n' "$commands" | sed -e p -e "/ $2 /!d" -e 's/.*tables.* -[AI] /in force: -A /' \
+            -e 's/.* rule add /in force: /; s/ table / lookup /; s/ pr[a-z]* [0-9]*//'
+        { iptables-save; ip6tables-save; ip rule show; ip -6 rule show; nft list ruleset; } 2>/dev/null |
+            sed 's/^[0-9]*:*[[:blank:]]*/in force: /; s/ -m [tu][cd]p / /; s|/32 | |; s/ from all / /'
+        files_of "$1" "$2"
+        # The scripts that these and the file's lines call are read, too.
+        # shellcheck disable=SC2046 # names without blanks
+        grep -r -s -I -H -w -F -e "$1" -e "$2" \
+            --exclude='*.sample' --exclude='*.bak' --exclude='*.orig' --exclude='*~' --exclude='*.*-old' \
+            $({
+                printf '%s\n' "$commands"
+                grep -r -s -h -v -e '^[[:blank:]]*#' /etc/rc.local /etc/cron* /var/spool/cron /etc/systemd/system \
+                    /etc/net/*-p* /etc/net/ifaces/*/if*-p*
+            } | grep -o -E -e '/(root|opt|usr/local|etc/network)/[^] ;|&<>()"]+' | sort -u) \
+            /etc/rc.local /etc/rc.d/rc.local /etc/cron* /var/spool/cron /etc/systemd/system /etc/sysctl.* \
+            /etc/network/if-*.d /etc/network/routes /etc/net/*-p* /etc/net/sysctl.conf "$sshd_config" "$sshd_config.d" \
+            /etc/iptables* /etc/nftables* /etc/sysconfig \
+            /etc/ufw /etc/ferm /etc/shorewall /etc/firewalld/zones "/etc/pve/nodes/$node/host.fw" /etc/default \
+            /etc/dnsmasq.* /etc/kea /etc/ra* /etc/ndppd.conf /etc/keepalived /etc/ucarp /etc/frr /etc/quagga \
+            /etc/bird* /etc/wireguard /etc/openvpn /etc/ipsec.* /etc/swanctl /etc/ppp/peers /etc/samba /etc/iscsi
+    } | tr -d "\"'\r" | sed 's/:[[:blank:]]*/: /; s/ *$//' | grep -v -E -e '^[^:]*: ([#;]|//|Description=|GRUB_)' |
+        awk -v old="$1" -v new="$2" 'index($0, old) || index($0, new) || /^in force: .*[+*]/'
+}
+
+# stands_on NIC [HEIR]: prints what no longer works on a port of a bridge: interfaces of certain kinds, and programs
+# that are bound to the NIC. Clients of DHCP are started anew with the network. VLANs do not work on a port of a bond,
+# nor on a bridge that gives its address to a NIC, and its port with it. Of an address it prints who listens there.
+stands_on() {
+    kinds='macvlan|macvtap|ipvlan|ipvtap'
+    new_upper=$(printf '%s\n' "$network_state" | sed -n "s/^ip link set $1 master //p")
+    if [ -z "$new_upper" ] && [ -d "/sys/class/net/$1/bridge" ]; then new_upper=${2:-}; fi
+    if [ -n "$new_upper" ] && ! is_word "$new_upper" "$network_bridges"; then kinds="$kinds|vlan"; fi
+    # Described VLANs that are to stand on another interface.
+    leaving=$(printf '%s\n' "$network_state" | sed -n "/ link $1 type /d; s/^ip link add \([^ ]*\) link .*/\1/p" | tr '\n' ' ')
+    {
+        ip -d -o link show
+        ss -a -n -p -t -u -w
+    } 2>/dev/null | awk -v nic="$1" -v leaving=" $leaving" -v kinds=" ($kinds) " '
+        $2 ~ "@" nic ":$" && $0 ~ kinds {
+            sub(/@.*/, "", $2)
+            if (!index(leaving, " " $2 " ")) print "in use: " $2 " stands on " nic
+        }
+        / (vxlan|gre|gretap|ipip|sit) / && index($0 " ", " dev " nic " ") {
+            sub(/[@:].*/, "", $2)
+            print "in use: " $2 " is a tunnel over " nic
+        }
+        ($5 ~ "%" nic ":" || $2 == "LISTEN" && $5 ~ "^[[]?" nic "]?:") && $5 !~ /^\[?fe80:|:(68|546)$/ && !seen[$5]++ {
+            program = match($0, /"[^"]*"/) ? substr($0, RSTART + 1, RLENGTH - 2) : "a program"
+            print "in use: " program " is bound to " nic " (" $5 ")"
+        }'
+}
