@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e07f84e0292b2163731a787f5deb598f4ea07892ec1c824c1b828cdafc3d00c8'
+digest='08e5dede745497ce9dc482097064ef26cc0c6e167f4ad0aa7e8b905de62a44cb'
 # Sets up node pve2 of the Proxmox VE cluster trio: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1597,7 +1597,7 @@ call_watch() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 a7588befe8f8f574e4719fef3d2fa479e62da3316e77e051485deb087c31ed58
+# RUNTIME 0.3.0 ifupdown2 e2aa70582ff7591b8172d410d817f7f2280f6d65b8395853b22a041b392b2183
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1605,7 +1605,7 @@ call_watch() {
 # ---------------------------------------------------------------------------
 # The hands: code that can change a node. To compare it with the text that was read:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS c6d472914a779dd0ad7caed1f290e7d023c07f9cb394d67406a6c64ae5116a29
+# HANDS a9514d66d42564342e37b443bd2419594623aec18bd9df3e5ce7c12c6b121c45
 
 # A hand gets what it works on as arguments. Beside them it may read what is the same for a whole run:
 #   of the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -1617,8 +1617,8 @@ call_watch() {
 #   log          set once something may be changed; descriptor 8 writes to the log, and 9 holds the lock
 #   undo         the function to call if the run ends early: it takes back what must not stay half done
 #   unit_...     what look_at_unit has last found out about a unit
-# Functions that are not defined here are eyes, further down: they only look or speak. Of them refuse and stop end the
-# run. line_break is that one character.
+# Functions that are not defined here are further down. They only look or speak; "refuse" and "stop" also end the run.
+# line_break is a newline.
 
 # --- A run: its lock, its log, its commands, its receipt
 
@@ -1735,8 +1735,8 @@ tidy() {
 }
 
 # keep PATH CONTENT [edited]: copies the original into first/, once, and lists CONTENT as what we are about to write.
-# In an "edited" file others have lines, too. False where they have changed ours: then CONTENT is not listed, and a
-# rollback leaves the file.
+# An "edited" file is shared with others. If they have changed our lines in it, CONTENT is not listed, the result is
+# false, and a rollback leaves the file.
 keep() {
     mkdir -p "$state_dir/first${1%/*}" "$state_dir/written${1%/*}" || cannot_write
     if ! grep -q -e "$(at_end "$1")" "$state_dir/paths"; then
@@ -1759,7 +1759,7 @@ list_path() {
     add_line paths "$step ${on_change:--} $(printf '%s' "$2" | sha256sum | cut -c -64) $1"
 }
 
-# take_over PATH CONTENT: has a file count as our work that somebody has given the described content by hand.
+# take_over PATH CONTENT: counts a file as ours after somebody gave it the described content by hand.
 take_over() {
     list_path "$1" "$2"
     save "$state_dir/written$1" "$2"
@@ -1795,7 +1795,7 @@ write_file() {
     if [ "${3:-}" = link ]; then
         ln -s "$2" "$new_file" || cannot_write "$1"
     else
-        # The new file has its owner and mode before its content, which may be a secret.
+        # The new file has its owner and mode before its content, which others may not be meant to read.
         true >"$new_file" || cannot_write "$1"
         if [ -e "$1" ]; then copy_whole "$1" "$new_file" || cannot_write "$1"; fi
         if [ -n "${3:-}" ]; then chmod "$3" "$new_file" || cannot_write "$1"; fi
@@ -1875,9 +1875,9 @@ remove_store() {
 
 # roll_back_step STEP: restores its paths, then its units.
 roll_back_step() {
-    roll_paths=$(step_has "$1" path)
-    roll_units=$(step_has "$1" unit)
-    roll_kept=$(step_has "$1" kept)
+    roll_paths=$(list_for_rollback "$1" paths)
+    roll_units=$(list_for_rollback "$1" units)
+    roll_kept=$(list_for_rollback "$1" kept) # what stays as it is, for the cluster needs it
     if [ -n "$roll_paths$roll_units$roll_kept" ]; then
         subtest "$1"
         tell_kept "$roll_kept"
@@ -1885,7 +1885,7 @@ roll_back_step() {
     fi
     if [ "$1" = bridge ] && ! roll_back_network "$roll_paths"; then
         rm -rf "$switch"
-        block_names
+        leave_etc_hosts # its names are right for the network that stays
         return 0
     fi
     for_each_line put_back "$roll_paths"
@@ -1967,7 +1967,7 @@ put_back_units() {
 # put_back_unit UNIT VERB: has systemctl do it, unless the unit is gone.
 put_back_unit() {
     if [ "$1 $2" = 'pve-cluster stop' ] && [ -s /root/.ssh/authorized_keys ]; then
-        # Root's keys are a link into /etc/pve, which goes with pve-cluster (PVE/Cluster/Setup.pm: setup_ssh_keys).
+        # Root's keys are a link into /etc/pve, gone once pve-cluster stops (PVE/Cluster/Setup.pm: setup_ssh_keys).
         # sed changes no line, but puts a file in the place of the link.
         sed -i -e '' /root/.ssh/authorized_keys || cannot_write /root/.ssh
     fi
@@ -2082,8 +2082,7 @@ end_switch() {
     tidy
 }
 
-# keep_new_network: copies the files of a network that has passed its test into written/, but for those that keep has
-# not listed.
+# keep_new_network: copies the files of a network that has passed its test into written/, if the store lists them.
 keep_new_network() {
     rm -f "$state_dir/paths-before.new"
     while read -r path; do
@@ -2118,7 +2117,7 @@ end_earlier_switch() {
 
 # confirm_switch: keeps the new network, for the administrator has logged in over it and says so.
 confirm_switch() {
-    # Where no network is being tried the firewall may be, if the script has that chapter. Then the run ends there.
+    # With no network on trial this call may confirm a firewall, if the script has one. That ends the run.
     if [ ! -e "$switch/is-trying" ] && command -v keep_firewall >/dev/null; then keep_firewall; fi
     begin_call bridge
     # The file is renamed to is-kept or is-restored, and soon removed. Held open, it still shows its last name.
@@ -2229,8 +2228,8 @@ stage() {
     fi
 }
 
-# write_units SECONDS: writes the two units. The first has a limit for its run, not for its start: up to systemd 232 no
-# ExecStopPost follows a start that fails. It has that line twice, for the first network-back may be killed.
+# write_units SECONDS: writes the two units. The limit is RuntimeMaxSec, not a timeout of the start: up to systemd 232
+# a start that fails runs no ExecStopPost. network-back is there twice, in case it is killed once.
 write_units() {
     cat >/etc/systemd/system/pvegen-switch.service <<END || return 1
 [Unit]
@@ -2279,11 +2278,11 @@ network_try() {
         run_missing "$switch/carried"
     fi
     # If a file is not in its place, the switch has failed.
-    while read -r path; do
-        if cmp -s "$(existing "$switch/new$path")" "$(existing "$path")"; then continue; fi
-        printf '%s' "$path" >"$switch/missing"
+    misplaced=$(not_in_place new)
+    if [ -n "$misplaced" ]; then
+        printf '%s' "$misplaced" >"$switch/missing"
         exit 1
-    done <"$switch/paths"
+    fi
     until passes_test && mv "$switch/is-trying" "$switch/is-kept"; do sleep 1; done
     flush_all
 }
@@ -2304,13 +2303,23 @@ network_back() {
     if [ "$(systemctl is-system-running)" != stopping ]; then
         # On a disk that has turned read-only the old files cannot come back, but what ran before can.
         if [ -w "$switch" ]; then change_network old; else clear_interfaces; fi
-        # What a start has made before it was cut short is known to no stop.
+        # An interrupted start of the network may leave interfaces that no stop removes.
         for made in $(made_by_switch); do logged ip link delete "$made"; done
         run_missing "$switch/before"
         missing settings <"$switch/before" >"$switch/not-back"
         if ! cmp -s "$switch/resolv.conf" /etc/resolv.conf; then mv -f "$switch/resolv.conf" /etc/resolv.conf; fi
     fi
+    finish_way_back
+}
+
+# finish_way_back: puts the old files in their places, and marks the switch as taken back. If one of them does not get
+# there, the store keeps them, and people are told.
+finish_way_back() {
     put_network old
+    for path in $(not_in_place old); do
+        cp -aT "$switch/old" "$state_dir/old-network"
+        printf '%s\n' "before the next boot, make $path as it is below $state_dir/old-network" >>"$switch/not-back"
+    done
     mv "$switch/is-trying" "$switch/is-restored"
     flush_all
 }
@@ -2319,8 +2328,7 @@ network_back() {
 # that waits for this boot, unless somebody has edited the network's files since.
 network_boot() {
     if [ -e "$switch/is-trying" ]; then
-        put_network old
-        mv "$switch/is-trying" "$switch/is-restored"
+        finish_way_back
     elif [ ! -e "$switch/is-for-reboot" ]; then
         return 0
     elif network_text | cmp -s - "$switch/old-text"; then
@@ -2330,8 +2338,8 @@ network_boot() {
     else
         printf '%s\n' 'the network'\''s files were edited before that boot' >"$switch/missing"
         mv "$switch/is-for-reboot" "$switch/is-restored"
+        flush_all
     fi
-    flush_all
 }
 
 # put_network old|new: puts these files in their places. Cut short, it can be done again.
@@ -2366,7 +2374,7 @@ clear_interface() {
     done
     logged ip address flush "$1"
     logged ip link set "$1" nomaster "$2"
-    # Turned off, IPv6 loses its routes. Then it is as on a new interface, which on a port it was not.
+    # Turning IPv6 off drops its routes. Then it is set to the default, for ports have it off.
     for off in 1 "$(sysctl -n -e net/ipv6/conf/default/disable_ipv6)"; do
         sysctl -q -w "net/ipv6/conf/$1/disable_ipv6=$off" 2>/dev/null
     done
@@ -2406,8 +2414,8 @@ change_network() {
 
 # change_by_reload old|new: has ifupdown2 apply these files.
 change_by_reload() {
-    # Ours are cleared first, or ifupdown2 finds one that leaves a bridge with IPv6 off. Links that were up stay so,
-    # for some take long to come up again.
+    # Ours are cleared first: a port that leaves its bridge is to have IPv6 on again when ifupdown2 looks at it. Links
+    # that were up stay so, for some take long to come up again.
     for interface in $network_interfaces; do
         if [ "$1" = new ] && can_stay "$interface"; then continue; fi
         if grep -q -s -e " $interface up" "$switch/before"; then link_is=up; else link_is=down; fi
@@ -3094,7 +3102,7 @@ want_content() {
     if has_content "$1" "$2" "$3"; then
         if [ "$phase" = need ]; then alike="${alike:-}$1>$2<$1"; else same "$1"; fi
         # What somebody wrote by hand is described by now.
-        if [ "$phase-$call-$4" = want-apply- ] && ! is_ours "$1"; then take_over "$1" "$2"; fi
+        if [ "$phase-$call-$4$stage" = want-apply- ] && ! is_ours "$1"; then take_over "$1" "$2"; fi
         return 0
     fi
     if [ "$phase" = need ] && [ -z "$4$overwrite" ] && ! is_ours "$1"; then
@@ -3279,11 +3287,11 @@ with_block() {
     ' part=want - part=have "$(existing "$3")"
 }
 
-# without_blocks PATH: prints the file without our blocks, its last line with an end; false where one is half there.
+# without_blocks PATH [SED]: prints the file without our blocks, and with a last line end; false at half a block.
 without_blocks() {
     block_begins="^# BEGIN pvegen $cluster: " block_ends="^# END pvegen $cluster: "
     if [ "$(grep -c -e "$block_begins" "$1")" != "$(grep -c -e "$block_ends" "$1")" ]; then return 1; fi
-    sed -e "/$block_begins/,/$block_ends/d" -e "\$a\\" "$1"
+    sed -e "/$block_begins/,/$block_ends/d" -e "${2:-}" -e "\$a\\" "$1"
 }
 
 # --- What a rollback has to undo, and what it leaves
@@ -3344,10 +3352,10 @@ undoing_units() {
         function undo(verb) { if (!seen[$1, verb]++) print $1 ":" verb }' | tac
 }
 
-# step_has STEP path|unit|kept: prints the paths that a rollback restores, what is in a folder before the folder; or
+# list_for_rollback STEP paths|units|kept: prints the paths that it restores, what is in a folder before the folder; or
 # what it does to units; or what it keeps of both, for the cluster needs it. Units may still read restored files.
-step_has() {
-    path_is=path unit_is=unit reload_is=unit
+list_for_rollback() {
+    path_is=paths unit_is=units reload_is=units
     # corosync's key without a cluster was left by a create or join that was broken off.
     if is_member || [ -e /etc/corosync/authkey ]; then
         if ! is_word "$1" "$member_undoes_units"; then unit_is=kept; fi
@@ -3370,7 +3378,7 @@ for_each_line() {
 # find_blocked_paths STEPS: names those of their paths whose originals cannot come back, and lists them in $blocked.
 find_blocked_paths() {
     phase=need blocked=$line_break steps_kept=0
-    for step in $1; do for_each_line need_restorable "$(step_has "$step" path)"; done
+    for step in $1; do for_each_line need_restorable "$(list_for_rollback "$step" paths)"; done
     subtest_end
 }
 
@@ -3390,8 +3398,8 @@ is_blocked() {
     case $blocked in *"$line_break$1$line_break"*) ;; *) return 1 ;; esac
 }
 
-# block_names: has /etc/hosts stay as it is, for the network does.
-block_names() {
+# leave_etc_hosts: has /etc/hosts stay as it is, for the network does.
+leave_etc_hosts() {
     blocked=$blocked/etc/hosts$line_break
     point ok /etc/hosts 'SKIP kept: it belongs to the network, which stays'
 }
@@ -3455,13 +3463,12 @@ last_written() {
 # their_text PATH LAST: prints the file without our blocks. In sshd's, pvecm has put "yes" into the first line about
 # root or added one, unless one said so already (PVE/Cluster/Setup.pm: setup_sshd_config): that is as in LAST again.
 their_text() {
-    without_blocks "$1" >/dev/null || return 1
     undo_pvecm=''
     if [ "$1" = "$sshd_config" ] && ! grep -q -x 'PermitRootLogin yes' "$2"; then
         root_line=$(grep -m 1 -e '^#*PermitRootLogin' "$2")
         undo_pvecm="/^PermitRootLogin yes\$/${root_line:+c }${root_line:-d}"
     fi
-    without_blocks "$1" | sed -e "$undo_pvecm"
+    without_blocks "$1" "$undo_pvecm"
 }
 
 # merged_text THEIRS LAST FIRST: prints the first text with all that is new in theirs since our last one. Where both
@@ -3976,10 +3983,13 @@ what_runs() {
         function print_link(    part, pair, i) {
             split($2, part, /[@:]/)
             print "ip link set", part[1], ($3 ~ /[<,]UP[,>]/ ? "up" : "down")
+            if ($3 ~ /PROMISC/) print "ip link set", part[1], "promisc on"
             for (i = 4; i < NF; i++) {
                 pair = $i " " $(i + 1)
-                if (pair ~ /^(mtu|master) /) print "ip link set", part[1], pair
-                if (pair ~ /^vlan_filtering /) print "ip link set", part[1], "type bridge", pair
+                if (pair ~ /^(qlen 1000|ageing_time 30000)$/) continue # as each one begins
+                if (pair ~ /^(mtu|master|qlen) /) print "ip link set", part[1], pair
+                if (pair ~ /^(vlan_filtering .|stp_state 1|mcast_snooping 0|mcast_querier 1|ageing_time .*00)$/)
+                    print "ip link set", part[1], "type bridge", pair
                 if (pair == "bond mode") print "ip link set", part[1], "type bond mode", $(i + 2)
                 if (pair == "vlan protocol") print "ip link add", part[1], "link", part[2], "type vlan id", $(i + 4)
             }
@@ -4177,6 +4187,13 @@ what_is_lacking() {
     done <"$switch/must-answer"
 }
 
+# not_in_place old|new: prints the paths of the switch that do not have what these files have.
+not_in_place() {
+    while read -r path; do
+        if ! cmp -s "$(existing "$switch/$1$path")" "$(existing "$path")"; then printf '%s\n' "$path"; fi
+    done <"$switch/paths"
+}
+
 # made_by_switch: prints those of our interfaces that are there now, and were not before it.
 made_by_switch() {
     if [ ! -s "$switch/before" ]; then return 0; fi
@@ -4310,6 +4327,11 @@ need_unused_nic() {
     [ -z "$strays" ] || need_failed "the address of $1 moves to $2, but other parts of the system use $1" \
         "$strays -- These would stop working. Add the same for $2 beside each (before $2 exists, too), or remove $1 there, then run the script again. To ignore them: sh $again apply --overwrite"
     if [ -z "$strays" ]; then tell_unknown "$1" "$2"; fi
+    # Of two routes into one network the older one counts, and that of the heir would be the younger one.
+    beside=$(ip -4 route show proto kernel | awk -v nic="$1" -v heir="$2" '
+        !seen[$1]++ { first[$1] = $3 }
+        first[$1] == nic && $3 != nic && $3 != heir && !/ metric / { printf "%s", ", " $3 " in " $1 }')
+    [ -z "$beside" ] || need_failed "the node would speak through another interface once the address of $1 has moved: ${beside#, }" "Both are in one network. Remove that address, or give it the length 32, then run the script again. To switch all the same: sh $again apply --overwrite"
 }
 
 # need_unused_address OLD NEW: nothing needs an address that gives way. Rules of routing go with it.
@@ -4419,7 +4441,7 @@ routes_cut_off() {
 tell_unknown() {
     unknown=$(grep -r -l -s -I -E -e "^[^#;]*\<$1\>" --exclude-dir=pve --exclude-dir=net --exclude-dir=network \
         --exclude-dir=udev --exclude-dir=.git --exclude=hosts --exclude=issue /etc |
-        xargs -r -d '\n' grep -L -w -F -e "$2" | paste -s -d ' ' -)
+        while read -r named; do grep -L -w -F -e "$2" "$named"; done | paste -s -d ' ' -)
     if [ -n "$unknown" ]; then note "also: ""$2 takes the place of $1. See whether these files need that, too: $unknown"; fi
     unknown=$({ network_text | sed 's/^/files /' && what_runs; } | awk -v old="$1" "$awk_names"'
         $1 == "files" { note_words("files"); next }
@@ -4452,8 +4474,8 @@ lines_naming() {
             } | grep -o -E -e '/(root|opt|usr/local|etc/network)/[^] ;|&<>()"]+' | sort -u) \
             /etc/rc.local /etc/rc.d/rc.local /etc/cron* /var/spool/cron /etc/systemd/system /etc/sysctl.* \
             /etc/network/if-*.d /etc/network/routes /etc/net/*-p* /etc/net/sysctl.conf "$sshd_config" "$sshd_config.d" \
-            /etc/iptables* /etc/nftables* /etc/sysconfig \
-            /etc/ufw /etc/ferm /etc/shorewall /etc/firewalld/zones "/etc/pve/nodes/$node/host.fw" /etc/default \
+            /etc/iptables* /etc/nftables* /etc/ufw /etc/ferm /etc/shorewall /etc/firewalld/zones \
+            "/etc/pve/nodes/$node/host.fw" /etc/sysconfig /etc/default \
             /etc/dnsmasq.* /etc/kea /etc/ra* /etc/ndppd.conf /etc/keepalived /etc/ucarp /etc/frr /etc/quagga \
             /etc/bird* /etc/wireguard /etc/openvpn /etc/ipsec.* /etc/swanctl /etc/ppp/peers /etc/samba /etc/iscsi
     } | tr -d "\"'\r" | sed 's/:[[:blank:]]*/: /; s/ *$//' | grep -v -E -e '^[^:]*: ([#;]|//|Description=|GRUB_)' |
@@ -4580,8 +4602,10 @@ carried() {
         function carry_link(    to) {
             # What somebody has taken down stays so, though its files bring it up.
             if ($5 == "down" && !is_ours && is_described && ("files", place) in has_word) print
+            if ($5 == "up") up[name] = "\n" $0
             if ($5 == "master" && !is_ours)
-                if (!(("old-port", name) in has_word) || ("new-port", name) in has_word) print
+                if (!(("old-port", name) in has_word) || ("new-port", name) in has_word) print $0 up[name]
+            if (/ (promisc|qlen|stp_state|mcast_[a-z]*|ageing_time) / && (is_described || !is_ours)) print
             if ($5 != "mtu" || $6 == 1500 || name in is_stacked || name == "lo" || is_ours && !is_described) return
             if (!is_ours && is_mtu_described) return
             to = heir_of(name)
@@ -4607,7 +4631,7 @@ carried() {
 
 # first_links: prints how our interfaces were before our first switch, as far as no file says it.
 first_links() {
-    grep -s -v -e '^ip link' "/run/pvegen/$cluster.ran"
+    grep -s -v -E -e '^ip link .* (up|down|mtu|master|vlan|vlan_filtering|bond)( |$)' "/run/pvegen/$cluster.ran"
     # Classic ifupdown leaves an MTU that its file no longer has.
     grep -s ' mtu ' "$state_dir/links" | while read -r named size; do
         grep -r -h -e '' "$switch/new" | awk -v name="$named" '

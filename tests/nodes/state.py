@@ -21,7 +21,7 @@ QUEUES_BY_DEFAULT = ("noqueue", "fq_codel", "pfifo_fast", "mq")
 OF_ITS_OWN_ACCORD = ("mtu", "stable_secret")
 """Settings of the kernel that follow from others."""
 DETAILS = {
-    "bridge": ("stp_state", "forward_delay", "ageing_time", "vlan_filtering"),
+    "bridge": ("stp_state", "forward_delay", "ageing_time", "mcast_snooping", "vlan_filtering"),
     "bond": ("mode", "miimon", "primary", "xmit_hash_policy"),
 }
 

@@ -462,6 +462,21 @@ def test_an_interrupt_brings_the_old_network_back() -> None:
 
 
 @pytest.mark.ci
+def test_an_old_file_that_cannot_come_back_is_named_and_kept() -> None:
+    """The next boot would bring up the network that has just failed."""
+    path, kept = "/etc/network/interfaces", f"{support.STATE}/mypve/old-network"
+    with node("reload", silent=True) as nodes:
+        box = nodes["pve1"]
+        old = box.read(path)
+        with under_way(nodes, "--confirm-within", "600") as done:
+            wait(box, f"[ -s {DIRECTORY}/missing ]", 30)
+            box.run(f"mount --bind {path} {path} && systemctl stop pvegen-switch").check()
+        assert done[0].status == 1
+        assert f"make {path} as it is below {kept}" in done[0].stdout
+        assert box.read(kept + path) == old != box.read(path)
+
+
+@pytest.mark.ci
 def test_a_bridge_that_was_half_made_goes_with_the_new_network() -> None:
     """The start of etcnet is cut short between making the bridge and bringing it up; its stop knows nothing of that."""
     with node("etcnet") as nodes:

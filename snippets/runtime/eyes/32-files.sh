@@ -10,7 +10,7 @@ want_content() {
     if has_content "$1" "$2" "$3"; then
         if [ "$phase" = need ]; then alike="${alike:-}$1>$2<$1"; else same "$1"; fi
         # What somebody wrote by hand is described by now.
-        if [ "$phase-$call-$4" = want-apply- ] && ! is_ours "$1"; then take_over "$1" "$2"; fi
+        if [ "$phase-$call-$4$stage" = want-apply- ] && ! is_ours "$1"; then take_over "$1" "$2"; fi
         return 0
     fi
     if [ "$phase" = need ] && [ -z "$4$overwrite" ] && ! is_ours "$1"; then

@@ -40,9 +40,9 @@ with_block() {
     ' part=want - part=have "$(existing "$3")"
 }
 
-# without_blocks PATH: prints the file without our blocks, its last line with an end; false where one is half there.
+# without_blocks PATH [SED]: prints the file without our blocks, and with a last line end; false at half a block.
 without_blocks() {
     block_begins="^# BEGIN pvegen $cluster: " block_ends="^# END pvegen $cluster: "
     if [ "$(grep -c -e "$block_begins" "$1")" != "$(grep -c -e "$block_ends" "$1")" ]; then return 1; fi
-    sed -e "/$block_begins/,/$block_ends/d" -e "\$a\\" "$1"
+    sed -e "/$block_begins/,/$block_ends/d" -e "${2:-}" -e "\$a\\" "$1"
 }

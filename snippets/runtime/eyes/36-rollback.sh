@@ -56,10 +56,10 @@ undoing_units() {
         function undo(verb) { if (!seen[$1, verb]++) print $1 ":" verb }' | tac
 }
 
-# step_has STEP path|unit|kept: prints the paths that a rollback restores, what is in a folder before the folder; or
+# list_for_rollback STEP paths|units|kept: prints the paths that it restores, what is in a folder before the folder; or
 # what it does to units; or what it keeps of both, for the cluster needs it. Units may still read restored files.
-step_has() {
-    path_is=path unit_is=unit reload_is=unit
+list_for_rollback() {
+    path_is=paths unit_is=units reload_is=units
     # corosync's key without a cluster was left by a create or join that was broken off.
     if is_member || [ -e /etc/corosync/authkey ]; then
         if ! is_word "$1" "$member_undoes_units"; then unit_is=kept; fi
@@ -82,7 +82,7 @@ for_each_line() {
 # find_blocked_paths STEPS: names those of their paths whose originals cannot come back, and lists them in $blocked.
 find_blocked_paths() {
     phase=need blocked=$line_break steps_kept=0
-    for step in $1; do for_each_line need_restorable "$(step_has "$step" path)"; done
+    for step in $1; do for_each_line need_restorable "$(list_for_rollback "$step" paths)"; done
     subtest_end
 }
 
@@ -102,8 +102,8 @@ is_blocked() {
     case $blocked in *"$line_break$1$line_break"*) ;; *) return 1 ;; esac
 }
 
-# block_names: has /etc/hosts stay as it is, for the network does.
-block_names() {
+# leave_etc_hosts: has /etc/hosts stay as it is, for the network does.
+leave_etc_hosts() {
     blocked=$blocked/etc/hosts$line_break
     point ok /etc/hosts {{ m("rollback.names") }}
 }

@@ -14,13 +14,12 @@ last_written() {
 # their_text PATH LAST: prints the file without our blocks. In sshd's, pvecm has put "yes" into the first line about
 # root or added one, unless one said so already (PVE/Cluster/Setup.pm: setup_sshd_config): that is as in LAST again.
 their_text() {
-    without_blocks "$1" >/dev/null || return 1
     undo_pvecm=''
     if [ "$1" = "$sshd_config" ] && ! grep -q -x 'PermitRootLogin yes' "$2"; then
         root_line=$(grep -m 1 -e '^#*PermitRootLogin' "$2")
         undo_pvecm="/^PermitRootLogin yes\$/${root_line:+c }${root_line:-d}"
     fi
-    without_blocks "$1" | sed -e "$undo_pvecm"
+    without_blocks "$1" "$undo_pvecm"
 }
 
 # merged_text THEIRS LAST FIRST: prints the first text with all that is new in theirs since our last one. Where both

@@ -105,6 +105,13 @@ what_is_lacking() {
     done <"$switch/must-answer"
 }
 
+# not_in_place old|new: prints the paths of the switch that do not have what these files have.
+not_in_place() {
+    while read -r path; do
+        if ! cmp -s "$(existing "$switch/$1$path")" "$(existing "$path")"; then printf '%s\n' "$path"; fi
+    done <"$switch/paths"
+}
+
 # made_by_switch: prints those of our interfaces that are there now, and were not before it.
 made_by_switch() {
     if [ ! -s "$switch/before" ]; then return 0; fi

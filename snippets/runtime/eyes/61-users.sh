@@ -41,7 +41,7 @@ routes_cut_off() {
 tell_unknown() {
     unknown=$(grep -r -l -s -I -E -e "^[^#;]*\<$1\>" --exclude-dir=pve --exclude-dir=net --exclude-dir=network \
         --exclude-dir=udev --exclude-dir=.git --exclude=hosts --exclude=issue /etc |
-        xargs -r -d '\n' grep -L -w -F -e "$2" | paste -s -d ' ' -)
+        while read -r named; do grep -L -w -F -e "$2" "$named"; done | paste -s -d ' ' -)
     if [ -n "$unknown" ]; then note "also: "{{ m("net.unknown_files", old=v("$1"), new=v("$2"), files=v("$unknown")) }}; fi
     unknown=$({ network_text | sed 's/^/files /' && what_runs; } | awk -v old="$1" "$awk_names"'
         $1 == "files" { note_words("files"); next }
@@ -74,8 +74,8 @@ lines_naming() {
             } | grep -o -E -e '/(root|opt|usr/local|etc/network)/[^] ;|&<>()"]+' | sort -u) \
             /etc/rc.local /etc/rc.d/rc.local /etc/cron* /var/spool/cron /etc/systemd/system /etc/sysctl.* \
             /etc/network/if-*.d /etc/network/routes /etc/net/*-p* /etc/net/sysctl.conf "$sshd_config" "$sshd_config.d" \
-            /etc/iptables* /etc/nftables* /etc/sysconfig \
-            /etc/ufw /etc/ferm /etc/shorewall /etc/firewalld/zones "/etc/pve/nodes/$node/host.fw" /etc/default \
+            /etc/iptables* /etc/nftables* /etc/ufw /etc/ferm /etc/shorewall /etc/firewalld/zones \
+            "/etc/pve/nodes/$node/host.fw" /etc/sysconfig /etc/default \
             /etc/dnsmasq.* /etc/kea /etc/ra* /etc/ndppd.conf /etc/keepalived /etc/ucarp /etc/frr /etc/quagga \
             /etc/bird* /etc/wireguard /etc/openvpn /etc/ipsec.* /etc/swanctl /etc/ppp/peers /etc/samba /etc/iscsi
     } | tr -d "\"'\r" | sed 's/:[[:blank:]]*/: /; s/ *$//' | grep -v -E -e '^[^:]*: ([#;]|//|Description=|GRUB_)' |

@@ -90,8 +90,10 @@ carried() {
         function carry_link(    to) {
             # What somebody has taken down stays so, though its files bring it up.
             if ($5 == "down" && !is_ours && is_described && ("files", place) in has_word) print
+            if ($5 == "up") up[name] = "\n" $0
             if ($5 == "master" && !is_ours)
-                if (!(("old-port", name) in has_word) || ("new-port", name) in has_word) print
+                if (!(("old-port", name) in has_word) || ("new-port", name) in has_word) print $0 up[name]
+            if (/ (promisc|qlen|stp_state|mcast_[a-z]*|ageing_time) / && (is_described || !is_ours)) print
             if ($5 != "mtu" || $6 == 1500 || name in is_stacked || name == "lo" || is_ours && !is_described) return
             if (!is_ours && is_mtu_described) return
             to = heir_of(name)
@@ -117,7 +119,7 @@ carried() {
 
 # first_links: prints how our interfaces were before our first switch, as far as no file says it.
 first_links() {
-    grep -s -v -e '^ip link' "/run/pvegen/$cluster.ran"
+    grep -s -v -E -e '^ip link .* (up|down|mtu|master|vlan|vlan_filtering|bond)( |$)' "/run/pvegen/$cluster.ran"
     # Classic ifupdown leaves an MTU that its file no longer has.
     grep -s ' mtu ' "$state_dir/links" | while read -r named size; do
         grep -r -h -e '' "$switch/new" | awk -v name="$named" '

@@ -13,5 +13,5 @@
 #   log          set once something may be changed; descriptor 8 writes to the log, and 9 holds the lock
 #   undo         the function to call if the run ends early: it takes back what must not stay half done
 #   unit_...     what look_at_unit has last found out about a unit
-# Functions that are not defined here are eyes, further down: they only look or speak. Of them refuse and stop end the
-# run. line_break is that one character.
+# Functions that are not defined here are further down. They only look or speak; "refuse" and "stop" also end the run.
+# line_break is a newline.

@@ -35,8 +35,8 @@ tidy() {
 }
 
 # keep PATH CONTENT [edited]: copies the original into first/, once, and lists CONTENT as what we are about to write.
-# In an "edited" file others have lines, too. False where they have changed ours: then CONTENT is not listed, and a
-# rollback leaves the file.
+# An "edited" file is shared with others. If they have changed our lines in it, CONTENT is not listed, the result is
+# false, and a rollback leaves the file.
 keep() {
     mkdir -p "$state_dir/first${1%/*}" "$state_dir/written${1%/*}" || cannot_write
     if ! grep -q -e "$(at_end "$1")" "$state_dir/paths"; then
@@ -59,7 +59,7 @@ list_path() {
     add_line paths "$step ${on_change:--} $(printf '%s' "$2" | sha256sum | cut -c -64) $1"
 }
 
-# take_over PATH CONTENT: has a file count as our work that somebody has given the described content by hand.
+# take_over PATH CONTENT: counts a file as ours after somebody gave it the described content by hand.
 take_over() {
     list_path "$1" "$2"
     save "$state_dir/written$1" "$2"

@@ -8,7 +8,7 @@ write_file() {
     if [ "${3:-}" = link ]; then
         ln -s "$2" "$new_file" || cannot_write "$1"
     else
-        # The new file has its owner and mode before its content, which may be a secret.
+        # The new file has its owner and mode before its content, which others may not be meant to read.
         true >"$new_file" || cannot_write "$1"
         if [ -e "$1" ]; then copy_whole "$1" "$new_file" || cannot_write "$1"; fi
         if [ -n "${3:-}" ]; then chmod "$3" "$new_file" || cannot_write "$1"; fi

@@ -23,9 +23,9 @@ remove_store() {
 
 # roll_back_step STEP: restores its paths, then its units.
 roll_back_step() {
-    roll_paths=$(step_has "$1" path)
-    roll_units=$(step_has "$1" unit)
-    roll_kept=$(step_has "$1" kept)
+    roll_paths=$(list_for_rollback "$1" paths)
+    roll_units=$(list_for_rollback "$1" units)
+    roll_kept=$(list_for_rollback "$1" kept) # what stays as it is, for the cluster needs it
     if [ -n "$roll_paths$roll_units$roll_kept" ]; then
         subtest "$1"
         tell_kept "$roll_kept"
@@ -33,7 +33,7 @@ roll_back_step() {
     fi
     if [ "$1" = bridge ] && ! roll_back_network "$roll_paths"; then
         rm -rf "$switch"
-        block_names
+        leave_etc_hosts # its names are right for the network that stays
         return 0
     fi
     for_each_line put_back "$roll_paths"
@@ -115,7 +115,7 @@ put_back_units() {
 # put_back_unit UNIT VERB: has systemctl do it, unless the unit is gone.
 put_back_unit() {
     if [ "$1 $2" = 'pve-cluster stop' ] && [ -s /root/.ssh/authorized_keys ]; then
-        # Root's keys are a link into /etc/pve, which goes with pve-cluster (PVE/Cluster/Setup.pm: setup_ssh_keys).
+        # Root's keys are a link into /etc/pve, gone once pve-cluster stops (PVE/Cluster/Setup.pm: setup_ssh_keys).
         # sed changes no line, but puts a file in the place of the link.
         sed -i -e '' /root/.ssh/authorized_keys || cannot_write /root/.ssh
     fi

@@ -64,8 +64,7 @@ end_switch() {
     tidy
 }
 
-# keep_new_network: copies the files of a network that has passed its test into written/, but for those that keep has
-# not listed.
+# keep_new_network: copies the files of a network that has passed its test into written/, if the store lists them.
 keep_new_network() {
     rm -f "$state_dir/paths-before.new"
     while read -r path; do
@@ -100,7 +99,7 @@ end_earlier_switch() {
 
 # confirm_switch: keeps the new network, for the administrator has logged in over it and says so.
 confirm_switch() {
-    # Where no network is being tried the firewall may be, if the script has that chapter. Then the run ends there.
+    # With no network on trial this call may confirm a firewall, if the script has one. That ends the run.
     if [ ! -e "$switch/is-trying" ] && command -v keep_firewall >/dev/null; then keep_firewall; fi
     begin_call bridge
     # The file is renamed to is-kept or is-restored, and soon removed. Held open, it still shows its last name.

@@ -63,8 +63,8 @@ stage() {
     fi
 }
 
-# write_units SECONDS: writes the two units. The first has a limit for its run, not for its start: up to systemd 232 no
-# ExecStopPost follows a start that fails. It has that line twice, for the first network-back may be killed.
+# write_units SECONDS: writes the two units. The limit is RuntimeMaxSec, not a timeout of the start: up to systemd 232
+# a start that fails runs no ExecStopPost. network-back is there twice, in case it is killed once.
 write_units() {
     cat >/etc/systemd/system/pvegen-switch.service <<END || return 1
 [Unit]

@@ -22,11 +22,11 @@ network_try() {
         run_missing "$switch/carried"
     fi
     # If a file is not in its place, the switch has failed.
-    while read -r path; do
-        if cmp -s "$(existing "$switch/new$path")" "$(existing "$path")"; then continue; fi
-        printf '%s' "$path" >"$switch/missing"
+    misplaced=$(not_in_place new)
+    if [ -n "$misplaced" ]; then
+        printf '%s' "$misplaced" >"$switch/missing"
         exit 1
-    done <"$switch/paths"
+    fi
     until passes_test && mv "$switch/is-trying" "$switch/is-kept"; do sleep 1; done
     flush_all
 }
@@ -47,13 +47,23 @@ network_back() {
     if [ "$(systemctl is-system-running)" != stopping ]; then
         # On a disk that has turned read-only the old files cannot come back, but what ran before can.
         if [ -w "$switch" ]; then change_network old; else clear_interfaces; fi
-        # What a start has made before it was cut short is known to no stop.
+        # An interrupted start of the network may leave interfaces that no stop removes.
         for made in $(made_by_switch); do logged ip link delete "$made"; done
         run_missing "$switch/before"
         missing settings <"$switch/before" >"$switch/not-back"
         if ! cmp -s "$switch/resolv.conf" /etc/resolv.conf; then mv -f "$switch/resolv.conf" /etc/resolv.conf; fi
     fi
+    finish_way_back
+}
+
+# finish_way_back: puts the old files in their places, and marks the switch as taken back. If one of them does not get
+# there, the store keeps them, and people are told.
+finish_way_back() {
     put_network old
+    for path in $(not_in_place old); do
+        cp -aT "$switch/old" "$state_dir/old-network"
+        printf '%s\n' {{ m("switch.file_not_back", path=v("$path"), folder=v("$state_dir/old-network")) }} >>"$switch/not-back"
+    done
     mv "$switch/is-trying" "$switch/is-restored"
     flush_all
 }
@@ -62,8 +72,7 @@ network_back() {
 # that waits for this boot, unless somebody has edited the network's files since.
 network_boot() {
     if [ -e "$switch/is-trying" ]; then
-        put_network old
-        mv "$switch/is-trying" "$switch/is-restored"
+        finish_way_back
     elif [ ! -e "$switch/is-for-reboot" ]; then
         return 0
     elif network_text | cmp -s - "$switch/old-text"; then
@@ -73,8 +82,8 @@ network_boot() {
     else
         printf '%s\n' {{ m("switch.edited") }} >"$switch/missing"
         mv "$switch/is-for-reboot" "$switch/is-restored"
+        flush_all
     fi
-    flush_all
 }
 
 # put_network old|new: puts these files in their places. Cut short, it can be done again.
@@ -109,7 +118,7 @@ clear_interface() {
     done
     logged ip address flush "$1"
     logged ip link set "$1" nomaster "$2"
-    # Turned off, IPv6 loses its routes. Then it is as on a new interface, which on a port it was not.
+    # Turning IPv6 off drops its routes. Then it is set to the default, for ports have it off.
     for off in 1 "$(sysctl -n -e net/ipv6/conf/default/disable_ipv6)"; do
         sysctl -q -w "net/ipv6/conf/$1/disable_ipv6=$off" 2>/dev/null
     done

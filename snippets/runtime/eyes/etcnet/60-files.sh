@@ -45,11 +45,11 @@ network_files() {
 # files_that_overrule: prints what etcnet reads in place of our interfaces' files, or after them: those for this host,
 # and further options that decide how one comes up (profiled_filename_is and pickup_options in its functions).
 files_that_overrule() {
-    if [ -s /etc/net/hosttab ]; then host='*'; else host=$node; fi # there it may have any name
     for made in $network_interfaces; do
         made=/etc/net/ifaces/$made
-        # shellcheck disable=SC2231 # it may be a pattern
-        for other in "$made"@$host "$made@$node".* "$made"/*@$host "$made"/*"@$node".* "$made/selectprofile"; do
+        for other in "$made"@* "$made"/*@* "$made/selectprofile"; do
+            # By hosttab this host may have any name.
+            case $other in *"@$node" | *"@$node".* | */selectprofile) ;; *) [ -s /etc/net/hosttab ] || continue ;; esac
             if [ -s "$other" ]; then printf '%s ' "$other"; fi
         done
         if [ ! -d "$made/options.d" ]; then continue; fi

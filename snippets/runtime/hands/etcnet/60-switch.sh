@@ -18,7 +18,7 @@ change_network() {
 # by_service start|stop: has etcnet's service do it. A start or stop that is still under way may hang: it is killed.
 by_service() {
     for _ in 1 2 3 4 5; do
-        case $(systemctl is-active "$network_unit" 2>/dev/null) in activating | deactivating) ;; *) break ;; esac
+        if ! is_word "$(systemctl is-active "$network_unit")" 'activating deactivating reloading'; then break; fi
         systemctl kill --signal=KILL "$network_unit" 2>/dev/null
         sleep 1
     done

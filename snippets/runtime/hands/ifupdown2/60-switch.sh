@@ -14,8 +14,8 @@ change_network() {
 
 # change_by_reload old|new: has ifupdown2 apply these files.
 change_by_reload() {
-    # Ours are cleared first, or ifupdown2 finds one that leaves a bridge with IPv6 off. Links that were up stay so,
-    # for some take long to come up again.
+    # Ours are cleared first: a port that leaves its bridge is to have IPv6 on again when ifupdown2 looks at it. Links
+    # that were up stay so, for some take long to come up again.
     for interface in $network_interfaces; do
         if [ "$1" = new ] && can_stay "$interface"; then continue; fi
         if grep -q -s -e " $interface up" "$switch/before"; then link_is=up; else link_is=down; fi
