@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='89e56b05d415ed4fdd5f4e6fd859a7649e43e10d5a1d0bd28c80692eec64a922'
+digest='abfd1d85c9aacfa3256d3fb81e9abec53ca3582608b2325c432fb2cbbedbb9f2'
 # Sets up node pve3 of the Proxmox VE cluster company: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1267,7 +1267,7 @@ make_root_key() {
 
 # ---------------------------------------------------------------------------
 # How sshd lets root in.
-# CHAPTER root-login 0d24b5cd3c78b05e8ebc7031868013c6243b5b40091e681dd98b97203cebf780
+# CHAPTER root-login 85b8c7c4cfe680dee9d17091b049354e94a639faef01178825086129ffa6d9de
 
 # sshd_says USER ADDRESS [OPTION VALUE]: prints what is in force for a login from there. It is given all that a
 # connection has: if a Match block asks for anything else, it prints nothing (match_cfg_line of OpenSSH 7.9).
@@ -1341,7 +1341,7 @@ what_keeps_root_out() {
             /^listenaddress .*:22$/ { lets_in[$1] }
             END { for (list in names) if (!(list in lets_in)) print list names[list] }
 
-            # means_root(USER[@HOST,...]): a name in the place of an address is given the benefit of the doubt
+            # means_root(USER[@HOST,...]): a name, or a network of IPv6, is taken to let root in
             # (match_user in match.c of OpenSSH).
             function means_root(entry,    part, host, i, is_meant) {
                 split(entry, part, "@")
@@ -1349,8 +1349,9 @@ what_keeps_root_out() {
                 for (i = split(part[2], host, ","); i > 0; i--) {
                     is_excepted = sub(/^!/, "", host[i])
                     is_it = is_within(from, host[i]) || from ~ "^" pattern(host[i]) "$"
+                    if (!is_it && host[i] ~ /[a-zA-Z:]/) is_it = is_excepted ? $1 ~ /^deny/ : $1 ~ /^allow/
                     if (is_it && is_excepted) return 0
-                    if (is_it || /^allow/ && host[i] ~ /[a-zA-Z:]/ && !is_excepted) is_meant = 1
+                    if (is_it) is_meant = 1
                 }
                 return part[2] == "" || is_meant
             }
@@ -1910,7 +1911,7 @@ cluster_values() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 e2aa70582ff7591b8172d410d817f7f2280f6d65b8395853b22a041b392b2183
+# RUNTIME 0.3.0 ifupdown2 4d84c3c84c746a6184f69a486a3c39a87a47e5fb8c41bfca70eae660b52cef0d
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1918,7 +1919,7 @@ cluster_values() {
 # ---------------------------------------------------------------------------
 # The hands: code that can change a node. To compare it with the text that was read:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS a9514d66d42564342e37b443bd2419594623aec18bd9df3e5ce7c12c6b121c45
+# HANDS 6e527626705f96c3a209221ce18e32ba343a83078cbd678db053a921559b8654
 
 # A hand gets what it works on as arguments. Beside them it may read what is the same for a whole run:
 #   of the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -2031,7 +2032,7 @@ open_store() {
     (umask 077 && mkdir -p "$state_dir/first" "$state_dir/written" "$state_dir/pending") || cannot_write
     touch "$state_dir/units" || cannot_write
     if has_list index || ! has_list paths; then save "$state_dir/paths" "$(paths_of_index)$line_break"; fi
-    # Scripts up to 0.2.0 would damage this store. They stop at an index that is no list.
+    # This index has no heading, so it is no list: scripts up to 0.2.0 stop at it, and do not damage the store.
     save "$state_dir/index" "see paths$line_break"
     tidy
 }
@@ -2048,8 +2049,8 @@ tidy() {
 }
 
 # keep PATH CONTENT [edited]: copies the original into first/, once, and lists CONTENT as what we are about to write.
-# An "edited" file is shared with others. If they have changed our lines in it, CONTENT is not listed, the result is
-# false, and a rollback leaves the file.
+# An "edited" file is shared with others. False if they have changed our lines in it: the caller still writes CONTENT,
+# but it is not listed, and a rollback leaves the file.
 keep() {
     mkdir -p "$state_dir/first${1%/*}" "$state_dir/written${1%/*}" || cannot_write
     if ! grep -q -e "$(at_end "$1")" "$state_dir/paths"; then
@@ -2179,10 +2180,10 @@ roll_back() {
     finish_rollback
 }
 
-# remove_store: removes all of it but the copies of the cluster's state.
+# remove_store: removes all of it but what people may still need: copies of the cluster's state, and old network files.
 remove_store() {
     rm -rf "$state_dir/first" # before the lists: originals without a list would stop the next run
-    find "$state_dir" -mindepth 1 -maxdepth 1 ! -name copies -exec rm -rf '{}' +
+    find "$state_dir" -mindepth 1 -maxdepth 1 ! -name copies ! -name old-network -exec rm -rf '{}' +
     rmdir "$state_dir" /var/lib/pvegen 2>/dev/null
 }
 
@@ -2346,7 +2347,7 @@ make_certificate() {
 #   missing      what the new network lacked at its last test; "not-back": what the old one lacked once it was back
 switch=/etc/pvegen-switch
 
-# switch_over: tries the described network, in a rollback the first one. False where that is not kept.
+# switch_over: tries the described network (in a rollback: the original one). False if it is not kept.
 switch_over() {
     undo=end_switch
     admin=$(administrator)
@@ -2365,7 +2366,7 @@ switch_over() {
 
 # await_switch: has systemd run the switch, unless it does already, and waits until it is kept or taken back.
 await_switch() {
-    # If the unit has ended with neither, even network_back was killed. Started again, it goes straight to that.
+    # If the unit ends without is-kept or is-restored, network_back was killed. A new start runs only network_back.
     for starts_left in 5 4 3 2 1 0; do
         while systemctl is-active pvegen-switch | grep -q -x -E -e 'active|(de)?activating'; do sleep 0.2; done
         if [ -e "$switch/is-kept" ] || [ -e "$switch/is-restored" ]; then return 0; fi
@@ -2387,7 +2388,7 @@ end_switch() {
     elif [ -e "$state_dir/paths-before.new" ]; then
         mv "$state_dir/paths-before.new" "$state_dir/paths"
     fi
-    # Without is-... and the units nothing acts on the rest, should we be killed here.
+    # The marks and the units go first: if we are killed then, nothing acts on the rest.
     rm -rf "$switch"/is-* /etc/systemd/system/pvegen-switch* /etc/systemd/system/*/pvegen-switch*
     rm -rf "$switch"
     systemctl daemon-reload
@@ -2513,7 +2514,7 @@ keep_old_network() {
     # If the step has written no path yet, this is our first switch, and a rollback is to bring back this very state.
     if ! grep -q -e '^bridge ' "$state_dir/paths"; then
         sed -n -E 's/^ip link set ([^ ]* (down|mtu .*))$/\1/p' "$switch/before" >"$state_dir/links" || cannot_write
-        # What was set by hand lasts until the next boot, and so does this copy.
+        # All of it is kept in /run only, for what was set by hand ends with the next boot, too.
         cp "$switch/before" "/run/pvegen/$cluster.ran" || cannot_write /run/pvegen
     fi
     # A boot brings up only what files say: there is nothing else to carry over or to bring back.
@@ -2620,7 +2621,6 @@ network_back() {
         for made in $(made_by_switch); do logged ip link delete "$made"; done
         run_missing "$switch/before"
         missing settings <"$switch/before" >"$switch/not-back"
-        if ! cmp -s "$switch/resolv.conf" /etc/resolv.conf; then mv -f "$switch/resolv.conf" /etc/resolv.conf; fi
     fi
     finish_way_back
 }
@@ -2629,6 +2629,7 @@ network_back() {
 # there, the store keeps them, and people are told.
 finish_way_back() {
     put_network old
+    if ! cmp -s "$switch/resolv.conf" /etc/resolv.conf; then mv -f "$switch/resolv.conf" /etc/resolv.conf; fi
     for path in $(not_in_place old); do
         cp -aT "$switch/old" "$state_dir/old-network"
         printf '%s\n' "before the next boot, make $path as it is below $state_dir/old-network" >>"$switch/not-back"
@@ -2711,6 +2712,11 @@ logged() {
     (set -x && "$@")
 }
 
+# in_own_unit COMMAND...: runs it for a minute at most. What it leaves running, as a client of DHCP, outlives our unit.
+in_own_unit() {
+    logged timeout -k 5 60 systemd-run --quiet --scope "$@"
+}
+
 # --- Only with ifupdown: the switch of the network
 
 # change_network old|new: puts these files in their places, and has them applied.
@@ -2727,8 +2733,8 @@ change_network() {
 
 # change_by_reload old|new: has ifupdown2 apply these files.
 change_by_reload() {
-    # Ours are cleared first: a port that leaves its bridge is to have IPv6 on again when ifupdown2 looks at it. Links
-    # that were up stay so, for some take long to come up again.
+    # Ours are cleared, unless they can stay as they are: ifreload is to find nothing that the files do not say. Links
+    # that were up stay up, for some take long to come back.
     for interface in $network_interfaces; do
         if [ "$1" = new ] && can_stay "$interface"; then continue; fi
         if grep -q -s -e " $interface up" "$switch/before"; then link_is=up; else link_is=down; fi
@@ -2740,11 +2746,6 @@ change_by_reload() {
     set --
     for named in $(interfaces_of_others); do set -- "$@" -X "^$named\\Z"; done
     in_own_unit ifreload -a "$@"
-}
-
-# in_own_unit COMMAND...: runs it for a minute at most. What it leaves running, as a client of DHCP, outlives our unit.
-in_own_unit() {
-    logged timeout -k 5 60 systemd-run --quiet --scope "$@"
 }
 
 # ---------------------------------------------------------------------------
@@ -4101,11 +4102,13 @@ END
 # shellcheck disable=SC2016
 awk_names='
     # renamed(TEXT, OLD, NEW): the name where it stands by itself: "eth0" is not in "eth0.5".
-    function renamed(text, old, new) {
+    function renamed(text, old, new,    made) {
         text = " " text " "
-        while (old != new && match(text, "[^A-Za-z0-9_-]" old "([^A-Za-z0-9_.-]|[.][^0-9])"))
-            text = substr(text, 1, RSTART) new substr(text, RSTART + 1 + length(old))
-        return substr(text, 2, length(text) - 2)
+        while (old != new && match(text, "[^A-Za-z0-9_-]" old "([^A-Za-z0-9_.-]|[.][^0-9])")) {
+            made = made substr(text, 1, RSTART) new
+            text = substr(text, RSTART + 1 + length(old))
+        }
+        return substr(made text, 2, length(made text) - 2)
     }
 
     # bare(ADDRESS): without the length of its network.
@@ -4299,9 +4302,8 @@ what_runs() {
             if ($3 ~ /PROMISC/) print "ip link set", part[1], "promisc on"
             for (i = 4; i < NF; i++) {
                 pair = $i " " $(i + 1)
-                if (pair ~ /^(qlen 1000|ageing_time 30000)$/) continue # as each one begins
-                if (pair ~ /^(mtu|master|qlen) /) print "ip link set", part[1], pair
-                if (pair ~ /^(vlan_filtering .|stp_state 1|mcast_snooping 0|mcast_querier 1|ageing_time .*00)$/)
+                if (pair ~ /^(mtu|master|qlen) / && pair != "qlen 1000") print "ip link set", part[1], pair
+                if (pair ~ /^(vlan_filtering .|stp_state 1|mcast_snooping 0|mcast_querier 1)$/)
                     print "ip link set", part[1], "type bridge", pair
                 if (pair == "bond mode") print "ip link set", part[1], "type bond mode", $(i + 2)
                 if (pair == "vlan protocol") print "ip link add", part[1], "link", part[2], "type vlan id", $(i + 4)
@@ -4611,8 +4613,10 @@ need_nothing_lost() {
     need_own_purpose
     need_cable
     need_name_servers
-    for bridge in $(find /sys/class/net/*/bridge -prune 2>/dev/null | cut -d / -f 5); do
-        if is_made_anew "$bridge"; then need_nothing_on "$bridge"; fi
+    # All that something stands on (mac0@vmbr1, dev vmbr1) or is bound to (%vmbr1).
+    for lower in $({ ip -d -o link show; ss -a -n -t -u -w; } 2>/dev/null | grep -o -E '(@|%| dev )[^ :]+' |
+        sed -E 's/^(@|%| dev )//' | sort -u); do
+        if [ -d "/sys/class/net/$lower/bridge" ] && is_made_anew "$lower"; then need_nothing_on "$lower"; fi
     done
     # Pairs NIC:HEIR: who gives an address to whom, then who is to be whose port.
     for pair in $(
@@ -4626,10 +4630,12 @@ need_nothing_lost() {
     for pair in $(new_network addresses); do need_unused_address "${pair%=*}" "${pair#*=}"; done
 }
 
-# need_nothing_on BRIDGE: nothing stands on it that the network's files do not bring back.
+# need_nothing_on BRIDGE: nothing is bound to it or stands on it, unless the files or a boot bring that back.
 need_nothing_on() {
+    if [ "$activate" = reboot ]; then return 0; fi
     hanging=$(stands_on "$1" | while read -r _ _ name how; do
-        if ! network_text | grep -q -w -F -e "$name"; then printf '%s\n' "in use: $name $how"; fi
+        if [ -e "/sys/class/net/$name" ] && network_text | sed 's/#.*//' | grep -q -w -F -e "$name"; then continue; fi
+        printf '%s\n' "in use: $name $how"
     done)
     [ -z "$hanging" ] || need_failed "$1 is made anew, and takes away what stands on it" "$hanging -- End it first, and start it again afterwards; then run the script again. To switch all the same: sh $again apply --overwrite"
 }
@@ -4641,15 +4647,18 @@ need_unused_nic() {
         "$strays -- These would stop working. Add the same for $2 beside each (before $2 exists, too), or remove $1 there, then run the script again. To ignore them: sh $again apply --overwrite"
     if [ -z "$strays" ]; then tell_unknown "$1" "$2"; fi
     # Of two routes into one network the older one counts, and that of the heir would be the younger one.
-    beside=$(ip -4 route show proto kernel | awk -v nic="$1" -v heir="$2" '
+    beside=$(ip -4 route show proto kernel | awk -v nic="$1" -v ours=" $network_interfaces $1 " '
         !seen[$1]++ { first[$1] = $3 }
-        first[$1] == nic && $3 != nic && $3 != heir && !/ metric / { printf "%s", ", " $3 " in " $1 }')
+        first[$1] == nic && !index(ours, " " $3 " ") && !/ metric / { printf "%s", ", " $3 " in " $1 }')
     [ -z "$beside" ] || need_failed "the node would speak through another interface once the address of $1 has moved: ${beside#, }" "Both are in one network. Remove that address, or give it the length 32, then run the script again. To switch all the same: sh $again apply --overwrite"
 }
 
-# need_unused_address OLD NEW: nothing needs an address that gives way. Rules of routing go with it.
+# need_unused_address OLD NEW: nothing needs an address that gives way.
 need_unused_address() {
-    strays=$({ left_behind "$1" "$2" && routes_cut_off "$1"; } | grep -v -e '^in force: from ')
+    # Rules of routing, the files of our interfaces and who may reach the web interface get the new one by themselves.
+    our_names=$(printf '%s' "$network_interfaces" | tr ' ' '|')
+    strays=$({ left_behind "$1" "$2" && routes_cut_off "$1"; } | grep -v -E -e '^(in force: (from|to) |a command of )' \
+        -e "^/etc/net/ifaces/($our_names)/ipv" -e '^/etc/default/pveproxy: ALLOW_FROM=')
     [ -z "$strays" ] || need_failed "the address $1 gives way to $2, but other parts of the system need it" \
         "$strays -- These would stop working. Change or remove each (a server can listen on all addresses), or keep the old address beside the new one (addresses), then run the script again. To ignore them: sh $again apply --overwrite"
     if [ -z "$strays" ]; then tell_unknown "$1" "$2"; fi
@@ -4743,7 +4752,8 @@ routes_cut_off() {
         { is_described = sub(/^described /, "") }
         $2 == "address" { if (!is_described && bare($4) == old) going = $4; else stays[$4] }
         is_described { if ($3 == "route") is_anew[$5]; next }
-        $6 == "via" && is_within($7, going) && (!($5 in is_anew) || / table /) {
+        $6 == "via" && is_within($7, going) {
+            if (!/ table / && ($5 in is_anew) && !seen[$5]++) next
             for (network in stays) if (is_within($7, network)) next
             print "its router is out of reach: " $0
         }'
@@ -4869,6 +4879,7 @@ carried() {
         part == "holders" {
             nic = name
             if ($2 == "address") note_address(place)
+            if (/ valid_lft / && place !~ /:/) is_leased[name]
             if ($3 == "add") is_stacked[$4]
             if ($5 == "master") is_port[$4]
             next
@@ -4879,8 +4890,11 @@ carried() {
         $2 == "link" { carry_link(); next }
         # A rollback takes our interfaces back to what they were at first.
         is_ours && !is_described { next }
-        # The first way out gives way to the described one. Those behind it have a metric, and stay.
-        is_ours && is_way_out && (!ways_out[$2]++ && ($2 in has_gateway) || !/ metric /) { next }
+        # The first way out gives way to the described one, and that of a lease goes with it. Others have a metric.
+        is_ours && is_way_out {
+            is_first = !ways_out[$2]++ && ($2 in has_gateway)
+            if (!ways_out[$2, name]++ && $2 == "-4" && (name in is_leased) || is_first || !/ metric /) next
+        }
         $2 == "address" && (place in holder) { next }
         # Another router is described.
         $3 == "route" && place != "" && (place in is_way) && !/ table / { next }
@@ -4898,7 +4912,8 @@ carried() {
             return place != "" && (("old", place) in has_word) && !(("new", place) in has_word)
         }
         function is_still_by_hand() {
-            return (place in runs) && !comes_by_itself && !(("files", place) in has_word || ("new", place) in has_word)
+            if (!(place in runs) || comes_by_itself) return 0
+            return / (lladdr|table) / || !(("files", place) in has_word || ("new", place) in has_word)
         }
         function describe() {
             is_described = 1
@@ -4918,7 +4933,7 @@ carried() {
             if ($5 == "up") up[name] = "\n" $0
             if ($5 == "master" && !is_ours)
                 if (!(("old-port", name) in has_word) || ("new-port", name) in has_word) print $0 up[name]
-            if (/ (promisc|qlen|stp_state|mcast_[a-z]*|ageing_time) / && (is_described || !is_ours)) print
+            if (/ (promisc|qlen|stp_state|mcast_[a-z]*) / && (is_described || !is_ours)) print
             if ($5 != "mtu" || $6 == 1500 || name in is_stacked || name == "lo" || is_ours && !is_described) return
             if (!is_ours && is_mtu_described) return
             to = heir_of(name)

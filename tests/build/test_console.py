@@ -15,7 +15,7 @@ LOCAL = desk.ROOT / "examples/local.toml"
 SEED = 20261220
 WIDTH = 79
 # Taken up by others of its functions, or made to be copied as it is.
-AS_IT_IS = {"api.option", "cluster.login_first", "cluster.names_first", "lock.holder", "switch.answer", "switch.edited", "switch.nothing_seen", "switch.seen", "watch.gone"}
+AS_IT_IS = {"api.option", "cluster.login_first", "cluster.names_first", "lock.holder", "switch.answer", "switch.edited", "switch.file_not_back", "switch.nothing_seen", "switch.seen", "watch.gone"}
 
 
 def test_a_script_says_nothing_past_what_folds_it() -> None:

@@ -477,6 +477,18 @@ def test_an_old_file_that_cannot_come_back_is_named_and_kept() -> None:
 
 
 @pytest.mark.ci
+def test_name_servers_come_back_after_a_boot_in_the_midst_of_a_trial() -> None:
+    with node("reload", silent=True) as nodes:
+        box = nodes["pve1"]
+        box.run("rm -f /etc/resolv.conf && echo nameserver 10.0.0.53 >/etc/resolv.conf").check()
+        with under_way(nodes, "--confirm-within", "600"):
+            wait(box, f"[ -s {DIRECTORY}/missing ]", 30)
+            box.put("/etc/resolv.conf", "nameserver 10.0.0.99\n")
+            box.reboot()
+        assert box.read("/etc/resolv.conf") == "nameserver 10.0.0.53\n"
+
+
+@pytest.mark.ci
 def test_a_bridge_that_was_half_made_goes_with_the_new_network() -> None:
     """The start of etcnet is cut short between making the bridge and bringing it up; its stop knows nothing of that."""
     with node("etcnet") as nodes:

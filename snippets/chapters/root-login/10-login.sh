@@ -74,7 +74,7 @@ what_keeps_root_out() {
             /^listenaddress .*:22$/ { lets_in[$1] }
             END { for (list in names) if (!(list in lets_in)) print list names[list] }
 
-            # means_root(USER[@HOST,...]): a name in the place of an address is given the benefit of the doubt
+            # means_root(USER[@HOST,...]): a name, or a network of IPv6, is taken to let root in
             # (match_user in match.c of OpenSSH).
             function means_root(entry,    part, host, i, is_meant) {
                 split(entry, part, "@")
@@ -82,8 +82,9 @@ what_keeps_root_out() {
                 for (i = split(part[2], host, ","); i > 0; i--) {
                     is_excepted = sub(/^!/, "", host[i])
                     is_it = is_within(from, host[i]) || from ~ "^" pattern(host[i]) "$"
+                    if (!is_it && host[i] ~ /[a-zA-Z:]/) is_it = is_excepted ? $1 ~ /^deny/ : $1 ~ /^allow/
                     if (is_it && is_excepted) return 0
-                    if (is_it || /^allow/ && host[i] ~ /[a-zA-Z:]/ && !is_excepted) is_meant = 1
+                    if (is_it) is_meant = 1
                 }
                 return part[2] == "" || is_meant
             }

@@ -3,11 +3,13 @@
 # shellcheck disable=SC2016
 awk_names='
     # renamed(TEXT, OLD, NEW): the name where it stands by itself: "eth0" is not in "eth0.5".
-    function renamed(text, old, new) {
+    function renamed(text, old, new,    made) {
         text = " " text " "
-        while (old != new && match(text, "[^A-Za-z0-9_-]" old "([^A-Za-z0-9_.-]|[.][^0-9])"))
-            text = substr(text, 1, RSTART) new substr(text, RSTART + 1 + length(old))
-        return substr(text, 2, length(text) - 2)
+        while (old != new && match(text, "[^A-Za-z0-9_-]" old "([^A-Za-z0-9_.-]|[.][^0-9])")) {
+            made = made substr(text, 1, RSTART) new
+            text = substr(text, RSTART + 1 + length(old))
+        }
+        return substr(made text, 2, length(made text) - 2)
     }
 
     # bare(ADDRESS): without the length of its network.

@@ -39,9 +39,8 @@ what_runs() {
             if ($3 ~ /PROMISC/) print "ip link set", part[1], "promisc on"
             for (i = 4; i < NF; i++) {
                 pair = $i " " $(i + 1)
-                if (pair ~ /^(qlen 1000|ageing_time 30000)$/) continue # as each one begins
-                if (pair ~ /^(mtu|master|qlen) /) print "ip link set", part[1], pair
-                if (pair ~ /^(vlan_filtering .|stp_state 1|mcast_snooping 0|mcast_querier 1|ageing_time .*00)$/)
+                if (pair ~ /^(mtu|master|qlen) / && pair != "qlen 1000") print "ip link set", part[1], pair
+                if (pair ~ /^(vlan_filtering .|stp_state 1|mcast_snooping 0|mcast_querier 1)$/)
                     print "ip link set", part[1], "type bridge", pair
                 if (pair == "bond mode") print "ip link set", part[1], "type bond mode", $(i + 2)
                 if (pair == "vlan protocol") print "ip link add", part[1], "link", part[2], "type vlan id", $(i + 4)

@@ -6,8 +6,10 @@ need_nothing_lost() {
     need_own_purpose
     need_cable
     need_name_servers
-    for bridge in $(find /sys/class/net/*/bridge -prune 2>/dev/null | cut -d / -f 5); do
-        if is_made_anew "$bridge"; then need_nothing_on "$bridge"; fi
+    # All that something stands on (mac0@vmbr1, dev vmbr1) or is bound to (%vmbr1).
+    for lower in $({ ip -d -o link show; ss -a -n -t -u -w; } 2>/dev/null | grep -o -E '(@|%| dev )[^ :]+' |
+        sed -E 's/^(@|%| dev )//' | sort -u); do
+        if [ -d "/sys/class/net/$lower/bridge" ] && is_made_anew "$lower"; then need_nothing_on "$lower"; fi
     done
     # Pairs NIC:HEIR: who gives an address to whom, then who is to be whose port.
     for pair in $(
@@ -21,10 +23,12 @@ need_nothing_lost() {
     for pair in $(new_network addresses); do need_unused_address "${pair%=*}" "${pair#*=}"; done
 }
 
-# need_nothing_on BRIDGE: nothing stands on it that the network's files do not bring back.
+# need_nothing_on BRIDGE: nothing is bound to it or stands on it, unless the files or a boot bring that back.
 need_nothing_on() {
+    if [ "$activate" = reboot ]; then return 0; fi
     hanging=$(stands_on "$1" | while read -r _ _ name how; do
-        if ! network_text | grep -q -w -F -e "$name"; then printf '%s\n' "in use: $name $how"; fi
+        if [ -e "/sys/class/net/$name" ] && network_text | sed 's/#.*//' | grep -q -w -F -e "$name"; then continue; fi
+        printf '%s\n' "in use: $name $how"
     done)
     [ -z "$hanging" ] || need_failed {{ m("net.anew", bridge=v("$1")) }} {{ m("net.anew_do", found=v("$hanging"), again=v("$again")) }}
 }
@@ -36,15 +40,18 @@ need_unused_nic() {
         {{ m("net.strays_do", lines=v("$strays"), nic=v("$1"), bridge=v("$2"), again=v("$again")) }}
     if [ -z "$strays" ]; then tell_unknown "$1" "$2"; fi
     # Of two routes into one network the older one counts, and that of the heir would be the younger one.
-    beside=$(ip -4 route show proto kernel | awk -v nic="$1" -v heir="$2" '
+    beside=$(ip -4 route show proto kernel | awk -v nic="$1" -v ours=" $network_interfaces $1 " '
         !seen[$1]++ { first[$1] = $3 }
-        first[$1] == nic && $3 != nic && $3 != heir && !/ metric / { printf "%s", ", " $3 " in " $1 }')
+        first[$1] == nic && !index(ours, " " $3 " ") && !/ metric / { printf "%s", ", " $3 " in " $1 }')
     [ -z "$beside" ] || need_failed {{ m("net.same_network", nic=v("$1"), found=v("${beside#, }")) }} {{ m("net.same_network_do", again=v("$again")) }}
 }
 
-# need_unused_address OLD NEW: nothing needs an address that gives way. Rules of routing go with it.
+# need_unused_address OLD NEW: nothing needs an address that gives way.
 need_unused_address() {
-    strays=$({ left_behind "$1" "$2" && routes_cut_off "$1"; } | grep -v -e '^in force: from ')
+    # Rules of routing, the files of our interfaces and who may reach the web interface get the new one by themselves.
+    our_names=$(printf '%s' "$network_interfaces" | tr ' ' '|')
+    strays=$({ left_behind "$1" "$2" && routes_cut_off "$1"; } | grep -v -E -e '^(in force: (from|to) |a command of )' \
+        -e "^/etc/net/ifaces/($our_names)/ipv" -e '^/etc/default/pveproxy: ALLOW_FROM=')
     [ -z "$strays" ] || need_failed {{ m("net.old_address", old=v("$1"), new=v("$2")) }} \
         {{ m("net.old_address_do", lines=v("$strays"), again=v("$again")) }}
     if [ -z "$strays" ]; then tell_unknown "$1" "$2"; fi

@@ -30,7 +30,8 @@ routes_cut_off() {
         { is_described = sub(/^described /, "") }
         $2 == "address" { if (!is_described && bare($4) == old) going = $4; else stays[$4] }
         is_described { if ($3 == "route") is_anew[$5]; next }
-        $6 == "via" && is_within($7, going) && (!($5 in is_anew) || / table /) {
+        $6 == "via" && is_within($7, going) {
+            if (!/ table / && ($5 in is_anew) && !seen[$5]++) next
             for (network in stays) if (is_within($7, network)) next
             print "its router is out of reach: " $0
         }'

@@ -44,6 +44,7 @@ carried() {
         part == "holders" {
             nic = name
             if ($2 == "address") note_address(place)
+            if (/ valid_lft / && place !~ /:/) is_leased[name]
             if ($3 == "add") is_stacked[$4]
             if ($5 == "master") is_port[$4]
             next
@@ -54,8 +55,11 @@ carried() {
         $2 == "link" { carry_link(); next }
         # A rollback takes our interfaces back to what they were at first.
         is_ours && !is_described { next }
-        # The first way out gives way to the described one. Those behind it have a metric, and stay.
-        is_ours && is_way_out && (!ways_out[$2]++ && ($2 in has_gateway) || !/ metric /) { next }
+        # The first way out gives way to the described one, and that of a lease goes with it. Others have a metric.
+        is_ours && is_way_out {
+            is_first = !ways_out[$2]++ && ($2 in has_gateway)
+            if (!ways_out[$2, name]++ && $2 == "-4" && (name in is_leased) || is_first || !/ metric /) next
+        }
         $2 == "address" && (place in holder) { next }
         # Another router is described.
         $3 == "route" && place != "" && (place in is_way) && !/ table / { next }
@@ -73,7 +77,8 @@ carried() {
             return place != "" && (("old", place) in has_word) && !(("new", place) in has_word)
         }
         function is_still_by_hand() {
-            return (place in runs) && !comes_by_itself && !(("files", place) in has_word || ("new", place) in has_word)
+            if (!(place in runs) || comes_by_itself) return 0
+            return / (lladdr|table) / || !(("files", place) in has_word || ("new", place) in has_word)
         }
         function describe() {
             is_described = 1
@@ -93,7 +98,7 @@ carried() {
             if ($5 == "up") up[name] = "\n" $0
             if ($5 == "master" && !is_ours)
                 if (!(("old-port", name) in has_word) || ("new-port", name) in has_word) print $0 up[name]
-            if (/ (promisc|qlen|stp_state|mcast_[a-z]*|ageing_time) / && (is_described || !is_ours)) print
+            if (/ (promisc|qlen|stp_state|mcast_[a-z]*) / && (is_described || !is_ours)) print
             if ($5 != "mtu" || $6 == 1500 || name in is_stacked || name == "lo" || is_ours && !is_described) return
             if (!is_ours && is_mtu_described) return
             to = heir_of(name)

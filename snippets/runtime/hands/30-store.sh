@@ -18,7 +18,7 @@ open_store() {
     (umask 077 && mkdir -p "$state_dir/first" "$state_dir/written" "$state_dir/pending") || cannot_write
     touch "$state_dir/units" || cannot_write
     if has_list index || ! has_list paths; then save "$state_dir/paths" "$(paths_of_index)$line_break"; fi
-    # Scripts up to 0.2.0 would damage this store. They stop at an index that is no list.
+    # This index has no heading, so it is no list: scripts up to 0.2.0 stop at it, and do not damage the store.
     save "$state_dir/index" "see paths$line_break"
     tidy
 }
@@ -35,8 +35,8 @@ tidy() {
 }
 
 # keep PATH CONTENT [edited]: copies the original into first/, once, and lists CONTENT as what we are about to write.
-# An "edited" file is shared with others. If they have changed our lines in it, CONTENT is not listed, the result is
-# false, and a rollback leaves the file.
+# An "edited" file is shared with others. False if they have changed our lines in it: the caller still writes CONTENT,
+# but it is not listed, and a rollback leaves the file.
 keep() {
     mkdir -p "$state_dir/first${1%/*}" "$state_dir/written${1%/*}" || cannot_write
     if ! grep -q -e "$(at_end "$1")" "$state_dir/paths"; then

@@ -14,10 +14,10 @@ roll_back() {
     finish_rollback
 }
 
-# remove_store: removes all of it but the copies of the cluster's state.
+# remove_store: removes all of it but what people may still need: copies of the cluster's state, and old network files.
 remove_store() {
     rm -rf "$state_dir/first" # before the lists: originals without a list would stop the next run
-    find "$state_dir" -mindepth 1 -maxdepth 1 ! -name copies -exec rm -rf '{}' +
+    find "$state_dir" -mindepth 1 -maxdepth 1 ! -name copies ! -name old-network -exec rm -rf '{}' +
     rmdir "$state_dir" /var/lib/pvegen 2>/dev/null
 }
 

@@ -15,7 +15,7 @@
 #   missing      what the new network lacked at its last test; "not-back": what the old one lacked once it was back
 switch=/etc/pvegen-switch
 
-# switch_over: tries the described network, in a rollback the first one. False where that is not kept.
+# switch_over: tries the described network (in a rollback: the original one). False if it is not kept.
 switch_over() {
     undo=end_switch
     admin=$(administrator)
@@ -34,7 +34,7 @@ switch_over() {
 
 # await_switch: has systemd run the switch, unless it does already, and waits until it is kept or taken back.
 await_switch() {
-    # If the unit has ended with neither, even network_back was killed. Started again, it goes straight to that.
+    # If the unit ends without is-kept or is-restored, network_back was killed. A new start runs only network_back.
     for starts_left in 5 4 3 2 1 0; do
         while systemctl is-active pvegen-switch | grep -q -x -E -e 'active|(de)?activating'; do sleep 0.2; done
         if [ -e "$switch/is-kept" ] || [ -e "$switch/is-restored" ]; then return 0; fi
@@ -56,7 +56,7 @@ end_switch() {
     elif [ -e "$state_dir/paths-before.new" ]; then
         mv "$state_dir/paths-before.new" "$state_dir/paths"
     fi
-    # Without is-... and the units nothing acts on the rest, should we be killed here.
+    # The marks and the units go first: if we are killed then, nothing acts on the rest.
     rm -rf "$switch"/is-* /etc/systemd/system/pvegen-switch* /etc/systemd/system/*/pvegen-switch*
     rm -rf "$switch"
     systemctl daemon-reload

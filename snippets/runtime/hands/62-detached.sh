@@ -51,7 +51,6 @@ network_back() {
         for made in $(made_by_switch); do logged ip link delete "$made"; done
         run_missing "$switch/before"
         missing settings <"$switch/before" >"$switch/not-back"
-        if ! cmp -s "$switch/resolv.conf" /etc/resolv.conf; then mv -f "$switch/resolv.conf" /etc/resolv.conf; fi
     fi
     finish_way_back
 }
@@ -60,6 +59,7 @@ network_back() {
 # there, the store keeps them, and people are told.
 finish_way_back() {
     put_network old
+    if ! cmp -s "$switch/resolv.conf" /etc/resolv.conf; then mv -f "$switch/resolv.conf" /etc/resolv.conf; fi
     for path in $(not_in_place old); do
         cp -aT "$switch/old" "$state_dir/old-network"
         printf '%s\n' {{ m("switch.file_not_back", path=v("$path"), folder=v("$state_dir/old-network")) }} >>"$switch/not-back"
@@ -140,4 +140,9 @@ run_missing() {
 # logged COMMAND...: shows it in the log of the switch, and runs it.
 logged() {
     (set -x && "$@")
+}
+
+# in_own_unit COMMAND...: runs it for a minute at most. What it leaves running, as a client of DHCP, outlives our unit.
+in_own_unit() {
+    logged timeout -k 5 60 systemd-run --quiet --scope "$@"
 }

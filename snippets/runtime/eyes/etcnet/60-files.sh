@@ -3,7 +3,7 @@
 # What they have can be told line by line. "options" is the last: without it etcnet passes an interface over.
 network_names='brctl iplink ipneigh sysctl.conf ipv4address ipv6address ipv4rule ipv6rule ipv4route ipv6route resolv.conf options'
 # How an option is turned on, and off, for grep -i -E (is_yes and is_no in etcnet's functions).
-is_on='=.?(y|true|on|1)' is_not_on='=.?(n|false|off|0)'
+is_on='=[^a-z0-9]?(y|true|on|1)' is_not_on='=[^a-z0-9]?(n|false|off|0)'
 
 # network_files: the files of our interfaces say what is described; all else in them stays.
 network_files() {

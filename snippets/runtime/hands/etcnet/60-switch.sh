@@ -10,7 +10,7 @@ change_network() {
     # The start has passed over interfaces with ONBOOT=no (start in network.init): those that were up come up again.
     sed -n 's/^ip link set \([^ ]*\) up$/\1/p' "$switch/before" | while read -r started; do
         if [ -d "/etc/net/ifaces/$started" ] && ! ip link show up dev "$started" 2>/dev/null | grep -q .; then
-            logged timeout -k 5 60 ifup "$started" </dev/null
+            in_own_unit ifup "$started" </dev/null
         fi
     done
 }

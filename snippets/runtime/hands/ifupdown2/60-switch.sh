@@ -14,8 +14,8 @@ change_network() {
 
 # change_by_reload old|new: has ifupdown2 apply these files.
 change_by_reload() {
-    # Ours are cleared first: a port that leaves its bridge is to have IPv6 on again when ifupdown2 looks at it. Links
-    # that were up stay so, for some take long to come up again.
+    # Ours are cleared, unless they can stay as they are: ifreload is to find nothing that the files do not say. Links
+    # that were up stay up, for some take long to come back.
     for interface in $network_interfaces; do
         if [ "$1" = new ] && can_stay "$interface"; then continue; fi
         if grep -q -s -e " $interface up" "$switch/before"; then link_is=up; else link_is=down; fi
@@ -27,9 +27,4 @@ change_by_reload() {
     set --
     for named in $(interfaces_of_others); do set -- "$@" -X "^$named\\Z"; done
     in_own_unit ifreload -a "$@"
-}
-
-# in_own_unit COMMAND...: runs it for a minute at most. What it leaves running, as a client of DHCP, outlives our unit.
-in_own_unit() {
-    logged timeout -k 5 60 systemd-run --quiet --scope "$@"
 }
