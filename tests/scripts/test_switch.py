@@ -478,7 +478,7 @@ def test_an_old_file_that_cannot_come_back_is_named_and_kept() -> None:
 
 @pytest.mark.ci
 def test_name_servers_come_back_after_a_boot_in_the_midst_of_a_trial() -> None:
-    with node("reload", silent=True) as nodes:
+    with node("restart", silent=True) as nodes:
         box = nodes["pve1"]
         box.run("rm -f /etc/resolv.conf && echo nameserver 10.0.0.53 >/etc/resolv.conf").check()
         with under_way(nodes, "--confirm-within", "600"):
