@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='abfd1d85c9aacfa3256d3fb81e9abec53ca3582608b2325c432fb2cbbedbb9f2'
+digest='f4d79709fa20eac3edfa0f98274fb202e0fed5aa0567d84d6ea8b37300969864'
 # Sets up node pve3 of the Proxmox VE cluster company: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1911,7 +1911,7 @@ cluster_values() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 4d84c3c84c746a6184f69a486a3c39a87a47e5fb8c41bfca70eae660b52cef0d
+# RUNTIME 0.3.0 ifupdown2 dcc0345a58a6d531da735dbc21c3311ea9056bd2a10bffad6224d04ccca3c3f3
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1919,7 +1919,7 @@ cluster_values() {
 # ---------------------------------------------------------------------------
 # The hands: code that can change a node. To compare it with the text that was read:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 6e527626705f96c3a209221ce18e32ba343a83078cbd678db053a921559b8654
+# HANDS b99227b913baa9d14976b368a900fc73aae86d0faa6ca72c73c68070f2f6977e
 
 # A hand gets what it works on as arguments. Beside them it may read what is the same for a whole run:
 #   of the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -2342,6 +2342,7 @@ make_certificate() {
 #   before       what ran before, as commands that would make it so
 #   state        what is described, in the same form; empty in a rollback
 #   carried      what ran before and has to run afterwards, too, though it is not described
+#   behind       routes of other interfaces into a network that one of ours is in, too
 #   must-answer  whom the new network must reach
 #   manual       is there if a person has to confirm the new network; "confirmed" once that is done
 #   missing      what the new network lacked at its last test; "not-back": what the old one lacked once it was back
@@ -2511,6 +2512,7 @@ keep_old_network() {
     cp "$state_dir/paths" "$state_dir/copy.new" || cannot_write
     mv "$state_dir/copy.new" "$state_dir/paths-before.new" || cannot_write
     all_that_runs >"$switch/before" || cannot_write "$switch"
+    routes_behind "$network_interfaces" >"$switch/behind" || cannot_write "$switch"
     # If the step has written no path yet, this is our first switch, and a rollback is to bring back this very state.
     if ! grep -q -e '^bridge ' "$state_dir/paths"; then
         sed -n -E 's/^ip link set ([^ ]* (down|mtu .*))$/\1/p' "$switch/before" >"$state_dir/links" || cannot_write
@@ -2588,7 +2590,7 @@ network_try() {
         # At a second start this fails, and network_back follows at once.
         mv "$switch/is-for-now" "$switch/is-trying" || exit 1
         flush "$switch/"
-        change_network new
+        bring_up new
         run_missing "$switch/carried"
     fi
     # If a file is not in its place, the switch has failed.
@@ -2616,7 +2618,7 @@ network_back() {
     # While the node shuts down nothing can be started, and the next boot brings up the network.
     if [ "$(systemctl is-system-running)" != stopping ]; then
         # On a disk that has turned read-only the old files cannot come back, but what ran before can.
-        if [ -w "$switch" ]; then change_network old; else clear_interfaces; fi
+        if [ -w "$switch" ]; then bring_up old; else clear_interfaces; fi
         # An interrupted start of the network may leave interfaces that no stop removes.
         for made in $(made_by_switch); do logged ip link delete "$made"; done
         run_missing "$switch/before"
@@ -2654,6 +2656,14 @@ network_boot() {
         mv "$switch/is-for-reboot" "$switch/is-restored"
         flush_all
     fi
+}
+
+# bring_up old|new: has that network run. Of two routes into one network the older one counts: so those that are to
+# stay behind ours are deleted for that time, and added again.
+bring_up() {
+    sed 's/^/route del /' "$switch/behind" | ip -force -batch -
+    change_network "$1"
+    sed 's/^/route append /' "$switch/behind" | ip -force -batch -
 }
 
 # put_network old|new: puts these files in their places. Cut short, it can be done again.
@@ -4346,7 +4356,7 @@ what_is_set() {
 }
 
 # missing [settings] <COMMANDS: prints those of the commands that have something to do; and one for each address that
-# a port has.
+# a port has, or a link that is to be down and to have none.
 missing() {
     {
         what_runs
@@ -4376,7 +4386,18 @@ missing() {
             print "ip address del", has[name, bare($4)], "dev", name
         }
         !is_there && (name == "" || (name in exists) || $1 != "sysctl" && index(ours, " " name " ")) { print line }
-        $5 == "master" && ($4 in has) { print "ip address del", has[$4], "dev", $4 }'
+        $5 == "master" && ($4 in has) { print "ip address del", has[$4], "dev", $4 }
+        $5 == "down" && ($4 in has) { stale[$4] }
+        $2 == "address" { delete stale[name] }
+        END { for (name in stale) print "ip address del", has[name], "dev", name }'
+}
+
+# routes_behind INTERFACES: prints the routes of others into a network that one of these is in, too. Of two such routes
+# the older one counts; these are the younger ones.
+routes_behind() {
+    ip -4 route show proto kernel | awk -v these=" $1 " -v ours=" $network_interfaces $1 " '
+        !seen[$1]++ && index(these, " " $3 " ") { is_first[$1] }
+        ($1 in is_first) && !index(ours, " " $3 " ") && !/ metric / { sub(/ linkdown/, ""); print $0, "proto kernel" }'
 }
 
 # network_runs: all that is described does; what does not is in $actual.
@@ -4646,10 +4667,7 @@ need_unused_nic() {
     [ -z "$strays" ] || need_failed "the address of $1 moves to $2, but other parts of the system use $1" \
         "$strays -- These would stop working. Add the same for $2 beside each (before $2 exists, too), or remove $1 there, then run the script again. To ignore them: sh $again apply --overwrite"
     if [ -z "$strays" ]; then tell_unknown "$1" "$2"; fi
-    # Of two routes into one network the older one counts, and that of the heir would be the younger one.
-    beside=$(ip -4 route show proto kernel | awk -v nic="$1" -v ours=" $network_interfaces $1 " '
-        !seen[$1]++ { first[$1] = $3 }
-        first[$1] == nic && !index(ours, " " $3 " ") && !/ metric / { printf "%s", ", " $3 " in " $1 }')
+    beside=$(routes_behind "$1" | awk '{ printf "%s", ", " $3 " in " $1 }')
     [ -z "$beside" ] || need_failed "the node would speak through another interface once the address of $1 has moved: ${beside#, }" "Both are in one network. Remove that address, or give it the length 32, then run the script again. To switch all the same: sh $again apply --overwrite"
 }
 
@@ -4750,11 +4768,12 @@ left_behind() {
 routes_cut_off() {
     { printf '%s\n' "$network_state" | sed 's/^/described /' && what_runs; } | awk -v old="$1" "$awk_names"'
         { is_described = sub(/^described /, "") }
-        $2 == "address" { if (!is_described && bare($4) == old) going = $4; else stays[$4] }
+        is_described && $2 == "address" { is_own[$4] }
+        $2 == "address" { if (!is_described && bare($4) == old) going = $4; else stays[$4] = interface() }
         is_described { if ($3 == "route") is_anew[$5]; next }
         $6 == "via" && is_within($7, going) {
             if (!/ table / && ($5 in is_anew) && !seen[$5]++) next
-            for (network in stays) if (is_within($7, network)) next
+            for (network in stays) if (is_within($7, network) && (network in is_own || stays[network] == $9)) next
             print "its router is out of reach: " $0
         }'
 }
@@ -4884,7 +4903,10 @@ carried() {
             if ($5 == "master") is_port[$4]
             next
         }
-        part == "first" { if (is_ours && ($1 == "sysctl" || $2 == "link" || is_still_by_hand())) print; next }
+        part == "first" {
+            if (is_ours ? $1 == "sysctl" || $2 == "link" || is_still_by_hand() : ($0 in is_down)) print
+            next
+        }
         { runs[place] }
         $1 == "sysctl" { if (is_setting_carried()) print; next }
         $2 == "link" { carry_link(); next }
@@ -4928,8 +4950,8 @@ carried() {
         # A port stays one, unless only the old files say so. An MTU that is not the usual one stays, and goes with the
         # address, too. What stands on an interface may have to follow a described one.
         function carry_link(    to) {
-            # What somebody has taken down stays so, though its files bring it up.
-            if ($5 == "down" && !is_ours && is_described && ("files", place) in has_word) print
+            # What somebody has taken down stays so, though its files bring it up; in a rollback if it was so at first.
+            if ($5 == "down" && !is_ours && ("files", place) in has_word) { if (is_described) print; else is_down[$0] }
             if ($5 == "up") up[name] = "\n" $0
             if ($5 == "master" && !is_ours)
                 if (!(("old-port", name) in has_word) || ("new-port", name) in has_word) print $0 up[name]

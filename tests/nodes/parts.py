@@ -60,7 +60,7 @@ class Form:
     files, scripts: {path: text}, there before the node boots, scripts to be run; pve: files below /etc/pve;
     edit: shell that changes files; running: shell that changes what runs, until the next boot;
     programs: what the node needs of .debian; kernel: what it needs of the kernel, a word of kernel.py;
-    systems: the only ones that have it; unless, with_: parts that it cannot be beside, or be without;
+    systems: the only ones that have it; unless, with_: parts or forms that it cannot be beside, or be without;
     whole: whether the whole script has to run, and not its network alone;
     changes: an expression for what any description of the node changes of the part;
     told: what no script can take along or tell from what is harmless: it may be lost if the script has named it;

@@ -102,7 +102,7 @@ def _fitting(system: str) -> dict[str, list[Form]]:
 
 def _together(system: str, forms: Sequence[Form]) -> list[Form]:
     """Those FORMS that can be on one node."""
-    names = {form.part for form in forms}
+    names = {name for form in forms for name in (form.part, str(form))}
     return [
         form
         for number, form in enumerate(forms)

@@ -83,7 +83,7 @@ what_is_set() {
 }
 
 # missing [settings] <COMMANDS: prints those of the commands that have something to do; and one for each address that
-# a port has.
+# a port has, or a link that is to be down and to have none.
 missing() {
     {
         what_runs
@@ -113,7 +113,18 @@ missing() {
             print "ip address del", has[name, bare($4)], "dev", name
         }
         !is_there && (name == "" || (name in exists) || $1 != "sysctl" && index(ours, " " name " ")) { print line }
-        $5 == "master" && ($4 in has) { print "ip address del", has[$4], "dev", $4 }'
+        $5 == "master" && ($4 in has) { print "ip address del", has[$4], "dev", $4 }
+        $5 == "down" && ($4 in has) { stale[$4] }
+        $2 == "address" { delete stale[name] }
+        END { for (name in stale) print "ip address del", has[name], "dev", name }'
+}
+
+# routes_behind INTERFACES: prints the routes of others into a network that one of these is in, too. Of two such routes
+# the older one counts; these are the younger ones.
+routes_behind() {
+    ip -4 route show proto kernel | awk -v these=" $1 " -v ours=" $network_interfaces $1 " '
+        !seen[$1]++ && index(these, " " $3 " ") { is_first[$1] }
+        ($1 in is_first) && !index(ours, " " $3 " ") && !/ metric / { sub(/ linkdown/, ""); print $0, "proto kernel" }'
 }
 
 # network_runs: all that is described does; what does not is in $actual.

@@ -39,10 +39,7 @@ need_unused_nic() {
     [ -z "$strays" ] || need_failed {{ m("net.strays", nic=v("$1"), bridge=v("$2")) }} \
         {{ m("net.strays_do", lines=v("$strays"), nic=v("$1"), bridge=v("$2"), again=v("$again")) }}
     if [ -z "$strays" ]; then tell_unknown "$1" "$2"; fi
-    # Of two routes into one network the older one counts, and that of the heir would be the younger one.
-    beside=$(ip -4 route show proto kernel | awk -v nic="$1" -v ours=" $network_interfaces $1 " '
-        !seen[$1]++ { first[$1] = $3 }
-        first[$1] == nic && !index(ours, " " $3 " ") && !/ metric / { printf "%s", ", " $3 " in " $1 }')
+    beside=$(routes_behind "$1" | awk '{ printf "%s", ", " $3 " in " $1 }')
     [ -z "$beside" ] || need_failed {{ m("net.same_network", nic=v("$1"), found=v("${beside#, }")) }} {{ m("net.same_network_do", again=v("$again")) }}
 }
 

@@ -49,7 +49,10 @@ carried() {
             if ($5 == "master") is_port[$4]
             next
         }
-        part == "first" { if (is_ours && ($1 == "sysctl" || $2 == "link" || is_still_by_hand())) print; next }
+        part == "first" {
+            if (is_ours ? $1 == "sysctl" || $2 == "link" || is_still_by_hand() : ($0 in is_down)) print
+            next
+        }
         { runs[place] }
         $1 == "sysctl" { if (is_setting_carried()) print; next }
         $2 == "link" { carry_link(); next }
@@ -93,8 +96,8 @@ carried() {
         # A port stays one, unless only the old files say so. An MTU that is not the usual one stays, and goes with the
         # address, too. What stands on an interface may have to follow a described one.
         function carry_link(    to) {
-            # What somebody has taken down stays so, though its files bring it up.
-            if ($5 == "down" && !is_ours && is_described && ("files", place) in has_word) print
+            # What somebody has taken down stays so, though its files bring it up; in a rollback if it was so at first.
+            if ($5 == "down" && !is_ours && ("files", place) in has_word) { if (is_described) print; else is_down[$0] }
             if ($5 == "up") up[name] = "\n" $0
             if ($5 == "master" && !is_ours)
                 if (!(("old-port", name) in has_word) || ("new-port", name) in has_word) print $0 up[name]

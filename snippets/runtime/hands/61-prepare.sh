@@ -32,6 +32,7 @@ keep_old_network() {
     cp "$state_dir/paths" "$state_dir/copy.new" || cannot_write
     mv "$state_dir/copy.new" "$state_dir/paths-before.new" || cannot_write
     all_that_runs >"$switch/before" || cannot_write "$switch"
+    routes_behind "$network_interfaces" >"$switch/behind" || cannot_write "$switch"
     # If the step has written no path yet, this is our first switch, and a rollback is to bring back this very state.
     if ! grep -q -e '^bridge ' "$state_dir/paths"; then
         sed -n -E 's/^ip link set ([^ ]* (down|mtu .*))$/\1/p' "$switch/before" >"$state_dir/links" || cannot_write

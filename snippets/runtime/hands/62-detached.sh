@@ -18,7 +18,7 @@ network_try() {
         # At a second start this fails, and network_back follows at once.
         mv "$switch/is-for-now" "$switch/is-trying" || exit 1
         flush "$switch/"
-        change_network new
+        bring_up new
         run_missing "$switch/carried"
     fi
     # If a file is not in its place, the switch has failed.
@@ -46,7 +46,7 @@ network_back() {
     # While the node shuts down nothing can be started, and the next boot brings up the network.
     if [ "$(systemctl is-system-running)" != stopping ]; then
         # On a disk that has turned read-only the old files cannot come back, but what ran before can.
-        if [ -w "$switch" ]; then change_network old; else clear_interfaces; fi
+        if [ -w "$switch" ]; then bring_up old; else clear_interfaces; fi
         # An interrupted start of the network may leave interfaces that no stop removes.
         for made in $(made_by_switch); do logged ip link delete "$made"; done
         run_missing "$switch/before"
@@ -84,6 +84,14 @@ network_boot() {
         mv "$switch/is-for-reboot" "$switch/is-restored"
         flush_all
     fi
+}
+
+# bring_up old|new: has that network run. Of two routes into one network the older one counts: so those that are to
+# stay behind ours are deleted for that time, and added again.
+bring_up() {
+    sed 's/^/route del /' "$switch/behind" | ip -force -batch -
+    change_network "$1"
+    sed 's/^/route append /' "$switch/behind" | ip -force -batch -
 }
 
 # put_network old|new: puts these files in their places. Cut short, it can be done again.

@@ -19,7 +19,7 @@ NODES = (
     "pve-9 vlan.with-address bond.for-storage route.with-its-end guest-bridge.manual",
     "pve-9 bridge.vmbr0 vlan-aware.own-bridge vlan.below-a-bridge mtu.jumbo",
     "pve-8 vlan-aware.for-guests spare-nic.manual ipv6.with-route",
-    "alt-p10 vlan.with-address bond.for-storage ipv6.with-route",
+    "alt-p10 vlan.with-address bond.for-storage ipv6.of-etcnet",
     "alt-p8 bridge.vmbr0 vlan.with-address bond.for-storage",
 )
 """Nodes of tests/nodes that need this kernel."""
