@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f4d79709fa20eac3edfa0f98274fb202e0fed5aa0567d84d6ea8b37300969864'
+digest='167141a369ffc66464ad113e488a8cea3ddc212bce40a00adf4886b983c47b8e'
 # Sets up node pve3 of the Proxmox VE cluster company: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1911,7 +1911,7 @@ cluster_values() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 dcc0345a58a6d531da735dbc21c3311ea9056bd2a10bffad6224d04ccca3c3f3
+# RUNTIME 0.3.0 ifupdown2 f780aa1a0afd212c5cb6322dadcd1809f53a8d3acad6dfc406aefc922ef74baa
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1919,7 +1919,7 @@ cluster_values() {
 # ---------------------------------------------------------------------------
 # The hands: code that can change a node. To compare it with the text that was read:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS b99227b913baa9d14976b368a900fc73aae86d0faa6ca72c73c68070f2f6977e
+# HANDS c704c0b30ab4863db80a3ecef2297310a600b68aeddabdb0dd6f1abe8324dad2
 
 # A hand gets what it works on as arguments. Beside them it may read what is the same for a whole run:
 #   of the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -1960,9 +1960,10 @@ private_directories() {
 
 # begin_changes: opens the log and the store. From here on the node may be changed, and all that is said is logged.
 begin_changes() {
-    private_directories /var/log/pvegen /var/lib/pvegen
+    private_directories /var/log/pvegen
     log_file=/var/log/pvegen/$cluster.log
     { [ ! -L "$log_file" ] && true >>"$log_file"; } || refuse 'cannot write the log under /var/log/pvegen'
+    private_directories /var/lib/pvegen
     log=$log_file
     exec 8>>"$log"
     printf '\n# %s %s %s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$node" "$call${overwrite:+ --overwrite}" >&8
@@ -4477,7 +4478,7 @@ need_switchable() {
         if goes_down "${bridge%v[0-9]*}"; then printf '%s\n' "$port on $bridge"; fi
     done)
     if [ -n "$network_lacks" ] && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
-        need_failed "guests are connected: $guests" 'Move or shut down the guests of this node first: the bridge goes down, and nothing connects the guests to it again. An apply can also wait for the next boot: --activate reboot'
+        need_failed "guests are connected: $guests" "Move or shut down the guests of this node first: the bridge goes down, and nothing connects the guests to it again. An apply can also wait for the next boot: sh $again apply --activate reboot"
     fi
 }
 
@@ -5498,6 +5499,7 @@ awk_stanzas='
                 $1 ~ /^(post-up|address|bridge-ports|bond-slaves)$/ && covers(says[i], wish) ||
                 $1 == "address" && (stanza in has_peer) && bare(trimmed(says[i])) == "address " bare($2)) {
                 is_wanted[i] = 1
+                if ($1 == "address" && of[i] == stanza) note_home(i)
                 if (says[i] ~ /^ address / && (name(stanza) in is_heir)) speak_from(i)
                 else if ($1 == "address" && (bare($2) in is_miscounted)) join_netmasks()
                 return
@@ -5514,10 +5516,11 @@ awk_stanzas='
         if ($1 == "address" && best == 1 && far > 1 && is_classic == "") old = 0
         if (!old && (wish ~ / no $/ || $1 == "bond-slaves" && are_slaves())) return
         if (name(stanza) in is_of_switch) refuse(is_of_switch[name(stanza)])
-        if ($1 == "address") sub(/(manual|dhcp|auto)[ \t\r]*$/, "static", line[at[stanza]])
+        if ($1 == "address") sub(/(dhcp|auto)[ \t\r]*$/, "static", line[at[stanza]])
+        if ($1 == "address") sub(/manual[ \t\r]*$/, "static", line[note_home(old ? old : at[stanza])])
         if (!old) {
             if ($1 == "address" && !is_new) join_netmasks()
-            place = at[stanza]
+            place = is_command && (stanza in home) ? home[stanza] : at[stanza]
             if ($1 == "address" && /:/) for (i = place; of[i] == stanza; i++) if (says[i] ~ /^ address .*:/) place = i
             line[place] = line[place] "\n" $0
             is_added = 1
@@ -5548,6 +5551,13 @@ awk_stanzas='
         for (i = 1; i <= lines; i++)
             if (of[i] == stanza && says[i] ~ /^ (network|broadcast|pointopoint) /) delete line[i]
         if (name(stanza) in is_heir) speak_from(old)
+    }
+
+    # note_home(N): where the stanza begins that has the address in this line. Described commands go there: classic
+    # ifupdown runs those of an earlier stanza before the interface has it.
+    function note_home(i) {
+        while (i > at[stanza] && says[i] !~ /^ iface /) i--
+        return home[stanza] = i
     }
 
     # let_through(BRIDGE, ID): a VLAN of the node itself is among those that its VLAN-aware bridge passes.

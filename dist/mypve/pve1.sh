@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3d9490bcb702e1126d51a7ed317149c736740db24e5d9b995ee1f86e1264e77c'
+digest='d7577cc97d33eeba3fa13915f136989b45cb9c0f57333b45dbbcb587b34ce630'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -776,7 +776,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet bc2b557dfa1ea0942487bf64d5334e203d8c39e24e117104bb342ce0c7a882f2
+# RUNTIME 0.3.0 etcnet 6674a9edb95367c07bc22f703c7c19d85df3b683186e76779d3fb9a4364d9043
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -784,7 +784,7 @@ is_as_packaged() {
 # ---------------------------------------------------------------------------
 # The hands: code that can change a node. To compare it with the text that was read:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 68eef85e737173d06954515ffd0c014978fbcb7c2b41aa58432259dfa692ce01
+# HANDS b39e76fb4a4a574e7dfedcf68152a6569bb49335533a4c9aa36f09304277929c
 
 # A hand gets what it works on as arguments. Beside them it may read what is the same for a whole run:
 #   of the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -825,9 +825,10 @@ private_directories() {
 
 # begin_changes: opens the log and the store. From here on the node may be changed, and all that is said is logged.
 begin_changes() {
-    private_directories /var/log/pvegen /var/lib/pvegen
+    private_directories /var/log/pvegen
     log_file=/var/log/pvegen/$cluster.log
     { [ ! -L "$log_file" ] && true >>"$log_file"; } || refuse 'cannot write the log under /var/log/pvegen'
+    private_directories /var/lib/pvegen
     log=$log_file
     exec 8>>"$log"
     printf '\n# %s %s %s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$node" "$call${overwrite:+ --overwrite}" >&8
@@ -3340,7 +3341,7 @@ need_switchable() {
         if goes_down "${bridge%v[0-9]*}"; then printf '%s\n' "$port on $bridge"; fi
     done)
     if [ -n "$network_lacks" ] && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
-        need_failed "guests are connected: $guests" 'Move or shut down the guests of this node first: the bridge goes down, and nothing connects the guests to it again. An apply can also wait for the next boot: --activate reboot'
+        need_failed "guests are connected: $guests" "Move or shut down the guests of this node first: the bridge goes down, and nothing connects the guests to it again. An apply can also wait for the next boot: sh $again apply --activate reboot"
     fi
 }
 

@@ -56,6 +56,12 @@ CASES = {
         f"{LO}\nauto eno1\niface eno1 inet manual\n\nauto eno2\niface eno2 inet manual\n\n{OLD_BOND}\n{BRIDGE.format('bond0')}",
         same=True,
     ),
+    "the address goes to a NIC that has a stanza without one": Case(
+        'nic = "eth0"\naddress_on = "nic"\n[[node.route]]\nto = "10.8.0.0/16"\nvia = "10.0.0.2"\n',
+        f"{LO}\niface eth0 inet manual\n\n{BRIDGE.format('eth0').replace('/24', '/16')}",
+        # Classic ifupdown takes no static stanza without an address, and runs one after the other.
+        has=("iface eth0 inet manual", "iface eth0 inet static\n\tpost-up ip route replace 10.8.0.0/16 via 10.0.0.2 dev eth0"),
+    ),
     "its primary goes on": Case(
         BOND + 'mode = "active-backup"\n',
         f"{LO}\n{OLD_BOND}\tbond-primary eno1\n\n{BRIDGE.format('bond0').replace('.251', '.250')}",

@@ -95,7 +95,8 @@ def clean(node: Node) -> None:
     assert node.run("systemctl list-units --all --plain --no-legend 'pvegen*'").stdout == ""
     assert "pvegen" not in node.run("systemctl list-timers --all; systemctl --failed").stdout
     found = "find /run/systemd/transient /run/systemd/system /etc/systemd -name '*pvegen*' 2>/dev/null; ls /run/pvegen"
-    assert node.run(found).stdout.split() == ["lock"]
+    # What ran before the first switch is for a rollback, until the next boot.
+    assert {*node.run(found).stdout.split()} - {"mypve.ran"} == {"lock"}
     trash = "find /etc /root /var/lib/pvegen -name '*.pvegen' -o -name '*#pvegen' -o -name '*.new' -o -name '*.next'"
     assert node.run(f"{trash}; ls -d {DIRECTORY} 2>/dev/null").stdout == ""
 

@@ -179,7 +179,7 @@ def test_the_timer_is_there_after_a_boot_and_the_unit_shows_what_is_wrong(lab: M
     node = nodes["pve1"]
     nodes.apply("pve1").expect(0)
     assert (look(node).status, mails(node)) == (0, [])
-    node.run("echo '10.0.0.99 pve1' >>/etc/hosts").check()
+    node.run("sed -i '1i 10.0.0.99 pve1' /etc/hosts").check()
     assert told(node) == ["pve1 (mypve): not as described: names"]
     node.reboot()
     node.until_settled()

@@ -18,7 +18,7 @@ def test_the_next_boot_proves_the_new_network(lab: MakeLab, target: str) -> None
     nodes = on_the_nic(lab, target)
     node = nodes["pve1"]
     done = bridge(nodes, "--activate", "reboot").expect(1)
-    assert "the new network starts at the next boot" in done.stdout
+    assert "The new network starts at the next boot" in done.stdout
     assert is_old(node)
     assert bridge(nodes).status == 78
     node.reboot()

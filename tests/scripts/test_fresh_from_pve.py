@@ -122,7 +122,7 @@ def test_the_key_of_a_node_that_comes_later_reaches_the_members(formed: Nodes) -
     # The node that never came is in no file of the others any more.
     formed.rebuild(before)
     for name in formed.node:
-        formed.apply(name).expect(0)
+        formed.apply(name, "--take-back").expect(0)
 
 
 def test_a_look_right_after_a_boot_waits_for_what_comes_by_itself(formed: Nodes) -> None:
@@ -149,7 +149,8 @@ def test_a_certificate_that_a_join_left_behind_is_seen_and_replaced(formed: Node
     box = formed["pve2"]
     file = "/etc/pve/local/pve-ssl.pem"
     # Of the authority that the node had by itself.
-    make = "openssl req -batch -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 9 -subj /CN=alone"
+    make = "openssl req -batch -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 9"
+    make += " -subj '/CN=Proxmox Virtual Environment/O=PVE Cluster Manager CA'"
     box.run(
         f"{make} -keyout /tmp/key -out /tmp/pem && cat /tmp/pem >{file} && cat /tmp/key >/etc/pve/local/pve-ssl.key"
     ).check()

@@ -247,7 +247,8 @@ def test_no_asking_where_the_terminal_cannot_be_kept_from_showing_it(unjoined: N
     box = unjoined["pve2"]
     box.put("/usr/sbin/stty", '#!/bin/sh\n[ "$1" != -echo ] || exit 1\nexec /usr/bin/stty "$@"\n', 0o755)
     try:
-        done = unjoined.apply("pve2", "--fingerprint", fingerprint(unjoined), answers={PROMPT: SECRET})
+        # Other tests have run other builds on this node since.
+        done = unjoined.apply("pve2", "--take-back", "--fingerprint", fingerprint(unjoined), answers={PROMPT: SECRET})
     finally:
         box.remove("/usr/sbin/stty")
     assert done.status == 1 and "there is no terminal on which to ask for the password" in done.stdout, str(done)

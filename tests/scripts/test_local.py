@@ -27,7 +27,7 @@ def local() -> Iterator[Sandbox]:
 def test_there_are_no_steps_of_a_cluster(local: Sandbox) -> None:
     listed = support.run(local, "steps", tap=False).expect(0).stdout.split("\n")
     names = {line.split()[0] for line in listed if line}
-    assert not names & {"ssh", "trust", "create", "join", "root-login"}
+    assert not names & {"ssh", "trust", "create", "join"}
     assert {"host", "time", "bridge", "names", "services", "manager"} <= names
 
 
@@ -43,14 +43,14 @@ def test_verify_is_content_and_the_web_interface_answers(local: Sandbox) -> None
     assert local.run(words).stdout.startswith("HTTP/1.")
 
 
-def test_nothing_of_ssh_and_of_the_cluster_is_touched(local: Sandbox) -> None:
-    """Proxmox VE itself makes root's key and sets PermitRootLogin when its services start, by "pvecm updatecerts"."""
+def test_nothing_of_keys_and_of_the_cluster_is_touched(local: Sandbox) -> None:
+    """Proxmox VE itself makes root's key when its services start. It would open root's login, too: that is kept."""
     ours = [line.split()[-1] for line in local.read(f"{support.STATE}/alone/paths").splitlines()]
-    assert ours and not [path for path in ours if "ssh" in path or "/var/lib/corosync" in path]
+    assert [path for path in ours if "ssh" in path or "/var/lib/corosync" in path] == ["/etc/openssh/sshd_config"]
     assert {words[1] for words in local.calls("pvecm")} <= {"updatecerts"}
     assert not local.exists("/etc/pve/corosync.conf")
     commands = re.findall(r"^ *# \+ (.*)$", local.read(f"{support.LOG}/alone.log"), re.M)
-    assert commands and [command for command in commands if "ssh" in command] == []
+    assert [command for command in commands if "ssh" in command] == ["systemctl reload-or-restart sshd"]
 
 
 def test_what_systemd_has_yet_to_start_is_waited_for(local: Sandbox) -> None:

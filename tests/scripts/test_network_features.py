@@ -58,6 +58,7 @@ def rented_state(box: Sandbox) -> None:
     found = {name: set(found) for name, found in addresses(box).items()}
     assert found["eth0"] == {"10.0.0.251/32", "10.0.0.7/32", "fd00::251/128", "fd00::7/128"}
     assert found["vmbr0"] == {"10.10.10.1/24"} and found["vmbr1"] == {"10.0.0.65/28"}
+    assert "src 10.0.0.251 " in box.run("ip route get 10.0.0.1").stdout
     assert links(box)["eth0"][0] is None and default_routes(box) == [("10.0.0.1", "eth0")]
     assert "via 10.0.0.2 dev eth0" in box.run("ip route show 10.8.0.0/16").stdout
     assert "dev vmbr1" in box.run("ip route show 10.0.0.99").stdout

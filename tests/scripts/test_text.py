@@ -106,8 +106,9 @@ def test_foreign_text_stays_text() -> None:
     with Nodes(description("pve-8", nodes=1), ["pve1"]) as nodes:
         box = nodes["pve1"]
         box.put("/etc/timezone", "\x1b]0;title\x07Время\n" + "x" * 200 + "\n")
-        done = said(box, "check --text", env={"TERM": "xterm"})
-        assert "-?]0;title???????????" in done.stdout and "\x1b]" not in done.stdout
+        shown = box.run("sh /root/pve1.sh check --text", tty=True, timeout=120, env={"TERM": "xterm"}).stdout
+        assert "-?]0;title?Время" in shown and shown.replace("\n", "").isprintable(), shown
+        assert max(map(len, shown.split("\n"))) < 80, shown
 
 
 def test_every_shell_says_the_same() -> None:

@@ -123,7 +123,7 @@ def test_what_hangs_is_told_and_what_was_accepted_stays_so(alone: Sandbox) -> No
         with broken(alone, "printf '#!/bin/sh\\nexec sleep 3600\\n' >/usr/sbin/getent; chmod +x /usr/sbin/getent", "rm /usr/sbin/getent"):
             look(alone)
             (mail,) = mails(alone)
-            assert "not as described: watch\n" in mail and "INTERRUPTED in step names" in mail
+            assert "not as described: watch\n" in mail and "INTERRUPTED in step bridge" in mail
         alone.put(NEWEST, whole)
         assert told(alone) == ["pve1 (alone): as described again"]
     assert (look(alone).status, mails(alone)) == (0, [])

@@ -59,7 +59,7 @@ need_switchable() {
         if goes_down "${bridge%v[0-9]*}"; then printf '%s\n' "$port on $bridge"; fi
     done)
     if [ -n "$network_lacks" ] && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
-        need_failed {{ m("net.guests", guests=v("$guests")) }} {{ m("net.guests_do") }}
+        need_failed {{ m("net.guests", guests=v("$guests")) }} {{ m("net.guests_do", again=v("$again")) }}
     fi
 }
 

@@ -24,9 +24,10 @@ private_directories() {
 
 # begin_changes: opens the log and the store. From here on the node may be changed, and all that is said is logged.
 begin_changes() {
-    private_directories /var/log/pvegen /var/lib/pvegen
+    private_directories /var/log/pvegen
     log_file=/var/log/pvegen/$cluster.log
     { [ ! -L "$log_file" ] && true >>"$log_file"; } || refuse {{ m("log.failed") }}
+    private_directories /var/lib/pvegen
     log=$log_file
     exec 8>>"$log"
     printf '\n# %s %s %s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$node" "$call${overwrite:+ --overwrite}" >&8

@@ -121,6 +121,7 @@ awk_stanzas='
                 $1 ~ /^(post-up|address|bridge-ports|bond-slaves)$/ && covers(says[i], wish) ||
                 $1 == "address" && (stanza in has_peer) && bare(trimmed(says[i])) == "address " bare($2)) {
                 is_wanted[i] = 1
+                if ($1 == "address" && of[i] == stanza) note_home(i)
                 if (says[i] ~ /^ address / && (name(stanza) in is_heir)) speak_from(i)
                 else if ($1 == "address" && (bare($2) in is_miscounted)) join_netmasks()
                 return
@@ -137,10 +138,11 @@ awk_stanzas='
         if ($1 == "address" && best == 1 && far > 1 && is_classic == "") old = 0
         if (!old && (wish ~ / no $/ || $1 == "bond-slaves" && are_slaves())) return
         if (name(stanza) in is_of_switch) refuse(is_of_switch[name(stanza)])
-        if ($1 == "address") sub(/(manual|dhcp|auto)[ \t\r]*$/, "static", line[at[stanza]])
+        if ($1 == "address") sub(/(dhcp|auto)[ \t\r]*$/, "static", line[at[stanza]])
+        if ($1 == "address") sub(/manual[ \t\r]*$/, "static", line[note_home(old ? old : at[stanza])])
         if (!old) {
             if ($1 == "address" && !is_new) join_netmasks()
-            place = at[stanza]
+            place = is_command && (stanza in home) ? home[stanza] : at[stanza]
             if ($1 == "address" && /:/) for (i = place; of[i] == stanza; i++) if (says[i] ~ /^ address .*:/) place = i
             line[place] = line[place] "\n" $0
             is_added = 1
@@ -171,6 +173,13 @@ awk_stanzas='
         for (i = 1; i <= lines; i++)
             if (of[i] == stanza && says[i] ~ /^ (network|broadcast|pointopoint) /) delete line[i]
         if (name(stanza) in is_heir) speak_from(old)
+    }
+
+    # note_home(N): where the stanza begins that has the address in this line. Described commands go there: classic
+    # ifupdown runs those of an earlier stanza before the interface has it.
+    function note_home(i) {
+        while (i > at[stanza] && says[i] !~ /^ iface /) i--
+        return home[stanza] = i
     }
 
     # let_through(BRIDGE, ID): a VLAN of the node itself is among those that its VLAN-aware bridge passes.
