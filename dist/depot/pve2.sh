@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='11266af1da6c4a5aa2caa45d9f46babd0474e899e5f15c9ce8d1d4ea068a567d'
+digest='e8d6f014d5eeb0087126d4db540ce1c68a8f9479cc74e8d5c7c53e1a1615ee58'
 # Sets up node pve2 of the Proxmox VE cluster depot: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -762,7 +762,7 @@ make_root_key() {
 
 # ---------------------------------------------------------------------------
 # How sshd lets root in.
-# CHAPTER root-login 85b8c7c4cfe680dee9d17091b049354e94a639faef01178825086129ffa6d9de
+# CHAPTER root-login 74dfd9ee0e2eda2864bdfacf3d1fa5b8d732a32939956c320fdb1956de40486d
 
 # sshd_says USER ADDRESS [OPTION VALUE]: prints what is in force for a login from there. It is given all that a
 # connection has: if a Match block asks for anything else, it prints nothing (match_cfg_line of OpenSSH 7.9).
@@ -792,7 +792,7 @@ want_root_login() {
             root_policy=$(sed -n "${our_lines}s/^ PermitRootLogin //p" "$sshd_config" 2>/dev/null)
             root_policy=${root_policy:-$(root_login)}
         fi
-        need_root_let_in
+        if [ -n "$other_nodes" ]; then need_root_let_in; fi
     fi
     if [ "$1 ${root_policy:-yes}" = 'keep yes' ]; then
         want_no_block "$sshd_config" 'root login'
@@ -924,7 +924,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 f780aa1a0afd212c5cb6322dadcd1809f53a8d3acad6dfc406aefc922ef74baa
+# RUNTIME 0.3.0 ifupdown2 8c9e20f3979e75d17f8842f22662af79c08aa29155a872e074a27064607f1cef
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -932,7 +932,7 @@ is_as_packaged() {
 # ---------------------------------------------------------------------------
 # The hands: code that can change a node. To compare it with the text that was read:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS c704c0b30ab4863db80a3ecef2297310a600b68aeddabdb0dd6f1abe8324dad2
+# HANDS 19e6da21f841acfcacfcf0c9d9444907bcba7abe6525b68412c4f65ee8db8b2f
 
 # A hand gets what it works on as arguments. Beside them it may read what is the same for a whole run:
 #   of the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -945,7 +945,7 @@ is_as_packaged() {
 #   undo         the function to call if the run ends early: it takes back what must not stay half done
 #   unit_...     what look_at_unit has last found out about a unit
 # Functions that are not defined here are further down. They only look or speak; "refuse" and "stop" also end the run.
-# line_break is a newline.
+# But two are in chapters above, and change the node: end_admission and keep_firewall. line_break is a newline.
 
 # --- A run: its lock, its log, its commands, its receipt
 
@@ -1045,6 +1045,7 @@ open_store() {
     if [ -e "$state_dir/admitted" ]; then refuse "an earlier script has let root log in by password on this node; end that first: sh $state_dir/close.sh close"; fi
     (umask 077 && mkdir -p "$state_dir/first" "$state_dir/written" "$state_dir/pending") || cannot_write
     touch "$state_dir/units" || cannot_write
+    # This converts an old index; in a new store it writes just the heading.
     if has_list index || ! has_list paths; then save "$state_dir/paths" "$(paths_of_index)$line_break"; fi
     # This index has no heading, so it is no list: scripts up to 0.2.0 stop at it, and do not damage the store.
     save "$state_dir/index" "see paths$line_break"
@@ -1053,7 +1054,7 @@ open_store() {
 
 # tidy: removes temporary files that this run or a killed one left.
 tidy() {
-    # Until the log is open they may be another run's; and until a switch has ended it needs them.
+    # Until the log is open they may be another run's; and a switch needs paths-before.new until it has ended.
     if [ -z "$log" ] || [ "$undo" = end_switch ]; then return 0; fi
     while read -r _ _ _ listed; do
         left=$(beside "$listed")
@@ -1419,7 +1420,6 @@ keep_new_network() {
             cp "$switch/new$path" "$state_dir/written$path" || cannot_write
         fi
     done <"$switch/paths" 2>/dev/null
-    if [ -s "$switch/state" ]; then keep_resolver last; fi # it was the switch of an apply
     if [ -e "$switch/resolv.first" ]; then mv -f "$switch/resolv.first" /etc/resolv.conf; fi # see roll_back_network
 }
 
@@ -1482,12 +1482,10 @@ roll_back_network() {
         first_text=$(cat "$state_dir/first$path" 2>/dev/null && printf x) # the x keeps line ends at its end
         stage "$path" "${first_text%x}"
     done
-    if [ ! -e "$switch" ]; then return 0; fi # all are the originals already
+    if [ ! -e "$switch" ]; then return 0; fi # "stage" makes the folder: without it no file differs from its original
     can_switch_back || return 1
-    # /etc/resolv.conf comes back only if nobody has changed it since.
-    if [ -e "$state_dir/resolv.first" ] && cmp -s "$state_dir/resolv.last" /etc/resolv.conf; then
-        cp -a "$state_dir/resolv.first" "$switch" || cannot_write "$switch"
-    fi
+    resolver=$(resolver_after_rollback)
+    if [ -n "$resolver" ]; then cp -a "$resolver" "$switch/resolv.first" || cannot_write "$switch"; fi
     switch_over || return 1
     changed 'running network' 'restored'
 }
@@ -1530,7 +1528,7 @@ keep_old_network() {
     # If the step has written no path yet, this is our first switch, and a rollback is to bring back this very state.
     if ! grep -q -e '^bridge ' "$state_dir/paths"; then
         sed -n -E 's/^ip link set ([^ ]* (down|mtu .*))$/\1/p' "$switch/before" >"$state_dir/links" || cannot_write
-        # All of it is kept in /run only, for what was set by hand ends with the next boot, too.
+        # The whole state goes to /run: like settings that were made by hand, it is to end with the next boot.
         cp "$switch/before" "/run/pvegen/$cluster.ran" || cannot_write /run/pvegen
     fi
     # A boot brings up only what files say: there is nothing else to carry over or to bring back.
@@ -1614,6 +1612,9 @@ network_try() {
         exit 1
     fi
     until passes_test && mv "$switch/is-trying" "$switch/is-kept"; do sleep 1; done
+    # At a boot the test can pass while the network's service has yet to write the name servers.
+    while systemctl is-active network networking ifupdown2.networking | grep -q -x activating; do sleep 0.2; done
+    if [ -s "$switch/state" ]; then keep_resolver last; fi # it is the switch of an apply
     flush_all
 }
 
@@ -1636,7 +1637,7 @@ network_back() {
         # An interrupted start of the network may leave interfaces that no stop removes.
         for made in $(made_by_switch); do logged ip link delete "$made"; done
         run_missing "$switch/before"
-        missing settings <"$switch/before" >"$switch/not-back"
+        not_running "$switch/before" >"$switch/not-back"
     fi
     finish_way_back
 }
@@ -1723,7 +1724,7 @@ run_missing() {
     # Three times, for a route may need one that comes after it.
     for _ in 1 2 3; do
         # "add" fails where there is a route to the same place: a default route replaces it, others go behind it.
-        missing settings <"$1" | sed 's/ route add default / route replace default /; s/ route add / route append /' |
+        not_running "$1" | sed 's/ route add default / route replace default /; s/ route add / route append /' |
             while read -r line; do
                 # shellcheck disable=SC2086 # it is made of words
                 logged $line
@@ -2397,8 +2398,8 @@ need_newest() {
         failed 'this script is a file, of which the watch needs a copy' help 'Run the script by its path, not from a pipe.'
     fi
     if [ "$bad" -gt 0 ] || [ "$call" = verify ] || [ -n "$take_back" ]; then return 0; fi
+    if [ "$(tail -n 1 "$state_dir/builds" 2>/dev/null)" = "$digest" ]; then return 0; fi
     if ! grep -q -s -x -e "$digest" "$state_dir/builds"; then return 0; fi
-    if [ "$(tail -n 1 "$state_dir/builds")" = "$digest" ]; then return 0; fi
     brings_back=$({
         # What came through a pipe has left no copy.
         /bin/sh "$state_dir/newest.sh" check --tap ${only:+--only "$only"} ${from:+--from "$from"} 8>&- 9>&-
@@ -2673,10 +2674,8 @@ steps_backwards() {
 undoing_units() {
     {
         cat "$state_dir/units"
-        # A run that was killed may not have told a service of its change.
-        for told in "$state_dir/pending"/*; do
-            if [ -e "$told" ] && grep -q -e "^$1 ${told##*/} " "$state_dir/paths"; then echo "${told##*/} - active $1 tell"; fi
-        done
+        # That list lacks a service that a killed run has not told, and one whose file an earlier rollback had to leave.
+        awk '!/^#/ && $2 != "-" && $2 != "network" { print $2, "- active", $1, "tell" }' "$state_dir/paths"
     } | awk -v step="$1" '
         # What counts is how it was before our first change of it.
         !($1 in file) { file[$1] = $2; active[$1] = $3 }
@@ -2740,6 +2739,17 @@ is_blocked() {
 leave_etc_hosts() {
     blocked=$blocked/etc/hosts$line_break
     point ok /etc/hosts 'SKIP kept: it belongs to the network, which stays'
+}
+
+# resolver_after_rollback: prints the file that /etc/resolv.conf is to be: the original, unless somebody has changed it
+# since; then itself, for the switch would write over it. Nothing where a program has written it anew.
+resolver_after_rollback() {
+    if [ ! -e "$state_dir/resolv.first" ] || [ ! -f /etc/resolv.conf ]; then return 0; fi
+    if cmp -s "$state_dir/resolv.last" /etc/resolv.conf; then
+        printf '%s\n' "$state_dir/resolv.first"
+    elif ! grep -q -i -e '^[#;].*generated by' /etc/resolv.conf; then
+        echo /etc/resolv.conf
+    fi
 }
 
 # is_of_other_steps PATH STEP: tells whether others than this one have written it, too.
@@ -2918,12 +2928,9 @@ need_interface() {
 # need_free NAME UPPERS: if it is in a bridge or bond, now or after the next boot, that is one of these.
 need_free() {
     if [ "$phase" = want ]; then return 0; fi
-    for nic_master in $(
-        {
-            readlink "/sys/class/net/$1/master"
-            what_boots | sed -n "s/^ip link set $1 master //p"
-        } | sed 's/.*\///' | sort -u
-    ); do
+    master_now=$(readlink "/sys/class/net/$1/master")
+    master_now=${master_now##*/}
+    for nic_master in $master_now $(what_boots | sed -n "/ $master_now\$/d; s/^ip link set $1 master //p"); do
         need "interface $1 belongs to no other bridge or bond" "It is in $nic_master. Remove it there, also in the files of the network, or correct the description." is_word "$nic_master" "$2"
     done
 }
@@ -3094,7 +3101,8 @@ want_time_service() {
             loaded-*) time_off="$time_off $unit" ;;
         esac
     done
-    time_service=$(printf '%s\n' "$time_running$time_enabled$time_off" | cut -s -d ' ' -f 2)
+    time_service=''
+    for time_unit in $time_running $time_enabled $time_off; do time_service=${time_service:-$time_unit}; done
     need 'there is a time service' "If somebody has masked it, and that is no longer needed: systemctl unmask NAME. If there is none, install one of: $*" test -n "$time_service"
     if [ -z "$time_service" ]; then return 0; fi
     on_change "$time_service"
@@ -3327,7 +3335,7 @@ what_runs() {
             for (i = 4; i < NF; i++) {
                 pair = $i " " $(i + 1)
                 if (pair ~ /^(mtu|master|qlen) / && pair != "qlen 1000") print "ip link set", part[1], pair
-                if (pair ~ /^(vlan_filtering .|stp_state 1|mcast_snooping 0|mcast_querier 1)$/)
+                if (pair ~ /^(vlan_filtering .|stp_state 1|ageing_time 0|mcast_snooping 0|mcast_querier 1)$/)
                     print "ip link set", part[1], "type bridge", pair
                 if (pair == "bond mode") print "ip link set", part[1], "type bond mode", $(i + 2)
                 if (pair == "vlan protocol") print "ip link add", part[1], "link", part[2], "type vlan id", $(i + 4)
@@ -3406,6 +3414,11 @@ missing() {
         END { for (name in stale) print "ip address del", has[name], "dev", name }'
 }
 
+# not_running FILE: prints those of its commands that have something to do, settings of the kernel among them.
+not_running() {
+    missing settings <"$1"
+}
+
 # routes_behind INTERFACES: prints the routes of others into a network that one of these is in, too. Of two such routes
 # the older one counts; these are the younger ones.
 routes_behind() {
@@ -3437,7 +3450,8 @@ switch_network() {
     if [ "$phase" = need ]; then
         network_runs
         network_lacks=$actual
-        own_now=$(getent ahosts "$node" | awk 'NR == 1 { print $1 }')
+        own_now=$(getent ahosts "$node")
+        own_now=${own_now%% *}
         network_files
         network_differs=$touched
         if [ -n "$network_differs$network_lacks" ]; then
@@ -3969,7 +3983,7 @@ carried() {
             if ($5 == "up") up[name] = "\n" $0
             if ($5 == "master" && !is_ours)
                 if (!(("old-port", name) in has_word) || ("new-port", name) in has_word) print $0 up[name]
-            if (/ (promisc|qlen|stp_state|mcast_[a-z]*) / && (is_described || !is_ours)) print
+            if (/ (promisc|qlen|stp_state|ageing_time|mcast_[a-z]*) / && (is_described || !is_ours)) print
             if ($5 != "mtu" || $6 == 1500 || name in is_stacked || name == "lo" || is_ours && !is_described) return
             if (!is_ours && is_mtu_described) return
             to = heir_of(name)
@@ -4213,20 +4227,21 @@ members() {
 want_certificate() {
     if [ "$phase" = need ] || ! pmxcfs_is_up; then return 0; fi
     certificate=/etc/pve/local/pve-ssl.pem
-    signed=no
-    if [ -s "$certificate" ]; then signed=$(openssl verify -CAfile /etc/pve/pve-root-ca.pem "$certificate" 2>&1); fi
-    # These errors are of who has signed it; what else openssl finds, such as its age, is PVE's affair. One that no
-    # Proxmox VE has signed somebody has put there.
-    case $signed$(openssl x509 -noout -issuer -in "$certificate" 2>/dev/null) in
-        *issuer*'Proxmox Virtual Environment'* | *issuer*'PVE Cluster Manager CA'* | no) ;;
-        *) signed=ok ;;
+    if [ ! -s "$certificate" ] || is_of_other_cluster "$certificate"; then
+        differs "$certificate" 'change' '' make_certificate
+    else
+        same "$certificate"
+    fi
+}
+
+# is_of_other_cluster CERTIFICATE: tells whether the authority of another Proxmox VE has signed it. One that none has
+# signed somebody has put there; and what else openssl finds, such as its age, is PVE's affair.
+is_of_other_cluster() {
+    case $(openssl verify -CAfile /etc/pve/pve-root-ca.pem "$1" 2>&1) in
+        *'error 7 '* | *'error 18 '* | *'error 19 '* | *'error 20 '* | *'error 21 '*) ;;
+        *) return 1 ;;
     esac
-    case $signed in
-        no | *'error 7 '* | *'error 18 '* | *'error 19 '* | *'error 20 '* | *'error 21 '*)
-            differs "$certificate" 'change' '' make_certificate
-            ;;
-        *) same "$certificate" ;;
-    esac
+    openssl x509 -noout -issuer -in "$1" 2>/dev/null | grep -q -e 'Proxmox Virtual Environment' -e 'PVE Cluster Manager CA'
 }
 
 # api_answers ADDRESS: the web interface's version call answers; without a ticket "401" is its answer.
@@ -4257,7 +4272,7 @@ sourced_files() {
         $1 ~ /^source/ {
             if ($2 !~ /^\//) $2 = "/etc/network/" $2
             print $2 ($1 == "source" ? "" : "/*")
-        }' "$(existing /etc/network/interfaces)"
+        }' /etc/network/interfaces 2>/dev/null
 }
 
 # goes_down BRIDGE: it does in the switch. ifreload leaves alone what is as the file says, classic ifupdown does not.
@@ -4316,7 +4331,7 @@ want_interfaces() {
             ;;
         *' inet keep'*) need '/etc/network/interfaces has no address of the bridge or its port that could be kept' 'Set the address in the description instead of "keep".' false ;;
     esac
-    [ "$phase" = want ] || need_ipv6_on
+    if [ "$phase" = need ] && [ -n "$network_lacks" ]; then need_ipv6_on; fi
     want_content /etc/network/interfaces "$interfaces" '' edited
 }
 

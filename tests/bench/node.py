@@ -65,7 +65,7 @@ def compare(system: str, script: str, call: str) -> tuple[float, float, str]:
         box.put("/root/pve1.sh", script)
         box.run_file("/root/pve1.sh", "apply", timeout=300).check()
         box.run_file("/root/pve1.sh", "check", timeout=300).check()
-        trace = _trace(box, call)
+        trace = traced(box, call)
         looks = _looks(box, trace.commands)
         lines = [f"{_fed(words)} >/dev/null 2>&1" for words in looks]
         box.put("/root/bare.sh", "\n".join(lines) + "\n")
@@ -130,7 +130,7 @@ def _looks(box: Sandbox, commands: list[list[str]]) -> list[list[str]]:
     return found
 
 
-def _trace(box: Sandbox, call: str) -> Trace:
+def traced(box: Sandbox, call: str) -> Trace:
     """What a call of the script runs."""
     words = ["strace", "-f", "-s", "100000", "-e", "trace=execve,fork,vfork,clone,clone3", "-e", "signal=none"]
     box.run([*words, "-o", "/root/trace", "/usr/bin/dash", "/root/pve1.sh", call], timeout=300)

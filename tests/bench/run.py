@@ -15,13 +15,13 @@ import subprocess
 import sys
 import tempfile
 import time
-import zipfile
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT), str(ROOT / "tests")]
 
+LAST_RELEASE = "6464c695"
 IMPORTS = "import click, jinja2, tomllib, tomli_w"
 HEAD = """\
 format = 1
@@ -84,12 +84,10 @@ class Desk:
         return path
 
     def released(self) -> Desk:
-        """The same with the last release."""
-        from pvegen.shell.released import RELEASED
-
+        """The same with the last release, from the history of this clone."""
         source = self.folder / "released"
-        with zipfile.ZipFile(RELEASED) as archive:
-            archive.extractall(source)
+        self.run(["git", "clone", "--quiet", "--no-checkout", ROOT, source])
+        self.run(["git", "-C", source, "checkout", "--quiet", LAST_RELEASE])
         return Desk(self.folder / "before", source)
 
     def shellcheck(self) -> list[object]:

@@ -274,6 +274,20 @@ def test_a_service_learns_of_a_rollback_though_a_killed_run_had_not_told_it() ->
         assert ["reload-or-try-restart", "chrony"] in [list(words[-2:]) for words in support.unit_calls(box)]
 
 
+def test_a_service_learns_of_a_file_that_only_a_second_rollback_restores() -> None:
+    with fresh("pve-9") as box:
+        box.run("systemctl start chrony").check()
+        box.put(support.PLACE, support.build(support.changed(support.ONE, ("{target}", "pve-9")) + LIMITS + '[time]\nservers = ["10.0.0.1"]\n')["pve1"])
+        support.apply(box, "--only", "time").expect(0)
+        box.run("mount --bind /etc/chrony/chrony.conf /etc/chrony/chrony.conf").check()
+        assert rollback(box).status == 1
+        box.run("umount /etc/chrony/chrony.conf").check()
+        box.forget_calls()
+        rollback(box).expect(0)
+        assert ["reload-or-try-restart", "chrony"] in [list(words[-2:]) for words in support.unit_calls(box)]
+        assert not box.exists(STORE)
+
+
 def test_a_network_that_others_changed_is_not_put_back_by_half() -> None:
     with fresh("alt-p8") as box:
         box.put(support.PLACE, local("alt-p8"))
@@ -331,8 +345,9 @@ def test_name_servers_that_somebody_has_set_between_two_switches_stay() -> None:
         assert box.read("/etc/resolv.conf") == "nameserver 10.0.0.54\n"
 
 
-def test_name_servers_of_before_come_back_whoever_has_ended_the_switch() -> None:
-    """After a boot that is systemd, with no run of the script beside it."""
+@pytest.mark.parametrize("set_since", ["", "nameserver 10.0.0.54\n"])
+def test_name_servers_of_before_come_back_whoever_has_ended_the_switch(set_since: str) -> None:
+    """After a boot that is systemd, with no run of the script beside it. What somebody sets after that is not ours."""
     text = support.changed(support.ONE, ("{target}", "alt-p11"), ("[network]", '[network]\nnameservers = ["10.0.0.53"]'))
     with fresh("alt-p11") as box:
         box.put(support.PLACE, support.build(text + LIMITS)["pve1"])
@@ -340,9 +355,12 @@ def test_name_servers_of_before_come_back_whoever_has_ended_the_switch() -> None
         support.apply(box, "--only", "bridge", "--activate", "reboot").expect(1)
         box.reboot()
         box.run("until [ -e /etc/pvegen-switch/is-kept ]; do sleep 0.1; done", timeout=60).check()
+        box.run("while systemctl is-active pvegen-switch; do sleep 0.1; done", timeout=60).check()
         assert "nameserver 10.0.0.53" in box.read("/etc/resolv.conf")
+        if set_since:
+            box.put("/etc/resolv.conf", set_since)
         rollback(box).expect(0)
-        assert box.read("/etc/resolv.conf") == "nameserver 10.0.0.99\n"
+        assert box.read("/etc/resolv.conf") == (set_since or "nameserver 10.0.0.99\n")
 
 
 def test_stanzas_that_our_block_replaced_come_back() -> None:

@@ -30,7 +30,7 @@ want_root_login() {
             root_policy=$(sed -n "${our_lines}s/^ PermitRootLogin //p" "$sshd_config" 2>/dev/null)
             root_policy=${root_policy:-$(root_login)}
         fi
-        need_root_let_in
+        if [ -n "$other_nodes" ]; then need_root_let_in; fi
     fi
     if [ "$1 ${root_policy:-yes}" = 'keep yes' ]; then
         want_no_block "$sshd_config" 'root login'

@@ -6,8 +6,8 @@ need_newest() {
         failed {{ m("watch.file") }} help {{ m("watch.file_do") }}
     fi
     if [ "$bad" -gt 0 ] || [ "$call" = verify ] || [ -n "$take_back" ]; then return 0; fi
+    if [ "$(tail -n 1 "$state_dir/builds" 2>/dev/null)" = "$digest" ]; then return 0; fi
     if ! grep -q -s -x -e "$digest" "$state_dir/builds"; then return 0; fi
-    if [ "$(tail -n 1 "$state_dir/builds")" = "$digest" ]; then return 0; fi
     brings_back=$({
         # What came through a pipe has left no copy.
         /bin/sh "$state_dir/newest.sh" check --tap ${only:+--only "$only"} ${from:+--from "$from"} 8>&- 9>&-

@@ -9,12 +9,9 @@ need_interface() {
 # need_free NAME UPPERS: if it is in a bridge or bond, now or after the next boot, that is one of these.
 need_free() {
     if [ "$phase" = want ]; then return 0; fi
-    for nic_master in $(
-        {
-            readlink "/sys/class/net/$1/master"
-            what_boots | sed -n "s/^ip link set $1 master //p"
-        } | sed 's/.*\///' | sort -u
-    ); do
+    master_now=$(readlink "/sys/class/net/$1/master")
+    master_now=${master_now##*/}
+    for nic_master in $master_now $(what_boots | sed -n "/ $master_now\$/d; s/^ip link set $1 master //p"); do
         need {{ m("need.nic_free", nic=v("$1")) }} {{ m("need.nic_free_do", nic=v("$1"), upper=v("$nic_master")) }} is_word "$nic_master" "$2"
     done
 }

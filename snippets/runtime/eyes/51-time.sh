@@ -15,7 +15,8 @@ want_time_service() {
             loaded-*) time_off="$time_off $unit" ;;
         esac
     done
-    time_service=$(printf '%s\n' "$time_running$time_enabled$time_off" | cut -s -d ' ' -f 2)
+    time_service=''
+    for time_unit in $time_running $time_enabled $time_off; do time_service=${time_service:-$time_unit}; done
     need {{ m("time.service") }} {{ m("time.service_do", units=v("$*")) }} test -n "$time_service"
     if [ -z "$time_service" ]; then return 0; fi
     on_change "$time_service"

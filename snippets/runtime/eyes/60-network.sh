@@ -40,7 +40,7 @@ what_runs() {
             for (i = 4; i < NF; i++) {
                 pair = $i " " $(i + 1)
                 if (pair ~ /^(mtu|master|qlen) / && pair != "qlen 1000") print "ip link set", part[1], pair
-                if (pair ~ /^(vlan_filtering .|stp_state 1|mcast_snooping 0|mcast_querier 1)$/)
+                if (pair ~ /^(vlan_filtering .|stp_state 1|ageing_time 0|mcast_snooping 0|mcast_querier 1)$/)
                     print "ip link set", part[1], "type bridge", pair
                 if (pair == "bond mode") print "ip link set", part[1], "type bond mode", $(i + 2)
                 if (pair == "vlan protocol") print "ip link add", part[1], "link", part[2], "type vlan id", $(i + 4)
@@ -117,6 +117,11 @@ missing() {
         $5 == "down" && ($4 in has) { stale[$4] }
         $2 == "address" { delete stale[name] }
         END { for (name in stale) print "ip address del", has[name], "dev", name }'
+}
+
+# not_running FILE: prints those of its commands that have something to do, settings of the kernel among them.
+not_running() {
+    missing settings <"$1"
 }
 
 # routes_behind INTERFACES: prints the routes of others into a network that one of these is in, too. Of two such routes

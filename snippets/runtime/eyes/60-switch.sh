@@ -5,7 +5,8 @@ switch_network() {
     if [ "$phase" = need ]; then
         network_runs
         network_lacks=$actual
-        own_now=$(getent ahosts "$node" | awk 'NR == 1 { print $1 }')
+        own_now=$(getent ahosts "$node")
+        own_now=${own_now%% *}
         network_files
         network_differs=$touched
         if [ -n "$network_differs$network_lacks" ]; then

@@ -101,7 +101,7 @@ carried() {
             if ($5 == "up") up[name] = "\n" $0
             if ($5 == "master" && !is_ours)
                 if (!(("old-port", name) in has_word) || ("new-port", name) in has_word) print $0 up[name]
-            if (/ (promisc|qlen|stp_state|mcast_[a-z]*) / && (is_described || !is_ours)) print
+            if (/ (promisc|qlen|stp_state|ageing_time|mcast_[a-z]*) / && (is_described || !is_ours)) print
             if ($5 != "mtu" || $6 == 1500 || name in is_stacked || name == "lo" || is_ours && !is_described) return
             if (!is_ours && is_mtu_described) return
             to = heir_of(name)

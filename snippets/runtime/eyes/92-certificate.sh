@@ -3,20 +3,21 @@
 want_certificate() {
     if [ "$phase" = need ] || ! pmxcfs_is_up; then return 0; fi
     certificate=/etc/pve/local/pve-ssl.pem
-    signed=no
-    if [ -s "$certificate" ]; then signed=$(openssl verify -CAfile /etc/pve/pve-root-ca.pem "$certificate" 2>&1); fi
-    # These errors are of who has signed it; what else openssl finds, such as its age, is PVE's affair. One that no
-    # Proxmox VE has signed somebody has put there.
-    case $signed$(openssl x509 -noout -issuer -in "$certificate" 2>/dev/null) in
-        *issuer*'Proxmox Virtual Environment'* | *issuer*'PVE Cluster Manager CA'* | no) ;;
-        *) signed=ok ;;
+    if [ ! -s "$certificate" ] || is_of_other_cluster "$certificate"; then
+        differs "$certificate" {{ m("file.change") }} '' make_certificate
+    else
+        same "$certificate"
+    fi
+}
+
+# is_of_other_cluster CERTIFICATE: tells whether the authority of another Proxmox VE has signed it. One that none has
+# signed somebody has put there; and what else openssl finds, such as its age, is PVE's affair.
+is_of_other_cluster() {
+    case $(openssl verify -CAfile /etc/pve/pve-root-ca.pem "$1" 2>&1) in
+        *'error 7 '* | *'error 18 '* | *'error 19 '* | *'error 20 '* | *'error 21 '*) ;;
+        *) return 1 ;;
     esac
-    case $signed in
-        no | *'error 7 '* | *'error 18 '* | *'error 19 '* | *'error 20 '* | *'error 21 '*)
-            differs "$certificate" {{ m("file.change") }} '' make_certificate
-            ;;
-        *) same "$certificate" ;;
-    esac
+    openssl x509 -noout -issuer -in "$1" 2>/dev/null | grep -q -e 'Proxmox Virtual Environment' -e 'PVE Cluster Manager CA'
 }
 
 # api_answers ADDRESS: the web interface's version call answers; without a ticket "401" is its answer.

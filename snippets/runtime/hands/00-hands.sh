@@ -14,4 +14,4 @@
 #   undo         the function to call if the run ends early: it takes back what must not stay half done
 #   unit_...     what look_at_unit has last found out about a unit
 # Functions that are not defined here are further down. They only look or speak; "refuse" and "stop" also end the run.
-# line_break is a newline.
+# But two are in chapters above, and change the node: end_admission and keep_firewall. line_break is a newline.

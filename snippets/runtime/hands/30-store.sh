@@ -17,6 +17,7 @@ open_store() {
     if [ -e "$state_dir/admitted" ]; then refuse {{ m("store.open", file=v("$state_dir/close.sh")) }}; fi
     (umask 077 && mkdir -p "$state_dir/first" "$state_dir/written" "$state_dir/pending") || cannot_write
     touch "$state_dir/units" || cannot_write
+    # This converts an old index; in a new store it writes just the heading.
     if has_list index || ! has_list paths; then save "$state_dir/paths" "$(paths_of_index)$line_break"; fi
     # This index has no heading, so it is no list: scripts up to 0.2.0 stop at it, and do not damage the store.
     save "$state_dir/index" "see paths$line_break"
@@ -25,7 +26,7 @@ open_store() {
 
 # tidy: removes temporary files that this run or a killed one left.
 tidy() {
-    # Until the log is open they may be another run's; and until a switch has ended it needs them.
+    # Until the log is open they may be another run's; and a switch needs paths-before.new until it has ended.
     if [ -z "$log" ] || [ "$undo" = end_switch ]; then return 0; fi
     while read -r _ _ _ listed; do
         left=$(beside "$listed")

@@ -73,7 +73,6 @@ keep_new_network() {
             cp "$switch/new$path" "$state_dir/written$path" || cannot_write
         fi
     done <"$switch/paths" 2>/dev/null
-    if [ -s "$switch/state" ]; then keep_resolver last; fi # it was the switch of an apply
     if [ -e "$switch/resolv.first" ]; then mv -f "$switch/resolv.first" /etc/resolv.conf; fi # see roll_back_network
 }
 
@@ -136,12 +135,10 @@ roll_back_network() {
         first_text=$(cat "$state_dir/first$path" 2>/dev/null && printf x) # the x keeps line ends at its end
         stage "$path" "${first_text%x}"
     done
-    if [ ! -e "$switch" ]; then return 0; fi # all are the originals already
+    if [ ! -e "$switch" ]; then return 0; fi # "stage" makes the folder: without it no file differs from its original
     can_switch_back || return 1
-    # /etc/resolv.conf comes back only if nobody has changed it since.
-    if [ -e "$state_dir/resolv.first" ] && cmp -s "$state_dir/resolv.last" /etc/resolv.conf; then
-        cp -a "$state_dir/resolv.first" "$switch" || cannot_write "$switch"
-    fi
+    resolver=$(resolver_after_rollback)
+    if [ -n "$resolver" ]; then cp -a "$resolver" "$switch/resolv.first" || cannot_write "$switch"; fi
     switch_over || return 1
     changed {{ m("net.running") }} {{ m("rollback.put_back") }}
 }

@@ -36,7 +36,7 @@ keep_old_network() {
     # If the step has written no path yet, this is our first switch, and a rollback is to bring back this very state.
     if ! grep -q -e '^bridge ' "$state_dir/paths"; then
         sed -n -E 's/^ip link set ([^ ]* (down|mtu .*))$/\1/p' "$switch/before" >"$state_dir/links" || cannot_write
-        # All of it is kept in /run only, for what was set by hand ends with the next boot, too.
+        # The whole state goes to /run: like settings that were made by hand, it is to end with the next boot.
         cp "$switch/before" "/run/pvegen/$cluster.ran" || cannot_write /run/pvegen
     fi
     # A boot brings up only what files say: there is nothing else to carry over or to bring back.

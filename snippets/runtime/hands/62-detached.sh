@@ -28,6 +28,9 @@ network_try() {
         exit 1
     fi
     until passes_test && mv "$switch/is-trying" "$switch/is-kept"; do sleep 1; done
+    # At a boot the test can pass while the network's service has yet to write the name servers.
+    while systemctl is-active network networking ifupdown2.networking | grep -q -x activating; do sleep 0.2; done
+    if [ -s "$switch/state" ]; then keep_resolver last; fi # it is the switch of an apply
     flush_all
 }
 
@@ -50,7 +53,7 @@ network_back() {
         # An interrupted start of the network may leave interfaces that no stop removes.
         for made in $(made_by_switch); do logged ip link delete "$made"; done
         run_missing "$switch/before"
-        missing settings <"$switch/before" >"$switch/not-back"
+        not_running "$switch/before" >"$switch/not-back"
     fi
     finish_way_back
 }
@@ -137,7 +140,7 @@ run_missing() {
     # Three times, for a route may need one that comes after it.
     for _ in 1 2 3; do
         # "add" fails where there is a route to the same place: a default route replaces it, others go behind it.
-        missing settings <"$1" | sed 's/ route add default / route replace default /; s/ route add / route append /' |
+        not_running "$1" | sed 's/ route add default / route replace default /; s/ route add / route append /' |
             while read -r line; do
                 # shellcheck disable=SC2086 # it is made of words
                 logged $line

@@ -79,9 +79,11 @@ described_files() {
         network_file
     fi
     # As the package of NetworkManager has them.
+    turned_off="^(DISABLED|NM_CONTROLLED)$is_on"
+    if ! grep -r -q -s -i -E -e "$turned_off" "$defaults"*; then return 0; fi
     network_file | sed -n 's|/options.TYPE=| |p' | while read -r made made_type; do
-        grep -r -s -h -o -i -E -e "^(DISABLED|NM_CONTROLLED)$is_on" \
-            "$defaults" "$defaults.d" "$defaults-$made_type" "$defaults-$made_type.d" |
+        grep -r -s -h -o -i -E -e "$turned_off" "$defaults" "$defaults.d" \
+            "$defaults-$made_type" "$defaults-$made_type.d" |
             sed "s|^|$made/options:|; s|=.*|=no|"
     done
 }
@@ -95,16 +97,16 @@ network_text() {
 # never brought up, which would take a port of ours. It reads no file with Windows line ends, for bash does that.
 need_not_disabled() {
     [ "$phase" = need ] || return 0
-    # shellcheck disable=SC2086 # they are words
-    windows=$(cd /etc/net/ifaces && for made_file in $network_names; do
-        for made in default $network_interfaces; do grep -l -s -e "$(printf '\r')" "$made/$made_file"; done
-    done)
+    windows=$(cd /etc/net/ifaces && for made in default $network_interfaces; do
+        for made_file in $network_names; do set -- "$@" "$made/$made_file"; done
+    done && grep -l -s -e "$(printf '\r')" "$@")
     [ -z "$windows" ] || need_failed {{ m("net.windows", files=v("$windows")) }} {{ m("net.windows_do") }}
     our_names=$(printf '%s' "$network_interfaces" | tr ' ' '|')
     # shellcheck disable=SC2046 # names without blanks
     dormant=$(grep -E -e "^HOST=(.*[^A-Za-z0-9_.-])?($our_names)([^A-Za-z0-9_.-]|\$)" /dev/null \
         $(grep -l -s -E -e '^TYPE=.?(bri|bond)' /etc/net/ifaces/*/options | while read -r starting; do
-            if [ -d "/sys/class/net/$(basename "${starting%/options}")" ]; then continue; fi
+            made=${starting%/options}
+            if [ -d "/sys/class/net/${made##*/}" ]; then continue; fi
             grep -L -i -E -e "^(DISABLED$is_on|ONBOOT$is_not_on)" "$starting"
         done) |
         grep -v -E -e "^/etc/net/ifaces/($our_names)/")

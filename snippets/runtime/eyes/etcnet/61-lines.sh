@@ -8,12 +8,11 @@ new_network() {
     files_now=$(cd /etc/net/ifaces 2>/dev/null && grep -r -s -e '' $network_interfaces | sort -s -t : -k 1,1)
     # The files that turn IPv6 on beside an interface's own options. Those for NICs do not count for a bridge.
     ipv6_by=$(grep -r -l -s -i -E -e "^CONFIG_IPV6$is_on" /etc/net/ifaces/default /etc/net/ifaces/*/options.d)
+    by_default=$(grep -s -e '^BOOTPROTO=' /etc/net/ifaces/default/options)
     {
         printf '= state\n%s\n= lacks\n%s\n' "$network_state" "${network_lacks:-}"
         printf '= leases\n'
-        for made in $network_interfaces; do
-            grep -s -e '^BOOTPROTO=' /etc/net/ifaces/default/options | sed "s|^|$made/options:|"
-        done
+        for made in $network_interfaces; do printf '%s/options:%s\n' "$made" "${by_default##*"$line_break"}"; done
         for part in leases addresses lines; do printf '= %s\n%s\n' "$part" "$files_now"; done
         printf '= described\n'
         described_files

@@ -14,7 +14,7 @@ sourced_files() {
         $1 ~ /^source/ {
             if ($2 !~ /^\//) $2 = "/etc/network/" $2
             print $2 ($1 == "source" ? "" : "/*")
-        }' "$(existing /etc/network/interfaces)"
+        }' /etc/network/interfaces 2>/dev/null
 }
 
 # goes_down BRIDGE: it does in the switch. ifreload leaves alone what is as the file says, classic ifupdown does not.
@@ -73,7 +73,7 @@ want_interfaces() {
             ;;
         *' inet keep'*) need {{ m("net.keep_none", path="/etc/network/interfaces") }} {{ m("net.keep_none_do") }} false ;;
     esac
-    [ "$phase" = want ] || need_ipv6_on
+    if [ "$phase" = need ] && [ -n "$network_lacks" ]; then need_ipv6_on; fi
     want_content /etc/network/interfaces "$interfaces" '' edited
 }
 

@@ -11,6 +11,7 @@ change_network() {
     sed -n 's/^ip link set \([^ ]*\) up$/\1/p' "$switch/before" | while read -r started; do
         if [ -d "/etc/net/ifaces/$started" ] && ! ip link show up dev "$started" 2>/dev/null | grep -q .; then
             in_own_unit ifup "$started" </dev/null
+            logged ip link set "$started" up # ifup passes over one with DISABLED=yes
         fi
     done
 }

@@ -1,0 +1,24 @@
+"""What a look at a finished node costs is the number of its processes: guards that are added must not multiply them."""
+
+from __future__ import annotations
+
+import pytest
+from bench.node import traced
+from sandbox import Sandbox
+
+from . import support
+
+pytestmark = [pytest.mark.sandbox, pytest.mark.ci]
+
+# Commands that a check may run, on etcnet and on ifupdown2.
+COMMANDS = {"alt-p8": 70, "pve-9": 46}
+
+
+@pytest.mark.parametrize("target", COMMANDS)
+def test_a_check_of_a_finished_node_runs_few_commands(target: str) -> None:
+    with Sandbox(target, "pve1", sh="dash") as box:
+        box.put(support.PLACE, support.build(support.ONE.format(target=target))["pve1"])
+        support.apply(box).expect(0)
+        support.run(box, "check").expect(0)
+        names = [words[0] for words in traced(box, "check").commands]
+    assert "pveversion" in names and len(names) <= COMMANDS[target], sorted(names)
