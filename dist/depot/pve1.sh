@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f1ff61e35c4283483effe33a2541fadd336063c2fc7f1964dbd9d790687b854b'
+digest='808b5f293724aac6b6023abb07cb6ede2a015cfaa2df68379bfd9ab39ae80821'
 # Sets up node pve1 of the Proxmox VE cluster depot: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -738,7 +738,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 8c9e20f3979e75d17f8842f22662af79c08aa29155a872e074a27064607f1cef
+# RUNTIME 0.3.0 ifupdown2 917494f668b037ddc9f653955f285e9c73043285024f818d6b1d4fee9ee4749b
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -746,7 +746,7 @@ is_as_packaged() {
 # ---------------------------------------------------------------------------
 # The hands: code that can change a node. To compare it with the text that was read:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 19e6da21f841acfcacfcf0c9d9444907bcba7abe6525b68412c4f65ee8db8b2f
+# HANDS 0200a693b5ee3910fb63553731e0cb5d07792d01ac15a22659639d873c52d3b1
 
 # A hand gets what it works on as arguments. Beside them it may read what is the same for a whole run:
 #   of the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -1339,8 +1339,9 @@ keep_old_network() {
     mv "$state_dir/copy.new" "$state_dir/paths-before.new" || cannot_write
     all_that_runs >"$switch/before" || cannot_write "$switch"
     routes_behind "$network_interfaces" >"$switch/behind" || cannot_write "$switch"
-    # If the step has written no path yet, this is our first switch, and a rollback is to bring back this very state.
-    if ! grep -q -e '^bridge ' "$state_dir/paths"; then
+    # A rollback is to bring back the state before our first switch. Until then the step has written no path but for
+    # name servers, which need no switch.
+    if ! grep -e '^bridge ' "$state_dir/paths" | grep -q -v -e '/resolv.conf$'; then
         sed -n -E 's/^ip link set ([^ ]* (down|mtu .*))$/\1/p' "$switch/before" >"$state_dir/links" || cannot_write
         # The whole state goes to /run: like settings that were made by hand, it is to end with the next boot.
         cp "$switch/before" "/run/pvegen/$cluster.ran" || cannot_write /run/pvegen
@@ -3033,12 +3034,14 @@ awk_names='
 
     # read_state(): of a line of network_state, whose port an interface is to be, and who gets which address.
     function read_state() {
+        is_stated[interface()]
         if ($5 == "master") {
             above[$4] = $6
             has_port[$6]
         }
         if ($2 == "address") {
             holder[bare($4)] = $6
+            is_for[$6, bare($4)]
             gets_address[$6]
         }
     }
@@ -3049,14 +3052,20 @@ awk_names='
         if (!(address in holder)) return
         if (!(nic in wanted_by)) wanted_by[nic] = address
         if (holder[address] == nic) is_home[address]
+        if (nic in is_stated) is_with_ours[address]
     }
 
     # heir_of(NIC): who gets its addresses: the interface that one of them is described for, unless that has it already;
     # or else the bridge whose port it is to be.
     function heir_of(nic,    to) {
-        if ((nic in wanted_by) && !(wanted_by[nic] in is_home)) return holder[wanted_by[nic]]
+        if ((nic in wanted_by) && gives_up(nic, wanted_by[nic])) return holder[wanted_by[nic]]
         for (to = nic; to in above;) to = above[to]
         return to
+    }
+    # gives_up(NIC, ADDRESS): a bridge of routed guests has the address of the uplink, too, and keeps it.
+    function gives_up(nic, address) {
+        if ((address in is_home) || (nic, address) in is_for) return 0
+        return (nic in is_stated) || !(address in is_with_ours)
     }
     function find_heirs(    nic) {
         for (nic in has_address) if (heir_of(nic) != nic) heir[nic] = heir_of(nic)
@@ -3084,7 +3093,7 @@ awk_names='
         return count > 0
     }
     function sets_link(command) {
-        return command ~ /[ \t\/](ethtool|mii-tool|tc|brctl|bridge|ip([ \t]+-[^ \t]+)*[ \t]+l[a-z]*)[ \t]/ ||
+        return command ~ /[ \t\/=](ethtool|mii-tool|tc|brctl|bridge|ip([ \t]+-[^ \t]+)*[ \t]+l[a-z]*)[ \t]/ ||
             command ~ /[ \t\/](vconfig|ifenslave)[ \t]/ ||
             command ~ /[ \t\/]ifconfig[ \t].*[ \t](mtu|txqueuelen|-?promisc|hw)([ \t\r]|$)/ ||
             command ~ /\/sys\/class\/net\// || command ~ /^[ \t]*(mtu|hwaddress|slaves|[a-z]+-offload)/ ||
@@ -3533,7 +3542,7 @@ need_own_purpose() {
     } | awk "$awk_names"'
         { part = $1; sub(/^[a-z]+ /, ""); name = interface() }
         part == "described" { read_state(); next }
-        $2 == "address" && (bare($4) in holder) { is_own[name] }
+        $2 == "address" && (bare($4) in holder) { is_own[name]; has_described[name, bare($4)] }
         $2 == "address" && !(bare($4) in holder) && !seen[name, bare($4)]++ { has[name] = has[name] " " $4 }
         $5 == "master" { is_port[name, $6]; ports[$6] = ports[$6] " " name }
         # Where the node is to get another address, its present one is on the way out.
@@ -3544,6 +3553,9 @@ need_own_purpose() {
                 bridge = above[port]
                 if ((port, bridge) in is_port || !has_own) continue
                 if (!(port in is_own) && has[port] != "") print port ":" has[port]
+                # With routed guests their bridge has the address of the uplink, too.
+                top = heir_of(port)
+                for (one in holder) if ((port, one) in has_described && (top, one) in has_described) print top ": " one
                 found = has[bridge] (bridge in gets_address ? ports[bridge] : "")
                 if (!(bridge in is_own) && found != "" && !seen[bridge]++) print bridge ":" found
             }
@@ -3606,11 +3618,13 @@ left_behind() {
         }'
 }
 
-# routes_cut_off OLD: prints the routes whose router only this address reaches, unless they are described anew.
+# routes_cut_off OLD: prints the routes whose router only this address reaches, unless they are described anew; and a
+# second interface that has it: there it is the router of guests.
 routes_cut_off() {
     { printf '%s\n' "$network_state" | sed 's/^/described /' && what_runs; } | awk -v old="$1" "$awk_names"'
         { is_described = sub(/^described /, "") }
         is_described && $2 == "address" { is_own[$4] }
+        $2 == "address" && !is_described && bare($4) == old && going != "" { print "in use: also on " interface() }
         $2 == "address" { if (!is_described && bare($4) == old) going = $4; else stays[$4] = interface() }
         is_described { if ($3 == "route") is_anew[$5]; next }
         $6 == "via" && is_within($7, going) {
@@ -3623,9 +3637,14 @@ routes_cut_off() {
 # tell_unknown OLD NEW: names what may need the old one, though no script can know: files of other programs, and what
 # runs without a line in the network's files.
 tell_unknown() {
-    unknown=$(grep -r -l -s -I -E -e "^[^#;]*\<$1\>" --exclude-dir=pve --exclude-dir=net --exclude-dir=network \
-        --exclude-dir=udev --exclude-dir=.git --exclude=hosts --exclude=issue /etc |
-        while read -r named; do grep -L -w -F -e "$2" "$named"; done | paste -s -d ' ' -)
+    unknown=$({
+        grep -r -l -s -I -E -e "^[^#;]*\<$1\>" --exclude-dir=pve --exclude-dir=net --exclude-dir=network \
+            --exclude-dir=udev --exclude-dir=.git --exclude=hosts --exclude=issue /etc \
+            /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw
+        # Only the names of the node itself go to its new address.
+        awk -v old="$1" -v own="^$node([.]|\$)" '
+            $1 == old { for (i = 2; i <= NF && $i !~ /^#/; i++) if ($i !~ own) { print FILENAME; exit } }' /etc/hosts
+    } | while read -r named; do grep -L -w -F -e "$2" "$named"; done | paste -s -d ' ' -)
     if [ -n "$unknown" ]; then note "also: ""$2 takes the place of $1. See whether these files need that, too: $unknown"; fi
     unknown=$({ network_text | sed 's/^/files /' && what_runs; } | awk -v old="$1" "$awk_names"'
         $1 == "files" { note_words("files"); next }
@@ -3783,6 +3802,8 @@ carried() {
             is_described = 1
             read_state()
             if ($5 == "mtu") { has_mtu[$4]; is_mtu_described = 1 }
+            # A bridge follows the MTU that its port gets back (br_mtu_auto_adjust in the kernel).
+            if ($5 == "mtu") print
             if ($3 == "route" && $5 != "default") is_way[place]
             if ($2 == "address" && place ~ /:/) has_ipv6[name]
             # ifupdown2 cannot add it while another interface still has it (_add_delete_gateway in addons/address.py).
@@ -3828,7 +3849,7 @@ first_links() {
     grep -s ' mtu ' "$state_dir/links" | while read -r named size; do
         grep -r -h -e '' "$switch/new" | awk -v name="$named" '
             $1 == "iface" { is_it = $2 == name }
-            is_it && /^([^#]*[ \t])?mtu[ \t]/ { has_mtu = 1 }
+            is_it && /^([^#]*[ \t])?mtu[ \t]/ && ($1 == "mtu" || $0 ~ name "|IFACE") { has_mtu = 1 }
             END { exit !has_mtu }' || printf 'ip link set %s %s\n' "$named" "$size"
     done
     grep -s ' down$' "$state_dir/links" | sed 's/^/ip link set /'
@@ -3881,16 +3902,12 @@ new_hosts() {
             while (("ip -o address show scope global" | getline line) > 0) if (split(line, word, /[ \/]+/)) is_own[word[4]]
             return (name in is_right) || (there in is_own) || (there ~ /:/) != (wanted ~ /:/)
         }
-        # is_called(SAYS): both names are there, and the whole one comes first.
-        function is_called(says) {
-            return index(says, names[$1]) && (index(says, names[$1]) == 1 || index(says, whole[$1]) == 1)
-        }
         part == "want" && NF {
             order[++count] = $1
             ours[$1] = $0 "\n"
             # Where no domain is described, any is right.
-            names[$1] = " " tolower($2 ~ /[.]localdomain$/ ? $3 : $2 " " $3) " "
-            whole[$1] = " " tolower($2 ~ /[.]localdomain$/ ? $3 "." : $2 " ")
+            called[$1] = "^ " tolower($2 ~ /[.]localdomain$/ ? $3 "[. ]" : $2 " ")
+            short[$1] = tolower($3)
             address[tolower($2)] = address[tolower($3)] = $1
         }
         part == "want" { next }
@@ -3907,10 +3924,10 @@ new_hosts() {
             for (i = 2; i <= NF && $i !~ /^#/; i++) {
                 wanted = tolower($i) in address ? address[tolower($i)] : $1
                 if (wanted == $1 || may_stay(tolower($i), $1, wanted)) left = left " " $i
-                if (wanted == $1) is_right[tolower($i)]
+                if (wanted == $1) { is_right[tolower($i)]; is_theirs[$1, tolower($i)] }
             }
             # The first line of an address says what it is called.
-            if (!seen[$1]++ && ($1 in names) && is_called(tolower(left) " ")) ours[$1] = ""
+            if (!seen[$1]++ && ($1 in called) && (tolower(left) " ") ~ called[$1]) is_called[$1]
             if (split(left, word, " ") < i - 2) $0 = $1 left (match($0, /[ \t]#.*/) ? substr($0, RSTART) : "")
             if (left == "") next
             if ($1 !~ /^(127[.].*|::1)$/) is_behind = 1
@@ -3918,6 +3935,7 @@ new_hosts() {
         { text[is_behind + 0] = text[is_behind + 0] $0 "\n" }
         END {
             if (is_half) exit 1
+            for (one in is_called) if ((one, short[one]) in is_theirs) ours[one] = ""
             for (i = 1; i <= count; i++) block = block ours[order[i]]
             if (block still != "") block = "# BEGIN " tag "\n" block still "# END " tag "\n"
             printf "%s", text[0] block text[1]
@@ -3939,7 +3957,8 @@ resolves() {
     actual=$(getent ahosts "$1" | awk '!seen[$1]++ { print $1 }')
     if printf '%s\n' "$actual" | grep -q -x -F -e "${2:--}" && may_have_more "$1"; then actual=$2; fi
     if [ "$actual" != "${2:-$actual}" ]; then return 1; fi
-    actual=$(getent hosts "$actual" | awk '{ print tolower($2) }')
+    # The line of the address may begin with a name that the node had before.
+    actual=$(getent hosts "$actual" | awk -v name="$1" '{ print tolower($3) == name ? name : tolower($2) }')
     whole=${3:-}
     case $actual in "$1" | "${whole%localdomain}"*) ;; *) return 1 ;; esac
 }
@@ -4140,7 +4159,7 @@ want_interfaces() {
     fi
     case $interfaces in
         unclear:*)
-            [ "$phase" = want ] || need_failed "lines of /etc/network/interfaces are ${interfaces%x}" 'List ports by their names there, in place of a pattern. An interface of Open vSwitch is for people: leave it out of the description, or make a Linux bridge of it first.'
+            [ "$phase" = want ] || need_failed "lines of /etc/network/interfaces are ${interfaces%x}" 'List ports by their names there, in place of a pattern; give a command that sets an MTU a line of its own. An interface of Open vSwitch is for people: leave it out of the description, or make a Linux bridge of it first.'
             return 0
             ;;
         *' inet keep'*) need '/etc/network/interfaces has no address of the bridge or its port that could be kept' 'Set the address in the description instead of "keep".' false ;;
@@ -4331,8 +4350,12 @@ awk_stanzas='
         for (i = 1; i <= lines; i++) {
             if (name(of[i]) != name(stanza) || !(place = index(says[i], key))) continue
             if (says[i] ~ / table / && wish !~ / table /) continue
-            # A command that sets the described MTU would have the last word.
-            if ($1 == "mtu" && is_of_link(says[i])) place = 1
+            # A command that sets the described MTU would have the last word. One for a port stays.
+            if ($1 == "mtu" && place > 1 && is_of_link(says[i])) {
+                if (says[i] !~ meaning(name(stanza)) "|[$][{]?iface") continue
+                if (says[i] !~ /&&|;/) place = 1
+                else if (!index(says[i], wish)) refuse(says[i])
+            }
             if ($1 ~ /(ports|slaves)$/ && loses_port(words(line[i]), name(stanza))) {
                 old = i
                 break

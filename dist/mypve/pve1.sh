@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3e6d8192164ce091ec6527622390443effe142b3f0589fcb4d469bffe160f366'
+digest='46d608827e6e16d83c01c95cabf9c02bcfce6c6cb8c71dde3a1f503ab06e6e96'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -776,7 +776,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet 28d7209953bc4d99cb3b272d2ee6e5bbf4e3ec8ee2a6a15adc2118ea63aeef3b
+# RUNTIME 0.3.0 etcnet 88ea9db117ea854ffce580421dd9fbf41d45944df3f93bd063111d0d5b1b5a0e
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -784,7 +784,7 @@ is_as_packaged() {
 # ---------------------------------------------------------------------------
 # The hands: code that can change a node. To compare it with the text that was read:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS add827298c9cbefdb26109408a1e4968d2dd0d0be1ec781202cc8141167876ea
+# HANDS fa64f009dc1d2f270b6da4c73f6ff7bbecab283531903c956fbe65f74862c1d0
 
 # A hand gets what it works on as arguments. Beside them it may read what is the same for a whole run:
 #   of the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -1377,8 +1377,9 @@ keep_old_network() {
     mv "$state_dir/copy.new" "$state_dir/paths-before.new" || cannot_write
     all_that_runs >"$switch/before" || cannot_write "$switch"
     routes_behind "$network_interfaces" >"$switch/behind" || cannot_write "$switch"
-    # If the step has written no path yet, this is our first switch, and a rollback is to bring back this very state.
-    if ! grep -q -e '^bridge ' "$state_dir/paths"; then
+    # A rollback is to bring back the state before our first switch. Until then the step has written no path but for
+    # name servers, which need no switch.
+    if ! grep -e '^bridge ' "$state_dir/paths" | grep -q -v -e '/resolv.conf$'; then
         sed -n -E 's/^ip link set ([^ ]* (down|mtu .*))$/\1/p' "$switch/before" >"$state_dir/links" || cannot_write
         # The whole state goes to /run: like settings that were made by hand, it is to end with the next boot.
         cp "$switch/before" "/run/pvegen/$cluster.ran" || cannot_write /run/pvegen
@@ -3070,12 +3071,14 @@ awk_names='
 
     # read_state(): of a line of network_state, whose port an interface is to be, and who gets which address.
     function read_state() {
+        is_stated[interface()]
         if ($5 == "master") {
             above[$4] = $6
             has_port[$6]
         }
         if ($2 == "address") {
             holder[bare($4)] = $6
+            is_for[$6, bare($4)]
             gets_address[$6]
         }
     }
@@ -3086,14 +3089,20 @@ awk_names='
         if (!(address in holder)) return
         if (!(nic in wanted_by)) wanted_by[nic] = address
         if (holder[address] == nic) is_home[address]
+        if (nic in is_stated) is_with_ours[address]
     }
 
     # heir_of(NIC): who gets its addresses: the interface that one of them is described for, unless that has it already;
     # or else the bridge whose port it is to be.
     function heir_of(nic,    to) {
-        if ((nic in wanted_by) && !(wanted_by[nic] in is_home)) return holder[wanted_by[nic]]
+        if ((nic in wanted_by) && gives_up(nic, wanted_by[nic])) return holder[wanted_by[nic]]
         for (to = nic; to in above;) to = above[to]
         return to
+    }
+    # gives_up(NIC, ADDRESS): a bridge of routed guests has the address of the uplink, too, and keeps it.
+    function gives_up(nic, address) {
+        if ((address in is_home) || (nic, address) in is_for) return 0
+        return (nic in is_stated) || !(address in is_with_ours)
     }
     function find_heirs(    nic) {
         for (nic in has_address) if (heir_of(nic) != nic) heir[nic] = heir_of(nic)
@@ -3121,7 +3130,7 @@ awk_names='
         return count > 0
     }
     function sets_link(command) {
-        return command ~ /[ \t\/](ethtool|mii-tool|tc|brctl|bridge|ip([ \t]+-[^ \t]+)*[ \t]+l[a-z]*)[ \t]/ ||
+        return command ~ /[ \t\/=](ethtool|mii-tool|tc|brctl|bridge|ip([ \t]+-[^ \t]+)*[ \t]+l[a-z]*)[ \t]/ ||
             command ~ /[ \t\/](vconfig|ifenslave)[ \t]/ ||
             command ~ /[ \t\/]ifconfig[ \t].*[ \t](mtu|txqueuelen|-?promisc|hw)([ \t\r]|$)/ ||
             command ~ /\/sys\/class\/net\// || command ~ /^[ \t]*(mtu|hwaddress|slaves|[a-z]+-offload)/ ||
@@ -3570,7 +3579,7 @@ need_own_purpose() {
     } | awk "$awk_names"'
         { part = $1; sub(/^[a-z]+ /, ""); name = interface() }
         part == "described" { read_state(); next }
-        $2 == "address" && (bare($4) in holder) { is_own[name] }
+        $2 == "address" && (bare($4) in holder) { is_own[name]; has_described[name, bare($4)] }
         $2 == "address" && !(bare($4) in holder) && !seen[name, bare($4)]++ { has[name] = has[name] " " $4 }
         $5 == "master" { is_port[name, $6]; ports[$6] = ports[$6] " " name }
         # Where the node is to get another address, its present one is on the way out.
@@ -3581,6 +3590,9 @@ need_own_purpose() {
                 bridge = above[port]
                 if ((port, bridge) in is_port || !has_own) continue
                 if (!(port in is_own) && has[port] != "") print port ":" has[port]
+                # With routed guests their bridge has the address of the uplink, too.
+                top = heir_of(port)
+                for (one in holder) if ((port, one) in has_described && (top, one) in has_described) print top ": " one
                 found = has[bridge] (bridge in gets_address ? ports[bridge] : "")
                 if (!(bridge in is_own) && found != "" && !seen[bridge]++) print bridge ":" found
             }
@@ -3643,11 +3655,13 @@ left_behind() {
         }'
 }
 
-# routes_cut_off OLD: prints the routes whose router only this address reaches, unless they are described anew.
+# routes_cut_off OLD: prints the routes whose router only this address reaches, unless they are described anew; and a
+# second interface that has it: there it is the router of guests.
 routes_cut_off() {
     { printf '%s\n' "$network_state" | sed 's/^/described /' && what_runs; } | awk -v old="$1" "$awk_names"'
         { is_described = sub(/^described /, "") }
         is_described && $2 == "address" { is_own[$4] }
+        $2 == "address" && !is_described && bare($4) == old && going != "" { print "in use: also on " interface() }
         $2 == "address" { if (!is_described && bare($4) == old) going = $4; else stays[$4] = interface() }
         is_described { if ($3 == "route") is_anew[$5]; next }
         $6 == "via" && is_within($7, going) {
@@ -3660,9 +3674,14 @@ routes_cut_off() {
 # tell_unknown OLD NEW: names what may need the old one, though no script can know: files of other programs, and what
 # runs without a line in the network's files.
 tell_unknown() {
-    unknown=$(grep -r -l -s -I -E -e "^[^#;]*\<$1\>" --exclude-dir=pve --exclude-dir=net --exclude-dir=network \
-        --exclude-dir=udev --exclude-dir=.git --exclude=hosts --exclude=issue /etc |
-        while read -r named; do grep -L -w -F -e "$2" "$named"; done | paste -s -d ' ' -)
+    unknown=$({
+        grep -r -l -s -I -E -e "^[^#;]*\<$1\>" --exclude-dir=pve --exclude-dir=net --exclude-dir=network \
+            --exclude-dir=udev --exclude-dir=.git --exclude=hosts --exclude=issue /etc \
+            /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw
+        # Only the names of the node itself go to its new address.
+        awk -v old="$1" -v own="^$node([.]|\$)" '
+            $1 == old { for (i = 2; i <= NF && $i !~ /^#/; i++) if ($i !~ own) { print FILENAME; exit } }' /etc/hosts
+    } | while read -r named; do grep -L -w -F -e "$2" "$named"; done | paste -s -d ' ' -)
     if [ -n "$unknown" ]; then note "also: ""$2 takes the place of $1. See whether these files need that, too: $unknown"; fi
     unknown=$({ network_text | sed 's/^/files /' && what_runs; } | awk -v old="$1" "$awk_names"'
         $1 == "files" { note_words("files"); next }
@@ -3820,6 +3839,8 @@ carried() {
             is_described = 1
             read_state()
             if ($5 == "mtu") { has_mtu[$4]; is_mtu_described = 1 }
+            # A bridge follows the MTU that its port gets back (br_mtu_auto_adjust in the kernel).
+            if ($5 == "mtu") print
             if ($3 == "route" && $5 != "default") is_way[place]
             if ($2 == "address" && place ~ /:/) has_ipv6[name]
             # ifupdown2 cannot add it while another interface still has it (_add_delete_gateway in addons/address.py).
@@ -3865,7 +3886,7 @@ first_links() {
     grep -s ' mtu ' "$state_dir/links" | while read -r named size; do
         grep -r -h -e '' "$switch/new" | awk -v name="$named" '
             $1 == "iface" { is_it = $2 == name }
-            is_it && /^([^#]*[ \t])?mtu[ \t]/ { has_mtu = 1 }
+            is_it && /^([^#]*[ \t])?mtu[ \t]/ && ($1 == "mtu" || $0 ~ name "|IFACE") { has_mtu = 1 }
             END { exit !has_mtu }' || printf 'ip link set %s %s\n' "$named" "$size"
     done
     grep -s ' down$' "$state_dir/links" | sed 's/^/ip link set /'
@@ -3918,16 +3939,12 @@ new_hosts() {
             while (("ip -o address show scope global" | getline line) > 0) if (split(line, word, /[ \/]+/)) is_own[word[4]]
             return (name in is_right) || (there in is_own) || (there ~ /:/) != (wanted ~ /:/)
         }
-        # is_called(SAYS): both names are there, and the whole one comes first.
-        function is_called(says) {
-            return index(says, names[$1]) && (index(says, names[$1]) == 1 || index(says, whole[$1]) == 1)
-        }
         part == "want" && NF {
             order[++count] = $1
             ours[$1] = $0 "\n"
             # Where no domain is described, any is right.
-            names[$1] = " " tolower($2 ~ /[.]localdomain$/ ? $3 : $2 " " $3) " "
-            whole[$1] = " " tolower($2 ~ /[.]localdomain$/ ? $3 "." : $2 " ")
+            called[$1] = "^ " tolower($2 ~ /[.]localdomain$/ ? $3 "[. ]" : $2 " ")
+            short[$1] = tolower($3)
             address[tolower($2)] = address[tolower($3)] = $1
         }
         part == "want" { next }
@@ -3944,10 +3961,10 @@ new_hosts() {
             for (i = 2; i <= NF && $i !~ /^#/; i++) {
                 wanted = tolower($i) in address ? address[tolower($i)] : $1
                 if (wanted == $1 || may_stay(tolower($i), $1, wanted)) left = left " " $i
-                if (wanted == $1) is_right[tolower($i)]
+                if (wanted == $1) { is_right[tolower($i)]; is_theirs[$1, tolower($i)] }
             }
             # The first line of an address says what it is called.
-            if (!seen[$1]++ && ($1 in names) && is_called(tolower(left) " ")) ours[$1] = ""
+            if (!seen[$1]++ && ($1 in called) && (tolower(left) " ") ~ called[$1]) is_called[$1]
             if (split(left, word, " ") < i - 2) $0 = $1 left (match($0, /[ \t]#.*/) ? substr($0, RSTART) : "")
             if (left == "") next
             if ($1 !~ /^(127[.].*|::1)$/) is_behind = 1
@@ -3955,6 +3972,7 @@ new_hosts() {
         { text[is_behind + 0] = text[is_behind + 0] $0 "\n" }
         END {
             if (is_half) exit 1
+            for (one in is_called) if ((one, short[one]) in is_theirs) ours[one] = ""
             for (i = 1; i <= count; i++) block = block ours[order[i]]
             if (block still != "") block = "# BEGIN " tag "\n" block still "# END " tag "\n"
             printf "%s", text[0] block text[1]
@@ -3976,7 +3994,8 @@ resolves() {
     actual=$(getent ahosts "$1" | awk '!seen[$1]++ { print $1 }')
     if printf '%s\n' "$actual" | grep -q -x -F -e "${2:--}" && may_have_more "$1"; then actual=$2; fi
     if [ "$actual" != "${2:-$actual}" ]; then return 1; fi
-    actual=$(getent hosts "$actual" | awk '{ print tolower($2) }')
+    # The line of the address may begin with a name that the node had before.
+    actual=$(getent hosts "$actual" | awk -v name="$1" '{ print tolower($3) == name ? name : tolower($2) }')
     whole=${3:-}
     case $actual in "$1" | "${whole%localdomain}"*) ;; *) return 1 ;; esac
 }
@@ -4264,12 +4283,10 @@ files_of() {
     for owner in /etc/net/ifaces/*; do
         find "$owner" -name 'if*-p*' ! -name '*[.~]*' \
             -exec grep -H -E -e '(ip|ip6?tables|route|nft|sysctl) |/proc/sys/' '{}' + 2>/dev/null
-        if is_word "${owner##*/}" "$1 $2"; then
-            [ -z "$has_firewall" ] || grep -r -s -H -v -e '^[[:blank:]]*$' "$owner/fw"
-        else
-            grep -s -H -e '' "$owner"/ipv?route "$owner"/ipv?rule
-            ! grep -q -s -E -e '^TYPE=.?(ppp|iptun|ipsectun)' "$owner/options" || grep -H -e '^HOST=' "$owner/options"
-        fi
+        if [ -n "$has_firewall" ]; then grep -r -s -H -v -e '^[[:blank:]]*$' "$owner/fw"; fi
+        if is_word "${owner##*/}" "$1 $2"; then continue; fi
+        grep -s -H -e '' "$owner"/ipv?route "$owner"/ipv?rule
+        grep -q -s -E -e '^TYPE=.?(ppp|iptun|ipsectun)' "$owner/options" && grep -H -e '^HOST=' "$owner/options"
     done
 }
 

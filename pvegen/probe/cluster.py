@@ -125,7 +125,7 @@ def _cluster(
     if lacking and (len(ordered) == 1 or _domain(first)):
         table["names"] = "dns"
         notes[("cluster",)].append(said("names_dns", nodes=", ".join(lacking)))
-    elif further := [line for facts in ordered for line in _further_names(facts, hosts)]:
+    elif further := [line for facts in ordered for line in _other_lines(facts, hosts, table["domain"])]:
         table["names"] = "dns"
         notes[("cluster",)].append(said("names_further", lines="; ".join(dict.fromkeys(further))))
     if configuration.coefficient is not None and targets.load(table["target"]).corosync["token_coefficient_from"]:
@@ -146,16 +146,21 @@ def _has_all(facts: Facts, hosts: dict[str, str]) -> bool:
     return all(name in facts.hosts.get(address, ()) for name, address in hosts.items())
 
 
-def _further_names(facts: Facts, hosts: dict[str, str]) -> list[str]:
-    """Lines of /etc/hosts that give nodes other addresses, of other machines as far as this one knows: no script with
-    names = "hosts" would leave them there."""
+def _other_lines(facts: Facts, hosts: dict[str, str], domain: str) -> list[str]:
+    """Lines of /etc/hosts that no script with names = "hosts" would leave as they are: they give a node the address of
+    the loopback or of another machine, or begin its own line with something else than its whole name."""
     own = {str(one.value.ip) for one in facts.addresses}
-    return [
-        f"{address} {name}"
-        for address, names in facts.hosts.items()
-        for name in names
-        if name in hosts and address not in own | {hosts[name]} and ":" not in address
-    ]
+    others = {there: names for there, names in facts.hosts.items() if there not in own and ":" not in there}
+    others["(loopback)"] = facts.one.get("on-loopback", "").split()
+    found = []
+    for short, address in hosts.items():
+        whole = f"{short}.{domain}"
+        for there, names in others.items():
+            found += [f"{there} {name}" for name in names if there != address and name in (short, whole)]
+        first = facts.hosts.get(address, [whole])[0].lower()
+        if first != whole.lower() and (domain != "localdomain" or first.partition(".")[0] != short.lower()):
+            found.append(" ".join([address, *facts.hosts[address]]))
+    return found
 
 
 def _target(facts: Facts, targets: Targets) -> str:

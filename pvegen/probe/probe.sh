@@ -243,6 +243,7 @@ asked() {
 # names: what the nodes are called where all nodes look first.
 names() {
     in_hosts /etc/hosts
+    fact on-loopback "$(sed 's/#.*//' /etc/hosts | awk '$1 ~ /^(127\.|::1$)/ { $1 = ""; printf "%s", $0 }')"
     fact domain "$(hostname -d 2>/dev/null)"
     # pmxcfs does not start where this is none of the node's own.
     fact known-as "$(getent ahosts "$(uname -n)" | awk 'NR == 1 { print $1 }')"

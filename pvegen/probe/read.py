@@ -131,7 +131,7 @@ def _decoded(line: bytes) -> str:
 
 _SINGLE = (
     "user", "node", "pve", "machine-id", "timezone", "domain", "trust", "user-key", "known-as", "described-as", "tells",
-    "name-servers",
+    "name-servers", "on-loopback",
 )  # fmt: skip
 
 

@@ -51,8 +51,10 @@ class Violation:
 
 
 def home(state: State) -> str:
-    """The interface with the node's address; "" where none has it."""
-    return next((name for name, what in state["address"] if what.partition("/")[0] in OWN_ADDRESSES), "")
+    """The interface with the node's address, and of two the one with the way out; "" where none has it."""
+    having = [name for name, what in state["address"] if what.partition("/")[0] in OWN_ADDRESSES]
+    ways_out = {name for name, what in state["route"] if what.startswith("default table main")}
+    return max(having, key=lambda name: name in ways_out, default="")
 
 
 def lost(was: State, now: State, *, restored: bool = False) -> list[Violation]:
@@ -74,11 +76,16 @@ def lost(was: State, now: State, *, restored: bool = False) -> list[Violation]:
     return found
 
 
+def given_up(was: State, now: State) -> set[str]:
+    """The addresses that no interface has any more."""
+    had, has = ({what.partition("/")[0] for _, what in one["address"]} for one in (was, now))
+    return had - has
+
+
 def orphans(was: State, now: State) -> list[str]:
     """What still names an address that the node has given up."""
-    had, has = ({what.partition("/")[0] for _, what in one["address"]} for one in (was, now))
     things = [" ".join(where) for rule in BY_ADDRESS for where in now[rule]]
-    return [thing for thing in things if (had - has) & set(re.findall(r"[\d.]+", thing))]
+    return [thing for thing in things if given_up(was, now) & set(re.findall(r"[\d.]+", thing))]
 
 
 def _unused(state: State, bridge: str) -> bool:

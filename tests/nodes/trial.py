@@ -12,7 +12,7 @@ from scripts import support
 
 from . import described
 from .cables import Apart, Leasing
-from .compare import OWN_ADDRESSES, home, lost, orphans
+from .compare import OWN_ADDRESSES, given_up, home, lost, orphans
 from .node import Node
 from .state import State, state
 from .told import Told, said
@@ -84,6 +84,7 @@ class _Trial:
             self.told.end = "went through"
             remarks = "".join(re.findall(r"# also: .*", text))
             named = [re.escape(form.told) for form in self.node.words.forms if form.told and form.told in remarks]
+            self.nothing_names_the_old_address(before, remarks)
             self.applied(booted, before, "|".join([changes, *named]))
         self.taken_back(booted if self.node.reboots and not status else before, changes)
 
@@ -125,6 +126,13 @@ class _Trial:
         self.compare(before, "$^", "a refusal changes nothing: ", restored=True)
         if not re.search(r"eth\d|vmbr\d|pve\d|/etc/|\d+[.]\d+[.]\d+", self.told.end):
             self.told.add("a refusal names what is in the way", self.told.end)
+
+    def nothing_names_the_old_address(self, before: State, remarks: str) -> None:
+        """The node's own name gets the new one by a later step: where that has not run, /etc/hosts is passed over."""
+        for address in given_up(before, state(self.box)):
+            for path in self.box.run(f"grep -r -l -s -I -E '^[^#]*\\<{re.escape(address)}\\>' /etc").stdout.split():
+                if path not in remarks and (self.node.whole or path != "/etc/hosts"):
+                    self.told.add("a file that names an address which is gone is told", f"{path}: {address}")
 
     def applied(self, booted: State, before: State, changes: str) -> None:
         self.compare(before, changes)

@@ -88,12 +88,14 @@ awk_names='
 
     # read_state(): of a line of network_state, whose port an interface is to be, and who gets which address.
     function read_state() {
+        is_stated[interface()]
         if ($5 == "master") {
             above[$4] = $6
             has_port[$6]
         }
         if ($2 == "address") {
             holder[bare($4)] = $6
+            is_for[$6, bare($4)]
             gets_address[$6]
         }
     }
@@ -104,14 +106,20 @@ awk_names='
         if (!(address in holder)) return
         if (!(nic in wanted_by)) wanted_by[nic] = address
         if (holder[address] == nic) is_home[address]
+        if (nic in is_stated) is_with_ours[address]
     }
 
     # heir_of(NIC): who gets its addresses: the interface that one of them is described for, unless that has it already;
     # or else the bridge whose port it is to be.
     function heir_of(nic,    to) {
-        if ((nic in wanted_by) && !(wanted_by[nic] in is_home)) return holder[wanted_by[nic]]
+        if ((nic in wanted_by) && gives_up(nic, wanted_by[nic])) return holder[wanted_by[nic]]
         for (to = nic; to in above;) to = above[to]
         return to
+    }
+    # gives_up(NIC, ADDRESS): a bridge of routed guests has the address of the uplink, too, and keeps it.
+    function gives_up(nic, address) {
+        if ((address in is_home) || (nic, address) in is_for) return 0
+        return (nic in is_stated) || !(address in is_with_ours)
     }
     function find_heirs(    nic) {
         for (nic in has_address) if (heir_of(nic) != nic) heir[nic] = heir_of(nic)
@@ -139,7 +147,7 @@ awk_names='
         return count > 0
     }
     function sets_link(command) {
-        return command ~ /[ \t\/](ethtool|mii-tool|tc|brctl|bridge|ip([ \t]+-[^ \t]+)*[ \t]+l[a-z]*)[ \t]/ ||
+        return command ~ /[ \t\/=](ethtool|mii-tool|tc|brctl|bridge|ip([ \t]+-[^ \t]+)*[ \t]+l[a-z]*)[ \t]/ ||
             command ~ /[ \t\/](vconfig|ifenslave)[ \t]/ ||
             command ~ /[ \t\/]ifconfig[ \t].*[ \t](mtu|txqueuelen|-?promisc|hw)([ \t\r]|$)/ ||
             command ~ /\/sys\/class\/net\// || command ~ /^[ \t]*(mtu|hwaddress|slaves|[a-z]+-offload)/ ||

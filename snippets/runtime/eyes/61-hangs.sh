@@ -63,7 +63,7 @@ need_own_purpose() {
     } | awk "$awk_names"'
         { part = $1; sub(/^[a-z]+ /, ""); name = interface() }
         part == "described" { read_state(); next }
-        $2 == "address" && (bare($4) in holder) { is_own[name] }
+        $2 == "address" && (bare($4) in holder) { is_own[name]; has_described[name, bare($4)] }
         $2 == "address" && !(bare($4) in holder) && !seen[name, bare($4)]++ { has[name] = has[name] " " $4 }
         $5 == "master" { is_port[name, $6]; ports[$6] = ports[$6] " " name }
         # Where the node is to get another address, its present one is on the way out.
@@ -74,6 +74,9 @@ need_own_purpose() {
                 bridge = above[port]
                 if ((port, bridge) in is_port || !has_own) continue
                 if (!(port in is_own) && has[port] != "") print port ":" has[port]
+                # With routed guests their bridge has the address of the uplink, too.
+                top = heir_of(port)
+                for (one in holder) if ((port, one) in has_described && (top, one) in has_described) print top ": " one
                 found = has[bridge] (bridge in gets_address ? ports[bridge] : "")
                 if (!(bridge in is_own) && found != "" && !seen[bridge]++) print bridge ":" found
             }

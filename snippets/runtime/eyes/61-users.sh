@@ -24,11 +24,13 @@ left_behind() {
         }'
 }
 
-# routes_cut_off OLD: prints the routes whose router only this address reaches, unless they are described anew.
+# routes_cut_off OLD: prints the routes whose router only this address reaches, unless they are described anew; and a
+# second interface that has it: there it is the router of guests.
 routes_cut_off() {
     { printf '%s\n' "$network_state" | sed 's/^/described /' && what_runs; } | awk -v old="$1" "$awk_names"'
         { is_described = sub(/^described /, "") }
         is_described && $2 == "address" { is_own[$4] }
+        $2 == "address" && !is_described && bare($4) == old && going != "" { print "in use: also on " interface() }
         $2 == "address" { if (!is_described && bare($4) == old) going = $4; else stays[$4] = interface() }
         is_described { if ($3 == "route") is_anew[$5]; next }
         $6 == "via" && is_within($7, going) {
@@ -41,9 +43,14 @@ routes_cut_off() {
 # tell_unknown OLD NEW: names what may need the old one, though no script can know: files of other programs, and what
 # runs without a line in the network's files.
 tell_unknown() {
-    unknown=$(grep -r -l -s -I -E -e "^[^#;]*\<$1\>" --exclude-dir=pve --exclude-dir=net --exclude-dir=network \
-        --exclude-dir=udev --exclude-dir=.git --exclude=hosts --exclude=issue /etc |
-        while read -r named; do grep -L -w -F -e "$2" "$named"; done | paste -s -d ' ' -)
+    unknown=$({
+        grep -r -l -s -I -E -e "^[^#;]*\<$1\>" --exclude-dir=pve --exclude-dir=net --exclude-dir=network \
+            --exclude-dir=udev --exclude-dir=.git --exclude=hosts --exclude=issue /etc \
+            /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw
+        # Only the names of the node itself go to its new address.
+        awk -v old="$1" -v own="^$node([.]|\$)" '
+            $1 == old { for (i = 2; i <= NF && $i !~ /^#/; i++) if ($i !~ own) { print FILENAME; exit } }' /etc/hosts
+    } | while read -r named; do grep -L -w -F -e "$2" "$named"; done | paste -s -d ' ' -)
     if [ -n "$unknown" ]; then note "also: "{{ m("net.unknown_files", old=v("$1"), new=v("$2"), files=v("$unknown")) }}; fi
     unknown=$({ network_text | sed 's/^/files /' && what_runs; } | awk -v old="$1" "$awk_names"'
         $1 == "files" { note_words("files"); next }

@@ -87,6 +87,8 @@ carried() {
             is_described = 1
             read_state()
             if ($5 == "mtu") { has_mtu[$4]; is_mtu_described = 1 }
+            # A bridge follows the MTU that its port gets back (br_mtu_auto_adjust in the kernel).
+            if ($5 == "mtu") print
             if ($3 == "route" && $5 != "default") is_way[place]
             if ($2 == "address" && place ~ /:/) has_ipv6[name]
             # ifupdown2 cannot add it while another interface still has it (_add_delete_gateway in addons/address.py).
@@ -132,7 +134,7 @@ first_links() {
     grep -s ' mtu ' "$state_dir/links" | while read -r named size; do
         grep -r -h -e '' "$switch/new" | awk -v name="$named" '
             $1 == "iface" { is_it = $2 == name }
-            is_it && /^([^#]*[ \t])?mtu[ \t]/ { has_mtu = 1 }
+            is_it && /^([^#]*[ \t])?mtu[ \t]/ && ($1 == "mtu" || $0 ~ name "|IFACE") { has_mtu = 1 }
             END { exit !has_mtu }' || printf 'ip link set %s %s\n' "$named" "$size"
     done
     grep -s ' down$' "$state_dir/links" | sed 's/^/ip link set /'

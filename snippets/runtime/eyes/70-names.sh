@@ -45,16 +45,12 @@ new_hosts() {
             while (("ip -o address show scope global" | getline line) > 0) if (split(line, word, /[ \/]+/)) is_own[word[4]]
             return (name in is_right) || (there in is_own) || (there ~ /:/) != (wanted ~ /:/)
         }
-        # is_called(SAYS): both names are there, and the whole one comes first.
-        function is_called(says) {
-            return index(says, names[$1]) && (index(says, names[$1]) == 1 || index(says, whole[$1]) == 1)
-        }
         part == "want" && NF {
             order[++count] = $1
             ours[$1] = $0 "\n"
             # Where no domain is described, any is right.
-            names[$1] = " " tolower($2 ~ /[.]localdomain$/ ? $3 : $2 " " $3) " "
-            whole[$1] = " " tolower($2 ~ /[.]localdomain$/ ? $3 "." : $2 " ")
+            called[$1] = "^ " tolower($2 ~ /[.]localdomain$/ ? $3 "[. ]" : $2 " ")
+            short[$1] = tolower($3)
             address[tolower($2)] = address[tolower($3)] = $1
         }
         part == "want" { next }
@@ -71,10 +67,10 @@ new_hosts() {
             for (i = 2; i <= NF && $i !~ /^#/; i++) {
                 wanted = tolower($i) in address ? address[tolower($i)] : $1
                 if (wanted == $1 || may_stay(tolower($i), $1, wanted)) left = left " " $i
-                if (wanted == $1) is_right[tolower($i)]
+                if (wanted == $1) { is_right[tolower($i)]; is_theirs[$1, tolower($i)] }
             }
             # The first line of an address says what it is called.
-            if (!seen[$1]++ && ($1 in names) && is_called(tolower(left) " ")) ours[$1] = ""
+            if (!seen[$1]++ && ($1 in called) && (tolower(left) " ") ~ called[$1]) is_called[$1]
             if (split(left, word, " ") < i - 2) $0 = $1 left (match($0, /[ \t]#.*/) ? substr($0, RSTART) : "")
             if (left == "") next
             if ($1 !~ /^(127[.].*|::1)$/) is_behind = 1
@@ -82,6 +78,7 @@ new_hosts() {
         { text[is_behind + 0] = text[is_behind + 0] $0 "\n" }
         END {
             if (is_half) exit 1
+            for (one in is_called) if ((one, short[one]) in is_theirs) ours[one] = ""
             for (i = 1; i <= count; i++) block = block ours[order[i]]
             if (block still != "") block = "# BEGIN " tag "\n" block still "# END " tag "\n"
             printf "%s", text[0] block text[1]
@@ -103,7 +100,8 @@ resolves() {
     actual=$(getent ahosts "$1" | awk '!seen[$1]++ { print $1 }')
     if printf '%s\n' "$actual" | grep -q -x -F -e "${2:--}" && may_have_more "$1"; then actual=$2; fi
     if [ "$actual" != "${2:-$actual}" ]; then return 1; fi
-    actual=$(getent hosts "$actual" | awk '{ print tolower($2) }')
+    # The line of the address may begin with a name that the node had before.
+    actual=$(getent hosts "$actual" | awk -v name="$1" '{ print tolower($3) == name ? name : tolower($2) }')
     whole=${3:-}
     case $actual in "$1" | "${whole%localdomain}"*) ;; *) return 1 ;; esac
 }

@@ -155,11 +155,9 @@ files_of() {
     for owner in /etc/net/ifaces/*; do
         find "$owner" -name 'if*-p*' ! -name '*[.~]*' \
             -exec grep -H -E -e '(ip|ip6?tables|route|nft|sysctl) |/proc/sys/' '{}' + 2>/dev/null
-        if is_word "${owner##*/}" "$1 $2"; then
-            [ -z "$has_firewall" ] || grep -r -s -H -v -e '^[[:blank:]]*$' "$owner/fw"
-        else
-            grep -s -H -e '' "$owner"/ipv?route "$owner"/ipv?rule
-            ! grep -q -s -E -e '^TYPE=.?(ppp|iptun|ipsectun)' "$owner/options" || grep -H -e '^HOST=' "$owner/options"
-        fi
+        if [ -n "$has_firewall" ]; then grep -r -s -H -v -e '^[[:blank:]]*$' "$owner/fw"; fi
+        if is_word "${owner##*/}" "$1 $2"; then continue; fi
+        grep -s -H -e '' "$owner"/ipv?route "$owner"/ipv?rule
+        grep -q -s -E -e '^TYPE=.?(ppp|iptun|ipsectun)' "$owner/options" && grep -H -e '^HOST=' "$owner/options"
     done
 }

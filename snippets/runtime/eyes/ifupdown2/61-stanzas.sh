@@ -111,8 +111,12 @@ awk_stanzas='
         for (i = 1; i <= lines; i++) {
             if (name(of[i]) != name(stanza) || !(place = index(says[i], key))) continue
             if (says[i] ~ / table / && wish !~ / table /) continue
-            # A command that sets the described MTU would have the last word.
-            if ($1 == "mtu" && is_of_link(says[i])) place = 1
+            # A command that sets the described MTU would have the last word. One for a port stays.
+            if ($1 == "mtu" && place > 1 && is_of_link(says[i])) {
+                if (says[i] !~ meaning(name(stanza)) "|[$][{]?iface") continue
+                if (says[i] !~ /&&|;/) place = 1
+                else if (!index(says[i], wish)) refuse(says[i])
+            }
             if ($1 ~ /(ports|slaves)$/ && loses_port(words(line[i]), name(stanza))) {
                 old = i
                 break
