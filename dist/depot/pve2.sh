@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='012dfbee7a29f7bebfa913bd2ac742f41908b75ce02ce1676c7565e941206f39'
+digest='5b8e59c98ffceabd4bfaa84fa3eeb55c28491532c0838d520e2247615e419d16'
 # Sets up node pve2 of the Proxmox VE cluster depot: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -924,7 +924,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 917494f668b037ddc9f653955f285e9c73043285024f818d6b1d4fee9ee4749b
+# RUNTIME 0.3.0 ifupdown2 06e452a1f995891b62c46ee405c8e9a8dcb26f6705527411bb68ce18356b22fa
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -932,7 +932,7 @@ is_as_packaged() {
 # ---------------------------------------------------------------------------
 # The hands: code that can change a node. To compare it with the text that was read:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 0200a693b5ee3910fb63553731e0cb5d07792d01ac15a22659639d873c52d3b1
+# HANDS 7d8ffb727b6c8f6683c8180c644ba80143c9827b18f7f94d088aaa9658e8602e
 
 # A hand gets what it works on as arguments. Beside them it may read what is the same for a whole run:
 #   of the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -1030,6 +1030,7 @@ write_receipt() {
 #   first/PATH       the original file; nothing where there was none
 #   written/PATH     what we wrote last, but no secrets
 #   paths            a heading with "#", then a line for each content that a step wrote: STEP SERVICE SHA-256 PATH
+#   paths-before.new "paths" as it was before a switch of the network, until that has ended
 #   units            a line for each thing done to a unit, and how it was before: UNIT ENABLED ACTIVE STEP VERB
 #   pending/SERVICE  is there while the service has yet to be told of a change
 #   links            which interfaces were down before our first switch of the network, and their MTU
@@ -1054,7 +1055,7 @@ open_store() {
 
 # tidy: removes temporary files that this run or a killed one left.
 tidy() {
-    # Until the log is open they may be another run's; and a switch needs paths-before.new until it has ended.
+    # Until the log is open they may be another run's; and during a switch one of them is paths-before.new.
     if [ -z "$log" ] || [ "$undo" = end_switch ]; then return 0; fi
     while read -r _ _ _ listed; do
         left=$(beside "$listed")
@@ -1118,6 +1119,7 @@ save() {
 
 # write_file PATH CONTENT [MODE] [edited]: replaces the file, or makes it. The mode "link" makes a link to CONTENT.
 write_file() {
+    # If others have changed our lines, the file is written all the same, but not recorded as ours.
     if keep "$1" "$2" "${4:-}"; then save "$state_dir/written$1" "$2"; fi
     new_file=$(beside "$1")
     rm -f "$new_file"
@@ -1219,7 +1221,7 @@ roll_back_step() {
     fi
     for_each_line put_back "$roll_paths"
     put_back_units "$1" "$roll_units" || return 0
-    # The step's lines leave the list of units.
+    # The step's lines, which end in "STEP VERB", leave the list of units.
     if [ -z "$roll_kept" ]; then sed -i "/ $1 [a-z]*\$/d" "$state_dir/units" || cannot_write; fi
 }
 
@@ -1416,7 +1418,7 @@ end_switch() {
 keep_new_network() {
     rm -f "$state_dir/paths-before.new"
     while read -r path; do
-        if [ -e "$switch/new$path" ] && is_listed "$path"; then
+        if [ -e "$switch/new$path" ] && is_listed_for "$path" "$switch/new$path"; then
             cp "$switch/new$path" "$state_dir/written$path" || cannot_write
         fi
     done <"$switch/paths" 2>/dev/null
@@ -1525,9 +1527,8 @@ keep_old_network() {
     mv "$state_dir/copy.new" "$state_dir/paths-before.new" || cannot_write
     all_that_runs >"$switch/before" || cannot_write "$switch"
     routes_behind "$network_interfaces" >"$switch/behind" || cannot_write "$switch"
-    # A rollback is to bring back the state before our first switch. Until then the step has written no path but for
-    # name servers, which need no switch.
-    if ! grep -e '^bridge ' "$state_dir/paths" | grep -q -v -e '/resolv.conf$'; then
+    # A rollback is to bring back the state before our first switch.
+    if is_first_switch; then
         sed -n -E 's/^ip link set ([^ ]* (down|mtu .*))$/\1/p' "$switch/before" >"$state_dir/links" || cannot_write
         # The whole state goes to /run: like settings that were made by hand, it is to end with the next boot.
         cp "$switch/before" "/run/pvegen/$cluster.ran" || cannot_write /run/pvegen
@@ -1615,7 +1616,7 @@ network_try() {
     until passes_test && mv "$switch/is-trying" "$switch/is-kept"; do sleep 1; done
     # At a boot the test can pass while the network's service has yet to write the name servers.
     while systemctl is-active network networking ifupdown2.networking | grep -q -x activating; do sleep 0.2; done
-    if [ -s "$switch/state" ]; then keep_resolver last; fi # it is the switch of an apply
+    if [ -s "$switch/state" ]; then keep_resolver last; fi # only in an apply: a rollback leaves "state" empty
     flush_all
 }
 
@@ -1714,10 +1715,9 @@ clear_interface() {
     done
     logged ip address flush "$1"
     logged ip link set "$1" nomaster "$2"
-    # Turning IPv6 off drops its routes. Then it is set to the default, for ports have it off.
-    for off in 1 "$(sysctl -n -e net/ipv6/conf/default/disable_ipv6)"; do
-        sysctl -q -w "net/ipv6/conf/$1/disable_ipv6=$off" 2>/dev/null
-    done
+    # IPv6 is turned off, which drops its routes; then it gets the default, because a former port has it off.
+    sysctl -q -w "net/ipv6/conf/$1/disable_ipv6=1" 2>/dev/null
+    sysctl -q -w "net/ipv6/conf/$1/disable_ipv6=$(sysctl -n -e net/ipv6/conf/default/disable_ipv6)" 2>/dev/null
 }
 
 # run_missing FILE: runs those of its commands that have something to do.
@@ -2518,9 +2518,9 @@ at_end() {
     printf '%s\n' " $1" | sed 's/[.*\[]/\\&/g; s/$/$/'
 }
 
-# is_listed PATH: what is there is the original, or has a digest that the store lists for it.
-is_listed() {
-    is_first "$1" || grep -q -e " $(sum_of "$1")$(at_end "$1")" "$state_dir/paths"
+# is_listed_for PATH FILE: the file has the original of that path, or a content whose digest the store lists for it.
+is_listed_for() {
+    cmp -s "$2" "$state_dir/first$1" || grep -q -e " $(sum_of "$2")$(at_end "$1")" "$state_dir/paths"
 }
 
 # is_ours PATH: what is there is the original or something that we wrote, and nobody has touched it since.
@@ -3524,6 +3524,11 @@ can_switch_back() {
     need_switchable
     phase=want
     [ "$points_bad" = 0 ]
+}
+
+# is_first_switch: it is if the step has written no file yet; those for name servers need no switch, and do not count.
+is_first_switch() {
+    ! sed '/resolv.conf$/d' "$state_dir/paths" | grep -q -e '^bridge '
 }
 
 # waits_for_boot: tells whether this is an apply that would not cancel the switch which is prepared for the next boot.

@@ -333,6 +333,18 @@ def test_a_line_of_others_beside_ours_is_theirs_after_a_second_switch_too() -> N
         assert "\tmtu 1400" in box.read("/etc/network/interfaces").splitlines()
 
 
+def test_a_line_that_others_add_before_a_run_has_seen_the_new_network_is_theirs() -> None:
+    with fresh("pve-9") as box:
+        first = box.read("/etc/network/interfaces")
+        box.put(support.PLACE, at("10.0.0.77"))
+        support.apply(box, "--only", "bridge", "--activate", "reboot").expect(1)
+        box.reboot()
+        box.run("until [ -e /etc/pvegen-switch/is-kept ]; do sleep 0.1; done", timeout=60).check()
+        box.run("printf '\\niface eth9 inet manual\\n' >>/etc/network/interfaces").check()
+        rollback(box).expect(0)
+        assert box.read("/etc/network/interfaces") == f"{first}\niface eth9 inet manual\n"
+
+
 def test_name_servers_that_somebody_has_set_between_two_switches_stay() -> None:
     with fresh("pve-9") as box:
         box.put("/etc/resolv.conf", "nameserver 10.0.0.53\n")

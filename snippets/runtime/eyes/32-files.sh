@@ -86,9 +86,9 @@ at_end() {
     printf '%s\n' " $1" | sed 's/[.*\[]/\\&/g; s/$/$/'
 }
 
-# is_listed PATH: what is there is the original, or has a digest that the store lists for it.
-is_listed() {
-    is_first "$1" || grep -q -e " $(sum_of "$1")$(at_end "$1")" "$state_dir/paths"
+# is_listed_for PATH FILE: the file has the original of that path, or a content whose digest the store lists for it.
+is_listed_for() {
+    cmp -s "$2" "$state_dir/first$1" || grep -q -e " $(sum_of "$2")$(at_end "$1")" "$state_dir/paths"
 }
 
 # is_ours PATH: what is there is the original or something that we wrote, and nobody has touched it since.

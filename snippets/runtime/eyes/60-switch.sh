@@ -72,6 +72,11 @@ can_switch_back() {
     [ "$points_bad" = 0 ]
 }
 
+# is_first_switch: it is if the step has written no file yet; those for name servers need no switch, and do not count.
+is_first_switch() {
+    ! sed '/resolv.conf$/d' "$state_dir/paths" | grep -q -e '^bridge '
+}
+
 # waits_for_boot: tells whether this is an apply that would not cancel the switch which is prepared for the next boot.
 waits_for_boot() {
     if [ "$call" != apply ]; then return 1; fi

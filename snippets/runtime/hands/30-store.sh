@@ -2,6 +2,7 @@
 #   first/PATH       the original file; nothing where there was none
 #   written/PATH     what we wrote last, but no secrets
 #   paths            a heading with "#", then a line for each content that a step wrote: STEP SERVICE SHA-256 PATH
+#   paths-before.new "paths" as it was before a switch of the network, until that has ended
 #   units            a line for each thing done to a unit, and how it was before: UNIT ENABLED ACTIVE STEP VERB
 #   pending/SERVICE  is there while the service has yet to be told of a change
 #   links            which interfaces were down before our first switch of the network, and their MTU
@@ -26,7 +27,7 @@ open_store() {
 
 # tidy: removes temporary files that this run or a killed one left.
 tidy() {
-    # Until the log is open they may be another run's; and a switch needs paths-before.new until it has ended.
+    # Until the log is open they may be another run's; and during a switch one of them is paths-before.new.
     if [ -z "$log" ] || [ "$undo" = end_switch ]; then return 0; fi
     while read -r _ _ _ listed; do
         left=$(beside "$listed")

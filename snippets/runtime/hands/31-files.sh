@@ -2,6 +2,7 @@
 
 # write_file PATH CONTENT [MODE] [edited]: replaces the file, or makes it. The mode "link" makes a link to CONTENT.
 write_file() {
+    # If others have changed our lines, the file is written all the same, but not recorded as ours.
     if keep "$1" "$2" "${4:-}"; then save "$state_dir/written$1" "$2"; fi
     new_file=$(beside "$1")
     rm -f "$new_file"

@@ -38,7 +38,7 @@ roll_back_step() {
     fi
     for_each_line put_back "$roll_paths"
     put_back_units "$1" "$roll_units" || return 0
-    # The step's lines leave the list of units.
+    # The step's lines, which end in "STEP VERB", leave the list of units.
     if [ -z "$roll_kept" ]; then sed -i "/ $1 [a-z]*\$/d" "$state_dir/units" || cannot_write; fi
 }
 

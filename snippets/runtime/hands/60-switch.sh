@@ -69,7 +69,7 @@ end_switch() {
 keep_new_network() {
     rm -f "$state_dir/paths-before.new"
     while read -r path; do
-        if [ -e "$switch/new$path" ] && is_listed "$path"; then
+        if [ -e "$switch/new$path" ] && is_listed_for "$path" "$switch/new$path"; then
             cp "$switch/new$path" "$state_dir/written$path" || cannot_write
         fi
     done <"$switch/paths" 2>/dev/null

@@ -33,9 +33,8 @@ keep_old_network() {
     mv "$state_dir/copy.new" "$state_dir/paths-before.new" || cannot_write
     all_that_runs >"$switch/before" || cannot_write "$switch"
     routes_behind "$network_interfaces" >"$switch/behind" || cannot_write "$switch"
-    # A rollback is to bring back the state before our first switch. Until then the step has written no path but for
-    # name servers, which need no switch.
-    if ! grep -e '^bridge ' "$state_dir/paths" | grep -q -v -e '/resolv.conf$'; then
+    # A rollback is to bring back the state before our first switch.
+    if is_first_switch; then
         sed -n -E 's/^ip link set ([^ ]* (down|mtu .*))$/\1/p' "$switch/before" >"$state_dir/links" || cannot_write
         # The whole state goes to /run: like settings that were made by hand, it is to end with the next boot.
         cp "$switch/before" "/run/pvegen/$cluster.ran" || cannot_write /run/pvegen

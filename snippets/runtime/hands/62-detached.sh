@@ -30,7 +30,7 @@ network_try() {
     until passes_test && mv "$switch/is-trying" "$switch/is-kept"; do sleep 1; done
     # At a boot the test can pass while the network's service has yet to write the name servers.
     while systemctl is-active network networking ifupdown2.networking | grep -q -x activating; do sleep 0.2; done
-    if [ -s "$switch/state" ]; then keep_resolver last; fi # it is the switch of an apply
+    if [ -s "$switch/state" ]; then keep_resolver last; fi # only in an apply: a rollback leaves "state" empty
     flush_all
 }
 
@@ -129,10 +129,9 @@ clear_interface() {
     done
     logged ip address flush "$1"
     logged ip link set "$1" nomaster "$2"
-    # Turning IPv6 off drops its routes. Then it is set to the default, for ports have it off.
-    for off in 1 "$(sysctl -n -e net/ipv6/conf/default/disable_ipv6)"; do
-        sysctl -q -w "net/ipv6/conf/$1/disable_ipv6=$off" 2>/dev/null
-    done
+    # IPv6 is turned off, which drops its routes; then it gets the default, because a former port has it off.
+    sysctl -q -w "net/ipv6/conf/$1/disable_ipv6=1" 2>/dev/null
+    sysctl -q -w "net/ipv6/conf/$1/disable_ipv6=$(sysctl -n -e net/ipv6/conf/default/disable_ipv6)" 2>/dev/null
 }
 
 # run_missing FILE: runs those of its commands that have something to do.
