@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4ab656a497f5db7dd8496d7c6a61935c8bbea1d2d262d8e596c0dd17ab7724ad'
+digest='b86de98f741893579c0fe815ae1142e635ef77c87861fa55238bb91c45c295fd'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -776,7 +776,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet b6b5356bf32cbdcde6b888082f2bea93edc82154cb6e092721487e010121b653
+# RUNTIME 0.3.0 etcnet 89bceebcfe676378e53ab13a69a86a20fd447173eeb020fd700baeafd0104719
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3926,6 +3926,12 @@ need_hosts_kept() {
         '' | *[Ff]alse* | *no | *off) ;;
         *) need "cloud-init does not rewrite /etc/hosts at each boot; found: $cloud_says" 'Turn it off: touch /etc/cloud/cloud-init.disabled. Otherwise the node'\''s name becomes a loopback address at the next boot, and pve-cluster does not start.' test -e /etc/cloud/cloud-init.disabled ;;
     esac
+}
+
+# hosts_agree ADDRESS: tells whether the node's name has this address, or no line in /etc/hosts: DNS may yet come.
+hosts_agree() {
+    if ! grep -q -s -i -E -e "^[0-9.]+[^#]*[[:blank:]]$node([[:space:]]|\$)" /etc/hosts; then return 0; fi
+    getent ahosts "$node" | grep -q -e "^$1 "
 }
 
 # may_have_more NAME: tells whether it may have further addresses: a create or join could take the wrong one of this

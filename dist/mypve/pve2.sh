@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0f74b3bb2f10c01c23dc4c53c6e58d42b06649b5acf7da5df73a822afa208e2c'
+digest='9c1538388dc9d5a483f014bc5219d58fc5466ecb10eb6b33662a95f32f6ca18d'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -962,7 +962,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet b6b5356bf32cbdcde6b888082f2bea93edc82154cb6e092721487e010121b653
+# RUNTIME 0.3.0 etcnet 89bceebcfe676378e53ab13a69a86a20fd447173eeb020fd700baeafd0104719
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4112,6 +4112,12 @@ need_hosts_kept() {
         '' | *[Ff]alse* | *no | *off) ;;
         *) need "cloud-init does not rewrite /etc/hosts at each boot; found: $cloud_says" 'Turn it off: touch /etc/cloud/cloud-init.disabled. Otherwise the node'\''s name becomes a loopback address at the next boot, and pve-cluster does not start.' test -e /etc/cloud/cloud-init.disabled ;;
     esac
+}
+
+# hosts_agree ADDRESS: tells whether the node's name has this address, or no line in /etc/hosts: DNS may yet come.
+hosts_agree() {
+    if ! grep -q -s -i -E -e "^[0-9.]+[^#]*[[:blank:]]$node([[:space:]]|\$)" /etc/hosts; then return 0; fi
+    getent ahosts "$node" | grep -q -e "^$1 "
 }
 
 # may_have_more NAME: tells whether it may have further addresses: a create or join could take the wrong one of this

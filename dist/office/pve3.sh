@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='87c39300ad9e32f57e4f4e27343991918ea86cd091a2186d202136bb18332938'
+digest='bc2d67b198f34af27255deadede269f04be72d8669cebe9092c9290fe70c2219'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -852,7 +852,7 @@ what_keeps_root_out() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 06e452a1f995891b62c46ee405c8e9a8dcb26f6705527411bb68ce18356b22fa
+# RUNTIME 0.3.0 ifupdown2 7d71041ed0045553d1b33f493522abd42672e0f9e61eda884640371b8fbf51b7
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4005,6 +4005,12 @@ need_hosts_kept() {
     esac
 }
 
+# hosts_agree ADDRESS: tells whether the node's name has this address, or no line in /etc/hosts: DNS may yet come.
+hosts_agree() {
+    if ! grep -q -s -i -E -e "^[0-9.]+[^#]*[[:blank:]]$node([[:space:]]|\$)" /etc/hosts; then return 0; fi
+    getent ahosts "$node" | grep -q -e "^$1 "
+}
+
 # may_have_more NAME: tells whether it may have further addresses: a create or join could take the wrong one of this
 # node.
 may_have_more() {
@@ -4457,6 +4463,7 @@ awk_stanzas='
         if (!sub(/ # if new$/, "")) is_added = is_new
         else if (!is_added) return
         if ($1 == "mtu") has_mtu[name(stanza)] = $2 + 0
+        if ($1 == "mtu" && settle_commands(name(stanza), $2) && !(name(stanza) in lacks)) return
         if ($1 == "bridge-vids") $0 = $0 own_vlans(name(stanza))
         wish = meaning($0)
         # Of a command that is only run where another one fails that one is a test.
@@ -4469,12 +4476,6 @@ awk_stanzas='
         for (i = 1; i <= lines; i++) {
             if (name(of[i]) != name(stanza) || !(place = index(says[i], key))) continue
             if (says[i] ~ / table / && wish !~ / table /) continue
-            # A command that sets the described MTU would have the last word. One for a port stays.
-            if ($1 == "mtu" && place > 1 && is_of_link(says[i])) {
-                if (says[i] !~ meaning(name(stanza)) "|[$][{]?iface") continue
-                if (says[i] !~ /&&|;/) place = 1
-                else if (!index(says[i], wish)) refuse(says[i])
-            }
             if ($1 ~ /(ports|slaves)$/ && loses_port(words(line[i]), name(stanza))) {
                 old = i
                 break
@@ -4535,6 +4536,21 @@ awk_stanzas='
         for (i = 1; i <= lines; i++)
             if (of[i] == stanza && says[i] ~ /^ (network|broadcast|pointopoint) /) delete line[i]
         if (name(stanza) in is_heir) speak_from(old)
+    }
+
+    # settle_commands(NIC, MTU): tells whether a command, in whichever stanza, gives it this MTU. Those that give it
+    # another one would have the last word: they go, or are refused if they do more.
+    function settle_commands(nic, size,    i, n, one, is_meant, is_set) {
+        for (i = 1; i <= lines; i++) for (n = split(says[i], one, /&&|;/); n > 0; n--) {
+            if (one[n] ~ /^ mtu / || !sets_link(" " one[n]) || !sets_mtu(one[n])) continue
+            # With classic ifupdown a bridge follows the MTU that its port gets afterwards.
+            is_meant = name(of[i]) == nic && (one[n] ~ /[$][{]?iface/ || is_classic != "" && says[i] !~ /^ pre-up /)
+            if (!is_meant && !index(one[n], meaning(nic))) continue
+            if (mtu == size) is_set = 1
+            else if (says[i] ~ /&&|;/) refuse(says[i])
+            else delete line[i]
+        }
+        return is_set
     }
 
     # note_home(N): where the stanza begins that has the address in this line. Described commands go there: classic

@@ -50,6 +50,7 @@ def names(view: View, target: Target, node: NodeView) -> Step:
     lines = [f"{n.host} {n.fqdn} {n.name}\n" for n in known]
     values = {
         "own": node.name,
+        "own_address": node.host or "",
         # A described address is on the node, or the step of the network has failed.
         "kept": node.node.address == "keep",
         "hosts": view.description.cluster.names == "hosts",

@@ -3,6 +3,10 @@ step_names() {
     want_hosts {{ text | heredoc }}
 {% else %}
     want_no_block /etc/hosts names
+{% if own_address %}
+    need {{ m("names.not_other", name=own, address=own_address) }} \
+        {{ m("names.not_other_do") }} hosts_agree {{ own_address }}
+{% endif %}
 {% if text %}
     expect_names {{ text | heredoc }}
 {% endif %}

@@ -149,6 +149,7 @@ class _Trial:
         if self.node.reboots:
             self.box.reboot()
             self.compare(booted, changes, "after a reboot: ")
+            self.nothing_to_do("after a reboot there is nothing to do")
 
     def taken_back(self, was: State, changes: str) -> None:
         status, text = self.call("rollback", *IN_TIME)

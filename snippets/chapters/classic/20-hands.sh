@@ -4,6 +4,10 @@ change_by_classic() {
     if [ ! -e "$switch/up" ]; then ifquery --state | sed '/^lo=/d; s/=.*//' >"$switch/up"; fi
     # shellcheck disable=SC2046 # they are words
     in_own_unit ifdown $(ifquery --state | sed '/^lo=/d; s/=.*//' | tac)
+    # Where a command of its stanza has failed, a bridge is there, though ifupdown does not count it as up.
+    for named in $network_bridges; do
+        if [ -e "/sys/class/net/$named" ]; then in_own_unit ifdown --force "$named"; fi
+    done
     clear_interfaces
     # ifup and the scripts for bridges leave what they have set for IPv6.
     for interface in $network_interfaces; do

@@ -99,6 +99,7 @@ awk_stanzas='
         if (!sub(/ # if new$/, "")) is_added = is_new
         else if (!is_added) return
         if ($1 == "mtu") has_mtu[name(stanza)] = $2 + 0
+        if ($1 == "mtu" && settle_commands(name(stanza), $2) && !(name(stanza) in lacks)) return
         if ($1 == "bridge-vids") $0 = $0 own_vlans(name(stanza))
         wish = meaning($0)
         # Of a command that is only run where another one fails that one is a test.
@@ -111,12 +112,6 @@ awk_stanzas='
         for (i = 1; i <= lines; i++) {
             if (name(of[i]) != name(stanza) || !(place = index(says[i], key))) continue
             if (says[i] ~ / table / && wish !~ / table /) continue
-            # A command that sets the described MTU would have the last word. One for a port stays.
-            if ($1 == "mtu" && place > 1 && is_of_link(says[i])) {
-                if (says[i] !~ meaning(name(stanza)) "|[$][{]?iface") continue
-                if (says[i] !~ /&&|;/) place = 1
-                else if (!index(says[i], wish)) refuse(says[i])
-            }
             if ($1 ~ /(ports|slaves)$/ && loses_port(words(line[i]), name(stanza))) {
                 old = i
                 break
@@ -177,6 +172,21 @@ awk_stanzas='
         for (i = 1; i <= lines; i++)
             if (of[i] == stanza && says[i] ~ /^ (network|broadcast|pointopoint) /) delete line[i]
         if (name(stanza) in is_heir) speak_from(old)
+    }
+
+    # settle_commands(NIC, MTU): tells whether a command, in whichever stanza, gives it this MTU. Those that give it
+    # another one would have the last word: they go, or are refused if they do more.
+    function settle_commands(nic, size,    i, n, one, is_meant, is_set) {
+        for (i = 1; i <= lines; i++) for (n = split(says[i], one, /&&|;/); n > 0; n--) {
+            if (one[n] ~ /^ mtu / || !sets_link(" " one[n]) || !sets_mtu(one[n])) continue
+            # With classic ifupdown a bridge follows the MTU that its port gets afterwards.
+            is_meant = name(of[i]) == nic && (one[n] ~ /[$][{]?iface/ || is_classic != "" && says[i] !~ /^ pre-up /)
+            if (!is_meant && !index(one[n], meaning(nic))) continue
+            if (mtu == size) is_set = 1
+            else if (says[i] ~ /&&|;/) refuse(says[i])
+            else delete line[i]
+        }
+        return is_set
     }
 
     # note_home(N): where the stanza begins that has the address in this line. Described commands go there: classic
