@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ae4162cca74b1dcb05f4b484ce92e53b874987fb34613b866c326bad758b835b'
+digest='c17ad58d65f648f0e2d38c35d736050d1c182c07f429c52b5088ae4df15c8a56'
 # Sets up node pve2 of the Proxmox VE cluster depot: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -924,7 +924,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 7d71041ed0045553d1b33f493522abd42672e0f9e61eda884640371b8fbf51b7
+# RUNTIME 0.3.0 ifupdown2 fd4e24d1d9f74ee65caaae06a818957e6fb9b4ae619fe7d93dccc91acf28f121
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3719,6 +3719,7 @@ need_unused_address() {
     our_names=$(printf '%s' "$network_interfaces" | tr ' ' '|')
     strays=$({ left_behind "$1" "$2" && routes_cut_off "$1"; } | grep -v -E -e '^(in force: (from|to) |a command of )' \
         -e "^/etc/net/ifaces/($our_names)/ipv" -e '^/etc/default/pveproxy: ALLOW_FROM=')
+    if [ "$1" = "$own_now" ] && is_member; then strays="corosync.conf: this node is in cluster $member_cluster by that address"; fi
     [ -z "$strays" ] || need_failed "the address $1 gives way to $2, but other parts of the system need it" \
         "$strays -- These would stop working. Change or remove each (a server can listen on all addresses), or keep the old address beside the new one (addresses), then run the script again. To ignore them: sh $again apply --overwrite"
     if [ -z "$strays" ]; then tell_unknown "$1" "$2"; fi
@@ -3814,13 +3815,13 @@ left_behind() {
 routes_cut_off() {
     { printf '%s\n' "$network_state" | sed 's/^/described /' && what_runs; } | awk -v old="$1" "$awk_names"'
         { is_described = sub(/^described /, "") }
-        is_described && $2 == "address" { is_own[$4] }
+        $2 == "address" { is_coming[$4] = is_described }
         $2 == "address" && !is_described && bare($4) == old && going != "" { print "in use: also on " interface() }
         $2 == "address" { if (!is_described && bare($4) == old) going = $4; else stays[$4] = interface() }
         is_described { if ($3 == "route") is_anew[$5]; next }
         $6 == "via" && is_within($7, going) {
             if (!/ table / && ($5 in is_anew) && !seen[$5]++) next
-            for (network in stays) if (is_within($7, network) && (network in is_own || stays[network] == $9)) next
+            for (network in stays) if (is_within($7, network) && (is_coming[network] || stays[network] == $9)) next
             print "its router is out of reach: " $0
         }'
 }
@@ -3934,11 +3935,14 @@ carried() {
         grep -r -h -e '' "$switch/new" | sed 's/^/new /'
         network_text | sed 's/^/files /'
         sed -n -e 's/^ip address/holders &/p' -e 's/^ip link add/holders &/p' -e 's/^ip link .* master/holders &/p' "$switch/before"
+        for made in $network_interfaces; do echo "/sys/class/net/$made"/upper_*; done |
+            sed 's/[^ ]*upper_//g; s/^/uppers /'
         sed 's/^/running /' "$switch/before"
         if [ "$call" = rollback ]; then first_links | sed 's/^/first /'; fi
     } 2>/dev/null | awk -v ours=" $network_interfaces " "$awk_names"'
         { part = $1; sub(/^[a-z]+ /, "") }
         part ~ /^(old|new|files)$/ { note_words(part); next }
+        part == "uppers" { for (i = 1; i <= NF; i++) if (!index(ours, " " $i " ")) is_stacked[$i]; next }
         {
             name = interface()
             is_ours = index(ours, " " name " ")

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b86de98f741893579c0fe815ae1142e635ef77c87861fa55238bb91c45c295fd'
+digest='572f20ac1b3dc75837bfc1cdc3413c369a7352e074405e922df2e721dd662682'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -776,7 +776,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet 89bceebcfe676378e53ab13a69a86a20fd447173eeb020fd700baeafd0104719
+# RUNTIME 0.3.0 etcnet 6b1f72d6b18c3d0aaf53d9fac8146aec5a611651a6acce95a9bb9cbf62cee3bc
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3570,6 +3570,7 @@ need_unused_address() {
     our_names=$(printf '%s' "$network_interfaces" | tr ' ' '|')
     strays=$({ left_behind "$1" "$2" && routes_cut_off "$1"; } | grep -v -E -e '^(in force: (from|to) |a command of )' \
         -e "^/etc/net/ifaces/($our_names)/ipv" -e '^/etc/default/pveproxy: ALLOW_FROM=')
+    if [ "$1" = "$own_now" ] && is_member; then strays="corosync.conf: this node is in cluster $member_cluster by that address"; fi
     [ -z "$strays" ] || need_failed "the address $1 gives way to $2, but other parts of the system need it" \
         "$strays -- These would stop working. Change or remove each (a server can listen on all addresses), or keep the old address beside the new one (addresses), then run the script again. To ignore them: sh $again apply --overwrite"
     if [ -z "$strays" ]; then tell_unknown "$1" "$2"; fi
@@ -3665,13 +3666,13 @@ left_behind() {
 routes_cut_off() {
     { printf '%s\n' "$network_state" | sed 's/^/described /' && what_runs; } | awk -v old="$1" "$awk_names"'
         { is_described = sub(/^described /, "") }
-        is_described && $2 == "address" { is_own[$4] }
+        $2 == "address" { is_coming[$4] = is_described }
         $2 == "address" && !is_described && bare($4) == old && going != "" { print "in use: also on " interface() }
         $2 == "address" { if (!is_described && bare($4) == old) going = $4; else stays[$4] = interface() }
         is_described { if ($3 == "route") is_anew[$5]; next }
         $6 == "via" && is_within($7, going) {
             if (!/ table / && ($5 in is_anew) && !seen[$5]++) next
-            for (network in stays) if (is_within($7, network) && (network in is_own || stays[network] == $9)) next
+            for (network in stays) if (is_within($7, network) && (is_coming[network] || stays[network] == $9)) next
             print "its router is out of reach: " $0
         }'
 }
@@ -3785,11 +3786,14 @@ carried() {
         grep -r -h -e '' "$switch/new" | sed 's/^/new /'
         network_text | sed 's/^/files /'
         sed -n -e 's/^ip address/holders &/p' -e 's/^ip link add/holders &/p' -e 's/^ip link .* master/holders &/p' "$switch/before"
+        for made in $network_interfaces; do echo "/sys/class/net/$made"/upper_*; done |
+            sed 's/[^ ]*upper_//g; s/^/uppers /'
         sed 's/^/running /' "$switch/before"
         if [ "$call" = rollback ]; then first_links | sed 's/^/first /'; fi
     } 2>/dev/null | awk -v ours=" $network_interfaces " "$awk_names"'
         { part = $1; sub(/^[a-z]+ /, "") }
         part ~ /^(old|new|files)$/ { note_words(part); next }
+        part == "uppers" { for (i = 1; i <= NF; i++) if (!index(ours, " " $i " ")) is_stacked[$i]; next }
         {
             name = interface()
             is_ours = index(ours, " " name " ")

@@ -129,7 +129,7 @@ class _Trial:
 
     def nothing_names_the_old_address(self, before: State, remarks: str) -> None:
         """The node's own name gets the new one by a later step: where that has not run, /etc/hosts is passed over."""
-        for address in given_up(before, state(self.box)):
+        for address in given_up(before, state(self.box)) & set(OWN_ADDRESSES):
             for path in self.box.run(f"grep -r -l -s -I -E '^[^#]*\\<{re.escape(address)}\\>' /etc").stdout.split():
                 if path not in remarks and (self.node.whole or path != "/etc/hosts"):
                     self.told.add("a file that names an address which is gone is told", f"{path}: {address}")

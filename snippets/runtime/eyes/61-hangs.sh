@@ -49,6 +49,7 @@ need_unused_address() {
     our_names=$(printf '%s' "$network_interfaces" | tr ' ' '|')
     strays=$({ left_behind "$1" "$2" && routes_cut_off "$1"; } | grep -v -E -e '^(in force: (from|to) |a command of )' \
         -e "^/etc/net/ifaces/($our_names)/ipv" -e '^/etc/default/pveproxy: ALLOW_FROM=')
+    if [ "$1" = "$own_now" ] && is_member; then strays={{ m("net.member_by_it", cluster=v("$member_cluster")) }}; fi
     [ -z "$strays" ] || need_failed {{ m("net.old_address", old=v("$1"), new=v("$2")) }} \
         {{ m("net.old_address_do", lines=v("$strays"), again=v("$again")) }}
     if [ -z "$strays" ]; then tell_unknown "$1" "$2"; fi

@@ -29,13 +29,13 @@ left_behind() {
 routes_cut_off() {
     { printf '%s\n' "$network_state" | sed 's/^/described /' && what_runs; } | awk -v old="$1" "$awk_names"'
         { is_described = sub(/^described /, "") }
-        is_described && $2 == "address" { is_own[$4] }
+        $2 == "address" { is_coming[$4] = is_described }
         $2 == "address" && !is_described && bare($4) == old && going != "" { print "in use: also on " interface() }
         $2 == "address" { if (!is_described && bare($4) == old) going = $4; else stays[$4] = interface() }
         is_described { if ($3 == "route") is_anew[$5]; next }
         $6 == "via" && is_within($7, going) {
             if (!/ table / && ($5 in is_anew) && !seen[$5]++) next
-            for (network in stays) if (is_within($7, network) && (network in is_own || stays[network] == $9)) next
+            for (network in stays) if (is_within($7, network) && (is_coming[network] || stays[network] == $9)) next
             print "its router is out of reach: " $0
         }'
 }

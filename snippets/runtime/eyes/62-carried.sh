@@ -28,11 +28,14 @@ carried() {
         grep -r -h -e '' "$switch/new" | sed 's/^/new /'
         network_text | sed 's/^/files /'
         sed -n -e 's/^ip address/holders &/p' -e 's/^ip link add/holders &/p' -e 's/^ip link .* master/holders &/p' "$switch/before"
+        for made in $network_interfaces; do echo "/sys/class/net/$made"/upper_*; done |
+            sed 's/[^ ]*upper_//g; s/^/uppers /'
         sed 's/^/running /' "$switch/before"
         if [ "$call" = rollback ]; then first_links | sed 's/^/first /'; fi
     } 2>/dev/null | awk -v ours=" $network_interfaces " "$awk_names"'
         { part = $1; sub(/^[a-z]+ /, "") }
         part ~ /^(old|new|files)$/ { note_words(part); next }
+        part == "uppers" { for (i = 1; i <= NF; i++) if (!index(ours, " " $i " ")) is_stacked[$i]; next }
         {
             name = interface()
             is_ours = index(ours, " " name " ")
