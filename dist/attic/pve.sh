@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='121f159f9372c581d3eade552e1257bcc80f32af44f26c671f5891ae067df5f6'
+digest='0212d152f586fe06ac2116e977fdce246fa23303bb67b847edcdd09bbc082814'
 # Sets up node pve of the Proxmox VE cluster attic: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 #
@@ -551,7 +551,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet 6b1f72d6b18c3d0aaf53d9fac8146aec5a611651a6acce95a9bb9cbf62cee3bc
+# RUNTIME 0.3.0 etcnet 62cfadfd23f7e49b44dd2daa31826920f57b5b922ef69e287912f26f200cd51c
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3567,7 +3567,11 @@ carried() {
         if [ "$call" = rollback ]; then first_links | sed 's/^/first /'; fi
     } 2>/dev/null | awk -v ours=" $network_interfaces " "$awk_names"'
         { part = $1; sub(/^[a-z]+ /, "") }
-        part ~ /^(old|new|files)$/ { note_words(part); next }
+        part ~ /^(old|new|files)$/ {
+            note_words(part)
+            if (sub(/^[^#]* route (add|replace) /, "")) has_route[part, $1 $3 $5]
+            next
+        }
         part == "uppers" { for (i = 1; i <= NF; i++) if (!index(ours, " " $i " ")) is_stacked[$i]; next }
         {
             name = interface()
@@ -3593,7 +3597,7 @@ carried() {
         $1 == "sysctl" { if (is_setting_carried()) print; next }
         $2 == "link" { carry_link(); next }
         # A rollback takes our interfaces back to what they were at first.
-        is_ours && !is_described { next }
+        is_ours && !is_described && !is_commanded($5 $7 $9) { next }
         # The first way out gives way to the described one, and that of a lease goes with it. Others have a metric.
         is_ours && is_way_out {
             is_first = !ways_out[$2]++ && ($2 in has_gateway)
@@ -3614,6 +3618,11 @@ carried() {
         function is_gone(place) {
             sub(/^ /, "", place)
             return place != "" && (("old", place) in has_word) && !(("new", place) in has_word)
+        }
+        # is_commanded(ROUTE): a command that stays makes it. If that is of another interface, it does not run again.
+        function is_commanded(route) {
+            if ($6 != "via" || !(("new", name) in has_word)) return 0
+            return ("new", route) in has_route || ("files", route) in has_route && !(("old", route) in has_route)
         }
         function is_still_by_hand() {
             if (!(place in runs) || comes_by_itself) return 0

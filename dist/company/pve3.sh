@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8e2f64478ac052b4f7a540030323e4f0b126e70ac3e727b1ec180cb3f204c344'
+digest='ffebcd94dcc94690cb2cd436ed1cafcdee26923814011a495f7b4fb85b3a0649'
 # Sets up node pve3 of the Proxmox VE cluster company: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1911,7 +1911,7 @@ cluster_values() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 fd4e24d1d9f74ee65caaae06a818957e6fb9b4ae619fe7d93dccc91acf28f121
+# RUNTIME 0.3.0 ifupdown2 866b5492071ed5d6f85333875774196016339d8879bf3a7b34c92dceee1ab1ed
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4928,7 +4928,11 @@ carried() {
         if [ "$call" = rollback ]; then first_links | sed 's/^/first /'; fi
     } 2>/dev/null | awk -v ours=" $network_interfaces " "$awk_names"'
         { part = $1; sub(/^[a-z]+ /, "") }
-        part ~ /^(old|new|files)$/ { note_words(part); next }
+        part ~ /^(old|new|files)$/ {
+            note_words(part)
+            if (sub(/^[^#]* route (add|replace) /, "")) has_route[part, $1 $3 $5]
+            next
+        }
         part == "uppers" { for (i = 1; i <= NF; i++) if (!index(ours, " " $i " ")) is_stacked[$i]; next }
         {
             name = interface()
@@ -4954,7 +4958,7 @@ carried() {
         $1 == "sysctl" { if (is_setting_carried()) print; next }
         $2 == "link" { carry_link(); next }
         # A rollback takes our interfaces back to what they were at first.
-        is_ours && !is_described { next }
+        is_ours && !is_described && !is_commanded($5 $7 $9) { next }
         # The first way out gives way to the described one, and that of a lease goes with it. Others have a metric.
         is_ours && is_way_out {
             is_first = !ways_out[$2]++ && ($2 in has_gateway)
@@ -4975,6 +4979,11 @@ carried() {
         function is_gone(place) {
             sub(/^ /, "", place)
             return place != "" && (("old", place) in has_word) && !(("new", place) in has_word)
+        }
+        # is_commanded(ROUTE): a command that stays makes it. If that is of another interface, it does not run again.
+        function is_commanded(route) {
+            if ($6 != "via" || !(("new", name) in has_word)) return 0
+            return ("new", route) in has_route || ("files", route) in has_route && !(("old", route) in has_route)
         }
         function is_still_by_hand() {
             if (!(place in runs) || comes_by_itself) return 0

@@ -34,7 +34,11 @@ carried() {
         if [ "$call" = rollback ]; then first_links | sed 's/^/first /'; fi
     } 2>/dev/null | awk -v ours=" $network_interfaces " "$awk_names"'
         { part = $1; sub(/^[a-z]+ /, "") }
-        part ~ /^(old|new|files)$/ { note_words(part); next }
+        part ~ /^(old|new|files)$/ {
+            note_words(part)
+            if (sub(/^[^#]* route (add|replace) /, "")) has_route[part, $1 $3 $5]
+            next
+        }
         part == "uppers" { for (i = 1; i <= NF; i++) if (!index(ours, " " $i " ")) is_stacked[$i]; next }
         {
             name = interface()
@@ -60,7 +64,7 @@ carried() {
         $1 == "sysctl" { if (is_setting_carried()) print; next }
         $2 == "link" { carry_link(); next }
         # A rollback takes our interfaces back to what they were at first.
-        is_ours && !is_described { next }
+        is_ours && !is_described && !is_commanded($5 $7 $9) { next }
         # The first way out gives way to the described one, and that of a lease goes with it. Others have a metric.
         is_ours && is_way_out {
             is_first = !ways_out[$2]++ && ($2 in has_gateway)
@@ -81,6 +85,11 @@ carried() {
         function is_gone(place) {
             sub(/^ /, "", place)
             return place != "" && (("old", place) in has_word) && !(("new", place) in has_word)
+        }
+        # is_commanded(ROUTE): a command that stays makes it. If that is of another interface, it does not run again.
+        function is_commanded(route) {
+            if ($6 != "via" || !(("new", name) in has_word)) return 0
+            return ("new", route) in has_route || ("files", route) in has_route && !(("old", route) in has_route)
         }
         function is_still_by_hand() {
             if (!(place in runs) || comes_by_itself) return 0
