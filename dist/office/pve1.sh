@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5eacd2351e7f60f436d17dad2565a2c5f3db27594ca7068f1ba68bdc2512ccdf'
+digest='5c4be3bbb951d927bdc378763e233cd27898e0d28b2d84bc8b6deb5b19ecd1d1'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -666,7 +666,7 @@ what_keeps_root_out() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 866b5492071ed5d6f85333875774196016339d8879bf3a7b34c92dceee1ab1ed
+# RUNTIME 0.3.0 ifupdown2 ecb02212edadf780d30b5354ac4228242468c0f6a36eb492caebc857ea59a088
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3472,11 +3472,12 @@ need_unused_address() {
 need_own_purpose() {
     mixed=$({
         printf '%s\n' "$network_state" | sed 's/^/described /'
-        { what_runs; what_boots; } | sed 's/^/now /'
+        what_runs | sed 's/^/runs /'
+        what_boots | sed 's/^/boots /'
     } | awk "$awk_names"'
         { part = $1; sub(/^[a-z]+ /, ""); name = interface() }
         part == "described" { read_state(); next }
-        $2 == "address" && (bare($4) in holder) { is_own[name]; has_described[name, bare($4)] }
+        $2 == "address" && (bare($4) in holder) { is_own[name]; if (part == "runs") runs_with[name, bare($4)] }
         $2 == "address" && !(bare($4) in holder) && !seen[name, bare($4)]++ { has[name] = has[name] " " $4 }
         $5 == "master" { is_port[name, $6]; ports[$6] = ports[$6] " " name }
         # Where the node is to get another address, its present one is on the way out.
@@ -3489,7 +3490,7 @@ need_own_purpose() {
                 if (!(port in is_own) && has[port] != "") print port ":" has[port]
                 # With routed guests their bridge has the address of the uplink, too.
                 top = heir_of(port)
-                for (one in holder) if ((port, one) in has_described && (top, one) in has_described) print top ": " one
+                for (one in holder) if ((port, one) in runs_with && (top, one) in runs_with) print top ": " one
                 found = has[bridge] (bridge in gets_address ? ports[bridge] : "")
                 if (!(bridge in is_own) && found != "" && !seen[bridge]++) print bridge ":" found
             }
@@ -3577,7 +3578,8 @@ tell_unknown() {
             /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw
         # Only the names of the node itself go to its new address.
         awk -v old="$1" -v own="^$node([.]|\$)" '
-            $1 == old { for (i = 2; i <= NF && $i !~ /^#/; i++) if ($i !~ own) { print FILENAME; exit } }' /etc/hosts
+            $1 == old { for (i = 2; i <= NF && $i !~ /^#/; i++) if ($i !~ own) { print FILENAME; exit } }
+        ' "$(existing /etc/hosts)"
     } | while read -r named; do grep -L -w -F -e "$2" "$named"; done | paste -s -d ' ' -)
     if [ -n "$unknown" ]; then note "also: ""$2 takes the place of $1. See whether these files need that, too: $unknown"; fi
     unknown=$({ network_text | sed 's/^/files /' && what_runs; } | awk -v old="$1" "$awk_names"'

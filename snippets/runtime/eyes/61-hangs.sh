@@ -60,11 +60,12 @@ need_unused_address() {
 need_own_purpose() {
     mixed=$({
         printf '%s\n' "$network_state" | sed 's/^/described /'
-        { what_runs; what_boots; } | sed 's/^/now /'
+        what_runs | sed 's/^/runs /'
+        what_boots | sed 's/^/boots /'
     } | awk "$awk_names"'
         { part = $1; sub(/^[a-z]+ /, ""); name = interface() }
         part == "described" { read_state(); next }
-        $2 == "address" && (bare($4) in holder) { is_own[name]; has_described[name, bare($4)] }
+        $2 == "address" && (bare($4) in holder) { is_own[name]; if (part == "runs") runs_with[name, bare($4)] }
         $2 == "address" && !(bare($4) in holder) && !seen[name, bare($4)]++ { has[name] = has[name] " " $4 }
         $5 == "master" { is_port[name, $6]; ports[$6] = ports[$6] " " name }
         # Where the node is to get another address, its present one is on the way out.
@@ -77,7 +78,7 @@ need_own_purpose() {
                 if (!(port in is_own) && has[port] != "") print port ":" has[port]
                 # With routed guests their bridge has the address of the uplink, too.
                 top = heir_of(port)
-                for (one in holder) if ((port, one) in has_described && (top, one) in has_described) print top ": " one
+                for (one in holder) if ((port, one) in runs_with && (top, one) in runs_with) print top ": " one
                 found = has[bridge] (bridge in gets_address ? ports[bridge] : "")
                 if (!(bridge in is_own) && found != "" && !seen[bridge]++) print bridge ":" found
             }

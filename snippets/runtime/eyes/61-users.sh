@@ -49,7 +49,8 @@ tell_unknown() {
             /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw
         # Only the names of the node itself go to its new address.
         awk -v old="$1" -v own="^$node([.]|\$)" '
-            $1 == old { for (i = 2; i <= NF && $i !~ /^#/; i++) if ($i !~ own) { print FILENAME; exit } }' /etc/hosts
+            $1 == old { for (i = 2; i <= NF && $i !~ /^#/; i++) if ($i !~ own) { print FILENAME; exit } }
+        ' "$(existing /etc/hosts)"
     } | while read -r named; do grep -L -w -F -e "$2" "$named"; done | paste -s -d ' ' -)
     if [ -n "$unknown" ]; then note "also: "{{ m("net.unknown_files", old=v("$1"), new=v("$2"), files=v("$unknown")) }}; fi
     unknown=$({ network_text | sed 's/^/files /' && what_runs; } | awk -v old="$1" "$awk_names"'
