@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9bbac5b5d8e4c6c634eea9fc1f018ed2d312aafa71f9d36ea6c2e061d3b854b4'
+digest='5ca32a02a3094af0b4178c561248c194bf49ef5c2747c4d48641151542a7d5fe'
 # Sets up node pve1 of the Proxmox VE cluster company: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -1725,7 +1725,7 @@ cluster_values() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 ecb02212edadf780d30b5354ac4228242468c0f6a36eb492caebc857ea59a088
+# RUNTIME 0.3.0 ifupdown2 1aafbc7e63277d7d5610f965f92836f560c2d2716f803f514b280d3f9df4b180
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5430,12 +5430,12 @@ awk_stanzas='
     # another one would have the last word: they go, or are refused if they do more.
     function settle_commands(nic, size,    i, n, one, is_meant, is_set) {
         for (i = 1; i <= lines; i++) for (n = split(says[i], one, /&&|;/); n > 0; n--) {
-            if (one[n] ~ /^ mtu / || !sets_link(" " one[n]) || !sets_mtu(one[n])) continue
+            if (says[i] ~ /^ (mtu|[a-z-]*down) / || !sets_link(" " one[n]) || !sets_mtu(one[n])) continue
             # With classic ifupdown a bridge follows the MTU that its port gets afterwards.
             is_meant = name(of[i]) == nic && (one[n] ~ /[$][{]?iface/ || is_classic != "" && says[i] !~ /^ pre-up /)
             if (!is_meant && !index(one[n], meaning(nic))) continue
             if (mtu == size) is_set = 1
-            else if (says[i] ~ /&&|;/) refuse(says[i])
+            else if (says[i] ~ /&&|;/ || !is_of_link(says[i])) refuse(says[i])
             else delete line[i]
         }
         return is_set

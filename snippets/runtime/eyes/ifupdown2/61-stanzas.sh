@@ -178,12 +178,12 @@ awk_stanzas='
     # another one would have the last word: they go, or are refused if they do more.
     function settle_commands(nic, size,    i, n, one, is_meant, is_set) {
         for (i = 1; i <= lines; i++) for (n = split(says[i], one, /&&|;/); n > 0; n--) {
-            if (one[n] ~ /^ mtu / || !sets_link(" " one[n]) || !sets_mtu(one[n])) continue
+            if (says[i] ~ /^ (mtu|[a-z-]*down) / || !sets_link(" " one[n]) || !sets_mtu(one[n])) continue
             # With classic ifupdown a bridge follows the MTU that its port gets afterwards.
             is_meant = name(of[i]) == nic && (one[n] ~ /[$][{]?iface/ || is_classic != "" && says[i] !~ /^ pre-up /)
             if (!is_meant && !index(one[n], meaning(nic))) continue
             if (mtu == size) is_set = 1
-            else if (says[i] ~ /&&|;/) refuse(says[i])
+            else if (says[i] ~ /&&|;/ || !is_of_link(says[i])) refuse(says[i])
             else delete line[i]
         }
         return is_set
