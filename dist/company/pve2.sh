@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0e55c53b4d21c46e1d009bef6293cdfb28cd45ff27b68062bdff4ffc04168780'
+digest='2f823e75c8255e45208b0d587959c9dc5b0bc7a6ad889accb91ef85b93d40b44'
 # Sets up node pve2 of the Proxmox VE cluster company: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1911,7 +1911,7 @@ cluster_values() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 1aafbc7e63277d7d5610f965f92836f560c2d2716f803f514b280d3f9df4b180
+# RUNTIME 0.3.0 ifupdown2 5d52fa4d229a70fa5efa96e653448a2760a65848eedf251a065039d293eb8379
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4820,7 +4820,7 @@ tell_unknown() {
     unknown=$({
         grep -r -l -s -I -E -e "^[^#;]*\<$1\>" --exclude-dir=pve --exclude-dir=net --exclude-dir=network \
             --exclude-dir=udev --exclude-dir=.git --exclude=hosts --exclude=issue /etc \
-            /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw
+            /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw /etc/net/ifaces/*/*~
         # Only the names of the node itself go to its new address.
         awk -v old="$1" -v own="^$node([.]|\$)" '
             $1 == old { for (i = 2; i <= NF && $i !~ /^#/; i++) if ($i !~ own) { print FILENAME; exit } }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6ef52139eca7ba59409a5697030c8d77dfd736341196599c2f279396e78efea3'
+digest='4565528aadebc5261681388b2fc19d18a4dc50ef02d9cd013cae4dc0b7dd2f06'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -776,7 +776,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet 2c8ca151b636fd2167924b21d54d30bd3652dde7f6a83337fdf4cb976c1f9171
+# RUNTIME 0.3.0 etcnet 8c4b1b38cf44b403deddcdbed8902071f6db2b4d729200111551d1997ae96abf
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3684,7 +3684,7 @@ tell_unknown() {
     unknown=$({
         grep -r -l -s -I -E -e "^[^#;]*\<$1\>" --exclude-dir=pve --exclude-dir=net --exclude-dir=network \
             --exclude-dir=udev --exclude-dir=.git --exclude=hosts --exclude=issue /etc \
-            /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw
+            /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw /etc/net/ifaces/*/*~
         # Only the names of the node itself go to its new address.
         awk -v old="$1" -v own="^$node([.]|\$)" '
             $1 == old { for (i = 2; i <= NF && $i !~ /^#/; i++) if ($i !~ own) { print FILENAME; exit } }

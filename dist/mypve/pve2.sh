@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='595a92bb44fd813c2cba3cf1d0204451116aaa8264ba6bfacbd319b4326ecb36'
+digest='8bf450bd481df80b3276c054b8b81b1491c295cb51d1c89400f660a110fce4a0'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -962,7 +962,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet 2c8ca151b636fd2167924b21d54d30bd3652dde7f6a83337fdf4cb976c1f9171
+# RUNTIME 0.3.0 etcnet 8c4b1b38cf44b403deddcdbed8902071f6db2b4d729200111551d1997ae96abf
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3870,7 +3870,7 @@ tell_unknown() {
     unknown=$({
         grep -r -l -s -I -E -e "^[^#;]*\<$1\>" --exclude-dir=pve --exclude-dir=net --exclude-dir=network \
             --exclude-dir=udev --exclude-dir=.git --exclude=hosts --exclude=issue /etc \
-            /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw
+            /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw /etc/net/ifaces/*/*~
         # Only the names of the node itself go to its new address.
         awk -v old="$1" -v own="^$node([.]|\$)" '
             $1 == old { for (i = 2; i <= NF && $i !~ /^#/; i++) if ($i !~ own) { print FILENAME; exit } }

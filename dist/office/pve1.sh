@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4b4a309fc3eeea01afb10930e1aa4c21bc5b9f9f80ef6e1d670f9cdc81235e28'
+digest='39a220408790e64c198f3e4743250049492bfeddcdb9c9ad3c219baa2f87be54'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -666,7 +666,7 @@ what_keeps_root_out() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 1aafbc7e63277d7d5610f965f92836f560c2d2716f803f514b280d3f9df4b180
+# RUNTIME 0.3.0 ifupdown2 5d52fa4d229a70fa5efa96e653448a2760a65848eedf251a065039d293eb8379
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3575,7 +3575,7 @@ tell_unknown() {
     unknown=$({
         grep -r -l -s -I -E -e "^[^#;]*\<$1\>" --exclude-dir=pve --exclude-dir=net --exclude-dir=network \
             --exclude-dir=udev --exclude-dir=.git --exclude=hosts --exclude=issue /etc \
-            /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw
+            /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw /etc/net/ifaces/*/*~
         # Only the names of the node itself go to its new address.
         awk -v old="$1" -v own="^$node([.]|\$)" '
             $1 == old { for (i = 2; i <= NF && $i !~ /^#/; i++) if ($i !~ own) { print FILENAME; exit } }

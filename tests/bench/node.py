@@ -141,15 +141,7 @@ def parse(text: str) -> Trace:
     """The commands and forks of the first process in strace's output, and of its forks that ran nothing else."""
     shells: set[int] = set()
     commands: list[list[str]] = []
-    waiting: dict[int, str] = {}
-    for line in text.splitlines():
-        pid, _, rest = line.partition(" ")
-        process, rest = int(pid), rest.strip()
-        if rest.endswith("<unfinished ...>"):
-            waiting[process] = rest.removesuffix("<unfinished ...>")
-            continue
-        if rest.startswith("<... "):
-            rest = waiting.pop(process, "") + rest.partition("resumed>")[2]
+    for process, rest in _calls(text):
         if not shells:
             shells.add(process)
             first = process
@@ -159,6 +151,21 @@ def parse(text: str) -> Trace:
         elif process in shells and (born := _BORN.search(rest)) and not rest.startswith("execve("):
             shells.add(int(born[1]))
     return Trace(commands, len(shells - {first}))
+
+
+def _calls(text: str) -> list[tuple[int, str]]:
+    """Each call, whole, in the order of their beginnings: a child may run before its parent's fork has returned."""
+    calls: list[tuple[int, str]] = []
+    last: dict[int, int] = {}
+    for line in text.splitlines():
+        pid, _, rest = line.partition(" ")
+        process, rest = int(pid), rest.strip()
+        if rest.startswith("<... "):
+            calls[last[process]] = process, calls[last[process]][1] + rest.partition("resumed>")[2]
+        else:
+            last[process] = len(calls)
+            calls.append((process, rest.removesuffix("<unfinished ...>")))
+    return calls
 
 
 def _words(line: str) -> list[str]:
