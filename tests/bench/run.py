@@ -21,7 +21,6 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT), str(ROOT / "tests")]
 
-LAST_RELEASE = "6464c695"
 IMPORTS = "import click, jinja2, tomllib, tomli_w"
 HEAD = """\
 format = 1
@@ -85,10 +84,9 @@ class Desk:
 
     def released(self) -> Desk:
         """The same with the last release, from the history of this clone."""
-        source = self.folder / "released"
-        self.run(["git", "clone", "--quiet", "--no-checkout", ROOT, source])
-        self.run(["git", "-C", source, "checkout", "--quiet", LAST_RELEASE])
-        return Desk(self.folder / "before", source)
+        from history import check_out_release
+
+        return Desk(self.folder / "before", check_out_release(self.folder / "released"))
 
     def shellcheck(self) -> list[object]:
         """One run of ShellCheck on one script."""

@@ -3,27 +3,32 @@
 from __future__ import annotations
 
 import argparse
+import functools
 import os
 import re
 import sys
+import tempfile
 import traceback
 from collections import Counter
 from concurrent.futures import ProcessPoolExecutor, as_completed
+from pathlib import Path
+
+from history import check_out_release
 
 from . import kernel
 from .compare import Violation
+from .needless import trial_beside
 from .smaller import smallest
 from .told import Told
-from .trial import trial
 from .words import Words, words_of, words_of_seed
 
 
-def attempt(words: Words) -> Told:
+def attempt(release: Path, words: Words) -> Told:
     """What came of a node; that its trial did not come to its end is a violation, too: a script may hang."""
     if lacking := kernel.lacking(words):
         return Told(words, f"left out: {lacking}")
     try:
-        return trial(words)
+        return trial_beside(release, words)
     except Exception:
         fault = traceback.format_exc()
         told = Told(words, "broken off", log=[fault])
@@ -58,8 +63,9 @@ def main() -> int:
         parser.error(str(wrong))
     violations: dict[tuple[str, str], list[tuple[Words, Violation]]] = {}
     ends: Counter[str] = Counter()
-    with ProcessPoolExecutor(asked.jobs) as pool:
-        for done in as_completed([pool.submit(attempt, words) for words in nodes]):
+    with tempfile.TemporaryDirectory() as folder, ProcessPoolExecutor(asked.jobs) as pool:
+        tried = functools.partial(attempt, check_out_release(Path(folder, "release")))
+        for done in as_completed([pool.submit(tried, words) for words in nodes]):
             told = done.result()
             ends[kind_of_end(told.end)] += 1
             if asked.node:
@@ -70,7 +76,7 @@ def main() -> int:
         print("\nHow nodes ended:", *(f"{count:5} {end}" for end, count in ends.most_common()), sep="\n")
         if violations and not asked.node:
             print(f"\n{len(violations)} kinds of violation, each on its smallest node:", flush=True)
-            tries = {pool.submit(smallest, found, kind): len(found) for kind, found in violations.items()}
+            tries = {pool.submit(smallest, found, kind, tried): len(found) for kind, found in violations.items()}
             for done in as_completed(tries):
                 words, one = done.result()
                 print(f"{tries[done]:5} nodes, {one}\n      {command(words)}", flush=True)

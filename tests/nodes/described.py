@@ -12,6 +12,8 @@ from typing import Any
 
 from sandbox import Sandbox
 
+PROJECT = Path(__file__).parents[2]
+
 
 class Refused(Exception):
     """pvegen has refused to describe the node, or to build what describes it; the text is what it said."""
@@ -26,18 +28,18 @@ def imported(box: Sandbox) -> str:
         return Path(folder, "cluster.toml").read_text()
 
 
-def script(description: str) -> str:
-    """The script of the node pve1."""
+def script(description: str, source: Path = PROJECT) -> str:
+    """The script of the node pve1, by the pvegen in the folder SOURCE."""
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "cluster.toml").write_text(description)
-        _pvegen(folder, "build", "--no-lint", "cluster.toml", "-o", "dist")
+        _pvegen(folder, "build", "--no-lint", "cluster.toml", "-o", "dist", source=source)
         return next(Path(folder, "dist").rglob("pve1.sh")).read_text()
 
 
-def _pvegen(folder: str, *words: str) -> None:
-    """Runs this project's pvegen in a folder."""
+def _pvegen(folder: str, *words: str, source: Path = PROJECT) -> None:
+    """Runs pvegen in a folder."""
     call = [sys.executable, "-m", "pvegen", *words]
-    path = {**os.environ, "PYTHONPATH": str(Path(__file__).parents[2])}
+    path = {**os.environ, "PYTHONPATH": str(source)}
     done = subprocess.run(call, cwd=folder, env=path, capture_output=True, text=True, check=False)
     if done.returncode:
         raise Refused((done.stderr + done.stdout).strip())

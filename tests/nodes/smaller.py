@@ -6,14 +6,13 @@ from collections.abc import Callable, Sequence
 
 from .compare import Violation
 from .told import Told
-from .trial import trial
 from .words import Words
 
 Kind = tuple[str, str]
 
 
 def smallest(
-    found: Sequence[tuple[Words, Violation]], kind: Kind, attempt: Callable[[Words], Told] = trial
+    found: Sequence[tuple[Words, Violation]], kind: Kind, attempt: Callable[[Words], Told]
 ) -> tuple[Words, Violation]:
     """Of nodes that show a kind of violation the one with the fewest parts, less each part that it shows it without."""
     words, violation = min(found, key=lambda one: len(one[0].forms))

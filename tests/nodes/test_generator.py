@@ -10,6 +10,7 @@ import pytest
 
 from . import interfaces
 from .compare import Violation, rules
+from .needless import RULE, judged
 from .node import Node
 from .parts import Interfaces, parts
 from .smaller import smallest
@@ -96,3 +97,20 @@ def test_node_is_made_smaller() -> None:
 
     found, _ = smallest([(words, violation)], violation.kind, attempt)
     assert str(found) == "pve-9 short bridge.vmbr0 mtu.small"
+
+
+@pytest.mark.parametrize(
+    ("now", "then", "broken", "is_needless"),
+    [
+        ("refused: eth0", "went through", [], True),
+        ("refused: eth0", "went through", ["rollback restores: MTU"], True),
+        ("refused: eth0", "went through", ["after a reboot: route"], False),
+        ("refused: eth0", "refused: eth0", [], False),
+        ("went through", "went through", [], False),
+    ],
+)
+def test_refusal_is_needless_where_the_release_loses_nothing(
+    now: str, then: str, broken: list[str], *, is_needless: bool
+) -> None:
+    told = judged(Told(words_of(""), now), lambda words: Told(words, then, [Violation(rule, "") for rule in broken]))
+    assert [one.rule for one in told.violations] == [RULE] * is_needless

@@ -21,7 +21,7 @@ from .words import Words, additions
 PLACE = "/root/pve1.sh"
 NOTHING_TO_DO = "Nothing to do|There is nothing for apply to change"
 """The latter where a password is left to people."""
-IN_TIME = ("--confirm-within", str(50 * LONGEST))
+TO_SWITCH = 50 * LONGEST
 """An emulated machine on a busy host takes minutes to switch."""
 GATEWAYS = ("10.0.0.1/24", "10.1.0.1/24", "fd00:5::1/64")
 KEPT = "Kept for the cluster"
@@ -32,8 +32,8 @@ OF_THE_CLUSTER = "/etc/pve"
 """What no way back touches."""
 
 
-def trial(words: Words, build: Callable[[str], str] = described.script) -> Told:
-    """Boots the node WORDS and tries it; build: gives the script of a description."""
+def trial(words: Words, build: Callable[[str], str] = described.script, seconds: int = TO_SWITCH) -> Told:
+    """Boots the node WORDS and tries it; build: gives the script of a description; seconds: what a switch has."""
     node, told = Node(words), Told(words)
     held = [] if node.whole else ["pve-cluster", "pveproxy"]
     with (
@@ -41,7 +41,7 @@ def trial(words: Words, build: Callable[[str], str] = described.script) -> Told:
         Sandbox(node.system, "pve1", node.nics, switch=switch, files=node.files, held=held, real_network=True) as box,
     ):
         try:
-            _Trial(node, box, build, told).run()
+            _Trial(node, box, build, told, ("--confirm-within", str(seconds))).run()
         except described.Refused as refused:
             told.end = f"refused on the desk: {refused}"
     return told
@@ -53,6 +53,7 @@ class _Trial:
     box: Sandbox
     build: Callable[[str], str]
     told: Told
+    in_time: tuple[str, str]
 
     def run(self) -> None:
         for path, text in self.node.pve.items():
@@ -71,7 +72,7 @@ class _Trial:
         self.told.log.append(description)
         self.box.put(PLACE, self.build(description), 0o755)
         disk = support.picture(self.box, skip=[support.LOG])
-        status, text = self.call("apply", *IN_TIME)
+        status, text = self.call("apply", *self.in_time)
         if status == 78:
             self.refused(before, text)
             for change in support.untouched(disk, support.picture(self.box, skip=[support.LOG])):
@@ -152,7 +153,7 @@ class _Trial:
             self.nothing_to_do("after a reboot there is nothing to do")
 
     def taken_back(self, was: State, changes: str) -> None:
-        status, text = self.call("rollback", *IN_TIME)
+        status, text = self.call("rollback", *self.in_time)
         if status:
             self.told.add("rollback succeeds", f"{status}: {said(text)}")
         if KEPT in text:
