@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7ff42af12ff98fc3a4fd4a9698fa4fb06c7a4d165e0c3ad5983f43345a0aa15d'
+digest='ddfe24e7c1ce502a179130ae75c4a53223c11e34c89192dacaa198269be969d6'
 # Sets up node pve3 of the Proxmox VE cluster company: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1911,7 +1911,7 @@ cluster_values() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 5d52fa4d229a70fa5efa96e653448a2760a65848eedf251a065039d293eb8379
+# RUNTIME 0.3.0 ifupdown2 4a537a2d0c228747228611c246e68403bfea724b3acbabee50d4d9ce28ad554f
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1919,7 +1919,7 @@ cluster_values() {
 # ---------------------------------------------------------------------------
 # The hands: code that can change a node. To compare it with the text that was read:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 7d8ffb727b6c8f6683c8180c644ba80143c9827b18f7f94d088aaa9658e8602e
+# HANDS 859bdda651a96ada1c331c5850753e59e6c7674980526ccac742dd2b0351214d
 
 # A hand gets what it works on as arguments. Beside them it may read what is the same for a whole run:
 #   of the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -2346,6 +2346,7 @@ make_certificate() {
 #   before       what ran before, as commands that would make it so
 #   state        what is described, in the same form; empty in a rollback
 #   carried      what ran before and has to run afterwards, too, though it is not described
+#   filters      the firewall before
 #   behind       routes of other interfaces into a network that one of ours is in, too
 #   must-answer  whom the new network must reach
 #   manual       is there if a person has to confirm the new network; "confirmed" once that is done
@@ -2513,6 +2514,7 @@ keep_old_network() {
     cp "$state_dir/paths" "$state_dir/copy.new" || cannot_write
     mv "$state_dir/copy.new" "$state_dir/paths-before.new" || cannot_write
     all_that_runs >"$switch/before" || cannot_write "$switch"
+    filters_now >"$switch/filters" || cannot_write "$switch"
     routes_behind "$network_interfaces" >"$switch/behind" || cannot_write "$switch"
     # A rollback is to bring back the state before our first switch.
     if is_first_switch; then
@@ -2594,7 +2596,6 @@ network_try() {
         bring_up new
         run_missing "$switch/carried"
     fi
-    # If a file is not in its place, the switch has failed.
     misplaced=$(not_in_place new)
     if [ -n "$misplaced" ]; then
         printf '%s' "$misplaced" >"$switch/missing"
@@ -2667,6 +2668,7 @@ network_boot() {
 bring_up() {
     sed 's/^/route del /' "$switch/behind" | ip -force -batch -
     change_network "$1"
+    lost_filters | sh -x
     sed 's/^/route append /' "$switch/behind" | ip -force -batch -
 }
 
@@ -2752,6 +2754,7 @@ change_by_reload() {
         if [ "$1" = new ] && can_stay "$interface"; then continue; fi
         if grep -q -s -e " $interface up" "$switch/before"; then link_is=up; else link_is=down; fi
         clear_interface "$interface" "$link_is"
+        resolvconf -d "$interface.inet" 2>/dev/null # ifreload would leave its name servers
     done
     put_network "$1"
     # Interfaces of others are left out by -X: ifreload would remove their ports and addresses that no file has
@@ -4150,6 +4153,13 @@ awk_names='
         return text
     }
 
+    # bits(NETMASK): 24 for 255.255.255.0.
+    function bits(mask,    part, i, sum) {
+        for (i = split(mask, part, "."); i > 0; i--)
+            sum += int((index(" 128 192 224 240 248 252 254 255", " " part[i]) + 3) / 4)
+        return mask ~ /[.]/ ? sum + 0 : mask
+    }
+
     # is_within(ADDRESS, NETWORK): both are of IPv4, and the network with its length has the address.
     function is_within(address, network,    one, other, i, size) {
         if (split(address, one, ".") != 4 || split(network, other, /[.\/]/) != 5) return 0
@@ -4261,9 +4271,16 @@ awk_names='
     function is_of_link(commands,    one, i, count) {
         for (i = split(commands, one, /&&|[|][|]|;/); i > 0; i--) {
             if (sets_link(one[i])) count++
-            else if (one[i] !~ /^[ \t]*([a-z-]+up[ \t]+)?(true|:|logger|sleep)([ \t\r]|$)/) return 0
+            else if (first_word(one[i]) !~ /^(true|:|logger|sleep|\[+|test|case|esac|fi|set|exit|.*=.*|)$/) return 0
         }
         return count > 0
+    }
+    # first_word(COMMAND): the program that it calls, without its folder.
+    function first_word(command) {
+        while (sub(/^([ \t]+|[{(!]|[^ \t]*[)]|((pre-|post-)?up|if|then|elif|else|while|until|do)([ \t]|$))/, "", command)) {}
+        sub(/[ \t\r].*/, "", command)
+        sub(/^\/.*\//, "", command)
+        return command
     }
     function sets_link(command) {
         return command ~ /[ \t\/=](ethtool|mii-tool|tc|brctl|bridge|ip([ \t]+-[^ \t]+)*[ \t]+l[a-z]*)[ \t]/ ||
@@ -4310,7 +4327,7 @@ what_runs() {
 
         # is_made: somebody has made this rule or route. As of the kernel ifupdown2 adds a gateway, too.
         function is_made() {
-            if (/^(0|3276[67]): / || /\[/ || / proto (ra|redirect)( |$)/) return 0
+            if (/^(0|3276[67]): / || /\[l3mdev/ || / proto (ra|redirect)( |$)/) return 0
             # Of their own routes of IPv6 old kernels do not say so.
             if (family == "-6" && /^(local|multicast|anycast) | table local( |$)/) return 0
             return /^default / || !/ proto kernel( |$)/
@@ -4320,7 +4337,7 @@ what_runs() {
             for (i = 1; i <= NF; i++) {
                 if ($i ~ /^[0-9]+(sec|:)$/) sub(/[sec:]+$/, "", $i)
                 if ($i ~ /^(nhid|error|users|age)$/) i++
-                else if ($i !~ /^(linkdown|dead|(rt_)?offload|offload_failed|(rt_)?trap)$/) line = line " " $i
+                else if ($i !~ /^(linkdown|dead|(rt_)?offload|offload_failed|(rt_)?trap|.detached.)$/) line = line " " $i
             }
             print line
         }
@@ -4374,7 +4391,7 @@ what_is_set() {
 }
 
 # missing [settings] <COMMANDS: prints those of the commands that have something to do; and one for each address that
-# a port has, or a link that is to be down and to have none.
+# a port has, or a link that is to be down and to have none; and for each rule that has another number as well.
 missing() {
     {
         what_runs
@@ -4394,12 +4411,15 @@ missing() {
         !is_wanted {
             runs[$0 until]
             exists[name]
+            if ($3 == "rule") rule[line] = $0
             if ($2 == "address") has[name] = has[name, bare($4)] = $4
             if (/ peer /) has_peer[name, bare($4)]
             next
         }
         # With a peer an address has no network of its own; with another length it is of another one.
         { is_there = ($0 in runs) || ($0 until) in runs || !/ peer / && (name, bare($4)) in has_peer }
+        # A command that adds a rule without a number gets the next free one each time (fib_default_rule_pref).
+        $3 == "rule" { is_there = line in rule; is_asked[line]; is_asked[$0] }
         !is_there && $2 == "address" && (name, bare($4)) in has {
             print "ip address del", has[name, bare($4)], "dev", name
         }
@@ -4407,7 +4427,10 @@ missing() {
         $5 == "master" && ($4 in has) { print "ip address del", has[$4], "dev", $4 }
         $5 == "down" && ($4 in has) { stale[$4] }
         $2 == "address" { delete stale[name] }
-        END { for (name in stale) print "ip address del", has[name], "dev", name }'
+        END {
+            for (name in stale) print "ip address del", has[name], "dev", name
+            for (line in rule) if ((rule[line] in is_asked) && !(line in is_asked)) print renamed(line, "add", "del")
+        }'
 }
 
 # not_running FILE: prints those of its commands that have something to do, settings of the kernel among them.
@@ -4467,8 +4490,8 @@ switch_network() {
     expect 'the network runs as described' "$limit_network" 'The commands above would make it so. See: ip addr; ip route; bridge link. The original files are under /var/lib/pvegen.' network_runs
 }
 
-# need_switchable: no interface of others has a described address or VLAN, or a gateway beside ours, no lease ends, and
-# no guests lose their network.
+# need_switchable: no interface of others has a described address or VLAN, or a gateway beside ours, and no guests lose
+# their network.
 need_switchable() {
     rivals=$({
         # A rollback brings back another one.
@@ -4491,8 +4514,6 @@ need_switchable() {
         # Two interfaces that have it today may both keep it, as in a mesh of storages.
         END { for (line in rival) if (!(rival[line] in is_home)) print line }')
     [ -z "$rivals" ] || need_failed 'interfaces that are not in the description have an address, a default route or a VLAN of the description' "$rivals -- The node would have both. Is the description right? If so, remove them there, in the configuration too (on the console, if you are logged in over them), or give the other route a higher metric (ifupdown2: metric 100 beside gateway; etcnet: metric 100 in ipv4route); then run the script again."
-    leased=$(beside_leases)
-    [ -z "$leased" ] || need_failed "$leased has its address by DHCP, and is to have further ones: it gets no others beside a lease" 'State the node'\''s own address in place of "keep", or take the further addresses out of the description.'
     if [ "$call" = apply ] || [ "$call" = rollback ]; then
         need 'this script is read from a file' 'Save the script as a file and run that: sh FILE apply. A copy of it switches the network, and continues if your login ends.' test -f "$script_file"
     fi
@@ -4710,6 +4731,8 @@ need_unused_address() {
     [ -z "$strays" ] || need_failed "the address $1 gives way to $2, but other parts of the system need it" \
         "$strays -- These would stop working. Change or remove each (a server can listen on all addresses), or keep the old address beside the new one (addresses), then run the script again. To ignore them: sh $again apply --overwrite"
     if [ -z "$strays" ]; then tell_unknown "$1" "$2"; fi
+    keeper=$(ip -o address show to "$1" | awk '{ print $2 }' | grep -v -x -E -e "$our_names")
+    if [ -n "$keeper" ]; then note "also: ""$1 stays on $keeper, where guests may have it as their router: no other machine can take it yet"; fi
 }
 
 # need_own_purpose: no network of another purpose is connected with the node's: not that of guests, on a bridge that
@@ -4777,18 +4800,30 @@ has_cable() {
 # left_behind OLD NEW: prints the lines that are about the old one, unless the same is there for the new one.
 left_behind() {
     lines_naming "$1" "$2" | awk -v old="$1" -v new="$2" "$awk_names"'
+        sub(/^to come:/, "") { coming[$0 " "]; next }
         {
             line[NR] = $0
+            # Remarks, and who only watches the link.
+            gsub(/[ \t]#.*|[ \t\/=](logger|vnstat|tcpdump|iftop)[ \t][^;&|]*/, "")
             means[NR] = /^in force: / ? spelled_out(spelled_out($0, old, new), new, old) : $0
             is_there[means[NR]]
         }
         END { for (i = 1; i <= NR; i++) if (is_lost(means[i])) print line[i] }
 
-        function is_lost(text,    at, then) {
+        function is_lost(text,    at, then, rule) {
             at = index(text, ": ")
-            if (is_of_link(substr(text, at + 1))) return 0
+            if (is_of_link(substr(text, at + 1)) || is_of_link(commands_in(substr(text, 1, at - 1)))) return 0
             then = renamed(substr(text, 1, at), old, new) moved(substr(text, at + 1), old, new)
+            # People write the words of a rule in another order than the kernel.
+            for (rule in coming) if (has_all(rule, substr(then, at + 1)) && has_all(then " ", rule)) return 0
             return then != text && !(then in is_there)
+        }
+        # commands_in(FILE): all of a script, which may name the NIC in a test, and then only call ethtool.
+        function commands_in(file,    text, all) {
+            if (file ~ /^\// && (getline text <file) > 0 && text ~ /^#!/)
+                while ((getline text <file) > 0) all = all "; " substr(text, 1, index(text "#", "#") - 1)
+            close(file)
+            return all
         }
         # spelled_out(RULE, NAME, OTHER): with the name for each pattern that means it and not the other, as "eth+".
         function spelled_out(rule, name, other,    start) {
@@ -4798,19 +4833,20 @@ left_behind() {
         }'
 }
 
-# routes_cut_off OLD: prints the routes whose router only this address reaches, unless they are described anew; and a
-# second interface that has it: there it is the router of guests.
+# routes_cut_off OLD: prints the routes whose router only this address reaches, unless they are described anew.
 routes_cut_off() {
     { printf '%s\n' "$network_state" | sed 's/^/described /' && what_runs; } | awk -v old="$1" "$awk_names"'
         { is_described = sub(/^described /, "") }
         $2 == "address" { is_coming[$4] = is_described }
-        $2 == "address" && !is_described && bare($4) == old && going != "" { print "in use: also on " interface() }
-        $2 == "address" { if (!is_described && bare($4) == old) going = $4; else stays[$4] = interface() }
+        $2 == "address" && !is_described && bare($4) == old { if (!/\/32 /) going = $4; next }
+        $2 == "address" { stays[$4] = interface() }
         is_described { if ($3 == "route") is_anew[$5]; next }
-        $6 == "via" && is_within($7, going) {
-            if (!/ table / && ($5 in is_anew) && !seen[$5]++) next
-            for (network in stays) if (is_within($7, network) && (is_coming[network] || stays[network] == $9)) next
-            print "its router is out of reach: " $0
+        !/ table / && is_within($7, going) && ($5 in is_anew) && !seen[$5]++ { next }
+        { for (i = NF; i; i--) if ($i == "via" && is_cut($(i + 1), $(i + 3))) break }
+        i { print "its router is out of reach: " $0 }
+        function is_cut(router, nic,    net) {
+            for (net in stays) if (is_within(router, net) && (is_coming[net] || stays[net] == nic)) return 0
+            return is_within(router, going)
         }'
 }
 
@@ -4841,11 +4877,14 @@ lines_naming() {
     commands=$(new_network whole everywhere | sed -n 's|^[[:blank:]]*\([a-z-]*up[[:blank:]]\)|/etc/network/interfaces: \1|p')
     {
         stands_on "$1" "$2"
-        # The rules that the file makes for the heir are as good as in force.
-        printf '%s\n' "$commands" | sed -e p -e "/ $2 /!d" -e 's/.*tables.* -[AI] /in force: -A /' \
-            -e 's/.* rule add /in force: /; s/ table / lookup /; s/ pr[a-z]* [0-9]*//'
-        { iptables-save; ip6tables-save; ip rule show; ip -6 rule show; nft list ruleset; } 2>/dev/null |
-            sed 's/^[0-9]*:*[[:blank:]]*/in force: /; s/ -m [tu][cd]p / /; s|/32 | |; s/ from all / /'
+        printf '%s\n' "$commands"
+        # The rules that the file is to make for the heir, and those of now, in one spelling. Of two for NAT the older
+        # one counts.
+        {
+            printf '%s\n' "$commands" | grep -w -F -e "$2" | grep -v -e "--to[a-z-]* $2" |
+                sed -n 's/.*tables.* -[AI] /to come: -A /p; s/.* rule add /to come: /p'
+            rules_in_force | sed 's/^[0-9]*:*[[:blank:]]*/in force: /'
+        } | sed -E 's/ (-m [a-z]+|from all|pr[ie][a-z]* [0-9]+)//g; s|/32 | |g; s/ table / lookup /; s/ --to-[a-z]+/ --to/'
         files_of "$1" "$2"
         # The scripts that these and the file's lines call are read, too.
         # shellcheck disable=SC2046 # names without blanks
@@ -4853,9 +4892,9 @@ lines_naming() {
             --exclude='*.sample' --exclude='*.bak' --exclude='*.orig' --exclude='*~' --exclude='*.*-old' \
             $({
                 printf '%s\n' "$commands"
-                grep -r -s -h -v -e '^[[:blank:]]*#' /etc/rc.local /etc/cron* /var/spool/cron /etc/systemd/system \
+                grep -r -s -h -e '' /etc/rc.local /etc/cron* /var/spool/cron /etc/systemd/system \
                     /etc/net/*-p* /etc/net/ifaces/*/if*-p*
-            } | grep -o -E -e '/(root|opt|usr/local|etc/network)/[^] ;|&<>()"]+' | sort -u) \
+            } | called_scripts) \
             /etc/rc.local /etc/rc.d/rc.local /etc/cron* /var/spool/cron /etc/systemd/system /etc/sysctl.* \
             /etc/network/if-*.d /etc/network/routes /etc/net/*-p* /etc/net/sysctl.conf "$sshd_config" "$sshd_config.d" \
             /etc/iptables* /etc/nftables* /etc/ufw /etc/ferm /etc/shorewall /etc/firewalld/zones \
@@ -4864,6 +4903,22 @@ lines_naming() {
             /etc/bird* /etc/wireguard /etc/openvpn /etc/ipsec.* /etc/swanctl /etc/ppp/peers /etc/samba /etc/iscsi
     } | tr -d "\"'\r" | sed 's/:[[:blank:]]*/: /; s/ *$//' | grep -v -E -e '^[^:]*: ([#;]|//|Description=|GRUB_)' |
         awk -v old="$1" -v new="$2" 'index($0, old) || index($0, new) || /^in force: .*[+*]/'
+}
+
+# called_scripts <TEXT: prints the paths of people's own scripts that stand in it, but not in its remarks.
+called_scripts() {
+    grep -v -e '^[[:blank:]]*#' | grep -o -E -e '/(root|opt|usr/local|etc/network)/[^] ;|&<>()"]+' | sort -u
+}
+
+# rules_in_force: prints those of routing and of the firewall; what nft shows of the chains of iptables only once.
+rules_in_force() {
+    { ip rule show; ip -6 rule show; iptables-save; ip6tables-save; nft list ruleset; } 2>/dev/null | awk '
+        /^# Generated by/ { family = !/nf_tables/ ? "" : /ip6/ ? "ip6" : "ip" }
+        sub(/^[*]/, "") { table = $1 }
+        sub(/^:/, "") { is_shown[family, table, $1] }
+        $1 == "table" { family = $2; table = $3 }
+        /[{]$/ { is_twice = (family, table, $2) in is_shown }
+        !is_twice'
 }
 
 # stands_on NIC [HEIR]: prints what no longer works on a port of a bridge: interfaces of certain kinds, and programs
@@ -4926,6 +4981,7 @@ carried() {
         sed -n -e 's/^ip address/holders &/p' -e 's/^ip link add/holders &/p' -e 's/^ip link .* master/holders &/p' "$switch/before"
         for made in $network_interfaces; do echo "/sys/class/net/$made"/upper_*; done |
             sed 's/[^ ]*upper_//g; s/^/uppers /'
+        if [ "$call" = apply ]; then new_network addresses | sed 's/^/leaving /; s/=.*//'; fi
         sed 's/^/running /' "$switch/before"
         if [ "$call" = rollback ]; then first_links | sed 's/^/first /'; fi
     } 2>/dev/null | awk -v ours=" $network_interfaces " "$awk_names"'
@@ -4935,6 +4991,7 @@ carried() {
             if (sub(/^[^#]* route (add|replace) /, "")) has_route[part, $1 $3 $5]
             next
         }
+        part == "leaving" { is_leaving[$1]; next }
         part == "uppers" { for (i = 1; i <= NF; i++) if (!index(ours, " " $i " ")) is_stacked[$i]; next }
         {
             name = interface()
@@ -4964,9 +5021,10 @@ carried() {
         # The first way out gives way to the described one, and that of a lease goes with it. Others have a metric.
         is_ours && is_way_out {
             is_first = !ways_out[$2]++ && ($2 in has_gateway)
+            if ($2 == "-6" && !/ metric 1024 / && !(("files", place) in has_word)) is_first = 0
             if (!ways_out[$2, name]++ && $2 == "-4" && (name in is_leased) || is_first || !/ metric /) next
         }
-        $2 == "address" && (place in holder) { next }
+        $2 == "address" && (place in holder || is_ours && place in is_leaving) { next }
         # Another router is described.
         $3 == "route" && place != "" && (place in is_way) && !/ table / { next }
         is_gone(place) || comes_by_itself { next }
@@ -5046,6 +5104,40 @@ first_links() {
             END { exit !has_mtu }' || printf 'ip link set %s %s\n' "$named" "$size"
     done
     grep -s ' down$' "$state_dir/links" | sed 's/^/ip link set /'
+}
+
+# --- Rules of the firewall that a start of the network takes away: its commands and hooks may load a file of them anew
+
+# filters_now: prints those of iptables, ip6tables and nft, each line behind the name of its program.
+filters_now() {
+    for filter in iptables ip6tables; do "$filter-save" | sed "s/^/$filter /"; done
+    nft list ruleset | sed 's/^/nft /'
+} 2>/dev/null
+
+# lost_filters: prints commands that bring back what is gone since the switch began: whole tables of nft, and each rule
+# of iptables in its old place, unless the old files delete it or pve-firewall makes it.
+lost_filters() {
+    {
+        grep -r -h -e 'tables.* -D ' "$switch/old" | sed -E "s/.* -D|[\"']|\/32| --?[a-z-]+| [0-9]?[|&;>].*//g; s/^/deleted - /"
+        filters_now | sed 's/^/now /'
+        sed 's/^/before /' "$switch/filters"
+    } 2>/dev/null | awk "$awk_names"'
+        { part = $1; filter = $2; sub(/^[^ ]+ [^ ]+ /, "") }
+        part == "deleted" { deleted[$0]; next }
+        /^([*]|table )/ { table = filter SUBSEP $0; lost = $0 "\n"; is_lost = 0 }
+        part == "now" { runs[table, /^:/ ? $1 : $0]++; runs[table]; next }
+        /^:/ && !runs[table, $1] && $2 != "ACCEPT" || /^[\t}]/ && !(table in runs) { lost = lost $0 "\n" }
+        /^-A / && runs[table, $0]-- > 0 { place[table, $2]++; next }
+        /^-A / && !/PVEFW|PVESIG/ {
+            for (words in deleted) if (has_all($0 " ", words)) next
+            lost = lost "-I " $2 " " (++place[table, $2]) substr($0, length($2) + 4) "\n"
+            is_lost = 1
+        }
+        /^COMMIT/ && is_lost { print filter "-restore --noflush <<\"END\"\n" lost "COMMIT\nEND" }
+        # The tables of iptables may be among those of nft.
+        /^}/ && !(table in runs) && lost !~ /^table ip6? [a-z]+ .*\tchain (INPUT|FORWARD|OUTPUT|P[A-Z]+ROUTING) / {
+            print "nft -f - <<\"END\"\n" lost "END"
+        }'
 }
 
 # --- Names, and ssh
@@ -5363,22 +5455,7 @@ want_interfaces() {
             ;;
         *' inet keep'*) need '/etc/network/interfaces has no address of the bridge or its port that could be kept' 'Set the address in the description instead of "keep".' false ;;
     esac
-    if [ "$phase" = need ] && [ -n "$network_lacks" ]; then need_ipv6_on; fi
     want_content /etc/network/interfaces "$interfaces" '' edited
-}
-
-# need_ipv6_on: whoever is to get an address of IPv6 has not turned it off, nor has the one that its address comes from.
-# A port has none anyway (_add_ports in addons/bridge.py).
-need_ipv6_on() {
-    turned_off=$(printf '%s\n' "$network_lacks" | sed -n 's/^ip address add [^ ]*:[^ ]* dev \([^ ]*\).*/\1/p' |
-        while read -r taker; do
-            if [ -e "/sys/class/net/$taker" ]; then is_off=$taker; else is_off=default; fi
-            for name in "$is_off" $(new_network moves | sed -n "s/:$taker\$//p"); do
-                if [ -e "/sys/class/net/$name/master" ]; then continue; fi
-                grep -s -l -x 1 "/proc/sys/net/ipv6/conf/$name/disable_ipv6"
-            done
-        done)
-    [ -z "$turned_off" ] || need_failed "IPv6 is turned off where an address of it is described: $turned_off" 'See who turns it off: grep -r disable_ipv6 /etc/network /etc/sysctl.* /proc/cmdline. Take it out there and set it to 0 now, or take address6 out of the description.'
 }
 
 # stanzas_elsewhere: prints where other files describe an interface of ours, too.
@@ -5386,17 +5463,6 @@ stanzas_elsewhere() {
     our_names=$(printf '%s' "$network_interfaces" | tr ' ' '|')
     # shellcheck disable=SC2046
     grep -s -E -e "^[[:blank:]]*iface[[:blank:]]+($our_names)(:[^[:blank:]]*)?[[:blank:]]" /dev/null $(sourced_files)
-}
-
-# beside_leases: prints whose lease has a described address of IPv6 beside it: ifupdown2 would ask for a lease of that,
-# too (_up in addons/dhcp.py).
-beside_leases() {
-    [ -n "${is_classic:-}" ] || printf '%s\n=\n%s\n' "${interfaces:-}" "${described_lines:-}" | awk '
-        $1 == "=" { is_described = 1 }
-        $1 == "iface" { name = $2 }
-        $1 == "iface" && $3 != "inet6" && $4 ~ /^dhcp/ { is_leased[name] }
-        $1 == "address" && is_described { has_more[name] }
-        END { for (name in has_more) if (name in is_leased) print name }'
 }
 
 # is_made_anew BRIDGE: classic ifupdown takes away each bridge that it takes down.
@@ -5422,16 +5488,13 @@ what_boots() {
 # files_of NIC HEIR: prints commands of stanzas that call a program which we do not know with one of these names. It
 # may mean the link or the address.
 files_of() {
-    network_text | awk '
+    network_text | awk "$awk_names"'
         $1 ~ /up$/ {
-            line = $0
-            sub(/^[ \t]*[a-z-]+[ \t]+/, "", line)
-            for (i = split(line, one, /&&|[|][|]|;/); i > 0; i--) {
-                while (sub(/^([ \t]+|[{(!]|(if|then|elif|else|while|until|do)[ \t])/, "", one[i])) {}
-                split(one[i], word, " ")
-                sub(/.*\//, "", word[1])
-                if (word[1] !~ /^(ip6?|route|ifconfig|arp|sysctl|echo|printf|ethtool|tc|brctl|bridge|nft|true|test|sleep)$/ &&
-                    word[1] !~ /^(\[|vconfig|ifenslave|ip6?tables.*|modprobe|logger|mii-tool|for|done|fi|exit|[)}]|)$/) print "a command of the interface: " one[i]
+            for (i = split($0, one, /&&|[|][|]|;/); i > 0; i--) {
+                called = first_word(one[i])
+                if (called ~ /^(ip6?|route|ifconfig|arp|sysctl|ethtool|tc|brctl|bridge|nft|ip6?tables.*)$/) continue
+                if (called ~ /^(vconfig|ifenslave|modprobe|mii-tool|logger|echo|printf|sleep)$/) continue
+                if (called !~ /^(true|test|\[|for|done|fi|exit|[}]|)$/) print "a command of the interface: " one[i]
             }
         }'
 }
@@ -5468,14 +5531,14 @@ new_network() {
             sub(/\r/, "", stanza)
             nic = name(stanza)
             to = nic in heir ? heir[nic] : nic
-            gives = to != nic && stanza == nic " inet"
+            gives = to != nic && stanza !~ /:/
         }
         part == "addresses" { note_addresses() }
         part == "lines" && gives && sets_mtu($0) { mtu_of[to] = mtu }
         part == "lines" && !(gives && is_of_link($0)) { take_over() }
         part == "links" && gives && ($1 == "iface" ? !is_kept[nic]++ : is_of_link($0)) {
             if (sets_mtu($0)) has_mtu[nic] = mtu
-            add(stanza, $1 == "iface" ? "\niface " nic " inet manual" : $0)
+            add(nic " inet", $1 == "iface" ? "\niface " nic " inet manual" : $0)
         }
         END {
             if (mode != "whole") { print_moves(); exit }
@@ -5493,8 +5556,8 @@ new_network() {
                     delete line[new]
                 }
                 # Classic ifupdown takes no stanza without an address.
-                if ((i in line) && line[i] !~ /^\n(auto [^\n]*\n)?iface [^\n]* static$/)
-                    print with_new_addresses(line[i])
+                if (!(i in line) || line[i] ~ /^\n(auto [^\n]*\n)?iface [^\n]* static$/) continue
+                print (says[i] ~ / address / && !(name(of[i]) in is_stated) ? line[i] : with_new_addresses(line[i]))
             }
         }'
 }
@@ -5515,6 +5578,8 @@ awk_stanzas='
         # Classic ifupdown brings up a label only after its interface.
         if (stanza == "") for (giver in heir)
             gsub("[ \t]" giver ":", " " (is_classic != "" ? heir[giver] " " : "") heir[giver] ":")
+        # A bridge has no settings before it is up.
+        if (to != nic && $1 == "pre-up" && /ipv[46].(conf|neigh)/) sub(/pre-up/, "post-up")
         add(renamed(stanza, nic, to), /^[ \t]*#/ ? $0 : moved($0, nic, to))
         if (to != nic) is_heir[to]
         sub(/\r$/, "")
@@ -5749,13 +5814,6 @@ awk_stanzas='
     function name(stanza) { sub(/[ :].*/, "", stanza); return stanza }
     function value(text) { sub(/^ [^ ]* /, "", text); return trimmed(text) }
     function trimmed(text) { gsub(/^ | $/, "", text); return text }
-
-    # bits(NETMASK): 24 for 255.255.255.0.
-    function bits(mask,    part, i, sum) {
-        for (i = split(mask, part, "."); i > 0; i--)
-            sum += int((index(" 128 192 224 240 248 252 254 255", " " part[i]) + 3) / 4)
-        return mask ~ /[.]/ ? sum + 0 : mask
-    }
 
     # meaning(LINE): in one spelling, with a blank at both ends.
     function meaning(line) {

@@ -108,15 +108,18 @@ def routes(interface: Interface, version: int) -> list[str]:
 
 def options(interface: Interface, facts: dict[str, Any]) -> list[str]:
     """The lines of `options`, each behind a mark (`etcnet`)."""
-    lines = [":BOOTPROTO=keep" if interface.keep else "~BOOTPROTO=static", "?CONFIG_WIRELESS=no", "~CONFIG_IPV4=yes"]
-    there = [way.to for way in interface.ways]
-    if interface.gateway6 or any(one.version == 6 for one in [*interface.all_addresses, *there]):
+    versions = {one.version for one in [*interface.all_addresses, *(way.to for way in interface.ways)]}
+    lines = [":BOOTPROTO=keep" if interface.keep else "~BOOTPROTO=static", "?CONFIG_WIRELESS=no"]
+    lines.append(f"{'~' if interface.keep or 4 in versions else '?'}CONFIG_IPV4=yes")
+    if interface.gateway6 or 6 in versions:
         lines.append(":CONFIG_IPV6=yes")
     if interface.lowers or interface.kind == "bridge":
         lines.append(f"{':' if interface.lowers else '~'}HOST='{' '.join(interface.lowers)}'")
     kind = {"nic": "eth", "bond": "bond", "vlan": "vlan", "bridge": "bri"}[interface.kind]
     # name2type in etcnet's functions.
-    lines += ["~ONBOOT=yes", f"{'~' if re.fullmatch(f'{kind}[0-9].*', interface.name) else ':'}TYPE={kind}"]
+    mark = "~" if re.fullmatch(f"{kind}[0-9].*", interface.name) else ":"
+    # What keeps its address may be of any kind.
+    lines += ["~ONBOOT=yes", f"{'?' if interface.keep and kind == 'eth' else mark}TYPE={kind}"]
     if interface.kind == "bond":
         lines += _bond(interface)
     if interface.kind == "vlan":

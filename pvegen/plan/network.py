@@ -40,6 +40,7 @@ def bridge(view: View, target: Target, node: NodeView) -> Step:
         "bridge": main.name,
         "port": main.lowers[0] if main.lowers else "",
         "keep": main.keep,
+        "beside_kept": any(i.keep and i.all_addresses for i in node.interfaces),
         "address": str(main.address) if main.address else "",
         # What keeps its address may be anything, such as a port of Open vSwitch; without an address it is refused.
         "nics": [i.name for i in node.interfaces if i.kind == "nic" and not i.keep],
@@ -76,6 +77,7 @@ def bridge(view: View, target: Target, node: NodeView) -> Step:
     values["described"] = "\n".join(network.interfaces_file(view, node, whole=False)) + "\n"
     # What the system has to have for classic ifupdown; no question where ifupdown2 has to be there.
     values["may_be_classic"] = target.may_be_classic
+    values["has_ipv6"] = any(address.version == 6 for i in node.interfaces for address in i.all_addresses)
     values["kinds"] = sorted({kind for i in node.interfaces for kind in _kinds(i)})
     values["several_aware"] = sum(bridge.vlan_aware for bridge in bridges) > 1
     return Step("bridge", f"{kind}_ifupdown2", values)

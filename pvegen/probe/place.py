@@ -6,6 +6,7 @@ from typing import Any, NamedTuple
 
 from pvegen.describe import kinds
 from pvegen.probe.read import Facts
+from pvegen.pve.versions import ANY_BRIDGE_SINCE, OLD_BRIDGE, version
 
 _NAMES = {"nic": kinds.NIC, "bond": kinds.BOND, "vlan": kinds.VLAN_NAME, "bridge": kinds.BRIDGE}
 
@@ -63,4 +64,5 @@ def has_its_name(facts: Facts, name: str) -> bool:
         _NAMES[facts.links[name]["kind"]].parse(name)
     except (KeyError, kinds.Rejected):
         return False
-    return True
+    is_old = version(facts.one["pve"]) < version(ANY_BRIDGE_SINCE)
+    return facts.links[name]["kind"] != "bridge" or not is_old or OLD_BRIDGE.fullmatch(name) is not None

@@ -10,6 +10,10 @@ Version = tuple[int, ...]
 # What a series' last release is taken for where the target does not say it.
 _NEWEST = 99
 
+# Before libpve-common-perl 8.2.0 __read_etc_network_interfaces of PVE/INotify.pm takes no other for a bridge.
+ANY_BRIDGE_SINCE = "8.2"
+OLD_BRIDGE = re.compile(r"vmbr(0|[1-9]\d{0,2}|[1-3]\d{3}|40([0-8]\d|9[0-4]))")
+
 
 def version(text: str) -> Version:
     """ "7.1" as numbers to compare."""

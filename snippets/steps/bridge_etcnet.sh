@@ -25,6 +25,9 @@ step_bridge() {
 {% endif %}
     on_change network
     switch_network
+{% if beside_kept %}
+    need_leases_alone
+{% endif %}
 {% for hook in hooks %}
     # No profile has such a file, and no change of it asks for a switch.
     on_change ''

@@ -22,6 +22,12 @@ step_bridge() {
 {% endif %}
     on_change network
     switch_network
+{% if beside_kept or has_ipv6 %}
+    need_leases_alone
+{% endif %}
+{% if has_ipv6 %}
+    need_ipv6_on
+{% endif %}
 {% include 'steps/bridge/guests.sh' %}
 {% include 'steps/bridge/reached.sh' %}
     want_units {{ ("present" if boot_units | length > 1 else "required") | sh }} boot {{ boot_units }}

@@ -55,6 +55,7 @@ ip address add fd00::1/64 scope global dev vmbr0 nodad
 ip -4 rule add pref 100 from 10.9.0.0/16 lookup 77
 ip -4 route add default via 10.0.0.254 dev vmbr0 proto kernel onlink
 ip -4 route add 10.10.0.0/16 nexthop via 10.0.0.3 dev vmbr0 weight 1 nexthop via 10.0.0.4 dev vmbr0 weight 3
+ip -6 rule add pref 9 from all iif gone lookup 9
 ip -6 route add dead:beef::/64 via fd00::dead dev vmbr0 metric 1024 expires 899 pref medium
 """
 

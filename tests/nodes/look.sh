@@ -15,7 +15,7 @@ part firewall
 ! command -v nft >/dev/null || nft list ruleset
 part programs
 grep -r -H . /etc/ppp/peers /etc/keepalived /etc/frr /etc/quagga /etc/ucarp /etc/dnsmasq.d /etc/nftables.conf /etc/sysctl.d \
-    /etc/avahi /etc/net/ifaces/*/fw 2>/dev/null
+    /etc/avahi /etc/net/ifaces/*/fw /etc/net/*-p* /usr/local/sbin 2>/dev/null
 part sysctl
 (cd /proc/sys/net && grep -r . ipv4/conf ipv6/conf ipv4/ip_forward 2>/dev/null)
 find /etc/network /etc/net/ifaces /etc/hosts /etc/hostname /etc/resolv.conf /etc/ssh/sshd_config /etc/openssh/sshd_config \

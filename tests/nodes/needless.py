@@ -12,7 +12,7 @@ from .trial import trial
 from .words import Words
 
 RULE = "no node is refused that the last release sets up without loss"
-NO_LOSS = ("rollback", "an imported node", "a second apply", "after a reboot there is")
+NO_LOSS = ("rollback", "a switch that is taken back", "an imported node", "a second apply", "after a reboot there is")
 """How rules begin that the last release may break, and still have set a node up."""
 TO_SWITCH = 20
 """Seconds; many switches of the last release fail, and each of those takes them all."""

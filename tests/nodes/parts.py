@@ -64,7 +64,8 @@ class Form:
     whole: whether the whole script has to run, and not its network alone;
     changes: an expression for what any description of the node changes of the part;
     told: what no script can take along or tell from what is harmless: it may be lost if the script has named it;
-    reboots: whether the node does between `apply` and `rollback`.
+    reboots: whether the node does between `apply` and `rollback`;
+    confirms: whether somebody keeps the new network at the first try; if not it is taken back, and tried again.
     """
 
     part: str
@@ -88,6 +89,7 @@ class Form:
     changes: str = ""
     told: str = ""
     reboots: bool = True
+    confirms: bool = True
 
     def __str__(self) -> str:
         return f"{self.part}.{self.name}"

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ipaddress
 import json
 import re
 from collections.abc import Callable, Iterator
@@ -201,9 +202,19 @@ def _plain(line: str) -> str:
     return " ".join(",".join(sorted(word.split(","))) for word in line.removesuffix(" broadcast +").split())
 
 
+def _in_one_spelling(text: str) -> str:
+    """Text of ifupdown's files with each netmask as the length of its address, and one interface to a line `auto`."""
+
+    def joined(found: re.Match[str]) -> str:
+        return f"address {ipaddress.ip_interface(f'{found[1]}/{found[2]}')}"
+
+    text = re.sub(r"address ([\da-f.:]+)\n\s*netmask ([\d.]+)", joined, text)
+    return re.sub(r"(?m)^auto (.*)", lambda found: "\n".join(f"auto {name}" for name in found[1].split()), text)
+
+
 def _lines(parts: Parts) -> Iterator[tuple[tuple[str, str], str]]:
     for path, _, text in _files(parts):
-        for line in filter(None, map(_plain, text.splitlines())):
+        for line in filter(None, map(_plain, _in_one_spelling(text).splitlines())):
             yield (path, line), "there"
 
 

@@ -29,7 +29,7 @@ def said(text: str) -> str:
         lines = [
             line.strip()
             for line in more.splitlines()
-            if re.match(r" +([-+](?!--)|in |/|.*: )", line) and "|" not in line
+            if re.match(r" +([-+](?!--)|in |/|.*: )", line) and not line.endswith("|2")
         ]
         found.append(" | ".join([title.partition(" # TODO")[0], *(" ".join(line.split())[:200] for line in lines[:4])]))
     return "; ".join(found or [" ".join(line.split()) for line in text.splitlines()][-3:])

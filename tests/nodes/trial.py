@@ -23,11 +23,22 @@ NOTHING_TO_DO = "Nothing to do|There is nothing for apply to change"
 """The latter where a password is left to people."""
 TO_SWITCH = 50 * LONGEST
 """An emulated machine on a busy host takes minutes to switch."""
+NOT_CONFIRMED = """
+(sh {call} --only bridge --confirm manual; touch /run/has-ended) 2>&1 &
+until [ -e /run/has-ended ] || [ -e /etc/pvegen-switch/missing ]; do sleep 0.1; done
+[ -e /run/has-ended ] || systemctl stop pvegen-switch
+wait
+"""
+"""Ends a switch after its first test, as when its time is over."""
 GATEWAYS = ("10.0.0.1/24", "10.1.0.1/24", "fd00:5::1/64")
 KEPT = "Kept for the cluster"
 """What a rollback says on a member, whose network the others need as it is."""
 BY_ITS_START = r"/etc/corosync/corosync\.conf|#PermitRootLogin"
 """ALT's package has an example there, which has to go before pve-cluster starts; an old one puts a line of its own in the other's place."""
+OF_KEYS = "/etc/pve/priv/known_hosts"
+"""Says whose key was at an address; nothing there needs that address."""
+OF_NO_ADDRESS = r'"(src|dst)": "(10\.0\.0\.250|10\.1\.0\.251)".* none -> there'
+"""Rules of routing that the new files have made for the new address stay until the next boot, and mean nothing."""
 OF_THE_CLUSTER = "/etc/pve"
 """What no way back touches."""
 
@@ -71,6 +82,8 @@ class _Trial:
         changes = "|".join([*(form.changes for form in self.node.words.forms if form.changes), BY_ITS_START, asked])
         self.told.log.append(description)
         self.box.put(PLACE, self.build(description), 0o755)
+        if not all(form.confirms for form in self.node.words.forms):
+            self.try_in_vain(before)
         disk = support.picture(self.box, skip=[support.LOG])
         status, text = self.call("apply", *self.in_time)
         if status == 78:
@@ -88,6 +101,15 @@ class _Trial:
             self.nothing_names_the_old_address(before, remarks)
             self.applied(booted, before, "|".join([changes, *named]))
         self.taken_back(booted if self.node.reboots and not status else before, changes)
+
+    def try_in_vain(self, before: State) -> None:
+        """Has the new network come up, and taken back, for nobody confirms it."""
+        call = " ".join([PLACE, "apply", *self.in_time])
+        said_there = self.box.run(NOT_CONFIRMED.format(call=call), timeout=500).stdout
+        self.told.log.append(f"--- not confirmed\n{said_there}")
+        if "the old one is restored" in said_there:
+            left = "|".join([*(form.changes for form in self.node.words.forms if form.changes), OF_NO_ADDRESS])
+            self.compare(before, left, "a switch that is taken back restores: ", restored=True)
 
     def call(self, *words: str) -> tuple[int, str]:
         """Runs the script; gives its exit status and what it says."""
@@ -132,13 +154,16 @@ class _Trial:
         """The node's own name gets the new one by a later step: where that has not run, /etc/hosts is passed over."""
         for address in given_up(before, state(self.box)) & set(OWN_ADDRESSES):
             for path in self.box.run(f"grep -r -l -s -I -E '^[^#]*\\<{re.escape(address)}\\>' /etc").stdout.split():
-                if path not in remarks and (self.node.whole or path != "/etc/hosts"):
+                if path not in remarks and path != OF_KEYS and (self.node.whole or path != "/etc/hosts"):
                     self.told.add("a file that names an address which is gone is told", f"{path}: {address}")
+
+    def nothing_waits_in_vain(self, was: State) -> None:
+        for orphan in orphans(was, state(self.box)):
+            self.told.add("nothing waits for an address that is gone", orphan)
 
     def applied(self, booted: State, before: State, changes: str) -> None:
         self.compare(before, changes)
-        for orphan in orphans(before, state(self.box)):
-            self.told.add("nothing waits for an address that is gone", orphan)
+        self.nothing_waits_in_vain(before)
         if self.box.run("ping -c 1 -W 2 10.0.0.1").status:
             self.told.add("the gateway is reached", "no answer after apply")
         way_out = self.box.run("ip route get 10.0.0.1").stdout
@@ -150,6 +175,7 @@ class _Trial:
         if self.node.reboots:
             self.box.reboot()
             self.compare(booted, changes, "after a reboot: ")
+            self.nothing_waits_in_vain(booted)
             self.nothing_to_do("after a reboot there is nothing to do")
 
     def taken_back(self, was: State, changes: str) -> None:

@@ -18,7 +18,7 @@ SHORT = "short"
 """Described as a beginner does it. Other nodes have `pvegen import` describe them; then something is added."""
 CHANCE = 0.12
 """Of a part to be on a node: a node has some five."""
-CHANCES = {"bridge": 0.5, "way-back": 0.3, "vlan": 0.02, "vlan-aware": 0.02, "bond": 0.02}
+CHANCES = {"bridge": 0.5, "way-back": 0.3, "first-try": 0.3, "vlan": 0.02, "vlan-aware": 0.02, "bond": 0.02}
 """Of parts that more nodes have, or fewer: few kernels here can run those with the latter."""
 Some = TypeVar("Some")
 

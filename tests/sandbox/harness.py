@@ -293,7 +293,7 @@ class Sandbox(Machine):
         self.root.write("/run/standin/network-is-up", b"")
         if self.gateway and "resolvconf" in self.system.standins:
             servers = f"search localdomain\nnameserver {self.gateway}\n"
-            self.root.write("/run/resolvconf/interfaces/vmbr0", servers.encode())
+            self.root.write("/run/resolvconf/interfaces/vmbr0.inet", servers.encode())
 
     # Making -----------------------------------------------------------------------------------------------------
 

@@ -193,6 +193,18 @@ that expire) leave a network.
 """
 
 
+@pytest.mark.ci
+@pytest.mark.parametrize("manner", ["etcnet", "reload"])
+def test_an_address_of_keepalived_is_not_put_back(manner: str) -> None:
+    """Another node may have it by then; one that somebody has set by hand comes back."""
+    with node(manner, silent=True) as nodes:
+        box, nic = nodes["pve1"], "vmbr0" if manner in BRIDGED else "eth0"
+        box.run("mkdir -p /etc/keepalived && echo 'virtual_ipaddress { 10.0.0.200/32 }' >/etc/keepalived/keepalived.conf").check()
+        box.run(f"ip address add 10.0.0.200/32 dev {nic} && ip address add 10.0.0.201/32 dev {nic}").check()
+        taken_back(nodes, "an answer from 10.0.0.9")
+        assert sorted(addresses(box)[nic]) == ["10.0.0.201/32", "10.0.0.251/24"]
+
+
 def test_all_that_ip_prints_comes_back() -> None:
     shown = (
         "{ ip -o address; ip route show table all; ip -6 route show table 100; ip rule; } | grep -v -E 'fe80:|ff00:|table local' |"

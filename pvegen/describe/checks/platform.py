@@ -7,6 +7,7 @@ import re
 from pvegen.describe.checks.context import Context
 from pvegen.describe.derive import link_numbers
 from pvegen.describe.source import Path
+from pvegen.pve.versions import ANY_BRIDGE_SINCE, OLD_BRIDGE
 
 
 def check(context: Context) -> None:
@@ -66,18 +67,14 @@ def _coefficient(context: Context) -> None:
         context.say("PVE509", path, value=value)
 
 
-# Before libpve-common-perl 8.2.0 __read_etc_network_interfaces of PVE/INotify.pm takes no other for a bridge.
-_OLD_BRIDGE = re.compile(r"vmbr(0|[1-9]\d{0,2}|[1-3]\d{3}|40([0-8]\d|9[0-4]))")
-
-
 def _bridges(context: Context) -> None:
     """Names of bridges, and VLAN-aware ones."""
     assert context.target is not None
-    if context.lacks("8.2"):
+    if context.lacks(ANY_BRIDGE_SINCE):
         for node in context.view.nodes:
             for interface in node.interfaces:
                 path = context.key(node, interface, "name")
-                if interface.kind == "bridge" and context.sound(path) and not _OLD_BRIDGE.fullmatch(interface.name):
+                if interface.kind == "bridge" and context.sound(path) and not OLD_BRIDGE.fullmatch(interface.name):
                     context.say("PVE223", path, value=interface.name)
     if context.target.data["network"]["vlan_aware"]:
         return

@@ -31,6 +31,13 @@ awk_names='
         return text
     }
 
+    # bits(NETMASK): 24 for 255.255.255.0.
+    function bits(mask,    part, i, sum) {
+        for (i = split(mask, part, "."); i > 0; i--)
+            sum += int((index(" 128 192 224 240 248 252 254 255", " " part[i]) + 3) / 4)
+        return mask ~ /[.]/ ? sum + 0 : mask
+    }
+
     # is_within(ADDRESS, NETWORK): both are of IPv4, and the network with its length has the address.
     function is_within(address, network,    one, other, i, size) {
         if (split(address, one, ".") != 4 || split(network, other, /[.\/]/) != 5) return 0
@@ -142,9 +149,16 @@ awk_names='
     function is_of_link(commands,    one, i, count) {
         for (i = split(commands, one, /&&|[|][|]|;/); i > 0; i--) {
             if (sets_link(one[i])) count++
-            else if (one[i] !~ /^[ \t]*([a-z-]+up[ \t]+)?(true|:|logger|sleep)([ \t\r]|$)/) return 0
+            else if (first_word(one[i]) !~ /^(true|:|logger|sleep|\[+|test|case|esac|fi|set|exit|.*=.*|)$/) return 0
         }
         return count > 0
+    }
+    # first_word(COMMAND): the program that it calls, without its folder.
+    function first_word(command) {
+        while (sub(/^([ \t]+|[{(!]|[^ \t]*[)]|((pre-|post-)?up|if|then|elif|else|while|until|do)([ \t]|$))/, "", command)) {}
+        sub(/[ \t\r].*/, "", command)
+        sub(/^\/.*\//, "", command)
+        return command
     }
     function sets_link(command) {
         return command ~ /[ \t\/=](ethtool|mii-tool|tc|brctl|bridge|ip([ \t]+-[^ \t]+)*[ \t]+l[a-z]*)[ \t]/ ||

@@ -19,7 +19,7 @@ what_runs() {
 
         # is_made: somebody has made this rule or route. As of the kernel ifupdown2 adds a gateway, too.
         function is_made() {
-            if (/^(0|3276[67]): / || /\[/ || / proto (ra|redirect)( |$)/) return 0
+            if (/^(0|3276[67]): / || /\[l3mdev/ || / proto (ra|redirect)( |$)/) return 0
             # Of their own routes of IPv6 old kernels do not say so.
             if (family == "-6" && /^(local|multicast|anycast) | table local( |$)/) return 0
             return /^default / || !/ proto kernel( |$)/
@@ -29,7 +29,7 @@ what_runs() {
             for (i = 1; i <= NF; i++) {
                 if ($i ~ /^[0-9]+(sec|:)$/) sub(/[sec:]+$/, "", $i)
                 if ($i ~ /^(nhid|error|users|age)$/) i++
-                else if ($i !~ /^(linkdown|dead|(rt_)?offload|offload_failed|(rt_)?trap)$/) line = line " " $i
+                else if ($i !~ /^(linkdown|dead|(rt_)?offload|offload_failed|(rt_)?trap|.detached.)$/) line = line " " $i
             }
             print line
         }
@@ -83,7 +83,7 @@ what_is_set() {
 }
 
 # missing [settings] <COMMANDS: prints those of the commands that have something to do; and one for each address that
-# a port has, or a link that is to be down and to have none.
+# a port has, or a link that is to be down and to have none; and for each rule that has another number as well.
 missing() {
     {
         what_runs
@@ -103,12 +103,15 @@ missing() {
         !is_wanted {
             runs[$0 until]
             exists[name]
+            if ($3 == "rule") rule[line] = $0
             if ($2 == "address") has[name] = has[name, bare($4)] = $4
             if (/ peer /) has_peer[name, bare($4)]
             next
         }
         # With a peer an address has no network of its own; with another length it is of another one.
         { is_there = ($0 in runs) || ($0 until) in runs || !/ peer / && (name, bare($4)) in has_peer }
+        # A command that adds a rule without a number gets the next free one each time (fib_default_rule_pref).
+        $3 == "rule" { is_there = line in rule; is_asked[line]; is_asked[$0] }
         !is_there && $2 == "address" && (name, bare($4)) in has {
             print "ip address del", has[name, bare($4)], "dev", name
         }
@@ -116,7 +119,10 @@ missing() {
         $5 == "master" && ($4 in has) { print "ip address del", has[$4], "dev", $4 }
         $5 == "down" && ($4 in has) { stale[$4] }
         $2 == "address" { delete stale[name] }
-        END { for (name in stale) print "ip address del", has[name], "dev", name }'
+        END {
+            for (name in stale) print "ip address del", has[name], "dev", name
+            for (line in rule) if ((rule[line] in is_asked) && !(line in is_asked)) print renamed(line, "add", "del")
+        }'
 }
 
 # not_running FILE: prints those of its commands that have something to do, settings of the kernel among them.

@@ -26,8 +26,8 @@ switch_network() {
     expect {{ m("net.runs") }} "$limit_network" {{ m("net.hint") }} network_runs
 }
 
-# need_switchable: no interface of others has a described address or VLAN, or a gateway beside ours, no lease ends, and
-# no guests lose their network.
+# need_switchable: no interface of others has a described address or VLAN, or a gateway beside ours, and no guests lose
+# their network.
 need_switchable() {
     rivals=$({
         # A rollback brings back another one.
@@ -50,8 +50,6 @@ need_switchable() {
         # Two interfaces that have it today may both keep it, as in a mesh of storages.
         END { for (line in rival) if (!(rival[line] in is_home)) print line }')
     [ -z "$rivals" ] || need_failed {{ m("net.rivals") }} {{ m("net.rivals_do", lines=v("$rivals")) }}
-    leased=$(beside_leases)
-    [ -z "$leased" ] || need_failed {{ m("net.leased", name=v("$leased")) }} {{ m("net.leased_do") }}
     if [ "$call" = apply ] || [ "$call" = rollback ]; then
         need {{ m("switch.no_file") }} {{ m("switch.no_file_do") }} test -f "$script_file"
     fi

@@ -53,6 +53,8 @@ need_unused_address() {
     [ -z "$strays" ] || need_failed {{ m("net.old_address", old=v("$1"), new=v("$2")) }} \
         {{ m("net.old_address_do", lines=v("$strays"), again=v("$again")) }}
     if [ -z "$strays" ]; then tell_unknown "$1" "$2"; fi
+    keeper=$(ip -o address show to "$1" | awk '{ print $2 }' | grep -v -x -E -e "$our_names")
+    if [ -n "$keeper" ]; then note "also: "{{ m("net.keeps_old", old=v("$1"), names=v("$keeper")) }}; fi
 }
 
 # need_own_purpose: no network of another purpose is connected with the node's: not that of guests, on a bridge that

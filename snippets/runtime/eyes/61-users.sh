@@ -3,18 +3,30 @@
 # left_behind OLD NEW: prints the lines that are about the old one, unless the same is there for the new one.
 left_behind() {
     lines_naming "$1" "$2" | awk -v old="$1" -v new="$2" "$awk_names"'
+        sub(/^to come:/, "") { coming[$0 " "]; next }
         {
             line[NR] = $0
+            # Remarks, and who only watches the link.
+            gsub(/[ \t]#.*|[ \t\/=](logger|vnstat|tcpdump|iftop)[ \t][^;&|]*/, "")
             means[NR] = /^in force: / ? spelled_out(spelled_out($0, old, new), new, old) : $0
             is_there[means[NR]]
         }
         END { for (i = 1; i <= NR; i++) if (is_lost(means[i])) print line[i] }
 
-        function is_lost(text,    at, then) {
+        function is_lost(text,    at, then, rule) {
             at = index(text, ": ")
-            if (is_of_link(substr(text, at + 1))) return 0
+            if (is_of_link(substr(text, at + 1)) || is_of_link(commands_in(substr(text, 1, at - 1)))) return 0
             then = renamed(substr(text, 1, at), old, new) moved(substr(text, at + 1), old, new)
+            # People write the words of a rule in another order than the kernel.
+            for (rule in coming) if (has_all(rule, substr(then, at + 1)) && has_all(then " ", rule)) return 0
             return then != text && !(then in is_there)
+        }
+        # commands_in(FILE): all of a script, which may name the NIC in a test, and then only call ethtool.
+        function commands_in(file,    text, all) {
+            if (file ~ /^\// && (getline text <file) > 0 && text ~ /^#!/)
+                while ((getline text <file) > 0) all = all "; " substr(text, 1, index(text "#", "#") - 1)
+            close(file)
+            return all
         }
         # spelled_out(RULE, NAME, OTHER): with the name for each pattern that means it and not the other, as "eth+".
         function spelled_out(rule, name, other,    start) {
@@ -24,19 +36,20 @@ left_behind() {
         }'
 }
 
-# routes_cut_off OLD: prints the routes whose router only this address reaches, unless they are described anew; and a
-# second interface that has it: there it is the router of guests.
+# routes_cut_off OLD: prints the routes whose router only this address reaches, unless they are described anew.
 routes_cut_off() {
     { printf '%s\n' "$network_state" | sed 's/^/described /' && what_runs; } | awk -v old="$1" "$awk_names"'
         { is_described = sub(/^described /, "") }
         $2 == "address" { is_coming[$4] = is_described }
-        $2 == "address" && !is_described && bare($4) == old && going != "" { print "in use: also on " interface() }
-        $2 == "address" { if (!is_described && bare($4) == old) going = $4; else stays[$4] = interface() }
+        $2 == "address" && !is_described && bare($4) == old { if (!/\/32 /) going = $4; next }
+        $2 == "address" { stays[$4] = interface() }
         is_described { if ($3 == "route") is_anew[$5]; next }
-        $6 == "via" && is_within($7, going) {
-            if (!/ table / && ($5 in is_anew) && !seen[$5]++) next
-            for (network in stays) if (is_within($7, network) && (is_coming[network] || stays[network] == $9)) next
-            print "its router is out of reach: " $0
+        !/ table / && is_within($7, going) && ($5 in is_anew) && !seen[$5]++ { next }
+        { for (i = NF; i; i--) if ($i == "via" && is_cut($(i + 1), $(i + 3))) break }
+        i { print "its router is out of reach: " $0 }
+        function is_cut(router, nic,    net) {
+            for (net in stays) if (is_within(router, net) && (is_coming[net] || stays[net] == nic)) return 0
+            return is_within(router, going)
         }'
 }
 
@@ -67,11 +80,14 @@ lines_naming() {
     commands=$(new_network whole everywhere | sed -n 's|^[[:blank:]]*\([a-z-]*up[[:blank:]]\)|/etc/network/interfaces: \1|p')
     {
         stands_on "$1" "$2"
-        # The rules that the file makes for the heir are as good as in force.
-        printf '%s\n' "$commands" | sed -e p -e "/ $2 /!d" -e 's/.*tables.* -[AI] /in force: -A /' \
-            -e 's/.* rule add /in force: /; s/ table / lookup /; s/ pr[a-z]* [0-9]*//'
-        { iptables-save; ip6tables-save; ip rule show; ip -6 rule show; nft list ruleset; } 2>/dev/null |
-            sed 's/^[0-9]*:*[[:blank:]]*/in force: /; s/ -m [tu][cd]p / /; s|/32 | |; s/ from all / /'
+        printf '%s\n' "$commands"
+        # The rules that the file is to make for the heir, and those of now, in one spelling. Of two for NAT the older
+        # one counts.
+        {
+            printf '%s\n' "$commands" | grep -w -F -e "$2" | grep -v -e "--to[a-z-]* $2" |
+                sed -n 's/.*tables.* -[AI] /to come: -A /p; s/.* rule add /to come: /p'
+            rules_in_force | sed 's/^[0-9]*:*[[:blank:]]*/in force: /'
+        } | sed -E 's/ (-m [a-z]+|from all|pr[ie][a-z]* [0-9]+)//g; s|/32 | |g; s/ table / lookup /; s/ --to-[a-z]+/ --to/'
         files_of "$1" "$2"
         # The scripts that these and the file's lines call are read, too.
         # shellcheck disable=SC2046 # names without blanks
@@ -79,9 +95,9 @@ lines_naming() {
             --exclude='*.sample' --exclude='*.bak' --exclude='*.orig' --exclude='*~' --exclude='*.*-old' \
             $({
                 printf '%s\n' "$commands"
-                grep -r -s -h -v -e '^[[:blank:]]*#' /etc/rc.local /etc/cron* /var/spool/cron /etc/systemd/system \
+                grep -r -s -h -e '' /etc/rc.local /etc/cron* /var/spool/cron /etc/systemd/system \
                     /etc/net/*-p* /etc/net/ifaces/*/if*-p*
-            } | grep -o -E -e '/(root|opt|usr/local|etc/network)/[^] ;|&<>()"]+' | sort -u) \
+            } | called_scripts) \
             /etc/rc.local /etc/rc.d/rc.local /etc/cron* /var/spool/cron /etc/systemd/system /etc/sysctl.* \
             /etc/network/if-*.d /etc/network/routes /etc/net/*-p* /etc/net/sysctl.conf "$sshd_config" "$sshd_config.d" \
             /etc/iptables* /etc/nftables* /etc/ufw /etc/ferm /etc/shorewall /etc/firewalld/zones \
@@ -90,6 +106,22 @@ lines_naming() {
             /etc/bird* /etc/wireguard /etc/openvpn /etc/ipsec.* /etc/swanctl /etc/ppp/peers /etc/samba /etc/iscsi
     } | tr -d "\"'\r" | sed 's/:[[:blank:]]*/: /; s/ *$//' | grep -v -E -e '^[^:]*: ([#;]|//|Description=|GRUB_)' |
         awk -v old="$1" -v new="$2" 'index($0, old) || index($0, new) || /^in force: .*[+*]/'
+}
+
+# called_scripts <TEXT: prints the paths of people's own scripts that stand in it, but not in its remarks.
+called_scripts() {
+    grep -v -e '^[[:blank:]]*#' | grep -o -E -e '/(root|opt|usr/local|etc/network)/[^] ;|&<>()"]+' | sort -u
+}
+
+# rules_in_force: prints those of routing and of the firewall; what nft shows of the chains of iptables only once.
+rules_in_force() {
+    { ip rule show; ip -6 rule show; iptables-save; ip6tables-save; nft list ruleset; } 2>/dev/null | awk '
+        /^# Generated by/ { family = !/nf_tables/ ? "" : /ip6/ ? "ip6" : "ip" }
+        sub(/^[*]/, "") { table = $1 }
+        sub(/^:/, "") { is_shown[family, table, $1] }
+        $1 == "table" { family = $2; table = $3 }
+        /[{]$/ { is_twice = (family, table, $2) in is_shown }
+        !is_twice'
 }
 
 # stands_on NIC [HEIR]: prints what no longer works on a port of a bridge: interfaces of certain kinds, and programs

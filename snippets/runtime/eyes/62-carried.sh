@@ -30,6 +30,7 @@ carried() {
         sed -n -e 's/^ip address/holders &/p' -e 's/^ip link add/holders &/p' -e 's/^ip link .* master/holders &/p' "$switch/before"
         for made in $network_interfaces; do echo "/sys/class/net/$made"/upper_*; done |
             sed 's/[^ ]*upper_//g; s/^/uppers /'
+        if [ "$call" = apply ]; then new_network addresses | sed 's/^/leaving /; s/=.*//'; fi
         sed 's/^/running /' "$switch/before"
         if [ "$call" = rollback ]; then first_links | sed 's/^/first /'; fi
     } 2>/dev/null | awk -v ours=" $network_interfaces " "$awk_names"'
@@ -39,6 +40,7 @@ carried() {
             if (sub(/^[^#]* route (add|replace) /, "")) has_route[part, $1 $3 $5]
             next
         }
+        part == "leaving" { is_leaving[$1]; next }
         part == "uppers" { for (i = 1; i <= NF; i++) if (!index(ours, " " $i " ")) is_stacked[$i]; next }
         {
             name = interface()
@@ -68,9 +70,10 @@ carried() {
         # The first way out gives way to the described one, and that of a lease goes with it. Others have a metric.
         is_ours && is_way_out {
             is_first = !ways_out[$2]++ && ($2 in has_gateway)
+            if ($2 == "-6" && !/ metric 1024 / && !(("files", place) in has_word)) is_first = 0
             if (!ways_out[$2, name]++ && $2 == "-4" && (name in is_leased) || is_first || !/ metric /) next
         }
-        $2 == "address" && (place in holder) { next }
+        $2 == "address" && (place in holder || is_ours && place in is_leaving) { next }
         # Another router is described.
         $3 == "route" && place != "" && (place in is_way) && !/ table / { next }
         is_gone(place) || comes_by_itself { next }

@@ -10,6 +10,7 @@
 #   before       what ran before, as commands that would make it so
 #   state        what is described, in the same form; empty in a rollback
 #   carried      what ran before and has to run afterwards, too, though it is not described
+#   filters      the firewall before
 #   behind       routes of other interfaces into a network that one of ours is in, too
 #   must-answer  whom the new network must reach
 #   manual       is there if a person has to confirm the new network; "confirmed" once that is done

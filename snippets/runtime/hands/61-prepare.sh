@@ -32,6 +32,7 @@ keep_old_network() {
     cp "$state_dir/paths" "$state_dir/copy.new" || cannot_write
     mv "$state_dir/copy.new" "$state_dir/paths-before.new" || cannot_write
     all_that_runs >"$switch/before" || cannot_write "$switch"
+    filters_now >"$switch/filters" || cannot_write "$switch"
     routes_behind "$network_interfaces" >"$switch/behind" || cannot_write "$switch"
     # A rollback is to bring back the state before our first switch.
     if is_first_switch; then

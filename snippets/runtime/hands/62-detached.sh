@@ -21,7 +21,6 @@ network_try() {
         bring_up new
         run_missing "$switch/carried"
     fi
-    # If a file is not in its place, the switch has failed.
     misplaced=$(not_in_place new)
     if [ -n "$misplaced" ]; then
         printf '%s' "$misplaced" >"$switch/missing"
@@ -94,6 +93,7 @@ network_boot() {
 bring_up() {
     sed 's/^/route del /' "$switch/behind" | ip -force -batch -
     change_network "$1"
+    lost_filters | sh -x
     sed 's/^/route append /' "$switch/behind" | ip -force -batch -
 }
 

@@ -58,18 +58,6 @@ files_that_overrule() {
     done
 }
 
-# beside_leases: prints whose lease has described addresses beside it: etcnet gives an interface the one or the other
-# (config-ipv4).
-beside_leases() {
-    {
-        printf '%s\n' "${files_text:-}" | grep /options:
-        network_file
-    } | awk -F / '
-        $2 ~ /^options:BOOTPROTO=.?(dhcp|ipv4ll).?$/ { is_leased[$1] }
-        $2 ~ /^ipv4address:[0-9]/ { has_more[$1] }
-        END { for (name in has_more) if (name in is_leased) print name }'
-}
-
 # described_files: prints what is described, and what our interfaces have to say because the defaults say otherwise.
 described_files() {
     defaults=/etc/net/ifaces/default/options
@@ -145,16 +133,20 @@ what_boots() {
         }'
 }
 
-# files_of NIC HEIR: prints hooks, which need not name their interface; the firewall that etcnet makes for each, where
-# it is on; and what other interfaces have that may name them.
+# files_of NIC HEIR: prints hooks and what they call, which need not name their interface; etcnet's firewall for each,
+# where it is on; and what other interfaces have that may name them.
 files_of() {
     has_firewall=$(grep -r -s -H -i -E -e "^CONFIG_FW$is_on" \
-        "/etc/net/ifaces/$1/options" "/etc/net/ifaces/$2/options" /etc/net/ifaces/default/options*)
-    [ -z "$has_firewall" ] || printf '%s\n' "$has_firewall"
-    grep -r -s -H -i -E -e "^CONFIG_(FW|IPV6)$is_on" "/etc/net/ifaces/$1/options.d" "/etc/net/ifaces/$2/options.d"
+        --exclude='*~' "/etc/net/ifaces/$1"/options* "/etc/net/ifaces/$2"/options* /etc/net/ifaces/default/options*)
+    if [ -d "/etc/net/ifaces/$1/fw" ]; then printf '%s\n' "$has_firewall"; fi
+    grep -r -s -H -i -E -e "^CONFIG_IPV6$is_on" "/etc/net/ifaces/$1/options.d" "/etc/net/ifaces/$2/options.d"
     for owner in /etc/net/ifaces/*; do
-        find "$owner" -name 'if*-p*' ! -name '*[.~]*' \
-            -exec grep -H -E -e '(ip|ip6?tables|route|nft|sysctl) |/proc/sys/' '{}' + 2>/dev/null
+        case ${owner##*/} in *.[!0-9]* | *~) continue ;; esac # a backup
+        find "$owner" -name 'if*-p*' ! -name '*[.~]*' | while read -r hook; do
+            # shellcheck disable=SC2046 # names without blanks
+            grep -s -h -E -e '(ip|IP[}"]*|ip6?tables|route|nft|sysctl) |/proc/sys/' "$hook" $(called_scripts <"$hook") |
+                sed "s|^|$hook:|"
+        done
         if [ -n "$has_firewall" ]; then grep -r -s -H -v -e '^[[:blank:]]*$' "$owner/fw"; fi
         if is_word "${owner##*/}" "$1 $2"; then continue; fi
         grep -s -H -e '' "$owner"/ipv?route "$owner"/ipv?rule

@@ -56,6 +56,8 @@ awk_lines='
         gsub(/^ | $|^#.*/, "", says)
         if (says == "HOST") says = "HOST none"
         if (says ~ /^(ONBOOT|CONFIG_[A-Z0-9]+) ([Yy]|[Tt][Rr][Uu][Ee]|[Oo][Nn]|1)/) sub(/ .*/, " yes", says)
+        if (match(says, /\/255[.][0-9.]+/)) sub(/\/255[.0-9]+/, "/" bits(substr(says, RSTART + 1, RLENGTH - 1)), says)
+        if (file ~ /^ipv/ && sub(file ~ /4/ ? "/32( |$)" : "/128( |$)", " ", says)) sub(/ $/, "", says)
         if (file ~ /address$/) sub(/ .*/, "", says)
         if (file ~ /route$/) gsub("^(add|append|replace|change) | dev " nic "$", "", says)
         sets = file ~ /address$/ && says != "" ? "address" : says
@@ -152,6 +154,7 @@ awk_lines='
             if (option[i] == sets && has_all(" " means[i] " ", says))
                 is_same = sets != "HOST" || !loses_port(means[i], nic)
             if (says == "HOST none" && option[i] == sets) is_same = !loses_port(means[i], nic)
+            if (says == "BOOTPROTO static" && means[i] == "BOOTPROTO none") is_same = !(nic in gets_address)
             if (is_same) {
                 is_wanted[i] = 1
                 # etcnet itself gives a broadcast address to NICs alone.

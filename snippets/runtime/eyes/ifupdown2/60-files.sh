@@ -73,22 +73,7 @@ want_interfaces() {
             ;;
         *' inet keep'*) need {{ m("net.keep_none", path="/etc/network/interfaces") }} {{ m("net.keep_none_do") }} false ;;
     esac
-    if [ "$phase" = need ] && [ -n "$network_lacks" ]; then need_ipv6_on; fi
     want_content /etc/network/interfaces "$interfaces" '' edited
-}
-
-# need_ipv6_on: whoever is to get an address of IPv6 has not turned it off, nor has the one that its address comes from.
-# A port has none anyway (_add_ports in addons/bridge.py).
-need_ipv6_on() {
-    turned_off=$(printf '%s\n' "$network_lacks" | sed -n 's/^ip address add [^ ]*:[^ ]* dev \([^ ]*\).*/\1/p' |
-        while read -r taker; do
-            if [ -e "/sys/class/net/$taker" ]; then is_off=$taker; else is_off=default; fi
-            for name in "$is_off" $(new_network moves | sed -n "s/:$taker\$//p"); do
-                if [ -e "/sys/class/net/$name/master" ]; then continue; fi
-                grep -s -l -x 1 "/proc/sys/net/ipv6/conf/$name/disable_ipv6"
-            done
-        done)
-    [ -z "$turned_off" ] || need_failed {{ m("net.no_ipv6", files=v("$turned_off")) }} {{ m("net.no_ipv6_do") }}
 }
 
 # stanzas_elsewhere: prints where other files describe an interface of ours, too.
@@ -96,17 +81,6 @@ stanzas_elsewhere() {
     our_names=$(printf '%s' "$network_interfaces" | tr ' ' '|')
     # shellcheck disable=SC2046
     grep -s -E -e "^[[:blank:]]*iface[[:blank:]]+($our_names)(:[^[:blank:]]*)?[[:blank:]]" /dev/null $(sourced_files)
-}
-
-# beside_leases: prints whose lease has a described address of IPv6 beside it: ifupdown2 would ask for a lease of that,
-# too (_up in addons/dhcp.py).
-beside_leases() {
-    [ -n "${is_classic:-}" ] || printf '%s\n=\n%s\n' "${interfaces:-}" "${described_lines:-}" | awk '
-        $1 == "=" { is_described = 1 }
-        $1 == "iface" { name = $2 }
-        $1 == "iface" && $3 != "inet6" && $4 ~ /^dhcp/ { is_leased[name] }
-        $1 == "address" && is_described { has_more[name] }
-        END { for (name in has_more) if (name in is_leased) print name }'
 }
 
 # is_made_anew BRIDGE: classic ifupdown takes away each bridge that it takes down.
@@ -132,16 +106,13 @@ what_boots() {
 # files_of NIC HEIR: prints commands of stanzas that call a program which we do not know with one of these names. It
 # may mean the link or the address.
 files_of() {
-    network_text | awk '
+    network_text | awk "$awk_names"'
         $1 ~ /up$/ {
-            line = $0
-            sub(/^[ \t]*[a-z-]+[ \t]+/, "", line)
-            for (i = split(line, one, /&&|[|][|]|;/); i > 0; i--) {
-                while (sub(/^([ \t]+|[{(!]|(if|then|elif|else|while|until|do)[ \t])/, "", one[i])) {}
-                split(one[i], word, " ")
-                sub(/.*\//, "", word[1])
-                if (word[1] !~ /^(ip6?|route|ifconfig|arp|sysctl|echo|printf|ethtool|tc|brctl|bridge|nft|true|test|sleep)$/ &&
-                    word[1] !~ /^(\[|vconfig|ifenslave|ip6?tables.*|modprobe|logger|mii-tool|for|done|fi|exit|[)}]|)$/) print "a command of the interface: " one[i]
+            for (i = split($0, one, /&&|[|][|]|;/); i > 0; i--) {
+                called = first_word(one[i])
+                if (called ~ /^(ip6?|route|ifconfig|arp|sysctl|ethtool|tc|brctl|bridge|nft|ip6?tables.*)$/) continue
+                if (called ~ /^(vconfig|ifenslave|modprobe|mii-tool|logger|echo|printf|sleep)$/) continue
+                if (called !~ /^(true|test|\[|for|done|fi|exit|[}]|)$/) print "a command of the interface: " one[i]
             }
         }'
 }

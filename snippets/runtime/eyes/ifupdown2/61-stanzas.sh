@@ -30,14 +30,14 @@ new_network() {
             sub(/\r/, "", stanza)
             nic = name(stanza)
             to = nic in heir ? heir[nic] : nic
-            gives = to != nic && stanza == nic " inet"
+            gives = to != nic && stanza !~ /:/
         }
         part == "addresses" { note_addresses() }
         part == "lines" && gives && sets_mtu($0) { mtu_of[to] = mtu }
         part == "lines" && !(gives && is_of_link($0)) { take_over() }
         part == "links" && gives && ($1 == "iface" ? !is_kept[nic]++ : is_of_link($0)) {
             if (sets_mtu($0)) has_mtu[nic] = mtu
-            add(stanza, $1 == "iface" ? "\niface " nic " inet manual" : $0)
+            add(nic " inet", $1 == "iface" ? "\niface " nic " inet manual" : $0)
         }
         END {
             if (mode != "whole") { print_moves(); exit }
@@ -55,8 +55,8 @@ new_network() {
                     delete line[new]
                 }
                 # Classic ifupdown takes no stanza without an address.
-                if ((i in line) && line[i] !~ /^\n(auto [^\n]*\n)?iface [^\n]* static$/)
-                    print with_new_addresses(line[i])
+                if (!(i in line) || line[i] ~ /^\n(auto [^\n]*\n)?iface [^\n]* static$/) continue
+                print (says[i] ~ / address / && !(name(of[i]) in is_stated) ? line[i] : with_new_addresses(line[i]))
             }
         }'
 }
@@ -77,6 +77,8 @@ awk_stanzas='
         # Classic ifupdown brings up a label only after its interface.
         if (stanza == "") for (giver in heir)
             gsub("[ \t]" giver ":", " " (is_classic != "" ? heir[giver] " " : "") heir[giver] ":")
+        # A bridge has no settings before it is up.
+        if (to != nic && $1 == "pre-up" && /ipv[46].(conf|neigh)/) sub(/pre-up/, "post-up")
         add(renamed(stanza, nic, to), /^[ \t]*#/ ? $0 : moved($0, nic, to))
         if (to != nic) is_heir[to]
         sub(/\r$/, "")
@@ -311,13 +313,6 @@ awk_stanzas='
     function name(stanza) { sub(/[ :].*/, "", stanza); return stanza }
     function value(text) { sub(/^ [^ ]* /, "", text); return trimmed(text) }
     function trimmed(text) { gsub(/^ | $/, "", text); return text }
-
-    # bits(NETMASK): 24 for 255.255.255.0.
-    function bits(mask,    part, i, sum) {
-        for (i = split(mask, part, "."); i > 0; i--)
-            sum += int((index(" 128 192 224 240 248 252 254 255", " " part[i]) + 3) / 4)
-        return mask ~ /[.]/ ? sum + 0 : mask
-    }
 
     # meaning(LINE): in one spelling, with a blank at both ends.
     function meaning(line) {

@@ -20,6 +20,7 @@ change_by_reload() {
         if [ "$1" = new ] && can_stay "$interface"; then continue; fi
         if grep -q -s -e " $interface up" "$switch/before"; then link_is=up; else link_is=down; fi
         clear_interface "$interface" "$link_is"
+        resolvconf -d "$interface.inet" 2>/dev/null # ifreload would leave its name servers
     done
     put_network "$1"
     # Interfaces of others are left out by -X: ifreload would remove their ports and addresses that no file has

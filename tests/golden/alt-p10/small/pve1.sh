@@ -97,7 +97,7 @@ vmbr0/options:TYPE=bri
 vmbr0/options+BRIDGE_OPTIONS='stp_state 0 forward_delay 0'
 eth0/options~BOOTPROTO=static
 eth0/options?CONFIG_WIRELESS=no
-eth0/options~CONFIG_IPV4=yes
+eth0/options?CONFIG_IPV4=yes
 eth0/options~ONBOOT=yes
 eth0/options~TYPE=eth
 END

@@ -99,7 +99,7 @@ vmbr0/options~ONBOOT=yes
 vmbr0/options:TYPE=bri
 eth0/options~BOOTPROTO=static
 eth0/options?CONFIG_WIRELESS=no
-eth0/options~CONFIG_IPV4=yes
+eth0/options?CONFIG_IPV4=yes
 eth0/options~ONBOOT=yes
 eth0/options~TYPE=eth
 END

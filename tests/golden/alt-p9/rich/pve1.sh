@@ -175,7 +175,7 @@ vmbr1/brctl?setfd AUTO 0
 vmbr1/ipv6address:2001:db8:21::11/64
 vmbr1/options~BOOTPROTO=static
 vmbr1/options?CONFIG_WIRELESS=no
-vmbr1/options~CONFIG_IPV4=yes
+vmbr1/options?CONFIG_IPV4=yes
 vmbr1/options:CONFIG_IPV6=yes
 vmbr1/options~HOST=''
 vmbr1/options~ONBOOT=yes
@@ -184,7 +184,7 @@ vmbr50/brctl?stp AUTO off
 vmbr50/brctl?setfd AUTO 0
 vmbr50/options~BOOTPROTO=static
 vmbr50/options?CONFIG_WIRELESS=no
-vmbr50/options~CONFIG_IPV4=yes
+vmbr50/options?CONFIG_IPV4=yes
 vmbr50/options:HOST='bond0.50'
 vmbr50/options~ONBOOT=yes
 vmbr50/options:TYPE=bri
@@ -220,7 +220,7 @@ bond0.40/options:VID=40
 bond0.50/iplink:mtu 1500
 bond0.50/options~BOOTPROTO=static
 bond0.50/options?CONFIG_WIRELESS=no
-bond0.50/options~CONFIG_IPV4=yes
+bond0.50/options?CONFIG_IPV4=yes
 bond0.50/options:HOST='bond0'
 bond0.50/options~ONBOOT=yes
 bond0.50/options:TYPE=vlan
@@ -228,7 +228,7 @@ bond0.50/options:VID=50
 bond0/iplink:mtu 9000
 bond0/options~BOOTPROTO=static
 bond0/options?CONFIG_WIRELESS=no
-bond0/options~CONFIG_IPV4=yes
+bond0/options?CONFIG_IPV4=yes
 bond0/options:HOST='eno1 eno2'
 bond0/options~ONBOOT=yes
 bond0/options~TYPE=bond
@@ -238,13 +238,13 @@ bond0/options:BONDOPTIONS='xmit_hash_policy=layer3+4'
 eno2/iplink:mtu 9000
 eno2/options~BOOTPROTO=static
 eno2/options?CONFIG_WIRELESS=no
-eno2/options~CONFIG_IPV4=yes
+eno2/options?CONFIG_IPV4=yes
 eno2/options~ONBOOT=yes
 eno2/options:TYPE=eth
 eno1/iplink:mtu 9000
 eno1/options~BOOTPROTO=static
 eno1/options?CONFIG_WIRELESS=no
-eno1/options~CONFIG_IPV4=yes
+eno1/options?CONFIG_IPV4=yes
 eno1/options~ONBOOT=yes
 eno1/options:TYPE=eth
 eno3/iplink:mtu 9000

@@ -82,6 +82,9 @@ step_bridge() {
     need_commands iptables # they are installed
     on_change network # this service reads the files that follow, and is told of changes
     switch_network # the files say what is described, and all of it runs
+    need_leases_alone # no lease ends, or is waited for in vain, because of a described address beside it
+    # need_ipv6_on: whoever is to get an address of IPv6 has not turned it off
+    need_ipv6_on
     # want_command COMMAND...: "sysctl -w SETTING=1" or "iptables -t TABLE -A|-I CHAIN RULE..." is done
     want_command sysctl -w net/ipv4/ip_forward=1
     want_command iptables -t nat -A POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE
