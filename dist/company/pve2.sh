@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='570b1266dc55d4bbb43c4390afecde5821f105c89705a5f27b9a43de8576a802'
+digest='b815a687312aebb49f4df296e13eb22bc478414e8f114899b533b821072f6722'
 # Sets up node pve2 of the Proxmox VE cluster company: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1911,7 +1911,7 @@ cluster_values() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 4a537a2d0c228747228611c246e68403bfea724b3acbabee50d4d9ce28ad554f
+# RUNTIME 0.3.0 ifupdown2 4ad911104ebc7492c989e0bd7bbbfbcb34be2e2e69a189c7395e78215ab62d93
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4268,16 +4268,19 @@ awk_names='
     }
 
     # is_of_link(COMMANDS): they set the link itself, whoever has its address, and do nothing else that matters.
-    function is_of_link(commands,    one, i, count) {
+    function is_of_link(commands) { return count_of_link(commands) > 0 }
+    # count_of_link(COMMANDS): how many of them set the link; -1 if another one matters.
+    function count_of_link(commands,    one, i, count) {
         for (i = split(commands, one, /&&|[|][|]|;/); i > 0; i--) {
             if (sets_link(one[i])) count++
-            else if (first_word(one[i]) !~ /^(true|:|logger|sleep|\[+|test|case|esac|fi|set|exit|.*=.*|)$/) return 0
+            else if (first_word(one[i]) !~ /^(true|:|logger|sleep|\[+|test|esac|fi|set|exit|)$/) return -1
         }
-        return count > 0
+        return count + 0
     }
     # first_word(COMMAND): the program that it calls, without its folder.
     function first_word(command) {
-        while (sub(/^([ \t]+|[{(!]|[^ \t]*[)]|((pre-|post-)?up|if|then|elif|else|while|until|do)([ \t]|$))/, "", command)) {}
+        while (sub(/^([ \t]+|[{(!]|[^ \t]*[)]|[A-Za-z_]+=[^ \t]*|case [^ ]+ in)/, "", command) ||
+            sub(/^((pre-|post-)?up|if|then|elif|else|while|until|do)([ \t]|$)/, "", command)) {}
         sub(/[ \t\r].*/, "", command)
         sub(/^\/.*\//, "", command)
         return command
@@ -4429,7 +4432,8 @@ missing() {
         $2 == "address" { delete stale[name] }
         END {
             for (name in stale) print "ip address del", has[name], "dev", name
-            for (line in rule) if ((rule[line] in is_asked) && !(line in is_asked)) print renamed(line, "add", "del")
+            for (line in rule) if ((rule[line] in is_asked) && !(line in is_asked) && line !~ / proto /)
+                print renamed(line, "add", "del")
         }'
 }
 
@@ -4799,31 +4803,32 @@ has_cable() {
 
 # left_behind OLD NEW: prints the lines that are about the old one, unless the same is there for the new one.
 left_behind() {
-    lines_naming "$1" "$2" | awk -v old="$1" -v new="$2" "$awk_names"'
-        sub(/^to come:/, "") { coming[$0 " "]; next }
+    lines_naming "$1" "$2" | awk -v old="$1" -v new="$2" "$awk_names$awk_rules"'
+        sub(/^to come:/, "") { coming[in_pairs($0)]; next }
         {
             line[NR] = $0
             # Remarks, and who only watches the link.
-            gsub(/[ \t]#.*|[ \t\/=](logger|vnstat|tcpdump|iftop)[ \t][^;&|]*/, "")
+            if (!/^in force: | -j /) gsub(/[ \t]#.*|[ \t\/=](logger|vnstat|tcpdump|iftop)[ \t][^;&|]*/, "")
             means[NR] = /^in force: / ? spelled_out(spelled_out($0, old, new), new, old) : $0
             is_there[means[NR]]
         }
         END { for (i = 1; i <= NR; i++) if (is_lost(means[i])) print line[i] }
 
-        function is_lost(text,    at, then, rule) {
+        function is_lost(text,    at, then) {
             at = index(text, ": ")
-            if (is_of_link(substr(text, at + 1)) || is_of_link(commands_in(substr(text, 1, at - 1)))) return 0
+            if (is_of_link(substr(text, at + 1)) || is_script_of_link(substr(text, 1, at - 1))) return 0
             then = renamed(substr(text, 1, at), old, new) moved(substr(text, at + 1), old, new)
-            # People write the words of a rule in another order than the kernel.
-            for (rule in coming) if (has_all(rule, substr(then, at + 1)) && has_all(then " ", rule)) return 0
-            return then != text && !(then in is_there)
+            return then != text && !(then in is_there) && !is_among(substr(then, at + 1), coming)
         }
-        # commands_in(FILE): all of a script, which may name the NIC in a test, and then only call ethtool.
-        function commands_in(file,    text, all) {
-            if (file ~ /^\// && (getline text <file) > 0 && text ~ /^#!/)
-                while ((getline text <file) > 0) all = all "; " substr(text, 1, index(text "#", "#") - 1)
+        # is_script_of_link(FILE): it may name the NIC in a test, but does no more than call ethtool or the like.
+        function is_script_of_link(file,    text, count) {
+            if (!(file in found) && file ~ /^\// && (getline text <file) > 0 && text ~ /^#!/)
+                while (count >= 0 && (getline text <file) > 0) {
+                    sub(/(^|[ \t])#.*/, "", text)
+                    if (count = count_of_link(" " text)) found[file] = count
+                }
             close(file)
-            return all
+            return found[file] > 0
         }
         # spelled_out(RULE, NAME, OTHER): with the name for each pattern that means it and not the other, as "eth+".
         function spelled_out(rule, name, other,    start) {
@@ -4878,13 +4883,10 @@ lines_naming() {
     {
         stands_on "$1" "$2"
         printf '%s\n' "$commands"
-        # The rules that the file is to make for the heir, and those of now, in one spelling. Of two for NAT the older
-        # one counts.
-        {
-            printf '%s\n' "$commands" | grep -w -F -e "$2" | grep -v -e "--to[a-z-]* $2" |
-                sed -n 's/.*tables.* -[AI] /to come: -A /p; s/.* rule add /to come: /p'
-            rules_in_force | sed 's/^[0-9]*:*[[:blank:]]*/in force: /'
-        } | sed -E 's/ (-m [a-z]+|from all|pr[ie][a-z]* [0-9]+)//g; s|/32 | |g; s/ table / lookup /; s/ --to-[a-z]+/ --to/'
+        # The rules that the file is to make for the heir are as good as in force; but of two for NAT the older counts.
+        printf '%s\n' "$commands" | grep -w -F -e "$2" | grep -v -e "--to[a-z-]* $2" |
+            sed -n 's/.*tables.* -[AI] /to come: -A /p; s/.* rule add /to come: /p'
+        rules_in_force | sed 's/^[0-9]*:*[[:blank:]]*/in force: /'
         files_of "$1" "$2"
         # The scripts that these and the file's lines call are read, too.
         # shellcheck disable=SC2046 # names without blanks
@@ -4908,17 +4910,6 @@ lines_naming() {
 # called_scripts <TEXT: prints the paths of people's own scripts that stand in it, but not in its remarks.
 called_scripts() {
     grep -v -e '^[[:blank:]]*#' | grep -o -E -e '/(root|opt|usr/local|etc/network)/[^] ;|&<>()"]+' | sort -u
-}
-
-# rules_in_force: prints those of routing and of the firewall; what nft shows of the chains of iptables only once.
-rules_in_force() {
-    { ip rule show; ip -6 rule show; iptables-save; ip6tables-save; nft list ruleset; } 2>/dev/null | awk '
-        /^# Generated by/ { family = !/nf_tables/ ? "" : /ip6/ ? "ip6" : "ip" }
-        sub(/^[*]/, "") { table = $1 }
-        sub(/^:/, "") { is_shown[family, table, $1] }
-        $1 == "table" { family = $2; table = $3 }
-        /[{]$/ { is_twice = (family, table, $2) in is_shown }
-        !is_twice'
 }
 
 # stands_on NIC [HEIR]: prints what no longer works on a port of a bridge: interfaces of certain kinds, and programs
@@ -5106,9 +5097,20 @@ first_links() {
     grep -s ' down$' "$state_dir/links" | sed 's/^/ip link set /'
 }
 
-# --- Rules of the firewall that a start of the network takes away: its commands and hooks may load a file of them anew
+# --- Rules of the firewall, which commands and hooks of the network make, and may wipe out
 
-# filters_now: prints those of iptables, ip6tables and nft, each line behind the name of its program.
+# rules_in_force: prints those of routing and of the firewall; what nft shows of the chains of iptables only once.
+rules_in_force() {
+    { ip rule show; ip -6 rule show; iptables-save; ip6tables-save; nft list ruleset; } 2>/dev/null | awk '
+        /^# Generated by/ { family = !/nf_tables/ ? "" : /ip6/ ? "ip6" : "ip" }
+        sub(/^[*]/, "") { table = $1 }
+        sub(/^:/, "") { is_shown[family, table, $1] }
+        $1 == "table" { family = $2; table = $3 }
+        /[{]$/ { is_twice = (family, table, $2) in is_shown }
+        !is_twice'
+}
+
+# filters_now: prints the rules of iptables, ip6tables and nft, each line behind the name of its program.
 filters_now() {
     for filter in iptables ip6tables; do "$filter-save" | sed "s/^/$filter /"; done
     nft list ruleset | sed 's/^/nft /'
@@ -5117,28 +5119,51 @@ filters_now() {
 # lost_filters: prints commands that bring back what is gone since the switch began: whole tables of nft, and each rule
 # of iptables in its old place, unless the old files delete it or pve-firewall makes it.
 lost_filters() {
+    if [ ! -s "$switch/before" ]; then return 0; fi # a boot has come between
     {
-        grep -r -h -e 'tables.* -D ' "$switch/old" | sed -E "s/.* -D|[\"']|\/32| --?[a-z-]+| [0-9]?[|&;>].*//g; s/^/deleted - /"
+        grep -r -h -e 'tables.* -D ' "$switch/old" | sed 's/.* -D /deleted - -A /'
         filters_now | sed 's/^/now /'
         sed 's/^/before /' "$switch/filters"
-    } 2>/dev/null | awk "$awk_names"'
+    } 2>/dev/null | awk "$awk_names$awk_rules"'
         { part = $1; filter = $2; sub(/^[^ ]+ [^ ]+ /, "") }
-        part == "deleted" { deleted[$0]; next }
-        /^([*]|table )/ { table = filter SUBSEP $0; lost = $0 "\n"; is_lost = 0 }
-        part == "now" { runs[table, /^:/ ? $1 : $0]++; runs[table]; next }
-        /^:/ && !runs[table, $1] && $2 != "ACCEPT" || /^[\t}]/ && !(table in runs) { lost = lost $0 "\n" }
-        /^-A / && runs[table, $0]-- > 0 { place[table, $2]++; next }
-        /^-A / && !/PVEFW|PVESIG/ {
-            for (words in deleted) if (has_all($0 " ", words)) next
-            lost = lost "-I " $2 " " (++place[table, $2]) substr($0, length($2) + 4) "\n"
-            is_lost = 1
+        part == "deleted" { deleted[in_pairs($0)]; next }
+        /^([*]|table )/ { table = filter " " $0; heading = $0 }
+        # nft may show the tables of iptables, too.
+        /^[*]/ { runs["nft table " (filter ~ /6/ ? "ip6 " : "ip ") substr($0, 2) " {"] }
+        part == "now" { runs[table]; runs[table, /^:/ ? $1 : $0]++; size[table, $2]++; next }
+        /PVEFW|PVESIG/ && !runs[table, $0] { next }
+        /^:/ && !runs[table, $1] && $2 != "ACCEPT" || /^\t/ && !(table in runs) { put($0) }
+        /^-A / { at = ++place[table, $2] }
+        /^-A / && runs[table, $0]-- <= 0 && !is_among($0, deleted) {
+            if (at > ++size[table, $2]) at = place[table, $2] = size[table, $2]
+            put("-I " $2 " " at substr($0, length($2) + 4))
         }
-        /^COMMIT/ && is_lost { print filter "-restore --noflush <<\"END\"\n" lost "COMMIT\nEND" }
-        # The tables of iptables may be among those of nft.
-        /^}/ && !(table in runs) && lost !~ /^table ip6? [a-z]+ .*\tchain (INPUT|FORWARD|OUTPUT|P[A-Z]+ROUTING) / {
-            print "nft -f - <<\"END\"\n" lost "END"
+        /^(COMMIT|})/ && is_begun { print $0 "\nEND"; is_begun = 0 }
+        function put(line) {
+            if (!is_begun++) print (filter == "nft" ? "nft -f -" : filter "-restore --noflush") " <<\"END\"\n" heading
+            print line
         }'
 }
+
+# shellcheck disable=SC2016
+awk_rules='
+    # is_among(RULE, RULES): one of these is the same. People write its words in another order than the kernel.
+    function is_among(rule, rules,    one) {
+        rule = in_pairs(rule)
+        for (one in rules) if (has_all(one, rule) && has_all(rule, one)) return 1
+        return 0
+    }
+    # in_pairs(RULE): in one spelling, with each option and its value as one word.
+    function in_pairs(rule) {
+        rule = " " rule
+        gsub(/["\047]|\/32| -[mt] [a-z]+| from all| pr[ie][a-z]* [0-9]+| [0-9]?[|&;>].*/, "", rule)
+        sub(/ table /, " lookup ", rule)
+        sub(/ --to-[a-z]+/, " --to", rule)
+        while (match(rule, / (!|-[^ =]*|from|to|[io]if) /))
+            rule = substr(rule, 1, RSTART + RLENGTH - 2) "=" substr(rule, RSTART + RLENGTH)
+        return rule " "
+    }
+'
 
 # --- Names, and ssh
 
@@ -5579,7 +5604,7 @@ awk_stanzas='
         if (stanza == "") for (giver in heir)
             gsub("[ \t]" giver ":", " " (is_classic != "" ? heir[giver] " " : "") heir[giver] ":")
         # A bridge has no settings before it is up.
-        if (to != nic && $1 == "pre-up" && /ipv[46].(conf|neigh)/) sub(/pre-up/, "post-up")
+        if (to != nic && $1 == "pre-up" && /net[.\/]ipv[46].(conf|neigh)[.\/]/) sub(/pre-up/, "post-up")
         add(renamed(stanza, nic, to), /^[ \t]*#/ ? $0 : moved($0, nic, to))
         if (to != nic) is_heir[to]
         sub(/\r$/, "")

@@ -146,16 +146,19 @@ awk_names='
     }
 
     # is_of_link(COMMANDS): they set the link itself, whoever has its address, and do nothing else that matters.
-    function is_of_link(commands,    one, i, count) {
+    function is_of_link(commands) { return count_of_link(commands) > 0 }
+    # count_of_link(COMMANDS): how many of them set the link; -1 if another one matters.
+    function count_of_link(commands,    one, i, count) {
         for (i = split(commands, one, /&&|[|][|]|;/); i > 0; i--) {
             if (sets_link(one[i])) count++
-            else if (first_word(one[i]) !~ /^(true|:|logger|sleep|\[+|test|case|esac|fi|set|exit|.*=.*|)$/) return 0
+            else if (first_word(one[i]) !~ /^(true|:|logger|sleep|\[+|test|esac|fi|set|exit|)$/) return -1
         }
-        return count > 0
+        return count + 0
     }
     # first_word(COMMAND): the program that it calls, without its folder.
     function first_word(command) {
-        while (sub(/^([ \t]+|[{(!]|[^ \t]*[)]|((pre-|post-)?up|if|then|elif|else|while|until|do)([ \t]|$))/, "", command)) {}
+        while (sub(/^([ \t]+|[{(!]|[^ \t]*[)]|[A-Za-z_]+=[^ \t]*|case [^ ]+ in)/, "", command) ||
+            sub(/^((pre-|post-)?up|if|then|elif|else|while|until|do)([ \t]|$)/, "", command)) {}
         sub(/[ \t\r].*/, "", command)
         sub(/^\/.*\//, "", command)
         return command

@@ -121,7 +121,8 @@ missing() {
         $2 == "address" { delete stale[name] }
         END {
             for (name in stale) print "ip address del", has[name], "dev", name
-            for (line in rule) if ((rule[line] in is_asked) && !(line in is_asked)) print renamed(line, "add", "del")
+            for (line in rule) if ((rule[line] in is_asked) && !(line in is_asked) && line !~ / proto /)
+                print renamed(line, "add", "del")
         }'
 }
 

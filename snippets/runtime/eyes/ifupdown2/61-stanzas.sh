@@ -78,7 +78,7 @@ awk_stanzas='
         if (stanza == "") for (giver in heir)
             gsub("[ \t]" giver ":", " " (is_classic != "" ? heir[giver] " " : "") heir[giver] ":")
         # A bridge has no settings before it is up.
-        if (to != nic && $1 == "pre-up" && /ipv[46].(conf|neigh)/) sub(/pre-up/, "post-up")
+        if (to != nic && $1 == "pre-up" && /net[.\/]ipv[46].(conf|neigh)[.\/]/) sub(/pre-up/, "post-up")
         add(renamed(stanza, nic, to), /^[ \t]*#/ ? $0 : moved($0, nic, to))
         if (to != nic) is_heir[to]
         sub(/\r$/, "")
