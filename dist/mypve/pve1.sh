@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4a24e62cc06bbdd351de29f494cbaa30de1280c70ec7323a8f547fd8dbf2fb4b'
+digest='c251ec0ba4c599437d53f7e4856a4b4976c68eca135c8e332cdd662e6ffe1699'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -776,7 +776,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet 7d43e64cb617e2fbcd43cf8cca2ed0450b839d8239642bac5ae82cdef816ccf5
+# RUNTIME 0.3.0 etcnet 7ed464dd0dc359be92f13c92142b9316c01f9baf343cfa19c910b65cd3db857b
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -784,7 +784,7 @@ is_as_packaged() {
 # ---------------------------------------------------------------------------
 # The hands: code that can change a node. To compare it with the text that was read:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 7bdbcc1eb8df3f2833032253dd0826944b9783c6a13e8545876b7419d8b07733
+# HANDS f2906f2fd2a9145e1a3310c8d38bbb34345acd324cbb5692309dd1259ecc765a
 
 # A hand gets what it works on as arguments. Beside them it may read what is the same for a whole run:
 #   of the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -1533,7 +1533,7 @@ network_boot() {
 bring_up() {
     sed 's/^/route del /' "$switch/behind" | ip -force -batch -
     change_network "$1"
-    lost_filters | sh -x
+    repairs "$1" | sh -x
     sed 's/^/route append /' "$switch/behind" | ip -force -batch -
 }
 
@@ -3882,7 +3882,8 @@ carried() {
         # Another router is described.
         $3 == "route" && place != "" && (place in is_way) && !/ table / { next }
         is_gone(place) || comes_by_itself { next }
-        # With the address goes its rule. A route goes on without it.
+        # With an interface or an address goes its rule. A route goes on without it.
+        $3 == "rule" && match($0, / [io]if [^ ]+/) && is_gone(substr($0, RSTART + 5, RLENGTH - 5)) { next }
         match($0, / (src|from) [^ ]+/) && is_gone(bare(substr($0, RSTART + 5, RLENGTH - 5))) {
             if ($3 == "rule") next
             sub(/ src [^ ]+/, "")
@@ -3978,6 +3979,19 @@ filters_now() {
     for filter in iptables ip6tables; do "$filter-save" | sed "s/^/$filter /"; done
     nft list ruleset | sed 's/^/nft /'
 } 2>/dev/null
+
+# repairs old|new: prints commands for when that network has come up. They delete the rules of routing that only the
+# other one's files make, which ifreload leaves; and they bring back lost rules of the firewall.
+repairs() {
+    grep -r -e '^[^#]* rule add ' "$switch/old" "$switch/new" 2>/dev/null | awk -v staying="$switch/$1/" '
+        match($0 ";", /ip (-[46] )?rule add [-A-Za-z0-9 .\/:_]*([;&|]| 2>)/) {
+            rule = substr($0, RSTART, RLENGTH - 1)
+            sub(/ 2$/, "", rule)
+            stays[rule] += index($0, staying) == 1
+        }
+        END { for (rule in stays) if (!stays[rule] && sub(/ add /, " del ", rule)) print rule }'
+    lost_filters
+}
 
 # lost_filters: prints commands that bring back what is gone since the switch began: whole tables of nft, and each rule
 # of iptables in its old place, unless the old files delete it or pve-firewall makes it.

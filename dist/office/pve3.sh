@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ce81ed349180d8053dc21a1ca2106c578fe521ac8f02fa15584b57f8e0732356'
+digest='eaa543a3eebede63bed826215b098c6d5d0cbdcc5483c23e99cd9d6998740f57'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -852,7 +852,7 @@ what_keeps_root_out() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 4ad911104ebc7492c989e0bd7bbbfbcb34be2e2e69a189c7395e78215ab62d93
+# RUNTIME 0.3.0 ifupdown2 9e84f1301c04dce358d4f58f68a13d2cc7ced5cb28fe06889339215a3e20f37a
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -860,7 +860,7 @@ what_keeps_root_out() {
 # ---------------------------------------------------------------------------
 # The hands: code that can change a node. To compare it with the text that was read:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 859bdda651a96ada1c331c5850753e59e6c7674980526ccac742dd2b0351214d
+# HANDS c8575ac22df5ef3345432925cae4aeb75b1a49fbc3feb717eebb37fd34938004
 
 # A hand gets what it works on as arguments. Beside them it may read what is the same for a whole run:
 #   of the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -1609,7 +1609,7 @@ network_boot() {
 bring_up() {
     sed 's/^/route del /' "$switch/behind" | ip -force -batch -
     change_network "$1"
-    lost_filters | sh -x
+    repairs "$1" | sh -x
     sed 's/^/route append /' "$switch/behind" | ip -force -batch -
 }
 
@@ -3960,7 +3960,8 @@ carried() {
         # Another router is described.
         $3 == "route" && place != "" && (place in is_way) && !/ table / { next }
         is_gone(place) || comes_by_itself { next }
-        # With the address goes its rule. A route goes on without it.
+        # With an interface or an address goes its rule. A route goes on without it.
+        $3 == "rule" && match($0, / [io]if [^ ]+/) && is_gone(substr($0, RSTART + 5, RLENGTH - 5)) { next }
         match($0, / (src|from) [^ ]+/) && is_gone(bare(substr($0, RSTART + 5, RLENGTH - 5))) {
             if ($3 == "rule") next
             sub(/ src [^ ]+/, "")
@@ -4056,6 +4057,19 @@ filters_now() {
     for filter in iptables ip6tables; do "$filter-save" | sed "s/^/$filter /"; done
     nft list ruleset | sed 's/^/nft /'
 } 2>/dev/null
+
+# repairs old|new: prints commands for when that network has come up. They delete the rules of routing that only the
+# other one's files make, which ifreload leaves; and they bring back lost rules of the firewall.
+repairs() {
+    grep -r -e '^[^#]* rule add ' "$switch/old" "$switch/new" 2>/dev/null | awk -v staying="$switch/$1/" '
+        match($0 ";", /ip (-[46] )?rule add [-A-Za-z0-9 .\/:_]*([;&|]| 2>)/) {
+            rule = substr($0, RSTART, RLENGTH - 1)
+            sub(/ 2$/, "", rule)
+            stays[rule] += index($0, staying) == 1
+        }
+        END { for (rule in stays) if (!stays[rule] && sub(/ add /, " del ", rule)) print rule }'
+    lost_filters
+}
 
 # lost_filters: prints commands that bring back what is gone since the switch began: whole tables of nft, and each rule
 # of iptables in its old place, unless the old files delete it or pve-firewall makes it.

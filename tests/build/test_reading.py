@@ -17,7 +17,7 @@ LONGEST = 120
 # Text for people, or for another program: one word of the shell, which cannot be broken; and a long value.
 TEXT = re.compile(r"'(?:[^']|'\\'')*'|\"(?:[^\"\\]|\\.)*\"")
 # Lines of the scripts of examples, and what they may become.
-SIZES = {"office/pve1": 4625, "mypve/pve1": 4655, "company/pve1": 5685}
+SIZES = {"office/pve1": 4640, "mypve/pve1": 4670, "company/pve1": 5700}
 # Where one statement follows another.
 BODIES = {
     "case_item", "command_substitution", "compound_statement", "do_group", "elif_clause", "else_clause", "if_statement", "program", "subshell",

@@ -37,8 +37,6 @@ BY_ITS_START = r"/etc/corosync/corosync\.conf|#PermitRootLogin"
 """ALT's package has an example there, which has to go before pve-cluster starts; an old one puts a line of its own in the other's place."""
 OF_KEYS = "/etc/pve/priv/known_hosts"
 """Says whose key was at an address; nothing there needs that address."""
-OF_NO_ADDRESS = r'"(src|dst)": "(10\.0\.0\.250|10\.1\.0\.251)".* none -> there'
-"""Rules of routing that the new files have made for the new address stay until the next boot, and mean nothing."""
 OF_THE_CLUSTER = "/etc/pve"
 """What no way back touches."""
 
@@ -108,7 +106,7 @@ class _Trial:
         said_there = self.box.run(NOT_CONFIRMED.format(call=call), timeout=500).stdout
         self.told.log.append(f"--- not confirmed\n{said_there}")
         if "the old one is restored" in said_there:
-            left = "|".join([*(form.changes for form in self.node.words.forms if form.changes), OF_NO_ADDRESS])
+            left = "|".join([*(form.changes for form in self.node.words.forms if form.changes), "$^"])
             self.compare(before, left, "a switch that is taken back restores: ", restored=True)
 
     def call(self, *words: str) -> tuple[int, str]:

@@ -77,7 +77,8 @@ carried() {
         # Another router is described.
         $3 == "route" && place != "" && (place in is_way) && !/ table / { next }
         is_gone(place) || comes_by_itself { next }
-        # With the address goes its rule. A route goes on without it.
+        # With an interface or an address goes its rule. A route goes on without it.
+        $3 == "rule" && match($0, / [io]if [^ ]+/) && is_gone(substr($0, RSTART + 5, RLENGTH - 5)) { next }
         match($0, / (src|from) [^ ]+/) && is_gone(bare(substr($0, RSTART + 5, RLENGTH - 5))) {
             if ($3 == "rule") next
             sub(/ src [^ ]+/, "")

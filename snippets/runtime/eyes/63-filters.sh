@@ -17,6 +17,19 @@ filters_now() {
     nft list ruleset | sed 's/^/nft /'
 } 2>/dev/null
 
+# repairs old|new: prints commands for when that network has come up. They delete the rules of routing that only the
+# other one's files make, which ifreload leaves; and they bring back lost rules of the firewall.
+repairs() {
+    grep -r -e '^[^#]* rule add ' "$switch/old" "$switch/new" 2>/dev/null | awk -v staying="$switch/$1/" '
+        match($0 ";", /ip (-[46] )?rule add [-A-Za-z0-9 .\/:_]*([;&|]| 2>)/) {
+            rule = substr($0, RSTART, RLENGTH - 1)
+            sub(/ 2$/, "", rule)
+            stays[rule] += index($0, staying) == 1
+        }
+        END { for (rule in stays) if (!stays[rule] && sub(/ add /, " del ", rule)) print rule }'
+    lost_filters
+}
+
 # lost_filters: prints commands that bring back what is gone since the switch began: whole tables of nft, and each rule
 # of iptables in its old place, unless the old files delete it or pve-firewall makes it.
 lost_filters() {

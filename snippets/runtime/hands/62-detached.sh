@@ -93,7 +93,7 @@ network_boot() {
 bring_up() {
     sed 's/^/route del /' "$switch/behind" | ip -force -batch -
     change_network "$1"
-    lost_filters | sh -x
+    repairs "$1" | sh -x
     sed 's/^/route append /' "$switch/behind" | ip -force -batch -
 }
 
