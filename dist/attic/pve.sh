@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ba7f5421de6a58142f18b00ba2e8a66a808c04396d89cfb85d93d69166c51d52'
+digest='bdcfb49dc1d88600b6ccc9739c855c1c1129fb42e503a6c9b017ef8b9802903b'
 # Sets up node pve of the Proxmox VE cluster attic: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 #
@@ -551,7 +551,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet 7ed464dd0dc359be92f13c92142b9316c01f9baf343cfa19c910b65cd3db857b
+# RUNTIME 0.3.0 etcnet 042935bc549a459907c9a61007c800f9bd5f26b3232a74076b0e3b17041a3cc3
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3020,7 +3020,7 @@ what_is_set() {
         for made in default $network_interfaces; do
             grep -r '' "ipv4/conf/$made" "ipv6/conf/$made"
         done
-        grep -H -v -x 0 ipv4/conf/*/rp_filter ipv[46]/conf/*/proxy_[an][rd]p
+        grep -H -v -x 0 ipv4/conf/*/rp_filter ipv[46]/conf/*/forwarding ipv[46]/conf/*/proxy_[an][rd]p
     } 2>/dev/null | awk '
         $2 == "dev" && $4 == "lladdr" {
             print "ip neighbour replace", $1, "lladdr", $5, "dev", $3, "nud permanent"

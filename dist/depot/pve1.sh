@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a1b5da5d5c33ff8505fade822812d0aacc4d9df713bc86297704ef2e81204f54'
+digest='6e9b8387f376a43107821a81af9bd6ddf9ddc0f2cd488ad9a56f760d7772aae0'
 # Sets up node pve1 of the Proxmox VE cluster depot: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -738,7 +738,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 9e84f1301c04dce358d4f58f68a13d2cc7ced5cb28fe06889339215a3e20f37a
+# RUNTIME 0.3.0 ifupdown2 ebeb26de9fe1010d2c8c790a8c1ed7bace1c32aae41971b1d17bcd612b834cef
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3209,7 +3209,7 @@ what_is_set() {
         for made in default $network_interfaces; do
             grep -r '' "ipv4/conf/$made" "ipv6/conf/$made"
         done
-        grep -H -v -x 0 ipv4/conf/*/rp_filter ipv[46]/conf/*/proxy_[an][rd]p
+        grep -H -v -x 0 ipv4/conf/*/rp_filter ipv[46]/conf/*/forwarding ipv[46]/conf/*/proxy_[an][rd]p
     } 2>/dev/null | awk '
         $2 == "dev" && $4 == "lladdr" {
             print "ip neighbour replace", $1, "lladdr", $5, "dev", $3, "nud permanent"
@@ -4388,7 +4388,7 @@ new_network() {
         part == "state" { read_state(); next }
         part == "lacks" {
             lacks[$4]
-            if ($3 == "del") is_miscounted[bare($4)]
+            if ($3 == "del") { is_miscounted[bare($4)]; lacks[$6] }
             next
         }
         part == "described" { if (NF) describe(); next }
@@ -4396,10 +4396,12 @@ new_network() {
             stanza = $1 == "iface" ? $2 ($3 == "inet6" ? " inet6" : " inet") : ""
             sub(/\r/, "", stanza)
             nic = name(stanza)
+            # An address that does not run on what is a port already stays where it is.
+            if (("file-port", nic) in has_word && !(nic in wanted_by || nic in lacks)) delete heir[nic]
             to = nic in heir ? heir[nic] : nic
             gives = to != nic && stanza !~ /:/
         }
-        part == "addresses" { note_addresses() }
+        part == "addresses" { note_addresses(); if ($1 ~ /^bridge/) note_words("file") }
         part == "lines" && gives && sets_mtu($0) { mtu_of[to] = mtu }
         part == "lines" && !(gives && is_of_link($0)) { take_over() }
         part == "links" && gives && ($1 == "iface" ? !is_kept[nic]++ : is_of_link($0)) {
@@ -4528,7 +4530,7 @@ awk_stanzas='
             return
         }
         if ($1 == "address") {
-            join_netmasks()
+            if (line[old] !~ /\//) join_netmasks()
             # Classic ifupdown has one address a stanza: one of another network stays by a command.
             if (best == 1 && (/:/ || far > 1))
                 line[at[stanza]] = line[at[stanza]] "\n\tpost-up ip address replace " value(says[old]) " dev " name(stanza)

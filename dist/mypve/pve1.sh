@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c251ec0ba4c599437d53f7e4856a4b4976c68eca135c8e332cdd662e6ffe1699'
+digest='5d0788a94a9441b42820de4d5928d6e52d5a423ce3e3e978b4aea04c8ee648b1'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -776,7 +776,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet 7ed464dd0dc359be92f13c92142b9316c01f9baf343cfa19c910b65cd3db857b
+# RUNTIME 0.3.0 etcnet 042935bc549a459907c9a61007c800f9bd5f26b3232a74076b0e3b17041a3cc3
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3245,7 +3245,7 @@ what_is_set() {
         for made in default $network_interfaces; do
             grep -r '' "ipv4/conf/$made" "ipv6/conf/$made"
         done
-        grep -H -v -x 0 ipv4/conf/*/rp_filter ipv[46]/conf/*/proxy_[an][rd]p
+        grep -H -v -x 0 ipv4/conf/*/rp_filter ipv[46]/conf/*/forwarding ipv[46]/conf/*/proxy_[an][rd]p
     } 2>/dev/null | awk '
         $2 == "dev" && $4 == "lladdr" {
             print "ip neighbour replace", $1, "lladdr", $5, "dev", $3, "nud permanent"

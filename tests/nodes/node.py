@@ -63,7 +63,8 @@ class Node:
     @property
     def programs(self) -> set[str]:
         """What it needs of .debian."""
-        return {program for form in self.words.forms for program in form.programs}
+        added = additions()[self.words.way].programs if self.imported else ()
+        return {*added, *(program for form in self.words.forms for program in form.programs)}
 
     @property
     def description(self) -> str:

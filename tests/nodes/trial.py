@@ -30,13 +30,15 @@ until [ -e /run/has-ended ] || [ -e /etc/pvegen-switch/missing ]; do sleep 0.1; 
 wait
 """
 """Ends a switch after its first test, as when its time is over."""
-GATEWAYS = ("10.0.0.1/24", "10.1.0.1/24", "fd00:5::1/64")
+GATEWAYS = ("10.0.0.1/24", "10.1.0.1/24", "fd00:5::1/64", "fe80::1/64")
 KEPT = "Kept for the cluster"
 """What a rollback says on a member, whose network the others need as it is."""
 BY_ITS_START = r"/etc/corosync/corosync\.conf|#PermitRootLogin"
 """ALT's package has an example there, which has to go before pve-cluster starts; an old one puts a line of its own in the other's place."""
 OF_KEYS = "/etc/pve/priv/known_hosts"
 """Says whose key was at an address; nothing there needs that address."""
+NEW_FILTER = "^- chain .* none -> there"
+"""Rules of the firewall that the new files have made stay until the next boot."""
 OF_THE_CLUSTER = "/etc/pve"
 """What no way back touches."""
 
@@ -106,7 +108,7 @@ class _Trial:
         said_there = self.box.run(NOT_CONFIRMED.format(call=call), timeout=500).stdout
         self.told.log.append(f"--- not confirmed\n{said_there}")
         if "the old one is restored" in said_there:
-            left = "|".join([*(form.changes for form in self.node.words.forms if form.changes), "$^"])
+            left = "|".join([*(form.changes for form in self.node.words.forms if form.changes), NEW_FILTER])
             self.compare(before, left, "a switch that is taken back restores: ", restored=True)
 
     def call(self, *words: str) -> tuple[int, str]:

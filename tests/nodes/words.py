@@ -30,6 +30,7 @@ class Addition:
     description: str
     changes: str
     nics: Sequence[str] = ()
+    programs: Sequence[str] = ()
     whole: bool = False
 
 

@@ -71,7 +71,7 @@ what_is_set() {
         for made in default $network_interfaces; do
             grep -r '' "ipv4/conf/$made" "ipv6/conf/$made"
         done
-        grep -H -v -x 0 ipv4/conf/*/rp_filter ipv[46]/conf/*/proxy_[an][rd]p
+        grep -H -v -x 0 ipv4/conf/*/rp_filter ipv[46]/conf/*/forwarding ipv[46]/conf/*/proxy_[an][rd]p
     } 2>/dev/null | awk '
         $2 == "dev" && $4 == "lladdr" {
             print "ip neighbour replace", $1, "lladdr", $5, "dev", $3, "nud permanent"

@@ -21,7 +21,7 @@ new_network() {
         part == "state" { read_state(); next }
         part == "lacks" {
             lacks[$4]
-            if ($3 == "del") is_miscounted[bare($4)]
+            if ($3 == "del") { is_miscounted[bare($4)]; lacks[$6] }
             next
         }
         part == "described" { if (NF) describe(); next }
@@ -29,10 +29,12 @@ new_network() {
             stanza = $1 == "iface" ? $2 ($3 == "inet6" ? " inet6" : " inet") : ""
             sub(/\r/, "", stanza)
             nic = name(stanza)
+            # An address that does not run on what is a port already stays where it is.
+            if (("file-port", nic) in has_word && !(nic in wanted_by || nic in lacks)) delete heir[nic]
             to = nic in heir ? heir[nic] : nic
             gives = to != nic && stanza !~ /:/
         }
-        part == "addresses" { note_addresses() }
+        part == "addresses" { note_addresses(); if ($1 ~ /^bridge/) note_words("file") }
         part == "lines" && gives && sets_mtu($0) { mtu_of[to] = mtu }
         part == "lines" && !(gives && is_of_link($0)) { take_over() }
         part == "links" && gives && ($1 == "iface" ? !is_kept[nic]++ : is_of_link($0)) {
@@ -161,7 +163,7 @@ awk_stanzas='
             return
         }
         if ($1 == "address") {
-            join_netmasks()
+            if (line[old] !~ /\//) join_netmasks()
             # Classic ifupdown has one address a stanza: one of another network stays by a command.
             if (best == 1 && (/:/ || far > 1))
                 line[at[stanza]] = line[at[stanza]] "\n\tpost-up ip address replace " value(says[old]) " dev " name(stanza)
