@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5d0788a94a9441b42820de4d5928d6e52d5a423ce3e3e978b4aea04c8ee648b1'
+digest='4020643848d43143ffd5c1828870c8a8a46ad4401b1980f8311e5b441fc74e0c'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -776,7 +776,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet 042935bc549a459907c9a61007c800f9bd5f26b3232a74076b0e3b17041a3cc3
+# RUNTIME 0.3.0 etcnet e51118c843682c408ea8d9fb7b89c6420c696a34e0d1b668cc2c267584052e5a
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -784,7 +784,7 @@ is_as_packaged() {
 # ---------------------------------------------------------------------------
 # The hands: code that can change a node. To compare it with the text that was read:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS f2906f2fd2a9145e1a3310c8d38bbb34345acd324cbb5692309dd1259ecc765a
+# HANDS 053fca14a402e943fd4630e752d9afda1baca3a25ddf35e17a15cdd2288f75a7
 
 # A hand gets what it works on as arguments. Beside them it may read what is the same for a whole run:
 #   of the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -1533,7 +1533,7 @@ network_boot() {
 bring_up() {
     sed 's/^/route del /' "$switch/behind" | ip -force -batch -
     change_network "$1"
-    repairs "$1" | sh -x
+    repairs "$1" | sh -x # rules of routing and of the firewall
     sed 's/^/route append /' "$switch/behind" | ip -force -batch -
 }
 
@@ -3463,7 +3463,7 @@ who_answers() {
         gateway_now=$(ip -4 route show default | awk 'NR == 1 { print $3 }')
     # The first network may be another one, where nobody of today answers.
     first_gateway=$(grep -r -s -h -o -E '(gateway|default via)[[:blank:]]+[0-9.]+' "$switch/new" | awk '{ print $NF; exit }')
-    if [ "$call" = rollback ] && [ "${first_gateway:-$gateway_now}" != "$gateway_now" ]; then
+    if [ "$call" = rollback ] && [ -n "$first_gateway" ] && ! what_runs | grep -q -F "default via $first_gateway "; then
         printf '%s\n' "$first_gateway"
         return 0
     fi
@@ -3724,7 +3724,8 @@ tell_unknown() {
     unknown=$({
         grep -r -l -s -I -E -e "^[^#;]*\<$1\>" --exclude-dir=pve --exclude-dir=net --exclude-dir=network \
             --exclude-dir=udev --exclude-dir=.git --exclude=hosts --exclude=issue /etc \
-            /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw /etc/net/ifaces/*/*~
+            /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw \
+            /etc/net/ifaces/*/*~ /etc/net/ifaces/*.[!0-9]*
         # Only the names of the node itself go to its new address.
         awk -v old="$1" -v own="^$node([.]|\$)" '
             $1 == old { for (i = 2; i <= NF && $i !~ /^#/; i++) if ($i !~ own) { print FILENAME; exit } }
@@ -3902,7 +3903,7 @@ carried() {
         }
         function is_still_by_hand() {
             if (!(place in runs) || comes_by_itself) return 0
-            return / (lladdr|table) / || !(("files", place) in has_word || ("new", place) in has_word)
+            return / (lladdr|table) |^ip -4 .* metric / || !(("files", place) in has_word || ("new", place) in has_word)
         }
         function describe() {
             is_described = 1

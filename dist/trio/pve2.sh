@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4a1e1abb51c53ca4e1468cca6b7e3278418bcae53e2df24b0cd7fd9cf3483965'
+digest='a2b79a13c59d0abdddb7c9c28bc226034f7b28f76f3e1eeba4e34a8ed00cbe26'
 # Sets up node pve2 of the Proxmox VE cluster trio: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1642,7 +1642,7 @@ call_watch() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 ebeb26de9fe1010d2c8c790a8c1ed7bace1c32aae41971b1d17bcd612b834cef
+# RUNTIME 0.3.0 ifupdown2 27b793a05b793e588804299ca1f89770023dda8d41d2bb7f5d3d5005ac8e33be
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1650,7 +1650,7 @@ call_watch() {
 # ---------------------------------------------------------------------------
 # The hands: code that can change a node. To compare it with the text that was read:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS c8575ac22df5ef3345432925cae4aeb75b1a49fbc3feb717eebb37fd34938004
+# HANDS 1fecb29fffb6b82ea6884a22f34ee1f019bc9fa60216844aa5732bda3ebd2c81
 
 # A hand gets what it works on as arguments. Beside them it may read what is the same for a whole run:
 #   of the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -2399,7 +2399,7 @@ network_boot() {
 bring_up() {
     sed 's/^/route del /' "$switch/behind" | ip -force -batch -
     change_network "$1"
-    repairs "$1" | sh -x
+    repairs "$1" | sh -x # rules of routing and of the firewall
     sed 's/^/route append /' "$switch/behind" | ip -force -batch -
 }
 
@@ -4331,7 +4331,7 @@ who_answers() {
         gateway_now=$(ip -4 route show default | awk 'NR == 1 { print $3 }')
     # The first network may be another one, where nobody of today answers.
     first_gateway=$(grep -r -s -h -o -E '(gateway|default via)[[:blank:]]+[0-9.]+' "$switch/new" | awk '{ print $NF; exit }')
-    if [ "$call" = rollback ] && [ "${first_gateway:-$gateway_now}" != "$gateway_now" ]; then
+    if [ "$call" = rollback ] && [ -n "$first_gateway" ] && ! what_runs | grep -q -F "default via $first_gateway "; then
         printf '%s\n' "$first_gateway"
         return 0
     fi
@@ -4592,7 +4592,8 @@ tell_unknown() {
     unknown=$({
         grep -r -l -s -I -E -e "^[^#;]*\<$1\>" --exclude-dir=pve --exclude-dir=net --exclude-dir=network \
             --exclude-dir=udev --exclude-dir=.git --exclude=hosts --exclude=issue /etc \
-            /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw /etc/net/ifaces/*/*~
+            /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw \
+            /etc/net/ifaces/*/*~ /etc/net/ifaces/*.[!0-9]*
         # Only the names of the node itself go to its new address.
         awk -v old="$1" -v own="^$node([.]|\$)" '
             $1 == old { for (i = 2; i <= NF && $i !~ /^#/; i++) if ($i !~ own) { print FILENAME; exit } }
@@ -4770,7 +4771,7 @@ carried() {
         }
         function is_still_by_hand() {
             if (!(place in runs) || comes_by_itself) return 0
-            return / (lladdr|table) / || !(("files", place) in has_word || ("new", place) in has_word)
+            return / (lladdr|table) |^ip -4 .* metric / || !(("files", place) in has_word || ("new", place) in has_word)
         }
         function describe() {
             is_described = 1

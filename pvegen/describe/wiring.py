@@ -69,7 +69,9 @@ def carrier_of(route: Route, interfaces: list[Interface], own: Interface) -> Int
 def _way(path: Path, route: Route, carrier: Interface) -> Way:
     if isinstance(route.via, str):
         return Way(route.to, None, route.metric, False, path)
-    outside = carrier.is_alone(route.via.version) and not (route.via.is_link_local or carrier.reaches(route.via))
+    # An address that is kept has a network, whatever is described beside it.
+    is_alone = carrier.is_alone(route.via.version) and not (carrier.keep and route.via.version == 4)
+    outside = is_alone and not (route.via.is_link_local or carrier.reaches(route.via))
     return Way(route.to, route.via, route.metric, outside, path)
 
 

@@ -135,7 +135,7 @@ def _mtu(facts: Facts, made: Said, table: dict[str, Any], path: Path, name: str)
     given, has = links.mtu(facts, name), facts.links[name].get("mtu", "")
     if given is not None and (smaller := links.smaller(facts, name, given)):
         made.note(path, "mtu_of_ports", link=name, mtu=given, ports=", ".join(smaller))
-    elif given is not None:
+    elif given is not None and has in ("", str(given)):
         table["mtu"] = given
     elif has not in ("", "1500"):
         made.note(path, "mtu", link=name, mtu=has)

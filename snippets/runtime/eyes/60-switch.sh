@@ -132,7 +132,7 @@ who_answers() {
         gateway_now=$(ip -4 route show default | awk 'NR == 1 { print $3 }')
     # The first network may be another one, where nobody of today answers.
     first_gateway=$(grep -r -s -h -o -E '(gateway|default via)[[:blank:]]+[0-9.]+' "$switch/new" | awk '{ print $NF; exit }')
-    if [ "$call" = rollback ] && [ "${first_gateway:-$gateway_now}" != "$gateway_now" ]; then
+    if [ "$call" = rollback ] && [ -n "$first_gateway" ] && ! what_runs | grep -q -F "default via $first_gateway "; then
         printf '%s\n' "$first_gateway"
         return 0
     fi

@@ -97,7 +97,7 @@ carried() {
         }
         function is_still_by_hand() {
             if (!(place in runs) || comes_by_itself) return 0
-            return / (lladdr|table) / || !(("files", place) in has_word || ("new", place) in has_word)
+            return / (lladdr|table) |^ip -4 .* metric / || !(("files", place) in has_word || ("new", place) in has_word)
         }
         function describe() {
             is_described = 1
