@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e235014f1fb6d74a14e768f2d9d8edbf76b6eeaf9c322a8d1b3e51ccb6e7ba91'
+digest='19deb4dd4331906726dec022a7990eefb35f00a50fb8fd458bdd03c484f6fd87'
 # Sets up node pve1 of the Proxmox VE cluster depot: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -127,6 +127,7 @@ step_bridge() {
     need '/etc/network/interfaces.new has no pending changes of the web interface' 'Apply or discard them in the web interface (the node, Network): they would replace our file at the next boot.' test ! -e /etc/network/interfaces.new
     on_change network # this service reads the files that follow, and is told of changes
     switch_network # the files say what is described, and all of it runs
+    need_name_servers # they do not come by a lease alone, which ends where the way out is described
     # expect WHAT SECONDS HINT COMMAND...: the command succeeds, once all is applied, within these seconds
     expect 'gateway 10.0.0.1 answers' "$limit_network" \
         'Is the cable in the right port, the VLAN correct, the gateway up? See: ip neigh; bridge link' \
@@ -407,6 +408,19 @@ make_directory() {
     if [ ! -d "${1%/*}/" ]; then make_directory "${1%/*}"; fi
     keep "$1" ''
     mkdir "$1" || cannot_write "$1"
+}
+
+# ---------------------------------------------------------------------------
+# Name servers that the description leaves as they are.
+# CHAPTER lent-servers 0b5a9e7d09ef71c99108625d23645cf0e6e3dcc2b3b28af43af70f274bd111ad
+
+# need_name_servers: they do not come by a lease alone, which ends where the way out is described.
+need_name_servers() {
+    if [ "$phase$overwrite" != need ] || [ -z "$network_differs$network_lacks" ]; then return 0; fi
+    case $network_state in *' route add default '*) ;; *) return 0 ;; esac
+    # resolvconf keeps what clients of DHCP bring as eth0.dhclient, or eth0.dhcp.
+    lent=$(sed -n 's/^nameserver //p' /run/resolvconf/interface*/*.dhc* 2>/dev/null | sort -u | paste -s -d ' ' -)
+    [ -z "$lent" ] || need_failed "the name servers $lent come with a lease, and would go with it" "State them in [network] of the description: nameservers = [\"...\"]. To go on without any: sh $again apply --overwrite"
 }
 
 # ---------------------------------------------------------------------------
@@ -738,7 +752,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 27b793a05b793e588804299ca1f89770023dda8d41d2bb7f5d3d5005ac8e33be
+# RUNTIME 0.3.0 ifupdown2 59bff6d3d56ed3f1bf58bfc719f0bee607043543423b72704f4c031ca925a172
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -746,7 +760,7 @@ is_as_packaged() {
 # ---------------------------------------------------------------------------
 # The hands: code that can change a node. To compare it with the text that was read:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 1fecb29fffb6b82ea6884a22f34ee1f019bc9fa60216844aa5732bda3ebd2c81
+# HANDS cb13d5e6b22bfe6a070ec9f5f742047e84a58ec6a4cd7fe14871d60db05846cb
 
 # A hand gets what it works on as arguments. Beside them it may read what is the same for a whole run:
 #   of the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -1495,7 +1509,7 @@ network_boot() {
 bring_up() {
     sed 's/^/route del /' "$switch/behind" | ip -force -batch -
     change_network "$1"
-    repairs "$1" | sh -x # rules of routing and of the firewall
+    repairs "$1" | sh -x # ip rule del; iptables-restore; nft -f
     sed 's/^/route append /' "$switch/behind" | ip -force -batch -
 }
 
@@ -2743,14 +2757,11 @@ need_interface() {
     need_free "$1" "$2"
 }
 
-# need_free NAME UPPERS: if it is in a bridge or bond, now or after the next boot, that is one of these.
+# need_free NAME UPPERS: if it is in a bridge or bond, that is one of these.
 need_free() {
-    if [ "$phase" = want ]; then return 0; fi
-    master_now=$(readlink "/sys/class/net/$1/master")
-    master_now=${master_now##*/}
-    for nic_master in $master_now $(what_boots | sed -n "/ $master_now\$/d; s/^ip link set $1 master //p"); do
-        need "interface $1 belongs to no other bridge or bond" "It is in $nic_master. Remove it there, also in the files of the network, or correct the description." is_word "$nic_master" "$2"
-    done
+    if [ "$phase" = want ] || [ ! -e "/sys/class/net/$1/master" ]; then return 0; fi
+    nic_master=$(basename "$(readlink "/sys/class/net/$1/master")")
+    need "interface $1 belongs to no other bridge or bond" "It is in $nic_master. Remove it there, also in the files of the network, or correct the description." is_word "$nic_master" "$2"
 }
 
 # need_release FILE PATTERN [SERIES]: the system's release is that, and Proxmox VE is of that series.
@@ -3203,8 +3214,7 @@ what_is_set() {
         ip -4 neighbour show proxy
         ip -6 neighbour show proxy
         cd /proc/sys/net || return
-        # Whoever changes this one changes others with it: it comes first (inet_forward_change in the kernel's
-        # devinet.c).
+        # This one changes others with it, so it comes first (inet_forward_change in the kernel's devinet.c).
         grep -H '' ipv[46]/conf/all/forwarding
         for made in default $network_interfaces; do
             grep -r '' "ipv4/conf/$made" "ipv6/conf/$made"
@@ -3304,6 +3314,7 @@ switch_network() {
         own_now=${own_now%% *}
         network_files
         network_differs=$touched
+        need_ports_stay
         if [ -n "$network_differs$network_lacks" ]; then
             need_nothing_lost
             need_switchable
@@ -3321,8 +3332,7 @@ switch_network() {
     expect 'the network runs as described' "$limit_network" 'The commands above would make it so. See: ip addr; ip route; bridge link. The original files are under /var/lib/pvegen.' network_runs
 }
 
-# need_switchable: no interface of others has a described address or VLAN, or a gateway beside ours, and no guests lose
-# their network.
+# need_switchable: no interface of others has a described address or VLAN, or a gateway; no guests lose their network.
 need_switchable() {
     rivals=$({
         # A rollback brings back another one.
@@ -3357,9 +3367,23 @@ need_switchable() {
     fi
 }
 
+# need_ports_stay: no bridge or bond of others gets a port of ours at the next start. Without a change it is only said.
+need_ports_stay() {
+    for pair in $(what_boots | sed -n 's/^ip link set \([^ ]*\) master /\1:/p'); do
+        port=${pair%:*} upper=${pair#*:}
+        if [ -e "/sys/class/net/$upper/lower_$port" ] || is_word "$upper" "$network_interfaces"; then continue; fi
+        holder=$(readlink "/sys/class/net/$port/master")
+        is_word "$port" "$network_interfaces" || is_word "${holder##*/}" "$network_interfaces" || continue
+        why="by its files $upper would take $port at the next start of the network"
+        case $call-${network_differs:-}$network_lacks in check- | apply-) note "also: $why" && continue ;; esac
+        need_failed "$why" "Is $upper to have it? If so, correct the description. If not, take it out of /etc/network/interfaces and what that takes in; with etcnet: of /etc/net/ifaces/$upper."
+    done
+}
+
 # can_switch_back: tells whether the requirements of a switch are met in a rollback, and names those that are not.
 can_switch_back() {
     phase=need network_lacks=all
+    need_ports_stay
     need_switchable
     phase=want
     [ "$points_bad" = 0 ]
@@ -3439,8 +3463,7 @@ who_answers() {
     wait
 }
 
-# administrator: prints the address of the login that this run descends from; sudo takes the variable away, but not
-# from its parent.
+# administrator: prints the address of the login that this run descends from. Under sudo only a parent still has it.
 administrator() {
     login=$$
     while [ "${login:-0}" -gt 1 ]; do
@@ -3514,7 +3537,6 @@ need_nothing_lost() {
     if [ -n "$overwrite" ]; then return 0; fi
     need_own_purpose
     need_cable
-    need_name_servers
     # All that something stands on (mac0@vmbr1, dev vmbr1) or is bound to (%vmbr1).
     for lower in $({ ip -d -o link show; ss -a -n -t -u -w; } 2>/dev/null | grep -o -E '(@|%| dev )[^ :]+' |
         sed -E 's/^(@|%| dev )//' | sort -u); do
@@ -3548,8 +3570,8 @@ need_unused_nic() {
     [ -z "$strays" ] || need_failed "the address of $1 moves to $2, but other parts of the system use $1" \
         "$strays -- These would stop working. Add the same for $2 beside each (before $2 exists, too), or remove $1 there, then run the script again. To ignore them: sh $again apply --overwrite"
     if [ -z "$strays" ]; then tell_unknown "$1" "$2"; fi
-    beside=$(routes_behind "$1" | awk '{ printf "%s", ", " $3 " in " $1 }')
-    [ -z "$beside" ] || need_failed "the node would speak through another interface once the address of $1 has moved: ${beside#, }" "Both are in one network. Remove that address, or give it the length 32, then run the script again. To switch all the same: sh $again apply --overwrite"
+    beside=$(routes_behind "$1" | awk '{ printf "%s", ", " $3 " in " $1 }') # classic ifupdown keeps their order
+    [ -z "$beside" ] || [ -n "${is_classic:-}" ] || need_failed "the node would speak through another interface once the address of $1 has moved: ${beside#, }" "Both are in one network. Remove that address, or give it the length 32, then run the script again. To switch all the same: sh $again apply --overwrite"
 }
 
 # need_unused_address OLD NEW: nothing needs an address that gives way.
@@ -3595,15 +3617,6 @@ need_own_purpose() {
             }
         }')
     [ -z "$mixed" ] || need_failed "two networks would be connected with one another; these have something of their own: $mixed" "Is it the network of guests, or of a storage? Then take another name for the bridge (bridge_name), or another port. If all belongs to the node's own network, state its addresses in the description; to connect them as they are: sh $again apply --overwrite"
-}
-
-# need_name_servers: some are described, or do not come by a lease alone, which ends where the way out is described.
-need_name_servers() {
-    if command -v uses_nameserver >/dev/null; then return 0; fi
-    case $network_state in *' route add default '*) ;; *) return 0 ;; esac
-    # resolvconf keeps what clients of DHCP bring as eth0.dhclient, or eth0.dhcp.
-    lent=$(sed -n 's/^nameserver //p' /run/resolvconf/interface*/*.dhc* 2>/dev/null | sort -u | paste -s -d ' ' -)
-    [ -z "$lent" ] || need_failed "the name servers $lent come with a lease, and would go with it" "State them in [network] of the description: nameservers = [\"...\"]. To go on without any: sh $again apply --overwrite"
 }
 
 # need_cable: the NICs for the node's own address have one, if today's network has.
@@ -3667,7 +3680,7 @@ left_behind() {
 
 # routes_cut_off OLD: prints the routes whose router only this address reaches, unless they are described anew.
 routes_cut_off() {
-    { printf '%s\n' "$network_state" | sed 's/^/described /' && what_runs; } | awk -v old="$1" "$awk_names"'
+    { printf '%s\n' "$network_state" | sed 's/^/described /' && all_that_runs; } | awk -v old="$1" "$awk_names"'
         { is_described = sub(/^described /, "") }
         $2 == "address" { is_coming[$4] = is_described }
         $2 == "address" && !is_described && bare($4) == old { if (!/\/32 /) going = $4; next }
@@ -3723,7 +3736,7 @@ lines_naming() {
             $({
                 printf '%s\n' "$commands"
                 grep -r -s -h -e '' /etc/rc.local /etc/cron* /var/spool/cron /etc/systemd/system \
-                    /etc/net/*-p* /etc/net/ifaces/*/if*-p*
+                    /etc/rc.d/rc.local /etc/network/if-*.d /etc/net/*-p* /etc/net/ifaces/*/if*-p*
             } | called_scripts) \
             /etc/rc.local /etc/rc.d/rc.local /etc/cron* /var/spool/cron /etc/systemd/system /etc/sysctl.* \
             /etc/network/if-*.d /etc/network/routes /etc/net/*-p* /etc/net/sysctl.conf "$sshd_config" "$sshd_config.d" \
@@ -3732,12 +3745,14 @@ lines_naming() {
             /etc/dnsmasq.* /etc/kea /etc/ra* /etc/ndppd.conf /etc/keepalived /etc/ucarp /etc/frr /etc/quagga \
             /etc/bird* /etc/wireguard /etc/openvpn /etc/ipsec.* /etc/swanctl /etc/ppp/peers /etc/samba /etc/iscsi
     } | tr -d "\"'\r" | sed 's/:[[:blank:]]*/: /; s/ *$//' | grep -v -E -e '^[^:]*: ([#;]|//|Description=|GRUB_)' |
-        awk -v old="$1" -v new="$2" 'index($0, old) || index($0, new) || /^in force: .*[+*]/'
+        awk -v old="$1" -v new="$2" -v addresses="$(ip -o address show dev "$1" scope global 2>/dev/null | wc -l)" '
+            index($0, old) || index($0, new) || addresses > 0 && /^in force: .*[+*]/'
 }
 
 # called_scripts <TEXT: prints the paths of people's own scripts that stand in it, but not in its remarks.
 called_scripts() {
-    grep -v -e '^[[:blank:]]*#' | grep -o -E -e '/(root|opt|usr/local|etc/network)/[^] ;|&<>()"]+' | sort -u
+    grep -v -e '^[[:blank:]]*#' | grep -o -E -e '/(root|opt|usr/local|etc|home|srv)/[^] ;|&<>()"]+' |
+        grep -E -e '^/(root|opt|usr/local|etc/network)/|[.]sh$' | sort -u
 }
 
 # stands_on NIC [HEIR]: prints what no longer works on a port of a bridge: interfaces of certain kinds, and programs
@@ -3843,7 +3858,8 @@ carried() {
             if ($2 == "-6" && !/ metric 1024 / && !(("files", place) in has_word)) is_first = 0
             if (!ways_out[$2, name]++ && $2 == "-4" && (name in is_leased) || is_first || !/ metric /) next
         }
-        $2 == "address" && (place in holder || is_ours && place in is_leaving) { next }
+        # Beside an address that gives way ifupdown2 may lose one, which its cache still has (addr_add in nlcache.py).
+        $2 == "address" && (place in holder || is_ours && place in is_leaving) { if (stays[name, $4]) print; next }
         # Another router is described.
         $3 == "route" && place != "" && (place in is_way) && !/ table / { next }
         is_gone(place) || comes_by_itself { next }
@@ -3872,14 +3888,13 @@ carried() {
         function describe() {
             is_described = 1
             read_state()
-            if ($5 == "mtu") { has_mtu[$4]; is_mtu_described = 1 }
             # A bridge follows the MTU that its port gets back (br_mtu_auto_adjust in the kernel).
-            if ($5 == "mtu") print
+            if ($5 == "mtu") { has_mtu[$4]; is_mtu_described = 1; print }
+            if ($2 == "address") stays[name, $4] = 1
             if ($3 == "route" && $5 != "default") is_way[place]
             if ($2 == "address" && place ~ /:/) has_ipv6[name]
             # ifupdown2 cannot add it while another interface still has it (_add_delete_gateway in addons/address.py).
-            if (is_way_out) print $0 ($2 == "-4" ? " onlink" : "")
-            if (is_way_out) has_gateway[$2]
+            if (is_way_out) { has_gateway[$2]; print $0 ($2 == "-4" ? " onlink" : "") }
         }
         # A port stays one, unless only the old files say so. An MTU that is not the usual one stays, and goes with the
         # address, too. What stands on an interface may have to follow a described one.
@@ -3894,10 +3909,9 @@ carried() {
             if (!is_ours && is_mtu_described) return
             to = heir_of(name)
             if (!(name in has_mtu)) print
-            if (to != name && !(to in has_mtu)) print "ip link set", to, "mtu", $6
+            if (to != name && !(to in has_mtu) && !(name in is_port)) print "ip link set", to, "mtu", $6
         }
-        # is_setting_carried: it is not what each interface begins with. Those of a port are made by whoever made it
-        # one.
+        # is_setting_carried: it is not what each interface begins with. A port has its own from whoever made it one.
         function is_setting_carried(    setting, value) {
             split($4, setting, "=")
             value = setting[2]
@@ -3930,7 +3944,7 @@ first_links() {
 
 # rules_in_force: prints those of routing and of the firewall; what nft shows of the chains of iptables only once.
 rules_in_force() {
-    { ip rule show; ip -6 rule show; iptables-save; ip6tables-save; nft list ruleset; } 2>/dev/null | awk '
+    { ip rule show; ip -6 rule show; filters_now | cut -d ' ' -f 2-; } 2>/dev/null | awk '
         /^# Generated by/ { family = !/nf_tables/ ? "" : /ip6/ ? "ip6" : "ip" }
         sub(/^[*]/, "") { table = $1 }
         sub(/^:/, "") { is_shown[family, table, $1] }
@@ -4036,12 +4050,6 @@ need_hosts_kept() {
         '' | *[Ff]alse* | *no | *off) ;;
         *) need "cloud-init does not rewrite /etc/hosts at each boot; found: $cloud_says" 'Turn it off: touch /etc/cloud/cloud-init.disabled. Otherwise the node'\''s name becomes a loopback address at the next boot, and pve-cluster does not start.' test -e /etc/cloud/cloud-init.disabled ;;
     esac
-}
-
-# hosts_agree ADDRESS: tells whether the node's name has this address, or no line in /etc/hosts: DNS may yet come.
-hosts_agree() {
-    if ! grep -q -s -i -E -e "^[0-9.]+[^#]*[[:blank:]]$node([[:space:]]|\$)" /etc/hosts; then return 0; fi
-    getent ahosts "$node" | grep -q -e "^$1 "
 }
 
 # may_have_more NAME: tells whether it may have further addresses: a create or join could take the wrong one of this
@@ -4283,13 +4291,14 @@ guests_stay() {
     grep -q -s -F -e 'tap|veth' /usr/share/ifupdown2/addons/bridge.py
 }
 
-# can_stay INTERFACE: tells whether an apply need not clear it. It must if it leaves a bridge or bond, or if
-# a described address takes the place of a lease, or joins one with a peer (process_addresses in addons/address.py).
+# can_stay INTERFACE: tells whether an apply need not clear it. It must if it leaves a bridge or bond, or joins
+# one with a label; or if a described address meets a lease or a peer (process_addresses in addons/address.py).
 can_stay() {
     if [ ! -s "$switch/state" ]; then return 1; fi
     if grep -q -e "^ip address .* dev $1\$" "$switch/state"; then
         if grep -q -E -e " (valid_lft|peer) .* dev $1\$" "$switch/before"; then return 1; fi
     fi
+    if grep -q -e " $1 master " "$switch/state" && ip address show dev "$1" | grep -q -e " $1:[^ ]"; then return 1; fi
     [ ! -e "/sys/class/net/$1/master" ] || grep -q -e " $1 master " "$switch/state"
 }
 
@@ -4317,7 +4326,7 @@ want_interfaces() {
     fi
     case $interfaces in
         unclear:*)
-            [ "$phase" = want ] || need_failed "lines of /etc/network/interfaces are ${interfaces%x}" 'List ports by their names there, in place of a pattern; give a command that sets an MTU a line of its own. An interface of Open vSwitch is for people: leave it out of the description, or make a Linux bridge of it first.'
+            [ "$phase" = want ] || need_failed "lines of /etc/network/interfaces are ${interfaces%x}" 'List ports by their names there, in place of a pattern; give a command that sets an MTU a line of its own in that file. An interface of Open vSwitch is for people: leave it out of the description, or make a Linux bridge of it first.'
             return 0
             ;;
         *' inet keep'*) need '/etc/network/interfaces has no address of the bridge or its port that could be kept' 'Set the address in the description instead of "keep".' false ;;
@@ -4357,12 +4366,9 @@ what_boots() {
 files_of() {
     network_text | awk "$awk_names"'
         $1 ~ /up$/ {
-            for (i = split($0, one, /&&|[|][|]|;/); i > 0; i--) {
-                called = first_word(one[i])
-                if (called ~ /^(ip6?|route|ifconfig|arp|sysctl|ethtool|tc|brctl|bridge|nft|ip6?tables.*)$/) continue
-                if (called ~ /^(vconfig|ifenslave|modprobe|mii-tool|logger|echo|printf|sleep)$/) continue
-                if (called !~ /^(true|test|\[|for|done|fi|exit|[}]|)$/) print "a command of the interface: " one[i]
-            }
+            for (i = split($0, one, /&&|[|][|]|;/); i > 0; i--) if (count_of_link(" " one[i]) < 0)
+                if (first_word(one[i]) !~ /^(ip6?|route|ifconfig|arp|sysctl|nft|ip6?tables.*|modprobe|echo|printf|for|done|[}])$/)
+                    print "a command of the interface: " one[i]
         }'
 }
 
@@ -4403,7 +4409,7 @@ new_network() {
             gives = to != nic && stanza !~ /:/
         }
         part == "addresses" { note_addresses(); if ($1 ~ /^bridge/) note_words("file") }
-        part == "lines" && gives && sets_mtu($0) { mtu_of[to] = mtu }
+        part == "lines" && gives && (sets_mtu($0) || $1 == "iface" && has_mtu_by_hook(nic)) { mtu_of[to] = mtu }
         part == "lines" && !(gives && is_of_link($0)) { take_over() }
         part == "links" && gives && ($1 == "iface" ? !is_kept[nic]++ : is_of_link($0)) {
             if (sets_mtu($0)) has_mtu[nic] = mtu
@@ -4454,7 +4460,7 @@ awk_stanzas='
         sub(/\r$/, "")
         if ($1 ~ /^a[ul]/) for (i = 2; i <= NF; i++) is_up[$i] = lines
         if ($1 == "address") address = lines
-        if ($1 == "netmask") says[address] = meaning(trimmed(says[address]) "/" bits($2))
+        if ($1 == "netmask" && line[address] !~ /\//) says[address] = meaning(trimmed(says[address]) "/" bits($2))
         if ($1 == "mtu") has_mtu[to] = $2 + 0
         if ($1 == "pointopoint") has_peer[renamed(stanza, nic, to)]
         if (says[lines] ~ /^ bond-master /) is_slave[nic, $2]
@@ -4471,6 +4477,7 @@ awk_stanzas='
         if (!sub(/ # if new$/, "")) is_added = is_new
         else if (!is_added) return
         if ($1 == "mtu") has_mtu[name(stanza)] = $2 + 0
+        if ($1 == "mtu" && has_mtu_by_hook(name(stanza)) && mtu != $2) refuse("mtu " mtu ", in if-up.d or rc.local")
         if ($1 == "mtu" && settle_commands(name(stanza), $2) && !(name(stanza) in lacks)) return
         if ($1 == "bridge-vids") $0 = $0 own_vlans(name(stanza))
         wish = meaning($0)
@@ -4669,6 +4676,13 @@ awk_stanzas='
         mtu = match(text, /(^|[ \t])mtu[ \t]+[0-9]+/) ? substr(text, RSTART, RLENGTH) : ""
         gsub(/[^0-9]/, "", mtu)
         return mtu
+    }
+
+    # has_mtu_by_hook(NIC): a script has given it the MTU that it has, which is in mtu then.
+    function has_mtu_by_hook(nic,    file) {
+        file = "/sys/class/net/" nic "/mtu"
+        if ((getline mtu <file) <= 0 || close(file) || mtu == 1500) return 0
+        return !system("grep -r -q -s -w -e \"mtu " mtu "\" /etc/network/if-*.d /etc/rc.local")
     }
 
     function add(stanza, text) {

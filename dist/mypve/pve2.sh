@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='dac2c4965978686a44f425ae711e28b485e24f6a0aecbc9a62b69d2b374d5a81'
+digest='2566a755b6572c2540abec27e33eedb6e04c008811c4a0c4bc9117e7b708249a'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -129,7 +129,7 @@ END
 # the node would reach nobody. systemd restores the old network unless the new one passes the node's own test.
 step_bridge() {
     need 'etcnet is installed (/etc/net/ifaces)' 'This target uses etcnet for its network: install the package etcnet, or set another target.' test -d /etc/net/ifaces
-    # need_not_disabled: etcnet brings up all that it has (start in network.init)
+    # need_not_disabled: etcnet can bring up our interfaces: it reads no file with Windows line ends
     need_not_disabled
     # Scripts up to 0.2.0 try a network in the profile "pvegen"; apply waits for the end of that.
     need 'etcnet uses no profile (/etc/net/profile)' 'With a profile, the plain files do not apply. Make the profile'\''s files the plain ones and remove /etc/net/profile, then run the script again.' \
@@ -138,6 +138,7 @@ step_bridge() {
     need_commands brctl # they are installed
     on_change network # this service reads the files that follow, and is told of changes
     switch_network # the files say what is described, and all of it runs
+    need_name_servers # they do not come by a lease alone, which ends where the way out is described
     # expect WHAT SECONDS HINT COMMAND...: the command succeeds, once all is applied, within these seconds
     expect 'gateway 10.0.0.1 answers' "$limit_network" \
         'Is the cable in the right port, the VLAN correct, the gateway up? See: ip neigh; bridge link' \
@@ -636,6 +637,19 @@ drop_keys() {
 }
 
 # ---------------------------------------------------------------------------
+# Name servers that the description leaves as they are.
+# CHAPTER lent-servers 0b5a9e7d09ef71c99108625d23645cf0e6e3dcc2b3b28af43af70f274bd111ad
+
+# need_name_servers: they do not come by a lease alone, which ends where the way out is described.
+need_name_servers() {
+    if [ "$phase$overwrite" != need ] || [ -z "$network_differs$network_lacks" ]; then return 0; fi
+    case $network_state in *' route add default '*) ;; *) return 0 ;; esac
+    # resolvconf keeps what clients of DHCP bring as eth0.dhclient, or eth0.dhcp.
+    lent=$(sed -n 's/^nameserver //p' /run/resolvconf/interface*/*.dhc* 2>/dev/null | sort -u | paste -s -d ' ' -)
+    [ -z "$lent" ] || need_failed "the name servers $lent come with a lease, and would go with it" "State them in [network] of the description: nameservers = [\"...\"]. To go on without any: sh $again apply --overwrite"
+}
+
+# ---------------------------------------------------------------------------
 # A member of a cluster: root of one node gets into the others, corosync connects them, and pmxcfs may write.
 # CHAPTER membership af8ce64fb1983db3dd2d7b7a30fbd2f170691736d6457a231b8fb894525fa1e0
 
@@ -962,7 +976,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet e51118c843682c408ea8d9fb7b89c6420c696a34e0d1b668cc2c267584052e5a
+# RUNTIME 0.3.0 etcnet 01c63ee54f8ec07d53dbced493a888134eeefea4efde1001ed2aa7e6a9be7376
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -970,7 +984,7 @@ is_as_packaged() {
 # ---------------------------------------------------------------------------
 # The hands: code that can change a node. To compare it with the text that was read:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 053fca14a402e943fd4630e752d9afda1baca3a25ddf35e17a15cdd2288f75a7
+# HANDS 5bd51c7a2ab9279524e3463ea2afe290f488bb2d659b56e9f1f44d86c8108d35
 
 # A hand gets what it works on as arguments. Beside them it may read what is the same for a whole run:
 #   of the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -1719,7 +1733,7 @@ network_boot() {
 bring_up() {
     sed 's/^/route del /' "$switch/behind" | ip -force -batch -
     change_network "$1"
-    repairs "$1" | sh -x # rules of routing and of the firewall
+    repairs "$1" | sh -x # ip rule del; iptables-restore; nft -f
     sed 's/^/route append /' "$switch/behind" | ip -force -batch -
 }
 
@@ -2965,14 +2979,11 @@ need_interface() {
     need_free "$1" "$2"
 }
 
-# need_free NAME UPPERS: if it is in a bridge or bond, now or after the next boot, that is one of these.
+# need_free NAME UPPERS: if it is in a bridge or bond, that is one of these.
 need_free() {
-    if [ "$phase" = want ]; then return 0; fi
-    master_now=$(readlink "/sys/class/net/$1/master")
-    master_now=${master_now##*/}
-    for nic_master in $master_now $(what_boots | sed -n "/ $master_now\$/d; s/^ip link set $1 master //p"); do
-        need "interface $1 belongs to no other bridge or bond" "It is in $nic_master. Remove it there, also in the files of the network, or correct the description." is_word "$nic_master" "$2"
-    done
+    if [ "$phase" = want ] || [ ! -e "/sys/class/net/$1/master" ]; then return 0; fi
+    nic_master=$(basename "$(readlink "/sys/class/net/$1/master")")
+    need "interface $1 belongs to no other bridge or bond" "It is in $nic_master. Remove it there, also in the files of the network, or correct the description." is_word "$nic_master" "$2"
 }
 
 # need_release FILE PATTERN [SERIES]: the system's release is that, and Proxmox VE is of that series.
@@ -3425,8 +3436,7 @@ what_is_set() {
         ip -4 neighbour show proxy
         ip -6 neighbour show proxy
         cd /proc/sys/net || return
-        # Whoever changes this one changes others with it: it comes first (inet_forward_change in the kernel's
-        # devinet.c).
+        # This one changes others with it, so it comes first (inet_forward_change in the kernel's devinet.c).
         grep -H '' ipv[46]/conf/all/forwarding
         for made in default $network_interfaces; do
             grep -r '' "ipv4/conf/$made" "ipv6/conf/$made"
@@ -3526,6 +3536,7 @@ switch_network() {
         own_now=${own_now%% *}
         network_files
         network_differs=$touched
+        need_ports_stay
         if [ -n "$network_differs$network_lacks" ]; then
             need_nothing_lost
             need_switchable
@@ -3543,8 +3554,7 @@ switch_network() {
     expect 'the network runs as described' "$limit_network" 'The commands above would make it so. See: ip addr; ip route; bridge link. The original files are under /var/lib/pvegen.' network_runs
 }
 
-# need_switchable: no interface of others has a described address or VLAN, or a gateway beside ours, and no guests lose
-# their network.
+# need_switchable: no interface of others has a described address or VLAN, or a gateway; no guests lose their network.
 need_switchable() {
     rivals=$({
         # A rollback brings back another one.
@@ -3579,9 +3589,23 @@ need_switchable() {
     fi
 }
 
+# need_ports_stay: no bridge or bond of others gets a port of ours at the next start. Without a change it is only said.
+need_ports_stay() {
+    for pair in $(what_boots | sed -n 's/^ip link set \([^ ]*\) master /\1:/p'); do
+        port=${pair%:*} upper=${pair#*:}
+        if [ -e "/sys/class/net/$upper/lower_$port" ] || is_word "$upper" "$network_interfaces"; then continue; fi
+        holder=$(readlink "/sys/class/net/$port/master")
+        is_word "$port" "$network_interfaces" || is_word "${holder##*/}" "$network_interfaces" || continue
+        why="by its files $upper would take $port at the next start of the network"
+        case $call-${network_differs:-}$network_lacks in check- | apply-) note "also: $why" && continue ;; esac
+        need_failed "$why" "Is $upper to have it? If so, correct the description. If not, take it out of /etc/network/interfaces and what that takes in; with etcnet: of /etc/net/ifaces/$upper."
+    done
+}
+
 # can_switch_back: tells whether the requirements of a switch are met in a rollback, and names those that are not.
 can_switch_back() {
     phase=need network_lacks=all
+    need_ports_stay
     need_switchable
     phase=want
     [ "$points_bad" = 0 ]
@@ -3661,8 +3685,7 @@ who_answers() {
     wait
 }
 
-# administrator: prints the address of the login that this run descends from; sudo takes the variable away, but not
-# from its parent.
+# administrator: prints the address of the login that this run descends from. Under sudo only a parent still has it.
 administrator() {
     login=$$
     while [ "${login:-0}" -gt 1 ]; do
@@ -3736,7 +3759,6 @@ need_nothing_lost() {
     if [ -n "$overwrite" ]; then return 0; fi
     need_own_purpose
     need_cable
-    need_name_servers
     # All that something stands on (mac0@vmbr1, dev vmbr1) or is bound to (%vmbr1).
     for lower in $({ ip -d -o link show; ss -a -n -t -u -w; } 2>/dev/null | grep -o -E '(@|%| dev )[^ :]+' |
         sed -E 's/^(@|%| dev )//' | sort -u); do
@@ -3770,8 +3792,8 @@ need_unused_nic() {
     [ -z "$strays" ] || need_failed "the address of $1 moves to $2, but other parts of the system use $1" \
         "$strays -- These would stop working. Add the same for $2 beside each (before $2 exists, too), or remove $1 there, then run the script again. To ignore them: sh $again apply --overwrite"
     if [ -z "$strays" ]; then tell_unknown "$1" "$2"; fi
-    beside=$(routes_behind "$1" | awk '{ printf "%s", ", " $3 " in " $1 }')
-    [ -z "$beside" ] || need_failed "the node would speak through another interface once the address of $1 has moved: ${beside#, }" "Both are in one network. Remove that address, or give it the length 32, then run the script again. To switch all the same: sh $again apply --overwrite"
+    beside=$(routes_behind "$1" | awk '{ printf "%s", ", " $3 " in " $1 }') # classic ifupdown keeps their order
+    [ -z "$beside" ] || [ -n "${is_classic:-}" ] || need_failed "the node would speak through another interface once the address of $1 has moved: ${beside#, }" "Both are in one network. Remove that address, or give it the length 32, then run the script again. To switch all the same: sh $again apply --overwrite"
 }
 
 # need_unused_address OLD NEW: nothing needs an address that gives way.
@@ -3817,15 +3839,6 @@ need_own_purpose() {
             }
         }')
     [ -z "$mixed" ] || need_failed "two networks would be connected with one another; these have something of their own: $mixed" "Is it the network of guests, or of a storage? Then take another name for the bridge (bridge_name), or another port. If all belongs to the node's own network, state its addresses in the description; to connect them as they are: sh $again apply --overwrite"
-}
-
-# need_name_servers: some are described, or do not come by a lease alone, which ends where the way out is described.
-need_name_servers() {
-    if command -v uses_nameserver >/dev/null; then return 0; fi
-    case $network_state in *' route add default '*) ;; *) return 0 ;; esac
-    # resolvconf keeps what clients of DHCP bring as eth0.dhclient, or eth0.dhcp.
-    lent=$(sed -n 's/^nameserver //p' /run/resolvconf/interface*/*.dhc* 2>/dev/null | sort -u | paste -s -d ' ' -)
-    [ -z "$lent" ] || need_failed "the name servers $lent come with a lease, and would go with it" "State them in [network] of the description: nameservers = [\"...\"]. To go on without any: sh $again apply --overwrite"
 }
 
 # need_cable: the NICs for the node's own address have one, if today's network has.
@@ -3889,7 +3902,7 @@ left_behind() {
 
 # routes_cut_off OLD: prints the routes whose router only this address reaches, unless they are described anew.
 routes_cut_off() {
-    { printf '%s\n' "$network_state" | sed 's/^/described /' && what_runs; } | awk -v old="$1" "$awk_names"'
+    { printf '%s\n' "$network_state" | sed 's/^/described /' && all_that_runs; } | awk -v old="$1" "$awk_names"'
         { is_described = sub(/^described /, "") }
         $2 == "address" { is_coming[$4] = is_described }
         $2 == "address" && !is_described && bare($4) == old { if (!/\/32 /) going = $4; next }
@@ -3945,7 +3958,7 @@ lines_naming() {
             $({
                 printf '%s\n' "$commands"
                 grep -r -s -h -e '' /etc/rc.local /etc/cron* /var/spool/cron /etc/systemd/system \
-                    /etc/net/*-p* /etc/net/ifaces/*/if*-p*
+                    /etc/rc.d/rc.local /etc/network/if-*.d /etc/net/*-p* /etc/net/ifaces/*/if*-p*
             } | called_scripts) \
             /etc/rc.local /etc/rc.d/rc.local /etc/cron* /var/spool/cron /etc/systemd/system /etc/sysctl.* \
             /etc/network/if-*.d /etc/network/routes /etc/net/*-p* /etc/net/sysctl.conf "$sshd_config" "$sshd_config.d" \
@@ -3954,12 +3967,14 @@ lines_naming() {
             /etc/dnsmasq.* /etc/kea /etc/ra* /etc/ndppd.conf /etc/keepalived /etc/ucarp /etc/frr /etc/quagga \
             /etc/bird* /etc/wireguard /etc/openvpn /etc/ipsec.* /etc/swanctl /etc/ppp/peers /etc/samba /etc/iscsi
     } | tr -d "\"'\r" | sed 's/:[[:blank:]]*/: /; s/ *$//' | grep -v -E -e '^[^:]*: ([#;]|//|Description=|GRUB_)' |
-        awk -v old="$1" -v new="$2" 'index($0, old) || index($0, new) || /^in force: .*[+*]/'
+        awk -v old="$1" -v new="$2" -v addresses="$(ip -o address show dev "$1" scope global 2>/dev/null | wc -l)" '
+            index($0, old) || index($0, new) || addresses > 0 && /^in force: .*[+*]/'
 }
 
 # called_scripts <TEXT: prints the paths of people's own scripts that stand in it, but not in its remarks.
 called_scripts() {
-    grep -v -e '^[[:blank:]]*#' | grep -o -E -e '/(root|opt|usr/local|etc/network)/[^] ;|&<>()"]+' | sort -u
+    grep -v -e '^[[:blank:]]*#' | grep -o -E -e '/(root|opt|usr/local|etc|home|srv)/[^] ;|&<>()"]+' |
+        grep -E -e '^/(root|opt|usr/local|etc/network)/|[.]sh$' | sort -u
 }
 
 # stands_on NIC [HEIR]: prints what no longer works on a port of a bridge: interfaces of certain kinds, and programs
@@ -4065,7 +4080,8 @@ carried() {
             if ($2 == "-6" && !/ metric 1024 / && !(("files", place) in has_word)) is_first = 0
             if (!ways_out[$2, name]++ && $2 == "-4" && (name in is_leased) || is_first || !/ metric /) next
         }
-        $2 == "address" && (place in holder || is_ours && place in is_leaving) { next }
+        # Beside an address that gives way ifupdown2 may lose one, which its cache still has (addr_add in nlcache.py).
+        $2 == "address" && (place in holder || is_ours && place in is_leaving) { if (stays[name, $4]) print; next }
         # Another router is described.
         $3 == "route" && place != "" && (place in is_way) && !/ table / { next }
         is_gone(place) || comes_by_itself { next }
@@ -4094,14 +4110,13 @@ carried() {
         function describe() {
             is_described = 1
             read_state()
-            if ($5 == "mtu") { has_mtu[$4]; is_mtu_described = 1 }
             # A bridge follows the MTU that its port gets back (br_mtu_auto_adjust in the kernel).
-            if ($5 == "mtu") print
+            if ($5 == "mtu") { has_mtu[$4]; is_mtu_described = 1; print }
+            if ($2 == "address") stays[name, $4] = 1
             if ($3 == "route" && $5 != "default") is_way[place]
             if ($2 == "address" && place ~ /:/) has_ipv6[name]
             # ifupdown2 cannot add it while another interface still has it (_add_delete_gateway in addons/address.py).
-            if (is_way_out) print $0 ($2 == "-4" ? " onlink" : "")
-            if (is_way_out) has_gateway[$2]
+            if (is_way_out) { has_gateway[$2]; print $0 ($2 == "-4" ? " onlink" : "") }
         }
         # A port stays one, unless only the old files say so. An MTU that is not the usual one stays, and goes with the
         # address, too. What stands on an interface may have to follow a described one.
@@ -4116,10 +4131,9 @@ carried() {
             if (!is_ours && is_mtu_described) return
             to = heir_of(name)
             if (!(name in has_mtu)) print
-            if (to != name && !(to in has_mtu)) print "ip link set", to, "mtu", $6
+            if (to != name && !(to in has_mtu) && !(name in is_port)) print "ip link set", to, "mtu", $6
         }
-        # is_setting_carried: it is not what each interface begins with. Those of a port are made by whoever made it
-        # one.
+        # is_setting_carried: it is not what each interface begins with. A port has its own from whoever made it one.
         function is_setting_carried(    setting, value) {
             split($4, setting, "=")
             value = setting[2]
@@ -4152,7 +4166,7 @@ first_links() {
 
 # rules_in_force: prints those of routing and of the firewall; what nft shows of the chains of iptables only once.
 rules_in_force() {
-    { ip rule show; ip -6 rule show; iptables-save; ip6tables-save; nft list ruleset; } 2>/dev/null | awk '
+    { ip rule show; ip -6 rule show; filters_now | cut -d ' ' -f 2-; } 2>/dev/null | awk '
         /^# Generated by/ { family = !/nf_tables/ ? "" : /ip6/ ? "ip6" : "ip" }
         sub(/^[*]/, "") { table = $1 }
         sub(/^:/, "") { is_shown[family, table, $1] }
@@ -4258,12 +4272,6 @@ need_hosts_kept() {
         '' | *[Ff]alse* | *no | *off) ;;
         *) need "cloud-init does not rewrite /etc/hosts at each boot; found: $cloud_says" 'Turn it off: touch /etc/cloud/cloud-init.disabled. Otherwise the node'\''s name becomes a loopback address at the next boot, and pve-cluster does not start.' test -e /etc/cloud/cloud-init.disabled ;;
     esac
-}
-
-# hosts_agree ADDRESS: tells whether the node's name has this address, or no line in /etc/hosts: DNS may yet come.
-hosts_agree() {
-    if ! grep -q -s -i -E -e "^[0-9.]+[^#]*[[:blank:]]$node([[:space:]]|\$)" /etc/hosts; then return 0; fi
-    getent ahosts "$node" | grep -q -e "^$1 "
 }
 
 # may_have_more NAME: tells whether it may have further addresses: a create or join could take the wrong one of this
@@ -4481,7 +4489,7 @@ network_files() {
     overruling=$(files_that_overrule)
     if [ -n "$overruling" ]; then
         if [ -n "$network_lacks" ]; then
-            need "etcnet reads other files in place of those that are to change: ${overruling% }" 'Move their lines into the plain files of each interface (options, ipv4address and so on), remove them, then run the script again.' false
+            need "etcnet reads other files in place of those that are to change: ${overruling% }" 'Move their lines into the plain files of each interface (options, ipv4address, iplink and so on), remove them, then run the script again.' false
         elif [ "$phase" = want ]; then
             point ok /etc/net/ifaces "SKIP etcnet reads others in their place: ${overruling% }"
         fi
@@ -4523,6 +4531,8 @@ files_that_overrule() {
             case $other in *"@$node" | *"@$node".* | */selectprofile) ;; *) [ -s /etc/net/hosttab ] || continue ;; esac
             if [ -s "$other" ]; then printf '%s ' "$other"; fi
         done
+        # A hook has the last word on the MTU.
+        case $network_lacks in *" ${made##*/} mtu "*) grep -l -s -e '^[^#]* mtu ' "$made/ifup-post" | tr '\n' ' ' ;; esac
         if [ ! -d "$made/options.d" ]; then continue; fi
         grep -r -l -i -E -e "^(HOST=|BOOTPROTO=.?(dhcp|ipv4ll)|DISABLED$is_on|ONBOOT$is_not_on)" \
             --exclude='*~' --exclude='*.rpm*' "$made/options.d" | tr '\n' ' '
@@ -4552,25 +4562,13 @@ network_text() {
     grep -s -e '' /etc/net/ifaces/*/options /etc/net/ifaces/*/ipv?address /etc/net/ifaces/*/ipv?route | sed 's/:/ /'
 }
 
-# need_not_disabled: etcnet brings up all that it has (start in network.init), also a bridge that somebody has left and
-# never brought up, which would take a port of ours. It reads no file with Windows line ends, for bash does that.
+# need_not_disabled: etcnet can bring up our interfaces: it reads no file with Windows line ends, for bash does that.
 need_not_disabled() {
     [ "$phase" = need ] || return 0
     windows=$(cd /etc/net/ifaces && for made in default $network_interfaces; do
         for made_file in $network_names; do set -- "$@" "$made/$made_file"; done
     done && grep -l -s -e "$(printf '\r')" "$@")
     [ -z "$windows" ] || need_failed "files in /etc/net/ifaces have Windows line ends: $windows" 'etcnet cannot read them, and would leave the node without a network. Correct each: sed -i '\''s/\r$//'\'' FILE'
-    our_names=$(printf '%s' "$network_interfaces" | tr ' ' '|')
-    # shellcheck disable=SC2046 # names without blanks
-    dormant=$(grep -E -e "^HOST=(.*[^A-Za-z0-9_.-])?($our_names)([^A-Za-z0-9_.-]|\$)" /dev/null \
-        $(grep -l -s -E -e '^TYPE=.?(bri|bond)' /etc/net/ifaces/*/options | while read -r starting; do
-            made=${starting%/options}
-            if [ -d "/sys/class/net/${made##*/}" ]; then continue; fi
-            grep -L -i -E -e "^(DISABLED$is_on|ONBOOT$is_not_on)" "$starting"
-        done) |
-        grep -v -E -e "^/etc/net/ifaces/($our_names)/")
-    [ -z "$dormant" ] || need_failed "${dormant%%/options*} was never brought up, and the next start of the network would: it takes ${dormant#*:}" \
-        "Is it needed? If so, correct the description. If not: mv ${dormant%%/options*} /root/"
 }
 
 # goes_down BRIDGE: etcnet takes down all that its files have or will have; docker's bridges and the like are none of
@@ -4644,6 +4642,7 @@ new_network() {
         printf '= described\n'
         described_files
     } | ipv6_by="$ipv6_by" awk -v mode="$1" -v files=" $network_names " -v own_now="${own_now:-}" \
+        -v lacks_servers="$(command -v lacks_servers >/dev/null && lacks_servers)" \
         "$awk_names$awk_lines"'
         $1 == "=" {
             part = $2
@@ -4659,7 +4658,7 @@ new_network() {
         part == "leases" && file sets == "optionsBOOTPROTO" {
             is_leased[nic] = says ~ / (dhcp|ipv4ll)/ && says !~ /static|dhcp6/
         }
-        part == "addresses" { note_addresses() }
+        part == "addresses" { note_addresses(); if (sets == "HOST") note_words("file") }
         part == "lines" { take_over() }
         part == "described" { describe() }
         END { if (mode == "whole") print_files(); else print_moves() }'
@@ -4707,8 +4706,10 @@ awk_lines='
         # etcnet does not read what has tabs (create-bri).
         if (file == "brctl" && text ~ /\t/) { is_unread[nic]; return }
         if (says ~ /^(DISABLED|(NM|SYSTEMD)_CONTROLLED|USE_HOTPLUG|USE_PCMCIA|KEEP_DOWN) ([Yy]|[Tt]|[Oo][Nn]|1)/) return
-        # Name servers that are left on a port without an address go to its bridge, too.
-        for (to = nic; file == "resolv.conf" && !(nic in has_address) && (to in above);) to = above[to]
+        # Name servers that are left on a port without an address go to its bridge, too, unless all is as described.
+        to = nic
+        if (file == "resolv.conf" && !(nic in has_address) && (lacks_servers || !(("file-port", nic) in has_word)))
+            while (to in above) to = above[to]
         if (nic in heir) to = heir[nic]
         if (file == "ipv4address" && says != "" && is_leased[nic] && (to in gets_address)) {
             text = "# " text

@@ -110,7 +110,7 @@ def _bridge(facts: Facts, name: str) -> dict[str, Any]:
     table: dict[str, Any] = {"name": name, **({"port": port} if port else {})}
     table |= {"ports": further[:-1]} if further[:-1] else {}
     for key in ("masquerade", "routed"):
-        if facts.configured.get(name, {}).get(key):
+        if facts.configured.get(name, {}).get(key) and not port:
             table[key] = True
             break
     return table | links.bridge(facts, name)

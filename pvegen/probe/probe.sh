@@ -181,10 +181,6 @@ in_interfaces() {
             sub(/^(bond-|bridge-)?(slaves|ports)$/, "below", word)
             print "configured", name, word $0
         }
-        # What commands these are, and not what they say.
-        /^[ \t]*(post-)?up .*MASQUERADE/ { masquerades[name] = 1 }
-        /^[ \t]*(post-)?up .*CT --zone/ { has_zone[name] = 1 }
-        /^[ \t]*(post-)?up .*proxy_arp/ { print "configured", name, "routed yes" }
         # Of all others the name alone; a line that goes on may have anything in it.
         { goes_on = ends_open; ends_open = /\\$/ }
         $1 ~ /^(post-)?up$/ && commanded() { next }
@@ -192,17 +188,49 @@ in_interfaces() {
         $1 ~ /^(address|netmask|broadcast|network|gateway|mtu|slaves|vlan-raw-device|vlan-id|dns-.*)$/ { next }
         $1 ~ /^(bond[-_](slaves|master|mode|miimon|primary|xmit.*)|bridge[-_](ports|stp|fd|vlan[-_]aware|vids))$/ { next }
         name != "" && $1 ~ /^[a-z][a-z0-9_-]*$/ { print "configured", name, "further", $1 }
-        # A description has both rules of the manual, or none.
+        END { has() }' "$1"
+    grep -E -e '^[[:blank:]]*(iface|address|up|post-up)[[:blank:]]' "$1" | way_of_guests
+}
+
+# way_of_guests <STANZAS: which bridge masquerades its guests or routes for them. A description says so only of one that
+# has all the lines for it: else apply would add the others. It tells what commands these are, and not what they say.
+way_of_guests() {
+    routes=$(ip -4 route show 2>/dev/null) awk '
+        BEGIN {
+            routes = "\n" ENVIRON["routes"]
+            if (match(routes, /\ndefault [^\n]*dev [^ \n]+/)) uplink = substr(routes, RSTART, RLENGTH)
+            sub(/.* /, "", uplink)
+        }
+        { gsub(/["\047\r]/, "") }
+        $1 == "iface" { name = $2; next }
+        $1 == "address" && /:/ { has_ipv6[name] = 1 }
+        # With slashes a name of sysctl may have dots of its own, as that of a VLAN.
+        $1 == "sysctl.conf" { if (!/\//) gsub(/[.]/, "/", $2); $0 = "echo 1 >/proc/sys/" $2 }
+        !/echo 1 *>/ { sub(/\/proc\/sys\//, "") }
+        /\/proc\/sys\/net\/ipv4\/ip_forward/ { forwards[name] = 1 }
+        /\/proc\/sys\/net\/ipv6\/conf\/all\/forwarding/ { forwards_ipv6[name] = 1 }
+        /proxy_arp/ { further[name] = "proxy_arp" }
+        index($0, "/proc/sys/net/ipv4/conf/" uplink "/proxy_arp") { answers[name] = 1 }
+        /CT --zone/ { has_zone[name] = 1 }
+        /MASQUERADE/ {
+            further[name] = "masquerading"
+            for (i = 1; i + 3 < NF; i++) if ($i == "-s" && $(i + 2) == "-o" && $(i + 3) == uplink)
+                if (index(routes, "\n" $(i + 1) " dev " name " ")) masquerades[name] = 1
+        }
         END {
-            has()
-            for (name in masquerades) say(name in has_zone ? "masquerade" : "further", name in has_zone ? "yes" : "masquerading")
-        }' "$1"
+            for (name in further) {
+                way = (name in masquerades) && (name in has_zone) ? "masquerade" : (name in answers) ? "routed" : ""
+                if (!(name in forwards) || (name in has_ipv6) && !(name in forwards_ipv6) || name == uplink) way = ""
+                print "configured", name, (way != "" ? way " yes" : "further " further[name])
+            }
+        }'
 }
 
 # in_etcnet FOLDER/: the files of one interface of etcnet's.
 in_etcnet() {
     name=${1%/}
     name=${name##*/}
+    our_hook="# Guests on $name reach the world"
     awk -v name="$name" '
         { gsub(/["\047\r]/, "") }
         sub(/^BOOTPROTO=/, "") { print "configured", name, "method", $0 }
@@ -224,12 +252,17 @@ in_etcnet() {
                     }' "$file"
                 ;;
             options | iplink | brctl | resolv.conf | *~ | *'*') ;;
-            ifup-post | sysctl.conf) grep -q -e 'CT --zone' -e proxy_arp "$file" || fact configured "$name" further "${file##*/}" ;;
+            ifup-post | sysctl.conf) grep -q -e "^$our_hook" -e 'ip_forward' "$file" || fact configured "$name" further "${file##*/}" ;;
             *) fact configured "$name" further "${file##*/}" ;;
         esac
     done
-    ! grep -q -s 'CT --zone' "$1ifup-post" || fact configured "$name" masquerade yes
-    ! grep -q -s proxy_arp "$1sysctl.conf" || fact configured "$name" routed yes
+    {
+        echo "iface $name"
+        sed -n 's/^[0-9a-fA-F]/address &/p' "$1ipv6address"
+        sed -n 's/^\(net.*\)= *1/sysctl.conf \1/p' "$1sysctl.conf"
+        # A script would write its own hook over that of somebody else.
+        ! grep -q -e "^$our_hook" "$1ifup-post" || cat "$1ifup-post"
+    } 2>/dev/null | way_of_guests
     [ ! -r "$1resolv.conf" ] || awk -v name="$name" '
         $1 == "nameserver" { print "configured", name, "dns-nameservers", $2 }
         $1 == "search" { $1 = ""; print "configured", name, "dns-search" $0 }' "$1resolv.conf"

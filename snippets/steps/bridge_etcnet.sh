@@ -25,6 +25,9 @@ step_bridge() {
 {% endif %}
     on_change network
     switch_network
+{% if not nameservers %}
+    need_name_servers
+{% endif %}
 {% if beside_kept %}
     need_leases_alone
 {% endif %}

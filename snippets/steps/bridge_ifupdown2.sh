@@ -22,11 +22,17 @@ step_bridge() {
 {% endif %}
     on_change network
     switch_network
+{% if not nameservers %}
+    need_name_servers
+{% endif %}
 {% if beside_kept or has_ipv6 %}
     need_leases_alone
 {% endif %}
 {% if has_ipv6 %}
     need_ipv6_on
+{% endif %}
+{% if has_ipv6 and may_be_classic %}
+    need_last_stanza_reached
 {% endif %}
 {% include 'steps/bridge/guests.sh' %}
 {% include 'steps/bridge/reached.sh' %}

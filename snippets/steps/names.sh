@@ -6,6 +6,7 @@ step_names() {
 {% if own_address %}
     need {{ m("names.not_other", name=own, address=own_address) }} \
         {{ m("names.not_other_do") }} hosts_agree {{ own_address }}
+    tell_loopback_first
 {% endif %}
 {% if text %}
     expect_names {{ text | heredoc }}

@@ -63,7 +63,7 @@ def test_chapters_are_one_text_and_in_those_scripts_that_need_them(tmp_path: Pat
     old_jobs = desk.view_of(desk.small(target="alt-p9") + '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "21:00"\n', tmp_path)
     machine = desk.view_of(desk.small().replace('"pve1"', '"pve1"\nmac = "02:00:00:00:00:01"'), tmp_path)
     behind = '[[node.bridge]]\nname = "vmbr9"\naddress = "10.90.0.1/24"\nmasquerade = true\n'
-    classic = desk.view_of(desk.small(target="pve-6") + behind, tmp_path)
+    classic = desk.view_of(desk.small(target="pve-6").replace("[network]", 'names = "dns"\n[network]') + behind, tmp_path)
     by_keys = desk.view(desk.ROOT / "tests/fixtures/descriptions/trust_by_keys.toml")
     things = '[[sdn.dns]]\ndns = "names"\ntype = "powerdns"\nurl = "http://10.0.0.7"\n[[ha.resource]]\nsid = "vm:100"\n'
     things += '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'

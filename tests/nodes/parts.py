@@ -51,6 +51,15 @@ class Etcnet:
 
 
 @dataclass(frozen=True)
+class Heeded:
+    """If the script makes this remark, the administrator follows it `by` this shell; changes: an expression for what that does."""
+
+    remark: str
+    by: str
+    changes: str
+
+
+@dataclass(frozen=True)
 class Form:
     """One form of a part: what a node with it has. In all texts {main} is the interface with the node's address, {inner}
     the name of a bridge for guests alone.
@@ -64,6 +73,7 @@ class Form:
     whole: whether the whole script has to run, and not its network alone;
     changes: an expression for what any description of the node changes of the part;
     told: what no script can take along or tell from what is harmless: it may be lost if the script has named it;
+    heeded: what would harm at any boot, whether a script has run or not;
     reboots: whether the node does between `apply` and `rollback`;
     confirms: whether somebody keeps the new network at the first try; if not it is taken back, and tried again.
     """
@@ -88,6 +98,7 @@ class Form:
     whole: bool = False
     changes: str = ""
     told: str = ""
+    heeded: Heeded | None = None
     reboots: bool = True
     confirms: bool = True
 
@@ -122,7 +133,7 @@ def _form(part: str, name: str, keys: dict[str, object]) -> Form:
     found = {key: tuple(value) if isinstance(value, list) else value for key, value in keys.items()}
     if "with" in found:
         found["with_"] = found.pop("with")
-    for key, kind in (("interfaces", Interfaces), ("etcnet", Etcnet)):
+    for key, kind in (("interfaces", Interfaces), ("etcnet", Etcnet), ("heeded", Heeded)):
         if key in found:
             found[key] = kind(**found[key])  # type: ignore[arg-type]
     return Form(part, name, **found)  # type: ignore[arg-type]

@@ -26,10 +26,11 @@ TO_SWITCH = 50 * LONGEST
 NOT_CONFIRMED = """
 (sh {call} --only bridge --confirm manual; touch /run/has-ended) 2>&1 &
 until [ -e /run/has-ended ] || [ -e /etc/pvegen-switch/missing ]; do sleep 0.1; done
-[ -e /run/has-ended ] || systemctl stop pvegen-switch
+[ -e /run/has-ended ] || {{ echo {tried}; systemctl stop pvegen-switch; }}
 wait
 """
 """Ends a switch after its first test, as when its time is over."""
+TRIED = "the new network was on trial"
 GATEWAYS = ("10.0.0.1/24", "10.1.0.1/24", "fd00:5::1/64", "fe80::1/64")
 KEPT = "Kept for the cluster"
 """What a rollback says on a member, whose network the others need as it is."""
@@ -99,17 +100,25 @@ class _Trial:
             remarks = "".join(re.findall(r"# also: .*", text))
             named = [re.escape(form.told) for form in self.node.words.forms if form.told and form.told in remarks]
             self.nothing_names_the_old_address(before, remarks)
+            changes = "|".join([changes, *self.heed(remarks)])
             self.applied(booted, before, "|".join([changes, *named]))
         self.taken_back(booted if self.node.reboots and not status else before, changes)
 
     def try_in_vain(self, before: State) -> None:
         """Has the new network come up, and taken back, for nobody confirms it."""
         call = " ".join([PLACE, "apply", *self.in_time])
-        said_there = self.box.run(NOT_CONFIRMED.format(call=call), timeout=500).stdout
+        said_there = self.box.run(NOT_CONFIRMED.format(call=call, tried=TRIED), timeout=500).stdout
         self.told.log.append(f"--- not confirmed\n{said_there}")
-        if "the old one is restored" in said_there:
+        if TRIED in said_there or "the old one is restored" in said_there:
             left = "|".join([*(form.changes for form in self.node.words.forms if form.changes), NEW_FILTER])
             self.compare(before, left, "a switch that is taken back restores: ", restored=True)
+
+    def heed(self, remarks: str) -> list[str]:
+        """Does what the script's REMARKS ask for; gives expressions for what that has changed."""
+        asked = [form.heeded for form in self.node.words.forms if form.heeded and form.heeded.remark in remarks]
+        for one in asked:
+            self.box.run(self.node.fill(one.by)).check()
+        return [one.changes for one in asked]
 
     def call(self, *words: str) -> tuple[int, str]:
         """Runs the script; gives its exit status and what it says."""

@@ -740,3 +740,13 @@ def test_a_login_that_ends_idle_shells_does_not_cut_off_what_is_read(make: Make)
     box.put("/usr/sbin/systemctl", f'#!/bin/sh\n{slow}\nexec /usr/bin/systemctl "$@"\n', 0o755)
     done = support.apply(box, "--only", "rrdcached", shell="bash", env={"TMOUT": "1"}).expect(0)
     assert "#   late\n" in done.stdout and "exit status" not in done.stdout, str(done)
+
+
+def test_a_bridge_that_would_take_the_port_at_a_boot_is_no_change_and_not_healthy(make: Make) -> None:
+    box = make(ALONE["alt-p8"], held=HELD)
+    support.apply(box, "--only", "bridge").expect(0)
+    box.run("cp -r /etc/net/ifaces/vmbr0 /etc/net/ifaces/vmbr0.bak").check()
+    said = "by its files vmbr0.bak would take eth0"
+    assert f"# also: {said}" in support.run(box, "check", "--only", "bridge").expect(0).stdout
+    assert said in support.run(box, "verify", "--only", "bridge").expect(1).failures[0]
+    assert said in support.run(box, "rollback").expect(1).failures[0]

@@ -19,3 +19,16 @@ need_brings_up() {
     done
     need {{ m("net.classic_state") }} {{ m("net.classic_state_do") }} test -n "$(ifquery --state 2>/dev/null)"
 }
+
+# need_last_stanza_reached: classic ifupdown stops at a command that fails, and does not count that interface as up
+# (do_interface in its main.c). IPv6 stands in a stanza after it.
+need_last_stanza_reached() {
+    if [ "$phase" = want ] || [ -z "$is_classic" ]; then return 0; fi
+    for taker in $(printf '%s\n' "$network_lacks" | sed -n 's/^ip address add [^ ]*:[^ ]* dev \([^ ]*\).*/\1/p' | sort -u); do
+        for named in "$taker" $(new_network moves | sed -n "s/:$taker\$//p"); do
+            if [ ! -e "/sys/class/net/$named" ] || ifquery --state | grep -q -e "^$named="; then continue; fi
+            if ! what_boots | grep -q -e " dev $named\$" || ! ifquery "$named" | grep -q -e 'up: '; then continue; fi
+            need_failed {{ m("net.classic_stops", nic=v("$named")) }} {{ m("net.classic_stops_do", nic=v("$named")) }}
+        done
+    done
+}

@@ -17,3 +17,11 @@ want_resolver() {
 name_servers() {
     awk '$1 == "nameserver" { printf "%s ", $2 }' "$(existing "$1")"
 }
+
+# lacks_servers: prints "yes" unless the resolver begins with the described ones.
+lacks_servers() {
+    case $(name_servers /etc/resolv.conf) in
+        "$(network_file | sed -n 's|^[^/]*/resolv.conf.nameserver ||p' | tr '\n' ' ')"*) ;;
+        *) echo yes ;;
+    esac
+}

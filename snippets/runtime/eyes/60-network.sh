@@ -65,8 +65,7 @@ what_is_set() {
         ip -4 neighbour show proxy
         ip -6 neighbour show proxy
         cd /proc/sys/net || return
-        # Whoever changes this one changes others with it: it comes first (inet_forward_change in the kernel's
-        # devinet.c).
+        # This one changes others with it, so it comes first (inet_forward_change in the kernel's devinet.c).
         grep -H '' ipv[46]/conf/all/forwarding
         for made in default $network_interfaces; do
             grep -r '' "ipv4/conf/$made" "ipv6/conf/$made"

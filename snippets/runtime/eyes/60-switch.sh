@@ -9,6 +9,7 @@ switch_network() {
         own_now=${own_now%% *}
         network_files
         network_differs=$touched
+        need_ports_stay
         if [ -n "$network_differs$network_lacks" ]; then
             need_nothing_lost
             need_switchable
@@ -26,8 +27,7 @@ switch_network() {
     expect {{ m("net.runs") }} "$limit_network" {{ m("net.hint") }} network_runs
 }
 
-# need_switchable: no interface of others has a described address or VLAN, or a gateway beside ours, and no guests lose
-# their network.
+# need_switchable: no interface of others has a described address or VLAN, or a gateway; no guests lose their network.
 need_switchable() {
     rivals=$({
         # A rollback brings back another one.
@@ -62,9 +62,23 @@ need_switchable() {
     fi
 }
 
+# need_ports_stay: no bridge or bond of others gets a port of ours at the next start. Without a change it is only said.
+need_ports_stay() {
+    for pair in $(what_boots | sed -n 's/^ip link set \([^ ]*\) master /\1:/p'); do
+        port=${pair%:*} upper=${pair#*:}
+        if [ -e "/sys/class/net/$upper/lower_$port" ] || is_word "$upper" "$network_interfaces"; then continue; fi
+        holder=$(readlink "/sys/class/net/$port/master")
+        is_word "$port" "$network_interfaces" || is_word "${holder##*/}" "$network_interfaces" || continue
+        why={{ m("net.dormant", port=v("$port"), upper=v("$upper")) }}
+        case $call-${network_differs:-}$network_lacks in check- | apply-) note "also: $why" && continue ;; esac
+        need_failed "$why" {{ m("net.dormant_do", upper=v("$upper")) }}
+    done
+}
+
 # can_switch_back: tells whether the requirements of a switch are met in a rollback, and names those that are not.
 can_switch_back() {
     phase=need network_lacks=all
+    need_ports_stay
     need_switchable
     phase=want
     [ "$points_bad" = 0 ]
@@ -144,8 +158,7 @@ who_answers() {
     wait
 }
 
-# administrator: prints the address of the login that this run descends from; sudo takes the variable away, but not
-# from its parent.
+# administrator: prints the address of the login that this run descends from. Under sudo only a parent still has it.
 administrator() {
     login=$$
     while [ "${login:-0}" -gt 1 ]; do

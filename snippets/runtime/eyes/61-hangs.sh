@@ -5,7 +5,6 @@ need_nothing_lost() {
     if [ -n "$overwrite" ]; then return 0; fi
     need_own_purpose
     need_cable
-    need_name_servers
     # All that something stands on (mac0@vmbr1, dev vmbr1) or is bound to (%vmbr1).
     for lower in $({ ip -d -o link show; ss -a -n -t -u -w; } 2>/dev/null | grep -o -E '(@|%| dev )[^ :]+' |
         sed -E 's/^(@|%| dev )//' | sort -u); do
@@ -39,8 +38,8 @@ need_unused_nic() {
     [ -z "$strays" ] || need_failed {{ m("net.strays", nic=v("$1"), bridge=v("$2")) }} \
         {{ m("net.strays_do", lines=v("$strays"), nic=v("$1"), bridge=v("$2"), again=v("$again")) }}
     if [ -z "$strays" ]; then tell_unknown "$1" "$2"; fi
-    beside=$(routes_behind "$1" | awk '{ printf "%s", ", " $3 " in " $1 }')
-    [ -z "$beside" ] || need_failed {{ m("net.same_network", nic=v("$1"), found=v("${beside#, }")) }} {{ m("net.same_network_do", again=v("$again")) }}
+    beside=$(routes_behind "$1" | awk '{ printf "%s", ", " $3 " in " $1 }') # classic ifupdown keeps their order
+    [ -z "$beside" ] || [ -n "${is_classic:-}" ] || need_failed {{ m("net.same_network", nic=v("$1"), found=v("${beside#, }")) }} {{ m("net.same_network_do", again=v("$again")) }}
 }
 
 # need_unused_address OLD NEW: nothing needs an address that gives way.
@@ -86,15 +85,6 @@ need_own_purpose() {
             }
         }')
     [ -z "$mixed" ] || need_failed {{ m("net.mixed", found=v("$mixed")) }} {{ m("net.mixed_do", again=v("$again")) }}
-}
-
-# need_name_servers: some are described, or do not come by a lease alone, which ends where the way out is described.
-need_name_servers() {
-    if command -v uses_nameserver >/dev/null; then return 0; fi
-    case $network_state in *' route add default '*) ;; *) return 0 ;; esac
-    # resolvconf keeps what clients of DHCP bring as eth0.dhclient, or eth0.dhcp.
-    lent=$(sed -n 's/^nameserver //p' /run/resolvconf/interface*/*.dhc* 2>/dev/null | sort -u | paste -s -d ' ' -)
-    [ -z "$lent" ] || need_failed {{ m("net.servers_lent", servers=v("$lent")) }} {{ m("net.servers_lent_do", again=v("$again")) }}
 }
 
 # need_cable: the NICs for the node's own address have one, if today's network has.

@@ -39,7 +39,7 @@ left_behind() {
 
 # routes_cut_off OLD: prints the routes whose router only this address reaches, unless they are described anew.
 routes_cut_off() {
-    { printf '%s\n' "$network_state" | sed 's/^/described /' && what_runs; } | awk -v old="$1" "$awk_names"'
+    { printf '%s\n' "$network_state" | sed 's/^/described /' && all_that_runs; } | awk -v old="$1" "$awk_names"'
         { is_described = sub(/^described /, "") }
         $2 == "address" { is_coming[$4] = is_described }
         $2 == "address" && !is_described && bare($4) == old { if (!/\/32 /) going = $4; next }
@@ -95,7 +95,7 @@ lines_naming() {
             $({
                 printf '%s\n' "$commands"
                 grep -r -s -h -e '' /etc/rc.local /etc/cron* /var/spool/cron /etc/systemd/system \
-                    /etc/net/*-p* /etc/net/ifaces/*/if*-p*
+                    /etc/rc.d/rc.local /etc/network/if-*.d /etc/net/*-p* /etc/net/ifaces/*/if*-p*
             } | called_scripts) \
             /etc/rc.local /etc/rc.d/rc.local /etc/cron* /var/spool/cron /etc/systemd/system /etc/sysctl.* \
             /etc/network/if-*.d /etc/network/routes /etc/net/*-p* /etc/net/sysctl.conf "$sshd_config" "$sshd_config.d" \
@@ -104,12 +104,14 @@ lines_naming() {
             /etc/dnsmasq.* /etc/kea /etc/ra* /etc/ndppd.conf /etc/keepalived /etc/ucarp /etc/frr /etc/quagga \
             /etc/bird* /etc/wireguard /etc/openvpn /etc/ipsec.* /etc/swanctl /etc/ppp/peers /etc/samba /etc/iscsi
     } | tr -d "\"'\r" | sed 's/:[[:blank:]]*/: /; s/ *$//' | grep -v -E -e '^[^:]*: ([#;]|//|Description=|GRUB_)' |
-        awk -v old="$1" -v new="$2" 'index($0, old) || index($0, new) || /^in force: .*[+*]/'
+        awk -v old="$1" -v new="$2" -v addresses="$(ip -o address show dev "$1" scope global 2>/dev/null | wc -l)" '
+            index($0, old) || index($0, new) || addresses > 0 && /^in force: .*[+*]/'
 }
 
 # called_scripts <TEXT: prints the paths of people's own scripts that stand in it, but not in its remarks.
 called_scripts() {
-    grep -v -e '^[[:blank:]]*#' | grep -o -E -e '/(root|opt|usr/local|etc/network)/[^] ;|&<>()"]+' | sort -u
+    grep -v -e '^[[:blank:]]*#' | grep -o -E -e '/(root|opt|usr/local|etc|home|srv)/[^] ;|&<>()"]+' |
+        grep -E -e '^/(root|opt|usr/local|etc/network)/|[.]sh$' | sort -u
 }
 
 # stands_on NIC [HEIR]: prints what no longer works on a port of a bridge: interfaces of certain kinds, and programs

@@ -73,7 +73,8 @@ carried() {
             if ($2 == "-6" && !/ metric 1024 / && !(("files", place) in has_word)) is_first = 0
             if (!ways_out[$2, name]++ && $2 == "-4" && (name in is_leased) || is_first || !/ metric /) next
         }
-        $2 == "address" && (place in holder || is_ours && place in is_leaving) { next }
+        # Beside an address that gives way ifupdown2 may lose one, which its cache still has (addr_add in nlcache.py).
+        $2 == "address" && (place in holder || is_ours && place in is_leaving) { if (stays[name, $4]) print; next }
         # Another router is described.
         $3 == "route" && place != "" && (place in is_way) && !/ table / { next }
         is_gone(place) || comes_by_itself { next }
@@ -102,14 +103,13 @@ carried() {
         function describe() {
             is_described = 1
             read_state()
-            if ($5 == "mtu") { has_mtu[$4]; is_mtu_described = 1 }
             # A bridge follows the MTU that its port gets back (br_mtu_auto_adjust in the kernel).
-            if ($5 == "mtu") print
+            if ($5 == "mtu") { has_mtu[$4]; is_mtu_described = 1; print }
+            if ($2 == "address") stays[name, $4] = 1
             if ($3 == "route" && $5 != "default") is_way[place]
             if ($2 == "address" && place ~ /:/) has_ipv6[name]
             # ifupdown2 cannot add it while another interface still has it (_add_delete_gateway in addons/address.py).
-            if (is_way_out) print $0 ($2 == "-4" ? " onlink" : "")
-            if (is_way_out) has_gateway[$2]
+            if (is_way_out) { has_gateway[$2]; print $0 ($2 == "-4" ? " onlink" : "") }
         }
         # A port stays one, unless only the old files say so. An MTU that is not the usual one stays, and goes with the
         # address, too. What stands on an interface may have to follow a described one.
@@ -124,10 +124,9 @@ carried() {
             if (!is_ours && is_mtu_described) return
             to = heir_of(name)
             if (!(name in has_mtu)) print
-            if (to != name && !(to in has_mtu)) print "ip link set", to, "mtu", $6
+            if (to != name && !(to in has_mtu) && !(name in is_port)) print "ip link set", to, "mtu", $6
         }
-        # is_setting_carried: it is not what each interface begins with. Those of a port are made by whoever made it
-        # one.
+        # is_setting_carried: it is not what each interface begins with. A port has its own from whoever made it one.
         function is_setting_carried(    setting, value) {
             split($4, setting, "=")
             value = setting[2]

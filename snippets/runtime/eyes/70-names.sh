@@ -29,12 +29,6 @@ need_hosts_kept() {
     esac
 }
 
-# hosts_agree ADDRESS: tells whether the node's name has this address, or no line in /etc/hosts: DNS may yet come.
-hosts_agree() {
-    if ! grep -q -s -i -E -e "^[0-9.]+[^#]*[[:blank:]]$node([[:space:]]|\$)" /etc/hosts; then return 0; fi
-    getent ahosts "$node" | grep -q -e "^$1 "
-}
-
 # may_have_more NAME: tells whether it may have further addresses: a create or join could take the wrong one of this
 # node.
 may_have_more() {

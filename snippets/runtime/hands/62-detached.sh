@@ -93,7 +93,7 @@ network_boot() {
 bring_up() {
     sed 's/^/route del /' "$switch/behind" | ip -force -batch -
     change_network "$1"
-    repairs "$1" | sh -x # rules of routing and of the firewall
+    repairs "$1" | sh -x # ip rule del; iptables-restore; nft -f
     sed 's/^/route append /' "$switch/behind" | ip -force -batch -
 }
 

@@ -52,6 +52,8 @@ files_that_overrule() {
             case $other in *"@$node" | *"@$node".* | */selectprofile) ;; *) [ -s /etc/net/hosttab ] || continue ;; esac
             if [ -s "$other" ]; then printf '%s ' "$other"; fi
         done
+        # A hook has the last word on the MTU.
+        case $network_lacks in *" ${made##*/} mtu "*) grep -l -s -e '^[^#]* mtu ' "$made/ifup-post" | tr '\n' ' ' ;; esac
         if [ ! -d "$made/options.d" ]; then continue; fi
         grep -r -l -i -E -e "^(HOST=|BOOTPROTO=.?(dhcp|ipv4ll)|DISABLED$is_on|ONBOOT$is_not_on)" \
             --exclude='*~' --exclude='*.rpm*' "$made/options.d" | tr '\n' ' '
@@ -81,25 +83,13 @@ network_text() {
     grep -s -e '' /etc/net/ifaces/*/options /etc/net/ifaces/*/ipv?address /etc/net/ifaces/*/ipv?route | sed 's/:/ /'
 }
 
-# need_not_disabled: etcnet brings up all that it has (start in network.init), also a bridge that somebody has left and
-# never brought up, which would take a port of ours. It reads no file with Windows line ends, for bash does that.
+# need_not_disabled: etcnet can bring up our interfaces: it reads no file with Windows line ends, for bash does that.
 need_not_disabled() {
     [ "$phase" = need ] || return 0
     windows=$(cd /etc/net/ifaces && for made in default $network_interfaces; do
         for made_file in $network_names; do set -- "$@" "$made/$made_file"; done
     done && grep -l -s -e "$(printf '\r')" "$@")
     [ -z "$windows" ] || need_failed {{ m("net.windows", files=v("$windows")) }} {{ m("net.windows_do") }}
-    our_names=$(printf '%s' "$network_interfaces" | tr ' ' '|')
-    # shellcheck disable=SC2046 # names without blanks
-    dormant=$(grep -E -e "^HOST=(.*[^A-Za-z0-9_.-])?($our_names)([^A-Za-z0-9_.-]|\$)" /dev/null \
-        $(grep -l -s -E -e '^TYPE=.?(bri|bond)' /etc/net/ifaces/*/options | while read -r starting; do
-            made=${starting%/options}
-            if [ -d "/sys/class/net/${made##*/}" ]; then continue; fi
-            grep -L -i -E -e "^(DISABLED$is_on|ONBOOT$is_not_on)" "$starting"
-        done) |
-        grep -v -E -e "^/etc/net/ifaces/($our_names)/")
-    [ -z "$dormant" ] || need_failed {{ m("net.dormant", path=v("${dormant%%/options*}"), what=v("${dormant#*:}")) }} \
-        {{ m("net.dormant_do", path=v("${dormant%%/options*}")) }}
 }
 
 # goes_down BRIDGE: etcnet takes down all that its files have or will have; docker's bridges and the like are none of

@@ -17,6 +17,7 @@ new_network() {
         printf '= described\n'
         described_files
     } | ipv6_by="$ipv6_by" awk -v mode="$1" -v files=" $network_names " -v own_now="${own_now:-}" \
+        -v lacks_servers="$(command -v lacks_servers >/dev/null && lacks_servers)" \
         "$awk_names$awk_lines"'
         $1 == "=" {
             part = $2
@@ -32,7 +33,7 @@ new_network() {
         part == "leases" && file sets == "optionsBOOTPROTO" {
             is_leased[nic] = says ~ / (dhcp|ipv4ll)/ && says !~ /static|dhcp6/
         }
-        part == "addresses" { note_addresses() }
+        part == "addresses" { note_addresses(); if (sets == "HOST") note_words("file") }
         part == "lines" { take_over() }
         part == "described" { describe() }
         END { if (mode == "whole") print_files(); else print_moves() }'
@@ -80,8 +81,10 @@ awk_lines='
         # etcnet does not read what has tabs (create-bri).
         if (file == "brctl" && text ~ /\t/) { is_unread[nic]; return }
         if (says ~ /^(DISABLED|(NM|SYSTEMD)_CONTROLLED|USE_HOTPLUG|USE_PCMCIA|KEEP_DOWN) ([Yy]|[Tt]|[Oo][Nn]|1)/) return
-        # Name servers that are left on a port without an address go to its bridge, too.
-        for (to = nic; file == "resolv.conf" && !(nic in has_address) && (to in above);) to = above[to]
+        # Name servers that are left on a port without an address go to its bridge, too, unless all is as described.
+        to = nic
+        if (file == "resolv.conf" && !(nic in has_address) && (lacks_servers || !(("file-port", nic) in has_word)))
+            while (to in above) to = above[to]
         if (nic in heir) to = heir[nic]
         if (file == "ipv4address" && says != "" && is_leased[nic] && (to in gets_address)) {
             text = "# " text

@@ -34,13 +34,14 @@ guests_stay() {
     grep -q -s -F -e 'tap|veth' /usr/share/ifupdown2/addons/bridge.py
 }
 
-# can_stay INTERFACE: tells whether an apply need not clear it. It must if it leaves a bridge or bond, or if
-# a described address takes the place of a lease, or joins one with a peer (process_addresses in addons/address.py).
+# can_stay INTERFACE: tells whether an apply need not clear it. It must if it leaves a bridge or bond, or joins
+# one with a label; or if a described address meets a lease or a peer (process_addresses in addons/address.py).
 can_stay() {
     if [ ! -s "$switch/state" ]; then return 1; fi
     if grep -q -e "^ip address .* dev $1\$" "$switch/state"; then
         if grep -q -E -e " (valid_lft|peer) .* dev $1\$" "$switch/before"; then return 1; fi
     fi
+    if grep -q -e " $1 master " "$switch/state" && ip address show dev "$1" | grep -q -e " $1:[^ ]"; then return 1; fi
     [ ! -e "/sys/class/net/$1/master" ] || grep -q -e " $1 master " "$switch/state"
 }
 
@@ -108,11 +109,8 @@ what_boots() {
 files_of() {
     network_text | awk "$awk_names"'
         $1 ~ /up$/ {
-            for (i = split($0, one, /&&|[|][|]|;/); i > 0; i--) {
-                called = first_word(one[i])
-                if (called ~ /^(ip6?|route|ifconfig|arp|sysctl|ethtool|tc|brctl|bridge|nft|ip6?tables.*)$/) continue
-                if (called ~ /^(vconfig|ifenslave|modprobe|mii-tool|logger|echo|printf|sleep)$/) continue
-                if (called !~ /^(true|test|\[|for|done|fi|exit|[}]|)$/) print "a command of the interface: " one[i]
-            }
+            for (i = split($0, one, /&&|[|][|]|;/); i > 0; i--) if (count_of_link(" " one[i]) < 0)
+                if (first_word(one[i]) !~ /^(ip6?|route|ifconfig|arp|sysctl|nft|ip6?tables.*|modprobe|echo|printf|for|done|[}])$/)
+                    print "a command of the interface: " one[i]
         }'
 }

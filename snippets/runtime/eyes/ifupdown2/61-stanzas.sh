@@ -35,7 +35,7 @@ new_network() {
             gives = to != nic && stanza !~ /:/
         }
         part == "addresses" { note_addresses(); if ($1 ~ /^bridge/) note_words("file") }
-        part == "lines" && gives && sets_mtu($0) { mtu_of[to] = mtu }
+        part == "lines" && gives && (sets_mtu($0) || $1 == "iface" && has_mtu_by_hook(nic)) { mtu_of[to] = mtu }
         part == "lines" && !(gives && is_of_link($0)) { take_over() }
         part == "links" && gives && ($1 == "iface" ? !is_kept[nic]++ : is_of_link($0)) {
             if (sets_mtu($0)) has_mtu[nic] = mtu
@@ -86,7 +86,7 @@ awk_stanzas='
         sub(/\r$/, "")
         if ($1 ~ /^a[ul]/) for (i = 2; i <= NF; i++) is_up[$i] = lines
         if ($1 == "address") address = lines
-        if ($1 == "netmask") says[address] = meaning(trimmed(says[address]) "/" bits($2))
+        if ($1 == "netmask" && line[address] !~ /\//) says[address] = meaning(trimmed(says[address]) "/" bits($2))
         if ($1 == "mtu") has_mtu[to] = $2 + 0
         if ($1 == "pointopoint") has_peer[renamed(stanza, nic, to)]
         if (says[lines] ~ /^ bond-master /) is_slave[nic, $2]
@@ -103,6 +103,7 @@ awk_stanzas='
         if (!sub(/ # if new$/, "")) is_added = is_new
         else if (!is_added) return
         if ($1 == "mtu") has_mtu[name(stanza)] = $2 + 0
+        if ($1 == "mtu" && has_mtu_by_hook(name(stanza)) && mtu != $2) refuse("mtu " mtu ", in if-up.d or rc.local")
         if ($1 == "mtu" && settle_commands(name(stanza), $2) && !(name(stanza) in lacks)) return
         if ($1 == "bridge-vids") $0 = $0 own_vlans(name(stanza))
         wish = meaning($0)
@@ -301,6 +302,13 @@ awk_stanzas='
         mtu = match(text, /(^|[ \t])mtu[ \t]+[0-9]+/) ? substr(text, RSTART, RLENGTH) : ""
         gsub(/[^0-9]/, "", mtu)
         return mtu
+    }
+
+    # has_mtu_by_hook(NIC): a script has given it the MTU that it has, which is in mtu then.
+    function has_mtu_by_hook(nic,    file) {
+        file = "/sys/class/net/" nic "/mtu"
+        if ((getline mtu <file) <= 0 || close(file) || mtu == 1500) return 0
+        return !system("grep -r -q -s -w -e \"mtu " mtu "\" /etc/network/if-*.d /etc/rc.local")
     }
 
     function add(stanza, text) {

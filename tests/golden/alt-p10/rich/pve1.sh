@@ -62,7 +62,7 @@ END
 # the node would reach nobody. systemd restores the old network unless the new one passes the node's own test.
 step_bridge() {
     need 'etcnet is installed (/etc/net/ifaces)' 'This target uses etcnet for its network: install the package etcnet, or set another target.' test -d /etc/net/ifaces
-    # need_not_disabled: etcnet brings up all that it has (start in network.init)
+    # need_not_disabled: etcnet can bring up our interfaces: it reads no file with Windows line ends
     need_not_disabled
     need 'etcnet supports BRIDGE_OPTIONS' 'Update etcnet (apt-get install etcnet), then run the script again. This version ignores BRIDGE_OPTIONS: its bridges would wait 15 seconds before they forward anything.' \
         grep -r -q -s -F -w -e BRIDGE_OPTIONS /etc/net/scripts
@@ -73,8 +73,7 @@ step_bridge() {
     need_interface eno3 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_interface eno1 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_interface eno2 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
-    # need_free NAME UPPERS: if it is in a bridge or bond, now or after the next boot, that is one of these
-    need_free bond0 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
+    need_free bond0 'bond0 vmbr0 vmbr50 vmbr1 vmbr10' # if it is in a bridge or bond, that is one of these
     need_free bond0.50 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_free bond0.40 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_commands iptables # they are installed

@@ -50,7 +50,7 @@ step_time() {
 step_bridge() {
     # need WHAT WHAT-TO-DO COMMAND...: the command succeeds
     need 'etcnet is installed (/etc/net/ifaces)' 'This target uses etcnet for its network: install the package etcnet, or set another target.' test -d /etc/net/ifaces
-    # need_not_disabled: etcnet brings up all that it has (start in network.init)
+    # need_not_disabled: etcnet can bring up our interfaces: it reads no file with Windows line ends
     need_not_disabled
     need 'etcnet supports BRIDGE_OPTIONS' 'Update etcnet (apt-get install etcnet), then run the script again. This version ignores BRIDGE_OPTIONS: its bridges would wait 15 seconds before they forward anything.' \
         grep -r -q -s -F -w -e BRIDGE_OPTIONS /etc/net/scripts
@@ -61,6 +61,7 @@ step_bridge() {
     want_macs_of_ports # new bridges have their port's MAC address; a bridge in use keeps what it has
     on_change network # this service reads the files that follow, and is told of changes
     switch_network # the files say what is described, and all of it runs
+    need_name_servers # they do not come by a lease alone, which ends where the way out is described
     # expect WHAT SECONDS HINT COMMAND...: the command succeeds, once all is applied, within these seconds
     expect 'gateway 10.0.0.1 answers' "$limit_network" \
         'Is the cable in the right port, the VLAN correct, the gateway up? See: ip neigh; bridge link' \

@@ -54,7 +54,7 @@ step_time() {
 step_bridge() {
     # need WHAT WHAT-TO-DO COMMAND...: the command succeeds
     need 'etcnet is installed (/etc/net/ifaces)' 'This target uses etcnet for its network: install the package etcnet, or set another target.' test -d /etc/net/ifaces
-    # need_not_disabled: etcnet brings up all that it has (start in network.init)
+    # need_not_disabled: etcnet can bring up our interfaces: it reads no file with Windows line ends
     need_not_disabled
     # Scripts up to 0.2.0 try a network in the profile "pvegen"; apply waits for the end of that.
     need 'etcnet uses no profile (/etc/net/profile)' 'With a profile, the plain files do not apply. Make the profile'\''s files the plain ones and remove /etc/net/profile, then run the script again.' \
@@ -63,6 +63,7 @@ step_bridge() {
     need_commands brctl # they are installed
     on_change network # this service reads the files that follow, and is told of changes
     switch_network # the files say what is described, and all of it runs
+    need_name_servers # they do not come by a lease alone, which ends where the way out is described
     # expect WHAT SECONDS HINT COMMAND...: the command succeeds, once all is applied, within these seconds
     expect 'gateway 10.0.0.1 answers' "$limit_network" \
         'Is the cable in the right port, the VLAN correct, the gateway up? See: ip neigh; bridge link' \

@@ -62,7 +62,7 @@ END
 # the node would reach nobody. systemd restores the old network unless the new one passes the node's own test.
 step_bridge() {
     need 'etcnet is installed (/etc/net/ifaces)' 'This target uses etcnet for its network: install the package etcnet, or set another target.' test -d /etc/net/ifaces
-    # need_not_disabled: etcnet brings up all that it has (start in network.init)
+    # need_not_disabled: etcnet can bring up our interfaces: it reads no file with Windows line ends
     need_not_disabled
     # Scripts up to 0.2.0 try a network in the profile "pvegen"; apply waits for the end of that.
     need 'etcnet uses no profile (/etc/net/profile)' 'With a profile, the plain files do not apply. Make the profile'\''s files the plain ones and remove /etc/net/profile, then run the script again.' \
@@ -72,8 +72,7 @@ step_bridge() {
     need_interface eno1 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_interface eno2 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_commands brctl # they are installed
-    # need_free NAME UPPERS: if it is in a bridge or bond, now or after the next boot, that is one of these
-    need_free bond0 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
+    need_free bond0 'bond0 vmbr0 vmbr50 vmbr1 vmbr10' # if it is in a bridge or bond, that is one of these
     need_free bond0.50 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_free bond0.40 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_commands iptables

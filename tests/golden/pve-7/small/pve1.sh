@@ -53,6 +53,7 @@ step_bridge() {
     need '/etc/network/interfaces.new has no pending changes of the web interface' 'Apply or discard them in the web interface (the node, Network): they would replace our file at the next boot.' test ! -e /etc/network/interfaces.new
     on_change network # this service reads the files that follow, and is told of changes
     switch_network # the files say what is described, and all of it runs
+    need_name_servers # they do not come by a lease alone, which ends where the way out is described
     # expect WHAT SECONDS HINT COMMAND...: the command succeeds, once all is applied, within these seconds
     expect 'gateway 10.0.0.1 answers' "$limit_network" \
         'Is the cable in the right port, the VLAN correct, the gateway up? See: ip neigh; bridge link' \

@@ -75,8 +75,7 @@ step_bridge() {
     need_interface eno2 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need 'the name servers of the description get into /etc/resolv.conf' 'Install the package resolvconf (apt-get install resolvconf; on ALT resolvconf-ifupdown2), or write the name servers into /etc/resolv.conf by hand; then run the script again. Nothing here copies dns-nameservers from /etc/network/interfaces into /etc/resolv.conf; openresolv does it only for interfaces without IPv6.' takes_nameservers 10.20.0.1 2001:db8:20::1
     need '/etc/network/interfaces.new has no pending changes of the web interface' 'Apply or discard them in the web interface (the node, Network): they would replace our file at the next boot.' test ! -e /etc/network/interfaces.new
-    # need_free NAME UPPERS: if it is in a bridge or bond, now or after the next boot, that is one of these
-    need_free bond0 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
+    need_free bond0 'bond0 vmbr0 vmbr50 vmbr1 vmbr10' # if it is in a bridge or bond, that is one of these
     need_free bond0.50 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_free bond0.40 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_commands iptables # they are installed
