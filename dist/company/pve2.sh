@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='794bf07836dfccda41d3192aac230fa12e1a8b207c81ca104f7821638e94b100'
+digest='c5a51c36084f2294c2d2930f60c930fa47bc432f869509ba018155c25fe8a49f'
 # Sets up node pve2 of the Proxmox VE cluster company: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1910,7 +1910,7 @@ cluster_values() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 59bff6d3d56ed3f1bf58bfc719f0bee607043543423b72704f4c031ca925a172
+# RUNTIME 0.3.0 ifupdown2 043d3f4e9f8554e2e8272f25958c372a3a4ced34101a53fdadcebf8584d65900
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5839,8 +5839,8 @@ awk_stanzas='
     # has_mtu_by_hook(NIC): a script has given it the MTU that it has, which is in mtu then.
     function has_mtu_by_hook(nic,    file) {
         file = "/sys/class/net/" nic "/mtu"
-        if ((getline mtu <file) <= 0 || close(file) || mtu == 1500) return 0
-        return !system("grep -r -q -s -w -e \"mtu " mtu "\" /etc/network/if-*.d /etc/rc.local")
+        if (nic ~ /[^A-Za-z0-9_.-]/ || (getline mtu <file) <= 0 || close(file) || mtu == 1500) return 0
+        return !system("grep -r -q -s -w -E \"^[^#]*(" nic "|IFACE).* mtu " mtu "\" /etc/network/if-*.d /etc/rc.local")
     }
 
     function add(stanza, text) {

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0456bfd5292970e249a02749e28f432874e49f56396632df1c0536dfe4630130'
+digest='4822f6824e027cc492c929e3ffc89e541d5e1e3bdafd21bd9c5146c9d91dd3cc'
 # Sets up node pve1 of the Proxmox VE cluster trio: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -1386,7 +1386,7 @@ call_watch() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 59bff6d3d56ed3f1bf58bfc719f0bee607043543423b72704f4c031ca925a172
+# RUNTIME 0.3.0 ifupdown2 043d3f4e9f8554e2e8272f25958c372a3a4ced34101a53fdadcebf8584d65900
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5315,8 +5315,8 @@ awk_stanzas='
     # has_mtu_by_hook(NIC): a script has given it the MTU that it has, which is in mtu then.
     function has_mtu_by_hook(nic,    file) {
         file = "/sys/class/net/" nic "/mtu"
-        if ((getline mtu <file) <= 0 || close(file) || mtu == 1500) return 0
-        return !system("grep -r -q -s -w -e \"mtu " mtu "\" /etc/network/if-*.d /etc/rc.local")
+        if (nic ~ /[^A-Za-z0-9_.-]/ || (getline mtu <file) <= 0 || close(file) || mtu == 1500) return 0
+        return !system("grep -r -q -s -w -E \"^[^#]*(" nic "|IFACE).* mtu " mtu "\" /etc/network/if-*.d /etc/rc.local")
     }
 
     function add(stanza, text) {

@@ -307,8 +307,8 @@ awk_stanzas='
     # has_mtu_by_hook(NIC): a script has given it the MTU that it has, which is in mtu then.
     function has_mtu_by_hook(nic,    file) {
         file = "/sys/class/net/" nic "/mtu"
-        if ((getline mtu <file) <= 0 || close(file) || mtu == 1500) return 0
-        return !system("grep -r -q -s -w -e \"mtu " mtu "\" /etc/network/if-*.d /etc/rc.local")
+        if (nic ~ /[^A-Za-z0-9_.-]/ || (getline mtu <file) <= 0 || close(file) || mtu == 1500) return 0
+        return !system("grep -r -q -s -w -E \"^[^#]*(" nic "|IFACE).* mtu " mtu "\" /etc/network/if-*.d /etc/rc.local")
     }
 
     function add(stanza, text) {
