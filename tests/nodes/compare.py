@@ -83,9 +83,11 @@ def given_up(was: State, now: State) -> set[str]:
 
 
 def orphans(was: State, now: State) -> list[str]:
-    """What still names an address that the node has given up."""
+    """What still names an address that the node has given up, or that is no longer the node's own."""
     things = [" ".join(where) for rule in BY_ADDRESS for where in now[rule]]
-    return [thing for thing in things if given_up(was, now) & set(re.findall(r"[\d.]+", thing))]
+    had, has = ({what.partition("/")[0] for _, what in one["address"]} & set(OWN_ADDRESSES) for one in (was, now))
+    gone = given_up(was, now) | (had if has - had else set())
+    return [thing for thing in things if gone & set(re.findall(r"[\d.]+", thing))]
 
 
 def _unused(state: State, bridge: str) -> bool:

@@ -6,6 +6,7 @@ import time
 from collections.abc import Callable
 
 import pytest
+from nodes.node import unpacked
 from sandbox.patience import LONGEST
 from sandbox.shells import SHELLS
 
@@ -57,22 +58,25 @@ def test_a_cluster_that_scripts_have_formed_is_described_as_it_was() -> None:
             assert "# Nothing to do" in nodes.call(name, "check").expect(0).stdout, found
 
 
-def test_a_node_whose_guests_are_behind_it() -> None:
-    """Its address is on the NIC, a route leads elsewhere, and it routes between its guests and the world."""
-    own = """address_on = "nic"
+@pytest.mark.parametrize("target", ["pve-9", "alt-p10"])
+@pytest.mark.parametrize("way", ["routed", "masquerade"])
+def test_a_node_whose_guests_are_behind_it(target: str, way: str) -> None:
+    """Its address is on the NIC, a route leads elsewhere, and it stands between its guests and the world."""
+    own = f"""address_on = "nic"
 [[node.bridge]]
 name = "vmbr1"
 address = "10.90.0.1/24"
-routed = true
+{way} = true
 [[node.route]]
 to = "10.200.0.0/16"
 via = "10.0.0.9"
 """
     plain = "auto lo\niface lo inet loopback\nauto eth0\niface eth0 inet static\n\taddress 10.0.0.251/24\n\tgateway 10.0.0.1\n"
-    with Nodes(description("pve-9", [own]), files={"/etc/network/interfaces": plain}) as nodes:
+    files = {**unpacked("firewall"), **({"/etc/network/interfaces": plain} if target == "pve-9" else {})}
+    with Nodes(description(target, [own]), files=files) as nodes:
         nodes.apply("pve1").expect(0)
         found = imported(nodes)
-        assert all(line in found for line in ("routed = true", 'address_on = "nic"', 'via = "10.0.0.9"')), found
+        assert all(line in found for line in (f"{way} = true", 'address_on = "nic"', 'via = "10.0.0.9"')), found
         nodes.rebuild(found)
         assert "# Nothing to do" in nodes.call("pve1", "check").expect(0).stdout, found
 

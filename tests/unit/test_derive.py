@@ -55,7 +55,13 @@ BRIDGE = '[[node.bridge]]\nname = "vmbr1"\nport = "eth0.10"\n'
             'nic = "eth0"\n' + vlan(10) + vlan(11) + BRIDGE + JUMBO,
             {"eth0": 9000, "vmbr0": 1500, "eth0.10": 9000, "eth0.11": 1500, "vmbr1": 9000},
         ),
-        # A bridge does not: it states what its own VLANs need.
+        # Smaller frames of a bridge do not lower those of the NIC, which the whole node uses.
+        (
+            'nic = "eth0"\n' + vlan(10) + BRIDGE + "mtu = 1400",
+            {"eth0": None, "vmbr0": None, "eth0.10": None, "vmbr1": 1400},
+        ),
+        ('nic = "eth0"\nmtu = 1400\n', {"eth0": None, "vmbr0": 1400}),
+        # A bridge passes nothing on: it states what its own VLANs need.
         ('nic = "eth0"\n' + vlan(10, "mtu = 1400", "vmbr0"), {"eth0": None, "vmbr0": None, "vmbr0.10": 1400}),
         (
             'nic = "bond0"\n' + BOND + vlan(10, JUMBO, "bond0"),
