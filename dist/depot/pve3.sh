@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='301671dd928b93f4f15a1d9523df7c8a95a3bbf49e4e17ffcbce02214c0c1ec3'
+digest='6aa3bf2252d2835b86de5063ac46d60b9ecfec7b1ef2595dd1ba5ec71166fae6'
 # Sets up node pve3 of the Proxmox VE cluster depot: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -938,7 +938,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 043d3f4e9f8554e2e8272f25958c372a3a4ced34101a53fdadcebf8584d65900
+# RUNTIME 0.3.0 ifupdown2 adb514409807b17ce5499f1af47654d04ff0446190dd9d36d731a70550d53273
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3508,7 +3508,7 @@ switch_network() {
         return 0
     fi
     if [ "$call" != apply ] && [ -e "$switch" ]; then say_switch; fi
-    # Guests keep their network where only how the files are written has changed.
+    if [ -n "${servers_lack:-}" ]; then guests=''; fi # else they keep their network where only files are to change
     if [ -n "$network_lacks" ] || { is_word network "$network_differs" && [ -z "$guests" ]; }; then
         if [ "$call" != apply ]; then network_files; fi
         if [ "$call" != verify ]; then differs 'running network' 'switch it; systemd restores the old one unless the new one passes its test' "$network_lacks" switch_over; fi
@@ -3548,7 +3548,7 @@ need_switchable() {
     guests=$(what_runs | sed -n -E 's/^ip link set ((tap|veth|fwpr|fwln)[^ ]*) master /\1 /p' | while read -r port bridge; do
         if goes_down "${bridge%v[0-9]*}"; then printf '%s\n' "$port on $bridge"; fi
     done)
-    if [ -n "$network_lacks" ] && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
+    if [ -n "$network_lacks${servers_lack:-}" ] && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
         need_failed "guests are connected: $guests" "Move or shut down the guests of this node first: the bridge goes down, and nothing connects the guests to it again. An apply can also wait for the next boot: sh $again apply --activate reboot"
     fi
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2566a755b6572c2540abec27e33eedb6e04c008811c4a0c4bc9117e7b708249a'
+digest='0e53db65821c8fdd30fa1195d58b824e69a0514ed474628cebd06a4b778bd4e1'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -976,7 +976,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet 01c63ee54f8ec07d53dbced493a888134eeefea4efde1001ed2aa7e6a9be7376
+# RUNTIME 0.3.0 etcnet d7ef18421359808d9bd749d21695445b1d998142b15ca9acabbd746b7055c58f
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3544,7 +3544,7 @@ switch_network() {
         return 0
     fi
     if [ "$call" != apply ] && [ -e "$switch" ]; then say_switch; fi
-    # Guests keep their network where only how the files are written has changed.
+    if [ -n "${servers_lack:-}" ]; then guests=''; fi # else they keep their network where only files are to change
     if [ -n "$network_lacks" ] || { is_word network "$network_differs" && [ -z "$guests" ]; }; then
         if [ "$call" != apply ]; then network_files; fi
         if [ "$call" != verify ]; then differs 'running network' 'switch it; systemd restores the old one unless the new one passes its test' "$network_lacks" switch_over; fi
@@ -3584,7 +3584,7 @@ need_switchable() {
     guests=$(what_runs | sed -n -E 's/^ip link set ((tap|veth|fwpr|fwln)[^ ]*) master /\1 /p' | while read -r port bridge; do
         if goes_down "${bridge%v[0-9]*}"; then printf '%s\n' "$port on $bridge"; fi
     done)
-    if [ -n "$network_lacks" ] && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
+    if [ -n "$network_lacks${servers_lack:-}" ] && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
         need_failed "guests are connected: $guests" "Move or shut down the guests of this node first: the bridge goes down, and nothing connects the guests to it again. An apply can also wait for the next boot: sh $again apply --activate reboot"
     fi
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='046b98d65fb748e6ac29b0b1c9bd5d1c672c230161b6572fd0c94b3a5a8799a7'
+digest='4276448f818294897a5f351099fbcd1b27a769167c6944ebb8d62faf60e88de3'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -700,19 +700,19 @@ copies_by_age() {
 
 # ---------------------------------------------------------------------------
 # Name servers that the description states.
-# CHAPTER nameservers 1761b956cdf8271e31743e06d7fadc2c8b1ada08f659576b461974bbc0dc400e
+# CHAPTER nameservers dd955579488a96729cc64b5b1a38792c029b8d6c95f493531ee1f30dca7e679c
 
 # uses_nameserver ADDRESS: this node asks it for names.
 uses_nameserver() {
     grep -q -s -E -e "^[[:blank:]]*nameserver[[:blank:]]+$1([[:blank:]]|\$)" /etc/resolv.conf
 }
 
-# takes_nameservers ADDRESS...: they are in /etc/resolv.conf, or resolvconf's hook hands it dns-nameservers.
+# takes_nameservers ADDRESS...: they are in /etc/resolv.conf, or resolvconf's hook hands it dns-nameservers in a switch.
 takes_nameservers() {
-    if ls /etc/network/if-up.d/*resolvconf* && command -v resolvconf; then return 0; fi >/dev/null 2>&1
     for name_server in "$@"; do
-        uses_nameserver "$name_server" || return 1
+        uses_nameserver "$name_server" || servers_lack=yes
     done
+    [ -z "${servers_lack:-}" ] || { ls /etc/network/if-up.d/*resolvconf* && command -v resolvconf; } >/dev/null 2>&1
 }
 
 # ---------------------------------------------------------------------------
@@ -852,7 +852,7 @@ what_keeps_root_out() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 043d3f4e9f8554e2e8272f25958c372a3a4ced34101a53fdadcebf8584d65900
+# RUNTIME 0.3.0 ifupdown2 adb514409807b17ce5499f1af47654d04ff0446190dd9d36d731a70550d53273
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3422,7 +3422,7 @@ switch_network() {
         return 0
     fi
     if [ "$call" != apply ] && [ -e "$switch" ]; then say_switch; fi
-    # Guests keep their network where only how the files are written has changed.
+    if [ -n "${servers_lack:-}" ]; then guests=''; fi # else they keep their network where only files are to change
     if [ -n "$network_lacks" ] || { is_word network "$network_differs" && [ -z "$guests" ]; }; then
         if [ "$call" != apply ]; then network_files; fi
         if [ "$call" != verify ]; then differs 'running network' 'switch it; systemd restores the old one unless the new one passes its test' "$network_lacks" switch_over; fi
@@ -3462,7 +3462,7 @@ need_switchable() {
     guests=$(what_runs | sed -n -E 's/^ip link set ((tap|veth|fwpr|fwln)[^ ]*) master /\1 /p' | while read -r port bridge; do
         if goes_down "${bridge%v[0-9]*}"; then printf '%s\n' "$port on $bridge"; fi
     done)
-    if [ -n "$network_lacks" ] && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
+    if [ -n "$network_lacks${servers_lack:-}" ] && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
         need_failed "guests are connected: $guests" "Move or shut down the guests of this node first: the bridge goes down, and nothing connects the guests to it again. An apply can also wait for the next boot: sh $again apply --activate reboot"
     fi
 }

@@ -7,10 +7,10 @@ uses_nameserver() {
     grep -q -s -E -e "^[[:blank:]]*nameserver[[:blank:]]+$1([[:blank:]]|\$)" /etc/resolv.conf
 }
 
-# takes_nameservers ADDRESS...: they are in /etc/resolv.conf, or resolvconf's hook hands it dns-nameservers.
+# takes_nameservers ADDRESS...: they are in /etc/resolv.conf, or resolvconf's hook hands it dns-nameservers in a switch.
 takes_nameservers() {
-    if ls /etc/network/if-up.d/*resolvconf* && command -v resolvconf; then return 0; fi >/dev/null 2>&1
     for name_server in "$@"; do
-        uses_nameserver "$name_server" || return 1
+        uses_nameserver "$name_server" || servers_lack=yes
     done
+    [ -z "${servers_lack:-}" ] || { ls /etc/network/if-up.d/*resolvconf* && command -v resolvconf; } >/dev/null 2>&1
 }

@@ -17,7 +17,7 @@ switch_network() {
         return 0
     fi
     if [ "$call" != apply ] && [ -e "$switch" ]; then say_switch; fi
-    # Guests keep their network where only how the files are written has changed.
+    if [ -n "${servers_lack:-}" ]; then guests=''; fi # else they keep their network where only files are to change
     if [ -n "$network_lacks" ] || { is_word network "$network_differs" && [ -z "$guests" ]; }; then
         if [ "$call" != apply ]; then network_files; fi
         if [ "$call" != verify ]; then differs {{ m("net.running") }} {{ m("switch.how") }} "$network_lacks" switch_over; fi
@@ -57,7 +57,7 @@ need_switchable() {
     guests=$(what_runs | sed -n -E 's/^ip link set ((tap|veth|fwpr|fwln)[^ ]*) master /\1 /p' | while read -r port bridge; do
         if goes_down "${bridge%v[0-9]*}"; then printf '%s\n' "$port on $bridge"; fi
     done)
-    if [ -n "$network_lacks" ] && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
+    if [ -n "$network_lacks${servers_lack:-}" ] && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
         need_failed {{ m("net.guests", guests=v("$guests")) }} {{ m("net.guests_do", again=v("$again")) }}
     fi
 }
