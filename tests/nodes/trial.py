@@ -156,7 +156,7 @@ class _Trial:
     def refused(self, before: State, text: str) -> None:
         self.told.end = f"refused: {said(text)}"
         self.compare(before, "$^", "a refusal changes nothing: ", restored=True)
-        if not re.search(r"eth\d|vmbr\d|pve\d|/etc/|\d+[.]\d+[.]\d+", self.told.end):
+        if not re.search(r"eth\d|br\d|pve\d|/etc/|\d+[.]\d+[.]\d+", self.told.end):
             self.told.add("a refusal names what is in the way", self.told.end)
 
     def nothing_names_the_old_address(self, before: State, remarks: str) -> None:
