@@ -26,7 +26,7 @@ CASES = {
     "one of IPv6 stays where none is described": (OF_IPV6, [OF_IPV6]),
     "that of a lease goes with it": (LEASE, []),
 }
-"""{name: (what ran beside OWN, what is carried beside the described gateway)}."""
+"""{name: (what ran beside OWN, what is carried beside the described gateway, and the described address that ran)}."""
 
 
 def printed(shell: str, awk: str) -> str:
@@ -44,7 +44,8 @@ def test_ways_out(name: str, awk: str, tmp_path: Path) -> None:
     (tmp_path / "state").write_text(STATE)
     (tmp_path / "before").write_text(f"{OWN}{more}".rstrip("\n") + "\n")
     shell = f"network_text() {{ :; }}\ncall=apply switch={tmp_path} network_interfaces='vmbr0 eth1'\ncarried"
-    assert printed(shell, awk).splitlines() == ["ip -4 route add default via 10.0.0.1 dev vmbr0 onlink", *stays]
+    described = ["ip -4 route add default via 10.0.0.1 dev vmbr0 onlink", "ip address add 10.0.0.251/24 dev vmbr0"]
+    assert printed(shell, awk).splitlines() == [*described, *stays]
 
 
 @pytest.mark.parametrize("awk", AWKS)
