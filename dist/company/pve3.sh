@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b635b5b122b3e0af29f98363dc44756f5b8be0a933fe7958b6206d73cae805e8'
+digest='c8262423b3f866261ac16bdc70ab986a4e82b6da7271c1e25d3f601735960fa8'
 # Sets up node pve3 of the Proxmox VE cluster company: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1910,7 +1910,7 @@ cluster_values() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 adb514409807b17ce5499f1af47654d04ff0446190dd9d36d731a70550d53273
+# RUNTIME 0.3.0 ifupdown2 b32f0df5a6ba3447f682461272bdf05d23ac23b3461430a7d2681e5aee57b307
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4910,7 +4910,7 @@ lines_naming() {
 # called_scripts <TEXT: prints the paths of people's own scripts that stand in it, but not in its remarks.
 called_scripts() {
     grep -v -e '^[[:blank:]]*#' | grep -o -E -e '/(root|opt|usr/local|etc|home|srv)/[^] ;|&<>()"]+' |
-        grep -E -e '^/(root|opt|usr/local|etc/network)/|[.]sh$' | sort -u
+        grep -E -e '^/(root|opt|usr/local|etc/network)/|[.]sh$' | grep -v -F -e "$switch/" | sort -u
 }
 
 # stands_on NIC [HEIR]: prints what no longer works on a port of a bridge: interfaces of certain kinds, and programs

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0e53db65821c8fdd30fa1195d58b824e69a0514ed474628cebd06a4b778bd4e1'
+digest='e61d878c47b778db34e80fcaf4a6a139417958d5c669ae7f09e85b4979a8eaff'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -976,7 +976,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet d7ef18421359808d9bd749d21695445b1d998142b15ca9acabbd746b7055c58f
+# RUNTIME 0.3.0 etcnet 6ec1dedcca0d3b8cbc3f95c522198449d6662c2bbf91e3c741ec8488b20d656a
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3974,7 +3974,7 @@ lines_naming() {
 # called_scripts <TEXT: prints the paths of people's own scripts that stand in it, but not in its remarks.
 called_scripts() {
     grep -v -e '^[[:blank:]]*#' | grep -o -E -e '/(root|opt|usr/local|etc|home|srv)/[^] ;|&<>()"]+' |
-        grep -E -e '^/(root|opt|usr/local|etc/network)/|[.]sh$' | sort -u
+        grep -E -e '^/(root|opt|usr/local|etc/network)/|[.]sh$' | grep -v -F -e "$switch/" | sort -u
 }
 
 # stands_on NIC [HEIR]: prints what no longer works on a port of a bridge: interfaces of certain kinds, and programs

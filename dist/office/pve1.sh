@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='96a413915668d598375e44e1f67bb02e7e4fe5869dc2322e20cf52e6499ecbd6'
+digest='7c0872c75e9e67c7d3e6ee83a8718efb9d9edf026e4834210d5afe395c9d2374'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -666,7 +666,7 @@ what_keeps_root_out() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 adb514409807b17ce5499f1af47654d04ff0446190dd9d36d731a70550d53273
+# RUNTIME 0.3.0 ifupdown2 b32f0df5a6ba3447f682461272bdf05d23ac23b3461430a7d2681e5aee57b307
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3666,7 +3666,7 @@ lines_naming() {
 # called_scripts <TEXT: prints the paths of people's own scripts that stand in it, but not in its remarks.
 called_scripts() {
     grep -v -e '^[[:blank:]]*#' | grep -o -E -e '/(root|opt|usr/local|etc|home|srv)/[^] ;|&<>()"]+' |
-        grep -E -e '^/(root|opt|usr/local|etc/network)/|[.]sh$' | sort -u
+        grep -E -e '^/(root|opt|usr/local|etc/network)/|[.]sh$' | grep -v -F -e "$switch/" | sort -u
 }
 
 # stands_on NIC [HEIR]: prints what no longer works on a port of a bridge: interfaces of certain kinds, and programs

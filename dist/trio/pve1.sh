@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='77c23bcd8ff5d117557c0a89cd25a6eb9b6d740287b79d0e24de9e5e6b06a891'
+digest='b8214167a554030d21a07b1b08e8bc92f0b34c7a7b18b39288c5eeb5188ffb76'
 # Sets up node pve1 of the Proxmox VE cluster trio: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -1386,7 +1386,7 @@ call_watch() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 adb514409807b17ce5499f1af47654d04ff0446190dd9d36d731a70550d53273
+# RUNTIME 0.3.0 ifupdown2 b32f0df5a6ba3447f682461272bdf05d23ac23b3461430a7d2681e5aee57b307
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4386,7 +4386,7 @@ lines_naming() {
 # called_scripts <TEXT: prints the paths of people's own scripts that stand in it, but not in its remarks.
 called_scripts() {
     grep -v -e '^[[:blank:]]*#' | grep -o -E -e '/(root|opt|usr/local|etc|home|srv)/[^] ;|&<>()"]+' |
-        grep -E -e '^/(root|opt|usr/local|etc/network)/|[.]sh$' | sort -u
+        grep -E -e '^/(root|opt|usr/local|etc/network)/|[.]sh$' | grep -v -F -e "$switch/" | sort -u
 }
 
 # stands_on NIC [HEIR]: prints what no longer works on a port of a bridge: interfaces of certain kinds, and programs

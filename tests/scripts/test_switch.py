@@ -234,7 +234,7 @@ def test_a_power_cut_before_the_proof_is_back_on_the_old_network(manner: str) ->
         assert network(box) == before
         nodes.rebuild(support.changed(nodes.text, SILENT[::-1]))
         seen = bridge(nodes, call="check")
-        assert seen.status == 2 and "tried to switch the network: the old one is restored" in seen.stdout
+        assert seen.status == 2 and "tried to switch the network: the old one is restored" in seen.stdout, seen.stdout
         done = bridge(nodes).expect(0)
         assert "tried to switch the network" in done.stdout
         assert is_new(box, manner)

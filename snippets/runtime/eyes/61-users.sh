@@ -111,7 +111,7 @@ lines_naming() {
 # called_scripts <TEXT: prints the paths of people's own scripts that stand in it, but not in its remarks.
 called_scripts() {
     grep -v -e '^[[:blank:]]*#' | grep -o -E -e '/(root|opt|usr/local|etc|home|srv)/[^] ;|&<>()"]+' |
-        grep -E -e '^/(root|opt|usr/local|etc/network)/|[.]sh$' | sort -u
+        grep -E -e '^/(root|opt|usr/local|etc/network)/|[.]sh$' | grep -v -F -e "$switch/" | sort -u
 }
 
 # stands_on NIC [HEIR]: prints what no longer works on a port of a bridge: interfaces of certain kinds, and programs
