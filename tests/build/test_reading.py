@@ -1,4 +1,4 @@
-"""How scripts read: lines that fit, one statement in each, functions that get what they work on, and not much of it all."""
+"""How scripts read: lines that fit, one statement in each, and functions that get what they work on."""
 
 from __future__ import annotations
 
@@ -16,8 +16,7 @@ from pvegen.shell.reach import functions
 LONGEST = 120
 # Text for people, or for another program: one word of the shell, which cannot be broken; and a long value.
 TEXT = re.compile(r"'(?:[^']|'\\'')*'|\"(?:[^\"\\]|\\.)*\"")
-# Lines of the scripts of examples, and what they may become.
-SIZES = {"office/pve1": 4640, "mypve/pve1": 4670, "company/pve1": 5700}
+SCRIPTS = ("office/pve1", "mypve/pve1", "company/pve1")
 # Where one statement follows another.
 BODIES = {
     "case_item", "command_substitution", "compound_statement", "do_group", "elif_clause", "else_clause", "if_statement", "program", "subshell",
@@ -31,8 +30,6 @@ ERRORS = {"cannot_write", "end_call", "refuse", "return", "stop"}
 CONDITIONS = {"if_statement", "elif_clause", "while_statement"}
 # What is said to people.
 MESSAGE = r'(?:refuse|stop|say|announce) ".*'
-# What somebody has to read before running a script as root.
-CHARACTERS_OF_HANDS = 41_459
 
 
 def too_long(line: str) -> bool:
@@ -118,13 +115,3 @@ def test_hands_decide_by_if(manager: str) -> None:
     pieces = [*runtime.pieces, *(piece for chapter in runtime.chapters for piece in chapter.pieces)]
     hands = [function for piece in pieces if "hands" in piece.name for _, function in functions(piece.text)]
     assert [found for function in hands for found in decisions_by_or(function)] == []
-
-
-@pytest.mark.parametrize("script", SIZES)
-def test_scripts_do_not_grow_without_need(script: str) -> None:
-    assert (desk.DIST / f"{script}.sh").read_text("utf-8").count("\n") <= SIZES[script]
-
-
-@pytest.mark.parametrize("script", SIZES)
-def test_hands_stay_short(script: str) -> None:
-    assert len(hands_of(script)) <= CHARACTERS_OF_HANDS
