@@ -52,7 +52,8 @@ class Cluster(Table):
     names: str = key(
         kinds.choice("hosts", "dns"),
         'How nodes resolve one another\'s names: "hosts" writes a block of all nodes to `/etc/hosts`, '
-        '"dns" changes nothing and only checks that DNS has all of them.',
+        '"dns" changes nothing and only checks the names. They must all resolve before a node enters the cluster. '
+        "On a member, another node's name that does not resolve is only noted, unless `corosync.conf` uses it.",
         "`/etc/hosts`", '"dns"', default="hosts",
     )
     join: str = key(

@@ -47,14 +47,16 @@ def time(view: View, target: Target, node: NodeView) -> Step:
 
 def names(view: View, target: Target, node: NodeView) -> Step:
     known = [n for n in view.nodes if n.host]
-    lines = [f"{n.host} {n.fqdn} {n.name}\n" for n in known]
+    lines = {n.name: f"{n.host} {n.fqdn} {n.name}\n" for n in known}
     values = {
         "own": node.name,
         "own_address": node.host or "",
         # A described address is on the node, or the step of the network has failed.
         "kept": node.node.address == "keep",
         "hosts": view.description.cluster.names == "hosts",
-        "text": "".join(lines),
+        "text": "".join(lines.values()),
+        "own_line": lines.get(node.name, ""),
+        "other_lines": "".join(line for name, line in lines.items() if name != node.name),
         "names": " ".join(f"{n.name} {n.fqdn}" for n in known),
         "unknown": [{"name": n.name, "fqdn": n.fqdn} for n in view.nodes if not n.host],
     }

@@ -7,9 +7,10 @@ step_names() {
     need {{ m("names.not_other", name=own, address=own_address) }} \
         {{ m("names.not_other_do") }} hosts_agree {{ own_address }}
     tell_loopback_first
+    expect_names {{ own_line | heredoc }}
 {% endif %}
-{% if text %}
-    expect_names {{ text | heredoc }}
+{% if other_lines %}
+    expect_other_names {{ other_lines | heredoc }}
 {% endif %}
 {% endif %}
 {% for node in unknown %}

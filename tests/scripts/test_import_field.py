@@ -123,6 +123,7 @@ def test_a_cluster_that_people_have_formed_has_nothing_to_be_done(target: str, l
         nodes.rebuild(found)
         for name in nodes.node:
             assert "# Nothing to do" in nodes.call(name, "check").expect(0).stdout, found
+            nodes.verify(name).expect(0)
         # What is described anew still comes into the file, with what was there.
         nodes.rebuild(support.changed(found, ('gateway = "10.0.0.1"', 'gateway = "10.0.0.1"\nmtu = 1400')))
         assert "+\tmtu 1400" in nodes.call("pve1", "check").expect(2).stdout

@@ -14,3 +14,24 @@ tell_loopback_first() {
     first_address=$(getent ahosts "$node" | awk 'NR == 1 { print $1 }')
     case $first_address in 127.* | ::1) note "also: "{{ m("names.loopback", name=v("$node"), address=v("$first_address")) }} ;; esac
 }
+
+# expect_other_names <<END: checks the other nodes' names like expect_names, but a member need not resolve them.
+# Proxmox VE takes their addresses from pmxcfs (remote_node_ip in PVE::Cluster).
+expect_other_names() {
+    if [ "$phase" != want ] || [ "$call" = check ]; then return 0; fi
+    while read -r host_address host_fqdn host_name && [ -n "$host_name" ]; do
+        if ! is_name_required "$host_name" "$host_fqdn" && ! getent ahosts "$host_name" >/dev/null; then
+            note "also: "{{ m("names.unresolved", name=v("$host_name")) }}
+            continue
+        fi
+        expect_names <<END
+$host_address $host_fqdn $host_name
+END
+    done
+}
+
+# is_name_required NAME FQDN: returns whether the name must resolve. That applies to all names until this node is a
+# member, and then to a name that corosync.conf uses as a link address.
+is_name_required() {
+    ! is_member || grep -q -i -E -e "^[[:blank:]]*ring[0-9]_addr:[[:blank:]]*($1|$2)[[:space:]]*\$" "$member_file"
+}
