@@ -1,12 +1,14 @@
-"""`pvegen run update`: the calls of update.sh on one node after the other, up to where a person has to decide."""
+"""`pvegen run update`: runs the calls of update.sh on one node after the other, until the user has to act."""
 
 from __future__ import annotations
 
+import hashlib
+import os
 import re
 import subprocess
-import sys
 import time
 from collections.abc import Sequence
+from typing import NamedTuple
 
 from pvegen import errors
 from pvegen.catalogue import visible
@@ -15,119 +17,174 @@ from pvegen.remote import refused, said
 from pvegen.remote.nodes import Cluster, Node
 from pvegen.remote.shell import program
 from pvegen.remote.ssh import LOST
+from pvegen.remote.update_call import SCRIPT_PATH, Outcome, run_script
 
-_FILE = f"/root/{UPDATE}"
 _NEXT = re.compile(r"^Next, on (\S+): sh update\.sh ([a-z]+)", re.MULTILINE)
-# What update.sh asks before it stops a guest; without an answer it does nothing.
-_ASKS = "Type yes to go on:"
-_REFUSED = 78
+_PENDING, _REFUSED = 2, 78
 BOOT = 900.0
-"""Seconds that a node may take to restart."""
+"""Seconds that a node may take to reboot, or to answer again after a lost connection."""
 PAUSE = 3.0
-"""Seconds between two questions whether it is up again."""
+"""Seconds between two attempts to reach a node."""
+_ATTEMPTS = 5
+"""How often a call is started if its connection keeps getting lost."""
+_MAX_REPEATS = 4
+"""How often a call may be due on one node: small updates, a repair, the last updates of a release, the upgrade."""
+
+
+class Step(NamedTuple):
+    """The call that is due next. reason is the node's status line, such as "4 packages are new"."""
+
+    node: str
+    call: str
+    reason: str
+
+
+class Boot(NamedTuple):
+    """A node's boot ID, and whether the node is shutting down."""
+
+    id: str
+    stopping: bool
 
 
 def update(cluster: Cluster, words: Sequence[str]) -> int:
-    """Go on with the update of a cluster; 0 where nothing is left, 4 where people have to do something first, else 1.
+    """Continue the update of a cluster or a single node. Return 0 if nothing is left, 4 if the user must act, else 1.
 
-    words: what each call gets behind it, as the folder of a medium. Raises Refused where a node cannot be reached.
+    words: further arguments for each call, such as the folder of a medium. Raises Refused if a node cannot be reached.
     """
     script = cluster.folder / UPDATE
     if not script.is_file():
         raise refused("no_update", cluster=cluster.name)
     for node in cluster.nodes:
-        _put(node, _FILE, script.read_bytes())
+        _put(node, SCRIPT_PATH, script.read_bytes())
         _put(node, node.file, node.script)
     nodes = {node.name: node for node in cluster.nodes}
-    before, text = None, ""
+    run_id = f"update-{os.urandom(8).hex()}"
+    history: list[Step] = []
+    step = None
     while True:
-        # Each call says what comes next.
-        if (found := _NEXT.search(text)) is None:
-            status, text = _look(cluster.nodes, words)
-            print(text, flush=True)
-            if status == 0:
-                return 0
-            found = _NEXT.search(text)
-        if found is None or found.groups() == before or found[1] not in nodes:
+        if step is None:
+            survey = _survey(cluster.nodes, run_id, words)
+            if survey.status != _PENDING:
+                return _convert_status(survey.status)
+            step = _parse_next_step(survey.output)
+        if step is None or step.node not in nodes:
             return errors.STALE
-        before = found.groups()
-        node, call = nodes[found[1]], found[2]
-        status, text = _do(node, call, words)
-        if status != 0:
-            print(said("update_stops", node=node.name, call=call))
-            return errors.STALE if status == _REFUSED else errors.MISTAKES
+        if _is_loop(history, step):
+            print(said("update_loops", node=step.node, call=step.call))
+            return errors.STALE
+        history.append(step)
+        outcome = _run_call(nodes[step.node], run_id, step.call, words)
+        if outcome.status != 0:
+            print(said("update_stops", node=step.node, call=step.call))
+            return _convert_status(outcome.status)
+        step = _parse_next_step(outcome.output)
+
+
+def _convert_status(status: int) -> int:
+    """Return pvegen's exit status for that of update.sh."""
+    return {0: 0, _PENDING: errors.STALE, _REFUSED: errors.STALE}.get(status, errors.MISTAKES)
+
+
+def _parse_next_step(output: str) -> Step | None:
+    steps = _NEXT.findall(output)
+    if not steps:
+        return None
+    node, call = steps[-1]
+    reasons = re.findall(rf"^  {re.escape(node)} +(.*)$", output, re.MULTILINE)
+    return Step(node, call, reasons[-1] if reasons else "")
+
+
+def _is_loop(history: Sequence[Step], step: Step) -> bool:
+    """Return whether this step would only repeat what has not helped before.
+
+    The same call may be due again for a different reason: an upgrade visits each node twice.
+    """
+    if step.call == "guests" and step._replace(call="reboot") in history:
+        return True  # for example, the node has booted its old kernel again
+    # The reason for `back` says nothing about progress: the calls before it do.
+    if step in (history[-1:] if step.call == "back" else history):
+        return True
+    return sum((old.node, old.call) == (step.node, step.call) for old in history) >= _MAX_REPEATS
 
 
 def _put(node: Node, file: str, content: bytes) -> None:
-    import hashlib
-
     done = node.way.run(program("put", file=file, sum=hashlib.sha256(content).hexdigest()), content)
     if done.status:
         raise refused("not_put", node=node.name, why=done.err.strip())
 
 
-def _look(nodes: Sequence[Node], words: Sequence[str]) -> tuple[int, str]:
-    """Where the update stands, as the first node says it that answers; with the exit status."""
+def _survey(nodes: Sequence[Node], run_id: str, words: Sequence[str]) -> Outcome:
+    """Print the state of the update, as the first reachable node reports it."""
     for node in nodes:
-        done = node.way.run(program("update", words=[_FILE, *words]))
-        if done.status != LOST:
-            break
-    return done.status, done.out.partition("pvegen-update\n")[2].rstrip()
+        outcome = run_script(node, run_id, words)
+        if outcome.status != LOST:
+            print("\n".join(map(visible, outcome.output.rstrip().splitlines())), flush=True)
+            return outcome
+    raise refused("update_no_node", why=visible(outcome.ssh_error))
 
 
-def _do(node: Node, call: str, words: Sequence[str]) -> tuple[int, str]:
-    """One call on its node, its lines shown as they come; with its exit status. A lost connection is taken up again."""
-    booted = _boot(node) if call == "reboot" else ""
-    status, text = _typed(node, [call, *words])
-    if status == _REFUSED and _ASKS in text and sys.stdin.isatty():
-        if input(said("update_yes", node=node.name)) != "yes":
-            return _REFUSED, text
-        status, text = _typed(node, [call, *words], b"yes\n")
-    if call == "reboot" and status in (0, LOST):
-        # That waits for the cluster, which does not see the node yet.
-        return _until_up(node, booted), f"Next, on {node.name}: sh {UPDATE} back"
-    end = time.monotonic() + BOOT
-    while status == LOST and time.monotonic() < end:
+def _run_call(node: Node, run_id: str, call: str, words: Sequence[str]) -> Outcome:
+    """Run one call on its node, and wait for the reboot if it causes one. A lost connection repeats the call."""
+
+    def show(line: str) -> None:
+        print(f"{node.name}  {visible(line)}", flush=True)
+
+    boot_before = _wait_for_node(node).id if call == "reboot" else ""
+    for attempt in range(_ATTEMPTS):
+        outcome = run_script(node, run_id, [call, *words], show)
+        # A shutdown may also kill the script before it exits.
+        lost = outcome.status == LOST or (call == "reboot" and outcome.status > 128)
+        if call == "reboot" and (lost or outcome.status == 0) and not _parse_next_step(outcome.output):
+            if _wait_for_reboot(node, boot_before, is_certain=not lost):
+                # No survey here: `back` waits for the cluster, which may not see the node yet.
+                return Outcome(0, f"Next, on {node.name}: sh {UPDATE} back")
+        elif attempt and outcome.status == _REFUSED and not outcome.asked:
+            # The previous attempt may have finished the call. If not, the survey names it again, and the run stops.
+            return Outcome(0, "")
+        elif not lost:
+            return outcome
+        print(said("update_reconnects", node=node.name, why=visible(outcome.ssh_error or "ssh")), flush=True)
         time.sleep(PAUSE)
-        status, text = _typed(node, [call, *words])
-    return status, text
+        _wait_for_node(node)
+    return outcome
 
 
-def _typed(node: Node, words: Sequence[str], given: bytes = b"") -> tuple[int, str]:
-    """update.sh with these words; its exit status and all that it said."""
-    process = node.way.start(program("update", words=[_FILE, *words]))
-    lines = []
-    try:
-        assert process.stdin and process.stdout
-        process.stdin.write(given)
-        process.stdin.close()
-        begun = False
-        for line in process.stdout:
-            text = line.decode("utf-8", "replace").rstrip("\n")
-            if begun:
-                lines.append(text)
-                print(f"{node.name}  {visible(text)}", flush=True)
-            begun = begun or text == "pvegen-update"
-        return process.wait(), "\n".join(lines)
-    finally:
-        node.way.forget(process)
-
-
-def _boot(node: Node) -> str:
-    """What tells one boot of a node from the next; "" where it does not answer."""
+def _read_boot(node: Node) -> Boot | None:
+    """Return None if the node does not answer."""
     try:
         done = node.way.run(program("boot"), limit=30)
     except subprocess.TimeoutExpired:
-        return ""
-    return done.out.strip().rpartition("\n")[2] if done.status == 0 else ""
+        return None
+    fields = done.out.strip().rpartition("\n")[2].split()
+    return Boot(fields[0], "stopping" in fields) if done.status == 0 and fields else None
 
 
-def _until_up(node: Node, booted: str) -> int:
-    """Wait until a node has restarted; 0, or 1 where it does not come back."""
-    print(said("update_boots", node=node.name), flush=True)
-    end = time.monotonic() + BOOT
-    while time.monotonic() < end:
-        if (now := _boot(node)) and now != booted:
-            return 0
+def _wait_for_node(node: Node) -> Boot:
+    """Wait until the node answers. Raises Refused if it does not."""
+    deadline = time.monotonic() + BOOT
+    while (boot := _read_boot(node)) is None:
+        if time.monotonic() >= deadline:
+            raise refused("update_unreachable", node=node.name, minutes=round(BOOT / 60))
         time.sleep(PAUSE)
-    return 1
+    return boot
+
+
+def _wait_for_reboot(node: Node, boot_before: str, *, is_certain: bool) -> bool:
+    """Wait until the node has a new boot ID. Raises Refused if it does not come back, or does not go down.
+
+    is_certain: the reboot was requested. Otherwise the connection may have been lost before that: return False
+    if the node keeps running normally.
+    """
+    print(said("update_boots", node=node.name), flush=True)
+    deadline = time.monotonic() + BOOT
+    normal_answers = 0
+    while (boot := _read_boot(node)) is None or boot.id == boot_before:
+        normal_answers = normal_answers + 1 if boot and not boot.stopping else 0
+        # systemd-logind may delay a shutdown by five seconds (InhibitDelayMaxSec).
+        if normal_answers > 3 and not is_certain:
+            return False
+        if time.monotonic() >= deadline:
+            message = "update_not_rebooted" if boot else "update_unreachable"
+            raise refused(message, node=node.name, minutes=round(BOOT / 60))
+        time.sleep(PAUSE)
+    return True

@@ -547,6 +547,8 @@ def test_what_a_member_that_lost_power_still_lets_in_goes_with_the_next_run(desk
         (("fingerprint",), ("file",)),
         (("host_keys",), ()),
         (("know",), ()),
+        (("update",), ("id",)),
+        (("boot",), ()),
         (("keys", "close"), ("join_minutes",)),
         (("keys", "admit"), ("id", "node", "join_minutes", "minutes")),
     ],

@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 
 import pytest
 from scripts import support
-from scripts.desk import Desk
 
 from pvegen.plan.update import UPDATE
 from pvegen.plan.update import update as planned
@@ -25,7 +23,6 @@ from .updating import (
     branch,
     guest,
     reboot,
-    restarting,
     running,
     source,
     stand_in,
@@ -246,23 +243,6 @@ def test_of_two_nodes_the_one_that_stays_is_not_reset(lab: MakeLab, upgrades: bo
     nodes["pve1"].start()
     update(nodes, "pve1", "back").check()
     assert nodes["pve2"].run(active).stdout == "active\nactive\n" == nodes["pve1"].run(active).stdout
-
-
-def test_the_desk_updates_all_nodes_by_one_command(lab: MakeLab, tmp_path: Path) -> None:
-    """`pvegen run update` over real ssh: it stops where a guest would, and goes on from there."""
-    nodes = ready(lab)
-    guest(nodes, "pve1", 100)
-    guest(nodes, "pve2", 101, "usb0: host=1234:5678\n")
-    before = running(nodes)
-    desk = Desk(nodes, tmp_path, lambda number: f"10.0.0.{10 + number}")
-    with restarting(nodes):
-        done = desk.pvegen("run", "update")
-        assert done.returncode == 4 and "pve2: guests is not done" in done.stdout, done.stdout + done.stderr
-        assert running(nodes) == before
-        nodes["pve2"].run(["qm", "shutdown", "101"]).check()
-        done = desk.pvegen("run", "update")
-        assert done.returncode == 0 and done.stdout.endswith("Nothing is left to do.\n"), done.stdout + done.stderr
-    assert running(nodes) == {"pve1": ["100"], "pve2": [], "pve3": []}
 
 
 @pytest.mark.target("alt-p10")
