@@ -47,9 +47,14 @@ matrix:
 table:
 	$(PYTEST) -q -n auto --renew tests/faults
 
-# Real nodes: make lab [FILE=examples/depot.toml] brings them up and says how to enter them (docs/lab.md).
+# Booted nodes: make lab [FILE=examples/depot.toml] brings them up and says how to enter them (docs/lab.md).
+# Proxmox VE is mocked, unless ROOT=DIR names a root file system in which it is installed.
 # Files are named from where make is called, also by `make -C`: a file of the same name may be here, too.
-LAB = cd "$(or $(PWD),$(CURDIR))" && PYTHONPATH="$(CURDIR)/tests:$(CURDIR)" "$(abspath $(dir $(PYTEST)))/python" -m lab
+CALLER = $(or $(PWD),$(CURDIR))
+ifeq ($(origin ROOT),command line)
+export PVEGEN_ROOT = $(if $(filter-out /%,$(firstword $(ROOT))),$(CALLER)/)$(ROOT)
+endif
+LAB = cd "$(CALLER)" && PYTHONPATH="$(CURDIR)/tests:$(CURDIR)" "$(abspath $(dir $(PYTEST)))/python" -m lab
 lab: .venv/bin/pytest
 	@$(LAB) up $(FILE)
 .venv/bin/pytest:
@@ -68,8 +73,13 @@ lab-get:
 	@$(LAB) get $(NODE) $(FILE)
 
 # All scenarios of the lab; the table of what came of each is printed at the end.
+# With ROOT: the scenarios of its target and the contract tests, one at a time, because a real cluster needs 4 GB of memory.
 lab-check:
+ifeq ($(PVEGEN_ROOT),)
 	$(PYTEST) -q -n auto --dist loadgroup -m 'lab and not vm' tests
+else
+	$(PYTEST) -q -m 'not vm' tests/lab $(wildcard tests/contracts)
+endif
 
 # Every network and cluster of the virtual machine (docs/lab-vm.md), a tool for who changes bonds and VLANs: hours, in no tier.
 lab-networks:

@@ -10,7 +10,7 @@ import pytest
 import tiers
 import together
 from faults import sample, table
-from lab import record
+from lab import real, record
 from sandbox import lastwords
 from sandbox.once import folder_of_this_run
 from sandbox.requirements import missing, missing_shells, require, require_sandbox
@@ -52,6 +52,7 @@ def pytest_xdist_auto_num_workers(config: pytest.Config) -> int | None:
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    real.select(config, items)
     tiers.select(config, items)
     together.keep_together(items)
 
@@ -59,6 +60,11 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 def pytest_configure(config: pytest.Config) -> None:
     """The table of faults and the lab's record are put together by the one process to which all workers report."""
     ignore_for_ourselves_alone()
+    try:
+        if root := real.find_root():
+            os.environ[real.VARIABLE] = str(root.path)  # tests change the working directory
+    except real.BadRoot as error:
+        raise pytest.UsageError(str(error)) from None
     # Within a hook, or a rebase that runs the tests, git tells its children of its repository: tests make their own.
     for name in GITS_OWN:
         os.environ.pop(name, None)

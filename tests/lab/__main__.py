@@ -9,7 +9,10 @@ from typing import Any
 
 import click
 
-from . import leftovers, place, requirements, rootfs, service
+from pvegen.describe.load import load
+
+from . import leftovers, place, real, requirements, rootfs, service
+from .adapt import adapt_description
 
 EXAMPLE = place.PROJECT / "examples" / "depot.toml"
 
@@ -23,7 +26,7 @@ class Commands(click.Group):
             if reason:
                 raise service.NoLab(reason)
             return super().invoke(ctx)
-        except service.NoLab as error:
+        except (service.NoLab, real.BadRoot) as error:
             raise click.ClickException(str(error)) from None
         except OSError as error:
             text = f"{error.strerror}: {error.filename} (PVEGEN_LAB names another folder for the lab)"
@@ -32,7 +35,10 @@ class Commands(click.Group):
 
 @click.group(cls=Commands)
 def main() -> None:
-    """Real nodes for node scripts, each booted in namespaces of its own; docs/lab.md tells more."""
+    """Nodes for trying node scripts, each booted in its own namespaces. See docs/lab.md.
+
+    Proxmox VE is mocked, unless PVEGEN_ROOT names a root file system in which it is installed.
+    """
 
 
 @main.command()
@@ -40,7 +46,9 @@ def main() -> None:
 @click.option("--formed", is_flag=True, help="Start from the cluster as the scripts form it, not from fresh nodes.")
 def up(file: Path, formed: bool) -> None:
     """Bring up the nodes of the description FILE (examples/depot.toml), their scripts in /root."""
-    if not rootfs.is_made():
+    for note in adapt_description(read_description(file))[1]:
+        click.echo(note)
+    if not real.is_real() and not rootfs.is_made():
         click.echo("Making the nodes' system, once: some minutes")
     service.start(file, formed=formed)
     show_nodes()
@@ -53,6 +61,13 @@ Run its script:      sh /root/{name}.sh, then the same with apply
 Copy files to all:   {make} lab-put FILE="FILE..."
 End all of it:       {make} lab-down
 In the same way:     lab-get, lab-stop, lab-start, lab-reboot, lab-cut, lab-unplug, lab-plug, lab-install, lab-list (docs/lab.md)""")
+
+
+def read_description(file: Path) -> str:
+    """Returns the text of a valid description."""
+    if load(str(file)).view is None:
+        raise service.NoLab(f"{file} is not a valid description. `pvegen check {file}` lists its errors.")
+    return file.read_text("utf-8")
 
 
 def show_nodes() -> None:

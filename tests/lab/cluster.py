@@ -17,8 +17,19 @@ from sandbox.waiting import until
 from scripts import support
 from scripts.nodes import PASSWORD, Nodes, in_quorum, members, root_key
 
-from . import place, rootfs, system
+from . import container, place, real, rootfs, system
 from .node import Node
+
+# As the Proxmox VE installer writes it. pmxcfs does not start unless the host name resolves to an address of the node.
+HOSTS = """\
+127.0.0.1 localhost.localdomain localhost
+{address} {fqdn} {name}
+
+# The following lines are desirable for IPv6 capable hosts
+::1     ip6-localhost ip6-loopback
+ff02::1 ip6-allnodes
+ff02::2 ip6-allrouters
+"""
 
 
 class Installed:
@@ -33,6 +44,32 @@ class Installed:
         files |= {path: (text.encode(), 0o644) for path, text in installer.files(self).items()}
         made = keys.make(2048).files
         return files | {f"{self.system.settings['ssh-dir']}/{name}": file for name, file in made.items()}
+
+
+def _render_name_files(node: Any, nameservers: Sequence[object]) -> dict[str, tuple[bytes, int]]:
+    """Returns /etc/hosts and /etc/resolv.conf of a Proxmox VE node, from the answers that its installer would get."""
+    address = (node.main.address or node.main.address6).ip
+    resolver = [f"search {node.fqdn.partition('.')[2]}", *(f"nameserver {server}" for server in nameservers)]
+    return {
+        "/etc/hosts": (HOSTS.format(address=address, fqdn=node.fqdn, name=node.name).encode(), 0o644),
+        "/etc/resolv.conf": ("".join(f"{line}\n" for line in resolver).encode(), 0o644),
+    }
+
+
+def make_base_layers(name: str) -> list[Path]:
+    """Returns the two layers that all nodes of a system share: the lab's own, and the root file system below it."""
+    root = real.find_root()
+    if root is None:
+        return [system.layer(name), rootfs.root()]
+    if name.partition(":")[0] != root.target:
+        raise real.BadRoot(f"ROOT={root.path} has {root.target}, not {name}. Mark the test with its target.")
+    return [container.make_layer(), root.path]
+
+
+def _list_saved_layers(saved: Path) -> list[Path]:
+    """Returns the layers of a saved node, the uppermost first. `base` links to the saved node that it started from."""
+    base = saved / "base"
+    return [saved / "upper", *(_list_saved_layers(base.resolve()) if base.is_symlink() else [saved / "own"])]
 
 
 def _random_id() -> bytes:
@@ -64,6 +101,7 @@ class Lab(Nodes):
         self._view = support.view(text)
         self._networks: dict[int, Switch] = {}
         self.node: dict[str, Node] = {}
+        self.is_real = real.is_real()
 
     def __enter__(self) -> "Lab":
         with ExitStack() as stack:
@@ -114,25 +152,33 @@ class Lab(Nodes):
         gateway = str(main.gateway) if main.gateway else None
         folder = self.folder / name
         own = folder / "own"
-        layers = [own, system.layer(here.name), rootfs.root()]
-        if name in self._state:
-            layers = [self._state[name] / "upper", self._state[name] / "own", *layers[1:]]
-        node = Node(name, folder, layers, switches, f"{self.folder.name}-{name}")
+        base = make_base_layers(here.name)
+        disk = _list_saved_layers(self._state[name]) if name in self._state else [own]
+        node = Node(name, folder, [*disk, *base], switches, f"{self.folder.name}-{name}")
         if name not in self._state:
-            system.write_files(own, {**Installed(name, here, nics, gateway).files(), **self._account(name)})
+            files = Installed(name, here, nics, gateway).files() | self._account(name, base[-1])
+            if here.name.startswith("pve-"):
+                servers = self._view.description.network.nameservers or [main.gateway or main.gateway6 or "127.0.0.1"]
+                files |= _render_name_files(view, servers)
+            system.write_files(own, files)
         self.node[name] = node
         self._stack.callback(node.discard)
         return node
 
-    def _account(self, name: str) -> dict[str, tuple[bytes, int]]:
+    def _account(self, name: str, root: Path) -> dict[str, tuple[bytes, int]]:
         """Root's key pair and password, the latter on the accounts of the shared root file system."""
-        lines = (rootfs.root() / "etc/shadow").read_text().splitlines(keepends=True)
+        lines = (root / "etc/shadow").read_text().splitlines(keepends=True)
         rest = "".join(line for line in lines if not line.startswith("root:"))
         found = {"/etc/shadow": (f"root:{encrypted(PASSWORD)}:17000:0:99999:7:::\n{rest}".encode(), 0o640)}
         if self._key:
             private, public = root_key(name, 2048)
             found |= {"/root/.ssh/id_rsa": (private.encode(), 0o600), "/root/.ssh/id_rsa.pub": (public.encode(), 0o644)}
         return found
+
+    @property
+    def view(self) -> Any:
+        """The description with all derived values."""
+        return self._view
 
     def view_of(self, name: str) -> Any:
         """The node of that name, with all that is derived."""
@@ -154,6 +200,11 @@ class Lab(Nodes):
         for name in names:
             self.node[name].until_up()
             self.carry(name)
+
+    def stop(self, *names: str) -> None:
+        """Shuts nodes down in order, one after the other."""
+        for name in names:
+            self.node[name].stop()
 
     def carry(self, name: str) -> None:
         """Puts the node's script to /root/NAME.sh."""

@@ -8,7 +8,7 @@ import pytest
 from faults import sample
 from scripts.nodes import TARGETS
 
-from . import leftovers, record, states
+from . import leftovers, real, record, states
 from .cluster import Lab
 from .requirements import missing_programs, require_lab
 
@@ -17,7 +17,7 @@ MakeLab = Callable[..., Lab]
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """What goes wrong on both targets is tried on one of them, by the seed, unless every point or a test is asked for."""
-    if sample.EVERY or config.option.keyword or any("::" in word for word in config.args):
+    if sample.EVERY or real.is_real() or config.option.keyword or any("::" in word for word in config.args):
         return
     left = [item for item in items if _is_left(item)]
     if left:
@@ -51,7 +51,7 @@ def pytest_collection_finish(session: pytest.Session) -> None:
 def lab(request: pytest.FixtureRequest) -> Iterator[MakeLab]:
     """lab(text, form=states.fresh, names=(), only=(), **options): a Lab that lasts as long as the test.
 
-    FORM is the state that its nodes start in (states.fresh, prepared, formed); a state that is kept is not made again.
+    FORM is the state that its nodes start in (states.fresh, prepared, formed, formed_by_pvecm); a state that is kept is not made again.
     ONLY: those of the state's nodes that are there, all by default.
     """
     with ExitStack() as stack:

@@ -19,6 +19,7 @@ from sandbox.machine import PATH
 from sandbox.patience import LONGEST
 from sandbox.waiting import until
 
+from . import real
 from .groups import Group
 
 # $1 the node's folder, $2 its lower layers. An overlay that has just been let go may take a moment to be free.
@@ -33,6 +34,8 @@ rm -f "$1/error"
 echo ready
 exec env --ignore-signal=CHLD cat >/dev/null
 """
+# systemd 256 and later, and Proxmox VE 9, need pure cgroup v2. On a hybrid machine, nspawn must see only that hierarchy.
+_UNIFIED = "[ ! -d /sys/fs/cgroup/unified ] || mount --bind /sys/fs/cgroup/unified /sys/fs/cgroup || exit"
 # Writes itself into the control groups named before "--", and becomes the command behind it.
 _ENTER = 'while [ "$1" != -- ]; do echo $$ >"$1" || exit; shift; done; shift; exec "$@"'
 _POWER_OFF, _REBOOT = signal.SIGRTMIN + 4, signal.SIGRTMIN + 5
@@ -78,8 +81,12 @@ class Node(Machine):
         assert not self.on, f"{self.name} is on already"
         self.boots += 1
         lowers = ":".join(str(path) for path in self.lowers)
+        hold = _UNIFIED + _HOLD if real.is_real() else _HOLD
+        # /proc/sys and /sys are read-only, apart from the network; facts: "(else /sys/class/net shows the host's interfaces)"
+        settings = {"SYSTEMD_NSPAWN_API_VFS_WRITABLE": "network"}
+        settings |= {"SYSTEMD_NSPAWN_UNIFIED_HIERARCHY": "1"} if real.is_real() else {}
         words = ["unshare", "--mount", "--propagation", "private", "--net", "--pid", "--fork", "--kill-child"]
-        words += ["--mount-proc", "dash", "-c", _HOLD, "hold", str(self.folder), lowers]
+        words += ["--mount-proc", "dash", "-c", hold, "hold", str(self.folder), lowers]
         self._holder = Holder(words)
         first = self._holder.child()
         for switch in {id(s): s for s in self.nics.values()}.values():
@@ -93,8 +100,7 @@ class Node(Machine):
                 stdout=console,
                 stderr=console,
                 start_new_session=True,
-                # facts: "(else /sys/class/net shows the host's interfaces)"
-                env={**os.environ, "SYSTEMD_NSPAWN_API_VFS_WRITABLE": "network"},
+                env={**os.environ, **settings},
             )
         self._find_first()
         if wait:
@@ -216,7 +222,13 @@ class Node(Machine):
 
     def _enter(self) -> list[str]:
         assert self.pid, f"{self.name} is off"
-        return ["dash", "-c", _ENTER, "enter", *self._group.doors(), "--", "nsenter", "-t", str(self.pid), "-a"]
+        # Commands from outside must not set the machine's clock or load modules either.
+        confined = ["setpriv", "--bounding-set=-sys_time,-sys_module"]
+        return ["dash", "-c", _ENTER, "enter", *self._group.doors(), "--", *confined, "nsenter", "-t", str(self.pid), "-a"]
+
+    def _start_session(self) -> list[str]:
+        # PVE::RESTEnvironment::fork_worker fails on a terminal if its process group is outside the PID namespace.
+        return ["setsid", "--ctty", "--wait"] if real.is_real() else []
 
     def enter(self) -> list[str]:
         """The words before those of a command that run it in the node from anywhere, with a login's environment."""

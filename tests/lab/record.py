@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from . import place
+from . import place, real
 
 if TYPE_CHECKING:
     from .cluster import Lab
@@ -19,10 +19,12 @@ if TYPE_CHECKING:
 STANDINS = {
     "alt-p8": "etcnet, pmxcfs, pvecm, pveproxy; placeholders for the other daemons",
     "alt-p11": "pmxcfs, pvecm, pveproxy; placeholders for the other daemons",
+    "pve-9": "pmxcfs, pvecm, pveproxy; placeholders for the other daemons",
 }
 REAL = {
     "alt-p8": "systemd, sshd, corosync, rrdcached, rpcbind, cron, Linux bridge",
     "alt-p11": "systemd, sshd, corosync, rrdcached, rpcbind, cron, Linux bridge, ifupdown2",
+    "pve-9": "systemd, sshd, corosync, rrdcached, rpcbind, cron, Linux bridge, ifupdown2",
 }
 LOGS = "journalctl --no-pager -b; echo; systemctl --failed --no-pager; ip address; ip route; cat /etc/pve/.members"
 
@@ -34,8 +36,7 @@ def properties(item: pytest.Item) -> list[tuple[str, object]]:
     @pytest.mark.target says; @pytest.mark.standin adds a stand-in of its own.
     """
     parameters: dict[str, Any] = getattr(getattr(item, "callspec", None), "params", {})
-    marked = item.get_closest_marker("target")
-    target = str(parameters.get("target") or (marked.args[0] if marked else ""))
+    target = real.get_scenario_target(item)
     more = [f"{name} {value}" for name, value in parameters.items() if name != "target"]
     own = [word for mark in item.iter_markers("standin") for word in mark.args]
     row = {
@@ -45,6 +46,8 @@ def properties(item: pytest.Item) -> list[tuple[str, object]]:
         "real": REAL.get(target, ""),
         "standins": "; ".join([*([STANDINS[target]] if target in STANDINS else []), *own]),
     }
+    if root := real.find_root():
+        row |= {"target": root.target, "real": f"Proxmox VE {root.version}", "standins": "; ".join(["watchdog", *own])}
     return [("lab", json.dumps(row))]
 
 

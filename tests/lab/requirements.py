@@ -9,11 +9,12 @@ from pathlib import Path
 
 from sandbox.requirements import require
 
-from . import groups, place, rootfs
+from . import groups, place, real, rootfs
 
 PROGRAMS = {
     "unshare": "util-linux",
     "nsenter": "util-linux",
+    "setpriv": "util-linux",
     "systemd-nspawn": "systemd-container",
     "mmdebstrap": "mmdebstrap",
     "ip": "iproute2",
@@ -32,6 +33,8 @@ def missing_programs() -> str | None:
         return "the lab needs root"
     path = f"{os.environ.get('PATH', '')}:/usr/sbin:/sbin"
     lacking = {package for program, package in PROGRAMS.items() if shutil.which(program, path=path) is None}
+    if real.is_real():
+        lacking.discard("mmdebstrap")
     if lacking:
         return f"the lab needs the Debian packages: {', '.join(sorted(lacking))}"
     if not os.path.exists("/dev/fuse"):
@@ -58,8 +61,9 @@ def missing_requirement() -> str | None:
     if tried.returncode != 0:
         return f"no overlay, veth or bridge can be made in {folder.parent}: {tried.stderr.strip()}"
     try:
-        rootfs.root()
-    except rootfs.NoRoot as error:
+        if real.find_root() is None:
+            rootfs.root()
+    except (rootfs.NoRoot, real.BadRoot) as error:
         return str(error)
     return None
 

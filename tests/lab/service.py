@@ -13,10 +13,11 @@ from pathlib import Path
 from typing import Any
 
 from . import leftovers, place, states
+from .adapt import adapt_description
 from .cluster import Lab
 from .node import Node
 
-_STARTING = 600  # seconds: the root file system may have to be made first
+_STARTING = 1800  # seconds: the root file system may have to be created, or a real cluster formed, first
 
 
 class NoLab(Exception):
@@ -37,7 +38,7 @@ def _log() -> Path:
 def serve(file: Path, *, formed: bool) -> None:
     """Keeps the nodes of the description in a file until it is told to let go; does not return before."""
     file = file.absolute()
-    text = file.read_text("utf-8")
+    text, _ = adapt_description(file.read_text("utf-8"))
     leftovers.clean()
     for number in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP):
         signal.signal(number, lambda *_: sys.exit(0))
@@ -80,7 +81,7 @@ def _do(lab: Lab, file: Path, what: str, node: str = "", nic: str = "eth0") -> d
     if what == "down":
         return {}
     if what == "install":
-        lab.install_anew(node, file.read_text("utf-8"))
+        lab.install_anew(node, adapt_description(file.read_text("utf-8"))[0])
         return {}
     if node not in lab.node:
         raise NoLab(f"there is no node {node}: {', '.join(lab.node)}")

@@ -1,7 +1,7 @@
 """Clusters that are formed once and kept: a scenario starts from a copy of all the nodes' disks, switched on.
 
 A state is the disks of nodes that were shut down in order. It is kept under a name made of all that it came from:
-the scripts, the layers, the recipe below.
+the scripts, the layers, the recipe below. `recipe` declares a state that needs no scripts, or that continues another.
 """
 
 import inspect
@@ -10,15 +10,41 @@ import shutil
 import time
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
 from pathlib import Path
 from types import ModuleType
 
-from scripts.nodes import bail
+from scripts.nodes import PASSWORD, bail
 
-from . import place, rootfs, system
-from .cluster import Lab
+from . import place, real
+from .cluster import Lab, make_base_layers
 
 Form = Callable[[Lab], None]
+
+
+@dataclass(frozen=True)
+class Recipe:
+    """What a saved state depends on, apart from the description, the layers and the code of its form."""
+
+    base: Form | None = None
+    scripts: bool = True
+
+
+_RECIPES: dict[Form, Recipe] = {}
+
+
+def recipe(*, base: Form | None = None, scripts: bool = True) -> Callable[[Form], Form]:
+    """Decorates a form.
+
+    base: the form gets running nodes in this saved state, instead of fresh ones.
+    scripts: False if the form runs no node script. Its state is then reused when the scripts change.
+    """
+
+    def register(form: Form) -> Form:
+        _RECIPES[form] = Recipe(base, scripts)
+        return form
+
+    return register
 
 
 def fresh(lab: Lab) -> None:
@@ -44,18 +70,39 @@ def formed(lab: Lab) -> None:
     lab.until_whole()
 
 
+@recipe(scripts=False)
+def formed_by_pvecm(lab: Lab) -> None:
+    """All nodes are in the cluster, joined through the API as in the web interface, with one link. No script has run."""
+    first, *others = lab.node
+    address = {name: str(lab.view_of(name).main.address.ip) for name in lab.node}
+    cluster = lab.view.description.cluster.name
+    lab[first].run(["pvecm", "create", cluster, "--link0", address[first]], timeout=120).check()
+    lab.until_whole(first)
+    answers = {"(yes/no": "yes", "assword": PASSWORD}
+    for count, name in enumerate(others, 2):
+        lab[name].run(["pvecm", "add", address[first], "--link0", address[name]], answers=answers, timeout=120).check()
+        lab.until_whole(*list(lab.node)[:count])
+
+
 def state(text: str, form: Form = formed, names: Sequence[str] = ()) -> dict[str, Path]:
     """{node: its disk} of the nodes called NAMES (all by default) of a description, brought to where FORM leaves them.
 
     For Lab(..., state=...). Made the first time, which takes as long as FORM takes.
     """
-    lab = Lab(text, names)
-    recipe = [form.__name__, text, str(rootfs.root()), str(system.layer(lab.system)), *lab.scripts.values(), *names]
-    recipe += [Path(__file__).read_bytes(), *(Path(inspect.getfile(one)).read_bytes() for one in _modules(form))]
-    path = place.folder("states") / f"{form.__name__}-{len(names) or len(lab.scripts)}-{place.digest(recipe)}"
+    needs = _RECIPES.get(form, Recipe())
+    base = state(text, needs.base, names) if needs.base else {}
+    lab = Lab(text, names, state=base)
+    root = real.find_root()
+    # Only the names of the lab's own folders count, so that checkouts can share one lab folder through links.
+    parts: list[str | bytes] = [form.__name__, text, *names, root.fingerprint if root else ""]
+    parts += [layer.name for layer in make_base_layers(lab.system)]
+    parts += sorted({folder.parent.name for folder in base.values()})
+    parts += lab.scripts.values() if needs.scripts else []
+    parts += [Path(__file__).read_bytes(), *(Path(inspect.getfile(one)).read_bytes() for one in _modules(form))]
+    path = place.folder("states") / f"{form.__name__}-{len(names) or len(lab.scripts)}-{place.digest(parts)}"
     with place.alone(path.name):
         if not path.exists():
-            _make(path, lab, form)
+            _make(path, lab, form, base)
     return {folder.name: folder for folder in path.iterdir() if folder.is_dir()}
 
 
@@ -63,10 +110,12 @@ def _modules(form: Form) -> list[ModuleType]:
     """The module of a form, and those of the lab that it uses."""
     own = inspect.getmodule(form)
     assert own is not None
+    if own.__name__ == __name__:
+        return []
     return [own, *(one for one in vars(own).values() if inspect.ismodule(one) and one.__package__ == __package__)]
 
 
-def _make(path: Path, lab: Lab, form: Form) -> None:
+def _make(path: Path, lab: Lab, form: Form, base: dict[str, Path]) -> None:
     new = path.with_suffix(".new")
     shutil.rmtree(new, ignore_errors=True)
     new.mkdir()
@@ -74,11 +123,12 @@ def _make(path: Path, lab: Lab, form: Form) -> None:
     try:
         with lab:
             form(lab)
-            for node in lab.node.values():
-                node.stop()
+            lab.stop(*lab.node)
             for name, node in lab.node.items():
                 (new / name).mkdir()
-                for part in ("upper", "own"):
+                if base:
+                    (new / name / "base").symlink_to(Path("../..", base[name].parent.name, name))
+                for part in ("upper",) if base else ("upper", "own"):
                     (node.folder / part).rename(new / name / part)
                     (node.folder / part).mkdir()
         (new / "made.json").write_text(json.dumps({"seconds": round(time.monotonic() - start, 1)}))

@@ -42,6 +42,10 @@ class Machine:
         """The words before those of a command that runs it inside the node."""
         return ["nsenter", "-t", str(self.pid), "-m", "-u", "-i", "-n", "-p"]
 
+    def _start_session(self) -> list[str]:
+        """Returns the words that run inside the node before a command that has a terminal."""
+        return []
+
     # Commands ---------------------------------------------------------------------------------------------------
 
     def run(
@@ -70,6 +74,8 @@ class Machine:
         full = {"PATH": PATH, "HOME": "/root", "LANG": "C", "LOGNAME": "root", "USER": "root", **_ENVIRONMENT}
         full |= env or {}
         prefix = self._enter()
+        if tty or answers is not None:
+            prefix += self._start_session()
         if cwd != "/":
             prefix += ["env", "-C", cwd]
         if user is not None:
