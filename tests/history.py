@@ -1,15 +1,35 @@
-"""The last release, from the history of this clone: what today's pvegen is compared with."""
+"""The released versions of pvegen, from the history of this clone."""
 
 from __future__ import annotations
 
+import functools
 import subprocess
+import sys
+import tempfile
 from pathlib import Path
 
+REPOSITORY = Path(__file__).parents[1]
+RELEASES = ("e5175a1", "36bbfb3", "6464c695", "9929fbd0")
+"""Every released commit, oldest first."""
 LAST_RELEASE = "6464c695"
 
 
 def check_out_release(folder: Path) -> Path:
     """Makes FOLDER, with the sources of the last release."""
-    subprocess.run(["git", "clone", "--quiet", "--no-checkout", Path(__file__).parents[1], folder], check=True)
+    subprocess.run(["git", "clone", "--quiet", "--no-checkout", REPOSITORY, folder], check=True)
     subprocess.run(["git", "-C", folder, "checkout", "--quiet", LAST_RELEASE], check=True)
     return folder
+
+
+@functools.cache
+def build_with_release(commit: str, description: str) -> dict[str, str]:
+    """Builds a description with a released version of pvegen, and returns {name of the script without .sh: text}."""
+    with tempfile.TemporaryDirectory() as folder:
+        sources = subprocess.run(["git", "-C", REPOSITORY, "archive", commit, "pvegen", "snippets"], check=True, capture_output=True)
+        subprocess.run(["tar", "-x", "-C", folder], input=sources.stdout, check=True)
+        Path(folder, "cluster.toml").write_text(description, "utf-8")
+        # "-m" imports from the working directory first. The cache must not outlive the sources that it describes.
+        build = [sys.executable, "-m", "pvegen", "build", "--no-lint", "cluster.toml", "-o", "dist"]
+        done = subprocess.run(["env", f"XDG_CACHE_HOME={folder}/cache", *build], cwd=folder, capture_output=True, text=True, check=False)
+        assert done.returncode == 0, done.stderr
+        return {path.stem: path.read_text("utf-8") for path in Path(folder).glob("dist/*/*.sh")}

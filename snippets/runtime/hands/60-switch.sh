@@ -71,6 +71,7 @@ keep_new_network() {
     rm -f "$state_dir/paths-before.new"
     while read -r path; do
         if [ -e "$switch/new$path" ] && is_listed_for "$path" "$switch/new$path"; then
+            mkdir -p "$state_dir/written${path%/*}" || cannot_write # the store of version 0.1.0 may lack it
             cp "$switch/new$path" "$state_dir/written$path" || cannot_write
         fi
     done <"$switch/paths" 2>/dev/null

@@ -1,0 +1,87 @@
+"""apply, verify and rollback on a node that was set up by the script of a released version."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+import pytest
+from faults.trials import LIMITS
+from history import RELEASES, build_with_release
+from sandbox import Sandbox
+
+from . import support
+from .nodes import trash
+from .test_rollback import FIRST_START, addresses, disk, fresh, rollback, same, units
+
+pytestmark = pytest.mark.sandbox
+
+TARGETS = ("pve-9", "alt-p8")
+
+
+def describe(target: str) -> str:
+    return support.ONE.format(target=target) + LIMITS
+
+
+def run_release(box: Sandbox, commit: str, target: str, command: str) -> support.Run:
+    path = f"/run/{commit}.sh"
+    box.put(path, build_with_release(commit, describe(target))["pve1"])
+    return support.run(box, command, path=path, tap=False)
+
+
+@contextmanager
+def expect_restored(target: str, description: str = "") -> Iterator[Sandbox]:
+    """Yields a fresh node that has today's script, and asserts at the end that it is in its original state."""
+    with fresh(target) as box:
+        box.put(support.PLACE, support.build(description or describe(target))["pve1"])
+        box.run(FIRST_START).check()
+        files, services, network = disk(box), units(box), addresses(box)
+        yield box
+        same(files, box)
+        assert (units(box), addresses(box)) == (services, network)
+        assert trash(box) == [] and not box.exists(support.STATE)
+
+
+@pytest.mark.ci("e5175a1", "pve-9")
+@pytest.mark.parametrize("target", TARGETS)
+@pytest.mark.parametrize("commit", RELEASES)
+def test_apply_verify_and_rollback(commit: str, target: str) -> None:
+    with expect_restored(target) as box:
+        run_release(box, commit, target, "apply").expect(0)
+        support.apply(box).expect(0)
+        support.verify(box).expect(0)
+        rollback(box).expect(0)
+
+
+@pytest.mark.parametrize("target", TARGETS)
+@pytest.mark.parametrize("commit", RELEASES)
+def test_rollback_without_a_new_apply(commit: str, target: str) -> None:
+    with expect_restored(target) as box:
+        run_release(box, commit, target, "apply").expect(0)
+        rollback(box).expect(0)
+
+
+@pytest.mark.parametrize("target", TARGETS)
+def test_every_release_in_turn_then_a_network_change(target: str) -> None:
+    moved = support.changed(describe(target), ("10.0.0.251", "10.0.0.61"), ("Europe/Moscow", "Asia/Omsk"))
+    with expect_restored(target, moved) as box:
+        for commit in RELEASES:
+            run_release(box, commit, target, "apply").expect(0)
+        support.apply(box).expect(0)
+        support.verify(box).expect(0)
+        rollback(box).expect(0)
+
+
+@pytest.mark.parametrize("next_step", ["rollback", "apply", "reboot"])
+def test_a_node_where_the_rollback_of_a_release_has_stopped(next_step: str) -> None:
+    with expect_restored("pve-9") as box:
+        run_release(box, "e5175a1", "pve-9", "apply").expect(0)
+        run_release(box, "9929fbd0", "pve-9", "apply").expect(0)
+        assert "cannot write /var/lib/pvegen/alone" in run_release(box, "9929fbd0", "pve-9", "rollback").stdout
+        assert run_release(box, "9929fbd0", "pve-9", "rollback").status == 78
+        if next_step == "reboot":
+            box.reboot()
+        elif next_step == "apply":
+            support.apply(box).expect(0)
+            support.verify(box).expect(0)
+        rollback(box).expect(0)
