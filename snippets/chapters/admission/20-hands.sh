@@ -3,7 +3,7 @@ call_admit() {
     begin_call admission
     if ! is_member; then end_call 78 {{ m("admit.no_cluster", cluster=v("$cluster")) }}; fi
     if ! sshd_accepts; then end_call 78 {{ m("admit.rejected", path=v("$sshd_config")) }}; fi
-    take_lock
+    take_lock 0
     end_admission
     undo=end_admission
     (umask 077 && awk 1 "$sshd_config" - >"$admission") <<'END' || cannot_write "$admission"

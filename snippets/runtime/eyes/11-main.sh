@@ -42,7 +42,7 @@ END
     receipt_begin
     if [ -n "$password_fd" ]; then read_password; fi
     if [ "$call" = apply ] || [ "$call" = rollback ]; then
-        take_lock
+        take_lock 0
         end_earlier_switch
     fi
     if [ "$call" = rollback ]; then roll_back; fi

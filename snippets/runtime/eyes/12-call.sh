@@ -47,7 +47,7 @@ read_call() {
     call_typed=${call:-check}
     call=$call_typed
     # A later call with the same purpose has these, too.
-    same_part="${only:+ --only $only}${from:+ --from $from}"
+    same_part="${only:+ --only $only}${from:+ --from $from}${take_back:+ --take-back}${new_cluster:+ --new-cluster}"
     if [ "$activate" = reboot ]; then same_part="$same_part --activate reboot"; fi
     # What would do nothing is refused, but for what only apply obeys. Without --activate that is "now".
     case $call in

@@ -11,7 +11,7 @@ take_lock() {
     trap 'flock -u 9' EXIT
     if flock -n 9; then return 0; fi
     lock_held={{ m("lock.held") }}$(lock_holder)
-    if [ -z "${1:-}" ]; then refuse "$lock_held"; fi
+    if [ "${1:-0}" = 0 ]; then refuse "$lock_held"; fi
     announce {{ m("text.waits", what=v("$lock_held"), seconds=v("$1")) }}
     flock -w "$1" 9 || refuse "$lock_held"
 }

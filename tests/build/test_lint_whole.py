@@ -1,0 +1,54 @@
+"""ShellCheck on whole node scripts, where a missing chapter can leave a variable unused or unassigned."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+from collections.abc import Iterable
+from pathlib import Path
+
+import desk
+import pytest
+
+from pvegen.shell import lint
+from pvegen.shell.render import Rendered
+
+pytestmark = pytest.mark.slow
+
+# pve1 creates the cluster, pve2 joins and admits pve3, pve3 only joins.
+CHAIN = 'joins = "pve2"\n'
+BY_API = ('domain = "example.org"', 'domain = "example.org"\njoin = "api"')
+ROLES = {
+    "single-alt-p8": desk.small(target="alt-p8", nodes=["pve1"]),
+    "single-pve-9": desk.small(target="pve-9", nodes=["pve1"]),
+    "chain-alt-p8": desk.small(target="alt-p8") + CHAIN,
+    "chain-pve-6": desk.small(target="pve-6") + CHAIN,
+    "chain-pve-9": desk.small(target="pve-9") + CHAIN,
+    "api-alt-p11": desk.small(target="alt-p11").replace(*BY_API) + CHAIN,
+    "api-pve-9": desk.small(target="pve-9").replace(*BY_API) + CHAIN,
+}
+DESCRIPTIONS = [*desk.EXAMPLES, *(path for path in desk.FIXTURES if path.stem in ("trust_by_keys", "whole_cluster"))]
+
+
+def check_scripts(scripts: Iterable[Rendered]) -> list[str]:
+    """Returns the findings in one script for each combination of chapters."""
+    findings = []
+    for script in {tuple(chapter.name for chapter in one.chapters): one for one in scripts}.values():
+        done = subprocess.run(lint.command(), input=script.text, capture_output=True, text=True, check=False)
+        findings += [f"{script.node}.sh:{c['line']}: SC{c['code']} {c['message']}" for c in json.loads(done.stdout)["comments"]]
+    return findings
+
+
+@pytest.mark.ci
+def test_the_script_of_a_node_that_only_joins(tmp_path: Path) -> None:
+    assert check_scripts(desk.rendered(desk.view_of(ROLES["chain-alt-p8"], tmp_path))[2:]) == []
+
+
+@pytest.mark.parametrize("roles", ROLES)
+def test_scripts_of_every_role(roles: str, tmp_path: Path) -> None:
+    assert check_scripts(desk.rendered(desk.view_of(ROLES[roles], tmp_path))) == []
+
+
+@pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)
+def test_scripts_of_the_examples(path: Path) -> None:
+    assert check_scripts(desk.rendered(desk.view(path))) == []
