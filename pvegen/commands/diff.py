@@ -20,6 +20,7 @@ from pvegen.review import baseline as earlier
 from pvegen.review.baseline import Earlier
 from pvegen.review.compare import Comparison, compare
 from pvegen.review.defaults import unstated
+from pvegen.review.reverts import find_reverted_scripts
 from pvegen.runbook.change import pages
 from pvegen.runbook.change.parts import parts
 from pvegen.runbook.change.steps import SCRIPT
@@ -49,7 +50,11 @@ def diff(
     call = ""
     if runbook is None and before.view is not None and parts(before.view, now, replaced):
         call = _call(described, dist=dist, against=against, since=since, snippets=snippets, targets=targets)
-    told = Told(before, catalogue.visible(new.source.name), _compared(before, now, known, snippets), call)
+    compared = _compared(before, now, known, snippets)
+    # "git revert" also reverts committed scripts, which then match the description.
+    is_built = bool(before.version) and not compared.changes
+    reverted = find_reverted_scripts(described, now, None if is_built else compared.run, known)
+    told = Told(before, catalogue.visible(new.source.name), compared, call, reverted)
     # Whoever has built already has a runbook that says more than this one would.
     if runbook is not None and (told.compared.changes or told.compared.run or replaced or not before.version):
         _write_runbook(runbook, told, now, known, replaced, snippets)

@@ -6,17 +6,18 @@ The JSON object:
      "changes": [{"kind": "changed", "key": "node[pve2].address", "old": "10.0.0.252/24",
                   "new": "10.0.0.62/24", "risk": "link",
                   "effects": [{"step": "bridge", "risk": "link", "nodes": ["pve2"]}]}],
-     "run": ["pve1", "pve2"], "added": [], "removed": [], "built_otherwise": [],
+     "run": ["pve1", "pve2"], "added": [], "removed": [], "reverted": {}, "built_otherwise": [],
      "runtime_changed": false, "hands_changed": false, "chapters_changed": [], "own_parts_changed": []}
 
-The last four are null where no built scripts are compared.
+"reverted" maps a node to the commit whose script it gets again. The last four are null
+where no built scripts are compared.
 Of a cluster that is new all nodes are in "added", and "changes" is empty.
 """
 
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -46,12 +47,14 @@ class Told(NamedTuple):
     """What is told: the earlier cluster, the name of the later one, what differs.
 
     runbook: the call that writes what people do of it by hand, "" where they do nothing.
+    reverted: node -> the earlier commit whose script the node gets again.
     """
 
     before: Earlier
     after: str
     compared: Comparison
     runbook: str = ""
+    reverted: Mapping[str, str] = {}
 
     @property
     def old(self) -> str:
@@ -103,6 +106,7 @@ def json_text(told: Told) -> str:
         "run": compared.run,
         "added": compared.added,
         "removed": compared.removed,
+        "reverted": dict(told.reverted),
         "built_otherwise": list(told.before.scripts),
         "runtime_changed": parts.old != parts.new if (parts := told.before.parts) else None,
         "hands_changed": parts.hands if parts else None,
@@ -140,6 +144,7 @@ def _end(told: Told) -> list[str]:
         lines.append(_said("run", scripts=", ".join(f"{node}.sh" for node in compared.run)))
     elif compared.changes:
         lines.append(_said("no_run"))
+    lines += [_said("reverted", node=node, commit=commit) for node, commit in told.reverted.items()]
     if told.runbook:
         lines.append(_said("by_people", call=told.runbook))
     if told.before.scripts:

@@ -42,7 +42,7 @@ def test_a_user_that_a_newer_script_has_removed_stays_away(make: Make) -> None:
     for call in ("check", "apply"):
         refused = support.run(box, call, path=OLD).expect(78)
         [why] = refused.failures
-        assert why.endswith("found: storage: storage/data, access: group/admins, access: user/petr@pve"), why
+        assert why.endswith("would revert: storage: storage/data, access: group/admins, access: user/petr@pve"), why
         assert "sh /root/old.sh apply --take-back" in refused.stdout and "newest.sh" in refused.stdout
     assert (support.picture(box), box.read("/etc/pve/user.cfg"), box.read("/etc/pve/storage.cfg")) == after
 
@@ -61,7 +61,10 @@ def test_a_change_is_taken_back_on_purpose(make: Make) -> None:
     for path in (OLD, NEW):
         support.apply(box, path=path).expect(0)
     assert "/etc/localtime" in support.apply(box, path=OLD).expect(78).failures[0]
-    support.run(box, "check", "--take-back", path=OLD).expect(2)
+    # After "git revert" a new build is this very script.
+    refusal = support.apply(box, "--only", "time", path=OLD).expect(78).stdout
+    assert f"sh {OLD} apply --only time --take-back" in refusal and "build" not in refusal
+    assert f"sh {OLD} apply --take-back" in support.run(box, "check", "--take-back", path=OLD).expect(2).stdout
     support.apply(box, "--take-back", path=OLD).expect(0)
     assert box.read("/etc/localtime") == box.read("/usr/share/zoneinfo/Europe/Moscow")
     # From now on it is the newest.

@@ -27,7 +27,7 @@ need_newest() {
         !((change, $0) in newer) && !seen[change]++ { found = found ", " change }
         END { print substr(found, 3) }')
     if [ -z "$brings_back" ]; then return 0; fi
-    failed {{ m("need.newest", found=v("$brings_back")) }} help {{ m("need.newest_do", state=v("$state_dir"), again=v("$again")) }}
+    failed {{ m("need.newest", found=v("$brings_back")) }} help {{ m("need.newest_do", state=v("$state_dir"), again=v("$again"), part=v("$same_part")) }}
 }
 
 # own_changes: prints what this script would change, in a subshell: the variables of the run stay as they are.

@@ -1,0 +1,67 @@
+"""Finds the scripts that a change turns back into an earlier version, as `git revert` does.
+
+The same description always gives the same script, so a node that has run the earlier version and then a later one
+recognizes it, and refuses it without `--take-back` (`need_newest` in the runtime).
+"""
+
+from __future__ import annotations
+
+import subprocess
+from collections.abc import Collection, Iterator
+from pathlib import Path
+
+from pvegen.describe.derive import View
+from pvegen.describe.load import load_text
+from pvegen.git import git
+from pvegen.output.manifest import description_digest
+from pvegen.plan import Script, plan
+from pvegen.review.compare import compare
+from pvegen.targets import Targets
+
+# How many commits of the description are searched.
+MAX_COMMITS = 20
+
+
+def find_reverted_scripts(path: str, now: View, nodes: Collection[str] | None, targets: Targets) -> dict[str, str]:
+    """Returns {node: commit} for each script that is again as in that commit, and was different after it.
+
+    nodes: those whose scripts change. None stands for those of the latest change in git, which is already built.
+    The result is empty if git does not know the description.
+    """
+    target = targets.load(now.description.cluster.target)
+    history = [*_read_history(Path(path), targets)] if nodes is None or nodes else []
+    while history and description_digest(history[0][1]) == description_digest(now):
+        del history[0]
+    if len(history) < 2:
+        return {}
+    if nodes is None:
+        previous = history[0][1]
+        nodes = compare(previous, targets.load(previous.description.cluster.target), now, target).run
+    current = _plan_by_node(now, targets)
+    differed: set[str] = set()
+    reverted: dict[str, str] = {}
+    for commit, view in history:
+        earlier = _plan_by_node(view, targets)
+        # A node that was not described in between has left the cluster, and returns as a new installation.
+        for node in earlier.keys() & nodes:
+            if earlier[node] != current[node]:
+                differed.add(node)
+            elif node in differed:
+                reverted.setdefault(node, commit)
+    return {node: reverted[node] for node in nodes if node in reverted}
+
+
+def _plan_by_node(view: View, targets: Targets) -> dict[str, Script]:
+    return {script.node: script for script in plan(view, targets.load(view.description.cluster.target))}
+
+
+def _read_history(path: Path, targets: Targets) -> Iterator[tuple[str, View]]:
+    """Yields (commit, description) for the valid committed versions of a description, newest first."""
+    try:
+        log = git(path.parent, "rev-list", "--abbrev-commit", f"--max-count={MAX_COMMITS}", "HEAD", "--", path.name)
+        for commit in log.stdout.decode().split():
+            shown = git(path.parent, "show", f"{commit}:./{path.name}")
+            if shown.returncode == 0 and (view := load_text(f"{commit}:{path}", shown.stdout, targets).view):
+                yield commit, view
+    except (OSError, subprocess.TimeoutExpired):
+        return
