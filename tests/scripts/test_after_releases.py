@@ -30,7 +30,7 @@ def run_release(box: Sandbox, commit: str, target: str, command: str) -> support
 
 
 @contextmanager
-def expect_restored(target: str, description: str = "") -> Iterator[Sandbox]:
+def expect_restored(target: str, description: str = "", *, with_units: bool = True) -> Iterator[Sandbox]:
     """Yields a fresh node that has today's script, and asserts at the end that it is in its original state."""
     with fresh(target) as box:
         box.put(support.PLACE, support.build(description or describe(target))["pve1"])
@@ -38,7 +38,7 @@ def expect_restored(target: str, description: str = "") -> Iterator[Sandbox]:
         files, services, network = disk(box), units(box), addresses(box)
         yield box
         same(files, box)
-        assert (units(box), addresses(box)) == (services, network)
+        assert addresses(box) == network and (not with_units or units(box) == services)
         assert trash(box) == [] and not box.exists(support.STATE)
 
 
@@ -74,7 +74,8 @@ def test_every_release_in_turn_then_a_network_change(target: str) -> None:
 
 @pytest.mark.parametrize("next_step", ["rollback", "apply", "reboot"])
 def test_a_node_where_the_rollback_of_a_release_has_stopped(next_step: str) -> None:
-    with expect_restored("pve-9") as box:
+    # A boot starts the services that the first rollback has stopped.
+    with expect_restored("pve-9", with_units=next_step != "reboot") as box:
         run_release(box, "e5175a1", "pve-9", "apply").expect(0)
         run_release(box, "9929fbd0", "pve-9", "apply").expect(0)
         assert "cannot write /var/lib/pvegen/alone" in run_release(box, "9929fbd0", "pve-9", "rollback").stdout
