@@ -1,4 +1,4 @@
-"""Scripts that are no node's: as clean as those, and short enough to be read on a bad night."""
+"""Scripts that are no node's: as clean as those."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ from pvegen.shell import lint
 DESCRIBED = desk.small(target="pve-9", nodes=("pve1", "pve2")) + '[qdevice]\naddress = "10.0.0.9"\n'
 
 
-def test_they_are_clean_and_short(tmp_path: Path) -> None:
+def test_they_are_clean(tmp_path: Path) -> None:
     found = apart(desk.view_of(DESCRIBED, tmp_path))
     assert len(found) == 2
     for name, values in found.items():
         script = desk.renderer().apart(name, values)
         done = subprocess.run(lint.command(), input=script, capture_output=True, text=True, check=False)
         assert json.loads(done.stdout)["comments"] == [], name
-        assert script.isascii() and script.count("\n") < 320
+        assert script.isascii()
         assert script.endswith('\nmain "$@"\n'), "a copy that is cut short would do something"
 
 

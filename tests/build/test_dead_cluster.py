@@ -195,6 +195,71 @@ def test_high_availability_brings_back_only_what_it_is_to_start(node: Node) -> N
     assert said == [back, f"{free}101", f"{free}102", stopped, back]
 
 
+def add_ha_guest(node: Node, state: str, lrm_mode: str = "active", **more: object) -> None:
+    """Gives pve2 the HA resource vm:100, in this state of the HA manager (PVE/HA/Manager.pm, flush_master_status)."""
+    node.members(1)
+    node.write("etc/pve/nodes/pve2/qemu-server/100.conf", "scsi0: san:a\n")
+    node.write("etc/pve/ha/resources.cfg", "vm: 100\n\tstate started\n")
+    services = {"vm:1000": {"node": "pve1", "state": "started"}, "vm:100": {"node": "pve2", "state": state, "uid": "a/b"}}
+    node.write("etc/pve/ha/manager_status", json.dumps({"service_status": services, **more}))
+    node.write("etc/pve/nodes/pve2/lrm_status", json.dumps({"mode": lrm_mode, "results": {}}))
+
+
+@pytest.mark.parametrize(
+    ("state", "lrm_mode", "more", "reason"),
+    [
+        ("freeze", "restart", {}, "it is frozen"),
+        ("freeze", "disarm", {}, "it is frozen"),
+        ("started", "restart", {}, "it is frozen"),  # as soon as a manager runs again
+        ("error", "active", {}, "it is in the error state"),
+        ("recovery", "active", {}, "no node is eligible"),
+        ("started", "active", {"disarm": {"mode": "ignore", "state": "disarmed"}}, "HA is disarmed"),
+    ],
+)
+def test_ha_guests_that_are_never_recovered_are_named(node: Node, state: str, lrm_mode: str, more: dict[str, object], reason: str) -> None:
+    add_ha_guest(node, state, lrm_mode, **more)
+    output = node.run("guests", "pve2")[1]
+    assert f"HA does not recover it: {reason}" in output and "sh dead_cluster.sh guests pve2 100" in output
+    assert "by itself" not in output
+
+
+@pytest.mark.parametrize(("state", "lrm_mode"), [("started", "active"), ("started", "shutdown"), ("fence", "restart"), ("freeze", "active")])
+def test_ha_guests_that_will_be_recovered_are_left_to_ha(node: Node, state: str, lrm_mode: str) -> None:
+    add_ha_guest(node, state, lrm_mode)
+    assert node.run("guests", "pve2", "100")[1].startswith("100  high availability brings it back by itself\n")
+    assert (node.root / "etc/pve/nodes/pve2/qemu-server/100.conf").exists()
+
+
+def test_an_ha_guest_with_local_disks_is_not_promised(node: Node) -> None:
+    add_ha_guest(node, "started")
+    node.write("etc/pve/nodes/pve2/qemu-server/100.conf", "scsi0: local:100/a.raw\n")
+    output = node.run("guests", "pve2")[1]
+    assert "local:100/a.raw" in output and "by itself" not in output
+
+
+@pytest.mark.parametrize("manager_runs", [True, False])
+def test_a_frozen_guest_is_released_from_ha_and_taken_over(node: Node, manager_runs: bool) -> None:
+    add_ha_guest(node, "freeze", "restart")
+    forget = f"echo {{}} >{node.root}/etc/pve/ha/manager_status" if manager_runs else ""
+    node.says("ha-manager", f'echo "$@" >>{node.script.parent}/ha-manager; {forget}')
+    # Each reading of the clock is 100 s after the previous one.
+    node.says("date", f"echo >>{node.root}/clock; echo $(($(wc -l <{node.root}/clock) * 100))")
+    node.says("sleep", ":")
+    status, output = node.run("guests", "pve2", "100")
+    assert (status, node.ran("ha-manager")) == (0, "set vm:100 --state ignored\n")
+    assert (node.root / "etc/pve/nodes/pve1/qemu-server/100.conf").exists()
+    assert "qm start 100" in output and "ha-manager set vm:100 --state started" in output
+    assert ("HA manager still lists" in output) != manager_runs
+
+
+def test_a_frozen_guest_stays_if_ha_does_not_release_it(node: Node) -> None:
+    add_ha_guest(node, "freeze", "restart")
+    node.says("ha-manager", "exit 255")
+    status, output = node.run("guests", "pve2", "100")
+    assert status == 1 and "ha-manager remove vm:100" in output
+    assert (node.root / "etc/pve/nodes/pve2/qemu-server/100.conf").exists()
+
+
 def test_a_copy_is_unpacked_and_restored(node: Node) -> None:
     assert "There are: \n" in node.run("restore", DATE)[1]
     node.copy(authkey="key", corosync_conf="then\n")
