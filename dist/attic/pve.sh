@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c5c325978cb160f247c2cfaffd689c1f71b80cf4649534d8d382a9d8b8f673cc'
+digest='b4b923d120ad373d0c88aa8bdc5a08d70a5cf0cbbdeb35ae9940f85ec4511061'
 # Sets up node pve of the Proxmox VE cluster attic: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 #
@@ -559,7 +559,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet 6ec1dedcca0d3b8cbc3f95c522198449d6662c2bbf91e3c741ec8488b20d656a
+# RUNTIME 0.3.0 etcnet 78c090da38eeaf261965189f5d173232efa929c40b3d1658dfcc4dd88019d152
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -567,7 +567,7 @@ is_as_packaged() {
 # ---------------------------------------------------------------------------
 # The hands: code that can change a node. To compare it with the text that was read:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 5bd51c7a2ab9279524e3463ea2afe290f488bb2d659b56e9f1f44d86c8108d35
+# HANDS 634e60bdf6c8a5f3d842d618ad89dc59aeea0d268417b7293e7214ee496cd487
 
 # A hand gets what it works on as arguments. Beside them it may read what is the same for a whole run:
 #   of the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -595,7 +595,7 @@ take_lock() {
     trap 'flock -u 9' EXIT
     if flock -n 9; then return 0; fi
     lock_held='another pvegen script is running on this node; wait until it ends'$(lock_holder)
-    if [ -z "${1:-}" ]; then refuse "$lock_held"; fi
+    if [ "${1:-0}" = 0 ]; then refuse "$lock_held"; fi
     announce "$1 s at most: $lock_held"
     flock -w "$1" 9 || refuse "$lock_held"
 }
@@ -1055,6 +1055,7 @@ keep_new_network() {
     rm -f "$state_dir/paths-before.new"
     while read -r path; do
         if [ -e "$switch/new$path" ] && is_listed_for "$path" "$switch/new$path"; then
+            mkdir -p "$state_dir/written${path%/*}" || cannot_write # the store of version 0.1.0 may lack it
             cp "$switch/new$path" "$state_dir/written$path" || cannot_write
         fi
     done <"$switch/paths" 2>/dev/null
@@ -1457,7 +1458,7 @@ END
     receipt_begin
     if [ -n "$password_fd" ]; then read_password; fi
     if [ "$call" = apply ] || [ "$call" = rollback ]; then
-        take_lock
+        take_lock 0
         end_earlier_switch
     fi
     if [ "$call" = rollback ]; then roll_back; fi
@@ -1562,7 +1563,7 @@ read_call() {
     call_typed=${call:-check}
     call=$call_typed
     # A later call with the same purpose has these, too.
-    same_part="${only:+ --only $only}${from:+ --from $from}"
+    same_part="${only:+ --only $only}${from:+ --from $from}${take_back:+ --take-back}${new_cluster:+ --new-cluster}"
     if [ "$activate" = reboot ]; then same_part="$same_part --activate reboot"; fi
     # What would do nothing is refused, but for what only apply obeys. Without --activate that is "now".
     case $call in
@@ -2056,7 +2057,7 @@ need_newest() {
         !((change, $0) in newer) && !seen[change]++ { found = found ", " change }
         END { print substr(found, 3) }')
     if [ -z "$brings_back" ]; then return 0; fi
-    failed "nothing comes back that a newer script has removed or changed; found: $brings_back" help "After this script another one was applied here: $state_dir/newest.sh. Apply that one, or build anew. To take its changes back on purpose: sh $again apply --take-back"
+    failed "This script is older than the last one applied and would revert: $brings_back" help "If that is what you want, for example after git revert, run: sh $again apply$same_part --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
 }
 
 # own_changes: prints what this script would change, in a subshell: the variables of the run stay as they are.

@@ -139,8 +139,8 @@ give_quorum() {
         corosync-quorumtool -l 2>/dev/null | grep -q -w -e "$name" -e "$(addresses_of "$name")" ||
             refuse "$name is on, but corosync does not see it." "There: systemctl restart corosync; then again."
     done
-    say "Without $*: /etc/pve can be changed, and guests started, until corosync starts anew here. High availability brings its guests" \
-        "from there within minutes. What comes back takes over what /etc/pve has here by then."
+    say "Without $*: /etc/pve can be changed, and guests started, until corosync starts anew here. HA recovers its resources" \
+        "from there within minutes, unless they are frozen. What comes back takes over what /etc/pve has here by then."
     pvecm expected "$(number 'Total votes')" || exit 1
     for _ in 1 2 3 4 5 6 7 8 9 10; do
         ! has_quorum || { say 'This node has quorum.' "Next, if need be: sh dead_cluster.sh guests $1"; return 0; }
@@ -179,13 +179,146 @@ ha_state() {
         END { if (state != "") print state }' /etc/pve/ha/resources.cfg 2>/dev/null
 }
 
+# flatten_json: converts the JSON on standard input to one "PATH VALUE" line for each scalar value.
+# {"a":{"b":["x y",2]}} becomes "/a/b/0 x y" and "/a/b/1 2". Spaces and slashes in keys become underscores. In strings
+# only \", \\ and \/ are unescaped. Text before the first bracket, such as a warning, is ignored. The exit status is 1
+# if the input holds no complete object or array.
+flatten_json() {
+    # Each record ends at a double quote, so records alternate between strings and the text around them.
+    awk '
+        function current_path(    level, path) {
+            for (level = 1; level <= depth; level++) path = path "/" member[level]
+            return path
+        }
+        function print_literal() {
+            if (literal != "") print current_path(), literal
+            literal = ""
+        }
+        function read_structure(text,    position, size, character) {
+            size = length(text)
+            for (position = 1; position <= size && !complete; position++) {
+                character = substr(text, position, 1)
+                if (character == "{" || character == "[") {
+                    member[++depth] = 0
+                    expects_key = is_object[depth] = (character == "{")
+                } else if (depth == 0) {
+                    continue
+                } else if (character == "}" || character == "]") {
+                    print_literal()
+                    complete = (--depth == 0)
+                } else if (character == ",") {
+                    print_literal()
+                    expects_key = is_object[depth]
+                    if (!expects_key) member[depth]++
+                } else if (character !~ /[: \t\r\n]/) {
+                    literal = literal character
+                }
+            }
+        }
+        function unescape(text,    result) {
+            while (match(text, /\\["\\\/]/)) {
+                result = result substr(text, 1, RSTART - 1) substr(text, RSTART + 1, 1)
+                text = substr(text, RSTART + 2)
+            }
+            return result text
+        }
+        function read_string(text) {
+            if (expects_key) {
+                gsub(/[ \/]/, "_", text)
+                member[depth] = text
+                expects_key = 0
+            } else {
+                print current_path(), text
+            }
+        }
+        BEGIN { RS = "\"" }
+        complete { next }
+        !in_string {
+            read_structure($0)
+            in_string = (depth > 0)
+            string = ""
+            next
+        }
+        # After an odd number of backslashes the quote belongs to the string.
+        match($0, /\\+$/) && RLENGTH % 2 == 1 {
+            string = string $0 "\""
+            next
+        }
+        {
+            read_string(unescape(string $0))
+            in_string = 0
+        }
+        END { exit !complete }'
+}
+
+# read_json FILE PATH: prints one value of a JSON file; nothing if it is missing.
+read_json() {
+    [ ! -r "$1" ] || flatten_json <"$1" | awk -v path="$2" '$1 == path { print $2 }'
+}
+
+read_manager_status() {
+    read_json /etc/pve/ha/manager_status "$1"
+}
+
+# find_ha_blocker RESOURCE NODE: prints why HA will not recover a resource from a node that is off; nothing if it will.
+# PVE/HA/Manager.pm, manage: the resources of a node whose LRM is in mode "restart" are frozen, and they stay frozen until
+# that LRM is active again. A reboot sets this mode (PVE/HA/LRM.pm, shutdown_request).
+find_ha_blocker() {
+    case $(read_manager_status "/service_status/$1/state")-$(read_json "/etc/pve/nodes/$2/lrm_status" /mode) in
+        error-*) say 'it is in the error state' ;;
+        recovery-*) say 'no node is eligible; see its HA group or rules' ;;
+        fence-* | migrate-* | relocate-*) ;;
+        *-restart | freeze-disarm | freeze-shutdown | freeze-maintenance) say "it is frozen until $2 returns" ;;
+        *) [ -z "$(read_manager_status /disarm/mode)" ] || say 'HA is disarmed (ha-manager crm-command arm-ha)' ;;
+    esac
+}
+
+# release_from_ha RESOURCE: makes HA ignore it. Unlike "ha-manager remove" this keeps its settings and rules.
+release_from_ha() {
+    ha-manager set "$1" --state ignored && released="$released $1" && return 0
+    say "HA has not released $1, so it was not moved. Remove it from HA, then run this again: ha-manager remove $1" >&2
+    return 1
+}
+
+# is_release_pending: returns whether the HA manager still tracks a released resource on its old node.
+is_release_pending() {
+    for resource in $released; do
+        [ -z "$(read_manager_status "/service_status/$resource/node")" ] || return 0
+    done
+    return 1
+}
+
+# print_return_to_ha: waits until the HA manager has dropped the released resources, and prints how to hand them back. If
+# that is done earlier, they stay frozen on the old node. A new manager takes over after two minutes; a disarmed one drops none.
+print_return_to_ha() {
+    deadline=$(($(date +%s) + 150))
+    [ -z "$(read_manager_status /disarm/mode)" ] || deadline=0
+    while is_release_pending && [ "$(date +%s)" -lt "$deadline" ]; do sleep 2; done
+    if is_release_pending; then
+        say "The HA manager still lists them on $from. Wait until it is armed and active (ha-manager status), and one more minute."
+    fi
+    say 'HA ignores these guests now. To return them to HA, which also starts them:'
+    for resource in $released; do say "  ha-manager set $resource --state started"; done
+}
+
 # replicas GUEST: the nodes that storage replication copies its disks to.
 replicas() {
     awk -v job="$1-" '/^local:/ { is_of = index($2, job) == 1 } is_of && $1 == "target" { printf "%s ", $2 }' /etc/pve/replication.cfg 2>/dev/null
 }
 
+# print_ha_recovery: prints what HA will do with guest $id. It does not check storages when it selects a node.
+print_ha_recovery() {
+    if [ "$requested" = stopped ]; then
+        say "$id  high availability brings it to another node, and leaves it stopped"
+    elif [ -n "$disks" ]; then
+        say "$id  HA moves it, but it starts only on a node that has its disks${replicas:+ (replicas: ${replicas% })}: ${disks% }"
+    else
+        say "$id  high availability brings it back by itself"
+    fi
+}
+
 take_guests() {
-    from=$1
+    from=$1 released=''
     shift
     has_quorum || refuse 'there is no quorum: /etc/pve cannot be changed. See: sh dead_cluster.sh'
     is_among "$from" "$(say "$nodes" | sed 's/=[^ ]*//g')" && [ "$from" != "$here" ] || refuse "$from is no other node of $cluster."
@@ -206,20 +339,26 @@ take_guests() {
         # PVE/HA/Manager.pm: what is disabled or ignored stays where it is; what is stopped moves, and is not started.
         guest_kind=vm
         [ "$tool" = qm ] || guest_kind=ct
-        case $(ha_state "$guest_kind" "$id") in
-            started | enabled) say "$id  high availability brings it back by itself" && continue ;;
-            stopped) say "$id  high availability brings it to another node, and leaves it stopped" && continue ;;
+        requested=$(ha_state "$guest_kind" "$id") blocker=''
+        case $requested in
+            started | enabled | stopped)
+                blocker=$(find_ha_blocker "$guest_kind:$id" "$from")
+                [ -n "$blocker" ] || { print_ha_recovery && continue; }
+                say "$id  HA does not recover it: $blocker"
+                ;;
             *) ;;
         esac
         if [ -n "$disks" ]; then
             say "$id  its disks are not on this node: ${disks% }. It needs $from, or a backup${replicas:+, or starts on ${replicas% }, which has replicas}"
         elif is_among "$id" "$*"; then
+            [ -z "$blocker" ] || release_from_ha "$guest_kind:$id" || exit 1
             mv "$conf" "/etc/pve/nodes/$here/$kind/" || exit 1
             say "$id  is here now$since. Start it: $tool start $id"
         else
             say "$id  can start here$since: sh dead_cluster.sh guests $from $id"
         fi
     done
+    [ -z "$released" ] || print_return_to_ha
     [ "$#" -eq 0 ] || say "Before $from starts again its network has to work: cut off from here, it would run its old guests, too."
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fcb92b65bda2432317a9908659b6b5f31579cb51605bc819ce1b0d2b6fabbcc0'
+digest='dce32b32bcccf133e44fe7deee3c3a041fc9a2379ef726c4db1414cff1415be9'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -306,7 +306,7 @@ step_manager() {
 
 # ---------------------------------------------------------------------------
 # "admit" lets root log in by password for a while, so that others can join this node; "close" ends that.
-# CHAPTER admission 8ff57c24c38a9266bbe0ff66c5f963faf0f466e4e49dba308594bc8381412459
+# CHAPTER admission 503226ce4cdbdb89d03b7899eda62a3c51360cab1f65c140dc78dee0adbaff65
 
 # For that time sshd reads a copy of its file with some lines more. All of it is below /run: no boot leaves it there.
 admission=/run/pvegen/sshd_config
@@ -318,7 +318,7 @@ call_admit() {
     begin_call admission
     if ! is_member; then end_call 78 "this node is not in cluster $cluster yet, so no node can join through it: run apply first"; fi
     if ! sshd_accepts; then end_call 78 "sshd rejects $sshd_config as it is now: fix that first. Nothing was changed."; fi
-    take_lock
+    take_lock 0
     end_admission
     undo=end_admission
     (umask 077 && awk 1 "$sshd_config" - >"$admission") <<'END' || cannot_write "$admission"
@@ -790,7 +790,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet 6ec1dedcca0d3b8cbc3f95c522198449d6662c2bbf91e3c741ec8488b20d656a
+# RUNTIME 0.3.0 etcnet 78c090da38eeaf261965189f5d173232efa929c40b3d1658dfcc4dd88019d152
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -798,7 +798,7 @@ is_as_packaged() {
 # ---------------------------------------------------------------------------
 # The hands: code that can change a node. To compare it with the text that was read:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 5bd51c7a2ab9279524e3463ea2afe290f488bb2d659b56e9f1f44d86c8108d35
+# HANDS 634e60bdf6c8a5f3d842d618ad89dc59aeea0d268417b7293e7214ee496cd487
 
 # A hand gets what it works on as arguments. Beside them it may read what is the same for a whole run:
 #   of the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -826,7 +826,7 @@ take_lock() {
     trap 'flock -u 9' EXIT
     if flock -n 9; then return 0; fi
     lock_held='another pvegen script is running on this node; wait until it ends'$(lock_holder)
-    if [ -z "${1:-}" ]; then refuse "$lock_held"; fi
+    if [ "${1:-0}" = 0 ]; then refuse "$lock_held"; fi
     announce "$1 s at most: $lock_held"
     flock -w "$1" 9 || refuse "$lock_held"
 }
@@ -1286,6 +1286,7 @@ keep_new_network() {
     rm -f "$state_dir/paths-before.new"
     while read -r path; do
         if [ -e "$switch/new$path" ] && is_listed_for "$path" "$switch/new$path"; then
+            mkdir -p "$state_dir/written${path%/*}" || cannot_write # the store of version 0.1.0 may lack it
             cp "$switch/new$path" "$state_dir/written$path" || cannot_write
         fi
     done <"$switch/paths" 2>/dev/null
@@ -1688,7 +1689,7 @@ END
     receipt_begin
     if [ -n "$password_fd" ]; then read_password; fi
     if [ "$call" = apply ] || [ "$call" = rollback ]; then
-        take_lock
+        take_lock 0
         end_earlier_switch
     fi
     if [ "$call" = rollback ]; then roll_back; fi
@@ -1793,7 +1794,7 @@ read_call() {
     call_typed=${call:-check}
     call=$call_typed
     # A later call with the same purpose has these, too.
-    same_part="${only:+ --only $only}${from:+ --from $from}"
+    same_part="${only:+ --only $only}${from:+ --from $from}${take_back:+ --take-back}${new_cluster:+ --new-cluster}"
     if [ "$activate" = reboot ]; then same_part="$same_part --activate reboot"; fi
     # What would do nothing is refused, but for what only apply obeys. Without --activate that is "now".
     case $call in
@@ -2287,7 +2288,7 @@ need_newest() {
         !((change, $0) in newer) && !seen[change]++ { found = found ", " change }
         END { print substr(found, 3) }')
     if [ -z "$brings_back" ]; then return 0; fi
-    failed "nothing comes back that a newer script has removed or changed; found: $brings_back" help "After this script another one was applied here: $state_dir/newest.sh. Apply that one, or build anew. To take its changes back on purpose: sh $again apply --take-back"
+    failed "This script is older than the last one applied and would revert: $brings_back" help "If that is what you want, for example after git revert, run: sh $again apply$same_part --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
 }
 
 # own_changes: prints what this script would change, in a subshell: the variables of the run stay as they are.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='43481938708431f006e9398c22c8391fb0c1abdfe1450c2365bf3a280b536d82'
+digest='9f81c95d00e280b98d02e42dd185add7b3926a4458008e3c2b2ca2c9858f7028'
 # Sets up node pve3 of the Proxmox VE cluster trio: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node joins through pve2: apply its script after that of pve2, one node
@@ -1519,7 +1519,7 @@ call_watch() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 b32f0df5a6ba3447f682461272bdf05d23ac23b3461430a7d2681e5aee57b307
+# RUNTIME 0.3.0 ifupdown2 b4c21d4bcfc723f424f033ad67e5cb8adbed200f4e49d3597629e16c670fb801
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1527,7 +1527,7 @@ call_watch() {
 # ---------------------------------------------------------------------------
 # The hands: code that can change a node. To compare it with the text that was read:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS cb13d5e6b22bfe6a070ec9f5f742047e84a58ec6a4cd7fe14871d60db05846cb
+# HANDS 448ca643aaa545bf5058440bcbe3af168d5c7bcfa40bbe0f61daa1121e4ee8ab
 
 # A hand gets what it works on as arguments. Beside them it may read what is the same for a whole run:
 #   of the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -1555,7 +1555,7 @@ take_lock() {
     trap 'flock -u 9' EXIT
     if flock -n 9; then return 0; fi
     lock_held='another pvegen script is running on this node; wait until it ends'$(lock_holder)
-    if [ -z "${1:-}" ]; then refuse "$lock_held"; fi
+    if [ "${1:-0}" = 0 ]; then refuse "$lock_held"; fi
     announce "$1 s at most: $lock_held"
     flock -w "$1" 9 || refuse "$lock_held"
 }
@@ -2015,6 +2015,7 @@ keep_new_network() {
     rm -f "$state_dir/paths-before.new"
     while read -r path; do
         if [ -e "$switch/new$path" ] && is_listed_for "$path" "$switch/new$path"; then
+            mkdir -p "$state_dir/written${path%/*}" || cannot_write # the store of version 0.1.0 may lack it
             cp "$switch/new$path" "$state_dir/written$path" || cannot_write
         fi
     done <"$switch/paths" 2>/dev/null
@@ -2419,7 +2420,7 @@ END
     receipt_begin
     if [ -n "$password_fd" ]; then read_password; fi
     if [ "$call" = apply ] || [ "$call" = rollback ]; then
-        take_lock
+        take_lock 0
         end_earlier_switch
     fi
     if [ "$call" = rollback ]; then roll_back; fi
@@ -2524,7 +2525,7 @@ read_call() {
     call_typed=${call:-check}
     call=$call_typed
     # A later call with the same purpose has these, too.
-    same_part="${only:+ --only $only}${from:+ --from $from}"
+    same_part="${only:+ --only $only}${from:+ --from $from}${take_back:+ --take-back}${new_cluster:+ --new-cluster}"
     if [ "$activate" = reboot ]; then same_part="$same_part --activate reboot"; fi
     # What would do nothing is refused, but for what only apply obeys. Without --activate that is "now".
     case $call in
@@ -3018,7 +3019,7 @@ need_newest() {
         !((change, $0) in newer) && !seen[change]++ { found = found ", " change }
         END { print substr(found, 3) }')
     if [ -z "$brings_back" ]; then return 0; fi
-    failed "nothing comes back that a newer script has removed or changed; found: $brings_back" help "After this script another one was applied here: $state_dir/newest.sh. Apply that one, or build anew. To take its changes back on purpose: sh $again apply --take-back"
+    failed "This script is older than the last one applied and would revert: $brings_back" help "If that is what you want, for example after git revert, run: sh $again apply$same_part --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
 }
 
 # own_changes: prints what this script would change, in a subshell: the variables of the run stay as they are.

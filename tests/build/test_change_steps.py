@@ -314,9 +314,89 @@ def test_guests_move_with_their_disks_and_what_keeps_one_is_named(tmp_path: Path
         ("102", "qm migrate 102 pve1 --online --with-local-disks --targetstorage STORAGE; pve1 has no fast"),
         ("103", "qm set 103 --ide2 none,media=cdrom; its medium is on that node alone"),
         ("103", "cannot move with hostpci0, a device of that node. Without it: qm shutdown 103; qm set 103 --delete hostpci0"),
-        ("103", "qm migrate 103 pve1 --online"),
+        ("103", "usb0 uses the mapping key, which has no entry for pve1. Add one (Datacenter, Resource Mappings), or: qm shutdown 103; qm set 103 --delete usb0"),
+        ("103", "qm shutdown 103; qm migrate 103 pve1; no live migration because of usb0"),
         ("104", "qm migrate 104 pve1 --online --with-local-disks --targetstorage STORAGE; pve1 has no near"),
     ]
+
+
+STORAGES = "dir: local\n\tpath /var/lib/vz\n\nnfs: shelf\n\tserver a\n\nlvmthin: thin\n\nzfspool: tank\n"
+MAPPINGS = {
+    "pci": "gpu\n\tmap id=1:2,node=pve1\n\nvgpu\n\tmap id=1:3,node=pve1,path=1\n\tlive-migration-capable 1\n\nfar\n\tmap node=pve10\n",
+    "usb": "key\n\tmap id=1:4,node=pve1\n",
+    "directory": "share\n\tmap node=pve1,path=/srv\n",
+}
+LIVE, RESTART = "qm migrate 100 pve1 --online", "pct migrate 100 pve1 --restart"
+OFFLINE = "qm shutdown 100; qm migrate 100 pve1; no live migration because of "
+# The guest's configuration, and a part of each line that is printed for it.
+MIGRATIONS = {
+    "mapped PCI device": ("hostpci0: mapping=gpu,pcie=1", [OFFLINE + "hostpci0"]),
+    "mapped PCI device that migrates live": ("hostpci0: mapping=vgpu", [LIVE]),
+    "mapped USB device": ("usb0: mapping=key", [OFFLINE + "usb0"]),
+    "no mapping on the target": ("hostpci0: mapping=far", ["mapping far, which has no entry for pve1", OFFLINE + "hostpci0"]),
+    "SPICE USB port": ("usb0: spice,usb3=1", [LIVE]),
+    "virtiofs": ("virtiofs0: share,cache=auto", [OFFLINE + "virtiofs0"]),
+    "memory encryption": ("amd-sev: type=std", [OFFLINE + "amd-sev"]),
+    "shared memory": ("ivshmem: size=32", ["qm set 100 --delete ivshmem", LIVE]),
+    "raw device": ("scsi1: /dev/disk/by-id/ata-1,size=1T", ["qm set 100 --delete scsi1", LIVE]),
+    "shared raw device": ("scsi1: /dev/mapper/san,shared=1", [LIVE]),
+    "LVM snapshot": ("scsi0: thin:vm-100-disk-0\n[old]\nscsi0: thin:vm-100-disk-0", ["qm delsnapshot 100 old", LIVE + " --with-local-disks"]),
+    "ZFS snapshot": ("scsi0: tank:vm-100-disk-0\n[old]\nscsi0: tank:vm-100-disk-0", [OFFLINE + "snapshots"]),
+    "shared snapshot": ("scsi0: shelf:100/a.qcow2\n[old]\nscsi0: shelf:100/a.qcow2", [LIVE]),
+    "local ISO in a snapshot": ("[old]\nide2: local:iso/a.iso,media=cdrom", ["qm delsnapshot 100 old", LIVE]),
+    "linked clone": ("scsi0: tank:base-9-disk-0/vm-100-disk-0", ["qm move_disk 100 scsi0", LIVE + " --with-local-disks"]),
+    "bind mount": ("rootfs: tank:subvol-100-disk-0\nmp0: /srv/media,mp=/media", ["pct set 100 --mp0 /srv/media,mp=/media,shared=1", RESTART]),
+    "device mount": ("rootfs: tank:subvol-100-disk-0\nmp1: /dev/sdb1,mp=/data", ["pct set 100 --delete mp1", RESTART]),
+    "shared bind mount": ("rootfs: tank:subvol-100-disk-0\nmp0: /mnt/nas,mp=/media,shared=1", [RESTART]),
+    "container snapshot on LVM": ("rootfs: thin:vm-100-disk-0\n[old]\nrootfs: thin:vm-100-disk-0", ["pct delsnapshot 100 old", RESTART]),
+    "container snapshot on ZFS": ("rootfs: tank:subvol-100-disk-0\n[old]\nrootfs: tank:subvol-100-disk-0", [RESTART]),
+}
+
+
+def test_only_migrations_that_proxmox_accepts_are_printed(tmp_path: Path) -> None:
+    """PVE/QemuMigrate.pm, prepare and scan_local_volumes; PVE/LXC/Migrate.pm, prepare and phase1."""
+    pve = cluster(tmp_path, described(1, 2, 3), described(1, 2))
+    (pve.pve / "storage.cfg").write_text(STORAGES)
+    (pve.pve / "mapping").mkdir()
+    for kind, text in MAPPINGS.items():
+        (pve.pve / f"mapping/{kind}.cfg").write_text(text)
+    wrong = {}
+    for name, (configuration, expected) in MIGRATIONS.items():
+        guest = pve.pve / "nodes/pve3" / ("lxc" if "rootfs" in configuration else "qemu-server") / "100.conf"
+        guest.write_text(configuration + "\n")
+        lines = pve.call("pve1", "leaving", "pve3")[1].splitlines()
+        if len(lines) != len(expected) or not lines[-1].endswith(expected[-1]) or expected[0] not in lines[0]:
+            wrong[name] = lines
+        guest.unlink()
+    assert wrong == {}
+
+
+def test_a_replicated_guest_migrates_to_its_replica(tmp_path: Path) -> None:
+    """PVE/QemuMigrate.pm, prepare: a live migration to any other node is refused."""
+    pve = cluster(tmp_path, described(1, 2, 3), described(1, 2))
+    (pve.pve / "storage.cfg").write_text(STORAGES)
+    (pve.pve / "replication.cfg").write_text("local: 1000-0\n\ttarget pve1\n\nlocal: 100-0\n\ttarget pve2\n")
+    (pve.pve / "nodes/pve3/qemu-server/100.conf").write_text("scsi0: tank:vm-100-disk-0\n[old]\nscsi0: tank:vm-100-disk-0\n")
+    assert pve.call("pve1", "leaving", "pve3")[1] == "machine 100:   qm migrate 100 pve2 --online --with-local-disks\n"
+    pve.off("pve2")
+    assert OFFLINE + "snapshots replication" in pve.call("pve1", "leaving", "pve3")[1]
+
+
+@pytest.mark.parametrize(("mode", "due"), [("active", "3 pve1"), ("restart", "")])
+def test_the_ha_status_of_a_removed_node_is_ignored(tmp_path: Path, mode: str, due: str) -> None:
+    """pvecm delnode leaves /etc/pve/nodes/NODE behind, with the last status that its LRM wrote."""
+    pve = cluster(tmp_path, described(1, 2), described(1, 2, more=SECOND))
+    (tmp_path / "answers").write_text("10.1.0.1\n10.1.0.2\n")
+    (pve.pve / "ha/resources.cfg").write_text("vm: 100\n\tstate started\n")
+    (pve.pve / "nodes/removed").mkdir()
+    (pve.pve / "nodes/removed/lrm_status").write_text(f'{{"mode":"{mode}"}}')
+    for node in ("pve1", "pve2"):
+        (pve.pve / f"nodes/{node}/lrm_status").write_text('{"mode":"restart"}')
+    if mode == "restart":
+        assert pve.call("pve1", "3")[0] == 0 and pve.due() == "4 pve1"
+        for node in ("pve1", "pve2"):
+            (pve.pve / f"nodes/{node}/lrm_status").write_text('{"mode":"active"}')
+    assert pve.due() == due
 
 
 def test_a_join_that_was_broken_off_has_one_way_out_on_each_node(tmp_path: Path) -> None:

@@ -79,9 +79,10 @@ def script(
         for one in all_steps
     ]
     leaving = "empty" in kinds
+    files = [*kinds, "migrate"] if leaving else kinds
     texts = {
         "steps": "".join(["steps() {\n", *lines, "}\n"]),
-        "kinds": "\n".join((_SHELL / f"{kind}.sh").read_text("utf-8") for kind in kinds),
+        "kinds": "\n".join((_SHELL / f"{name}.sh").read_text("utf-8") for name in files),
         "calls": '    leaving) call_leaving "$anyway" ;;\n' if leaving else "",
         "cluster": f"{shlex.quote(cluster)}\n",
         "scripts": "'" + "\n".join(f"{node}={digest[:12]}" for node, digest in (digests or {}).items()) + "'\n",

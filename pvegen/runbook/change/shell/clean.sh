@@ -6,7 +6,7 @@ lacks_clean() {
         echo "Guests were left on $1. They come back so, but only if it is surely off: else two machines write to their disks."
     guests_on "$1" | while read -r file; do
         kind=${file%/*} kind=${kind##*/} id=${file##*/} id=${id%.conf}
-        own=$(ties_to_node "$file" "$host" | sed -n -e 's/^own //p' -e 's/^none //p' | tr '\n' ' ') own=${own% }
+        own=$(list_obstacles "$file" "$host" | sed -n 's/^local //p' | tr '\n' ' ') own=${own% }
         copy=$(awk -v id="$id" '/^[^ \t#]/ { ours = index($2, id "-") == 1 } ours && $1 == "target" { print $2; exit }' \
             /etc/pve/replication.cfg 2>/dev/null)
         if [ -z "$own" ]; then

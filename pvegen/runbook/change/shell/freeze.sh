@@ -1,9 +1,16 @@
+# list_lrm_modes: prints the mode of each member's HA resource manager. Nodes that were removed leave their status behind.
+list_lrm_modes() {
+    for member in $(listed); do
+        sed -n 's/.*"mode" *: *"\([a-z]*\)".*/\1/p' "/etc/pve/nodes/$member/lrm_status" 2>/dev/null | grep .
+    done
+}
+
 # ha_rests: nodes with HA guests restart when they lose quorum, unless HA is disarmed, or all of its services were stopped in
 # order (PVE/HA/Manager.pm, handle_disarm; PVE/HA/LRM.pm, shutdown_request).
 ha_rests() {
     ! grep -q -s -e '^[a-z]*: ' /etc/pve/ha/resources.cfg ||
         grep -q -s -e '"disarm" *: *{[^}]*"disarmed"' /etc/pve/ha/manager_status ||
-        ! grep -L -s -e '"mode" *: *"restart"' /etc/pve/nodes/*/lrm_status | grep -q .
+        ! list_lrm_modes | grep -q -v -x restart
 }
 
 # done_freeze LAST: HA rests, or the links are done, whose last step is LAST.

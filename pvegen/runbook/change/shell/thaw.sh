@@ -2,7 +2,7 @@ is_disarmed() {
     grep -q -s -e '"disarm"' /etc/pve/ha/manager_status
 }
 done_thaw() {
-    ! is_disarmed && ! grep -q -s -e '"mode" *: *"restart"' /etc/pve/nodes/*/lrm_status
+    ! is_disarmed && ! list_lrm_modes | grep -q -x restart
 }
 lacks_thaw() {
     is_disarmed || echo 'On all nodes: systemctl start pve-ha-crm pve-ha-lrm'
