@@ -80,6 +80,29 @@ def test_a_new_login_keeps_it(make: Make) -> None:
     assert enabled(box) == "0" and "-dport 23" in box.read("/etc/pve/firewall/cluster.fw")
 
 
+def test_the_prompt_can_be_answered_at_once(make: Make) -> None:
+    box = make(FIREWALL)
+    support.apply(box).expect(0)
+    # The real pvesh takes seconds to start. This one notes whether the prompt has come before it.
+    early = "grep -q 'Open a new login' /root/output && [ \"$*\" != \"${*%--enable 2}\" ] && touch /root/too-early"
+    box.put("/usr/sbin/pvesh", f'#!/bin/sh\n{early}\nexec /usr/bin/pvesh "$@"\n', 0o755)
+    with ThreadPoolExecutor() as pool:
+        run = pool.submit(box.run, "sh /root/pve1.sh apply --only firewall >/root/output", timeout=90)
+        box.run("until grep -q -s 'Open a new login' /root/output; do sleep 0.05; done", timeout=90).check()
+        assert support.run(box, "confirm", tap=False).expect(0).stdout == "The firewall stays on.\n"
+        run.result().check()
+    assert not box.exists("/root/too-early")
+
+
+def test_there_is_no_prompt_if_the_firewall_was_not_turned_on(make: Make) -> None:
+    box = make(FIREWALL)
+    support.apply(box).expect(0)
+    box.put("/usr/sbin/pvesh", "#!/bin/sh\necho 'cannot lock clusterfw' >&2\nexit 255\n", 0o755)
+    stopped = support.apply(box, "--only", "firewall").expect(1)
+    assert "Open a new login" not in stopped.stdout
+    assert "cannot lock clusterfw" in stopped.tap.failures()[0].yaml["found"]
+
+
 def test_a_confirmation_that_comes_too_late_says_how_to_try_again(make: Make) -> None:
     box = make(FIREWALL)
     support.apply(box).expect(0)
