@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b4b923d120ad373d0c88aa8bdc5a08d70a5cf0cbbdeb35ae9940f85ec4511061'
+digest='b5bae2ee9bcb100da0232fee650a672b962a4bf091f0cb3b62db655eb5e6ac78'
 # Sets up node pve of the Proxmox VE cluster attic: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 #
@@ -559,7 +559,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet 78c090da38eeaf261965189f5d173232efa929c40b3d1658dfcc4dd88019d152
+# RUNTIME 0.3.0 etcnet 9735cf5583ea30706edd52c5c74e62cf981fbb6c2d81a60adf9a973e9e03e5ef
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1465,6 +1465,8 @@ END
     subtest requirements
     phase=need
     each_step
+    step=host # this applies to every run, whichever steps it selects
+    need_database_log
     need_newest
     subtest_end
     if [ "$bad" -gt 0 ] && [ "$call" != verify ]; then
@@ -3981,6 +3983,16 @@ pmxcfs_is_up() {
 need_bare_mountpoint() {
     strays=$(pmxcfs_is_up || ls -A /etc/pve 2>/dev/null)
     need "no files lie in the mount point of pmxcfs, /etc/pve; found: ${strays:-none}" 'They were written while it was down. Move them away, and look at them when it is up: mkdir -p /root/etc-pve && find /etc/pve -mindepth 1 -maxdepth 1 -exec mv {} /root/etc-pve/ '\'';'\''' test -z "$strays"
+}
+
+# need_database_log: requires that pmxcfs does not write to a deleted write-ahead log, which loses its changes. Opening
+# config.db with SQLite while pmxcfs runs deletes the log, and the scripts of an earlier release did that.
+need_database_log() {
+    pmxcfs_pid=''
+    read -r pmxcfs_pid 2>/dev/null </run/pve-cluster.pid
+    if [ -z "$pmxcfs_pid" ]; then return 0; fi
+    need 'changes of /etc/pve are kept on this node'\''s disk' 'pmxcfs writes to a deleted log (config.db-wal), so its changes are not saved. First keep a copy: cp -r /etc/pve /root/etc-pve; then restart it: systemctl restart pve-cluster; then copy back whatever is missing.'' ''In a cluster, repair one node at a time, while the others are up.' \
+        test -z "$(find "/proc/$pmxcfs_pid/fd" -lname '*/config.db-wal (deleted)' 2>/dev/null)"
 }
 
 # look_member: sets $member_cluster and $member_nodes, by pmxcfs or, while that is down, by corosync's own copy.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8f15a492a48d007dee6a102151cd8fd75b60669e479ccd5e6644014cf2f71c6e'
+digest='5adfae6e4cb8c8934630e03be5b14bf2dbe3707727c927e445d4e24438cb4595'
 # Sets up node pve2 of the Proxmox VE cluster company: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -480,7 +480,7 @@ in_utf8() {
 
 # ---------------------------------------------------------------------------
 # The cluster's firewall. It stays on only if somebody comes in anew: 60 seconds after "enable 2" PVE turns it off.
-# CHAPTER firewall 46d96d21359ec10937c21fcac41169298ce416c3f52bd56592b827d419bc2056
+# CHAPTER firewall 51981c25c508aac23f910b2ab1fff498fab35d849cb6bad4482dcde8e3cb36be
 
 # look_firewall: sets $enabled to 0 or 1, while it is on trial to the time at which that began, or to nothing.
 look_firewall() {
@@ -645,8 +645,11 @@ login_age() {
 try_firewall() {
     not_running=$(nodes_without 'systemctl is-active pve-firewall' 255)
     if [ -n "$not_running" ]; then stop "pve-firewall is not running on: ${not_running% }" 'Start it there: systemctl enable --now pve-firewall. Without it, the firewall would shut only at the next boot, untried.'; fi
-    announce "The firewall is turned on for 60 seconds. Open a new login now, and run there: sh $again confirm"
     run firewall pvesh set /cluster/firewall/options --enable 2
+    # The prompt comes only now: "confirm" accepts no login that is older than the trial.
+    look_firewall
+    if [ "${enabled:-0}" = 0 ]; then return 1; fi
+    announce "The firewall is turned on for 60 seconds. Open a new login now, and run there: sh $again confirm"
     if within 55 is_turned_on; then return 0; fi
     run firewall pvesh set /cluster/firewall/options --delete enable
     run_output="Nobody confirmed the firewall from a new login: it is off again. Could you log in? If not, is your network in management? Then run apply again, and in a new login: sh $again confirm"
@@ -657,10 +660,12 @@ try_firewall() {
 # that were there before pass in any case: only a login that began after it proves anything.
 keep_firewall() {
     if [ "$(id -u)" != 0 ] || is_turned_on; then return 0; fi
+    # The login is measured first, so that it cannot seem older than a trial that began just before it.
+    login_seconds=$(login_age)
     firewall_tried=$(($(date +%s) - ${enabled:-0}))
     if [ "$firewall_tried" -ge 60 ]; then
         end_call 1 "Too late: nothing waits for confirmation any more. To try the firewall again: sh $again apply --only firewall; then, within a minute, open a new login and run there: sh $again confirm"
-    elif [ "$(login_age)" -gt "$firewall_tried" ]; then
+    elif [ "$login_seconds" -gt "$firewall_tried" ]; then
         end_call 1 "This login is older than the firewall, so it proves nothing. Open a new login, and run there: sh $again confirm"
     fi
     pvesh set /cluster/firewall/options --enable 1 >/dev/null 2>&1
@@ -987,7 +992,7 @@ links_work() {
 
 # ---------------------------------------------------------------------------
 # A member of a cluster: root of one node gets into the others, corosync connects them, and pmxcfs may write.
-# CHAPTER membership af8ce64fb1983db3dd2d7b7a30fbd2f170691736d6457a231b8fb894525fa1e0
+# CHAPTER membership aa39096d400a94ad531f89ff88a9761604edd8c865fb970df17226ebe3385f3e
 
 # need_earlier_steps [ADDRESS]: what pvecm needs of steps that --only or --from leaves out.
 need_earlier_steps() {
@@ -1023,10 +1028,6 @@ expect_quorum() {
     expect "$node is in cluster $cluster, with quorum, and can write to /etc/pve" "$limit_quorum" \
         'See: pvecm status; journalctl -b -u corosync -u pve-cluster. Are udp ports 5404 to 5412 open between the nodes (before Proxmox VE 6 also for multicast)? Do clocks and MTU match? /etc/corosync needs the key that all members have (authkey), and corosync.conf as in /etc/pve: restarting pve-cluster copies it if config_version there is higher.'" $removed_do" in_quorum
     if [ "$phase" = need ] || ! is_member; then return 0; fi
-    # Scripts of December 2026 could remove the log that pmxcfs writes.
-    lost_log=$(find "/proc/$(cat /run/pve-cluster.pid 2>/dev/null)/fd" -lname '*/config.db-wal (deleted)' 2>/dev/null)
-    actual=''
-    leave_to_people 'changes of /etc/pve are kept on this node'\''s disk' 'restart pve-cluster, on one node after the other' 'pmxcfs has lost the log of its database to an earlier script: after its next start all would be as it was then. First keep a copy: cp -r /etc/pve /root/etc-pve. Then, while the other nodes are up: systemctl restart pve-cluster. It takes over what they have; copy back what is missing. Then do the same on the next node.' test -z "$lost_log"
     if [ "$call" = apply ]; then copy_cluster; fi
 }
 
@@ -1910,7 +1911,7 @@ cluster_values() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 b4c21d4bcfc723f424f033ad67e5cb8adbed200f4e49d3597629e16c670fb801
+# RUNTIME 0.3.0 ifupdown2 edb46242c1c241a9b1483dff75240ec4a37f9db448bf46a1beabe72c79eba46a
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -2818,6 +2819,8 @@ END
     subtest requirements
     phase=need
     each_step
+    step=host # this applies to every run, whichever steps it selects
+    need_database_log
     need_newest
     subtest_end
     if [ "$bad" -gt 0 ] && [ "$call" != verify ]; then
@@ -5334,6 +5337,16 @@ pmxcfs_is_up() {
 need_bare_mountpoint() {
     strays=$(pmxcfs_is_up || ls -A /etc/pve 2>/dev/null)
     need "no files lie in the mount point of pmxcfs, /etc/pve; found: ${strays:-none}" 'They were written while it was down. Move them away, and look at them when it is up: mkdir -p /root/etc-pve && find /etc/pve -mindepth 1 -maxdepth 1 -exec mv {} /root/etc-pve/ '\'';'\''' test -z "$strays"
+}
+
+# need_database_log: requires that pmxcfs does not write to a deleted write-ahead log, which loses its changes. Opening
+# config.db with SQLite while pmxcfs runs deletes the log, and the scripts of an earlier release did that.
+need_database_log() {
+    pmxcfs_pid=''
+    read -r pmxcfs_pid 2>/dev/null </run/pve-cluster.pid
+    if [ -z "$pmxcfs_pid" ]; then return 0; fi
+    need 'changes of /etc/pve are kept on this node'\''s disk' 'pmxcfs writes to a deleted log (config.db-wal), so its changes are not saved. First keep a copy: cp -r /etc/pve /root/etc-pve; then restart it: systemctl restart pve-cluster; then copy back whatever is missing.'' ''In a cluster, repair one node at a time, while the others are up.' \
+        test -z "$(find "/proc/$pmxcfs_pid/fd" -lname '*/config.db-wal (deleted)' 2>/dev/null)"
 }
 
 # look_member: sets $member_cluster and $member_nodes, by pmxcfs or, while that is down, by corosync's own copy.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='1bae605bd56c2f2d3b941747daba09f9a37a97ea6935a2f28de1a58722fca1aa'
+digest='e4b61f5d352acd434ee7075298806e88cf8cc3d450c498a4d1976eab101a2a52'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -571,7 +571,7 @@ links_work() {
 
 # ---------------------------------------------------------------------------
 # A member of a cluster: root of one node gets into the others, corosync connects them, and pmxcfs may write.
-# CHAPTER membership af8ce64fb1983db3dd2d7b7a30fbd2f170691736d6457a231b8fb894525fa1e0
+# CHAPTER membership aa39096d400a94ad531f89ff88a9761604edd8c865fb970df17226ebe3385f3e
 
 # need_earlier_steps [ADDRESS]: what pvecm needs of steps that --only or --from leaves out.
 need_earlier_steps() {
@@ -607,10 +607,6 @@ expect_quorum() {
     expect "$node is in cluster $cluster, with quorum, and can write to /etc/pve" "$limit_quorum" \
         'See: pvecm status; journalctl -b -u corosync -u pve-cluster. Are udp ports 5404 to 5412 open between the nodes (before Proxmox VE 6 also for multicast)? Do clocks and MTU match? /etc/corosync needs the key that all members have (authkey), and corosync.conf as in /etc/pve: restarting pve-cluster copies it if config_version there is higher.'" $removed_do" in_quorum
     if [ "$phase" = need ] || ! is_member; then return 0; fi
-    # Scripts of December 2026 could remove the log that pmxcfs writes.
-    lost_log=$(find "/proc/$(cat /run/pve-cluster.pid 2>/dev/null)/fd" -lname '*/config.db-wal (deleted)' 2>/dev/null)
-    actual=''
-    leave_to_people 'changes of /etc/pve are kept on this node'\''s disk' 'restart pve-cluster, on one node after the other' 'pmxcfs has lost the log of its database to an earlier script: after its next start all would be as it was then. First keep a copy: cp -r /etc/pve /root/etc-pve. Then, while the other nodes are up: systemctl restart pve-cluster. It takes over what they have; copy back what is missing. Then do the same on the next node.' test -z "$lost_log"
     if [ "$call" = apply ]; then copy_cluster; fi
 }
 
@@ -852,7 +848,7 @@ what_keeps_root_out() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 b4c21d4bcfc723f424f033ad67e5cb8adbed200f4e49d3597629e16c670fb801
+# RUNTIME 0.3.0 ifupdown2 edb46242c1c241a9b1483dff75240ec4a37f9db448bf46a1beabe72c79eba46a
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1760,6 +1756,8 @@ END
     subtest requirements
     phase=need
     each_step
+    step=host # this applies to every run, whichever steps it selects
+    need_database_log
     need_newest
     subtest_end
     if [ "$bad" -gt 0 ] && [ "$call" != verify ]; then
@@ -4276,6 +4274,16 @@ pmxcfs_is_up() {
 need_bare_mountpoint() {
     strays=$(pmxcfs_is_up || ls -A /etc/pve 2>/dev/null)
     need "no files lie in the mount point of pmxcfs, /etc/pve; found: ${strays:-none}" 'They were written while it was down. Move them away, and look at them when it is up: mkdir -p /root/etc-pve && find /etc/pve -mindepth 1 -maxdepth 1 -exec mv {} /root/etc-pve/ '\'';'\''' test -z "$strays"
+}
+
+# need_database_log: requires that pmxcfs does not write to a deleted write-ahead log, which loses its changes. Opening
+# config.db with SQLite while pmxcfs runs deletes the log, and the scripts of an earlier release did that.
+need_database_log() {
+    pmxcfs_pid=''
+    read -r pmxcfs_pid 2>/dev/null </run/pve-cluster.pid
+    if [ -z "$pmxcfs_pid" ]; then return 0; fi
+    need 'changes of /etc/pve are kept on this node'\''s disk' 'pmxcfs writes to a deleted log (config.db-wal), so its changes are not saved. First keep a copy: cp -r /etc/pve /root/etc-pve; then restart it: systemctl restart pve-cluster; then copy back whatever is missing.'' ''In a cluster, repair one node at a time, while the others are up.' \
+        test -z "$(find "/proc/$pmxcfs_pid/fd" -lname '*/config.db-wal (deleted)' 2>/dev/null)"
 }
 
 # look_member: sets $member_cluster and $member_nodes, by pmxcfs or, while that is down, by corosync's own copy.

@@ -36,10 +36,6 @@ expect_quorum() {
     expect {{ m("cluster.in_quorum", node=v("$node"), cluster=v("$cluster")) }} "$limit_quorum" \
         {{ m("cluster.in_quorum_do") }}" $removed_do" in_quorum
     if [ "$phase" = need ] || ! is_member; then return 0; fi
-    # Scripts of December 2026 could remove the log that pmxcfs writes.
-    lost_log=$(find "/proc/$(cat /run/pve-cluster.pid 2>/dev/null)/fd" -lname '*/config.db-wal (deleted)' 2>/dev/null)
-    actual=''
-    leave_to_people {{ m("cluster.log") }} {{ m("cluster.log_todo") }} {{ m("cluster.log_do") }} test -z "$lost_log"
     if [ "$call" = apply ]; then copy_cluster; fi
 }
 

@@ -49,6 +49,8 @@ END
     subtest requirements
     phase=need
     each_step
+    step=host # this applies to every run, whichever steps it selects
+    need_database_log
     need_newest
     subtest_end
     if [ "$bad" -gt 0 ] && [ "$call" != verify ]; then

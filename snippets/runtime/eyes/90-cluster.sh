@@ -11,6 +11,16 @@ need_bare_mountpoint() {
     need {{ m("cluster.bare", found=v("${strays:-none}")) }} {{ m("cluster.bare_do") }} test -z "$strays"
 }
 
+# need_database_log: requires that pmxcfs does not write to a deleted write-ahead log, which loses its changes. Opening
+# config.db with SQLite while pmxcfs runs deletes the log, and the scripts of an earlier release did that.
+need_database_log() {
+    pmxcfs_pid=''
+    read -r pmxcfs_pid 2>/dev/null </run/pve-cluster.pid
+    if [ -z "$pmxcfs_pid" ]; then return 0; fi
+    need {{ m("cluster.log") }} {{ m("cluster.log_do") }}' '{{ m("cluster.log_todo") }} \
+        test -z "$(find "/proc/$pmxcfs_pid/fd" -lname '*/config.db-wal (deleted)' 2>/dev/null)"
+}
+
 # look_member: sets $member_cluster and $member_nodes, by pmxcfs or, while that is down, by corosync's own copy.
 look_member() {
     member_file=/etc/pve/corosync.conf
