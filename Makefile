@@ -13,7 +13,7 @@ check: quick
 	$(PYTEST) --tier ci -n auto --dist loadgroup --durations 25 tests 2>&1
 
 # Third tier: what the second leaves out. Further shells and targets, runs that are killed, cut off from power or short of disk
-# space at a fixed sample of points, pages in a browser, the lab of real nodes. Three quarters of an hour on two processors, as
+# space at a fixed sample of points, pages in a browser, the lab. Three quarters of an hour on two processors, as
 # root, with .ci/install all. For whoever changed the scripts' switch, store, joins or rollback, and before a release.
 check-all:
 	$(PYTEST) --tier rest -n auto --dist loadgroup --durations 25 tests 2>&1

@@ -2,7 +2,7 @@
 
 quick: `pytest` alone. What Python and /bin/sh are enough for.
 ci: what each submission has to pass beside it. Of what needs more, the tests that are marked `ci`, in dash.
-rest: each promise that is left: further shells and targets, every kind of fault, the browser, the lab of real nodes.
+rest: each promise that is left: further shells and targets, every kind of fault, the browser, the lab.
 
 In none are the tests of the emulated machine (docs/lab-vm.md), which run by their path.
 """
