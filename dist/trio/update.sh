@@ -1,205 +1,449 @@
 #!/bin/sh
-# Updates the nodes of the Proxmox VE cluster trio, one after the other. Run
-# it as root, on any node.
-#   sh update.sh             says where the update stands, and what is to be typed next, on which node
-#   sh update.sh guests      brings this node's guests to the others; it shows how, and asks before it stops one
-#   sh update.sh guests off  shuts them down instead, for as long as the node is away
-#   sh update.sh packages    installs the new packages; if the login is lost, they go on, and the same call shows them
-#   sh update.sh reboot      restarts the node
-#   sh update.sh back        waits until the node is well, and gets its guests back; or gives the update up
-# Each call does what is due on this node, or says what is. If one was killed, type it again.
-# Without internet, end each with a folder that has sources of packages, in files as in /etc/apt/sources.list.d:
+# Updates the nodes of the Proxmox VE cluster trio, one at a time. Run it as
+# root, on any node.
+#   sh update.sh             shows the state of each node, and the next command to run
+#   sh update.sh guests      shows a plan, then migrates this node's guests; it asks before it shuts one down
+#   sh update.sh guests off  shuts all guests down instead, until "back"
+#   sh update.sh packages    installs the updates; if the login is lost, they continue, and the same command shows them
+#   sh update.sh reboot      reboots the node
+#   sh update.sh back        checks the node and returns its guests; it also cancels an unfinished update
+#   sh update.sh back off    the same, but stopped guests stay off
+#   sh update.sh back force  the same, but without waiting for Ceph, and even if verify has new failures
+# A command that is not due names the one that is. If a command was interrupted, run it again.
+# On an air-gapped node, append a directory with APT source files, as in /etc/apt/sources.list.d:
 #   sh update.sh guests /mnt/medium
-# It ends with 0 if it is done, 2 if something is left to do, 1 if it did not succeed, 78 if it refuses.
+# Exit status: 0 done, 2 updates are pending, 1 failed, 78 refused.
 set -u
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C HOME=/root
 umask 022
 
-# The releases of Proxmox VE that are described, from and to; the name of their system, and of the one before it.
-series='8' newest='9' suite='p11' older='p10'
-# The node whose turn it is has a file here, with the guests that ran on it. /etc/pve is the same on all nodes.
-turn=/etc/pve/pvegen-update
-# The sources of the next release wait here until its packages are installed.
-ahead=/etc/apt/$suite
-begun=$ahead/begun.save
-unit=pvegen-update log=/var/log/pvegen-update.log
+# The range of described Proxmox VE major versions, the name of their OS release, and that of the previous one.
+oldest_major='8' newest_major='9' suite='p11' previous_suite='p10'
 here=$(uname -n)
 here=${here%%.*}
+# The update lock is a file named after the node that is being updated. Its lines are notes, see take_update_lock.
+lock_dir=/etc/pve/pvegen-update
+lock=$lock_dir/$here
+# The APT sources of the next release are staged here until its packages are installed. APT ignores the two markers.
+staged_sources=/etc/apt/$suite
+upgrade_started=$staged_sources/begun.save upgrade_paused=$staged_sources/paused.save
+unit=pvegen-update log=/var/log/pvegen-update.log
+node_script=$(dirname "$0")/$here.sh
 
-# --- The calls, in their order. All down to the next line like this one can change something.
+# --- State-changing functions
 
-do_guests() {
-    need_cluster
-    if [ "$kind" = upgrade ] && [ ! -e "$begun" ]; then
-        look_ahead
+# run_guests: checks that the cluster can spare this node, then takes the guests off it.
+run_guests() {
+    require_other_nodes
+    require_quiet_cluster
+    require_ceph_can_spare_node
+    require_working_ha
+    if [ "$kind" = upgrade ] && [ ! -e "$upgrade_started" ]; then
+        try_next_release
     fi
+    failures=$(list_verify_failures)
+    wait_for 60 'all nodes to report their memory' has_memory_reports ||
+        refuse 'not all nodes report their memory. On each node, see: systemctl status pvestatd'
     plan=$(plan_guests)
-    ask_about "$plan"
-    keep_names
-    take_turn
-    if [ "$word" != off ] && has_maintenance; then
-        run ha-manager crm-command node-maintenance enable "$here" || exit 1
+    warnings=$(list_failure_warnings "$failures" && list_pending_network_changes)
+    confirm_plan "$plan" "$warnings"
+    pin_nic_names
+    take_update_lock
+    add_notes '' evacuated
+    add_notes '' "$(list_running_guests | cut -d ' ' -f 1,2)"
+    add_notes confirmed "$warnings"
+    add_notes failure "$failures"
+    if [ "$kind" = upgrade ]; then
+        add_notes changed release
     fi
-    room=$(free_memory)
-    say "$plan" | while read -r tool id memory _ verb _; do
-        case $verb in
-            moves | restarts) move_guest "$tool" "$id" "$memory" ;;
-            is) run "$tool" shutdown "$id" --timeout 180 </dev/null ;;
-            *) ;;
-        esac
-    done
-    wait_for 3600 'high availability to be done with its guests' has_no_ha_guest
-    guests=$(running_guests)
-    [ -z "$guests" ] || fail 'Still here:' "$guests" 'See why. Move or stop them (qm stop), or: sh update.sh guests off'
+    rm -f "$upgrade_paused"
+    download_packages
+    evacuate_guests "$plan"
 }
 
-do_packages() {
-    # A node that is installed in part may have no /etc/pve. It is mended first.
-    if [ "$kind" != repair ]; then
-        [ -e "$begun" ] || need_all_quiet
-        take_turn
+# run_packages: installs the updates. A small update is a complete run: it takes the lock and releases it.
+run_packages() {
+    # A partly installed node may have no /etc/pve, so it is repaired without any check.
+    if [ "$kind" != repair ] && [ ! -e "$upgrade_started" ]; then
+        require_quiet_cluster
+        if [ "${kind%-first}" != small ]; then
+            require_healthy_ceph
+        elif ! holds_update_lock; then
+            failures=$(list_verify_failures)
+            take_update_lock
+            add_notes failure "$failures"
+            download_packages
+        fi
     fi
-    if ! systemctl is-active -q "$unit"; then
-        : >"$log"
-        run systemd-run -q --collect --unit="$unit" /bin/sh "$(realpath "$0")" install ${folder:+"$folder"} || exit 1
+    run_installation
+    read_package_state
+    require_complete_installation
+    if holds_update_lock && ! is_evacuated; then
+        run_back
     fi
-    show_log
-    find /etc -name '*.dpkg-dist' -o -name '*.ucf-dist' -o -name '*.rpmnew' |
-        sed 's/^/Your own file stays. The new one is beside it: /'
-    found=$(due "$(lacks)")
-    case $found in
-        packages*) fail "Not all is installed. See above, or in $log; then type it again." ;;
-        !*) fail "${found#* * }. Mend that, and type it again. To leave it so: sh update.sh back" ;;
-        *) ;;
-    esac
 }
 
-do_reboot() {
-    need_all_quiet
+run_reboot() {
+    require_quiet_cluster
+    require_ceph_can_spare_node
+    warnings=$(list_pending_network_changes)
+    confirm_warnings "$warnings"
     leave_etcnet
-    if has_ha && loses_quorum; then
-        # Otherwise the watchdog resets a node with guests of high availability (PVE/HA/LRM.pm, lost_agent_lock).
-        on_all systemctl stop pve-ha-lrm || fail 'On each node: systemctl start pve-ha-lrm'
-        on_all systemctl stop pve-ha-crm || fail 'On each node: systemctl start pve-ha-crm pve-ha-lrm'
+    add_notes confirmed "$warnings"
+    if has_ha && would_lose_quorum; then
+        suspend_ha
     fi
-    if has_ceph; then
-        run ceph osd set noout
+    if has_ceph && ! has_noout_flag; then
+        add_notes changed noout
+        run call_ceph osd set noout || fail 'Could not set the noout flag of Ceph. See: ceph -s'
     fi
     run systemctl reboot || exit 1
-    say "When it is up again, here: sh update.sh back${folder:+ $folder}"
-    exit
+    say "When this node is up again, run here: $(format_command back)"
+    exit 0
 }
 
-do_back() {
-    wait_for 900 'this node to have started' has_started || fail 'See: systemctl list-jobs'
-    wait_for 600 'all nodes to be on' all_are_on || is_quorate || fail "There is no quorum. Off: $(off_nodes)"
-    if has_ha; then
-        on_all systemctl start pve-ha-crm pve-ha-lrm || exit 1
+# run_back: reverts what "guests" and "reboot" changed, and releases the update lock.
+run_back() {
+    if is_half_updated; then
+        confirm_unfinished_installation
     fi
-    if has_ceph; then
-        run ceph osd unset noout
+    wait_for 900 'this node to finish booting' has_booted || fail 'This node is still booting. See: systemctl list-jobs'
+    wait_for 600 quorum is_quorate || fail "The cluster has no quorum. Offline nodes: $(list_offline_nodes)"
+    resume_ha
+    if has_ceph && has_changed noout; then
+        run call_ceph osd unset noout || say 'Could not unset the noout flag. Run later: ceph osd unset noout'
     fi
-    # What had to be off here needs no other node; and others may need it, if it is their router or name server.
-    while read -r tool id; do
-        [ "$(guest_is_on "$id")" != "$here" ] || get_guest "$tool" "$id" </dev/null
-    done <"$turn/$here"
-    wait_for 3600 'Ceph to be whole' ceph_is_well || fail 'See: ceph -s'
-    own=$(dirname "$0")/$here.sh
-    if [ -r "$own" ] && [ "$(series_here)" -ge "$series" ]; then
-        # Described sources of packages are others in each release.
-        if grep -q '^step_packages()' "$own"; then
-            run sh "$own" apply --only packages --text --quiet
-        fi
-        run sh "$own" verify --text --quiet || fail "$here is not as it is described. See: sh $own; then type it again."
+    # These need no other node, and may be the router or the DNS server that the checks below depend on.
+    start_local_guests
+    if ! wait_for 30 'the other nodes' are_all_nodes_online; then
+        say "Offline nodes: $(list_offline_nodes). The update of the next node must wait for them."
+    elif [ -z "$force" ] && is_evacuated; then
+        wait_for 3600 'Ceph to recover' is_ceph_healthy ||
+            fail "$(describe_ceph_problem). See: ceph -s" "To return the guests anyway: $(format_command 'back force')"
     fi
-    if has_maintenance; then
-        run ha-manager crm-command node-maintenance disable "$here" || exit 1
-    fi
-    while read -r tool id; do
-        get_guest "$tool" "$id" </dev/null
-    done <"$turn/$here"
-    guests=$(stopped_guests <"$turn/$here")
-    if [ -n "$guests" ] && [ "$word" != off ]; then
-        fail 'These do not run:' "$guests" 'Start them. If they are to stay off: sh update.sh back off'
-    fi
-    [ ! -e "$begun" ] || change_sources
-    rm -rf "$ahead"
-    run rm -r "$turn"
+    apply_described_sources
+    [ -n "$force" ] || require_no_new_failures
+    leave_maintenance
+    return_guests
+    finish_staged_sources
+    run rm -r "$lock_dir" || exit 1
 }
 
-# run COMMAND...: shows the command, and runs it.
+# run COMMAND...: prints the command and runs it, without access to the standard input.
 run() {
-    if [ "$1 $2" = "on $here" ]; then
+    if [ "$1 ${2:-}" = "on_node $here" ]; then
         shift 2
     fi
-    printf '+ %s\n' "$*"
-    "$@"
+    printf '+ %s\n' "$*" | sed 's/^+ on_node /+ ssh /; s/^+ call_ceph /+ ceph /'
+    "$@" </dev/null
 }
 
-# on_all COMMAND...: runs it on each node that is on.
-on_all() {
-    for node in $(members | awk '$2 == 1 { print $1 }'); do
-        run on "$node" "$@" </dev/null || return 1
+# run_on_all_nodes COMMAND...: runs the command on each online node, and stops at the first failure.
+run_on_all_nodes() {
+    for member in $(list_online_nodes); do
+        run on_node "$member" "$@" || return 1
     done
 }
 
-# take_turn: only one node can make the folder. Whoever was killed right after that has left it empty.
-take_turn() {
-    rmdir "$turn" 2>/dev/null
-    if ! mkdir "$turn" 2>/dev/null && [ ! -e "$turn/$here" ]; then
-        refuse "/etc/pve cannot be written, or it is the turn of another node: $(other_turn)"
-    fi
-    true >>"$turn/$here" || fail "$turn cannot be written."
-    # Those that are noted stay so, wherever this is broken off.
-    guests=$(running_guests | cut -d ' ' -f 1,2 | grep -v -x -F -f "$turn/$here")
-    [ -z "$guests" ] || say "$guests" >>"$turn/$here"
-    if [ -n "$(other_turn)" ]; then
-        rm "$turn/$here"
-        refuse 'another node began at the same moment. Type it again.'
+# run_exclusively FUNCTION: calls it, unless another update.sh is changing this node.
+run_exclusively() {
+    holder=/run/pvegen-update.holder
+    exec 9</run/. # only to lock it
+    if flock -n 9; then
+        say "process $$, \"sh update.sh $action\", started at $(date '+%F %T')" >"$holder"
+        # A guest that is started here would inherit the descriptor, and hold the lock for as long as it runs.
+        "$1" 9>&-
+    elif is_installing; then
+        # The holder may have lost its login.
+        follow_log
+    else
+        refuse "update.sh is already running on this node: $(cat "$holder" 2>/dev/null || say 'see: lslocks')"
     fi
 }
 
-# migrate NODE TOOL ID TARGET: from NODE. A container cannot move while it runs.
-migrate() {
-    case $2 in
-        qm) run on "$1" qm migrate "$3" "$4" --online --with-local-disks </dev/null ;;
-        *) run on "$1" pct migrate "$3" "$4" --restart </dev/null ;;
-    esac
+# take_update_lock: makes this the one node that is being updated. The lock file collects these notes:
+#   format 2          absent in the files of pvegen 0.3.0, which list guests only
+#   evacuated         "guests" has been run; a small update does without it
+#   qm ID, pct ID     this guest was running here
+#   changed WHAT      "back" has to revert this, or to follow it up; see has_changed
+#   failure TEXT      verify reported this before the update
+#   confirmed TEXT    the administrator has accepted this warning
+#   downloaded FROM   the packages are in APT's cache
+#   failed packages   the installation has ended with an error
+take_update_lock() {
+    # mkdir is atomic in the whole cluster. A run that was killed right after it has left the directory empty.
+    rmdir "$lock_dir" 2>/dev/null
+    if ! mkdir "$lock_dir" 2>/dev/null && ! holds_update_lock; then
+        require_no_other_update
+        refuse '/etc/pve is not writable. See: pvecm status'
+    fi
+    holds_update_lock || add_notes format 2
+    if [ -n "$(get_other_lock_holder)" ]; then
+        rm "$lock"
+        refuse 'another node started its update at the same moment. Run this command again.'
+    fi
 }
 
-# move_guest TOOL ID MEMORY: to the node with the most room that takes it. $room has what is left on each.
-move_guest() {
-    for target in $(say "$room" | sort -k 2 -rn | awk -v needed="$3" '$2 >= needed { print $1 }'); do
-        if migrate "$here" "$1" "$2" "$target"; then
-            room=$(say "$room" | awk -v to="$target" -v memory="$3" '$1 == to { $2 -= memory } { print }')
+# add_notes KEY LINES: appends each line to the lock file, after the key. Notes are never removed or rewritten.
+add_notes() {
+    say "$2" | while IFS= read -r line; do
+        if [ -n "$line" ] && ! has_note "${1:+$1 }$line"; then
+            say "${1:+$1 }$line" >>"$lock" || exit 1
+        fi
+    done || fail "$lock is not writable. See: pvecm status"
+}
+
+# evacuate_guests PLAN: carries out the result of plan_guests.
+evacuate_guests() {
+    # In maintenance mode HA would try forever to migrate the guests that cannot leave, so they stop first.
+    carry_out_plan "$1" ha-shutdown
+    if [ -z "$off" ] && can_use_maintenance; then
+        enter_maintenance
+    fi
+    wait_for_ha
+    carry_out_plan "$1" migrate
+    carry_out_plan "$1" shutdown
+    remaining=$(list_running_guests | cut -d ' ' -f 1,2 | format_guests)
+    [ -z "$remaining" ] || fail "These guests are still running on this node: $remaining" \
+        "See the errors above or in the task log. Migrate or stop them, then run: $(format_command guests)" \
+        "To shut them down: $(format_command 'guests off')" "To cancel the update: $(format_command back)"
+}
+
+# carry_out_plan PLAN METHOD: handles the guests for which the plan has this method.
+carry_out_plan() {
+    say "$1" | while read -r tool id method targets _; do
+        [ "$method" = "$2" ] || continue
+        case $method in
+            migrate) migrate_to_first_target "$tool" "$id" "$targets" ;;
+            *) shut_down_guest "$tool" "$id" ;;
+        esac
+    done
+}
+
+# migrate_to_first_target TOOL ID NODE,NODE...: tries the nodes in this order.
+migrate_to_first_target() {
+    for target in $(say "$3" | tr , ' '); do
+        if migrate_guest "$here" "$1" "$2" "$target"; then
             return
-        elif [ "$(guest_is_on "$2")" != "$here" ]; then
-            say "$1 $2 has moved to $target, but does not run there. See above why, and start it by hand."
+        elif [ "$(find_guest_node "$2")" != "$here" ]; then
+            say "$(format_guest "$1" "$2") has moved to $target, but did not start there. See the error above."
             return
         fi
     done
-    say "No other node takes $1 $2, or has $3 MB of memory for it."
+    say "$(format_guest "$1" "$2") could not be migrated."
 }
 
-# get_guest TOOL ID: it comes back from wherever it is, and runs; with "off" it stays off if it is.
-get_guest() {
-    at=$(guest_is_on "$2")
-    [ -n "$at" ] || return
-    if [ "$at" != "$here" ] && ! migrate "$at" "$1" "$2" "$here"; then
-        say "$1 $2 stays on $at."
-        return
+# migrate_guest SOURCE TOOL ID TARGET: returns when the migration has ended, with its result.
+migrate_guest() {
+    if is_ha_guest "$3"; then
+        # For an HA guest the command only queues a request (migrate_vm in PVE::API2::Qemu and PVE::API2::LXC).
+        request_migration "$@" && wait_for_ha && [ "$(find_guest_node "$3")" = "$4" ]
+    else
+        request_migration "$@"
     fi
-    if [ "$word" != off ] && ! "$1" status "$2" | grep -q running; then
+}
+
+# request_migration SOURCE TOOL ID TARGET: a container cannot move while it runs, so it is restarted.
+request_migration() {
+    if [ "$2" = pct ]; then
+        run on_node "$1" pct migrate "$3" "$4" --restart
+    elif can_migrate_conntrack "$1" && can_migrate_conntrack "$4"; then
+        run on_node "$1" qm migrate "$3" "$4" --online --with-local-disks --with-conntrack-state
+    else
+        run on_node "$1" qm migrate "$3" "$4" --online --with-local-disks
+    fi
+}
+
+# shut_down_guest TOOL ID: for an HA guest this queues a request, and sets its requested state to "stopped".
+shut_down_guest() {
+    # A paused VM cannot be shut down (vm_shutdown in PVE::API2::Qemu).
+    if is_guest_paused "$1" "$2"; then
+        run qm resume "$2"
+    fi
+    if is_ha_guest "$2" && is_in_maintenance; then
+        # HA drops a stop command while it retries a migration (change_service_state in PVE::HA::Manager).
+        run ha-manager set "$(format_ha_id "$1" "$2")" --state stopped
+    else
+        run "$1" shutdown "$2" --timeout 180
+    fi
+}
+
+# start_guest TOOL ID: starts a guest of this node if it is stopped, except with "back off".
+start_guest() {
+    if [ -n "$off" ] || is_guest_running "$here" "$1" "$2"; then
+        return 0
+    elif ! is_ha_guest "$2" || [ "$(get_requested_ha_state "$2")" = stopped ]; then
         run "$1" start "$2"
     fi
 }
 
-# install_all: what the unit runs. rpm asks nothing, and keeps the files that somebody has edited.
-install_all() {
+# start_local_guests: starts the guests that have not left. HA guests must wait for the end of maintenance mode.
+start_local_guests() {
+    list_noted_guests | while read -r tool id; do
+        if [ "$(find_guest_node "$id")" = "$here" ] && ! { is_ha_guest "$id" && is_in_maintenance; }; then
+            start_guest "$tool" "$id"
+        fi
+    done
+}
+
+# return_guests: brings back every guest that was running here, and fails if one of them is not running afterwards.
+return_guests() {
+    [ -n "$(list_noted_guests)" ] || return 0
+    wait_for_ha
+    list_noted_guests | while read -r tool id; do
+        location=$(find_guest_node "$id")
+        if [ "$location" != "$here" ] && is_node_online "$location"; then
+            migrate_guest "$location" "$tool" "$id" "$here"
+        fi
+        if [ "$(find_guest_node "$id")" = "$here" ]; then
+            start_guest "$tool" "$id"
+        fi
+    done
+    if [ -z "$off" ] && ! have_ha_guests_started; then
+        wait_for_ha
+        wait_for 600 'HA to start its guests' have_ha_guests_started
+    fi
+    report_guests_elsewhere
+    stopped=$(list_stopped_guests | format_guests)
+    if [ -n "$stopped" ] && [ -z "$off" ]; then
+        fail "These guests are not running: $stopped" "Start them, then run: $(format_command back)" \
+            "To leave them stopped: $(format_command 'back off')"
+    fi
+}
+
+# enter_maintenance: HA migrates its guests away, and places no others here. The mode survives a reboot.
+enter_maintenance() {
+    is_in_maintenance && return 0
+    add_notes changed maintenance
+    run ha-manager crm-command node-maintenance enable "$here" || exit 1
+    wait_for 300 'HA to put this node into maintenance mode' is_in_maintenance || fail_on_silent_ha
+}
+
+# leave_maintenance: HA returns its guests. A maintenance mode that the administrator has enabled is kept.
+leave_maintenance() {
+    if has_changed maintenance && can_use_maintenance; then
+        run ha-manager crm-command node-maintenance disable "$here" || exit 1
+        wait_for 300 'HA to end the maintenance mode' is_online_for_ha || fail_on_silent_ha
+    fi
+}
+
+# suspend_ha: keeps the watchdog from resetting the other nodes when they lose quorum (lost_agent_lock in PVE::HA::LRM).
+suspend_ha() {
+    if [ -z "$(get_disarm_mode)" ] && can_disarm_ha; then
+        add_notes changed disarm
+        run ha-manager crm-command disarm-ha freeze || exit 1
+    elif [ -z "$(get_disarm_mode)" ]; then
+        add_notes changed ha-services
+        # The LRMs need a running CRM to freeze their guests.
+        if ! run_on_all_nodes systemctl stop pve-ha-lrm || ! run_on_all_nodes systemctl stop pve-ha-crm; then
+            fail "Could not stop the HA services. To start them again and cancel the update: $(format_command back)"
+        fi
+        return 0
+    fi
+    wait_for 300 'HA to release its watchdogs' is_ha_disarmed || fail_on_silent_ha
+}
+
+# resume_ha: reverts suspend_ha.
+resume_ha() {
+    has_ha || return 0
+    if has_changed ha-services; then
+        run_on_all_nodes systemctl start pve-ha-crm pve-ha-lrm || exit 1
+    fi
+    if has_note 'changed disarm'; then
+        run ha-manager crm-command arm-ha || exit 1
+    fi
+}
+
+# call_apt get|cache ARGUMENT...: runs apt-get or apt-cache, one at a time, with the sources that apply to this run.
+call_apt() {
+    program=apt-$1
+    shift
+    sources=$(get_other_sources)
+    if [ -n "$sources" ]; then
+        set -- -o Dir::Etc::SourceList=/dev/null -o "Dir::Etc::SourceParts=$sources" -o APT::Get::List-Cleanup=0 "$@"
+    fi
+    flock /run/pvegen-apt.lock "$program" -q "$@" </dev/null
+}
+
+# download_packages: runs while the guests do, since one of them may be this node's router, DNS server or mirror.
+download_packages() {
+    say 'Downloading the packages ...'
+    output=$(call_apt get -y --download-only dist-upgrade 2>&1) ||
+        fail "$(say "$output" | tail -n 5)" 'The download failed. Fix the error above, and run this command again.' \
+            "To cancel the update: $(format_command back)"
+    add_notes downloaded "${source_dir:-system}"
+}
+
+# run_installation: installs in a systemd unit, which outlives the login, and shows its output.
+run_installation() {
+    if ! is_installing; then
+        : >"$log"
+        run systemd-run -q --collect --unit="$unit" /bin/sh "$(realpath "$0")" install ${source_dir:+"$source_dir"} ||
+            exit 1
+    fi
+    follow_log
+    find /etc -name '*.dpkg-dist' -o -name '*.ucf-dist' -o -name '*.rpmnew' 2>/dev/null |
+        sed 's/^/Your modified file was kept. The new version is: /'
+}
+
+# require_complete_installation: fails if packages are left over. From then on "back" can give the update up.
+require_complete_installation() {
+    if [ "$kind" = ! ]; then
+        problem=${state#* }
+    elif [ "$kind" = repair ]; then
+        problem="Some packages could not be configured. See the errors above, or in $log."
+    elif holds_update_lock && [ "$(select_next_action "$kind")" = packages ]; then
+        problem="Some packages were not installed. See the errors above, or in $log."
+    else
+        return 0
+    fi
+    say "$problem" "Fix the cause, then run: $(format_command packages)" >&2
+    holds_update_lock || exit 1
+    add_notes failed packages
+    fail "To return the guests and release the update lock instead: $(format_command back)"
+}
+
+# try_next_release: runs the upgrade checks, stages the new sources, and simulates the upgrade with them.
+try_next_release() {
+    [ -z "$outdated_nodes" ] ||
+        refuse "install the latest updates of the current release first, on:$outdated_nodes"
+    check_upgrade
+    rm -rf "$staged_sources"
+    mkdir "$staged_sources"
+    # After a refusal they would hide the updates of the current release.
+    trap 'holds_update_lock || rm -rf "$staged_sources"' EXIT
+    trap 'exit 1' HUP INT TERM
+    stage_sources
+    read_package_state
+    [ "$kind" = upgrade ] || refuse "this node cannot be upgraded to Proxmox VE $oldest_major: ${state#* }"
+    say "$here: ${state#* }."
+}
+
+# finish_staged_sources: activates or discards them. Those of an unfinished upgrade are kept, to resume it later.
+finish_staged_sources() {
+    if [ ! -e "$upgrade_started" ]; then
+        rm -rf "$staged_sources"
+    elif is_half_updated; then
+        : >"$upgrade_paused"
+    else
+        activate_staged_sources
+    fi
+}
+
+# apply_described_sources: the repositories in [packages] have other files and contents in each release.
+apply_described_sources() {
+    if has_changed release && [ "$(get_major_version)" -ge "$oldest_major" ] &&
+        grep -q -s '^step_packages()' "$node_script"; then
+        run sh "$node_script" apply --only packages --text --quiet
+    fi
+}
+
+# install_packages: what the unit runs. rpm asks nothing, and keeps the files that somebody has edited.
+install_packages() {
     exec >>"$log" 2>&1
     # Until all packages are here, the way to the next release can be given up.
-    call_apt get -y --download-only dist-upgrade || is_installed_in_part || exit 1
-    [ ! -d "$ahead" ] || true >"$begun"
+    call_apt get -y --download-only dist-upgrade || is_partly_installed || exit 1
+    [ ! -d "$staged_sources" ] || true >"$upgrade_started"
     if ! rpm -q rpm >/dev/null; then
         rm -f /var/lib/rpm/__db*
         rpm --rebuilddb
@@ -210,43 +454,42 @@ install_all() {
         call_apt get -y --reinstall install "$name" </dev/null
     done
     call_apt get -y --fix-broken install apt rpm || exit 1
-    # A node that was only to be mended waits for its turn.
-    [ -e "$begun" ] || [ -e "$turn/$here" ] || exit 0
+    may_install_updates || exit 0
     call_apt get -y dist-upgrade || exit 1
     update_kernel || exit 1
-    [ ! -d "$ahead" ] || change_sources
+    [ ! -d "$staged_sources" ] || activate_staged_sources
 }
 
 # update_kernel: installs the newest one, with its modules. ALT's program calls apt-get itself.
 update_kernel() {
-    from=$(other_sources)
+    from=$(get_other_sources)
     if [ -n "$from" ]; then
         printf 'Dir::Etc::SourceList "/dev/null";\nDir::Etc::SourceParts "%s/";\n' "$from" >/run/pvegen-update.conf
         export APT_CONFIG=/run/pvegen-update.conf
     fi
-    newer_kernel | while read -r flavour _; do
+    find_newer_kernel | while read -r flavour _; do
         update-kernel -f -t "$flavour" </dev/null || exit 1
     done
 }
 
-# write_sources: those of the next branch, for a trial. Those of a medium (file:) are left out.
-write_sources() {
-    apt-repo list | sed -e '/file:/d; /cdrom:/d' -e "s/$older/$suite/g" >"$ahead/sources.list"
+# stage_sources: those of the next branch, for a trial. Those of a medium (file:) are left out.
+stage_sources() {
+    apt-repo list | sed -e '/file:/d; /cdrom:/d' -e "s/$previous_suite/$suite/g" >"$staged_sources/sources.list"
 }
 
-# change_sources: to those of the branch that is installed now. apt-repo tells rpm of it, too. A mirror stays in use.
-change_sources() {
+# activate_staged_sources: apt-repo also sets the branch for rpm. A mirror stays in use.
+activate_staged_sources() {
     apt-repo set "$suite" || exit 1
     apt-repo rm all
     while read -r line; do
         apt-repo add "$line" </dev/null || exit 1
-    done <"$ahead/sources.list"
-    rm -r "$ahead"
+    done <"$staged_sources/sources.list"
+    rm -r "$staged_sources"
 }
 
 # leave_etcnet: from the next boot on ifupdown2 brings the network up, from the file that Proxmox VE reads here.
 leave_etcnet() {
-    if [ "$(series_here)" -ge "$series" ] && systemctl is-enabled -q network; then
+    if [ "$(get_major_version)" -ge "$oldest_major" ] && systemctl is-enabled -q network; then
         has_interfaces || refuse "$interfaces does not have the address of this node. It would come back without."
         # For its lock.
         mkdir -p /run/network
@@ -256,33 +499,8 @@ leave_etcnet() {
     fi
 }
 
-# call_apt get|cache WORD...: with the sources of this call or of the next release, if there are any; one at a time.
-call_apt() {
-    program=apt-$1
-    shift
-    from=$(other_sources)
-    if [ -n "$from" ]; then
-        set -- -o Dir::Etc::SourceList=/dev/null -o "Dir::Etc::SourceParts=$from" -o APT::Get::List-Cleanup=0 "$@"
-    fi
-    flock /run/pvegen-apt.lock "$program" -q "$@"
-}
-
-# look_ahead: whether the next release can be installed, as Proxmox VE's own program sees it, and by a trial.
-look_ahead() {
-    [ -z "$behind" ] || refuse "the last updates of the present release come first, on:$behind"
-    look_at_way
-    rm -rf "$ahead"
-    mkdir "$ahead"
-    # What was only tried does not stay.
-    trap '[ -e "$turn/$here" ] || rm -rf "$ahead"' EXIT
-    write_sources
-    lack=$(lacks)
-    [ "${lack%% *}" = upgrade ] || refuse "there is no way to Proxmox VE $series here: $lack"
-    say "$here ${lack#* }."
-}
-
-# keep_names: each NIC keeps its name, by its MAC address, in the form of Proxmox VE's pve-network-interface-pinning.
-keep_names() {
+# pin_nic_names: each NIC keeps its name, by its MAC address, in the form of Proxmox VE's pve-network-interface-pinning.
+pin_nic_names() {
     links=/usr/local/lib/systemd/network
     mkdir -p "$links"
     nics | while read -r name mac; do
@@ -297,7 +515,7 @@ keep_names() {
     done || exit
 }
 
-# --- What only looks
+# --- Read-only functions
 
 say() {
     printf '%s\n' "$@"
@@ -313,253 +531,43 @@ fail() {
     exit 1
 }
 
-# do_alone CALL: not while somebody else does the like on this node.
-do_alone() {
-    exec 9</run/. # only to lock it
-    if ! flock -n 9; then
-        # Whoever began may have lost the login: what is being installed is shown.
-        systemctl is-active -q "$unit" || refuse 'somebody types this on this node at this moment.'
-        show_log
-        return
-    fi
-    # Guests that are started here would hold the lock for as long as they run.
-    "$1" 9>&-
+# format_command ACTION: prints the command line for it.
+format_command() {
+    say "sh update.sh $1${source_dir:+ $source_dir}"
 }
 
-# wait_for SECONDS WHAT COMMAND: until the command succeeds.
+# join_lines SEPARATOR: prints the standard input as one line.
+join_lines() {
+    awk -v separator="$1" 'NF { printf "%s%s", count++ ? separator : "", $0 } END { if (count) print "" }'
+}
+
+# confirm REASON: asks the administrator. `pvegen run update` recognizes the question by its last words.
+confirm() {
+    printf '%s Type yes to go on: ' "$1"
+    read -r answer
+    [ -t 0 ] || say ''
+    [ "$answer" = yes ] || refuse 'not confirmed.'
+}
+
+# wait_for SECONDS WHAT COMMAND...: repeats the command until it succeeds. The limit includes the time that it takes.
 wait_for() {
-    left=$1
-    until "$3" >/dev/null; do
-        if [ "$left" -le 0 ]; then
-            return 1
-        elif [ "$left" -eq "$1" ]; then
-            say "Waiting for $2 ..." >&2
-        fi
-        left=$((left - 2))
-        sleep 2
+    wait_deadline=$(($(read_uptime) + $1)) wait_notice="Waiting for $2 ..."
+    shift 2
+    until "$@" >/dev/null; do
+        [ "$(read_uptime)" -lt "$wait_deadline" ] || return 1
+        [ -z "$wait_notice" ] || say "$wait_notice" >&2
+        wait_notice=''
+        sleep 1
     done
 }
 
-# members: "NAME 1 ADDRESS" for each node; 0 if it is off.
-members() {
-    tr -d ' \t\n' </etc/pve/.members | grep -o '"[^"]*":{"id":[^}]*' |
-        sed 's/^"\([^"]*\)".*"online":\([01]\),"ip":"\([^"]*\)".*/\1 \2 \3/; s/^"\([^"]*\)".*/\1 0/' | sort | grep .
+# read_uptime: prints seconds that, unlike the clock, do not jump when the time service starts.
+read_uptime() {
+    cut -d . -f 1 /proc/uptime
 }
 
-off_nodes() {
-    members | awk '$2 == 0 { printf "%s ", $1 }'
-}
-
-all_are_on() {
-    [ -z "$(off_nodes)" ] && is_quorate
-}
-
-is_quorate() {
-    tr -d ' \t\n' </etc/pve/.members | grep -q '"quorate":1'
-}
-
-# has_started: with all its services and the guests that start at boot.
-has_started() {
-    ! systemctl is-system-running | grep -q -x -e initializing -e starting
-}
-
-# on NODE COMMAND...: as Proxmox VE itself gets there (PVE/SSHInfo.pm).
-on() {
-    if [ "$1" = "$here" ]; then
-        shift
-        "$@"
-        return
-    fi
-    address=$(members | awk -v name="$1" '$1 == name { print $3 }')
-    known=/etc/pve/nodes/$1/ssh_known_hosts
-    if [ ! -r "$known" ]; then
-        known=/root/.ssh/known_hosts
-    fi
-    name=$1
-    shift
-    set -- -o ServerAliveInterval=20 "root@$address" "$@"
-    ssh -o BatchMode=yes -o ConnectTimeout=10 -o "HostKeyAlias=$name" -o "UserKnownHostsFile=$known" "$@"
-}
-
-# other_turn: the node that has its turn, if it is another one.
-other_turn() {
-    find "$turn" -type f 2>/dev/null | sed 's/.*\///' | grep -v -x "$here"
-}
-
-# need_cluster: refuses where it could not do without this node now.
-need_cluster() {
-    survey
-    other=$(other_turn)
-    [ -z "$other" ] || refuse "it is the turn of $other."
-    [ -z "$silent" ] || refuse "all nodes have to be on, and to let root in:$silent"
-    need_all_quiet
-    if [ "$word" != off ] && [ -n "$older_nodes" ]; then
-        refuse "guests cannot go to an older release. First upgrade$older_nodes, or: sh update.sh guests off"
-    fi
-}
-
-# need_all_quiet: before a node loses sight of the others, as it also does while corosync is installed.
-need_all_quiet() {
-    wait_for 120 'all nodes to be on' all_are_on || refuse "these nodes have to be on: $(off_nodes)"
-    tasks=$(running_tasks)
-    [ -z "$tasks" ] || refuse "wait until these tasks have ended: $tasks"
-    ceph_is_well || refuse 'Ceph is not whole. See: ceph -s'
-}
-
-# ask_about PLAN: shows how guests leave this node. It asks once, if one has to stop.
-ask_about() {
-    if loses_quorum; then
-        say 'While this node is off, the others have no quorum: their guests run on, but none can start or move.' \
-            'A quorum device spares you that: pvegen explain qdevice'
-    fi
-    say "${1:-No guest runs here.}"
-    if say "$1" | grep -q ' cannot leave'; then
-        refuse 'free these of this node first, or shut all down: sh update.sh guests off'
-    fi
-    if say "$1" | grep -q -e ' is off' -e ' restarts '; then
-        printf '%s' 'Some of them stop. Type yes to go on: '
-        read -r answer
-        [ "$answer" = yes ] || refuse 'not confirmed.'
-    fi
-}
-
-# loses_quorum: the others have none without this node.
-loses_quorum() {
-    corosync-quorumtool -s | awk '
-        /^Total votes:/ { total = $3 }
-        /^Quorum:/ { quorum = $2 }
-        /\(local\)/ { own = $2 }
-        END { exit !(total - own < quorum) }'
-}
-
-has_ceph() {
-    [ -e /etc/pve/ceph.conf ]
-}
-
-# ceph_is_well: no daemon is down, and all data has all its copies.
-ceph_is_well() {
-    has_ceph || return 0
-    timeout 60 ceph health | grep -v ' down' | grep -q '^HEALTH_' || return 1
-    # Where no disk is Ceph's yet there are "0 pgs: ;".
-    ! timeout 60 ceph pg stat | sed 's/^[^:]*: *//; s/;.*//' | tr , '\n' | grep . | grep -q -v 'active+clean'
-}
-
-# nics: "NAME MAC" for each. Names such as eth0 are the kernel's to give, and those of virtual functions their NIC's.
-nics() {
-    for nic in /sys/class/net/*; do
-        case ${nic##*/} in eth[0-9]*) continue ;; *) ;; esac
-        if [ -e "$nic/device" ] && [ ! -e "$nic/device/physfn" ]; then
-            say "${nic##*/} $(cat "$nic/bonding_slave/perm_hwaddr" 2>/dev/null || cat "$nic/address")"
-        fi
-    done
-}
-
-# link_of MAC: what systemd is told of that NIC.
-link_of() {
-    grep -h -s -i -A 9 -e "$1" /usr/local/lib/systemd/network/*.link /etc/systemd/network/*.link
-}
-
-# running_tasks: of Proxmox VE on this node, but for open consoles.
-running_tasks() {
-    pvesh get "/nodes/$here/tasks" --source active --output-format json | tr '{' '\n' | grep '"status":"RUNNING"' |
-        sed 's/.*"type":"\([^"]*\)".*/\1/' | grep -v -x -e 'vnc.*' -e 'spice.*' -e 'term.*' | tr '\n' ' '
-}
-
-# running_guests: "qm ID MEMORY" or "pct ID MEMORY" for each on this node. If it cannot be seen, there may be one.
-running_guests() {
-    # One without a name is called "VM 100" there: columns are counted from the end.
-    { qm list || say '' '? ? unknown ? ? ?'; } | awk 'NR > 1 && $(NF - 3) != "stopped" { print "qm", $1, $(NF - 2) }'
-    { pct list || say '' '? running'; } | awk 'NR > 1 && $2 == "running" { print $1 }' | while read -r id; do
-        memory=$(sed -n -e '/^\[/q' -e 's/^memory: *//p' "/etc/pve/nodes/$here/lxc/$id.conf")
-        say "pct $id ${memory:-512}"
-    done
-}
-
-# stopped_guests: those on standard input that run nowhere; high availability looks after its own.
-stopped_guests() {
-    while read -r tool id; do
-        at=$(guest_is_on "$id")
-        if [ -n "$at" ] && ! is_in_ha "$id" && ! on "$at" "$tool" status "$id" </dev/null | grep -q running; then
-            say "$tool $id"
-        fi
-    done
-}
-
-# guest_is_on ID: the node that has its configuration.
-guest_is_on() {
-    find /etc/pve/nodes -name "$1.conf" | cut -d / -f 5
-}
-
-# has_maintenance: from 7.4 on a node can send its guests of high availability away. Before, they move as others do.
-has_maintenance() {
-    has_ha && ha-manager help | grep -q node-maintenance
-}
-
-has_ha() {
-    grep -q -s '^[a-z]*: ' /etc/pve/ha/resources.cfg
-}
-
-# is_in_ha ID: one whose state is "ignored" moves, starts and stops as others do.
-is_in_ha() {
-    awk -v id="$1" '/^[a-z]+:/ { own = $2 == id; if (own) found = 1 } own && /state ignored/ { found = 0 }
-        END { exit !found }' /etc/pve/ha/resources.cfg 2>/dev/null
-}
-
-has_no_ha_guest() {
-    for id in $(running_guests | cut -d ' ' -f 2); do
-        if is_in_ha "$id"; then
-            return 1
-        fi
-    done
-}
-
-# plan_guests: each running guest with its memory, and how it leaves this node.
-plan_guests() {
-    running_guests | while read -r tool id memory; do
-        bound=$(bound_to_node "$tool" "$id")
-        if [ "$word" = off ]; then
-            way='is off meanwhile'
-        elif is_in_ha "$id" && [ -n "$bound" ]; then
-            way="cannot leave, for it uses $bound of this node"
-        elif is_in_ha "$id" && has_maintenance; then
-            way='goes by high availability'
-        elif [ -n "$bound" ]; then
-            way="is off meanwhile, for it uses $bound of this node"
-        elif [ "$tool" = pct ]; then
-            way='restarts elsewhere'
-        else
-            way=moves
-        fi
-        say "$tool $id $memory MB $way"
-    done
-}
-
-# bound_to_node TOOL ID: what a guest uses of this node, and cannot take along.
-bound_to_node() {
-    if [ "$1" = qm ]; then
-        pvesh get "/nodes/$here/qemu/$2/migrate" --output-format json </dev/null |
-            sed -n 's/.*"local_resources":\[\([^]]*\)\].*/\1/p' | tr -d '"'
-    else
-        sed -n -E -e '/^\[/q' -e '/shared=1/d' -e 's,^(mp|dev)[0-9]+: *(path=)?(/[^\,]*).*,\3,p' \
-            -e 's/^lxc.mount.entry: *([^ ]*).*/\1/p' "/etc/pve/nodes/$here/lxc/$2.conf" | tr '\n' ' '
-    fi
-}
-
-# free_memory: "NODE MB" for each other node that is on: what its guests leave, but for a tenth.
-free_memory() {
-    pvesh get /cluster/resources --output-format json | tr '{' '\n' | awk -v here="$here" '
-        function value(name, text) {
-            text = $0
-            if (!sub(".*\"" name "\":\"?", "", text)) return ""
-            sub(/[",}].*/, "", text)
-            return text
-        }
-        value("type") == "node" && value("status") == "online" { room[value("node")] = value("maxmem") * 0.9 }
-        value("type") ~ /^(qemu|lxc)$/ { taken[value("node")] += value("mem") }
-        END { for (node in room) if (node != here) printf "%s %d\n", node, (room[node] - taken[node]) / 1048576 }'
-}
-
-show_log() {
+# follow_log: shows the output of the installation until it ends.
+follow_log() {
     process=$(systemctl show -p MainPID --value "$unit")
     if [ "${process:-0}" -gt 0 ]; then
         tail -n +1 -f --pid="$process" "$log"
@@ -568,17 +576,903 @@ show_log() {
     fi
 }
 
-# other_sources: the folder that has those of this call or of the next release.
-other_sources() {
-    if [ -n "$folder" ]; then
-        say "$folder"
-    elif [ -d "$ahead" ]; then
-        say "$ahead"
+is_clustered() {
+    [ -e /etc/corosync/corosync.conf ]
+}
+
+# read_json FILE: prints the file as flatten_json does, or fails silently.
+read_json() {
+    [ -r "$1" ] && flatten_json <"$1"
+}
+
+# query_api PATH [OPTION...]: prints the API's answer as flatten_json does.
+query_api() {
+    pvesh get "$@" --output-format json </dev/null | flatten_json
+}
+
+# select_value PATH: prints the values at this path, a basic regular expression, from the output of flatten_json.
+select_value() {
+    sed -n "s|^$1 ||p"
+}
+
+# read_sections FILE: prints "ID TYPE KEY VALUE" for each line of a file in the format of PVE::SectionConfig.
+read_sections() {
+    [ -r "$1" ] || return 0
+    awk '
+        /^[a-z][a-z-]*:/ {
+            type = id = $0
+            sub(/:.*/, "", type)
+            sub(/^[^:]*: */, "", id)
+            sub(/[ \t]*$/, "", id)
+            print id, type
+        }
+        /^[ \t]+[a-z]/ { print id, type, $1, (NF > 1 ? $2 : 1) }' "$1"
+}
+
+# list_members: prints "NAME ONLINE ADDRESS" for each node, with 1 or 0 for ONLINE. Fails without pve-cluster.
+list_members() {
+    if ! is_clustered; then
+        [ -e /etc/pve/.members ] && say "$here 1"
+        return
+    fi
+    read_json /etc/pve/.members | awk -F '[/ ]' '
+        $2 == "nodelist" && $4 == "online" { online[$3] = $5 }
+        $2 == "nodelist" && $4 == "ip" { address[$3] = $5 }
+        END { for (name in online) print name, online[name], address[name] }' | sort | grep .
+}
+
+list_online_nodes() {
+    list_members | awk '$2 == 1 { print $1 }'
+}
+
+list_offline_nodes() {
+    list_members | awk '$2 == 0 { print $1 }' | join_lines ' '
+}
+
+list_other_nodes() {
+    list_members | awk -v here="$here" '$1 "" != here { print $1 }'
+}
+
+is_node_online() {
+    list_online_nodes | grep -q -x -F -e "$1"
+}
+
+are_all_nodes_online() {
+    [ -z "$(list_offline_nodes)" ] && is_quorate
+}
+
+is_quorate() {
+    ! is_clustered || [ "$(read_json /etc/pve/.members | select_value /cluster/quorate)" = 1 ]
+}
+
+# would_lose_quorum: whether other nodes exist, and have no quorum without this one.
+would_lose_quorum() {
+    [ -n "$(list_other_nodes)" ] && corosync-quorumtool -s | awk '
+        /^Total votes:/ { total = $3 }
+        /^Quorum:/ { quorum = $2 }
+        /\(local\)/ { own = $2 }
+        END { exit !(total - own < quorum) }'
+}
+
+# has_booted: whether systemd has started all services, including the guests that start at boot.
+has_booted() {
+    case $(systemctl is-system-running) in initializing | starting) false ;; *) true ;; esac
+}
+
+# on_node NODE COMMAND...: runs the command there, with the SSH options of Proxmox VE itself (PVE::SSHInfo).
+on_node() {
+    if [ "$1" = "$here" ]; then
+        shift
+        "$@"
+        return
+    fi
+    ssh_node=$1 ssh_known_hosts=/etc/pve/nodes/$1/ssh_known_hosts
+    ssh_address=$(list_members | awk -v name="$1" '$1 "" == name { print $3 }')
+    [ -r "$ssh_known_hosts" ] || ssh_known_hosts=/root/.ssh/known_hosts
+    shift
+    ssh -o BatchMode=yes -o ConnectTimeout=10 -o ServerAliveInterval=20 -o "HostKeyAlias=$ssh_node" \
+        -o "UserKnownHostsFile=$ssh_known_hosts" "root@$ssh_address" "$@"
+}
+
+# output_contains TEXT COMMAND...: reads the whole output first. A Perl program complains if its pipe closes early.
+output_contains() {
+    case $(shift && "$@" </dev/null 2>/dev/null) in *"$1"*) true ;; *) false ;; esac
+}
+
+# list_running_tasks: prints the types of this node's running tasks, except for open consoles.
+list_running_tasks() {
+    tasks=$(query_api "/nodes/$here/tasks" --source active) || return 1
+    say "$tasks" | awk -F '[/ ]' '
+        $3 == "type" { type[$2] = $4 }
+        $3 == "status" && $4 == "RUNNING" { running[$2] = 1 }
+        END { for (task in running) if (type[task] !~ /^(vnc|spice|term)/) print type[task] }' | sort | join_lines ' '
+}
+
+# require_quiet_cluster: refuses while a node is offline, or a reboot or a corosync restart would interrupt a task.
+require_quiet_cluster() {
+    wait_for 120 'all nodes to be online' are_all_nodes_online ||
+        refuse "these nodes are offline: $(list_offline_nodes)"
+    tasks=$(list_running_tasks) || refuse "the running tasks cannot be listed. See: pvesh get /nodes/$here/tasks"
+    [ -z "$tasks" ] || refuse "wait until these tasks have ended: $tasks"
+}
+
+# require_other_nodes: refuses unless the other nodes can take over from this one.
+require_other_nodes() {
+    survey_nodes
+    require_no_other_update
+    [ -z "$unreachable_nodes" ] || refuse "these nodes are offline or unreachable by SSH:$unreachable_nodes"
+    if [ -z "$off" ] && [ -n "$older_nodes" ]; then
+        refuse "guests cannot migrate to an older release. Upgrade$older_nodes, or: $(format_command 'guests off')"
     fi
 }
 
-# look_at_way: refuses the way to the next branch where a node would not come back from it.
-look_at_way() {
+holds_update_lock() {
+    [ -e "$lock" ]
+}
+
+get_other_lock_holder() {
+    find "$lock_dir" -type f 2>/dev/null | sed 's/.*\///' | grep -v -x -F -e "$here"
+}
+
+require_no_other_update() {
+    other=$(get_other_lock_holder) || return 0
+    refuse "$other is being updated, and holds the update lock. To finish or cancel that, run there: sh update.sh"
+}
+
+has_note() {
+    grep -q -s -x -F -e "$1" "$lock"
+}
+
+# list_notes KEY: prints the notes with this key, without it.
+list_notes() {
+    sed -n "s/^$1 //p" "$lock" 2>/dev/null
+}
+
+# list_noted_guests: prints "TOOL ID" for each guest that was running here.
+list_noted_guests() {
+    grep -s -x -E '(qm|pct) [0-9]+' "$lock"
+}
+
+# has_changed maintenance|noout|ha-services|release: whether this update did that. pvegen 0.3.0 assumed all four.
+has_changed() {
+    has_note "changed $1" || ! has_note 'format 2'
+}
+
+is_evacuated() {
+    holds_update_lock && { has_note evacuated || ! has_note 'format 2'; }
+}
+
+has_failed_installation() {
+    has_note 'failed packages' && ! is_installing
+}
+
+# list_running_guests: prints "qm ID MEMORY" or "pct ID MEMORY" for each guest of this node that is not stopped.
+# If the guests cannot be listed, one may be running: its ID is "?".
+list_running_guests() {
+    # A VM without a name is called "VM 100", so the columns are counted from the end.
+    { qm list </dev/null || say '' '? ? unknown 0 ? ?'; } |
+        awk 'NR > 1 && $(NF - 3) != "stopped" { print "qm", $1, $(NF - 2) }'
+    { pct list </dev/null || say '' '? running'; } | awk 'NR > 1 && $2 == "running" { print $1 }' | while read -r id; do
+        memory=$(sed -n -e '/^\[/q' -e 's/^memory: *//p' "/etc/pve/nodes/$here/lxc/$id.conf" 2>/dev/null)
+        say "pct $id ${memory:-512}"
+    done
+}
+
+# find_guest_node ID: prints the node that has the guest's configuration; nothing if the guest was deleted.
+find_guest_node() {
+    for config in /etc/pve/nodes/*/qemu-server/"$1.conf" /etc/pve/nodes/*/lxc/"$1.conf"; do
+        if [ -e "$config" ]; then
+            config=${config%/*/*}
+            say "${config##*/}"
+        fi
+    done
+}
+
+# get_guest_status NODE TOOL ID: prints "stopped", "running", or a state of QEMU such as "paused".
+get_guest_status() {
+    on_node "$1" "$2" status "$3" </dev/null | sed -n 's/^status: //p'
+}
+
+# is_guest_running NODE TOOL ID: a paused guest counts as running.
+is_guest_running() {
+    is_node_online "$1" && case $(get_guest_status "$@") in '' | stopped) false ;; *) true ;; esac
+}
+
+# is_guest_paused TOOL ID: for a guest of this node. The states are those of vm_is_paused in PVE::QemuServer.
+is_guest_paused() {
+    [ "$1" = qm ] && case $(get_guest_status "$here" "$@") in paused | prelaunch | suspended) true ;; *) false ;; esac
+}
+
+# list_stopped_guests: prints "TOOL ID" for each noted guest that still exists and is not running on any node.
+list_stopped_guests() {
+    list_noted_guests | while read -r tool id; do
+        location=$(find_guest_node "$id")
+        if [ -n "$location" ] && ! is_guest_running "$location" "$tool" "$id"; then
+            say "$tool $id"
+        fi
+    done
+}
+
+report_guests_elsewhere() {
+    list_noted_guests | while read -r tool id; do
+        location=$(find_guest_node "$id")
+        if [ -z "$location" ] || [ "$location" = "$here" ]; then
+            continue
+        elif is_node_online "$location"; then
+            say "$(format_guest "$tool" "$id") stays on $location: its migration failed, or an HA rule keeps it there."
+        else
+            say "$(format_guest "$tool" "$id") is on $location, which is offline."
+        fi
+    done
+}
+
+# can_migrate_conntrack NODE: whether the firewall's connection state can move with a VM, as from Proxmox VE 9 on.
+can_migrate_conntrack() {
+    output_contains with-conntrack-state on_node "$1" qm help migrate --verbose
+}
+
+# format_guest TOOL ID: prints "VM 100" or "CT 101".
+format_guest() {
+    case $1 in qm) say "VM $2" ;; *) say "CT $2" ;; esac
+}
+
+# format_guests: does the same for each line of the standard input, and prints one line.
+format_guests() {
+    while read -r tool id; do
+        format_guest "$tool" "$id"
+    done | join_lines ', '
+}
+
+# plan_guests: decides how each running guest leaves this node, before any of them moves.
+# It prints "TOOL ID METHOD TARGETS TEXT". METHOD is migrate, ha-migrate, shutdown, ha-shutdown or unknown.
+plan_guests() {
+    free_memory=$(list_free_memory)
+    has_maintenance=$(can_use_maintenance && say yes)
+    running=$(list_running_guests)
+    [ -n "$running" ] || return 0
+    while read -r tool id memory; do
+        obstacles=$(list_obstacles "$tool" "$id" "$memory" </dev/null)
+        targets=$(select_targets "$obstacles")
+        if say "$obstacles" | grep -q '^? '; then
+            say "$tool $id unknown - cannot be checked: $(say "$obstacles" | sed -n 's/^? //p')"
+        elif [ -z "$targets" ]; then
+            plan_shutdown "$tool" "$id" "$obstacles"
+        elif [ -n "$has_maintenance" ] && is_ha_guest "$id"; then
+            say "$tool $id ha-migrate - $(describe_migration "$tool") to a node that HA selects"
+        else
+            say "$tool $id migrate $targets $(describe_migration "$tool") to ${targets%%,*}"
+            free_memory=$(say "$free_memory" | awk -v node="${targets%%,*}" -v memory="$memory" '
+                $1 "" == node { $2 -= memory }
+                { print }')
+        fi
+    done <<END
+$running
+END
+}
+
+describe_migration() {
+    case $1 in qm) say 'live migration' ;; *) say 'restart migration' ;; esac
+}
+
+# plan_shutdown TOOL ID OBSTACLES: prints the plan's line for a guest that stays on this node.
+plan_shutdown() {
+    method=shutdown
+    reasons=$(say "$3" | sed -n 's/^[*] //p' | grep . || say "$3")
+    if is_ha_guest "$2"; then
+        method=ha-shutdown
+    fi
+    paused=$(is_guest_paused "$1" "$2" && say 'resume and ')
+    say "$1 $2 $method - ${paused}shutdown: $(say "$reasons" | join_lines '; ')"
+}
+
+# select_targets OBSTACLES: prints the nodes without an obstacle, separated by commas, the most free memory first.
+select_targets() {
+    say "$1" | grep -q '^[*] ' && return 0
+    say "$free_memory" | sort -k 2,2rn -k 1,1 | while read -r node _; do
+        say "$1" | grep -q -e "^$node " || say "$node"
+    done | join_lines ,
+}
+
+# list_obstacles TOOL ID MEMORY: prints "NODE REASON" for each node that cannot take the guest.
+# "*" stands for all nodes, and "?" precedes an error.
+list_obstacles() {
+    if [ "$2" = '?' ]; then
+        say "? \"$1 list\" fails"
+    elif [ -n "$off" ]; then
+        say '* as requested'
+    elif [ -z "$free_memory" ]; then
+        say '* there is no other node'
+    else
+        case $1 in qm) list_vm_obstacles "$2" ;; *) list_container_obstacles "$2" ;; esac
+        list_ha_obstacles "$2"
+        # HA selects the target itself, whatever memory it has.
+        if [ -z "$has_maintenance" ] || ! is_ha_guest "$2"; then
+            say "$free_memory" |
+                awk -v memory="$3" '$2 < memory { print $1, "has less than " memory " MB of free memory" }'
+        fi
+    fi
+}
+
+# list_vm_obstacles ID: asks migrate_vm_precondition in PVE::API2::Qemu.
+list_vm_obstacles() {
+    if ! precondition=$(query_api "/nodes/$here/qemu/$1/migrate"); then
+        say "? \"pvesh get /nodes/$here/qemu/$1/migrate\" fails"
+        return
+    fi
+    replicas=$(list_replication_targets "$1")
+    say "$precondition" | select_value '/local_resources/[0-9]*' | sed 's/.*/* it uses the local resource &/'
+    say "$precondition" | list_disk_obstacles "$1" "$replicas"
+    say "$precondition" | list_rejected_nodes
+    # A replicated VM can be live-migrated only to a replica, except by HA (migrate_vm in PVE::API2::Qemu).
+    if [ -n "$replicas" ] && ! is_ha_guest "$1"; then
+        list_other_nodes | grep -v -x -F -e "$replicas" | sed 's/$/ is not a replication target/'
+    fi
+}
+
+# list_disk_obstacles ID REPLICAS: finds the local volumes that scan_local_volumes in PVE::QemuMigrate rejects.
+list_disk_obstacles() {
+    awk -v id="$1" -v replicated="${2:+1}" '
+        split($1, path, "/") >= 4 && path[2] == "local_disks" { disk[path[3], path[4]] = substr($0, length($1) + 2) }
+        END {
+            for (n = 0; (n, "volid") in disk; n++) {
+                volume = disk[n, "volid"]
+                drive = disk[n, "drivename"] == "" ? "DRIVE" : disk[n, "drivename"]
+                in_snapshot = (n, "referenced_in_snapshot") in disk && disk[n, "is_vmstate"] + 0 == 0
+                is_cdrom = disk[n, "cdrom"] + 0 == 1
+                if (is_cdrom && volume ~ /vm-[0-9]+-cloudinit/) continue
+                if (in_snapshot && (is_cdrom || !replicated))
+                    print "* a snapshot uses the local volume", volume, \
+                        "(to migrate instead: qm delsnapshot", id, "NAME)"
+                else if (is_cdrom)
+                    print "* the local CD-ROM", volume, "is inserted", \
+                        "(to migrate instead: qm set", id, "--" drive, "none,media=cdrom)"
+                else if (volume ~ /^\//)
+                    print "* it uses the local device " volume " (if all nodes have it, add shared=1 to " drive ")"
+                else if (volume ~ /base-[0-9]+-[^\/]*\//)
+                    print "*", volume, "is a local linked clone (to migrate instead: move it to shared storage)"
+            }
+        }'
+}
+
+# list_rejected_nodes: reads a migration precondition. The key has underscores for VMs, and hyphens for containers.
+list_rejected_nodes() {
+    awk '
+        split($1, path, "/") < 5 || path[2] !~ /^not.allowed.nodes$/ { next }
+        path[4] == "unavailable_storages" { print path[3], "lacks the storage " $2 }
+        path[4] == "unavailable-resources" { print path[3], "lacks a mapping for " $2 }
+        path[4] == "blocking-ha-resources" && path[6] == "sid" { print path[3], "is excluded by an HA rule for " $2 }'
+}
+
+# list_container_obstacles ID: finds what prepare in PVE::LXC::Migrate rejects, and devices of this node.
+list_container_obstacles() {
+    sed -n -E -e '/^\[/q' -e '/shared=1/d' -e 's,^(mp|dev)[0-9]+: *(path=)?(/[^\,]*).*,\3,p' \
+        -e 's/^lxc.mount.entry: *([^ ]*).*/\1/p' "/etc/pve/nodes/$here/lxc/$1.conf" |
+        sed 's/^/* it uses the local path /'
+    # This call exists from Proxmox VE 9 on, and knows only the HA rules.
+    if is_ha_guest "$1"; then
+        query_api "/nodes/$here/lxc/$1/migrate" 2>/dev/null | list_rejected_nodes
+    fi
+}
+
+list_replication_targets() {
+    read_sections /etc/pve/replication.cfg | awk -v id="$1" 'index($1, id "-") == 1 && $3 == "target" { print $4 }'
+}
+
+# list_free_memory: prints "NODE MB" for each other node: 90% of its memory, less what its guests use.
+# A node's own figure would include the cache that ZFS gives back on demand.
+list_free_memory() {
+    query_api /cluster/resources | awk -v here="$here" '
+        { split($1, path, "/"); rows[path[2]]; value[path[2], path[3]] = $2 }
+        END {
+            for (row in rows) {
+                node = value[row, "node"]
+                if (value[row, "type"] ~ /^(qemu|lxc)$/) used[node] += value[row, "mem"]
+                if (value[row, "type"] == "node" && value[row, "status"] == "online") total[node] = value[row, "maxmem"]
+            }
+            for (node in total) if (node "" != here) printf "%s %d\n", node, (total[node] * 0.9 - used[node]) / 1048576
+        }'
+}
+
+# has_memory_reports: for some seconds after a boot or a corosync restart, a node's status is "unknown".
+has_memory_reports() {
+    [ -n "$off" ] || [ "$(list_free_memory | wc -l)" -eq "$(list_other_nodes | wc -l)" ]
+}
+
+# confirm_plan PLAN WARNINGS: shows both, and asks once if a guest has to stop or a warning is new.
+confirm_plan() {
+    if would_lose_quorum; then
+        say 'While this node reboots, the cluster has no quorum: guests keep running, but none can start or migrate.' \
+            'A QDevice prevents that. See: pvegen explain qdevice'
+    fi
+    if [ -z "$1" ]; then
+        say 'No guests are running on this node.'
+    else
+        say "$1" | while read -r tool id _ _ text; do
+            say "$(format_guest "$tool" "$id"): $text"
+        done
+    fi
+    if say "$1" | grep -q -E '^[a-z]+ [^ ]+ unknown '; then
+        refuse 'some guests cannot be checked. See the errors above.'
+    elif say "$1" | grep -q -E '^(pct |qm [0-9]+ (ha-)?shutdown )'; then
+        [ -z "$2" ] || say "$2"
+        confirm 'Some guests will be stopped.'
+    else
+        confirm_warnings "$2"
+    fi
+}
+
+# HA works asynchronously. Commands wait in /etc/pve/ha/crm_commands, and the manager publishes its state in
+# manager_status after each round, about every ten seconds (manage in PVE::HA::Manager).
+
+has_ha() {
+    [ -n "$(read_sections /etc/pve/ha/resources.cfg)" ]
+}
+
+# get_ha_status PATH: prints a value of the manager's status.
+get_ha_status() {
+    read_json /etc/pve/ha/manager_status | select_value "$1"
+}
+
+# get_requested_ha_state ID: prints the guest's configured state; nothing if it is not an HA resource.
+get_requested_ha_state() {
+    read_sections /etc/pve/ha/resources.cfg | awk -v id="$1" '
+        $1 == id && NF == 2 { state = "started" }
+        $1 == id && $3 == "state" { state = ($4 == "enabled" ? "started" : $4) }
+        END { if (state != "") print state }'
+}
+
+# is_ha_guest ID: whether requests for this guest go through HA (vm_is_ha_managed in PVE::HA::Config).
+is_ha_guest() {
+    case $(get_requested_ha_state "$1") in '' | ignored) false ;; *) [ "$(get_disarm_mode)" != ignore ] ;; esac
+}
+
+format_ha_id() {
+    case $1 in qm) say "vm:$2" ;; *) say "ct:$2" ;; esac
+}
+
+# get_disarm_mode: prints "freeze" or "ignore" if HA is disarmed, or about to be.
+get_disarm_mode() {
+    get_ha_status /disarm/mode
+}
+
+is_ha_disarmed() {
+    [ "$(get_ha_status /disarm/state)" = disarmed ]
+}
+
+is_in_maintenance() {
+    [ "$(get_ha_status "/node_status/$here")" = maintenance ]
+}
+
+is_online_for_ha() {
+    [ "$(get_ha_status "/node_status/$here")" = online ]
+}
+
+# is_ha_active: whether HA is expected to act on requests. An administrator may have stopped or disarmed it.
+is_ha_active() {
+    has_ha && systemctl is-active -q pve-ha-lrm && { [ -z "$(get_disarm_mode)" ] || has_note 'changed disarm'; }
+}
+
+# can_use_maintenance: the mode exists from Proxmox VE 7.4 on. Without it, HA guests are migrated one by one.
+can_use_maintenance() {
+    [ -n "$(list_other_nodes)" ] && is_ha_active && output_contains node-maintenance ha-manager help
+}
+
+# can_disarm_ha: all nodes must support it, since each one releases its own watchdog.
+can_disarm_ha() {
+    for member in $(list_online_nodes); do
+        output_contains disarm-ha on_node "$member" ha-manager help || return 1
+    done
+}
+
+# require_working_ha: refuses if HA has guests on this node, and would neither migrate nor stop them.
+require_working_ha() {
+    has_ha || return 0
+    if is_ha_active; then
+        wait_until_ha_settles || refuse "HA is still working on $(list_busy_ha_guests). See: ha-manager status"
+        return
+    fi
+    ha_guests=$(list_running_guests | while read -r tool id _; do
+        ! is_ha_guest "$id" || say "$tool $id"
+    done | format_guests)
+    if [ -z "$ha_guests" ]; then
+        return 0
+    elif [ -n "$(get_disarm_mode)" ]; then
+        refuse "HA is disarmed, so it neither migrates nor stops $ha_guests. Run first: ha-manager crm-command arm-ha"
+    fi
+    refuse "HA is not running, so it neither migrates nor stops $ha_guests. Run: systemctl start pve-ha-crm pve-ha-lrm"
+}
+
+# list_ha_obstacles ID: prints "NODE REASON" for the nodes that HA rules out.
+list_ha_obstacles() {
+    has_ha || return 0
+    read_json /etc/pve/ha/manager_status | sed -n 's|^/node_status/\([^ ]*\) maintenance$|\1 is in maintenance mode|p' |
+        grep -v -e "^$here "
+    allowed=$(is_ha_guest "$1" && list_restricted_nodes "$1")
+    if [ -n "$allowed" ]; then
+        list_other_nodes | grep -v -x -F -e "$allowed" | sed 's/$/ is outside its strict HA rule or group/'
+    fi
+}
+
+# list_restricted_nodes ID: prints the only nodes on which HA may run the guest; nothing if any node will do.
+# Proxmox VE 9 has strict node affinity rules for that, earlier versions have restricted groups.
+list_restricted_nodes() {
+    for file in resources groups rules; do
+        read_sections "/etc/pve/ha/$file.cfg"
+    done | awk -v id="$1" '
+        $2 ~ /^(vm|ct)$/ && $1 == id && $3 == "group" { applies["group", $4] = 1 }
+        $2 == "node-affinity" && $3 == "resources" && $4 ~ "(^|[:,])" id "(,|$)" { applies[$2, $1] = 1 }
+        $3 == "nodes" { nodes[$2, $1] = $4 }
+        $3 == "restricted" || $3 == "strict" { strict[$2, $1] = $4 }
+        $3 == "disable" { disabled[$2, $1] = $4 }
+        END { for (rule in applies) if (strict[rule] == 1 && disabled[rule] != 1) print nodes[rule] }' |
+        tr , '\n' | sed 's/:.*//'
+}
+
+# wait_for_ha: returns when HA has read all queued commands and carried them out. Exits if it does not.
+wait_for_ha() {
+    is_ha_active || return 0
+    wait_for 300 'HA to read its commands' is_ha_queue_empty || fail_on_silent_ha
+    # The manager empties the queue before it publishes what it has decided.
+    wait_for 300 'HA' has_new_ha_status "$(get_ha_status /timestamp)" || fail_on_silent_ha
+    wait_until_ha_settles || fail "HA is still working on $(list_busy_ha_guests). See: ha-manager status"
+}
+
+fail_on_silent_ha() {
+    fail 'The HA manager does not respond. See: ha-manager status' 'When it works again, repeat this command.'
+}
+
+is_ha_queue_empty() {
+    ! grep -q -s . /etc/pve/ha/crm_commands
+}
+
+# has_new_ha_status TIMESTAMP: whether the manager has finished another round since.
+has_new_ha_status() {
+    [ "$(get_ha_status /timestamp)" != "$1" ]
+}
+
+wait_until_ha_settles() {
+    migration_attempts=''
+    wait_for 3600 'HA to finish its work on the guests' has_ha_settled
+}
+
+# has_ha_settled: whether no guest of this node is in transition. HA repeats a failed migration forever, each time
+# with a new UID (change_service_state in PVE::HA::Manager). A guest no longer counts from the third attempt on.
+has_ha_settled() {
+    transitions=$(list_ha_transitions)
+    migration_attempts=$(say "$migration_attempts" "$transitions" | grep -E ' (migrate|relocate) ' | sort -u)
+    for service in $(say "$transitions" | cut -d ' ' -f 1); do
+        [ "$(say "$migration_attempts" | grep -c -e "^$service ")" -ge 3 ] || return 1
+    done
+}
+
+# list_ha_transitions: prints "SERVICE STATE UID" for the busy HA guests that are on this node, coming, or noted.
+list_ha_transitions() {
+    read_json /etc/pve/ha/manager_status | awk -v here="$here" -v noted="$(list_noted_guests | join_lines ' ')" '
+        split($1, path, "/") >= 4 && path[2] == "service_status" { services[path[3]]; value[path[3], path[4]] = $2 "" }
+        END {
+            for (service in services) {
+                is_noted = index(noted " ", " " substr(service, 4) " ")
+                if (!is_noted && value[service, "node"] != here && value[service, "target"] != here) continue
+                if (value[service, "state"] !~ /^(started|stopped|error)$/)
+                    print service, value[service, "state"], value[service, "uid"]
+            }
+        }'
+}
+
+list_busy_ha_guests() {
+    list_ha_transitions | awk '{ print $1 " (" $2 ")" }' | join_lines ', '
+}
+
+# have_ha_guests_started: whether no noted guest is stopped that HA is still going to start or recover.
+have_ha_guests_started() {
+    is_ha_active || return 0
+    list_noted_guests | while read -r tool id; do
+        if is_ha_guest "$id" && [ "$(get_requested_ha_state "$id")" = started ] &&
+            [ "$(get_ha_status "/service_status/$(format_ha_id "$tool" "$id")/state")" != error ]; then
+            is_guest_running "$(find_guest_node "$id")" "$tool" "$id" || exit 1
+        fi
+    done
+}
+
+# has_ceph: "pveceph init" writes the file, but Ceph exists only once it names a monitor.
+has_ceph() {
+    grep -q -s -E '^[[:space:]]*(mon[ _]host|\[mon\.)' /etc/pve/ceph.conf
+}
+
+# call_ceph ARGUMENT...: a member without monitor or OSD has no /etc/ceph/ceph.conf, so the cluster's file is named.
+call_ceph() {
+    timeout 60 ceph -c /etc/pve/ceph.conf "$@" </dev/null
+}
+
+# query_ceph ARGUMENT...: prints Ceph's answer as flatten_json does.
+query_ceph() {
+    call_ceph "$@" --format json 2>/dev/null | flatten_json
+}
+
+# describe_ceph_problem: prints why Ceph has less than its full redundancy; nothing if it is healthy.
+describe_ceph_problem() {
+    has_ceph || return 0
+    if ! ceph_status=$(query_ceph status); then
+        say 'Ceph does not answer'
+        return
+    fi
+    say "$ceph_status" | awk '
+        $1 == "/health/status" { health = $2 }
+        $1 == "/mgrmap/available" { has_manager = ($2 == "true") }
+        $1 ~ /^\/health\/checks\/(MON|OSD)_DOWN\/summary\/message$/ { down = substr($0, length($1) + 2) }
+        $1 ~ /^\/pgmap\/pgs_by_state\/[0-9]+\/state_name$/ && ($2 !~ /active\+clean/ || $2 ~ /stale/) { unclean = $2 }
+        END {
+            if (health == "HEALTH_ERR") print "Ceph reports HEALTH_ERR"
+            # The manager collects the states of the placement groups. Without it they are out of date.
+            else if (!has_manager) print "Ceph has no active manager"
+            else if (down != "") print "Ceph reports: " down
+            else if (unclean != "") print "Ceph has placement groups that are " unclean
+        }'
+}
+
+is_ceph_healthy() {
+    [ -z "$(describe_ceph_problem)" ]
+}
+
+require_healthy_ceph() {
+    problem=$(describe_ceph_problem)
+    [ -z "$problem" ] || refuse "$problem. See: ceph -s"
+}
+
+# require_ceph_can_spare_node: refuses if guests on other nodes would lose access to their data during a reboot.
+require_ceph_can_spare_node() {
+    has_ceph || return 0
+    require_healthy_ceph
+    [ -n "$(list_other_nodes)" ] || return 0
+    # The command fails for a node that has never had an OSD.
+    osds=$(query_ceph osd ls-tree "$here" | select_value '/[0-9]*')
+    # shellcheck disable=SC2086 # one argument for each OSD
+    if [ -n "$osds" ] && ! call_ceph osd ok-to-stop $osds >/dev/null; then
+        refuse "some Ceph data would be unavailable without this node. Check size and min_size: ceph osd pool ls detail"
+    fi
+    if query_ceph mon dump | select_value '/mons/[0-9]*/name' | grep -q -x -F -e "$here" &&
+        ! call_ceph mon ok-to-stop "$here" >/dev/null; then
+        refuse "the Ceph monitors would lose their quorum without this node. Add monitors: pveceph mon create"
+    fi
+}
+
+has_noout_flag() {
+    query_ceph osd dump | select_value /flags | grep -q -w noout
+}
+
+# list_verify_failures: runs the node's own script, if it is beside this one. Prints "STEP: TEXT" for each failure.
+list_verify_failures() {
+    [ -r "$node_script" ] || return 0
+    say "Running: sh $node_script verify" >&2
+    report=$(sh "$node_script" verify </dev/null 2>&1) && return 0
+    say "$report" | awk '
+        /^# Subtest: / { step = $3 }
+        /^    not ok / && !/ # TODO/ && sub(/^    not ok [0-9]+ - /, "") { print step ": " $0; count++ }
+        END { if (!count) print "verify: " $0 }'
+}
+
+# list_failure_warnings FAILURES: prints a warning for each one.
+list_failure_warnings() {
+    say "$1" | awk -v is_older="$(($(get_major_version) < oldest_major))" '
+        # Until the upgrade, the described release and its repositories are expected to be missing.
+        is_older && /^(requirements|packages): / { next }
+        NF { print "Warning: verify already fails before the update: " $0 }'
+}
+
+# require_no_new_failures: fails on what the update broke. A node that is offline is not the fault of the update.
+require_no_new_failures() {
+    failures=$(list_verify_failures | grep -v -x -F -e "$(list_notes failure)")
+    for offline in $(list_offline_nodes); do
+        failures=$(say "$failures" | grep -v -w -e "$offline" -e '^ceph')
+    done
+    [ -z "$failures" ] || fail "verify reports new failures on $here:" "$(say "$failures" | sed 's/^/  /')" \
+        "For details and fixes: sh $node_script verify" "Then run: $(format_command back)" \
+        "To finish the update of this node anyway: $(format_command 'back force')"
+}
+
+# list_pending_network_changes: prints a warning for each change that the next boot would activate.
+list_pending_network_changes() {
+    # pvenetcommit.service
+    pending=/etc/network/interfaces.new
+    if [ -e "$pending" ] && ! cmp -s "$pending" "${pending%.new}"; then
+        say "Warning: a reboot activates the pending network changes. See: diff ${pending%.new} $pending"
+    fi
+    # pve-sdn-commit.service
+    if [ "$(get_major_version)" -ge 8 ] && has_pending_sdn_changes; then
+        say 'Warning: from Proxmox VE 8.4.9 on, a reboot activates the pending SDN changes. See Datacenter > SDN.'
+    fi
+}
+
+# has_pending_sdn_changes: applying the SDN writes .running-config (commit_config in PVE::Network::SDN).
+has_pending_sdn_changes() {
+    if [ -e /etc/pve/sdn/.running-config ]; then
+        set -- -newer /etc/pve/sdn/.running-config
+    else
+        set -- -size +0
+    fi
+    # Other files of this directory, such as ipams.cfg, take effect at once.
+    find /etc/pve/sdn -name '*.cfg' "$@" 2>/dev/null | grep -q -E '/(zones|vnets|subnets|controllers|fabrics)[.]cfg$'
+}
+
+# confirm_warnings WARNINGS: shows them, and asks unless all of them were confirmed earlier in this update.
+confirm_warnings() {
+    [ -n "$1" ] || return 0
+    say "$1"
+    if say "$1" | grep -q -v -x -F -e "$(list_notes confirmed)"; then
+        confirm 'Read the warnings above.'
+    fi
+}
+
+confirm_unfinished_installation() {
+    say "The update of $here is incomplete: ${state#* }." \
+        'Do not reboot this node before that is fixed. A new kernel may lack its initramfs or its drivers.'
+    confirm 'The guests will return to it.'
+}
+
+# read_package_state: sets $state to the output of describe_packages, and $kind to its first word.
+read_package_state() {
+    state=$(describe_packages)
+    kind=${state%% *}
+}
+
+# describe_packages: prints "KIND TEXT" for what this node needs. KIND is one of:
+#   -          nothing
+#   small      updates that can be installed while the guests run
+#   packages   updates that need the guests off the node
+#   reboot     a reboot
+#   upgrade    the next major release
+#   repair     an installation is running, or was interrupted
+#   !          an error that the administrator has to fix
+# "-first" is appended on a node that has yet to be upgraded: these updates must precede any upgrade.
+describe_packages() {
+    if is_installing; then
+        say 'repair packages are being installed'
+    elif is_partly_installed; then
+        say 'repair packages are partly installed'
+    elif ! output=$(refresh_package_lists 2>&1) || ! output=$(call_apt get -s dist-upgrade 2>&1); then
+        say "! $(describe_apt_error "$output")"
+    else
+        classify_updates "$output" "$({ describe_held_packages "$output"; describe_pinned_kernel; } | join_lines '; ')"
+    fi
+}
+
+is_installing() {
+    systemctl is-active -q "$unit"
+}
+
+# is_half_updated: whether an installation has started, and is neither complete nor possible to undo.
+is_half_updated() {
+    [ "$kind" = repair ] || { [ -e "$upgrade_started" ] && [ "$kind" != - ] && [ "$kind" != reboot ]; }
+}
+
+# may_install_updates: a node that is only being repaired, with its guests running, gets no further updates.
+may_install_updates() {
+    holds_update_lock || { [ -e "$upgrade_started" ] && [ ! -e "$upgrade_paused" ]; }
+}
+
+# get_other_sources: prints the directory whose APT sources replace those of the node in this run, if there is one.
+get_other_sources() {
+    if [ -n "$source_dir" ]; then
+        say "$source_dir"
+    elif [ -d "$staged_sources" ]; then
+        say "$staged_sources"
+    fi
+}
+
+# refresh_package_lists: once the packages are downloaded, the rest of the update works without the repositories.
+refresh_package_lists() {
+    refresh_output=$(call_apt get -o APT::Update::Error-Mode=any update 2>&1)
+    refresh_status=$?
+    say "$refresh_output"
+    has_note "downloaded ${source_dir:-system}" && return 0
+    # Before Debian 11, apt-get ignores that option and exits with 0.
+    [ "$refresh_status" -eq 0 ] && ! say "$refresh_output" | grep -q -e '^E:' -e '^W: Failed to fetch'
+}
+
+# describe_apt_error OUTPUT: prints APT's first error, the file of a repository that failed, and the fix for a 401.
+describe_apt_error() {
+    error=$(say "$1" | grep -m 1 -e '^E:' -e '^W: Failed to fetch' || say "$1" | tail -n 1)
+    url=$(say "$error" | sed -n 's|.*Failed to fetch [a-z+]*:/*\([^ ]*\)/dists/.*|\1|p')
+    files=$([ -z "$url" ] || find_source_files "$url" | join_lines ', ')
+    case $error in
+        *' 401 '*) advice=' It needs a subscription or a password: run "pvesubscription set KEY", or disable it.' ;;
+        *) advice='' ;;
+    esac
+    say "apt-get fails: ${error%.}.${files:+ This repository is configured in $files.}$advice"
+}
+
+# find_source_files URL: prints the APT source files that use this URL, given without its scheme.
+find_source_files() {
+    sources=$(get_other_sources)
+    directory=${sources:-/etc/apt/sources.list.d}
+    for file in "${sources:-/etc/apt}/sources.list" "$directory"/*.list "$directory"/*.sources; do
+        if grep -s -v '^ *#' "$file" | grep -q -F -e "$1"; then
+            say "$file"
+        fi
+    done | sort -u
+}
+
+# list_kept_back_packages OUTPUT: prints the updates that APT's simulation does not install.
+list_kept_back_packages() {
+    say "$1" | awk '
+        /^[^ ]/ { is_listed = /have been kept back/; next }
+        is_listed { for (n = 1; n <= NF; n++) print $n }'
+}
+
+# classify_updates OUTPUT NOTICES: does the work of describe_packages, from APT's simulation of the update.
+classify_updates() {
+    changed=$(say "$1" | awk '$1 == "Inst" || $1 == "Remv" { print $2 }')
+    changed=$(say "$changed" "$(find_newer_kernel | sed 's/ .*//; s/^/kernel-image-/')")
+    count=$(say "$changed" | grep -c .)
+    updates="$count updates are available"
+    [ "$count" -ne 1 ] || updates='1 update is available'
+    major=$(get_major_version)
+    offered=$(say "$1" | sed -n 's/^Inst pve-manager [^(]*(\([0-9]*\)[.].*/\1/p')
+    offered=${offered:-$major}
+    reboot_reason=$(describe_reboot_reason)
+    first=$([ "$major" -ge "$oldest_major" ] || say -first)
+    if say "$1" | grep -q -e '^Remv proxmox-ve ' -e '^Remv pve-manager '; then
+        result='! an update would remove Proxmox VE: its APT repository is missing, or belongs to another release'
+    elif [ "$offered" != "$major" ] && ! is_described_major "$offered"; then
+        result="! the APT repositories offer Proxmox VE $offered, but the description has $newest_major"
+    elif [ "$offered" != "$major" ]; then
+        result="upgrade needs the upgrade from Proxmox VE $major to $offered ($count packages)"
+    elif [ "$count" -gt 0 ] && [ -z "$reboot_reason" ] && ! needs_evacuation "$changed"; then
+        result="small$first $updates, no reboot needed"
+    elif [ "$count" -gt 0 ]; then
+        result="packages$first $updates"
+    elif [ -n "$reboot_reason" ]; then
+        result="reboot$first needs a reboot: $reboot_reason"
+    elif [ -n "$first" ]; then
+        result="upgrade needs the upgrade from Proxmox VE $major to $oldest_major"
+    elif [ -n "$2" ]; then
+        result='- has no installable updates'
+    else
+        result='- is up to date'
+    fi
+    say "$result${2:+; $2}"
+}
+
+is_described_major() {
+    [ "$1" -ge "$oldest_major" ] && [ "$1" -le "$newest_major" ]
+}
+
+# needs_evacuation PACKAGES: whether one of them needs a reboot, restarts corosync, or reloads what guests depend on.
+needs_evacuation() {
+    # The rest of a major upgrade is never small.
+    [ ! -e "$upgrade_started" ] || return 0
+    say "$1" | grep -q -E -e 'kernel|^linux-image|microcode|dkms|zfs|^(systemd|udev|dbus)$' \
+        -e 'corosync|^lib(knet|qb)' -e '^(pve-qemu|qemu-system|lxc|ceph|ifupdown|etcnet|openvswitch|frr)' && return 0
+    # A library that is in use would be a reason for a reboot afterwards. /lib and /usr/lib may be one directory.
+    libraries=$(list_loaded_libraries | awk '{ sub(/^\/usr/, "", $2); print $2 }' | sort -u)
+    # shellcheck disable=SC2086 # one argument for each package
+    [ -n "$libraries" ] && list_package_files $1 | sed 's|^/usr/|/|' | grep -q -x -F -e "$libraries"
+}
+
+# list_loaded_libraries: prints "/proc/PID FILE" for each shared library and QEMU binary in use, followed by
+# "(deleted)" if the file was replaced. The processes of containers are left out.
+list_loaded_libraries() {
+    find /proc/[0-9]*/ns/pid -lname "$(readlink /proc/self/ns/pid | tr '[]' '??')" 2>/dev/null | sed 's|ns/pid$|maps|' |
+        while read -r maps; do
+            grep -s -H -E ' (/usr)?/(lib.*[.]so|bin/qemu)' "$maps"
+        done | awk '{ sub(/.maps:.*/, "", $1); print $1, $6, $7 }' | uniq
+}
+
+# describe_reboot_reason: prints what is running although a newer version is installed.
+describe_reboot_reason() {
+    kernel=$(get_next_kernel)
+    if [ -n "$kernel" ] && [ "$kernel" != "$(uname -r)" ]; then
+        say "kernel $(uname -r) is running, $kernel is installed"
+    elif [ -e /run/reboot-required ]; then
+        say 'a package has created /run/reboot-required'
+    else
+        process=$(list_loaded_libraries | awk '$3 == "(deleted)" && !count++ { print $1 }')
+        [ -z "$process" ] || say "$(cat "$process/comm") is using files that were replaced"
+    fi
+}
+
+# check_upgrade: refuses the way to the next branch where a node would not come back from it.
+check_upgrade() {
     if ! has_interfaces; then
         say "Proxmox VE of $suite does not read /etc/net. This is the network as it is now, for $interfaces:" ''
         as_interfaces
@@ -593,7 +1487,7 @@ look_at_way() {
 interfaces=/etc/network/interfaces
 
 own_address() {
-    members | awk -v name="$here" '$1 == name { print $3 }'
+    list_members | awk -v name="$here" '$1 == name { print $3 }'
 }
 
 has_interfaces() {
@@ -622,11 +1516,11 @@ as_interfaces() {
     done
 }
 
-series_here() {
+get_major_version() {
     rpm -q --qf '%{VERSION}' pve-manager | sed 's/[.].*//'
 }
 
-is_installed_in_part() {
+is_partly_installed() {
     rpm -q rpm >/dev/null || return 0
     replaced_in_part | grep -q .
 }
@@ -637,16 +1531,16 @@ replaced_in_part() {
         awk 'seen[$2]++ { print $2, $3 }'
 }
 
-# next_kernel: the one that the next boot starts.
-next_kernel() {
+# get_next_kernel: the one that the next boot starts.
+get_next_kernel() {
     readlink /boot/vmlinuz | sed 's/.*vmlinuz-//'
 }
 
-# newer_kernel: "FLAVOUR VERSION" of the newest one on offer, where it is not installed. dist-upgrade brings none.
-newer_kernel() {
+# find_newer_kernel: "FLAVOUR VERSION" of the newest one on offer, where it is not installed. dist-upgrade brings none.
+find_newer_kernel() {
     flavour=$(uname -r | sed 's/^[^-]*-\(.*\)-alt.*/\1/')
     # This branch calls them by their number: kernel-image-6.12#1:6.12.41-alt1.
-    if [ "$(series_here)" -ge "$series" ]; then
+    if [ "$(get_major_version)" -ge "$oldest_major" ]; then
         flavour='[0-9.]*'
     fi
     call_apt cache pkgnames kernel-image- |
@@ -658,226 +1552,296 @@ newer_kernel() {
     done
 }
 
-# lacks: what this node needs, "KIND WHY"; nothing if all is well. Lists of packages are fetched for it.
-lacks() {
-    if systemctl is-active -q "$unit"; then
-        say 'repair packages are being installed'
-        return
-    elif is_installed_in_part; then
-        say 'repair packages are installed in part'
-        return
-    fi
-    found=$(call_apt get -o APT::Update::Error-Mode=any update 2>&1 && call_apt get -s dist-upgrade 2>&1)
-    status=$?
-    # Before Debian 11 apt-get does not know the option, and ends well.
-    failed=$(say "$found" | grep -m 1 -e '^E:' -e '^W: Failed to fetch')
-    if [ "$status" -ne 0 ] || [ -n "$failed" ]; then
-        say "! apt-get fails: ${failed:-$(say "$found" | tail -n 1)}"
-        return
-    fi
-    count=$(say "$found" | grep -c '^Inst ')
-    if [ -n "$(newer_kernel)" ]; then
-        count=$((count + 1))
-    fi
-    now=$(series_here)
-    next=$(say "$found" | sed -n 's/^Inst pve-manager .*(\([0-9]*\)[.].*/\1/p')
-    next=${next:-$now}
-    old=$(outdated)
-    # On an older release than is described this comes before the way to that.
-    early=''
-    if [ "$now" -lt "$series" ]; then
-        early=-first
-    fi
-    if say "$found" | grep -q -e '^Remv proxmox-ve ' -e '^Remv pve-manager '; then
-        say '! an update would remove Proxmox VE: its source is missing, or is of another release'
-    elif [ "$next" != "$now" ] && { [ "$next" -lt "$series" ] || [ "$next" -gt "$newest" ]; }; then
-        say "! the sources of packages have Proxmox VE $next, and $newest is described"
-    elif [ "$next" != "$now" ]; then
-        say "upgrade goes from Proxmox VE $now to $next, with $count packages"
-    elif [ "$count" -gt 0 ]; then
-        say "packages$early $count packages are new"
-    elif [ -n "$old" ]; then
-        say "reboot$early $old"
-    elif [ "$now" -lt "$series" ]; then
-        say "upgrade goes from Proxmox VE $now to $series"
-    fi
+# list_package_files PACKAGE...: prints the files of those that are installed.
+list_package_files() {
+    rpm -ql "$@" 2>/dev/null
 }
 
-# outdated: what runs, though a newer one is installed.
-outdated() {
-    kernel=$(next_kernel)
-    if [ -n "$kernel" ] && [ "$kernel" != "$(uname -r)" ]; then
-        say "kernel $(uname -r) runs, $kernel is installed"
-        return
-    fi
-    # What containers have replaced of their own does not matter here.
-    space=$(readlink /proc/self/ns/pid)
-    grep -l -s -E ' (/usr)?/(lib.*[.]so|bin/qemu).* \(deleted\)$' /proc/[0-9]*/maps | while read -r maps; do
-        if [ "$(readlink "${maps%/maps}/ns/pid")" = "$space" ]; then
-            say "$(cat "${maps%/maps}/comm") runs with files that were replaced"
+# describe_held_packages OUTPUT: names the updates that APT's simulation keeps back.
+describe_held_packages() {
+    list_kept_back_packages "$1" | join_lines ' ' | sed 's/^/kept back: /'
+}
+
+# describe_pinned_kernel: ALT has no pins. The link /boot/vmlinuz selects the kernel.
+describe_pinned_kernel() {
+    :
+}
+
+# nics: "NAME MAC" for each. Names such as eth0 are the kernel's to give, and those of virtual functions their NIC's.
+nics() {
+    for nic in /sys/class/net/*; do
+        case ${nic##*/} in eth[0-9]*) continue ;; *) ;; esac
+        if [ -e "$nic/device" ] && [ ! -e "$nic/device/physfn" ]; then
+            say "${nic##*/} $(cat "$nic/bonding_slave/perm_hwaddr" 2>/dev/null || cat "$nic/address")"
         fi
-    done | head -n 1
+    done
 }
 
-# due LACK: "CALL KIND WHY" of what comes next on this node; "-" where nothing does, "!" where somebody has to look.
-due() {
-    kind=${1%% *} step=packages
-    if [ "$kind" = ! ]; then
-        step=!
-    elif [ -z "$1" ] && [ ! -e "$turn/$here" ]; then
-        step=-
-    elif [ "$kind" != repair ] && [ ! -e "$turn/$here" ]; then
-        step=guests
-    elif [ -z "$1" ] || { [ "$kind" = upgrade ] && [ ! -d "$ahead" ]; }; then
-        # It had its turn, if only for the last updates of the present release.
-        step=back
-    elif [ "$kind" != repair ] && [ -n "$(running_guests)" ]; then
-        step=guests
-    elif [ "${kind%-first}" = reboot ]; then
-        step=reboot
-    fi
-    say "$step ${1:-- is up to date}"
+# link_of MAC: what systemd is told of that NIC.
+link_of() {
+    grep -h -s -i -A 9 -e "$1" /usr/local/lib/systemd/network/*.link /etc/systemd/network/*.link
 }
 
-# due_on NODE: the same of any node, which this script is sent to; "?" where it does not answer.
-due_on() {
+# select_next_action KIND: prints the action that is due on this node; "-" for none, "!" for an error.
+select_next_action() {
+    case ${1%-first} in
+        !) say ! ;;
+        repair | small) say packages ;;
+        -) if holds_update_lock; then say back; else say -; fi ;;
+        *)
+            if holds_update_lock && [ "$1" = upgrade ] && [ ! -d "$staged_sources" ]; then
+                # This round has installed the last updates of the current release.
+                say back
+            elif ! is_evacuated || [ -n "$(list_running_guests)" ]; then
+                say guests
+            elif [ "${1%-first}" = reboot ]; then
+                say reboot
+            else
+                say packages
+            fi
+            ;;
+    esac
+}
+
+# query_node NODE: prints "ACTION KIND TEXT" for any node, by sending this script to it. "?" means no answer.
+query_node() {
     if [ "$1" = "$here" ]; then
-        due "$lack"
-    elif members | grep -q -e "^$1 0"; then
-        say '? ? is off, or cut off'
+        say "$(select_next_action "$kind") $state"
+    elif ! is_node_online "$1"; then
+        say '? ? is offline'
     else
-        on "$1" sh -s due ${folder:+"$folder"} <"$0" 2>/dev/null | tail -n 1 | grep . ||
-            say '? ? does not let root in by ssh, or its pve-cluster does not run'
+        quoted_dir=$(say "$source_dir" | sed "s/[^A-Za-z0-9_/.-]/\\\\&/g")
+        on_node "$1" sh -s due ${source_dir:+"$quoted_dir"} <"$0" 2>/dev/null | tail -n 1 | grep . ||
+            say '? ? does not accept root by SSH, or its pve-cluster is not running'
     fi
 }
 
-# survey: says what is due on each node. $next: the node that comes next, and its call; $silent: those that do not
-# answer; $older_nodes: those of an older release than this one has; $behind: those that lack its last updates.
-survey() {
-    next='' first='' second='' third='' stuck='' behind='' silent='' older_nodes=''
-    nodes=$(members | cut -d ' ' -f 1)
-    # One that is installed in part may not see the others.
-    nodes=${nodes:-$here}
+# survey_nodes: prints the state of each node, and sets:
+#   $next                "NODE ACTION" for the next command, or nothing
+#   $unreachable_nodes   the nodes that do not answer
+#   $outdated_nodes      the nodes that lack the last updates of the release before the upgrade
+#   $older_nodes         the nodes with an older release than this one
+survey_nodes() {
+    unreachable_nodes='' outdated_nodes='' older_nodes='' queue=''
+    # A partly installed node may not see the others.
+    nodes=$(list_members | cut -d ' ' -f 1 | grep . || say "$here")
     answers=$(
         for node in $nodes; do
-            say "$node $(due_on "$node")" &
+            say "$node $(query_node "$node")" &
         done
         wait
     )
-    for node in $nodes; do
-        found=$(say "$answers" | sed -n "s/^$node //p")
-        step=${found%% *} found=${found#* }
-        printf '  %-12s %s\n' "$node" "${found#* }"
-        case ${found%% *} in
-            *-first)
-                first=${first:-$node $step}
-                behind="$behind $node"
-                older_nodes="$older_nodes $node"
-                ;;
-            upgrade)
-                second=${second:-$node $step}
-                older_nodes="$older_nodes $node"
-                ;;
-            packages | reboot | repair) third=${third:-$node $step} ;;
-            '?') silent="$silent $node" ;;
-            !) behind="$behind $node" ;;
-            *) ;;
-        esac
-        case $step in '?' | !) stuck=${stuck:-$node $step} ;; *) ;; esac
-        if [ -e "$turn/$node" ]; then
-            next="$node $step"
+    while read -r node node_action node_kind text; do
+        printf '  %-12s %s\n' "$node" "$text"
+        case $node_kind in *-first | upgrade) older_nodes="$older_nodes $node" ;; *) ;; esac
+        case $node_kind in *-first | !) outdated_nodes="$outdated_nodes $node" ;; *) ;; esac
+        case $node_kind in '?') unreachable_nodes="$unreachable_nodes $node" ;; *) ;; esac
+        if [ "$node_action" != - ]; then
+            queue=$(say "$queue" "$(rank_node "$node" "$node_action" "$node_kind") $node $node_action")
         fi
-    done
-    next=${next:-${first:-${second:-${third:-$stuck}}}}
+    done <<END
+$(say "$answers" | sort)
+END
+    next=$(say "$queue" | sort | sed -n '/./{s/^[0-9] //p;q;}')
     case "$older_nodes " in *" $here "*) older_nodes='' ;; *) ;; esac
 }
 
-# tell_next: what is to be typed next, and where.
-tell_next() {
+# rank_node NODE ACTION KIND: the lowest rank is next. Upgrades precede later updates, since guests cannot migrate
+# from an upgraded node to an older one.
+rank_node() {
+    if [ -e "$lock_dir/$1" ]; then
+        say 0
+    else
+        case $2:$3 in *-first) say 1 ;; *:upgrade) say 2 ;; '?':* | !:*) say 4 ;; *) say 3 ;; esac
+    fi
+}
+
+# print_next_command: `pvegen run update` reads the line that starts with "Next, on".
+print_next_command() {
     case $next in
         '') say '' 'Nothing is left to do.' ;;
         *' !' | *' ?')
-            say '' "Next is ${next% *}. See above what it needs first."
-            if [ -e "$turn/${next% *}" ]; then
-                say 'To give its update up, there: sh update.sh back'
+            say '' "Next is ${next% *}. Fix its problem first, see above."
+            if [ -e "$lock_dir/${next% *}" ]; then
+                say 'To cancel its update, run there: sh update.sh back'
             fi
             ;;
-        *) say '' "Next, on ${next% *}: sh update.sh ${next#* }${folder:+ $folder}" ;;
+        *) say '' "Next, on ${next% *}: $(format_command "${next#* }")" ;;
+    esac
+}
+
+# report_progress: after an action, shows this node's state, or that of all nodes once this one is done.
+report_progress() {
+    read_package_state
+    if holds_update_lock; then
+        printf '  %-12s %s\n' "$here" "${state#* }"
+        next="$here $(select_next_action "$kind")"
+    else
+        survey_nodes
+    fi
+    print_next_command
+}
+
+# flatten_json: converts the JSON on standard input to one "PATH VALUE" line for each scalar value.
+# {"a":{"b":["x y",2]}} becomes "/a/b/0 x y" and "/a/b/1 2". Spaces and slashes in keys become underscores. In strings
+# only \", \\ and \/ are unescaped. Text before the first bracket, such as a warning, is ignored. The exit status is 1
+# if the input holds no complete object or array.
+flatten_json() {
+    # Each record ends at a double quote, so records alternate between strings and the text around them.
+    awk '
+        function current_path(    level, path) {
+            for (level = 1; level <= depth; level++) path = path "/" member[level]
+            return path
+        }
+        function print_literal() {
+            if (literal != "") print current_path(), literal
+            literal = ""
+        }
+        function read_structure(text,    position, size, character) {
+            size = length(text)
+            for (position = 1; position <= size && !complete; position++) {
+                character = substr(text, position, 1)
+                if (character == "{" || character == "[") {
+                    member[++depth] = 0
+                    expects_key = is_object[depth] = (character == "{")
+                } else if (depth == 0) {
+                    continue
+                } else if (character == "}" || character == "]") {
+                    print_literal()
+                    complete = (--depth == 0)
+                } else if (character == ",") {
+                    print_literal()
+                    expects_key = is_object[depth]
+                    if (!expects_key) member[depth]++
+                } else if (character !~ /[: \t\r\n]/) {
+                    literal = literal character
+                }
+            }
+        }
+        function unescape(text,    result) {
+            while (match(text, /\\["\\\/]/)) {
+                result = result substr(text, 1, RSTART - 1) substr(text, RSTART + 1, 1)
+                text = substr(text, RSTART + 2)
+            }
+            return result text
+        }
+        function read_string(text) {
+            if (expects_key) {
+                gsub(/[ \/]/, "_", text)
+                member[depth] = text
+                expects_key = 0
+            } else {
+                print current_path(), text
+            }
+        }
+        BEGIN { RS = "\"" }
+        complete { next }
+        !in_string {
+            read_structure($0)
+            in_string = (depth > 0)
+            string = ""
+            next
+        }
+        # After an odd number of backslashes the quote belongs to the string.
+        match($0, /\\+$/) && RLENGTH % 2 == 1 {
+            string = string $0 "\""
+            next
+        }
+        {
+            read_string(unescape(string $0))
+            in_string = 0
+        }
+        END { exit !complete }'
+}
+
+# read_arguments ARGUMENT...: sets $action, $off, $force and $source_dir.
+read_arguments() {
+    action=status off='' force='' source_dir=''
+    for argument; do
+        case $argument in
+            /*) source_dir=$argument ;;
+            off) off=yes ;;
+            force) force=yes ;;
+            # The script itself calls "due" on the other nodes, and "install" in its systemd unit.
+            guests | packages | reboot | back | due | install) action=$argument ;;
+            *) exit_with_usage "Unknown argument: $argument" ;;
+        esac
+    done
+    if [ -n "$force" ] && [ "$action" != back ]; then
+        exit_with_usage 'Only "back" accepts "force".'
+    fi
+}
+
+exit_with_usage() {
+    say "$1" >&2
+    sed -n 's/^#   //p' "$0" >&2
+    exit 64
+}
+
+# require_source_files: refuses an empty source directory. A mount point also exists while nothing is mounted on it.
+require_source_files() {
+    [ -n "$source_dir" ] || return 0
+    if [ -z "$(find "$source_dir/" -maxdepth 1 -name '*.list' -o -name '*.sources' 2>/dev/null)" ]; then
+        if [ "$action" = due ]; then
+            say "? medium has no APT source files in $source_dir: is the medium mounted there?"
+        fi
+        refuse "$source_dir contains no APT source files (*.list, *.sources). Is the medium mounted?"
+    fi
+}
+
+# is_allowed_early: whether the requested action may run although another one is due.
+is_allowed_early() {
+    case $action in
+        guests) [ "${kind%-first}" = small ] ;;
+        # A partial installation must be tried once more before it is given up.
+        back) holds_update_lock && { ! is_half_updated || has_failed_installation; } ;;
+        *) false ;;
+    esac
+}
+
+# require_due_action: exits unless the requested action can run now.
+require_due_action() {
+    due=$(select_next_action "$kind")
+    if [ "$due" = "$action" ] || is_allowed_early; then
+        return 0
+    fi
+    case $due in
+        -)
+            say "$here ${state#* }."
+            exit 0
+            ;;
+        !) refuse "${state#* }" ;;
+        *) refuse "run \"$(format_command "$due")\" first ($here: ${state#* })." ;;
     esac
 }
 
 main() {
-    call=look word='' folder=''
-    for argument; do
-        case $argument in
-            /*) folder=$argument ;;
-            off) word=off ;;
-            guests | packages | reboot | back | due | install) call=$argument ;;
-            *)
-                sed -n 's/^#   //p' "$0" >&2
-                exit 64
-                ;;
-        esac
-    done
-    [ "$(id -u)" = 0 ] || refuse 'run it as root.'
-    # The place of a medium is there while nothing is mounted on it, too.
-    if [ -n "$folder" ] && [ -z "$(find "$folder/" -maxdepth 1 -name '*.list' -o -name '*.sources' 2>/dev/null)" ]; then
-        if [ "$call" = due ]; then
-            say "? medium has no sources of packages in $folder: is the medium mounted there?"
-        fi
-        refuse "no sources of packages (*.list, *.sources) are in $folder. Is the medium mounted?"
-    fi
-    if [ "$call" = install ]; then
-        install_all
+    read_arguments "$@"
+    [ "$(id -u)" = 0 ] || refuse 'run this script as root.'
+    require_source_files
+    if [ "$action" = install ]; then
+        install_packages
         exit
     fi
-    # What this node lacks before the call: do_guests and do_packages ask for its kind.
-    lack=$(lacks)
-    kind=${lack%% *}
-    [ -e /etc/corosync/corosync.conf ] || refuse 'this node is in no cluster.'
+    is_clustered || refuse 'this node is not a member of a cluster.'
+    read_package_state
     if [ "$kind" != repair ]; then
-        wait_for 60 'pve-cluster to run' members || refuse 'pve-cluster does not run.'
+        wait_for 60 'pve-cluster to start' list_members ||
+            refuse 'pve-cluster is not running. See: systemctl status pve-cluster'
     fi
-    found=$(due "$lack")
-    step=${found%% *}
-    case $call in
-        due)
-            say "$found"
-            exit
-            ;;
-        look)
-            survey
-            tell_next
+    case $action in
+        due) say "$(select_next_action "$kind") $state" ;;
+        status)
+            survey_nodes
+            print_next_command
             [ -z "$next" ] || exit 2
-            exit
             ;;
-        back)
-            # An update can be given up, or its reboot, unless packages are here in part.
-            if [ -e "$turn/$here" ] && [ ! -e "$begun" ] && [ "$kind" != repair ]; then
-                step=back
-            fi
+        *)
+            require_due_action
+            run_exclusively "run_$action"
+            report_progress
             ;;
-        *) ;;
     esac
-    case $step in
-        "$call") ;;
-        -)
-            say "$here is up to date."
-            exit
-            ;;
-        !) refuse "${lack#* }" ;;
-        *) refuse "first comes here: sh update.sh $step (${found#* * })" ;;
-    esac
-    do_alone "do_$call"
-    lack=$(lacks)
-    if [ "$call" = back ]; then
-        survey
-    else
-        found=$(due "$lack")
-        printf '  %-12s %s\n' "$here" "${found#* * }"
-        next="$here ${found%% *}"
-    fi
-    tell_next
 }
 
 main "$@"

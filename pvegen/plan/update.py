@@ -13,8 +13,8 @@ _OLDER = {"pve-7": "pve-6", "pve-8": "pve-7", "pve-9": "pve-8", "alt-p10": "alt-
 
 
 def is_updated(view: View, target: Target) -> bool:
-    """Whether the cluster has update.sh: not where a node's own script has that name."""
-    return target.name in _OLDER and view.is_cluster and view.node("update") is None
+    """Whether the build includes update.sh. A node named "update" would have a script of the same name."""
+    return target.name in _OLDER and view.node("update") is None
 
 
 def leads(old: str, new: str) -> bool:
@@ -31,6 +31,7 @@ def update(view: View, targets: Targets) -> dict[str, dict[str, Any]]:
     first, last = int(target.pve["series"][0]), int(target.pve["series"][-1])
     values = {
         "cluster": view.description.cluster.name,
+        "is_cluster": view.is_cluster,
         "series": str(first),
         "newest": str(last),
         "suite": target.packages["suite"],

@@ -7,6 +7,7 @@ from pathlib import Path
 import desk
 import pytest
 from sandbox.shells import SHELLS
+from update_support import ScriptedNode
 
 SH = ("/bin/sh",)
 """What everybody has; the six shells are asked for where they are installed."""
@@ -30,3 +31,9 @@ def shells(request: pytest.FixtureRequest) -> dict[str, tuple[str, ...]]:
     if missing:
         desk.absent(f"missing here: {', '.join(missing)}")
     return SHELLS
+
+
+@pytest.fixture
+def node(tmp_path: Path) -> ScriptedNode:
+    """A node for the tests of update.sh."""
+    return ScriptedNode(tmp_path)

@@ -103,7 +103,7 @@ def _own_address(view: View, name: str) -> str:
 def _upgrade(old: View, new: View) -> dict[str, Any]:
     was, now = (view.description.cluster.target for view in (old, new))
     nodes = [node.name for node in new.nodes if old.node(node.name)]
-    by_update = old.is_cluster and new.is_cluster and leads(was, now)
+    by_update = old.is_cluster == new.is_cluster and leads(was, now)
     # Proxmox VE reads etcnet's files no more from pve-common 8.2.9 on.
     leaves_etcnet = was.startswith("alt-") and now == "alt-p11"
     return {"old": was, "new": now, "by_update": by_update, "nodes": nodes, "leaves_etcnet": leaves_etcnet}

@@ -1,5 +1,5 @@
-# look_at_way: refuses the way to the next branch where a node would not come back from it.
-look_at_way() {
+# check_upgrade: refuses the way to the next branch where a node would not come back from it.
+check_upgrade() {
 {% if leaves_etcnet %}
     if ! has_interfaces; then
         say "Proxmox VE of $suite does not read /etc/net. This is the network as it is now, for $interfaces:" ''
@@ -19,7 +19,7 @@ look_at_way() {
 interfaces=/etc/network/interfaces
 
 own_address() {
-    members | awk -v name="$here" '$1 == name { print $3 }'
+    list_members | awk -v name="$here" '$1 == name { print $3 }'
 }
 
 has_interfaces() {
@@ -49,11 +49,11 @@ as_interfaces() {
 }
 {% endif %}
 
-series_here() {
+get_major_version() {
     rpm -q --qf '%{VERSION}' pve-manager | sed 's/[.].*//'
 }
 
-is_installed_in_part() {
+is_partly_installed() {
     rpm -q rpm >/dev/null || return 0
     replaced_in_part | grep -q .
 }
@@ -64,17 +64,17 @@ replaced_in_part() {
         awk 'seen[$2]++ { print $2, $3 }'
 }
 
-# next_kernel: the one that the next boot starts.
-next_kernel() {
+# get_next_kernel: the one that the next boot starts.
+get_next_kernel() {
     readlink /boot/vmlinuz | sed 's/.*vmlinuz-//'
 }
 
-# newer_kernel: "FLAVOUR VERSION" of the newest one on offer, where it is not installed. dist-upgrade brings none.
-newer_kernel() {
+# find_newer_kernel: "FLAVOUR VERSION" of the newest one on offer, where it is not installed. dist-upgrade brings none.
+find_newer_kernel() {
     flavour=$(uname -r | sed 's/^[^-]*-\(.*\)-alt.*/\1/')
 {% if leaves_etcnet %}
     # This branch calls them by their number: kernel-image-6.12#1:6.12.41-alt1.
-    if [ "$(series_here)" -ge "$series" ]; then
+    if [ "$(get_major_version)" -ge "$oldest_major" ]; then
         flavour='[0-9.]*'
     fi
 {% endif %}
@@ -85,4 +85,19 @@ newer_kernel() {
             say "$flavour $version-$release"
         fi
     done
+}
+
+# list_package_files PACKAGE...: prints the files of those that are installed.
+list_package_files() {
+    rpm -ql "$@" 2>/dev/null
+}
+
+# describe_held_packages OUTPUT: names the updates that APT's simulation keeps back.
+describe_held_packages() {
+    list_kept_back_packages "$1" | join_lines ' ' | sed 's/^/kept back: /'
+}
+
+# describe_pinned_kernel: ALT has no pins. The link /boot/vmlinuz selects the kernel.
+describe_pinned_kernel() {
+    :
 }

@@ -1,0 +1,114 @@
+# run_guests: checks that the cluster can spare this node, then takes the guests off it.
+run_guests() {
+    require_other_nodes
+    require_quiet_cluster
+    require_ceph_can_spare_node
+    require_working_ha
+    if [ "$kind" = upgrade ] && [ ! -e "$upgrade_started" ]; then
+        try_next_release
+    fi
+    failures=$(list_verify_failures)
+    wait_for 60 'all nodes to report their memory' has_memory_reports ||
+        refuse 'not all nodes report their memory. On each node, see: systemctl status pvestatd'
+    plan=$(plan_guests)
+    warnings=$(list_failure_warnings "$failures" && list_pending_network_changes)
+    confirm_plan "$plan" "$warnings"
+    pin_nic_names
+    take_update_lock
+    add_notes '' evacuated
+    add_notes '' "$(list_running_guests | cut -d ' ' -f 1,2)"
+    add_notes confirmed "$warnings"
+    add_notes failure "$failures"
+    if [ "$kind" = upgrade ]; then
+        add_notes changed release
+    fi
+    rm -f "$upgrade_paused"
+    download_packages
+    evacuate_guests "$plan"
+}
+
+# run_packages: installs the updates. A small update is a complete run: it takes the lock and releases it.
+run_packages() {
+    # A partly installed node may have no /etc/pve, so it is repaired without any check.
+    if [ "$kind" != repair ] && [ ! -e "$upgrade_started" ]; then
+        require_quiet_cluster
+        if [ "${kind%-first}" != small ]; then
+            require_healthy_ceph
+        elif ! holds_update_lock; then
+            failures=$(list_verify_failures)
+            take_update_lock
+            add_notes failure "$failures"
+            download_packages
+        fi
+    fi
+    run_installation
+    read_package_state
+    require_complete_installation
+    if holds_update_lock && ! is_evacuated; then
+        run_back
+    fi
+}
+
+run_reboot() {
+    require_quiet_cluster
+    require_ceph_can_spare_node
+    warnings=$(list_pending_network_changes)
+    confirm_warnings "$warnings"
+{% if leaves_etcnet %}
+    leave_etcnet
+{% endif %}
+    add_notes confirmed "$warnings"
+    if has_ha && would_lose_quorum; then
+        suspend_ha
+    fi
+    if has_ceph && ! has_noout_flag; then
+        add_notes changed noout
+        run call_ceph osd set noout || fail 'Could not set the noout flag of Ceph. See: ceph -s'
+    fi
+    run systemctl reboot || exit 1
+    say "When this node is up again, run here: $(format_command back)"
+    exit 0
+}
+
+# run_back: reverts what "guests" and "reboot" changed, and releases the update lock.
+run_back() {
+    if is_half_updated; then
+        confirm_unfinished_installation
+    fi
+    wait_for 900 'this node to finish booting' has_booted || fail 'This node is still booting. See: systemctl list-jobs'
+    wait_for 600 quorum is_quorate || fail "The cluster has no quorum. Offline nodes: $(list_offline_nodes)"
+    resume_ha
+    if has_ceph && has_changed noout; then
+        run call_ceph osd unset noout || say 'Could not unset the noout flag. Run later: ceph osd unset noout'
+    fi
+    # These need no other node, and may be the router or the DNS server that the checks below depend on.
+    start_local_guests
+    if ! wait_for 30 'the other nodes' are_all_nodes_online; then
+        say "Offline nodes: $(list_offline_nodes). The update of the next node must wait for them."
+    elif [ -z "$force" ] && is_evacuated; then
+        wait_for 3600 'Ceph to recover' is_ceph_healthy ||
+            fail "$(describe_ceph_problem). See: ceph -s" "To return the guests anyway: $(format_command 'back force')"
+    fi
+    apply_described_sources
+    [ -n "$force" ] || require_no_new_failures
+    leave_maintenance
+    return_guests
+    finish_staged_sources
+    run rm -r "$lock_dir" || exit 1
+}
+
+# run COMMAND...: prints the command and runs it, without access to the standard input.
+run() {
+    if [ "$1 ${2:-}" = "on_node $here" ]; then
+        shift 2
+    fi
+    printf '+ %s\n' "$*" | sed 's/^+ on_node /+ ssh /; s/^+ call_ceph /+ ceph /'
+    "$@" </dev/null
+}
+
+# run_on_all_nodes COMMAND...: runs the command on each online node, and stops at the first failure.
+run_on_all_nodes() {
+    for member in $(list_online_nodes); do
+        run on_node "$member" "$@" || return 1
+    done
+}

@@ -1,0 +1,43 @@
+# install_packages: runs in the systemd unit. It asks no questions, and keeps modified configuration files.
+install_packages() {
+    exec >>"$log" 2>&1
+    export DEBIAN_FRONTEND=noninteractive UCF_FORCE_CONFFOLD=1 APT_LISTCHANGES_FRONTEND=none NEEDRESTART_MODE=l
+    # An upgrade can be cancelled until all its packages are downloaded.
+    call_apt get -y --download-only dist-upgrade || is_partly_installed || exit 1
+    [ ! -d "$staged_sources" ] || true >"$upgrade_started"
+    dpkg --force-confdef --force-confold --configure -a
+    call_apt get -y --fix-broken install || exit 1
+    may_install_updates || exit 0
+    call_apt get -y dist-upgrade || exit 1
+    if [ -d "$staged_sources" ] && is_described_major "$(get_major_version)"; then
+        activate_staged_sources
+    fi
+}
+
+# stage_sources: writes the sources of the next release. Repositories on a medium (file:) are disabled.
+stage_sources() {
+    for file in /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources; do
+        if [ -f "$file" ]; then
+            sed -e "s,$previous_suite/updates,$suite-security,g; s/$previous_suite/$suite/g" \
+                -e "s/ceph-[a-z]*/ceph-$ceph_release/" \
+                -e '/file:/s/^deb/# &/; s/^URIs: *file:/Enabled: no\n&/' "$file" >"$staged_sources/${file##*/}"
+        fi
+    done
+}
+
+# activate_staged_sources: replaces the node's sources with them. The old files are kept as FILE.save.
+activate_staged_sources() {
+    for file in "$staged_sources"/*; do
+        old=$(find /etc/apt/sources.list /etc/apt/sources.list.d -name "${file##*/}" 2>/dev/null)
+        if [ -n "$old" ]; then
+            cp -p "$old" "$old.save"
+            mv "$file" "$old"
+        fi
+    done
+    rm -r "$staged_sources"
+    # Proxmox VE 9 installs this file. Without a subscription it makes every update fail.
+    file=/etc/apt/sources.list.d/pve-enterprise.sources
+    if [ -e "$file" ] && ! grep -q '^Enabled:' "$file" && ! output_contains 'status: active' pvesubscription get; then
+        sed -i 's/^Types:/Enabled: no\n&/' "$file"
+    fi
+}

@@ -1,0 +1,117 @@
+# evacuate_guests PLAN: carries out the result of plan_guests.
+evacuate_guests() {
+    # In maintenance mode HA would try forever to migrate the guests that cannot leave, so they stop first.
+    carry_out_plan "$1" ha-shutdown
+    if [ -z "$off" ] && can_use_maintenance; then
+        enter_maintenance
+    fi
+    wait_for_ha
+    carry_out_plan "$1" migrate
+    carry_out_plan "$1" shutdown
+    remaining=$(list_running_guests | cut -d ' ' -f 1,2 | format_guests)
+    [ -z "$remaining" ] || fail "These guests are still running on this node: $remaining" \
+        "See the errors above or in the task log. Migrate or stop them, then run: $(format_command guests)" \
+        "To shut them down: $(format_command 'guests off')" "To cancel the update: $(format_command back)"
+}
+
+# carry_out_plan PLAN METHOD: handles the guests for which the plan has this method.
+carry_out_plan() {
+    say "$1" | while read -r tool id method targets _; do
+        [ "$method" = "$2" ] || continue
+        case $method in
+            migrate) migrate_to_first_target "$tool" "$id" "$targets" ;;
+            *) shut_down_guest "$tool" "$id" ;;
+        esac
+    done
+}
+
+# migrate_to_first_target TOOL ID NODE,NODE...: tries the nodes in this order.
+migrate_to_first_target() {
+    for target in $(say "$3" | tr , ' '); do
+        if migrate_guest "$here" "$1" "$2" "$target"; then
+            return
+        elif [ "$(find_guest_node "$2")" != "$here" ]; then
+            say "$(format_guest "$1" "$2") has moved to $target, but did not start there. See the error above."
+            return
+        fi
+    done
+    say "$(format_guest "$1" "$2") could not be migrated."
+}
+
+# migrate_guest SOURCE TOOL ID TARGET: returns when the migration has ended, with its result.
+migrate_guest() {
+    if is_ha_guest "$3"; then
+        # For an HA guest the command only queues a request (migrate_vm in PVE::API2::Qemu and PVE::API2::LXC).
+        request_migration "$@" && wait_for_ha && [ "$(find_guest_node "$3")" = "$4" ]
+    else
+        request_migration "$@"
+    fi
+}
+
+# request_migration SOURCE TOOL ID TARGET: a container cannot move while it runs, so it is restarted.
+request_migration() {
+    if [ "$2" = pct ]; then
+        run on_node "$1" pct migrate "$3" "$4" --restart
+    elif can_migrate_conntrack "$1" && can_migrate_conntrack "$4"; then
+        run on_node "$1" qm migrate "$3" "$4" --online --with-local-disks --with-conntrack-state
+    else
+        run on_node "$1" qm migrate "$3" "$4" --online --with-local-disks
+    fi
+}
+
+# shut_down_guest TOOL ID: for an HA guest this queues a request, and sets its requested state to "stopped".
+shut_down_guest() {
+    # A paused VM cannot be shut down (vm_shutdown in PVE::API2::Qemu).
+    if is_guest_paused "$1" "$2"; then
+        run qm resume "$2"
+    fi
+    if is_ha_guest "$2" && is_in_maintenance; then
+        # HA drops a stop command while it retries a migration (change_service_state in PVE::HA::Manager).
+        run ha-manager set "$(format_ha_id "$1" "$2")" --state stopped
+    else
+        run "$1" shutdown "$2" --timeout 180
+    fi
+}
+
+# start_guest TOOL ID: starts a guest of this node if it is stopped, except with "back off".
+start_guest() {
+    if [ -n "$off" ] || is_guest_running "$here" "$1" "$2"; then
+        return 0
+    elif ! is_ha_guest "$2" || [ "$(get_requested_ha_state "$2")" = stopped ]; then
+        run "$1" start "$2"
+    fi
+}
+
+# start_local_guests: starts the guests that have not left. HA guests must wait for the end of maintenance mode.
+start_local_guests() {
+    list_noted_guests | while read -r tool id; do
+        if [ "$(find_guest_node "$id")" = "$here" ] && ! { is_ha_guest "$id" && is_in_maintenance; }; then
+            start_guest "$tool" "$id"
+        fi
+    done
+}
+
+# return_guests: brings back every guest that was running here, and fails if one of them is not running afterwards.
+return_guests() {
+    [ -n "$(list_noted_guests)" ] || return 0
+    wait_for_ha
+    list_noted_guests | while read -r tool id; do
+        location=$(find_guest_node "$id")
+        if [ "$location" != "$here" ] && is_node_online "$location"; then
+            migrate_guest "$location" "$tool" "$id" "$here"
+        fi
+        if [ "$(find_guest_node "$id")" = "$here" ]; then
+            start_guest "$tool" "$id"
+        fi
+    done
+    if [ -z "$off" ] && ! have_ha_guests_started; then
+        wait_for_ha
+        wait_for 600 'HA to start its guests' have_ha_guests_started
+    fi
+    report_guests_elsewhere
+    stopped=$(list_stopped_guests | format_guests)
+    if [ -n "$stopped" ] && [ -z "$off" ]; then
+        fail "These guests are not running: $stopped" "Start them, then run: $(format_command back)" \
+            "To leave them stopped: $(format_command 'back off')"
+    fi
+}

@@ -1,0 +1,42 @@
+# enter_maintenance: HA migrates its guests away, and places no others here. The mode survives a reboot.
+enter_maintenance() {
+    is_in_maintenance && return 0
+    add_notes changed maintenance
+    run ha-manager crm-command node-maintenance enable "$here" || exit 1
+    wait_for 300 'HA to put this node into maintenance mode' is_in_maintenance || fail_on_silent_ha
+}
+
+# leave_maintenance: HA returns its guests. A maintenance mode that the administrator has enabled is kept.
+leave_maintenance() {
+    if has_changed maintenance && can_use_maintenance; then
+        run ha-manager crm-command node-maintenance disable "$here" || exit 1
+        wait_for 300 'HA to end the maintenance mode' is_online_for_ha || fail_on_silent_ha
+    fi
+}
+
+# suspend_ha: keeps the watchdog from resetting the other nodes when they lose quorum (lost_agent_lock in PVE::HA::LRM).
+suspend_ha() {
+    if [ -z "$(get_disarm_mode)" ] && can_disarm_ha; then
+        add_notes changed disarm
+        run ha-manager crm-command disarm-ha freeze || exit 1
+    elif [ -z "$(get_disarm_mode)" ]; then
+        add_notes changed ha-services
+        # The LRMs need a running CRM to freeze their guests.
+        if ! run_on_all_nodes systemctl stop pve-ha-lrm || ! run_on_all_nodes systemctl stop pve-ha-crm; then
+            fail "Could not stop the HA services. To start them again and cancel the update: $(format_command back)"
+        fi
+        return 0
+    fi
+    wait_for 300 'HA to release its watchdogs' is_ha_disarmed || fail_on_silent_ha
+}
+
+# resume_ha: reverts suspend_ha.
+resume_ha() {
+    has_ha || return 0
+    if has_changed ha-services; then
+        run_on_all_nodes systemctl start pve-ha-crm pve-ha-lrm || exit 1
+    fi
+    if has_note 'changed disarm'; then
+        run ha-manager crm-command arm-ha || exit 1
+    fi
+}

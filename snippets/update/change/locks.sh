@@ -1,0 +1,47 @@
+# run_exclusively FUNCTION: calls it, unless another update.sh is changing this node.
+run_exclusively() {
+    holder=/run/pvegen-update.holder
+    exec 9</run/. # only to lock it
+    if flock -n 9; then
+        say "process $$, \"sh update.sh $action\", started at $(date '+%F %T')" >"$holder"
+        # A guest that is started here would inherit the descriptor, and hold the lock for as long as it runs.
+        "$1" 9>&-
+    elif is_installing; then
+        # The holder may have lost its login.
+        follow_log
+    else
+        refuse "update.sh is already running on this node: $(cat "$holder" 2>/dev/null || say 'see: lslocks')"
+    fi
+}
+
+# take_update_lock: makes this the one node that is being updated. The lock file collects these notes:
+#   format 2          absent in the files of pvegen 0.3.0, which list guests only
+#   evacuated         "guests" has been run; a small update does without it
+#   qm ID, pct ID     this guest was running here
+#   changed WHAT      "back" has to revert this, or to follow it up; see has_changed
+#   failure TEXT      verify reported this before the update
+#   confirmed TEXT    the administrator has accepted this warning
+#   downloaded FROM   the packages are in APT's cache
+#   failed packages   the installation has ended with an error
+take_update_lock() {
+    # mkdir is atomic in the whole cluster. A run that was killed right after it has left the directory empty.
+    rmdir "$lock_dir" 2>/dev/null
+    if ! mkdir "$lock_dir" 2>/dev/null && ! holds_update_lock; then
+        require_no_other_update
+        refuse '/etc/pve is not writable. See: pvecm status'
+    fi
+    holds_update_lock || add_notes format 2
+    if [ -n "$(get_other_lock_holder)" ]; then
+        rm "$lock"
+        refuse 'another node started its update at the same moment. Run this command again.'
+    fi
+}
+
+# add_notes KEY LINES: appends each line to the lock file, after the key. Notes are never removed or rewritten.
+add_notes() {
+    say "$2" | while IFS= read -r line; do
+        if [ -n "$line" ] && ! has_note "${1:+$1 }$line"; then
+            say "${1:+$1 }$line" >>"$lock" || exit 1
+        fi
+    done || fail "$lock is not writable. See: pvecm status"
+}

@@ -1,0 +1,87 @@
+# call_apt get|cache ARGUMENT...: runs apt-get or apt-cache, one at a time, with the sources that apply to this run.
+call_apt() {
+    program=apt-$1
+    shift
+    sources=$(get_other_sources)
+{% if not by_rpm %}
+    set -- -o DPkg::Lock::Timeout=600 -o DPkg::Use-Pty=0 "$@"
+    set -- -o DPkg::Options::=--force-confdef -o DPkg::Options::=--force-confold "$@"
+{% endif %}
+    if [ -n "$sources" ]; then
+        set -- -o Dir::Etc::SourceList=/dev/null -o "Dir::Etc::SourceParts=$sources" -o APT::Get::List-Cleanup=0 "$@"
+    fi
+    flock /run/pvegen-apt.lock "$program" -q "$@" </dev/null
+}
+
+# download_packages: runs while the guests do, since one of them may be this node's router, DNS server or mirror.
+download_packages() {
+    say 'Downloading the packages ...'
+    output=$(call_apt get -y --download-only dist-upgrade 2>&1) ||
+        fail "$(say "$output" | tail -n 5)" 'The download failed. Fix the error above, and run this command again.' \
+            "To cancel the update: $(format_command back)"
+    add_notes downloaded "${source_dir:-system}"
+}
+
+# run_installation: installs in a systemd unit, which outlives the login, and shows its output.
+run_installation() {
+    if ! is_installing; then
+        : >"$log"
+        run systemd-run -q --collect --unit="$unit" /bin/sh "$(realpath "$0")" install ${source_dir:+"$source_dir"} ||
+            exit 1
+    fi
+    follow_log
+    find /etc -name '*.dpkg-dist' -o -name '*.ucf-dist' -o -name '*.rpmnew' 2>/dev/null |
+        sed 's/^/Your modified file was kept. The new version is: /'
+}
+
+# require_complete_installation: fails if packages are left over. From then on "back" can give the update up.
+require_complete_installation() {
+    if [ "$kind" = ! ]; then
+        problem=${state#* }
+    elif [ "$kind" = repair ]; then
+        problem="Some packages could not be configured. See the errors above, or in $log."
+    elif holds_update_lock && [ "$(select_next_action "$kind")" = packages ]; then
+        problem="Some packages were not installed. See the errors above, or in $log."
+    else
+        return 0
+    fi
+    say "$problem" "Fix the cause, then run: $(format_command packages)" >&2
+    holds_update_lock || exit 1
+    add_notes failed packages
+    fail "To return the guests and release the update lock instead: $(format_command back)"
+}
+
+# try_next_release: runs the upgrade checks, stages the new sources, and simulates the upgrade with them.
+try_next_release() {
+    [ -z "$outdated_nodes" ] ||
+        refuse "install the latest updates of the current release first, on:$outdated_nodes"
+    check_upgrade
+    rm -rf "$staged_sources"
+    mkdir "$staged_sources"
+    # After a refusal they would hide the updates of the current release.
+    trap 'holds_update_lock || rm -rf "$staged_sources"' EXIT
+    trap 'exit 1' HUP INT TERM
+    stage_sources
+    read_package_state
+    [ "$kind" = upgrade ] || refuse "this node cannot be upgraded to Proxmox VE $oldest_major: ${state#* }"
+    say "$here: ${state#* }."
+}
+
+# finish_staged_sources: activates or discards them. Those of an unfinished upgrade are kept, to resume it later.
+finish_staged_sources() {
+    if [ ! -e "$upgrade_started" ]; then
+        rm -rf "$staged_sources"
+    elif is_half_updated; then
+        : >"$upgrade_paused"
+    else
+        activate_staged_sources
+    fi
+}
+
+# apply_described_sources: the repositories in [packages] have other files and contents in each release.
+apply_described_sources() {
+    if has_changed release && [ "$(get_major_version)" -ge "$oldest_major" ] &&
+        grep -q -s '^step_packages()' "$node_script"; then
+        run sh "$node_script" apply --only packages --text --quiet
+    fi
+}

@@ -1,0 +1,129 @@
+is_clustered() {
+    [ -e /etc/corosync/corosync.conf ]
+}
+
+# read_json FILE: prints the file as flatten_json does, or fails silently.
+read_json() {
+    [ -r "$1" ] && flatten_json <"$1"
+}
+
+# query_api PATH [OPTION...]: prints the API's answer as flatten_json does.
+query_api() {
+    pvesh get "$@" --output-format json </dev/null | flatten_json
+}
+
+# select_value PATH: prints the values at this path, a basic regular expression, from the output of flatten_json.
+select_value() {
+    sed -n "s|^$1 ||p"
+}
+
+# read_sections FILE: prints "ID TYPE KEY VALUE" for each line of a file in the format of PVE::SectionConfig.
+read_sections() {
+    [ -r "$1" ] || return 0
+    awk '
+        /^[a-z][a-z-]*:/ {
+            type = id = $0
+            sub(/:.*/, "", type)
+            sub(/^[^:]*: */, "", id)
+            sub(/[ \t]*$/, "", id)
+            print id, type
+        }
+        /^[ \t]+[a-z]/ { print id, type, $1, (NF > 1 ? $2 : 1) }' "$1"
+}
+
+# list_members: prints "NAME ONLINE ADDRESS" for each node, with 1 or 0 for ONLINE. Fails without pve-cluster.
+list_members() {
+    if ! is_clustered; then
+        [ -e /etc/pve/.members ] && say "$here 1"
+        return
+    fi
+    read_json /etc/pve/.members | awk -F '[/ ]' '
+        $2 == "nodelist" && $4 == "online" { online[$3] = $5 }
+        $2 == "nodelist" && $4 == "ip" { address[$3] = $5 }
+        END { for (name in online) print name, online[name], address[name] }' | sort | grep .
+}
+
+list_online_nodes() {
+    list_members | awk '$2 == 1 { print $1 }'
+}
+
+list_offline_nodes() {
+    list_members | awk '$2 == 0 { print $1 }' | join_lines ' '
+}
+
+list_other_nodes() {
+    list_members | awk -v here="$here" '$1 "" != here { print $1 }'
+}
+
+is_node_online() {
+    list_online_nodes | grep -q -x -F -e "$1"
+}
+
+are_all_nodes_online() {
+    [ -z "$(list_offline_nodes)" ] && is_quorate
+}
+
+is_quorate() {
+    ! is_clustered || [ "$(read_json /etc/pve/.members | select_value /cluster/quorate)" = 1 ]
+}
+
+# would_lose_quorum: whether other nodes exist, and have no quorum without this one.
+would_lose_quorum() {
+    [ -n "$(list_other_nodes)" ] && corosync-quorumtool -s | awk '
+        /^Total votes:/ { total = $3 }
+        /^Quorum:/ { quorum = $2 }
+        /\(local\)/ { own = $2 }
+        END { exit !(total - own < quorum) }'
+}
+
+# has_booted: whether systemd has started all services, including the guests that start at boot.
+has_booted() {
+    case $(systemctl is-system-running) in initializing | starting) false ;; *) true ;; esac
+}
+
+# on_node NODE COMMAND...: runs the command there, with the SSH options of Proxmox VE itself (PVE::SSHInfo).
+on_node() {
+    if [ "$1" = "$here" ]; then
+        shift
+        "$@"
+        return
+    fi
+    ssh_node=$1 ssh_known_hosts=/etc/pve/nodes/$1/ssh_known_hosts
+    ssh_address=$(list_members | awk -v name="$1" '$1 "" == name { print $3 }')
+    [ -r "$ssh_known_hosts" ] || ssh_known_hosts=/root/.ssh/known_hosts
+    shift
+    ssh -o BatchMode=yes -o ConnectTimeout=10 -o ServerAliveInterval=20 -o "HostKeyAlias=$ssh_node" \
+        -o "UserKnownHostsFile=$ssh_known_hosts" "root@$ssh_address" "$@"
+}
+
+# output_contains TEXT COMMAND...: reads the whole output first. A Perl program complains if its pipe closes early.
+output_contains() {
+    case $(shift && "$@" </dev/null 2>/dev/null) in *"$1"*) true ;; *) false ;; esac
+}
+
+# list_running_tasks: prints the types of this node's running tasks, except for open consoles.
+list_running_tasks() {
+    tasks=$(query_api "/nodes/$here/tasks" --source active) || return 1
+    say "$tasks" | awk -F '[/ ]' '
+        $3 == "type" { type[$2] = $4 }
+        $3 == "status" && $4 == "RUNNING" { running[$2] = 1 }
+        END { for (task in running) if (type[task] !~ /^(vnc|spice|term)/) print type[task] }' | sort | join_lines ' '
+}
+
+# require_quiet_cluster: refuses while a node is offline, or a reboot or a corosync restart would interrupt a task.
+require_quiet_cluster() {
+    wait_for 120 'all nodes to be online' are_all_nodes_online ||
+        refuse "these nodes are offline: $(list_offline_nodes)"
+    tasks=$(list_running_tasks) || refuse "the running tasks cannot be listed. See: pvesh get /nodes/$here/tasks"
+    [ -z "$tasks" ] || refuse "wait until these tasks have ended: $tasks"
+}
+
+# require_other_nodes: refuses unless the other nodes can take over from this one.
+require_other_nodes() {
+    survey_nodes
+    require_no_other_update
+    [ -z "$unreachable_nodes" ] || refuse "these nodes are offline or unreachable by SSH:$unreachable_nodes"
+    if [ -z "$off" ] && [ -n "$older_nodes" ]; then
+        refuse "guests cannot migrate to an older release. Upgrade$older_nodes, or: $(format_command 'guests off')"
+    fi
+}

@@ -1,0 +1,61 @@
+# check_upgrade: runs Proxmox's own checker, shows its warnings, and refuses if it reports a failure.
+check_upgrade() {
+    command -v "$checker" >/dev/null ||
+        refuse "$checker is missing. The last update of the current release installs it."
+    # The exit status is 0 whatever it finds, and the summary always has "WARNINGS:" and "FAILURES:" (checklist in
+    # PVE::CLI::pve8to9). The Perl of Debian 10 ignores NO_COLOR.
+    report=$(ANSI_COLORS_DISABLED=1 NO_COLOR=1 "$checker" --full </dev/null 2>&1)
+    if ! say "$report" | grep -q '^FAILURES: '; then
+        say "$report" | tail -n 5
+        refuse "$checker stopped before its summary. See: $checker --full"
+    fi
+    say "$report" | grep -e '^WARN:' -e '^FAIL:' || say "$checker reports no warnings or failures."
+    if ! say "$report" | grep -q '^FAILURES: *0$'; then
+        refuse "$checker reports failures. Fix them, and run this command again. For details: $checker --full"
+    fi
+}
+
+get_major_version() {
+    dpkg-query -W -f '${Version}' pve-manager | sed 's/[.].*//'
+}
+
+is_partly_installed() {
+    dpkg-query -W -f '${db:Status-Abbrev}\n' | grep -q -e '^.[HUFWt]' -e R
+}
+
+# list_package_files PACKAGE...: prints the files of those that are installed.
+list_package_files() {
+    dpkg-query -L "$@" 2>/dev/null
+}
+
+# describe_held_packages OUTPUT: names the updates that APT's simulation keeps back, and the fix.
+describe_held_packages() {
+    kept=$(list_kept_back_packages "$1" | join_lines ' ')
+    [ -n "$kept" ] || return 0
+    held=$(apt-mark showhold | join_lines ' ')
+    if [ -n "$held" ]; then
+        say "kept back: $kept (to release the hold: apt-mark unhold $held)"
+    else
+        say "kept back: $kept (for the reason: apt-get -s install $kept)"
+    fi
+}
+
+# find_kernel_pin: prints the file in which proxmox-boot-tool has pinned the kernel for the next boot, if any.
+find_kernel_pin() {
+    grep -s -l . /etc/kernel/next-boot-pin /etc/kernel/proxmox-boot-pin | sed -n 1p | grep .
+}
+
+describe_pinned_kernel() {
+    if pin=$(find_kernel_pin); then
+        say "kernel $(get_next_kernel) is pinned in $pin (to boot the newest: proxmox-boot-tool kernel unpin)"
+    fi
+}
+
+# get_next_kernel: prints the kernel that the next boot starts.
+get_next_kernel() {
+    if pin=$(find_kernel_pin); then
+        grep -m 1 . "$pin"
+    else
+        find /boot -name 'vmlinuz-*-pve' | sed 's/.*vmlinuz-//' | sort -V | tail -n 1
+    fi
+}

@@ -1,0 +1,76 @@
+# list_running_guests: prints "qm ID MEMORY" or "pct ID MEMORY" for each guest of this node that is not stopped.
+# If the guests cannot be listed, one may be running: its ID is "?".
+list_running_guests() {
+    # A VM without a name is called "VM 100", so the columns are counted from the end.
+    { qm list </dev/null || say '' '? ? unknown 0 ? ?'; } |
+        awk 'NR > 1 && $(NF - 3) != "stopped" { print "qm", $1, $(NF - 2) }'
+    { pct list </dev/null || say '' '? running'; } | awk 'NR > 1 && $2 == "running" { print $1 }' | while read -r id; do
+        memory=$(sed -n -e '/^\[/q' -e 's/^memory: *//p' "/etc/pve/nodes/$here/lxc/$id.conf" 2>/dev/null)
+        say "pct $id ${memory:-512}"
+    done
+}
+
+# find_guest_node ID: prints the node that has the guest's configuration; nothing if the guest was deleted.
+find_guest_node() {
+    for config in /etc/pve/nodes/*/qemu-server/"$1.conf" /etc/pve/nodes/*/lxc/"$1.conf"; do
+        if [ -e "$config" ]; then
+            config=${config%/*/*}
+            say "${config##*/}"
+        fi
+    done
+}
+
+# get_guest_status NODE TOOL ID: prints "stopped", "running", or a state of QEMU such as "paused".
+get_guest_status() {
+    on_node "$1" "$2" status "$3" </dev/null | sed -n 's/^status: //p'
+}
+
+# is_guest_running NODE TOOL ID: a paused guest counts as running.
+is_guest_running() {
+    is_node_online "$1" && case $(get_guest_status "$@") in '' | stopped) false ;; *) true ;; esac
+}
+
+# is_guest_paused TOOL ID: for a guest of this node. The states are those of vm_is_paused in PVE::QemuServer.
+is_guest_paused() {
+    [ "$1" = qm ] && case $(get_guest_status "$here" "$@") in paused | prelaunch | suspended) true ;; *) false ;; esac
+}
+
+# list_stopped_guests: prints "TOOL ID" for each noted guest that still exists and is not running on any node.
+list_stopped_guests() {
+    list_noted_guests | while read -r tool id; do
+        location=$(find_guest_node "$id")
+        if [ -n "$location" ] && ! is_guest_running "$location" "$tool" "$id"; then
+            say "$tool $id"
+        fi
+    done
+}
+
+report_guests_elsewhere() {
+    list_noted_guests | while read -r tool id; do
+        location=$(find_guest_node "$id")
+        if [ -z "$location" ] || [ "$location" = "$here" ]; then
+            continue
+        elif is_node_online "$location"; then
+            say "$(format_guest "$tool" "$id") stays on $location: its migration failed, or an HA rule keeps it there."
+        else
+            say "$(format_guest "$tool" "$id") is on $location, which is offline."
+        fi
+    done
+}
+
+# can_migrate_conntrack NODE: whether the firewall's connection state can move with a VM, as from Proxmox VE 9 on.
+can_migrate_conntrack() {
+    output_contains with-conntrack-state on_node "$1" qm help migrate --verbose
+}
+
+# format_guest TOOL ID: prints "VM 100" or "CT 101".
+format_guest() {
+    case $1 in qm) say "VM $2" ;; *) say "CT $2" ;; esac
+}
+
+# format_guests: does the same for each line of the standard input, and prints one line.
+format_guests() {
+    while read -r tool id; do
+        format_guest "$tool" "$id"
+    done | join_lines ', '
+}

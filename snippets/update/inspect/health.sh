@@ -1,0 +1,68 @@
+# list_verify_failures: runs the node's own script, if it is beside this one. Prints "STEP: TEXT" for each failure.
+list_verify_failures() {
+    [ -r "$node_script" ] || return 0
+    say "Running: sh $node_script verify" >&2
+    report=$(sh "$node_script" verify </dev/null 2>&1) && return 0
+    say "$report" | awk '
+        /^# Subtest: / { step = $3 }
+        /^    not ok / && !/ # TODO/ && sub(/^    not ok [0-9]+ - /, "") { print step ": " $0; count++ }
+        END { if (!count) print "verify: " $0 }'
+}
+
+# list_failure_warnings FAILURES: prints a warning for each one.
+list_failure_warnings() {
+    say "$1" | awk -v is_older="$(($(get_major_version) < oldest_major))" '
+        # Until the upgrade, the described release and its repositories are expected to be missing.
+        is_older && /^(requirements|packages): / { next }
+        NF { print "Warning: verify already fails before the update: " $0 }'
+}
+
+# require_no_new_failures: fails on what the update broke. A node that is offline is not the fault of the update.
+require_no_new_failures() {
+    failures=$(list_verify_failures | grep -v -x -F -e "$(list_notes failure)")
+    for offline in $(list_offline_nodes); do
+        failures=$(say "$failures" | grep -v -w -e "$offline" -e '^ceph')
+    done
+    [ -z "$failures" ] || fail "verify reports new failures on $here:" "$(say "$failures" | sed 's/^/  /')" \
+        "For details and fixes: sh $node_script verify" "Then run: $(format_command back)" \
+        "To finish the update of this node anyway: $(format_command 'back force')"
+}
+
+# list_pending_network_changes: prints a warning for each change that the next boot would activate.
+list_pending_network_changes() {
+    # pvenetcommit.service
+    pending=/etc/network/interfaces.new
+    if [ -e "$pending" ] && ! cmp -s "$pending" "${pending%.new}"; then
+        say "Warning: a reboot activates the pending network changes. See: diff ${pending%.new} $pending"
+    fi
+    # pve-sdn-commit.service
+    if [ "$(get_major_version)" -ge 8 ] && has_pending_sdn_changes; then
+        say 'Warning: from Proxmox VE 8.4.9 on, a reboot activates the pending SDN changes. See Datacenter > SDN.'
+    fi
+}
+
+# has_pending_sdn_changes: applying the SDN writes .running-config (commit_config in PVE::Network::SDN).
+has_pending_sdn_changes() {
+    if [ -e /etc/pve/sdn/.running-config ]; then
+        set -- -newer /etc/pve/sdn/.running-config
+    else
+        set -- -size +0
+    fi
+    # Other files of this directory, such as ipams.cfg, take effect at once.
+    find /etc/pve/sdn -name '*.cfg' "$@" 2>/dev/null | grep -q -E '/(zones|vnets|subnets|controllers|fabrics)[.]cfg$'
+}
+
+# confirm_warnings WARNINGS: shows them, and asks unless all of them were confirmed earlier in this update.
+confirm_warnings() {
+    [ -n "$1" ] || return 0
+    say "$1"
+    if say "$1" | grep -q -v -x -F -e "$(list_notes confirmed)"; then
+        confirm 'Read the warnings above.'
+    fi
+}
+
+confirm_unfinished_installation() {
+    say "The update of $here is incomplete: ${state#* }." \
+        'Do not reboot this node before that is fixed. A new kernel may lack its initramfs or its drivers.'
+    confirm 'The guests will return to it.'
+}

@@ -1,0 +1,39 @@
+holds_update_lock() {
+    [ -e "$lock" ]
+}
+
+get_other_lock_holder() {
+    find "$lock_dir" -type f 2>/dev/null | sed 's/.*\///' | grep -v -x -F -e "$here"
+}
+
+require_no_other_update() {
+    other=$(get_other_lock_holder) || return 0
+    refuse "$other is being updated, and holds the update lock. To finish or cancel that, run there: sh update.sh"
+}
+
+has_note() {
+    grep -q -s -x -F -e "$1" "$lock"
+}
+
+# list_notes KEY: prints the notes with this key, without it.
+list_notes() {
+    sed -n "s/^$1 //p" "$lock" 2>/dev/null
+}
+
+# list_noted_guests: prints "TOOL ID" for each guest that was running here.
+list_noted_guests() {
+    grep -s -x -E '(qm|pct) [0-9]+' "$lock"
+}
+
+# has_changed maintenance|noout|ha-services|release: whether this update did that. pvegen 0.3.0 assumed all four.
+has_changed() {
+    has_note "changed $1" || ! has_note 'format 2'
+}
+
+is_evacuated() {
+    holds_update_lock && { has_note evacuated || ! has_note 'format 2'; }
+}
+
+has_failed_installation() {
+    has_note 'failed packages' && ! is_installing
+}

@@ -1,0 +1,163 @@
+# read_package_state: sets $state to the output of describe_packages, and $kind to its first word.
+read_package_state() {
+    state=$(describe_packages)
+    kind=${state%% *}
+}
+
+# describe_packages: prints "KIND TEXT" for what this node needs. KIND is one of:
+#   -          nothing
+#   small      updates that can be installed while the guests run
+#   packages   updates that need the guests off the node
+#   reboot     a reboot
+#   upgrade    the next major release
+#   repair     an installation is running, or was interrupted
+#   !          an error that the administrator has to fix
+# "-first" is appended on a node that has yet to be upgraded: these updates must precede any upgrade.
+describe_packages() {
+    if is_installing; then
+        say 'repair packages are being installed'
+    elif is_partly_installed; then
+        say 'repair packages are partly installed'
+    elif ! output=$(refresh_package_lists 2>&1) || ! output=$(call_apt get -s dist-upgrade 2>&1); then
+        say "! $(describe_apt_error "$output")"
+    else
+        classify_updates "$output" "$({ describe_held_packages "$output"; describe_pinned_kernel; } | join_lines '; ')"
+    fi
+}
+
+is_installing() {
+    systemctl is-active -q "$unit"
+}
+
+# is_half_updated: whether an installation has started, and is neither complete nor possible to undo.
+is_half_updated() {
+    [ "$kind" = repair ] || { [ -e "$upgrade_started" ] && [ "$kind" != - ] && [ "$kind" != reboot ]; }
+}
+
+# may_install_updates: a node that is only being repaired, with its guests running, gets no further updates.
+may_install_updates() {
+    holds_update_lock || { [ -e "$upgrade_started" ] && [ ! -e "$upgrade_paused" ]; }
+}
+
+# get_other_sources: prints the directory whose APT sources replace those of the node in this run, if there is one.
+get_other_sources() {
+    if [ -n "$source_dir" ]; then
+        say "$source_dir"
+    elif [ -d "$staged_sources" ]; then
+        say "$staged_sources"
+    fi
+}
+
+# refresh_package_lists: once the packages are downloaded, the rest of the update works without the repositories.
+refresh_package_lists() {
+    refresh_output=$(call_apt get -o APT::Update::Error-Mode=any update 2>&1)
+    refresh_status=$?
+    say "$refresh_output"
+    has_note "downloaded ${source_dir:-system}" && return 0
+    # Before Debian 11, apt-get ignores that option and exits with 0.
+    [ "$refresh_status" -eq 0 ] && ! say "$refresh_output" | grep -q -e '^E:' -e '^W: Failed to fetch'
+}
+
+# describe_apt_error OUTPUT: prints APT's first error, the file of a repository that failed, and the fix for a 401.
+describe_apt_error() {
+    error=$(say "$1" | grep -m 1 -e '^E:' -e '^W: Failed to fetch' || say "$1" | tail -n 1)
+    url=$(say "$error" | sed -n 's|.*Failed to fetch [a-z+]*:/*\([^ ]*\)/dists/.*|\1|p')
+    files=$([ -z "$url" ] || find_source_files "$url" | join_lines ', ')
+    case $error in
+        *' 401 '*) advice=' It needs a subscription or a password: run "pvesubscription set KEY", or disable it.' ;;
+        *) advice='' ;;
+    esac
+    say "apt-get fails: ${error%.}.${files:+ This repository is configured in $files.}$advice"
+}
+
+# find_source_files URL: prints the APT source files that use this URL, given without its scheme.
+find_source_files() {
+    sources=$(get_other_sources)
+    directory=${sources:-/etc/apt/sources.list.d}
+    for file in "${sources:-/etc/apt}/sources.list" "$directory"/*.list "$directory"/*.sources; do
+        if grep -s -v '^ *#' "$file" | grep -q -F -e "$1"; then
+            say "$file"
+        fi
+    done | sort -u
+}
+
+# list_kept_back_packages OUTPUT: prints the updates that APT's simulation does not install.
+list_kept_back_packages() {
+    say "$1" | awk '
+        /^[^ ]/ { is_listed = /have been kept back/; next }
+        is_listed { for (n = 1; n <= NF; n++) print $n }'
+}
+
+# classify_updates OUTPUT NOTICES: does the work of describe_packages, from APT's simulation of the update.
+classify_updates() {
+    changed=$(say "$1" | awk '$1 == "Inst" || $1 == "Remv" { print $2 }')
+{% if by_rpm %}
+    changed=$(say "$changed" "$(find_newer_kernel | sed 's/ .*//; s/^/kernel-image-/')")
+{% endif %}
+    count=$(say "$changed" | grep -c .)
+    updates="$count updates are available"
+    [ "$count" -ne 1 ] || updates='1 update is available'
+    major=$(get_major_version)
+    offered=$(say "$1" | sed -n 's/^Inst pve-manager [^(]*(\([0-9]*\)[.].*/\1/p')
+    offered=${offered:-$major}
+    reboot_reason=$(describe_reboot_reason)
+    first=$([ "$major" -ge "$oldest_major" ] || say -first)
+    if say "$1" | grep -q -e '^Remv proxmox-ve ' -e '^Remv pve-manager '; then
+        result='! an update would remove Proxmox VE: its APT repository is missing, or belongs to another release'
+    elif [ "$offered" != "$major" ] && ! is_described_major "$offered"; then
+        result="! the APT repositories offer Proxmox VE $offered, but the description has $newest_major"
+    elif [ "$offered" != "$major" ]; then
+        result="upgrade needs the upgrade from Proxmox VE $major to $offered ($count packages)"
+    elif [ "$count" -gt 0 ] && [ -z "$reboot_reason" ] && ! needs_evacuation "$changed"; then
+        result="small$first $updates, no reboot needed"
+    elif [ "$count" -gt 0 ]; then
+        result="packages$first $updates"
+    elif [ -n "$reboot_reason" ]; then
+        result="reboot$first needs a reboot: $reboot_reason"
+    elif [ -n "$first" ]; then
+        result="upgrade needs the upgrade from Proxmox VE $major to $oldest_major"
+    elif [ -n "$2" ]; then
+        result='- has no installable updates'
+    else
+        result='- is up to date'
+    fi
+    say "$result${2:+; $2}"
+}
+
+is_described_major() {
+    [ "$1" -ge "$oldest_major" ] && [ "$1" -le "$newest_major" ]
+}
+
+# needs_evacuation PACKAGES: whether one of them needs a reboot, restarts corosync, or reloads what guests depend on.
+needs_evacuation() {
+    # The rest of a major upgrade is never small.
+    [ ! -e "$upgrade_started" ] || return 0
+    say "$1" | grep -q -E -e 'kernel|^linux-image|microcode|dkms|zfs|^(systemd|udev|dbus)$' \
+        -e 'corosync|^lib(knet|qb)' -e '^(pve-qemu|qemu-system|lxc|ceph|ifupdown|etcnet|openvswitch|frr)' && return 0
+    # A library that is in use would be a reason for a reboot afterwards. /lib and /usr/lib may be one directory.
+    libraries=$(list_loaded_libraries | awk '{ sub(/^\/usr/, "", $2); print $2 }' | sort -u)
+    # shellcheck disable=SC2086 # one argument for each package
+    [ -n "$libraries" ] && list_package_files $1 | sed 's|^/usr/|/|' | grep -q -x -F -e "$libraries"
+}
+
+# list_loaded_libraries: prints "/proc/PID FILE" for each shared library and QEMU binary in use, followed by
+# "(deleted)" if the file was replaced. The processes of containers are left out.
+list_loaded_libraries() {
+    find /proc/[0-9]*/ns/pid -lname "$(readlink /proc/self/ns/pid | tr '[]' '??')" 2>/dev/null | sed 's|ns/pid$|maps|' |
+        while read -r maps; do
+            grep -s -H -E ' (/usr)?/(lib.*[.]so|bin/qemu)' "$maps"
+        done | awk '{ sub(/.maps:.*/, "", $1); print $1, $6, $7 }' | uniq
+}
+
+# describe_reboot_reason: prints what is running although a newer version is installed.
+describe_reboot_reason() {
+    kernel=$(get_next_kernel)
+    if [ -n "$kernel" ] && [ "$kernel" != "$(uname -r)" ]; then
+        say "kernel $(uname -r) is running, $kernel is installed"
+    elif [ -e /run/reboot-required ]; then
+        say 'a package has created /run/reboot-required'
+    else
+        process=$(list_loaded_libraries | awk '$3 == "(deleted)" && !count++ { print $1 }')
+        [ -z "$process" ] || say "$(cat "$process/comm") is using files that were replaced"
+    fi
+}

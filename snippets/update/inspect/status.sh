@@ -1,0 +1,99 @@
+# select_next_action KIND: prints the action that is due on this node; "-" for none, "!" for an error.
+select_next_action() {
+    case ${1%-first} in
+        !) say ! ;;
+        repair | small) say packages ;;
+        -) if holds_update_lock; then say back; else say -; fi ;;
+        *)
+            if holds_update_lock && [ "$1" = upgrade ] && [ ! -d "$staged_sources" ]; then
+                # This round has installed the last updates of the current release.
+                say back
+            elif ! is_evacuated || [ -n "$(list_running_guests)" ]; then
+                say guests
+            elif [ "${1%-first}" = reboot ]; then
+                say reboot
+            else
+                say packages
+            fi
+            ;;
+    esac
+}
+
+# query_node NODE: prints "ACTION KIND TEXT" for any node, by sending this script to it. "?" means no answer.
+query_node() {
+    if [ "$1" = "$here" ]; then
+        say "$(select_next_action "$kind") $state"
+    elif ! is_node_online "$1"; then
+        say '? ? is offline'
+    else
+        quoted_dir=$(say "$source_dir" | sed "s/[^A-Za-z0-9_/.-]/\\\\&/g")
+        on_node "$1" sh -s due ${source_dir:+"$quoted_dir"} <"$0" 2>/dev/null | tail -n 1 | grep . ||
+            say '? ? does not accept root by SSH, or its pve-cluster is not running'
+    fi
+}
+
+# survey_nodes: prints the state of each node, and sets:
+#   $next                "NODE ACTION" for the next command, or nothing
+#   $unreachable_nodes   the nodes that do not answer
+#   $outdated_nodes      the nodes that lack the last updates of the release before the upgrade
+#   $older_nodes         the nodes with an older release than this one
+survey_nodes() {
+    unreachable_nodes='' outdated_nodes='' older_nodes='' queue=''
+    # A partly installed node may not see the others.
+    nodes=$(list_members | cut -d ' ' -f 1 | grep . || say "$here")
+    answers=$(
+        for node in $nodes; do
+            say "$node $(query_node "$node")" &
+        done
+        wait
+    )
+    while read -r node node_action node_kind text; do
+        printf '  %-12s %s\n' "$node" "$text"
+        case $node_kind in *-first | upgrade) older_nodes="$older_nodes $node" ;; *) ;; esac
+        case $node_kind in *-first | !) outdated_nodes="$outdated_nodes $node" ;; *) ;; esac
+        case $node_kind in '?') unreachable_nodes="$unreachable_nodes $node" ;; *) ;; esac
+        if [ "$node_action" != - ]; then
+            queue=$(say "$queue" "$(rank_node "$node" "$node_action" "$node_kind") $node $node_action")
+        fi
+    done <<END
+$(say "$answers" | sort)
+END
+    next=$(say "$queue" | sort | sed -n '/./{s/^[0-9] //p;q;}')
+    case "$older_nodes " in *" $here "*) older_nodes='' ;; *) ;; esac
+}
+
+# rank_node NODE ACTION KIND: the lowest rank is next. Upgrades precede later updates, since guests cannot migrate
+# from an upgraded node to an older one.
+rank_node() {
+    if [ -e "$lock_dir/$1" ]; then
+        say 0
+    else
+        case $2:$3 in *-first) say 1 ;; *:upgrade) say 2 ;; '?':* | !:*) say 4 ;; *) say 3 ;; esac
+    fi
+}
+
+# print_next_command: `pvegen run update` reads the line that starts with "Next, on".
+print_next_command() {
+    case $next in
+        '') say '' 'Nothing is left to do.' ;;
+        *' !' | *' ?')
+            say '' "Next is ${next% *}. Fix its problem first, see above."
+            if [ -e "$lock_dir/${next% *}" ]; then
+                say 'To cancel its update, run there: sh update.sh back'
+            fi
+            ;;
+        *) say '' "Next, on ${next% *}: $(format_command "${next#* }")" ;;
+    esac
+}
+
+# report_progress: after an action, shows this node's state, or that of all nodes once this one is done.
+report_progress() {
+    read_package_state
+    if holds_update_lock; then
+        printf '  %-12s %s\n' "$here" "${state#* }"
+        next="$here $(select_next_action "$kind")"
+    else
+        survey_nodes
+    fi
+    print_next_command
+}
