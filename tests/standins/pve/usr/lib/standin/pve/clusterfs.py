@@ -28,7 +28,8 @@ class ClusterFiles:
     """The file system below /etc/pve.
 
     quorate() says whether it may be written, members() gives the text of .members, changed(path) is called after
-    each change; asked(path) has another node make a folder, and is false where this one decides. The names at the top that are no items are links into the node's own directory and virtual files.
+    each change; forward(operation, *arguments) has another node make a change, and is false where this one decides.
+    The names at the top that are no items are links into the node's own directory and virtual files.
     """
 
     def __init__(
@@ -37,12 +38,12 @@ class ClusterFiles:
         quorate: Callable[[], bool],
         members: Callable[[], str],
         changed: Callable[[str], None],
-        asked: Callable[[str], bool],
+        forward: Callable[..., bool],
     ) -> None:
         self.database = database
         self._quorate = quorate
         self._changed = changed
-        self._asked = asked
+        self._forward = forward
         own = f"nodes/{nodename()}"
         self._links = {"local": own, "qemu-server": f"{own}/qemu-server", "lxc": f"{own}/lxc"}
         self._links["openvz"] = f"{own}/openvz"
@@ -132,23 +133,29 @@ class ClusterFiles:
 
     def write(self, path: str, offset: int, data: bytes) -> None:
         old = self._item(path).data or b""
-        self._put(path, old[:offset].ljust(offset, bytes(1)) + data + old[offset + len(data) :])
+        self._writable(path)
+        if not self._forward("write", path, offset, data):
+            self._put(path, old[:offset].ljust(offset, bytes(1)) + data + old[offset + len(data) :])
 
     def truncate(self, path: str, size: int) -> None:
         old = self._item(path).data or b""
-        self._put(path, old[:size].ljust(size, bytes(1)))
+        self._writable(path)
+        if not self._forward("truncate", path, size):
+            self._put(path, old[:size].ljust(size, bytes(1)))
 
     def create(self, path: str) -> None:
         if path in self.database.items:
             raise OSError(errno.EEXIST, path)
-        self._put(path, b"")
+        self._writable(path)
+        if not self._forward("create", path):
+            self._put(path, b"")
 
     def mkdir(self, path: str) -> None:
         """On all nodes together it succeeds once (pmxcfs/dcdb.c: DCDB_MESSAGE_CFS_MKDIR): locks rest on that."""
         if path in self.database.items:
             raise OSError(errno.EEXIST, path)
         self._writable(path)
-        if not self._asked(path):
+        if not self._forward("mkdir", path):
             self._put(path, None)
 
     def touch(self, path: str, mtime: int) -> None:
@@ -160,8 +167,9 @@ class ClusterFiles:
     def unlink(self, path: str) -> None:
         self._writable(path)
         self._item(path)
-        del self.database.items[path]
-        self._commit(path)
+        if not self._forward("unlink", path):
+            del self.database.items[path]
+            self._commit(path)
 
     def rmdir(self, path: str) -> None:
         self._writable(path)
@@ -173,6 +181,8 @@ class ClusterFiles:
         self._writable(old)
         self._writable(new)
         self._item(old)
+        if self._forward("rename", old, new):
+            return
         items = self.database.items
         for path in [p for p in items if p == old or p.startswith(f"{old}/")]:
             items[new + path[len(old) :]] = items.pop(path)

@@ -2,7 +2,7 @@
 
 A change goes at once to the other members over TCP 5406, a port of the stand-in's own; now and then (scale.COMPARE) the
 members compare versions, and the lower takes over the higher one's files whole. The first member that is up makes the folders
-of all, so that only one of two can make one. Who comes to a quorum has to be alike with
+of all, so that only one of two can make one. With scale.ORDERED_WRITES it makes every change, so concurrent writes are all kept. Who comes to a quorum has to be alike with
 all that are there before it may write.
 
 Settings: "quorum-delay" (0.3 s) is how long a pmxcfs that has not found corosync waits before it looks again, 5 s in truth
@@ -70,7 +70,7 @@ class Pmxcfs:
         if self.database.created:
             self._first_start(local)
         self.clustered = not local and self._conf() is not None
-        self.files = ClusterFiles(self.database, self.quorate, self.members, self.changed, self.asked)
+        self.files = ClusterFiles(self.database, self.quorate, self.members, self.changed, self.forward)
         self.quorum_since: float | None = None
         self.heard: dict[str, int] = {}  # versions of the others, since quorum was lost
         self.synced = False
@@ -196,22 +196,23 @@ class Pmxcfs:
         if path == "corosync.conf":
             self._copy_conf(wake=True)
 
-    def asked(self, path: str) -> bool:
-        """Has the first member that is up make a folder; false where that is this one. Raises OSError as that one does."""
-        for address in self._before():
-            with contextlib.suppress(OSError), socket.create_connection((address, PORT), timeout=5) as wire:
-                wire.sendall(seal({"mkdir": path}))
-                wire.shutdown(socket.SHUT_WR)
-                answer = unseal(_all_of(wire))
-                break
-        else:
+    def forward(self, operation: str, *arguments: Any) -> bool:
+        """Have the first quorate member make a change. Return False if that is this node; raise its OSError.
+
+        Changes that one member makes have one order, as corosync gives them (pmxcfs/dcdb.c: dcdb_send_fuse_message).
+        """
+        if operation != "mkdir" and not scale.ORDERED_WRITES:
             return False
-        if answer is None:
-            raise OSError(errno.EIO, path)
-        self._take(answer)
-        if answer["error"]:
-            raise OSError(answer["error"], path)
-        return True
+        encoded = [{"bytes": base64.b64encode(one).decode()} if isinstance(one, bytes) else one for one in arguments]
+        request = {"operation": operation, "arguments": encoded, "version": self.database.version}
+        for address in self._before():
+            answer = _request(address, request)
+            if answer is not None and "error" in answer:
+                self._take(answer)
+                if answer["error"]:
+                    raise OSError(answer["error"], arguments[0])
+                return True
+        return False
 
     def _before(self) -> list[str]:
         """Where the members are that come before this one."""
@@ -223,11 +224,14 @@ class Pmxcfs:
         others = sorted(self._others().items(), key=lambda other: ids[other[0]])
         return [address for name, where in others if ids[name] < own and (address := resolve(where))]
 
-    def _answer(self, path: str) -> dict[str, Any]:
-        """Makes a folder for another node; what that gets to hear."""
+    def _answer(self, request: dict[str, Any]) -> dict[str, Any]:
+        """Make a change for another node and return the answer, which is empty while this node is catching up."""
+        if not self.quorate() or request["version"] > self.database.version:
+            return {}
+        arguments = [base64.b64decode(one["bytes"]) if isinstance(one, dict) else one for one in request["arguments"]]
         error = 0
         try:
-            self.files.mkdir(path)
+            getattr(self.files, request["operation"])(*arguments)
         except OSError as why:
             error = why.errno or errno.EIO
         return {"error": error, **self._files_message()}
@@ -243,8 +247,8 @@ class Pmxcfs:
         message = None
         with contextlib.suppress(OSError), connection:
             message = unseal(_all_of(connection))
-            if message is not None and "mkdir" in message:
-                connection.sendall(seal(self._answer(message["mkdir"])))
+            if message is not None and "operation" in message:
+                connection.sendall(seal(self._answer(message)))
                 return
         if message is None:
             return
@@ -292,6 +296,20 @@ class Pmxcfs:
                     if error.errno == errno.ENODEV:
                         return
                     raise
+
+
+def _request(address: str, request: dict[str, Any]) -> dict[str, Any] | None:
+    """Return a member's answer, or None if it is unreachable. A request that it dropped unread is sent again."""
+    for _ in range(5):
+        try:
+            with socket.create_connection((address, PORT), timeout=5) as wire, contextlib.suppress(ConnectionError):
+                wire.sendall(seal(request))
+                wire.shutdown(socket.SHUT_WR)
+                if (answer := unseal(_all_of(wire))) is not None:
+                    return answer
+        except OSError:
+            break
+    return None
 
 
 def _all_of(wire: socket.socket) -> bytes:

@@ -5,6 +5,7 @@ QUORUM_LOOK = 1.0  # facts: "`while !quorum sleep 1` **WITHOUT TIMEOUT**"
 PARALLEL = 30.0  # facts: "PARALLEL ADDS hang both nodes"; for how long is not known
 CREATE = 3.0  # facts: "create: 4-5 s, up to 15"
 COMPARE = 0.5  # seconds between two comparisons of the members' versions
+ORDERED_WRITES = True  # one member makes all changes: the HA services write on all nodes at once
 LOCK = 120  # seconds after which a lock in /etc/pve can be taken from who has it (pmxcfs/memdb.h: CFS_LOCK_TIMEOUT)
 SSH_KEY_BITS = 2048  # facts: "/root/.ssh/id_rsa (RSA, 2048 bit; 4096 from 8.0.6)": half of that from 8.0.6
 CERTIFICATE_KEY = ("RSA", "rsa_keygen_bits:2048")
