@@ -16,10 +16,13 @@ from sandbox.systems import load_system
 
 from . import packages, rootfs, states, system
 from .cluster import Lab
+from .guest_support import CALLED, guest, running, stand_in
 from .node import Node
+from .upgrade_checker import render_checker
+
+__all__ = ["CALLED", "guest", "running", "stand_in"]
 
 HERE = Path(__file__).parent
-CALLED = ("/usr/sbin/qm", "/usr/sbin/pct", "/usr/sbin/ha-manager", "/usr/lib/standin/startall", "/usr/lib/standin/pvesh")
 ALT = ("/usr/bin/apt-get", "/usr/bin/apt-cache", "/usr/bin/apt-repo", "/usr/sbin/update-kernel", "/usr/bin/rpm")
 MIRROR = "/srv/mirror"
 # The kernel is the testing machine's: a node runs what was its newest one when it booted.
@@ -27,7 +30,7 @@ UNAME = """#!/bin/sh
 [ -e /run/kernel ] || ls /boot | sed -n 's/^vmlinuz-//p' | sort -V | tail -n 1 >/run/kernel
 if [ "$*" = -r ]; then cat /run/kernel; else exec /usr/bin/uname.real "$@"; fi
 """
-AT_BOOT = "[Service]\nExecStart=\nExecStart=/usr/bin/uname -r\nExecStart=-/usr/lib/standin/startall\n"
+AT_BOOT = "[Service]\nExecStart=\nExecStart=/usr/bin/uname -r\n"
 # What the real one does after an installation (debian/postinst of pve-manager); a test may hold it there.
 MANAGER = """\
 echo {version}/0123456789abcdef >/var/lib/standin/settings/pve-version
@@ -36,11 +39,6 @@ if [ -e /root/hold ]; then
     touch /run/held
     while [ -e /root/hold ]; do sleep 0.1; done
 fi"""
-# It says FAIL in colours, unless it is told not to, and ends with 0.
-CHECKER = """#!/bin/sh
-[ -n "${NO_COLOR:-}" ] || printf '\\033[31m'
-cat /root/fails 2>/dev/null || echo 'PASS: all'
-"""
 # Where nobody listens.
 NOWHERE = "http://127.0.0.1:9/debian"
 ENTERPRISE = f"Types: deb\nURIs: {NOWHERE}/pve\nSuites: trixie\nComponents: pve-enterprise\n"
@@ -71,7 +69,7 @@ def mirrors(series: int) -> tuple[bytes, bytes]:
     debian, next_suite, _, new, _, new_kernel = RELEASES[series + 1] if series < 9 else RELEASES[9]
     system_files = {"/etc/debian_version": f"{debian}\n", "/etc/issue": f"Debian GNU/Linux {debian}\n"}
     enterprise = {"/etc/apt/sources.list.d/pve-enterprise.sources": ENTERPRISE} if series == 8 else {}
-    checker = {f"/usr/bin/pve{series}to{series + 1}": CHECKER}
+    checker = {f"/usr/bin/pve{series}to{series + 1}": render_checker(series)}
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         first = [
@@ -98,7 +96,7 @@ def mirrors(series: int) -> tuple[bytes, bytes]:
 
 def _common(node: Node) -> None:
     """What both systems have of the programs that tell the kernel and start guests."""
-    node.run("mv /usr/bin/uname /usr/bin/uname.real; mv /usr/lib/standin/pvesh /usr/lib/standin/pvesh-of-tables").check()
+    node.run("mv /usr/bin/uname /usr/bin/uname.real").check()
     node.put("/usr/bin/uname", UNAME, 0o755)
     node.put("/etc/systemd/system/pve-guests.service.d/at-boot.conf", AT_BOOT)
     node.put("/etc/edited", "by hand\n")
@@ -189,27 +187,8 @@ def branch(name: str) -> str:
     return f"rpm [{name}] http://mirror.office/ALTLinux {name}/branch/x86_64 classic\n"
 
 
-def stand_in(lab: Lab) -> None:
-    """Gives each node the programs that have to do with guests."""
-    for node in lab.node.values():
-        for path in CALLED:
-            node.put(path, (HERE / "guests.py").read_bytes(), 0o755)
-
-
 def source(suite: str, where: str = f"copy:{MIRROR}") -> str:
     return f"deb [trusted=yes] {where} {suite} main\n"
-
-
-def guest(lab: Lab, node: str, number: int, text: str = "", *, tool: str = "qm", memory: int = 1024) -> None:
-    """A guest that runs on NODE; TEXT: further lines of its configuration."""
-    folder = f"/etc/pve/nodes/{node}/{'qemu-server' if tool == 'qm' else 'lxc'}"
-    lab[node].run(f"mkdir -p {folder} && cat >{folder}/{number}.conf", stdin=f"name: g{number}\nmemory: {memory}\n{text}").check()
-    lab[node].run([tool, "start", str(number)]).check()
-
-
-def running(lab: Lab) -> dict[str, list[str]]:
-    """The numbers of the guests that run, by node."""
-    return {name: node.run("ls /run/guests 2>/dev/null").stdout.split() for name, node in lab.node.items() if node.on}
 
 
 def update(lab: Lab, node: str, *words: str, **options: object) -> Result:
