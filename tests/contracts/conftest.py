@@ -36,6 +36,7 @@ def cluster(shared_cluster: Lab, request: pytest.FixtureRequest) -> Iterator[Lab
     lab = shared_cluster
     target = real.get_scenario_target(request.node) or real.get_target()
     set_mock_setting(lab, "pve-version", f"{MOCK_VERSIONS[target]}/0")
+    set_mock_setting(lab, "ha-fence-delay", 60)
     storages = lab["pve1"].run("cat /etc/pve/storage.cfg").stdout
     yield lab
     lab.start(*(name for name, node in lab.node.items() if not node.on))
