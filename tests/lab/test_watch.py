@@ -49,7 +49,7 @@ class Fault(NamedTuple):
 
     breaks: Callable[[Lab], object]
     mends: Callable[[Lab], object]
-    steps: str
+    subject: str
     mail: tuple[str, ...]
     seen: str = "true"
     gone: str = "true"
@@ -63,20 +63,20 @@ def typed(command: str) -> Callable[[Lab], object]:
 DOWN = "corosync-cmapctl -m stats | grep -q 'link1.connected.* 0'"
 FAULTS = {
     "a dead service": Fault(
-        typed("systemctl kill --signal=KILL crond; systemctl stop crond"), typed("systemctl start crond"), "services",
+        typed("systemctl kill --signal=KILL crond; systemctl stop crond"), typed("systemctl start crond"), "not as described: services",
         ("crond: start", "To put it right: sh /var/lib/pvegen/mypve/newest.sh apply"),
     ),
     "a link that is down": Fault(
-        lambda lab: lab["pve2"].unplug("eth1"), lambda lab: lab["pve2"].plug("eth1"), "create",
-        ("each link reaches all nodes that are up", "pve2: link 1", "corosync-cfgtool -s"), DOWN, f"! {DOWN}",
+        lambda lab: lab["pve2"].unplug("eth1"), lambda lab: lab["pve2"].plug("eth1"), "link 1 to pve2 is down",
+        ("FAILED create link 1 to pve2 is down", "corosync-cfgtool -s"), DOWN, f"! {DOWN}",
     ),
     "a mail that cannot be sent": Fault(
         typed("mkdir -p /var/lib/standin/fail; touch /var/lib/standin/fail/mail; systemctl stop crond"),
-        typed("rm /var/lib/standin/fail/mail; systemctl start crond"), "services",
+        typed("rm /var/lib/standin/fail/mail; systemctl start crond"), "not as described: services",
         ("crond: start", "no mail gets out of pve1: postdrop: warning: mail_queue_enter", "mailq"),
     ),
     "a certificate near its end": Fault(
-        lambda lab: later(lab["pve1"], days_left(lab["pve1"]) - 5), typed(f"rm {CLOCK}; systemctl daemon-reload"), "watch",
+        lambda lab: later(lab["pve1"], days_left(lab["pve1"]) - 5), typed(f"rm {CLOCK}; systemctl daemon-reload"), "not as described: watch",
         ("/etc/pve/local/pve-ssl.pem is valid for more than 10 days", "To renew it now: pvecm updatecerts --force"),
     ),
 }  # fmt: skip
@@ -106,7 +106,7 @@ def test_each_fault_is_told_once_and_so_is_its_end(lab: MakeLab) -> None:
         assert look(nodes["pve1"]).status == 1
         (mail,) = mails(nodes["pve1"]) + mails(nodes["pve2"])
         flat = " ".join(mail.split())
-        assert f"Subject: pve1 (mypve): not as described: {fault.steps}\n" in mail
+        assert f"Subject: pve1 (mypve): {fault.subject}\n" in mail
         assert [words for words in fault.mail if words not in flat] == [], mail
         assert told(nodes["pve1"]) + told(nodes["pve2"]) == [], name
         fault.mends(nodes)
@@ -204,13 +204,13 @@ def test_nodes_that_go_off_are_told_by_those_that_are_left(lab: MakeLab) -> None
         assert told(nodes[name]) == []
     nodes["pve1"].cut_power()
     nodes.until(lambda: nodes.whole("pve2", "pve3"), "the others go on")
-    assert told(nodes["pve3"]) == ["pve3 (mypve): not as described: watch"]
+    assert told(nodes["pve3"]) == ["pve3 (mypve): pve1 is offline"]
     assert told(nodes["pve2"]) == []
     nodes["pve3"].cut_power()
     nodes.until(lambda: '"quorate": 0' in nodes["pve2"].read("/etc/pve/.members"), "the last one has lost the quorum")
     look(nodes["pve2"])
     (mail,) = mails(nodes["pve2"])
-    assert "join" in mail.split("\n")[1] and "node pve3 is up" in mail and "node pve1 is up" not in mail
+    assert "Subject: pve2 (mypve): pve2 has no quorum, pve3 is offline\n" in mail and "pve1 is offline" not in mail
     nodes.start("pve1", "pve3")
     nodes.until_whole()
     assert [told(nodes[name]) for name in ("pve2", "pve3")] == [[f"{name} (mypve): as described again"] for name in ("pve2", "pve3")]

@@ -7,6 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 
 import pytest
+from history import build_with_release
 
 from . import support
 from .nodes import Nodes, description
@@ -51,7 +52,7 @@ def test_a_link_that_is_down_is_told_by_one(formed: Nodes) -> None:
     formed.switch.cable("pve2", "eth1", plugged=False)
     for name in NAMES:
         wait(formed[name], "corosync-cmapctl -m stats | grep 'link1.connected.* 0'")
-    teller = one_hears(formed, "not as described: ")
+    teller = one_hears(formed, "link 1 to pve")
     formed.switch.cable("pve2", "eth1", plugged=True)
     for name in NAMES:
         wait(formed[name], "! corosync-cmapctl -m stats | grep 'link1.connected.* 0'")
@@ -79,7 +80,7 @@ def test_a_node_that_is_off_is_told_by_another_which_goes_on_for_it(formed: Node
     try:
         for name in left:
             wait(formed[name], f"""tr -d ' \\n\\t' </etc/pve/.members | grep '"{first}":{{"id":.,"online":0'""")
-        second = one_hears(formed, "not as described: watch", *left)
+        second = one_hears(formed, f"{first} is offline", *left)
         formed[second].run(KEYBOARD.format("de")).check()
         assert everybody_hears(formed, *left) == {}, "not all is well yet"
     finally:
@@ -87,6 +88,32 @@ def test_a_node_that_is_off_is_told_by_another_which_goes_on_for_it(formed: Node
     for name in NAMES:
         wait(formed[name], """! tr -d ' \\n\\t' </etc/pve/.members | grep '"online":0'""")
     assert everybody_hears(formed) == {name: [f"{name} (mypve): as described again"] for name in (first, second)}
+
+
+def test_findings_that_were_accepted_under_a_release_stay_accepted(formed: Nodes) -> None:
+    box = formed["pve1"]
+    box.put("/root/released.sh", build_with_release("9929fbd0", formed.text)["pve1"])
+    support.apply(box, path="/root/released.sh").expect(0)
+    formed.switch.cable("pve2", "eth1", plugged=False)
+    formed["pve3"].power_off()
+    try:
+        wait(box, "corosync-cmapctl -m stats | grep 'node2.link1.connected.* 0'")
+        wait(box, """tr -d ' \\n\\t' </etc/pve/.members | grep '"online":0'""")
+        with broken(box, "systemctl stop crond", "systemctl start crond"):
+            for step in ("create", "services", "watch"):
+                support.run(box, "watch", "accept", step, path="/root/released.sh", tap=False).expect(0)
+            formed.apply("pve1", "--only", "time", "--take-back").expect(0)
+            assert (look(box).status, mails(box)) == (0, [])
+            report = " ".join(formed.call("pve1", "watch", tap=False).expect(0).stdout.split())
+            for finding in ("link 1 to pve2 is down", "crond: start", "pve3 is offline"):
+                assert f"{finding}: accepted" in report
+    finally:
+        formed.switch.cable("pve2", "eth1", plugged=True)
+        formed["pve3"].boot()
+    for name in NAMES:
+        wait(formed[name], """! tr -d ' \\n\\t' </etc/pve/.members | grep '"online":0'""")
+        wait(formed[name], "! corosync-cmapctl -m stats | grep 'link1.connected.* 0'")
+    assert everybody_hears(formed) == {}
 
 
 def test_who_dies_while_it_shares_out_keeps_nobody_waiting(formed: Nodes) -> None:
@@ -136,13 +163,13 @@ def apart(nodes: Nodes, *alone: str) -> Iterator[None]:
 
 def test_a_node_without_quorum_is_told_by_those_that_have_it(formed: Nodes) -> None:
     with apart(formed, "pve3"):
-        assert one_hears(formed, "not as described: watch") != "pve3"
+        assert one_hears(formed, "pve3 is offline") != "pve3"
     one_hears(formed, "as described again")
 
 
 def test_nodes_of_which_none_has_quorum_leave_it_to_the_first(formed: Nodes) -> None:
     with apart(formed, *NAMES):
-        assert one_hears(formed, "not as described: ") == "pve1"
+        assert one_hears(formed, "pve1 has no quorum, pve2 is offline, pve3 is offline") == "pve1"
     assert one_hears(formed, "as described again") == "pve1"
 
 

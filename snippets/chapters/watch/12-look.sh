@@ -1,10 +1,11 @@
-# --- A look. Of each thing that it finds there is a line, with tabs between SINCE HOW STEP WHAT DIFFERENCE FOUND HELP.
+# --- A look. Of each thing that it finds there is a line, with tabs between SINCE HOW STEP WHAT DIFFERENCE FOUND HELP KIND.
 # HOW is
 #   new       nobody has been told
 #   shared    the same, and other nodes see it, too
 #   told      by this node
 #   left      to another node, which tells it
 #   accepted  by a person
+# KIND is "unmet" if WHAT is a condition that does not hold, "aborted" if verify has stopped, and otherwise empty.
 
 # look_now: looks, and tells what has changed. Its status is 1 while something that was told is not put right.
 look_now() {
@@ -68,13 +69,13 @@ not_so() {
         -v of_cluster=' {{ steps | selectattr("of_cluster") | map(attribute="name") | join(" ") | sh }} ' \
         -v links={{ m("links.work") }} -v quorum={{ m("cluster.in_quorum", node=v("$node"), cluster=v("$cluster")) }} \
         -v cut={{ m("watch.cut_off") }} '
-        function begin(name, thing) { tell(); step = name; what = thing; how = "new" }
+        function begin(name, thing) { tell(); step = name; what = thing; how = "new"; kind = next_kind; next_kind = "" }
         function tell(    id) {
             # One more link that is dead is one more fault. What else was found may change with each look.
             id = step OFS what OFS text["diff"] (what == links ? text["found"] : "")
             if (id in was) how = was[id]
             if (what != "" && !seen[step, what]++ && (id in was || !is_second))
-                print ((step, what) in since ? since[step, what] : now), how, id, text["found"], text["help"]
+                print ((step, what) in since ? since[step, what] : now), how, id, text["found"], text["help"], kind
             what = ""
             split("", text)
         }
@@ -88,6 +89,7 @@ not_so() {
         sub(/^# Subtest: /, "") { part = $0; is_whole = 0 }
         /^1[.][.]/ { is_whole = 1 }
         /^    ok / { tell() }
+        /^    # not true:/ { next_kind = "unmet" }
         sub(/^    not ok [0-9]+ - /, "") {
             gsub(/\\/, "")
             # A requirement begins with the step that it is of, and is of this node alone.
@@ -97,9 +99,9 @@ not_so() {
         }
         /^      [a-z]+: / { key = $0; gsub(/[^a-z]/, "", key) }
         /^        / { text[key] = text[key] (text[key] == "" ? "" : "; ") substr($0, 9) }
-        sub(/^Bail out! /, "") { begin("watch", $0); is_cut = 1 }
+        sub(/^Bail out! /, "") { begin("watch", $0); kind = "aborted"; is_cut = 1 }
         END {
-            if (!is_whole && !is_cut) begin("watch", cut)
+            if (!is_whole && !is_cut) { begin("watch", cut); kind = "unmet" }
             tell()
             for (thing in line)
                 if (!is_whole && !(thing in seen) && line[thing] !~ /\t(new|shared)\t/) print line[thing]

@@ -2,12 +2,12 @@
 
 # tell_change: says what was found. Root hears once of what is new, and once that all is well again.
 tell_change() {
-    watch_steps=$(found_as new | cut -f 3 | sort -u | paste -s -d ' ' -)
+    watch_steps=$(found_as new | mark_outages | awk -F '\t' '$8 != "outage" { print $3 }' | sort -u | paste -s -d ' ' -)
+    watch_outages=$(found_as new | mark_outages | summarize_outages)
     watch_subject='' watch_remark='' watch_shown=$watch_found
     watch_title={{ m("text.begins", node=v("$node"), cluster=v("$cluster"), call="watch") }}
-    if [ -n "$watch_steps" ]; then
-        watch_subject={{ m("watch.subject", node=v("$node"), cluster=v("$cluster"), steps=v("$watch_steps")) }}
-        watch_title={{ m("watch.worse", node=v("$node"), cluster=v("$cluster")) }}
+    if [ -n "$watch_steps$watch_outages" ]; then
+        set_alert_headings
         if [ -n "$watch_last" ]; then watch_remark={{ m("watch.since", time=v("$watch_last")) }}; fi
         watch_found=$(printf '%s\n' "$watch_found" | sed 's/\tnew\t/\ttold\t/')
         watch_shown=$(found_as told)
@@ -19,6 +19,26 @@ tell_change() {
     watch_text=$(report "$watch_title" "$watch_shown" "$watch_remark")
     printf '%s\n' "$watch_text"
     mail_root "$watch_subject" "$watch_text"
+}
+
+# set_alert_headings: sets the subject and the title of a mail about $watch_outages and the drift in $watch_steps.
+set_alert_headings() {
+    watch_title={{ m("watch.worse", node=v("$node"), cluster=v("$cluster")) }}
+    if [ -z "$watch_outages" ]; then
+        watch_subject={{ m("watch.subject", node=v("$node"), cluster=v("$cluster"), steps=v("$watch_steps")) }}
+    elif [ -n "$watch_steps" ]; then
+        watch_subject={{ m("watch.subject_both", node=v("$node"), cluster=v("$cluster"), faults=v("$watch_outages"), steps=v("$watch_steps")) }}
+    else
+        watch_subject={{ m("watch.subject_outage", node=v("$node"), cluster=v("$cluster"), faults=v("$watch_outages")) }}
+        watch_title={{ m("watch.outage", node=v("$node"), cluster=v("$cluster")) }}
+    fi
+}
+
+# can_apply_help: returns whether apply corrects a reported finding. All other findings carry their own advice.
+can_apply_help() {
+    found_as told | awk -F '\t' -v network={{ m("net.runs") }} '
+        $7 $8 == "" || $4 == network { found = 1 }
+        END { exit !found }'
 }
 
 # last_look: prints when the last look has ended; nothing where apply has run since.
@@ -33,11 +53,13 @@ report() {
     call=verify text=screen quiet=yes
     {
         printf 'TAP version 14\n# %s\n' "$1"
-        printf '%s\n' "$2" | as_tap
+        printf '%s\n' "$2" | mark_outages | as_tap
         if [ -n "${3:-}" ]; then printf '# %s\n' "$3"; fi
+        if can_apply_help; then
+            printf '# %s\n' {{ m("watch.differs", again=v("$again")) }} {{ m("watch.mend", again=v("$again")) }}
+        fi
         if [ -n "$(found_as told)" ]; then
-            printf '# %s\n' {{ m("watch.differs", again=v("$again")) }} {{ m("watch.mend", again=v("$again")) }} \
-                {{ m("watch.accept", again=v("$again")) }} {{ m("watch.once") }}
+            printf '# %s\n' {{ m("watch.accept", again=v("$again")) }} {{ m("watch.once") }}
         elif [ -n "$watch_found" ]; then
             printf '# %s\n' {{ m("watch.else") }}
         else
@@ -51,6 +73,7 @@ as_tap() {
     awk -F '\t' -v accepted={{ m("watch.accepted") }} -v left={{ m("watch.left") }} '
         function detail(key, text) { if (text != "") print "      " key ": |2\n        " text }
         NF { print "# Subtest: " $3 }
+        $8 == "unmet" && $2 != "gone" { print "    # not true:" }
         $2 == "accepted" { print "    ok 1 - " $4 " # SKIP " accepted " (" $1 ")" }
         $2 == "left" { print "    ok 1 - " $4 " # SKIP " left " (" $1 ")" }
         $2 == "gone" { print "    ok 1 - changed: " $4 " (" $1 ")\nok 1 - " $3 }

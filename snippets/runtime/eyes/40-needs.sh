@@ -30,7 +30,7 @@ leave_to_people() {
     case $call in
         check) point 'not ok' "$people_what" "TODO by hand: $people_how" ;;
         apply) point 'not ok' "$people_what" "TODO $people_how" ;;
-        *) point 'not ok' "$people_what" ;;
+        *) note 'not true:' && point 'not ok' "$people_what" ;;
     esac
     detail found "$actual" help "$people_do"
 }
