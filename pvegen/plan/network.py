@@ -46,6 +46,7 @@ def bridge(view: View, target: Target, node: NodeView) -> Step:
         "nics": [i.name for i in node.interfaces if i.kind == "nic" and not i.keep],
         "uppers": uppers,
         "made": [i.name for i in node.interfaces if i.kind in ("bond", "vlan")],
+        "has_bonds": any(i.kind == "bond" for i in node.interfaces),
         "boot_units": target.network["boot_units"],
         "bridges": " ".join(i.name for i in bridges),
         "state": "".join(f"{command}\n" for command in network.state(node)),

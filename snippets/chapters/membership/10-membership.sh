@@ -37,13 +37,28 @@ expect_quorum() {
         {{ m("cluster.in_quorum_do") }}" $removed_do" in_quorum
     if [ "$phase" = need ] || ! is_member; then return 0; fi
     if [ "$call" = apply ]; then copy_cluster; fi
+    if [ "$call" = verify ] && members | grep -q -F -e '"online":0'; then
+        expect {{ m("cluster.votes") }} 0 {{ m("cluster.votes_do") }} has_configured_votes
+    fi
 }
 
-# shows_own_certificate ADDRESS: tells whether the web interface there shows one that is in /etc/pve, or nothing at all.
+# has_configured_votes: returns false after "pvecm expected", whose quorum ends when corosync restarts. The two options
+# let corosync itself expect fewer votes (votequorum(5)).
+has_configured_votes() {
+    if grep -q -E -e '^[[:blank:]]*(expected_votes:|last_man_standing: *1)' "$member_file"; then return 0; fi
+    votes_configured=$(awk '$1 == "quorum_votes:" { sum += $2 } END { print sum + 0 }' "$member_file")
+    actual=$(pvecm status 2>/dev/null | grep -e '^Expected votes:')
+    [ -z "$actual" ] || [ "${actual##* }" -ge "$votes_configured" ]
+}
+
+# shows_own_certificate ADDRESS: tells whether the web interface there shows the one that the other nodes
+# accept, or nothing at all. A custom certificate takes precedence (PVE/Cluster.pm, get_node_fingerprint).
 shows_own_certificate() {
     certificate_there=$(timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>/dev/null |
         openssl x509 2>/dev/null | tr -d '\n')
-    cat /etc/pve/local/pve*.pem 2>/dev/null | tr -d '\r\n' | grep -F -e "$certificate_there" >/dev/null
+    certificate=/etc/pve/local/pveproxy-ssl.pem
+    if [ ! -f "$certificate" ]; then certificate=/etc/pve/local/pve-ssl.pem; fi
+    tr -d '\r\n' 2>/dev/null <"$certificate" | grep -F -e "$certificate_there" >/dev/null
 }
 
 # expect_logins: has verify log in to every node that is up, as Proxmox VE does.

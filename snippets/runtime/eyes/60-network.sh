@@ -151,5 +151,12 @@ answers() {
     # Old systems have a command of its own for IPv6, new ones may not.
     case $1 in *:*) ping=$(command -v ping6 || command -v ping) ;; *) ;; esac
     if "$ping" -c 1 -w 3 ${2:+-I "$2"} "$1" >/dev/null 2>&1; then return 0; fi
-    ip neighbour show to "$1" ${2:+dev "$2"} | grep -q -E -e ' (REACHABLE|PERMANENT)'
+    # The kernel probes a stale entry after five seconds (delay_first_probe_time). All other commands try again anyway.
+    if [ "$call" = verify ] && has_neighbour_state 'DELAY|PROBE' "$@"; then within 6 has_neighbour_state REACHABLE "$@"; fi
+    has_neighbour_state 'REACHABLE|PERMANENT' "$@"
+}
+
+# has_neighbour_state STATES ADDRESS [INTERFACE]: returns whether the neighbour entry is in one of the states "A|B".
+has_neighbour_state() {
+    ip neighbour show to "$2" ${3:+dev "$3"} | grep -q -E -e " ($1)"
 }
