@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b5bae2ee9bcb100da0232fee650a672b962a4bf091f0cb3b62db655eb5e6ac78'
+digest='0206a60bd73cd8277bd448da298807ebcd2cffaf4af8082b4d0e9481855b4126'
 # Sets up node pve of the Proxmox VE cluster attic: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 #
@@ -559,7 +559,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet 9735cf5583ea30706edd52c5c74e62cf981fbb6c2d81a60adf9a973e9e03e5ef
+# RUNTIME 0.3.0 etcnet 7743980203feb06fe4f2aa239a7fe6ebad73efd7002f59b392d20c7e6844ca5d
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -2506,7 +2506,7 @@ leave_to_people() {
     case $call in
         check) point 'not ok' "$people_what" "TODO by hand: $people_how" ;;
         apply) point 'not ok' "$people_what" "TODO $people_how" ;;
-        *) point 'not ok' "$people_what" ;;
+        *) note 'not true:' && point 'not ok' "$people_what" ;;
     esac
     detail found "$actual" help "$people_do"
 }
@@ -3108,7 +3108,14 @@ answers() {
     # Old systems have a command of its own for IPv6, new ones may not.
     case $1 in *:*) ping=$(command -v ping6 || command -v ping) ;; *) ;; esac
     if "$ping" -c 1 -w 3 ${2:+-I "$2"} "$1" >/dev/null 2>&1; then return 0; fi
-    ip neighbour show to "$1" ${2:+dev "$2"} | grep -q -E -e ' (REACHABLE|PERMANENT)'
+    # The kernel probes a stale entry after five seconds (delay_first_probe_time). All other commands try again anyway.
+    if [ "$call" = verify ] && has_neighbour_state 'DELAY|PROBE' "$@"; then within 6 has_neighbour_state REACHABLE "$@"; fi
+    has_neighbour_state 'REACHABLE|PERMANENT' "$@"
+}
+
+# has_neighbour_state STATES ADDRESS [INTERFACE]: returns whether the neighbour entry is in one of the states "A|B".
+has_neighbour_state() {
+    ip neighbour show to "$2" ${3:+dev "$3"} | grep -q -E -e " ($1)"
 }
 
 # --- The switch of the network

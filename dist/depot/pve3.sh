@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='064efd4bb7564df62e48146a7007cffb91c5954d24d4bfd83fa60c0cae4233bc'
+digest='fff0f84daf9e75036699f7a86223bc6b2d2bf455f97f771342f31fb15cde6351'
 # Sets up node pve3 of the Proxmox VE cluster depot: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -613,7 +613,7 @@ links_work() {
 
 # ---------------------------------------------------------------------------
 # A member of a cluster: root of one node gets into the others, corosync connects them, and pmxcfs may write.
-# CHAPTER membership aa39096d400a94ad531f89ff88a9761604edd8c865fb970df17226ebe3385f3e
+# CHAPTER membership 89f27ea1194043253803207d9fdbfe7cda4ef8c439e575e4f7a998ef459f9eba
 
 # need_earlier_steps [ADDRESS]: what pvecm needs of steps that --only or --from leaves out.
 need_earlier_steps() {
@@ -650,13 +650,28 @@ expect_quorum() {
         'See: pvecm status; journalctl -b -u corosync -u pve-cluster. Are udp ports 5404 to 5412 open between the nodes (before Proxmox VE 6 also for multicast)? Do clocks and MTU match? /etc/corosync needs the key that all members have (authkey), and corosync.conf as in /etc/pve: restarting pve-cluster copies it if config_version there is higher.'" $removed_do" in_quorum
     if [ "$phase" = need ] || ! is_member; then return 0; fi
     if [ "$call" = apply ]; then copy_cluster; fi
+    if [ "$call" = verify ] && members | grep -q -F -e '"online":0'; then
+        expect 'corosync expects the votes of all nodes' 0 'The expected votes were lowered (pvecm expected), so this node can lose quorum at its next reboot. Start the nodes that are off, or remove them from the cluster. See: pvecm status' has_configured_votes
+    fi
 }
 
-# shows_own_certificate ADDRESS: tells whether the web interface there shows one that is in /etc/pve, or nothing at all.
+# has_configured_votes: returns false after "pvecm expected", whose quorum ends when corosync restarts. The two options
+# let corosync itself expect fewer votes (votequorum(5)).
+has_configured_votes() {
+    if grep -q -E -e '^[[:blank:]]*(expected_votes:|last_man_standing: *1)' "$member_file"; then return 0; fi
+    votes_configured=$(awk '$1 == "quorum_votes:" { sum += $2 } END { print sum + 0 }' "$member_file")
+    actual=$(pvecm status 2>/dev/null | grep -e '^Expected votes:')
+    [ -z "$actual" ] || [ "${actual##* }" -ge "$votes_configured" ]
+}
+
+# shows_own_certificate ADDRESS: tells whether the web interface there shows the one that the other nodes
+# accept, or nothing at all. A custom certificate takes precedence (PVE/Cluster.pm, get_node_fingerprint).
 shows_own_certificate() {
     certificate_there=$(timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>/dev/null |
         openssl x509 2>/dev/null | tr -d '\n')
-    cat /etc/pve/local/pve*.pem 2>/dev/null | tr -d '\r\n' | grep -F -e "$certificate_there" >/dev/null
+    certificate=/etc/pve/local/pveproxy-ssl.pem
+    if [ ! -f "$certificate" ]; then certificate=/etc/pve/local/pve-ssl.pem; fi
+    tr -d '\r\n' 2>/dev/null <"$certificate" | grep -F -e "$certificate_there" >/dev/null
 }
 
 # expect_logins: has verify log in to every node that is up, as Proxmox VE does.
@@ -934,7 +949,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 edb46242c1c241a9b1483dff75240ec4a37f9db448bf46a1beabe72c79eba46a
+# RUNTIME 0.3.0 ifupdown2 ef461dba70434f0898abb6318e3e9a704527ba8429f2df8cdfc789146cf9f883
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -2883,7 +2898,7 @@ leave_to_people() {
     case $call in
         check) point 'not ok' "$people_what" "TODO by hand: $people_how" ;;
         apply) point 'not ok' "$people_what" "TODO $people_how" ;;
-        *) point 'not ok' "$people_what" ;;
+        *) note 'not true:' && point 'not ok' "$people_what" ;;
     esac
     detail found "$actual" help "$people_do"
 }
@@ -3485,7 +3500,14 @@ answers() {
     # Old systems have a command of its own for IPv6, new ones may not.
     case $1 in *:*) ping=$(command -v ping6 || command -v ping) ;; *) ;; esac
     if "$ping" -c 1 -w 3 ${2:+-I "$2"} "$1" >/dev/null 2>&1; then return 0; fi
-    ip neighbour show to "$1" ${2:+dev "$2"} | grep -q -E -e ' (REACHABLE|PERMANENT)'
+    # The kernel probes a stale entry after five seconds (delay_first_probe_time). All other commands try again anyway.
+    if [ "$call" = verify ] && has_neighbour_state 'DELAY|PROBE' "$@"; then within 6 has_neighbour_state REACHABLE "$@"; fi
+    has_neighbour_state 'REACHABLE|PERMANENT' "$@"
+}
+
+# has_neighbour_state STATES ADDRESS [INTERFACE]: returns whether the neighbour entry is in one of the states "A|B".
+has_neighbour_state() {
+    ip neighbour show to "$2" ${3:+dev "$3"} | grep -q -E -e " ($1)"
 }
 
 # --- The switch of the network

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2f5aa39f990c6caa432e552ed34b514fb2e0a49f01f6ea27e5b354d1dbe15064'
+digest='fa9fe96aa5e516f0f9d342603b64addd4666f49d7e298bf2a648f7a98726561e'
 # Sets up node pve3 of the Proxmox VE cluster trio: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node joins through pve2: apply its script after that of pve2, one node
@@ -137,6 +137,7 @@ step_bridge() {
     need_free bond0 'bond0 vmbr0' # if it is in a bridge or bond, that is one of these
     on_change network # this service reads the files that follow, and is told of changes
     switch_network # the files say what is described, and all of it runs
+    expect_bond_ports # fails verify if a bond port has no link
     # expect WHAT SECONDS HINT COMMAND...: the command succeeds, once all is applied, within these seconds
     expect 'gateway 10.20.0.1 answers' "$limit_network" \
         'Is the cable in the right port, the VLAN correct, the gateway up? See: ip neigh; bridge link' \
@@ -306,6 +307,26 @@ watch_metrics='/var/lib/prometheus/node-exporter'
 # ===========================================================================
 # Here ends what is about this node. All below is the same in every script that needs it, and pvegen runtime prints
 # it, too: read it once; after that it is enough to compare the digests at the beginning of its parts.
+
+# ---------------------------------------------------------------------------
+# The ports of the described bonds.
+# CHAPTER bonds 1237304da218ec170473b166d24e1eb8800a76bb1b60980c71c2d852ce977cf8
+
+# expect_bond_ports: fails verify if a bond port has no link. The bond still works, but has lost its redundancy.
+expect_bond_ports() {
+    if [ "$call $phase" != 'verify want' ]; then return 0; fi
+    expect 'every bond port has a link' 0 'The bond has lost redundancy. Check the cable and the switch port. See: cat /proc/net/bonding/*' within 5 have_bond_ports_link
+}
+
+# have_bond_ports_link: returns whether they all have one, and sets $actual to those that do not.
+have_bond_ports_link() {
+    actual=$(ip -o link show | awk -v described=" $network_interfaces " '
+        $3 ~ /[<,]SLAVE[,>]/ && $3 !~ /LOWER_UP/ {
+            sub(/[@:].*/, "", $2)
+            for (i = 4; i < NF; i++) if ($i == "master" && index(described, " " $(i + 1) " ")) print $(i + 1) ": " $2
+        }')
+    [ -z "$actual" ]
+}
 
 # ---------------------------------------------------------------------------
 # Files that are ours alone, and those that must not be there.
@@ -658,7 +679,7 @@ links_work() {
 
 # ---------------------------------------------------------------------------
 # A member of a cluster: root of one node gets into the others, corosync connects them, and pmxcfs may write.
-# CHAPTER membership aa39096d400a94ad531f89ff88a9761604edd8c865fb970df17226ebe3385f3e
+# CHAPTER membership 89f27ea1194043253803207d9fdbfe7cda4ef8c439e575e4f7a998ef459f9eba
 
 # need_earlier_steps [ADDRESS]: what pvecm needs of steps that --only or --from leaves out.
 need_earlier_steps() {
@@ -695,13 +716,28 @@ expect_quorum() {
         'See: pvecm status; journalctl -b -u corosync -u pve-cluster. Are udp ports 5404 to 5412 open between the nodes (before Proxmox VE 6 also for multicast)? Do clocks and MTU match? /etc/corosync needs the key that all members have (authkey), and corosync.conf as in /etc/pve: restarting pve-cluster copies it if config_version there is higher.'" $removed_do" in_quorum
     if [ "$phase" = need ] || ! is_member; then return 0; fi
     if [ "$call" = apply ]; then copy_cluster; fi
+    if [ "$call" = verify ] && members | grep -q -F -e '"online":0'; then
+        expect 'corosync expects the votes of all nodes' 0 'The expected votes were lowered (pvecm expected), so this node can lose quorum at its next reboot. Start the nodes that are off, or remove them from the cluster. See: pvecm status' has_configured_votes
+    fi
 }
 
-# shows_own_certificate ADDRESS: tells whether the web interface there shows one that is in /etc/pve, or nothing at all.
+# has_configured_votes: returns false after "pvecm expected", whose quorum ends when corosync restarts. The two options
+# let corosync itself expect fewer votes (votequorum(5)).
+has_configured_votes() {
+    if grep -q -E -e '^[[:blank:]]*(expected_votes:|last_man_standing: *1)' "$member_file"; then return 0; fi
+    votes_configured=$(awk '$1 == "quorum_votes:" { sum += $2 } END { print sum + 0 }' "$member_file")
+    actual=$(pvecm status 2>/dev/null | grep -e '^Expected votes:')
+    [ -z "$actual" ] || [ "${actual##* }" -ge "$votes_configured" ]
+}
+
+# shows_own_certificate ADDRESS: tells whether the web interface there shows the one that the other nodes
+# accept, or nothing at all. A custom certificate takes precedence (PVE/Cluster.pm, get_node_fingerprint).
 shows_own_certificate() {
     certificate_there=$(timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>/dev/null |
         openssl x509 2>/dev/null | tr -d '\n')
-    cat /etc/pve/local/pve*.pem 2>/dev/null | tr -d '\r\n' | grep -F -e "$certificate_there" >/dev/null
+    certificate=/etc/pve/local/pveproxy-ssl.pem
+    if [ ! -f "$certificate" ]; then certificate=/etc/pve/local/pve-ssl.pem; fi
+    tr -d '\r\n' 2>/dev/null <"$certificate" | grep -F -e "$certificate_there" >/dev/null
 }
 
 # expect_logins: has verify log in to every node that is up, as Proxmox VE does.
@@ -995,7 +1031,7 @@ is_as_packaged() {
 # ---------------------------------------------------------------------------
 # "watch": this node runs verify by itself. It says once when something is no longer as described, and once when all is
 # well again. Of what several nodes see one speaks.
-# CHAPTER watch ca4db433fce6bdf9765dd7c01876cd08979d30ab84cac0717d5b1f58134cda93
+# CHAPTER watch 070afed1f25288893e12f55b6cea32e53644c8bfda867f78a1bf9a2341012265
 
 # want_watch EVERY: asks for a timer of systemd that has the newest script look that often.
 want_watch() {
@@ -1072,13 +1108,14 @@ has_quorum() {
     members | grep -q -F -e '"quorate":1'
 }
 
-# --- A look. Of each thing that it finds there is a line, with tabs between SINCE HOW STEP WHAT DIFFERENCE FOUND HELP.
+# --- A look. Of each thing that it finds there is a line, with tabs between SINCE HOW STEP WHAT DIFFERENCE FOUND HELP KIND.
 # HOW is
 #   new       nobody has been told
 #   shared    the same, and other nodes see it, too
 #   told      by this node
 #   left      to another node, which tells it
 #   accepted  by a person
+# KIND is "unmet" if WHAT is a condition that does not hold, "aborted" if verify has stopped, and otherwise empty.
 
 # look_now: looks, and tells what has changed. Its status is 1 while something that was told is not put right.
 look_now() {
@@ -1142,13 +1179,13 @@ not_so() {
         -v of_cluster=' access backup ceph datacenter firewall ha mapping metrics notifications replication sdn sdn-running storage ' \
         -v links='each link reaches all nodes that are up' -v quorum="$node is in cluster $cluster, with quorum, and can write to /etc/pve" \
         -v cut='the look has come to its end' '
-        function begin(name, thing) { tell(); step = name; what = thing; how = "new" }
+        function begin(name, thing) { tell(); step = name; what = thing; how = "new"; kind = next_kind; next_kind = "" }
         function tell(    id) {
             # One more link that is dead is one more fault. What else was found may change with each look.
             id = step OFS what OFS text["diff"] (what == links ? text["found"] : "")
             if (id in was) how = was[id]
             if (what != "" && !seen[step, what]++ && (id in was || !is_second))
-                print ((step, what) in since ? since[step, what] : now), how, id, text["found"], text["help"]
+                print ((step, what) in since ? since[step, what] : now), how, id, text["found"], text["help"], kind
             what = ""
             split("", text)
         }
@@ -1162,6 +1199,7 @@ not_so() {
         sub(/^# Subtest: /, "") { part = $0; is_whole = 0 }
         /^1[.][.]/ { is_whole = 1 }
         /^    ok / { tell() }
+        /^    # not true:/ { next_kind = "unmet" }
         sub(/^    not ok [0-9]+ - /, "") {
             gsub(/\\/, "")
             # A requirement begins with the step that it is of, and is of this node alone.
@@ -1171,9 +1209,9 @@ not_so() {
         }
         /^      [a-z]+: / { key = $0; gsub(/[^a-z]/, "", key) }
         /^        / { text[key] = text[key] (text[key] == "" ? "" : "; ") substr($0, 9) }
-        sub(/^Bail out! /, "") { begin("watch", $0); is_cut = 1 }
+        sub(/^Bail out! /, "") { begin("watch", $0); kind = "aborted"; is_cut = 1 }
         END {
-            if (!is_whole && !is_cut) begin("watch", cut)
+            if (!is_whole && !is_cut) { begin("watch", cut); kind = "unmet" }
             tell()
             for (thing in line)
                 if (!is_whole && !(thing in seen) && line[thing] !~ /\t(new|shared)\t/) print line[thing]
@@ -1212,16 +1250,57 @@ others_tell() {
     return 1
 }
 
+# --- Outages: a node is offline, a corosync link is down, or quorum is lost. The description is not at fault.
+
+# mark_outages <FINDINGS: prints the findings, outages with the KIND "outage" and with the fault in place of WHAT. Only the
+# report uses this text: stored findings are identified by WHAT, also those that earlier versions have accepted.
+mark_outages() {
+    awk -F '\t' -v OFS='\t' -v other_nodes="$other_nodes" \
+        -v node_up='node @NODE@ is up, and in the cluster' -v node_offline='@NODE@ is offline' \
+        -v links_work='each link reaches all nodes that are up' -v link_down='link @LINK@ to @NODE@ is down' \
+        -v has_quorum="$node is in cluster $cluster, with quorum, and can write to /etc/pve" \
+        -v no_quorum="$node has no quorum" -v no_quorum_help='Start the nodes that are off, or repair the network between the nodes. See: pvecm status; corosync-cfgtool -s. If they cannot be started: sh dead_cluster.sh' '
+        function fill(text, name, link) {
+            gsub(/@NODE@/, name, text)
+            gsub(/@LINK@/, link, text)
+            return text
+        }
+        # links_work finds "pve2: link 1; pve3: link 1".
+        function describe_links(found,    count, i, links, parts, text) {
+            count = split(found, links, "; ")
+            for (i = 1; i <= count; i++) {
+                split(links[i], parts, ": link ")
+                text = text (i > 1 ? ", " : "") fill(link_down, parts[1], parts[2])
+            }
+            return text
+        }
+        function mark(fault) { $4 = fault; $6 = ""; $8 = "outage" }
+        BEGIN {
+            gsub(/=[^ ]*/, "", other_nodes)
+            for (i = split(other_nodes, names, " "); i > 0; i--) offline[fill(node_up, names[i])] = fill(node_offline, names[i])
+        }
+        $2 == "gone" { print; next }
+        $4 in offline { mark(offline[$4]) }
+        $4 == links_work && $6 ~ /^[^ ]+: link [0-9]/ { mark(describe_links($6)) }
+        $4 == has_quorum && $6 ~ /"quorate":0/ { mark(no_quorum); $7 = no_quorum_help }
+        NF { print }'
+}
+
+# summarize_outages <MARKED-FINDINGS: prints the first three outages on one line, for the subject of a mail.
+summarize_outages() {
+    awk -F '\t' '$8 == "outage" { print $4 }' | paste -s -d , - | sed -E 's/, ?/, /g; s/^(([^,]*, ){3}).*/\1.../'
+}
+
 # --- What a look says: to its journal, to root by mail, and to node_exporter
 
 # tell_change: says what was found. Root hears once of what is new, and once that all is well again.
 tell_change() {
-    watch_steps=$(found_as new | cut -f 3 | sort -u | paste -s -d ' ' -)
+    watch_steps=$(found_as new | mark_outages | awk -F '\t' '$8 != "outage" { print $3 }' | sort -u | paste -s -d ' ' -)
+    watch_outages=$(found_as new | mark_outages | summarize_outages)
     watch_subject='' watch_remark='' watch_shown=$watch_found
     watch_title="Node $node, cluster $cluster: watch"
-    if [ -n "$watch_steps" ]; then
-        watch_subject="$node ($cluster): not as described: $watch_steps"
-        watch_title="Node $node of cluster $cluster is no longer as described"
+    if [ -n "$watch_steps$watch_outages" ]; then
+        set_alert_headings
         if [ -n "$watch_last" ]; then watch_remark="The look before, $watch_last, has not found this."; fi
         watch_found=$(printf '%s\n' "$watch_found" | sed 's/\tnew\t/\ttold\t/')
         watch_shown=$(found_as told)
@@ -1233,6 +1312,26 @@ tell_change() {
     watch_text=$(report "$watch_title" "$watch_shown" "$watch_remark")
     printf '%s\n' "$watch_text"
     mail_root "$watch_subject" "$watch_text"
+}
+
+# set_alert_headings: sets the subject and the title of a mail about $watch_outages and the drift in $watch_steps.
+set_alert_headings() {
+    watch_title="Node $node of cluster $cluster is no longer as described"
+    if [ -z "$watch_outages" ]; then
+        watch_subject="$node ($cluster): not as described: $watch_steps"
+    elif [ -n "$watch_steps" ]; then
+        watch_subject="$node ($cluster): $watch_outages; not as described: $watch_steps"
+    else
+        watch_subject="$node ($cluster): $watch_outages"
+        watch_title="Node $node has detected an outage in cluster $cluster"
+    fi
+}
+
+# can_apply_help: returns whether apply corrects a reported finding. All other findings carry their own advice.
+can_apply_help() {
+    found_as told | awk -F '\t' -v network='the network runs as described' '
+        $7 $8 == "" || $4 == network { found = 1 }
+        END { exit !found }'
 }
 
 # last_look: prints when the last look has ended; nothing where apply has run since.
@@ -1247,11 +1346,13 @@ report() {
     call=verify text=screen quiet=yes
     {
         printf 'TAP version 14\n# %s\n' "$1"
-        printf '%s\n' "$2" | as_tap
+        printf '%s\n' "$2" | mark_outages | as_tap
         if [ -n "${3:-}" ]; then printf '# %s\n' "$3"; fi
+        if can_apply_help; then
+            printf '# %s\n' "To see what differs: sh $again check --text" "To put it right: sh $again apply"
+        fi
         if [ -n "$(found_as told)" ]; then
-            printf '# %s\n' "To see what differs: sh $again check --text" "To put it right: sh $again apply" \
-                "To leave a step as it is: sh $again watch accept STEP" 'Root gets one mail about this. The next one comes when something else changes, or when all is well again.'
+            printf '# %s\n' "To leave a step as it is: sh $again watch accept STEP" 'Root gets one mail about this. The next one comes when something else changes, or when all is well again.'
         elif [ -n "$watch_found" ]; then
             printf '# %s\n' 'All else is as described.'
         else
@@ -1265,6 +1366,7 @@ as_tap() {
     awk -F '\t' -v accepted='accepted' -v left='told by another node' '
         function detail(key, text) { if (text != "") print "      " key ": |2\n        " text }
         NF { print "# Subtest: " $3 }
+        $8 == "unmet" && $2 != "gone" { print "    # not true:" }
         $2 == "accepted" { print "    ok 1 - " $4 " # SKIP " accepted " (" $1 ")" }
         $2 == "left" { print "    ok 1 - " $4 " # SKIP " left " (" $1 ")" }
         $2 == "gone" { print "    ok 1 - changed: " $4 " (" $1 ")\nok 1 - " $3 }
@@ -1515,7 +1617,7 @@ call_watch() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 edb46242c1c241a9b1483dff75240ec4a37f9db448bf46a1beabe72c79eba46a
+# RUNTIME 0.3.0 ifupdown2 ef461dba70434f0898abb6318e3e9a704527ba8429f2df8cdfc789146cf9f883
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3464,7 +3566,7 @@ leave_to_people() {
     case $call in
         check) point 'not ok' "$people_what" "TODO by hand: $people_how" ;;
         apply) point 'not ok' "$people_what" "TODO $people_how" ;;
-        *) point 'not ok' "$people_what" ;;
+        *) note 'not true:' && point 'not ok' "$people_what" ;;
     esac
     detail found "$actual" help "$people_do"
 }
@@ -4066,7 +4168,14 @@ answers() {
     # Old systems have a command of its own for IPv6, new ones may not.
     case $1 in *:*) ping=$(command -v ping6 || command -v ping) ;; *) ;; esac
     if "$ping" -c 1 -w 3 ${2:+-I "$2"} "$1" >/dev/null 2>&1; then return 0; fi
-    ip neighbour show to "$1" ${2:+dev "$2"} | grep -q -E -e ' (REACHABLE|PERMANENT)'
+    # The kernel probes a stale entry after five seconds (delay_first_probe_time). All other commands try again anyway.
+    if [ "$call" = verify ] && has_neighbour_state 'DELAY|PROBE' "$@"; then within 6 has_neighbour_state REACHABLE "$@"; fi
+    has_neighbour_state 'REACHABLE|PERMANENT' "$@"
+}
+
+# has_neighbour_state STATES ADDRESS [INTERFACE]: returns whether the neighbour entry is in one of the states "A|B".
+has_neighbour_state() {
+    ip neighbour show to "$2" ${3:+dev "$3"} | grep -q -E -e " ($1)"
 }
 
 # --- The switch of the network

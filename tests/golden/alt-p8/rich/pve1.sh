@@ -103,6 +103,7 @@ END
     want_command sysctl -w net/ipv4/ip_forward=1
     want_command iptables -t nat -A POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE
     want_command iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1
+    expect_bond_ports # fails verify if a bond port has no link
     # expect WHAT SECONDS HINT COMMAND...: the command succeeds, once all is applied, within these seconds
     expect 'gateway 10.20.0.1 answers' "$limit_network" \
         'Is the cable in the right port, the VLAN correct, the gateway up? See: ip neigh; bridge link' \
