@@ -6,14 +6,15 @@ import ipaddress
 from collections.abc import Sequence
 from typing import Any
 
+from pvegen.probe import said
 from pvegen.probe.read import Facts
 
 
-def ceph(ordered: Sequence[Facts], data: dict[str, Any]) -> None:
-    """Into a description's data, where the nodes keep Ceph themselves."""
+def ceph(ordered: Sequence[Facts], data: dict[str, Any]) -> list[str]:
+    """Adds the nodes' own Ceph to a description's data, and returns the comments for its table."""
     own = {facts.node: _stated(facts) for facts in ordered}
     if not (first := next((one for one in own.values() if "public" in one), None)):
-        return
+        return []
     table: dict[str, Any] = {"network": _network(first["public"][0])}
     if "cluster" in first and (cluster := _network(first["cluster"][0])) != table["network"]:
         table["cluster_network"] = cluster
@@ -27,6 +28,10 @@ def ceph(ordered: Sequence[Facts], data: dict[str, Any]) -> None:
     for node in data["node"]:
         if disks := own[node["name"]].get("disk"):
             node["ceph_disks"] = disks
+    if all("silent" in one for one in own.values() if one):
+        return [said("ceph_silent")]
+    erasure_coded = dict.fromkeys(pool for one in own.values() for pool in one.get("erasure-pool", ()))
+    return [said("ceph_erasure_pool", pool=pool) for pool in erasure_coded]
 
 
 def _stated(facts: Facts) -> dict[str, list[str]]:

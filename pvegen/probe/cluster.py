@@ -66,7 +66,7 @@ def describe(all_facts: Sequence[Facts], targets: Targets) -> tuple[dict[str, An
         data["node"].append(made.table)
         notes |= {("node", number, *path): lines for path, lines in made.notes.items()}
     _things(ordered[0], data, notes, targets)
-    ceph(ordered, data)
+    notes[("ceph",)] = ceph(ordered, data)
     _share(data)
     for number, table in enumerate(data["node"]):
         for key in _FOR_ALL:

@@ -373,8 +373,9 @@ ceph_here() {
         seen="$seen$disk "
     done
     # Those that guests use; silent monitors are not waited for.
-    timeout 10 ceph --connect-timeout 5 osd pool ls detail 2>/dev/null |
-        sed -n "s/^pool [0-9]* '\([^']*\)' .* application rbd.*/ceph pool \1/p"
+    { timeout 10 ceph -c /etc/pve/ceph.conf --connect-timeout 5 osd pool ls detail 2>/dev/null || fact ceph silent yes; } |
+        sed -n -e "s/^pool [0-9]* '\([^']*\)' replicated .* application [^ ]*rbd.*/ceph pool \1/p" \
+            -e "s/^pool [0-9]* '\([^']*\)' erasure .*/ceph erasure-pool \1/p" -e '/^ceph silent /p'
 }
 
 # lines_of KEY FILE LEFT-OUT: the file's lines, but for comments and those that fit.

@@ -84,6 +84,8 @@ MOUNTED_ABOVE_SINCE = "5.1"
 OWN_CEPH_SINCE = "5.1"
 # `pveceph mon create` and the like, and disks by ceph-volume.
 CEPH_MADE_SINCE = "6.0"
+# The size of a new pool (PVE/API2/Ceph.pm, init). Ceph's default CRUSH rule puts each copy on another host.
+CEPH_COPIES = 3
 
 # Keys that tell where a storage's data is: two storages that are alike in them are one place under two names.
 PLACE = ("server", "export", "share", "path", "vgname", "thinpool", "portal", "target", "monhost", "pool",

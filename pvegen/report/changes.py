@@ -33,6 +33,7 @@ from pvegen.targets.facts import shown
 # Colours of a terminal: harmless things green, those to look at yellow, those that need a console or fail red.
 _COLOURS = {
     "none": "2", "harmless": "32", "service": "33", "joining": "33", "compared": "33", "upgraded": "33",
+    "ceph_daemon": "33", "ceph_network": "1;33", "erases": "1;31",
     "login": "1;33", "link": "1;31", "member": "1;31", "renamed": "1;31", "refused": "1;31",
 }  # fmt: skip
 

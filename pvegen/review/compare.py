@@ -19,6 +19,7 @@ from pvegen.describe.table import Key, Table
 from pvegen.output.manifest import description_digest
 from pvegen.plan import Script, plan
 from pvegen.pve.fixed import is_fixed
+from pvegen.review import ceph
 from pvegen.review import variants as vary
 from pvegen.review.renames import renames
 from pvegen.review.trace import dotted
@@ -28,8 +29,8 @@ from pvegen.targets import Target
 
 # What is done to a running node, from the least to the most; the words stand in the catalogue.
 RISKS = (
-    "none", "harmless", "left", "service", "shared", "guests", "reload", "firewall", "login", "joining", "compared",
-    "link", "member", "renamed", "remade", "upgraded", "refused",
+    "none", "harmless", "left", "service", "shared", "ceph_daemon", "guests", "reload", "firewall", "login", "joining",
+    "compared", "ceph_network", "link", "erases", "member", "renamed", "remade", "upgraded", "refused",
 )  # fmt: skip
 # What no script changes on a node that is a member.
 _FIXED = {("cluster", "name"), ("cluster", "target")}
@@ -119,6 +120,11 @@ def compare(
             steps = _differences(basis, _try(made, old_target, after))
         if path == ("cluster", "target") and _leads_to(old_target, new_target):
             steps = [step._replace(risk="upgraded") for step in steps]
+        elif ceph.is_ceph_key(path):
+            nodes = both if path[0] == "ceph" else [origin.node[int(path[1])].name]
+            steps = [step for step in steps if step.step != ceph.STEP] + _list_ceph_steps(str(path[-1]), nodes, before, after)
+        elif kind == "added" and path[:-1] == ("node",):
+            steps += _list_ceph_steps("ceph_disks", [now], before, after)
         elif path == ("cluster", "token_coefficient") and now is not None:
             steps = [step._replace(risk="compared") if step.step == "create" else step for step in steps]
         elif kind == "changed" and is_fixed(origin, path):
@@ -146,6 +152,11 @@ def compare(
     changed = {step.node for step in whole if (step.node, step.step) not in left_alone}
     run = [node.name for node in order_of_running(new.nodes) if node.name in changed or node.name not in before]
     return Comparison(changes, run, [n for n in after if n not in before], [n for n in before if n not in after])
+
+
+def _list_ceph_steps(key: str, nodes: list[str], old: dict[str, Script], new: dict[str, Script]) -> list[_Step]:
+    """Returns what a change of a Ceph key does on these nodes. One such key alone may plan nothing, so all changes count."""
+    return [_Step(node, ceph.STEP, risk) for node in nodes for risk in ceph.list_risks(key, old.get(node), new[node])]
 
 
 def _leads_to(old: Target, new: Target) -> bool:

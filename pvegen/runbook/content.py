@@ -56,6 +56,7 @@ def content(
         "ports": ports(view, target, renderer),
         "things": whole.rows(view),
         "storages": bool(view.description.storage),
+        "ceph": {script.node: step.values for script in scripts for step in script.steps if step.name == "ceph"},
         "device": device.step(view),
         "kinds": _kinds([act for node in nodes for act in node["acts"]]),
         "said": said,

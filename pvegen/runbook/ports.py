@@ -18,6 +18,7 @@ from pvegen.targets import Target
 BETWEEN_NODES = {"ssh": "tcp 22", "web": "tcp 8006", "migration": "tcp 60000-60050", "ping": "icmp echo"}
 FROM_DESKS = {"web": "tcp 8006", "spice": "tcp 3128", "console": "tcp 5900-5999", "ssh": "tcp 22"}
 _DEVICE = {"device": "tcp 5403", "device_setup": "tcp 22"}
+_CEPH_MONITORS, _CEPH_DAEMONS = "tcp 3300, 6789", "tcp 6800-7300"
 TIME, NAMES = "udp 123", "udp and tcp 53"
 
 
@@ -36,6 +37,7 @@ def ports(view: View, target: Target, renderer: Renderer) -> list[Port]:
     if view.is_cluster:
         found.append(Port("nodes", "corosync", renderer.messages.words(f"cluster.ports_{target.pve['corosync']}")))
         found += [Port("nodes", purpose, number) for purpose, number in BETWEEN_NODES.items()]
+        found += _list_ceph_ports(view)
     found += [Port("desks", purpose, number) for purpose, number in FROM_DESKS.items()]
     found += [Port("out", "time", TIME, server) for server in view.description.time.servers]
     found += [Port("out", "names", NAMES, str(server)) for server in view.description.network.nameservers]
@@ -45,4 +47,16 @@ def ports(view: View, target: Target, renderer: Renderer) -> list[Port]:
         found += [Port("out", purpose, number, device) for purpose, number in _DEVICE.items()]
     gateways = dict.fromkeys(g for node in view.nodes for g in (node.main.gateway, node.main.gateway6) if g)
     found += [Port("out", "gateway", BETWEEN_NODES["ping"], str(gateway)) for gateway in gateways]
+    return found
+
+
+def _list_ceph_ports(view: View) -> list[Port]:
+    """Returns the ports that the Ceph macro of Proxmox VE's firewall opens, for each of Ceph's networks."""
+    ceph = view.description.ceph
+    if ceph.network is None:
+        return []
+    public = str(ceph.network)
+    found = [Port("nodes", "ceph_monitors", _CEPH_MONITORS, public), Port("nodes", "ceph_daemons", _CEPH_DAEMONS, public)]
+    if ceph.cluster_network not in (None, ceph.network):
+        found.append(Port("nodes", "ceph_replication", _CEPH_DAEMONS, str(ceph.cluster_network)))
     return found

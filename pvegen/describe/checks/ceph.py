@@ -5,6 +5,7 @@ from __future__ import annotations
 from pvegen.describe.checks.context import Context
 from pvegen.describe.checks.storage import node_is_known
 from pvegen.describe.source import Path
+from pvegen.pve.storage import CEPH_COPIES
 from pvegen.pve.storage import CEPH_MADE_SINCE as SINCE
 
 
@@ -30,3 +31,19 @@ def check(context: Context) -> None:
         context.say("PVE843", (*here, "monitors"), node=first)
     if len(ceph.monitors) == 2:
         context.say("PVE930", (*here, "monitors"), first=ceph.monitors[0], second=ceph.monitors[1])
+    if not missing:
+        _check_pools(context)
+
+
+def _check_pools(context: Context) -> None:
+    """Warns about pools that cannot get all their copies, and about storages on a pool that no script creates."""
+    pools = context.description.ceph.pools
+    if not context.sound(("ceph", "pools")):
+        return
+    hosts = [node.name for node in context.view.nodes if node.node.ceph_disks]
+    if pools and len(hosts) < CEPH_COPIES and all(context.sound((*node.path, "ceph_disks")) for node in context.view.nodes):
+        context.say("PVE931", ("ceph", "pools"), copies=CEPH_COPIES, count=len(hosts))
+    for number, storage in enumerate(context.description.storage):
+        is_on_own_ceph = storage.type == "rbd" and not storage.monhost and not storage.disable
+        if is_on_own_ceph and storage.pool and storage.pool not in pools:
+            context.say("PVE932", ("storage", number, "pool"), id=storage.id, pool=storage.pool)

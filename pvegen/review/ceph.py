@@ -1,0 +1,45 @@
+"""The risks of changes to Ceph. Unlike the other cluster-wide steps, its step changes every node that has a part in it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from pvegen.describe.source import Path
+from pvegen.plan import Script
+
+STEP = "ceph"
+
+
+def is_ceph_key(path: Path) -> bool:
+    """Returns whether a path of the description is a key of [ceph] or a node's `ceph_disks`."""
+    return path[0] == "ceph" or path[-1] == "ceph_disks"
+
+
+def list_risks(key: str, old: Script | None, new: Script) -> Iterator[str]:
+    """Yields the risks that a change of this key has on one node, given the node's complete old and new plans."""
+    was, now = _read_values(old), _read_values(new)
+    if key in ("network", "cluster_network"):
+        if now.get(key) and now[key] != was.get(key):
+            if was:
+                yield "ceph_network"
+            elif new.values["creates"]:
+                yield "shared"
+        elif was.get(key) and not now.get(key):
+            yield "left"
+        return
+    name, risk = {"ceph_disks": ("disks", "erases"), "pools": ("pools", "shared")}.get(key, ("daemons", "ceph_daemon"))
+    before, after = set(was.get(name, ())), set(now.get(name, ()))
+    changed = before ^ after
+    if key == "managers":
+        changed &= {"mgr"}
+    elif key == "monitors" and "mon" not in changed:
+        return
+    if changed & after:
+        yield risk
+    if changed & before:
+        yield "left"
+
+
+def _read_values(script: Script | None) -> Mapping[str, Any]:
+    return next((step.values for step in script.steps if step.name == STEP), {}) if script else {}

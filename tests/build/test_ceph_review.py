@@ -1,0 +1,95 @@
+"""What the workstation says about Ceph before anything runs: warnings, `diff` and the runbook."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+
+import desk
+import pytest
+from test_diff import compared, told
+from test_runbook import made, markdown, section
+
+from pvegen.describe.load import load_text
+
+NODES = ("pve1", "pve2", "pve3", "pve4")
+ONE_EACH = {"pve1": ["A"], "pve2": ["B"], "pve3": ["C"]}
+RBD = '[[storage]]\nid = "vms"\ntype = "rbd"\npool = "{pool}"\n'
+
+
+def describe(
+    disks: Mapping[str, Sequence[str]] = ONE_EACH, monitors: Sequence[str] = NODES[:3], pools: Sequence[str] = ("guests",),
+    more: str = "", network: str = "10.0.0.0/24", nodes: Sequence[str] = NODES,
+) -> str:  # fmt: skip
+    text = desk.small(target="pve-9", nodes=nodes)
+    for node, names in disks.items():
+        paths = [f"/dev/disk/by-id/ata-{name}" for name in names]
+        text = text.replace(f'name = "{node}"\n', f'name = "{node}"\nceph_disks = {paths}\n')
+    return f'{text}[ceph]\nnetwork = "{network}"\nmonitors = {list(monitors)}\npools = {list(pools)}\n{more}'
+
+
+@pytest.mark.parametrize(
+    ("text", "codes"),
+    [
+        (describe(more=RBD.format(pool="guests")), []),
+        (describe({"pve1": ["A", "B"], "pve2": ["C"]}), ["PVE931"]),
+        (describe({}), ["PVE931"]),
+        (describe({"pve1": ["A"]}, pools=()), []),
+        (describe(more=RBD.format(pool="guest")), ["PVE932"]),
+        (describe(more=RBD.format(pool="guests") + 'data_pool = "data"\n'), []),
+        (describe(more=RBD.format(pool="other") + 'monhost = ["10.9.0.1"]\n'), []),
+        (describe(more=RBD.format(pool="other") + "disable = true\n"), []),
+        (desk.small(target="pve-9") + RBD.format(pool="other"), []),
+    ],
+    ids=["sound", "two-hosts", "no-disks", "no-pools", "misspelt", "data-pool", "external", "disabled", "ceph-not-described"],
+)
+def test_warnings_about_pools(text: str, codes: list[str]) -> None:
+    assert [mistake.code for mistake in load_text("cluster.toml", text).mistakes] == codes
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "effects", "run"),
+    [
+        (describe(), describe(ONE_EACH | {"pve1": ["A", "D"]}), {"erases": ["pve1"]}, ["pve1"]),
+        (describe(), describe(ONE_EACH | {"pve2": ["D"]}), {"erases": ["pve2"], "left": ["pve2"]}, ["pve2"]),
+        (describe(ONE_EACH | {"pve2": ["B", "D"]}), describe(), {"left": ["pve2"]}, []),
+        (describe(), describe(monitors=["pve1", "pve2", "pve4"]), {"ceph_daemon": ["pve4"], "left": ["pve3"]}, ["pve4"]),
+        (describe(), describe(more='managers = ["pve1", "pve4"]\n'), {"ceph_daemon": ["pve4"], "left": ["pve2", "pve3"]}, ["pve4"]),
+        (describe(), describe(network="10.0.0.0/25"), {"ceph_network": ["pve1", "pve2", "pve3"]}, ["pve1", "pve2", "pve3"]),
+        (describe(), describe(pools=["guests", "more"]), {"shared": ["pve1"]}, ["pve1"]),
+    ],
+    ids=["further-disk", "other-disk", "disk-removed", "monitor-moved", "managers", "network", "pool"],
+)
+def test_diff_gives_each_change_its_risk(tmp_path: Path, old: str, new: str, effects: dict[str, list[str]], run: list[str]) -> None:
+    comparison = compared(desk.view_of(old, tmp_path), desk.view_of(new, tmp_path))
+    (change,) = comparison.changes
+    assert ({effect.risk: effect.nodes for effect in change.effects}, comparison.run) == (effects, run)
+
+
+def test_diff_says_that_disks_are_erased_when_ceph_or_a_node_is_new(tmp_path: Path) -> None:
+    before = desk.view_of(desk.small(target="pve-9", nodes=NODES), tmp_path)
+    text = told(compared(before, desk.view_of(describe(), tmp_path)), before)
+    assert all(f"  {node}: ceph (Ceph on the nodes): each added disk is erased" in text for node in ONE_EACH), text
+    assert "order of the nodes" not in text
+    before = desk.view_of(describe(nodes=NODES[:3]), tmp_path)
+    text = told(compared(before, desk.view_of(describe(ONE_EACH | {"pve4": ["D"]}), tmp_path)), before)
+    assert "  pve4: ceph (Ceph on the nodes): each added disk is erased" in text, text
+
+
+def test_the_runbook_covers_installation_disks_and_ports(tmp_path: Path) -> None:
+    text = markdown(made(desk.view_of(describe(more='cluster_network = "10.9.0.0/24"\n'), tmp_path)))
+    before = section(text, "Before")
+    assert "`pveceph install --repository no-subscription`" in before and "erased" in before
+    rows = [line for line in section(text, "Ceph").splitlines() if line.startswith("|")]
+    assert "erased" in rows[0] and len(rows) == 2 + len(ONE_EACH)
+    for row, (node, (disk,)) in zip(rows[2:], ONE_EACH.items(), strict=True):
+        assert node in row and f"`/dev/disk/by-id/ata-{disk}`" in row
+    assert "erases `/dev/disk/by-id/ata-B`" in section(text, "What to do")
+    ports = [line for line in section(text, "Ports to open").splitlines() if "Ceph" in line]
+    assert [("3300, 6789" in line, "6800-7300" in line, "10.9.0.0/24" in line) for line in ports] == [
+        (True, False, False), (False, True, False), (False, True, True),
+    ]  # fmt: skip
+
+
+def test_a_runbook_without_ceph_does_not_mention_it(tmp_path: Path) -> None:
+    assert "Ceph" not in markdown(made(desk.view_of(desk.small(target="pve-9"), tmp_path)))
