@@ -115,7 +115,8 @@ class Runtimes:
     def _sources(self, manager: str) -> Iterator[bytes]:
         package = os.path.dirname(os.path.abspath(__file__))
         yield from (content(os.path.join(package, name)) for name in _MAKERS)
-        for name in (*self._names(manager), *self._of_chapters()):
+        included = (f"shared/{name}" for name in sorted(listed(os.path.join(self._folders[-1], "shared"))))
+        for name in (*self._names(manager), *self._of_chapters(), *included):
             yield name.encode() + b"\0" + content(os.path.join(self._folders[-1], name))
 
     def _make(self, manager: str) -> dict[str, Any]:

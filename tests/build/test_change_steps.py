@@ -42,17 +42,6 @@ STANDINS = {
     esac""",
     "pvesm": """sed -i "/: $2\\$/d" $box/pve/storage.cfg""",
     "pveum": """sed -i "/:$2:/d" $box/pve/user.cfg""",
-    # PVE/API2/Ceph/OSD.pm and Ceph's own mon/MonCommands.h, as text. Who asks a cluster without Ceph gets an error.
-    "ceph": r"""[ -e $box/ceph ] || exit 1
-        case "$*" in
-            'node ls') cat $box/ceph/nodes ;;
-            'mon dump') cat $box/ceph/monitors ;;
-            'osd ls-tree '*) cat "$box/ceph/osds-$3" 2>/dev/null || { echo "Error ENOENT: osd $3 does not exist"; exit 2; } ;;
-            'osd purge '*) sed -i "/^$3\$/d" $box/ceph/osds-* ;;
-            'osd crush remove '*) [ ! -s "$box/ceph/osds-$4" ] || { echo 'Error ENOTEMPTY'; exit 39; }; rm "$box/ceph/osds-$4" ;;
-            'mon remove '*) sed -i "/ mon[.]$3\$/d" $box/ceph/monitors ;;
-            'health detail') cat $box/ceph/health ;;
-        esac""",
     "ha-manager": "echo 'ha-manager crm-command disarm-ha <resource-mode>'",
 }
 
@@ -240,54 +229,6 @@ def test_a_machine_is_replaced_under_its_name(tmp_path: Path) -> None:
     (pve.pve / ".members").write_text(before[1])
     assert pve.call("pve1")[0] == 0
     assert pve.call("pve1", "5")[1].startswith("Step 5 is done already") and certificate.exists()
-
-
-CEPH_CONF = """[global]
-	fsid = 1-2
-	mon_host = 10.0.0.1 10.0.0.2 10.0.0.3
-[mon.pve2]
-	public_addr = 10.0.0.2
-[mon.pve3]
-	public_addr = 10.0.0.3
-"""
-
-
-def with_ceph(pve: Cluster) -> Path:
-    """Ceph 19.2 with a monitor on each node, and two disks on pve2."""
-    folder = pve.folder / "ceph"
-    folder.mkdir()
-    (pve.pve / "ceph.conf").write_text(CEPH_CONF)
-    rows = [f"{n - 1}: [v2:10.0.0.{n}:3300/0,v1:10.0.0.{n}:6789/0] mon.pve{n}\n" for n in (1, 2, 3)]
-    (folder / "monitors").write_text("epoch 3\n" + "".join(rows))
-    (folder / "nodes").write_text(
-        '{ "mon": { "pve1": ["pve1"], "pve2": ["pve2"] },\n "osd": { "pve1": [0, 1], "pve2": [2, 3] }, "mgr": {"pve1": ["pve1"]} }'
-    )
-    (folder / "osds-pve2").write_text("2\n3\n")
-    (folder / "health").write_text("HEALTH_WARN 1/3 mons down\n[WRN] MON_DOWN: 1/3 mons down\n")
-    return folder
-
-
-def test_disks_of_ceph_leave_one_after_the_other(tmp_path: Path) -> None:
-    pve = cluster(tmp_path, described(1, 2, 3), described(1, 3))
-    with_ceph(pve)
-    out = [line for line in pve.call("pve1", "leaving", "pve2")[1].splitlines() if "osd" in line]
-    safe = "ceph osd out {0}; until ceph osd safe-to-destroy osd.{0}; do sleep 60; done; systemctl stop ceph-osd@{0}; pveceph osd destroy {0}"
-    assert out == [f"Ceph, one after the other: {safe.format(number)}" for number in (2, 3)]
-    assert "Ceph: pveceph mon destroy pve2\n" in pve.call("pve1", "leaving", "pve2")[1]
-
-
-def test_the_dead_monitor_of_a_replaced_node_goes_before_the_new_one_comes(tmp_path: Path) -> None:
-    pve = cluster(tmp_path, described(1, 2, 3), described(1, 2, 3), "pve2")
-    ceph = with_ceph(pve)
-    pve.off("pve2")
-    assert [pve.call("pve1", number)[0] for number in ("4", "5")] == [0, 0]
-    (ceph / "health").write_text("HEALTH_WARN\n[WRN] PG_AVAILABILITY: Reduced data availability: 3 pgs inactive\n")
-    status, out = pve.call("pve1", "6")
-    assert status == 78 and "Ceph lacks data that may be on pve2 alone" in out and (ceph / "osds-pve2").exists()
-    assert pve.call("pve1", "6", "anyway")[0] == 0
-    assert not (ceph / "osds-pve2").exists() and "pve2" not in (ceph / "monitors").read_text()
-    wanted = CEPH_CONF.replace("[mon.pve2]\n\tpublic_addr = 10.0.0.2\n", "").replace(" 10.0.0.2 ", " ")
-    assert (pve.pve / "ceph.conf").read_text() == wanted and pve.due() == "7 pve2"
 
 
 def test_guests_move_with_their_disks_and_what_keeps_one_is_named(tmp_path: Path) -> None:

@@ -1,4 +1,7 @@
-"""Ceph on two nodes: it is made as described, once, on empty disks alone; and nothing of one that is there is touched."""
+"""Ceph on two nodes, on mocks: it is created once, on empty disks only, and its faults are reported truthfully.
+
+The tests run in order on one cluster. tests/lab/test_ceph.py has the same faults on real Ceph.
+"""
 
 from __future__ import annotations
 
@@ -7,10 +10,11 @@ from collections.abc import Iterator
 import pytest
 from sandbox import Sandbox
 
-from . import support
+from .ceph_support import INTERRUPT, install_ceph, read_disk, write_disk
 from .nodes import Nodes, description
+from .support import Run
 
-pytestmark = [pytest.mark.sandbox, pytest.mark.ci]
+pytestmark = pytest.mark.sandbox
 
 CEPH = """
 [ceph]
@@ -20,41 +24,39 @@ managers = ["pve1", "pve2"]
 pools = ["guests", "archive"]
 """
 A, B = "/dev/disk/by-id/ata-A", "/dev/disk/by-id/ata-B"
-PROGRAMS = {
-    "bin/ceph": "#!/usr/bin/python3 -ISB\nimport sys\nsys.path.insert(0, '/usr/lib/standin')\nfrom pve import ceph, command\n"
-    "sys.exit(command.run('ceph', ceph.asked))\n",
-    "bin/ceph-mon": "#!/bin/sh\n",
-    "sbin/ceph-volume": "#!/bin/sh\n",
-    # What is on a disk, and where: the last word is the disk.
-    "bin/lsblk": '#!/bin/sh\nfor disk; do :; done\ncase $* in *-l*) ;; *) echo disk ;; esac\ncat "/var/lib/standin/disks/${disk##*/}"\n',
-    # A volume of an OSD is called after its id, and tagged with it (PVE::Diskmanage, get_ceph_volume_infos).
-    "sbin/lvs": "#!/bin/sh\ncd /var/lib/standin/disks && sed -n 's/.*osd--block--\\([0-9a-f-]*\\) lvm/\\1/p' * /dev/null | while read -r osd; do\n"
-    'echo "  /dev/disk/by-id/$(grep -l -e "$osd" *)(0) ceph.osd_fsid=$osd,ceph.osd_id=0"\ndone\n',
-    "sbin/wipefs": '#!/bin/sh\n[ "$1" = -n ] || exit 9\ngrep -v osd--block "/var/lib/standin/disks/${2##*/}"\n:\n',
-}
-
-
-def with_disks(box: Sandbox, *disks: str) -> None:
-    """Ceph is installed there, and these disks are empty."""
-    for name, text in PROGRAMS.items():
-        box.put(f"/usr/{name}", text, 0o755)
-    for disk in disks:
-        box.run(f"mkdir -p /dev/disk/by-id /var/lib/standin/disks; mknod {disk} b 1 0; : >/var/lib/standin/disks/{disk[16:]}").check()
-
-
-def made(box: Sandbox) -> list[list[str]]:
-    return box.calls("pveceph")
+OTHER = "0f0f0f0f-1111-2222-3333-444444444444"
+OLD_OSD = {
+    "group": f"ceph-{OTHER}", "volume": f"osd-block-{OTHER}", "formatted": True,
+    "tags": f"ceph.cluster_fsid={OTHER},ceph.osd_fsid={OTHER},ceph.osd_id=7,ceph.type=block",
+}  # fmt: skip
+INACTIVE = "Ceph has inactive placement groups: guests cannot read or write the data in them"
+DEGRADED = "Ceph has lost redundancy: some data has fewer copies than its pool requires"
+OSDS_DOWN = "Ceph has OSDs that are down"
 
 
 @pytest.fixture(scope="module")
 def pair() -> Iterator[Nodes]:
     own = [f'ceph_disks = ["{A}"]', f'ceph_disks = ["{B}"]']
     with Nodes(description("pve-9", own, tables=CEPH)) as nodes:
-        with_disks(nodes["pve1"], A)
-        with_disks(nodes["pve2"], B)
+        install_ceph(nodes["pve1"], A)
+        install_ceph(nodes["pve2"], B)
         yield nodes
 
 
+def made(box: Sandbox) -> list[list[str]]:
+    return box.calls("pveceph")
+
+
+def run_step(pair: Nodes, call: str, name: str = "pve1") -> Run:
+    return pair.call(name, call, "--only", "ceph")
+
+
+def ceph(pair: Nodes, *commands: str) -> None:
+    for command in commands:
+        pair["pve1"].run(f"ceph -c /etc/pve/ceph.conf {command}").check()
+
+
+@pytest.mark.ci
 def test_it_is_made_once(pair: Nodes) -> None:
     first = pair.apply("pve1").expect(0)
     wanted = [
@@ -67,54 +69,129 @@ def test_it_is_made_once(pair: Nodes) -> None:
     assert made(pair["pve1"]) == wanted, str(first)
     # What one reads as the network is an address in it.
     pair["pve1"].run("sed -i 's|public_network = 10.0.0.0|public_network = 10.0.0.251|' /etc/pve/ceph.conf").check()
-    assert support.apply(pair["pve1"]).expect(0).changes == 0
+    assert pair.apply("pve1").expect(0).changes == 0
     assert made(pair["pve1"]) == wanted
     seen = pair.verify("pve1").expect(0)
-    assert "# also: HEALTH_WARN OSD count 1 < osd_pool_default_size 3" in seen.stdout
+    assert "OSD count 1 < osd_pool_default_size 3" in seen.stdout
+    assert "(64 undersized+peered). This is expected until all described nodes have joined." in seen.stdout
 
 
+@pytest.mark.ci
+def test_an_old_osd_is_refused_before_the_node_joins(pair: Nodes) -> None:
+    write_disk(pair["pve2"], B, OLD_OSD)
+    for call in ("check", "apply"):
+        done = pair.call("pve2", call).expect(78)
+        assert done.failures == [f"ceph: {B} holds an old OSD (osd.7 of the Ceph cluster {OTHER})"]
+        assert "leave the disk out of ceph_disks until the node has joined" in done.stdout
+    write_disk(pair["pve2"], B, {"other": "gpt", "partlabel": "ceph data"})
+    assert run_step(pair, "check", "pve2").expect(78).failures[0].startswith(f"ceph: {B} is empty; found: ")
+    write_disk(pair["pve2"], B, {})
+
+
+@pytest.mark.ci
 def test_the_other_node_makes_its_own(pair: Nodes) -> None:
     pair.prepare("pve2")
     pair.join("pve2")
     assert made(pair["pve2"]) == [["pveceph", "mgr", "create"], ["pveceph", "osd", "create", B]]
+    ceph(pair, "osd pool set guests size 2", "osd pool set archive size 2")
+    run_step(pair, "verify", "pve2").expect(0)
 
 
-def test_a_disk_that_another_ceph_had_is_none_of_this_one(pair: Nodes) -> None:
+@pytest.mark.ci
+def test_a_stopped_osd_fails_verify_and_apply_starts_it(pair: Nodes) -> None:
+    pair["pve2"].run("systemctl stop ceph-osd@1").check()
+    assert run_step(pair, "verify").expect(1).failures == [OSDS_DOWN, INACTIVE]
+    assert f"osd.1 on {B} # TODO start" in run_step(pair, "check", "pve2").expect(2).stdout
+    assert run_step(pair, "apply", "pve2").expect(0).changes == 1
+    run_step(pair, "verify").expect(0)
+
+
+def test_an_osd_that_would_not_start_after_a_reboot_is_enabled(pair: Nodes) -> None:
+    pair["pve1"].run("cd /usr/lib/systemd/system && systemctl disable ceph-volume@*").check()
+    assert run_step(pair, "verify").expect(1).failures == [f"osd.0 on {A}: enable"]
+    assert run_step(pair, "apply").expect(0).changes == 1
+    run_step(pair, "verify").expect(0)
+
+
+@pytest.mark.parametrize(
+    ("breaks", "repairs", "failures"),
+    [
+        (["osd pool set guests min_size 1", "osd pool set archive min_size 1", "mock stop osd.1"], ["mock start osd.1"], [OSDS_DOWN, DEGRADED]),
+        (["mock add mon.pve2", "mock stop mon.pve3"], ["mon remove pve3", "mon remove pve2"], ["Ceph has monitors that are down"]),
+        (["mock stop mgr.pve1", "mock stop mgr.pve2"], ["mock start mgr.pve1"], ["Ceph has no active manager, so the state of its data is unknown"]),
+        (["osd set pause"], ["osd unset pause"], ["a Ceph flag blocks I/O or keeps OSDs from starting"]),
+        (["mock pool guests full 1"], ["mock pool guests full 0"], ["a Ceph pool is full: guests cannot write to it"]),
+        (["osd set-nearfull-ratio 0.96"], ["osd set-nearfull-ratio 0.85"], ["Ceph works"]),
+        (["osd out 0"], ["osd in 0"], [f"osd.0 on {A} is marked in"]),
+        (["osd set noout"], ["osd unset noout"], []),
+    ],
+    ids=["degraded", "monitor", "manager", "paused", "pool-full", "error", "out", "noout"],
+)
+def test_the_verdict(pair: Nodes, breaks: list[str], repairs: list[str], failures: list[str]) -> None:
+    ceph(pair, *breaks)
+    done = run_step(pair, "verify")
+    ceph(pair, *repairs)
+    assert (done.status, done.failures) == (int(bool(failures)), failures)
+
+
+@pytest.mark.ci("tags")
+@pytest.mark.parametrize("stage", ["registered", "group", "volume", "tags", "formatted"])
+def test_an_interrupted_osd_is_finished_or_its_repair_is_named(pair: Nodes, stage: str) -> None:
+    box = pair["pve2"]
+    box.run("systemctl stop ceph-osd@1").check()
+    ceph(pair, "osd purge 1 --yes-i-really-mean-it")
+    write_disk(box, B, {})
+    box.put(INTERRUPT, stage)
+    box.run(["pveceph", "osd", "create", B])
+    box.remove(INTERRUPT)
+    done = run_step(pair, "apply", "pve2")
+    if stage not in ("registered", "formatted"):
+        assert done.expect(78).failures == [f"ceph: the creation of an OSD on {B} was interrupted"]
+        repair = done.stdout.partition("then run apply again: ")[2].partition("\n")[0]
+        box.run(f"export CEPH_CONF=/etc/pve/ceph.conf; set -e; {repair}").check()
+        done = run_step(pair, "apply", "pve2")
+    done.expect(0)
+    verified = run_step(pair, "verify", "pve2").expect(0)
+    # Before the logical volume exists, nothing on the disk tells which ID was registered for it.
+    is_left_over = stage in ("registered", "group")
+    assert ("remove it: ceph osd purge 1 " in verified.stdout) == is_left_over
+    if is_left_over:
+        box.run("systemctl stop ceph-osd@2").check()
+        ceph(pair, "osd purge 2 --yes-i-really-mean-it")
+
+
+@pytest.mark.ci
+def test_a_disk_with_other_data_is_refused_by_name(pair: Nodes) -> None:
     box = pair["pve1"]
-    before = box.read("/var/lib/standin/disks/ata-A")
-    box.put("/var/lib/standin/disks/ata-A", "ceph--1-osd--block--0f0f0f0f-1111-2222-3333-444444444444 lvm\n")
-    assert support.apply(box, "--only", "ceph").expect(78).failures[0].startswith(f"ceph: {A} is empty; found: ")
-    box.put("/var/lib/standin/disks/ata-A", before)
-    assert support.apply(box, "--only", "ceph").expect(0).changes == 0
-
-
-def test_a_disk_that_is_not_empty_is_refused_by_name(pair: Nodes) -> None:
-    box = pair["pve1"]
-    box.put("/var/lib/standin/disks/ata-A", "sdb1 part /srv/data\n")
+    before = read_disk(box, A)
     box.forget_calls()
-    done = support.apply(box, "--only", "ceph")
-    assert done.status == 78
-    assert f"{A} is empty; found: " in done.stdout and "/srv/data" in done.stdout
+    purged = before | {"tags": before["tags"].replace("osd_fsid=", "osd_fsid=0")}
+    for content, fault in ((OLD_OSD, "holds an old OSD"), (purged, "holds an old OSD"), ({"other": "ext4"}, "is empty; found: ")):
+        write_disk(box, A, content)
+        assert run_step(pair, "apply").expect(78).failures[0].startswith(f"ceph: {A} {fault}")
+    write_disk(box, A, before)
     assert made(box) == []
 
 
-def test_a_pool_is_left_alone_where_ceph_is_silent(pair: Nodes) -> None:
-    """pveceph would set the size of one that is there."""
-    box = pair["pve1"]
-    box.put("/var/lib/standin/disks/ata-A", "ceph--1-osd--block--1 lvm\n")
-    box.forget_calls()
-    box.put("/usr/bin/ceph", "#!/bin/sh\nexit 1\n", 0o755)
-    done = support.apply(box, "--only", "ceph")
-    assert (done.status, done.failures, made(box)) == (1, ["Ceph does not answer: nothing was tried"] * 2, [])
-    assert pair.verify("pve1").status == 1
+@pytest.mark.ci
+def test_without_a_quorum_of_monitors_every_call_says_so_and_advises_no_creation(pair: Nodes) -> None:
+    """`pveceph pool create` would later reset the settings of the existing pool."""
+    ceph(pair, "mock stop mon.pve2", "mock stop mon.pve3")
+    for name, box in pair.node.items():
+        box.forget_calls()
+        for call, status in (("check", 2), ("apply", 1), ("verify", 1)):
+            done = run_step(pair, call, name).expect(status)
+            assert done.stdout.count("- Ceph does not answer") == 1 and "pveceph" not in done.stdout, str(done)
+        assert made(box) == []
+    ceph(pair, "mock start mon.pve2", "mock start mon.pve3")
 
 
+@pytest.mark.ci
 def test_another_network_is_told_and_left(pair: Nodes) -> None:
     box = pair["pve1"]
-    box.put("/usr/bin/ceph", PROGRAMS["bin/ceph"], 0o755)
     box.run("sed -i 's|public_network = .*|public_network = 10.9.0.0/24|' /etc/pve/ceph.conf").check()
     box.forget_calls()
-    assert "by hand: change it as Ceph's manual says" in support.check(box).stdout
-    assert "Ceph has public_network = 10.0.0.0/24 # TODO change it" in support.apply(box, "--only", "ceph").expect(0).stdout
-    assert pair.verify("pve1").failures == ["Ceph has public_network = 10.0.0.0/24"]
+    assert "by hand: change it as Ceph's manual says" in run_step(pair, "check").stdout
+    assert "Ceph has public_network = 10.0.0.0/24 # TODO change it" in run_step(pair, "apply").expect(0).stdout
+    assert run_step(pair, "verify").failures == ["Ceph has public_network = 10.0.0.0/24"]
     assert made(box) == []

@@ -9,6 +9,7 @@ has_address_in() {
 
 # want_ceph NETWORK [CLUSTER-NETWORK]: gives the cluster Ceph, in these networks.
 want_ceph() {
+    ceph_maker=$maker
     if [ "$phase" = need ] || ! in_its_cluster ceph; then return 0; fi
     thing={{ m("ceph.set_up") }}
     make_so has_ceph pveceph init --network "$1" ${2:+--cluster-network "$2"}
@@ -50,7 +51,7 @@ network_of() {
 want_ceph_daemon() {
     if [ "$phase" = need ]; then return 0; fi
     ceph_daemon=$1 thing={{ m("ceph.daemon", daemon=v("$1")) }}
-    make_so has_ceph_daemon pveceph "$1" create
+    if has_ceph_daemon || can_use_ceph; then make_so has_ceph_daemon pveceph "$1" create; fi
     for ceph_folder in "/var/lib/ceph/$1/ceph-"*; do
         if [ -d "$ceph_folder" ]; then want_units required run "ceph-$1@${ceph_folder##*/ceph-}"; fi
     done
@@ -61,62 +62,54 @@ has_ceph_daemon() {
     [ -n "$(find "/var/lib/ceph/$ceph_daemon" -mindepth 1 -maxdepth 1 2>/dev/null)" ]
 }
 
-# want_ceph_disk DISK: gives it to Ceph. One that has anything else on it is refused.
-want_ceph_disk() {
-    ceph_disk=$1 thing={{ m("ceph.osd", disk=v("$1")) }}
-    if [ "$phase" = want ]; then
-        make_so has_ceph_data pveceph osd create "$1"
-    elif ! has_ceph_data; then
-        need {{ m("ceph.disk", disk=v("$1")) }} {{ m("ceph.disk_do") }} test -b "$1"
-        disk_content=$({ wipefs -n "$1"; lsblk -n -o NAME,TYPE,MOUNTPOINT "$1" | tail -n +2; } 2>&1 | tr -s ' \n' ' ')
-        need {{ m("ceph.empty", disk=v("$1"), found=v("${disk_content:--}")) }} {{ m("ceph.empty_do", disk=v("$1")) }} test -z "$disk_content"
-    fi
-}
-
-# has_ceph_data: tells whether an OSD of this Ceph is on $ceph_disk: its volumes (get_ceph_volume_infos of
-# PVE::Diskmanage) may be left of another one. Partitions of ceph-disk count as they are.
-has_ceph_data() {
-    if lsblk -n -l -o PARTLABEL "$ceph_disk" 2>/dev/null | grep -q -e 'ceph data'; then return 0; fi
-    osd_here=$(lvs --noheadings -o devices,lv_tags 2>/dev/null | grep -F -e "$(readlink -f "$ceph_disk")(" |
-        sed -n 's/.*ceph[.]osd_fsid=\([0-9a-f-]*\).*/\1/p')
-    if [ -z "$osd_here" ]; then return 1; fi
-    # Where Ceph is silent a volume of its kind counts as its own: the disk is not touched.
-    osds=$(ask_ceph osd dump) || return 0
-    printf '%s\n' "$osds" | grep -q -F -e "$osd_here"
-}
-
-# want_ceph_pool NAME: makes it. Of one that is there pveceph would change the settings, so Ceph has to answer first.
+# want_ceph_pool NAME: creates the pool. pveceph would reset the settings of an existing one, so Ceph must answer first.
 want_ceph_pool() {
-    if [ "$phase" = need ]; then return 0; fi
+    if [ "$phase" = need ] || ! can_use_ceph; then return 0; fi
     ceph_pool=$1 thing={{ m("ceph.pool", pool=v("$1")) }}
-    if [ "$call" = apply ] && ! ask_ceph osd pool ls >/dev/null; then
-        failed {{ m("ceph.silent") }} help {{ m("ceph.silent_do") }}
-        return 0
-    fi
     # Its own 128 placement groups are too many for a second pool on three disks; 32 are what Ceph itself begins with.
     if package_older pve-manager 6.2-13; then set -- "$1"; else set -- "$1" --pg_autoscale_mode on; fi
-    make_so has_ceph_pool pveceph pool create "$@" --pg_num 32
+    thing_lacks=''
+    if has_ceph_pool; then
+        same "$thing"
+    elif change_thing pveceph pool create "$@" --pg_num 32; then
+        read_osd_map
+        tell_outcome has_ceph_pool
+    fi
 }
 
-# has_ceph_pool: tells whether there is $ceph_pool.
+# has_ceph_pool: returns whether $osd_map lists $ceph_pool.
 has_ceph_pool() {
-    ask_ceph osd pool ls | grep -q -F -x -e "$ceph_pool"
+    printf '%s\n' "$osd_map" | awk -v name="'$ceph_pool'" '$1 == "pool" && $3 == name { found = 1 } END { exit !found }'
 }
 
-# ask_ceph WORD...: prints what Ceph answers; false where it is silent.
+# ask_ceph WORD...: prints Ceph's answer; fails without one. A node has no /etc/ceph/ceph.conf until pveceph has created
+# a service on it (PVE::Ceph::Tools, setup_pve_symlinks).
 ask_ceph() {
-    has_ceph && timeout 30 ceph --connect-timeout 10 "$@" 2>/dev/null
+    has_ceph && timeout 30 ceph -c /etc/pve/ceph.conf --connect-timeout 10 "$@" 2>/dev/null </dev/null
 }
 
-# expect_ceph: asks Ceph itself, in verify. What it only warns of is told, such as a disk that is nearly full.
-expect_ceph() {
-    if [ "$call-$phase" != verify-want ]; then return 0; fi
-    expect {{ m("ceph.healthy") }} 0 {{ m("ceph.healthy_do") }} ceph_works
-    case $actual in HEALTH_WARN*) note "also: $actual" ;; esac
+# read_osd_map: sets $osd_map to Ceph's list of pools and OSDs; fails if Ceph does not answer.
+read_osd_map() {
+    osd_map=$(ask_ceph osd dump)
 }
 
-# ceph_works: tells whether Ceph finds itself healthy.
-ceph_works() {
-    actual=$(ask_ceph health | tr '\n' ' ')
-    case $actual in HEALTH_OK* | HEALTH_WARN*) ;; *) return 1 ;; esac
+# has_ceph_monitor: returns whether any monitor has been created (PVE/API2/Ceph/MON.pm, createmon).
+has_ceph_monitor() {
+    [ -n "$(ceph_setting mon_host)" ] || grep -q -s -e '^[[:blank:]]*\[mon[.]' /etc/pve/ceph.conf
+}
+
+# can_use_ceph: returns whether $osd_map shows what exists; it is empty for a Ceph without monitors. Otherwise it reports,
+# once, that Ceph does not answer. The caller must then neither create anything nor advise doing so.
+can_use_ceph() {
+    if [ -n "${ceph_is_silent:-}" ]; then return 1; fi
+    if read_osd_map || ! has_ceph_monitor; then return 0; fi
+    # This run may have just started the network or a monitor.
+    if [ "$call" = apply ] && [ "$changes" -gt 0 ] && wait_for {{ m("ceph.answers") }} "$limit_unit" read_osd_map; then return 0; fi
+    ceph_is_silent=yes actual=''
+    if [ "$call" = check ]; then
+        leave_to_people {{ m("ceph.silent") }} {{ m("ceph.silent_todo") }} {{ m("ceph.silent_do") }} false
+    else
+        failed {{ m("ceph.silent") }} help {{ m("ceph.silent_do") }}
+    fi
+    return 1
 }

@@ -5,23 +5,12 @@ guests_on() {
 
 # left_on NODE: what has to leave it first, each with its command.
 left_on() {
+    explain_ceph_shortage "$1"
     guests_on "$1" | while read -r file; do print_migration "$file" "$1"; done
     awk -v node="$1" '/^[^ \t#]/ { id = $2 }
         $1 == "target" && $2 == node { print "replication " id ": pvesr delete " id "; wait until it is gone from: pvesr list" }
     ' /etc/pve/replication.cfg 2>/dev/null
-    [ -e /etc/pve/ceph.conf ] || return 0
-    ceph=$(timeout 20 ceph node ls 2>/dev/null) || { echo 'Ceph does not answer: ceph -s'; return; }
-    for kind in osd mon mds mgr; do
-        for id in $(printf '%s' "$ceph" | tr -d ' \t\n' | tr '}' '\n' | sed -n "s/.*\"$kind\":{.*\"$1\":\[\([^]]*\)\].*/\1/p" | tr -d '"' | tr , ' '); do
-            # pveceph takes one at a time, and none that is in or up (PVE/API2/Ceph/OSD.pm, destroyosd).
-            if [ "$kind" = osd ]; then
-                echo "Ceph, one after the other: ceph osd out $id; until ceph osd safe-to-destroy osd.$id; do sleep 60; done;" \
-                    "systemctl stop ceph-osd@$id; pveceph osd destroy $id"
-            else
-                echo "Ceph: pveceph $kind destroy $id"
-            fi
-        done
-    done
+    list_ceph_removals "$1"
 }
 
 call_leaving() {

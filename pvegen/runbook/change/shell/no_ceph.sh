@@ -1,3 +1,78 @@
+# A node without a monitor or OSD has no /etc/ceph/ceph.conf.
+export CEPH_CONF=/etc/pve/ceph.conf
+
+# count_other_osd_hosts NODE: prints how many other hosts have an OSD that may store data.
+count_other_osd_hosts() {
+    timeout 20 ceph osd tree 2>/dev/null | awk -v node="$1" '
+        $3 == "host" { host = $4 }
+        NF > 5 && $(NF - 3) ~ /^osd[.]/ && $(NF - 4) > 0 && $(NF - 1) > 0 && host != node && !seen[host]++ { count++ }
+        END { print count + 0 }'
+}
+
+# list_pools_over HOSTS size|min_size: prints the pools that put each copy on another host, and need more hosts than that.
+list_pools_over() {
+    { timeout 20 ceph osd crush rule dump && timeout 20 ceph osd pool ls detail; } 2>/dev/null | tr -d "\",'" |
+        awk -v hosts="$1" -v key="$2" '
+            $1 == "rule_id:" { rule = $2 }
+            $1 == "type:" && $2 == "host" { by_host[rule] }
+            $1 == "pool" {
+                for (i = 4; i < NF; i++) value[$i] = $(i + 1)
+                if (value["crush_rule"] in by_host && value[key] > hosts + 0) pools = pools " " $3
+            }
+            END { print substr(pools, 2) }'
+}
+
+# find_ceph_shortage NODE: returns whether the node has OSDs whose data the other hosts cannot take over. It sets $osds,
+# $other_hosts, $short_pools (they would lack copies) and $blocked_pools (they would be inactive).
+find_ceph_shortage() {
+    [ -e /etc/pve/ceph.conf ] || return 1
+    osds=$(timeout 20 ceph osd ls-tree "$1" 2>/dev/null | tr '\n' ' ') && osds=${osds% }
+    [ -n "$osds" ] || return 1
+    other_hosts=$(count_other_osd_hosts "$1")
+    short_pools=$(list_pools_over "$other_hosts" size)
+    blocked_pools=$(list_pools_over "$other_hosts" min_size)
+    [ -n "$short_pools" ]
+}
+
+# explain_ceph_shortage NODE: says so if "ceph osd safe-to-destroy" can never succeed for the node's OSDs.
+explain_ceph_shortage() {
+    find_ceph_shortage "$1" || return 0
+    echo "Ceph cannot move its data off $1, so 'ceph osd safe-to-destroy' would never succeed. Other hosts with OSDs: $other_hosts." \
+        "These pools need more: $short_pools"
+    echo "  Best: first create OSDs on a further node (pveceph osd create DISK), then run this again."
+    if [ -n "$blocked_pools" ]; then
+        echo "  Do not remove these OSDs before that: guests could no longer use these pools (min_size): $blocked_pools"
+    else
+        echo "  Or go on with fewer copies, with the commands below. Until a further node has OSDs, verify fails, and guests" \
+            "may hang while another node with OSDs is off."
+    fi
+}
+
+# list_ceph_removals NODE: prints the commands that remove the node's Ceph services.
+# pveceph destroys one OSD at a time, and none that is in or up (PVE/API2/Ceph/OSD.pm, destroyosd).
+list_ceph_removals() {
+    [ -e /etc/pve/ceph.conf ] || return 0
+    services=$(timeout 20 ceph node ls 2>/dev/null) || { echo 'Ceph does not answer: ceph -s'; return; }
+    if ! find_ceph_shortage "$1"; then
+        for id in $(list_ceph_services osd "$1"); do
+            echo "Ceph, one after the other: ceph osd out $id; until ceph osd safe-to-destroy osd.$id; do sleep 60; done;" \
+                "systemctl stop ceph-osd@$id; pveceph osd destroy $id"
+        done
+    elif [ -z "$blocked_pools" ]; then
+        # ok-to-stop succeeds once every placement group has at least min_size copies on other OSDs.
+        echo "Ceph, with fewer copies: ceph osd out $osds; until ceph osd ok-to-stop $osds; do sleep 60; done;" \
+            "for id in $osds; do systemctl stop ceph-osd@\$id; ceph osd down \$id; pveceph osd destroy \$id; done"
+    fi
+    for service in mon mds mgr; do
+        for id in $(list_ceph_services "$service" "$1"); do echo "Ceph: pveceph $service destroy $id"; done
+    done
+}
+
+# list_ceph_services osd|mon|mds|mgr NODE: prints the IDs that $services lists for the node.
+list_ceph_services() {
+    printf '%s' "$services" | tr -d ' \t\n' | tr '}' '\n' | sed -n "s/.*\"$1\":{.*\"$2\":\[\([^]]*\)\].*/\1/p" | tr -d '"' | tr , ' '
+}
+
 # left_in_ceph NODE: what Ceph has of a node that is out: "mon ADDRESS", "osd NUMBER" and "host NODE", a line each.
 left_in_ceph() {
     timeout 20 ceph mon dump 2>/dev/null | sed -n "s/^[0-9]*: \[\{0,1\}\(v[12]:\)\{0,1\}\(.*\):[0-9]*\/0.* mon[.]$1\$/mon \2/p" | sed 's/:[0-9]*\/.*//'
@@ -20,6 +95,9 @@ lacks_no_ceph() {
     fi
 }
 do_no_ceph() {
+    if find_ceph_shortage "$1"; then
+        echo "These Ceph pools lack copies, and verify fails, until a further node has OSDs: $short_pools"
+    fi
     left_in_ceph "$1" | while read -r kind what; do
         case $kind in
             osd) run ceph osd purge "$what" --yes-i-really-mean-it ;;

@@ -1,19 +1,18 @@
-"""pveceph and ceph: a Ceph that has its settings in /etc/pve, and its disks in a list of the test's.
+"""pveceph. Its settings are in /etc/pve; `cephmon` is the Ceph behind it, and `cephdisks` has the disks.
 
-PVE/API2/Ceph.pm, Ceph/MON.pm, Ceph/MGR.pm, Ceph/OSD.pm, Ceph/Pool.pm of pve-manager. What only monitors know (pools) is in
-/etc/pve/ceph, where every node sees it. A disk is a file of /var/lib/standin/disks, with what `lsblk` says below it.
+PVE/API2/Ceph.pm, Ceph/MON.pm, Ceph/MGR.pm, Ceph/OSD.pm, Ceph/Pool.pm of pve-manager.
 """
 
-import subprocess
+import re
 import uuid
 from pathlib import Path
 
-from . import command
-from .settings import die, nodename, say
+from . import cephdisks, command
+from .cephmon import Ceph
+from .settings import die, nodename
 
 SETTINGS = command.PVE / "ceph.conf"
 DATA = Path("/var/lib/ceph")
-DISKS = Path("/var/lib/standin/disks")
 USAGE = "pveceph <COMMAND> [ARGS] [OPTIONS]"
 
 
@@ -25,21 +24,10 @@ def main(words: list[str]) -> None:
         die(f"ERROR: unknown command\n{USAGE}\n")
     if not SETTINGS.exists():
         die(f"pveceph configuration not initialized - missing '{SETTINGS}'\n")
+    if (words[0] != "mon" or _monitors()) and not Ceph().has_quorum():
+        die("Could not connect to ceph cluster despite configured monitors\n")
     calls = {"mon": _monitor, "mgr": _manager, "osd": _disk, "pool": _pool}
     return calls[words[0]](words[2:])
-
-
-def asked(words: list[str]) -> None:
-    """One call of ceph."""
-    if not _monitors():
-        die("Error initializing cluster client: ObjectNotFound('RADOS object not found (error calling conf_read_file)')\n", 1)
-    if words[-3:] == ["osd", "pool", "ls"]:
-        print("\n".join(_pools()))
-    elif words[-2:] == ["osd", "dump"]:
-        for number, osd in enumerate(command.content("ceph/osds").split()):
-            print(f"osd.{number} up   in  weight 1 up_from 5 up_thru 0 exists,up {osd}")
-    elif words[-1] == "health":
-        say("HEALTH_WARN OSD count 1 < osd_pool_default_size 3")
 
 
 def _init(words: list[str]) -> None:
@@ -78,23 +66,16 @@ def _manager(words: list[str]) -> None:
 def _make(kind: str) -> None:
     (DATA / f"{kind}/ceph-{nodename()}").mkdir(parents=True)
     unit = f"ceph-{kind}@{nodename()}"
-    Path(f"/usr/lib/systemd/system/{unit}.service").write_text(
-        "[Service]\nType=simple\n[Install]\nWantedBy=multi-user.target\n"
-    )
-    for verb in ("enable", "start"):
-        subprocess.run(["systemctl", verb, unit], check=True, stdin=subprocess.DEVNULL)
+    cephdisks.install_unit(unit, f"{kind}.{nodename()}")
+    cephdisks.systemctl("enable", unit)
+    cephdisks.systemctl("start", unit)
 
 
 def _disk(words: list[str]) -> None:
     (disk,), _ = command.options(words, set(), USAGE)
-    there = DISKS / Path(disk).name
-    if not _monitors():
-        die("Could not connect to ceph cluster\n")
-    if there.read_text():
+    if cephdisks.read_disk(disk):
         die(f"device '{disk}' is already in use\n")
-    osd = uuid.uuid4()
-    there.write_text(f"ceph--{uuid.uuid4()}-osd--block--{osd} lvm\n")
-    command.store("ceph/osds", f"{command.content('ceph/osds')}{osd}\n")
+    cephdisks.create_osd(disk, re.findall(r"fsid = (.*)", SETTINGS.read_text())[0])
 
 
 def _pool(words: list[str]) -> None:
@@ -104,12 +85,10 @@ def _pool(words: list[str]) -> None:
     disks is the most (Ceph, OSDMonitor::check_pg_num).
     """
     (name,), found = command.options(words, {"pg_num", "pg_autoscale_mode"}, USAGE)
-    pools = _pools() | {name: int(found.get("pg_num", 128))}
-    if sum(pools.values()) * 3 > 250 * max(3, len(command.content("ceph/osds").split())):
-        die(f"error with 'osd pool create': mon_command failed - pg_num {pools[name]} size 3 would mean too many total pgs\n")
-    command.store("ceph/pools", "".join(f"{pool} {groups}\n" for pool, groups in pools.items()))
-
-
-def _pools() -> dict[str, int]:
-    """Each pool, with its placement groups."""
-    return {name: int(groups) for name, groups in map(str.split, command.content("ceph/pools").splitlines())}
+    ceph, pg_num = Ceph(), int(found.get("pg_num", 128))
+    ceph.pools[:] = [pool for pool in ceph.pools if pool["pool_name"] != name]
+    ceph.create_pool(name, pg_num)
+    if sum(pool["pg_num"] for pool in ceph.pools) * 3 > 250 * max(3, len(ceph.osds)):
+        die(f"error with 'osd pool create': mon_command failed - pg_num {pg_num} size 3 would mean too many total pgs\n")
+    ceph.find_pool(name)["application"] = "rbd"
+    ceph.save()

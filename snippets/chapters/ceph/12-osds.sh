@@ -1,0 +1,149 @@
+# --- OSDs. "ceph-volume lvm create" registers an OSD, creates its logical volume, tags it, formats it and activates it,
+# in this order (ceph_volume/devices/lvm/prepare.py, prepare; create.py, create). A power cut may end it anywhere.
+
+# want_ceph_disk DISK: creates an OSD on the disk and keeps it running. A disk with anything else on it is refused.
+want_ceph_disk() {
+    ceph_disk=$1 thing={{ m("ceph.osd", disk=v("$1")) }}
+    if [ "$phase" = need ]; then
+        need_usable_disk
+        return 0
+    fi
+    can_use_ceph || return 0
+    make_so has_ceph_data pveceph osd create "$1"
+    for osd_volume in $(list_osd_volumes); do
+        parse_osd_volume "$osd_volume"
+        if [ "$osd_role" = block ] && [ -n "$(get_osd_state)" ]; then want_osd_running; fi
+    done
+}
+
+# need_usable_disk: requires that $ceph_disk is empty, or holds only OSDs of this Ceph that can start.
+need_usable_disk() {
+    osd_volumes=$(list_osd_volumes)
+    if [ -n "$osd_volumes" ]; then
+        # Without an answer the volumes' tags decide. The disk is then not touched.
+        read_osd_map
+        for osd_volume in $osd_volumes; do
+            parse_osd_volume "$osd_volume"
+            need_usable_volume || break
+        done
+    elif has_unused_ceph_group; then
+        refuse_unfinished_osd ''
+    elif ! has_ceph_partition; then
+        need {{ m("ceph.disk", disk=v("$ceph_disk")) }} {{ m("ceph.disk_do") }} test -b "$ceph_disk"
+        disk_content=$({ wipefs -n "$ceph_disk"; lsblk -n -o NAME,TYPE,MOUNTPOINT "$ceph_disk" | tail -n +2; } 2>&1 | tr -s ' \n' ' ')
+        need {{ m("ceph.empty", disk=v("$ceph_disk"), found=v("${disk_content:--}")) }} {{ m("ceph.empty_do", disk=v("$ceph_disk")) }} test -z "$disk_content"
+    fi
+}
+
+# need_usable_volume: requires that the parsed volume belongs to an OSD of this Ceph that can start; fails otherwise.
+need_usable_volume() {
+    osd_state=$(get_osd_state)
+    if [ -z "$osd_cluster" ] || { is_word new "$osd_state" && ! is_osd_formatted; }; then
+        refuse_unfinished_osd "${osd_state%% *}"
+    elif [ "$osd_cluster" != "$(ceph_setting fsid)" ] || { [ -n "$osd_map" ] && [ -z "$osd_state" ]; }; then
+        osd_help={{ m("ceph.old_osd_do", disk=v("$ceph_disk")) }}
+        if [ "$node" != "$ceph_maker" ] && ! is_member; then osd_help={{ m("ceph.old_osd_unjoined_do", disk=v("$ceph_disk")) }}; fi
+        need_failed {{ m("ceph.old_osd", disk=v("$ceph_disk"), id=v("$osd_id"), fsid=v("$osd_cluster")) }} "$osd_help"
+    else
+        return 0
+    fi
+    return 1
+}
+
+# refuse_unfinished_osd ID: names the repair for an OSD that was never formatted. ID is empty if Ceph does not know it.
+refuse_unfinished_osd() {
+    osd_repair="${1:+ceph osd purge $1 --yes-i-really-mean-it; }ceph-volume lvm zap --destroy $ceph_disk"
+    need_failed {{ m("ceph.unfinished", disk=v("$ceph_disk")) }} {{ m("ceph.unfinished_do", repair=v("$osd_repair")) }}
+}
+
+# list_osd_volumes: prints ROLE:ID:UUID:CLUSTER:PATH for each logical volume of ceph-volume on $ceph_disk. A volume that
+# is not tagged yet has only its name, osd-block-UUID.
+list_osd_volumes() {
+    lvs --noheadings --separator ';' -o devices,lv_name,lv_path,lv_tags 2>/dev/null |
+        awk -F ';' -v OFS=: -v device="$(readlink -f "$ceph_disk")(" '
+            function get_tag(name) {
+                if (!match($4, "ceph[.]" name "=[^,]*")) return ""
+                return substr($4, RSTART + length(name) + 6, RLENGTH - length(name) - 6)
+            }
+            !index($1, device) || seen[$3]++ { next }
+            get_tag("cluster_fsid") ~ /-/ {
+                print get_tag("type"), get_tag("osd_id"), get_tag("osd_fsid"), get_tag("cluster_fsid"), $3
+                next
+            }
+            sub(/^osd-block-/, "", $2) { print "block", "", $2, "", $3 }'
+}
+
+# parse_osd_volume LINE: sets $osd_role, $osd_id, $osd_uuid, $osd_cluster and $osd_path from a line of list_osd_volumes.
+parse_osd_volume() {
+    IFS=: read -r osd_role osd_id osd_uuid osd_cluster osd_path <<END
+$1
+END
+}
+
+# get_osd_state: prints "ID up|down in|out" of $osd_uuid in $osd_map, followed by "new" if it has never started.
+get_osd_state() {
+    printf '%s\n' "$osd_map" | awk -v uuid="$osd_uuid" '
+        $NF == uuid && sub(/^osd[.]/, "", $1) { print $1, $2, $3 ($(NF - 1) ~ /(^|,)new(,|$)/ ? " new" : "") }'
+}
+
+# is_osd_formatted: returns whether "ceph-osd --mkfs" has finished. It writes "ready" last (OSD::write_meta).
+is_osd_formatted() {
+    [ "$osd_role" != block ] || ceph-bluestore-tool show-label --dev "$osd_path" 2>/dev/null | grep -q -F -e '"ready"'
+}
+
+# has_unused_ceph_group: returns whether $ceph_disk has a volume group of ceph-volume without any logical volume.
+has_unused_ceph_group() {
+    pvs --noheadings -o vg_name,lv_count "$ceph_disk" 2>/dev/null | grep -q -E -e '^ *ceph-[0-9a-f-]{36} +0 *$'
+}
+
+# has_ceph_partition: returns whether $ceph_disk has a partition of the older ceph-disk, on a node that is part of a Ceph.
+has_ceph_partition() {
+    has_ceph && lsblk -n -l -o PARTLABEL "$ceph_disk" 2>/dev/null | grep -q -e 'ceph data'
+}
+
+# has_ceph_data: returns whether an OSD of this Ceph is on $ceph_disk.
+has_ceph_data() {
+    if has_ceph_partition; then return 0; fi
+    for osd_volume in $(list_osd_volumes); do
+        parse_osd_volume "$osd_volume"
+        # The OSD may be newer than $osd_map.
+        if [ -n "$(get_osd_state)" ] || { read_osd_map && [ -n "$(get_osd_state)" ]; }; then return 0; fi
+    done
+    return 1
+}
+
+# want_osd_running: the parsed volume's OSD runs, starts at boot, and is up and in. At boot ceph-volume@.service starts
+# ceph-osd@.service, which is itself enabled only until the next boot (ceph_volume/systemd/systemctl.py, enable_osd).
+want_osd_running() {
+    osd_name={{ m("ceph.osd_on", id=v("$osd_id"), disk=v("$ceph_disk")) }} osd_boot_unit=ceph-volume@lvm-$osd_id-$osd_uuid
+    if [ "$call" != check ]; then wait_for "$osd_name" "$limit_unit" has_osd_activation_ended; fi
+    if ! works systemctl is-active "ceph-osd@$osd_id"; then
+        differs "$osd_name" {{ m("ceph.osd_start") }} '' start_osd
+        if [ "$call" != apply ]; then return 0; fi
+    elif ! works systemctl is-enabled "$osd_boot_unit"; then
+        differs "$osd_name" {{ m("ceph.osd_enable") }} '' run "$osd_name" systemctl enable "$osd_boot_unit"
+    fi
+    if [ "$call" = check ]; then
+        same "$osd_name"
+    elif is_word up "$(get_osd_state)" || wait_for {{ m("ceph.osd_up", id=v("$osd_id")) }} "$limit_unit" is_osd_up; then
+        same {{ m("ceph.osd_up", id=v("$osd_id")) }}
+    else
+        failed {{ m("ceph.osd_down", id=v("$osd_id"), disk=v("$ceph_disk")) }} help {{ m("ceph.osd_down_do", id=v("$osd_id")) }}
+        return 0
+    fi
+    # An OSD that Ceph itself has marked out is marked in when it starts. An administrator's mark stays.
+    actual=''
+    leave_to_people {{ m("ceph.osd_in", id=v("$osd_id"), disk=v("$ceph_disk")) }} {{ m("ceph.osd_in_todo", id=v("$osd_id")) }} \
+        {{ m("ceph.osd_in_do", id=v("$osd_id")) }} is_word in "$(get_osd_state)"
+}
+
+# has_osd_activation_ended: returns whether systemd is no longer starting the OSD, as it does right after a boot.
+has_osd_activation_ended() {
+    look_at_unit "$osd_boot_unit"
+    [ "$unit_state" != busy ]
+}
+
+# is_osd_up: returns whether Ceph now reports the parsed volume's OSD as up.
+is_osd_up() {
+    read_osd_map && is_word up "$(get_osd_state)"
+}

@@ -1,0 +1,5 @@
+# ---------------------------------------------------------------------------
+# Reading JSON.
+# CHAPTER json {{ digest }}
+
+{% include "shared/json.sh" %}

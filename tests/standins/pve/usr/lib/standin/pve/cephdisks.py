@@ -1,0 +1,116 @@
+"""ceph-volume, and what LVM, wipefs, lsblk and ceph-bluestore-tool show of its disks.
+
+A disk is a JSON file in /var/lib/standin/disks. Its keys: other (a signature that is not Ceph's), group, volume, tags,
+formatted. tests/contracts/test_ceph_disks.py states the behaviour.
+"""
+
+import json
+import subprocess
+import uuid
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from .cephmon import Ceph
+from .settings import die, nodename
+
+DISKS = Path("/var/lib/standin/disks")
+INTERRUPT = Path("/var/lib/standin/interrupt-osd-create")
+"""If this file exists, the creation of an OSD ends after the stage that it names."""
+
+
+def read_disk(path: str) -> dict[str, Any]:
+    return dict(json.loads((DISKS / Path(path).name).read_text() or "{}"))
+
+
+def write_disk(path: str, content: dict[str, Any]) -> None:
+    (DISKS / Path(path).name).write_text(json.dumps(content))
+
+
+def list_disks() -> Iterator[tuple[str, dict[str, Any]]]:
+    for file in sorted(DISKS.iterdir()):
+        yield f"/dev/disk/by-id/{file.name}", read_disk(file.name)
+
+
+def install_unit(name: str, daemon: str = "") -> None:
+    """Writes the unit of a daemon, such as "osd.1". The mock of systemd has no templates."""
+    hooks = f"ExecStart=/usr/bin/ceph mock start {daemon} {nodename()}\nExecStop=/usr/bin/ceph mock stop {daemon}\n"
+    text = f"[Service]\nType=oneshot\nRemainAfterExit=yes\n{hooks if daemon else ''}[Install]\nWantedBy=multi-user.target\n"
+    Path(f"/usr/lib/systemd/system/{name}.service").write_text(text)
+
+
+def systemctl(*words: str) -> None:
+    subprocess.run(["systemctl", *words], check=True, stdin=subprocess.DEVNULL)
+
+
+def create_osd(path: str, fsid: str) -> None:
+    """ceph_volume/devices/lvm/prepare.py, prepare; then activate."""
+    ceph, osd_uuid = Ceph(), str(uuid.uuid4())
+    number = ceph.register_osd(osd_uuid)["id"]
+    ceph.save()
+    stages: dict[str, Any] = {
+        "registered": None,
+        "group": f"ceph-{uuid.uuid4()}",
+        "volume": f"osd-block-{osd_uuid}",
+        "tags": f"ceph.cluster_fsid={fsid},ceph.osd_fsid={osd_uuid},ceph.osd_id={number},ceph.type=block",
+        "formatted": True,
+    }
+    for stage, value in stages.items():
+        if value:
+            write_disk(path, read_disk(path) | {stage: value})
+        if INTERRUPT.exists() and INTERRUPT.read_text() == stage:
+            die("interrupted\n")
+    activate_osd(str(number), osd_uuid)
+
+
+def activate_osd(number: str, osd_uuid: str) -> None:
+    """ceph_volume/devices/lvm/activate.py, activate_bluestore."""
+    if not any(disk.get("formatted") and osd_uuid in disk["tags"] for _, disk in list_disks()):
+        die("-->  RuntimeError: command returned non-zero exit status: 1\n", 1)
+    install_unit(f"ceph-volume@lvm-{number}-{osd_uuid}")
+    install_unit(f"ceph-osd@{number}", f"osd.{number}")
+    systemctl("enable", f"ceph-volume@lvm-{number}-{osd_uuid}")
+    systemctl("start", f"ceph-osd@{number}")
+
+
+def ceph_volume(words: list[str]) -> None:
+    if words[:2] == ["lvm", "activate"]:
+        activate_osd(*words[2:])
+    elif words[:3] == ["lvm", "zap", "--destroy"]:
+        write_disk(words[3], {})
+    else:
+        die("ceph-volume: invalid arguments\n", 2)
+
+
+def lvs(words: list[str]) -> None:
+    assert words == ["--noheadings", "--separator", ";", "-o", "devices,lv_name,lv_path,lv_tags"], words
+    for path, disk in list_disks():
+        if "volume" in disk:
+            print(f"  {path}(0);{disk['volume']};/dev/{disk['group']}/{disk['volume']};{disk.get('tags', '')}")
+
+
+def pvs(words: list[str]) -> None:
+    assert words[:3] == ["--noheadings", "-o", "vg_name,lv_count"], words
+    if "group" not in (disk := read_disk(words[3])):
+        die(f'  Failed to find physical volume "{words[3]}".\n', 5)
+    print(f"  {disk['group']}   {int('volume' in disk)}")
+
+
+def wipefs(words: list[str]) -> None:
+    assert words[0] == "-n", words
+    if disk := read_disk(words[1]):
+        print(f"DEVICE OFFSET TYPE UUID LABEL\n{Path(words[1]).name} 0x218 {disk.get('other', 'LVM2_member')}")
+
+
+def lsblk(words: list[str]) -> None:
+    if "PARTLABEL" not in words:
+        print(Path(words[-1]).name, "disk")
+    elif label := read_disk(words[-1]).get("partlabel"):
+        print(label)
+
+
+def ceph_bluestore_tool(words: list[str]) -> None:
+    assert words[:2] == ["show-label", "--dev"], words
+    if not any(disk.get("formatted") and words[2].endswith(disk["volume"]) for _, disk in list_disks()):
+        die(f"unable to read label for {words[2]}: (2) No such file or directory\n", 1)
+    print(json.dumps({words[2]: {"mkfs_done": "yes", "ready": "ready"}}, indent=4))
