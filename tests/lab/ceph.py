@@ -1,0 +1,154 @@
+"""Lab nodes with real Ceph and real LVM from Debian's packages, on loop devices.
+
+On a real Proxmox VE root the real pveceph sets Ceph up; otherwise a mock of pveceph does (standins/pveceph).
+"""
+
+import json
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any
+
+from sandbox.waiting import until
+
+from . import addons, disks, real, states, system
+from .cluster import Lab
+from .descriptions import description
+from .node import Node
+
+STANDINS = Path(__file__).with_name("standins")
+NODES = ("pve1", "pve2", "pve3")
+CEPH = ("ceph", "-c", "/etc/pve/ceph.conf", "--connect-timeout", "10")
+DISKMANAGE = "usr/share/perl5/PVE/Diskmanage.pm"
+# Tiny OSDs without the start-up benchmark, and monitors that do not warn about the machine's own disk.
+DAEMON_OPTIONS = 'CEPH_ARGS="--osd_mclock_skip_benchmark=true --osd_memory_target=1073741824 --mon_data_avail_warn=5"\n'
+LVM_CONFIG = """\
+global {{ activation = 0 }}
+devices {{ global_filter = [ "a|^{device}$|", "r|.*|" ] obtain_device_list_from_udev = 0 use_devicesfile = 0 }}
+"""
+
+Files = dict[str, tuple[bytes, int]]
+
+
+def disk_of(node: str) -> str:
+    """Returns the path of a node's disk, for `ceph_disks`."""
+    return f"/dev/disk/by-id/lab-{node}"
+
+
+class CephLab(Lab):
+    """A lab in which every node has Ceph installed and one empty disk."""
+
+    def __init__(self, text: str, **options: Any) -> None:
+        super().__init__(text, **options)
+        self._disks: dict[str, disks.Disk] = {}
+
+    def install(self, name: str, **more: Any) -> Node:
+        """Makes a node. One that is installed again keeps its disk."""
+        if name not in self._disks:
+            self._disks[name] = self._stack.enter_context(disks.make_disk(self.folder / f"{name}.disk"))
+        node = super().install(name, **more)
+        *upper, root = node.lowers
+        layers = [*_install_ceph(root), root]
+        files = _adapt_to_loop_devices(layers, name, self._disks[name])
+        files["/etc/default/ceph"] = (DAEMON_OPTIONS.encode(), 0o644)
+        if not self.is_real:
+            files |= _read_standins("pveceph")
+        adapted = node.folder / "ceph"
+        system.write_files(adapted, files)
+        _link_units(adapted / "etc/systemd/system")
+        node.lowers = (adapted, *upper, *layers)
+        return node
+
+    def ceph(self, *words: str, node: str = "pve1") -> str:
+        """Runs a ceph command that must succeed, and returns its output."""
+        return self.node[node].run([*CEPH, *words], timeout=120).check().stdout
+
+    def read_status(self, node: str = "pve1") -> Any:
+        """Returns `ceph status`, or None if Ceph does not answer."""
+        done = self.node[node].run([*CEPH, "status", "--format", "json"], timeout=120)
+        return json.loads(done.stdout) if done.status == 0 else None
+
+    def read_pg_states(self, node: str = "pve1") -> set[str]:
+        """Returns the states that placement groups are in, such as "active+clean"."""
+        status = self.read_status(node) or {"pgmap": {}}
+        return {row["state_name"] for row in status["pgmap"].get("pgs_by_state", ())}
+
+    def wait_until_healthy(self, node: str = "pve1") -> None:
+        """Waits until no daemon is down and all data has all its copies."""
+
+        def is_healthy() -> bool:
+            status = self.read_status(node)
+            if status is None or any(code.endswith("_DOWN") for code in status["health"]["checks"]):
+                return False
+            return bool(status["mgrmap"]["available"]) and self.read_pg_states(node) == {"active+clean"}
+
+        until(is_healthy, "Ceph is healthy", 300)
+
+    def find_osd(self, name: str) -> str:
+        """Returns the ID of a node's OSD."""
+        return self.ceph("osd", "ls-tree", name).strip()
+
+
+def describe_ceph(monitors: Sequence[str] = NODES, osds: Sequence[str] = NODES, count: int = len(NODES)) -> str:
+    """Returns a description of COUNT nodes with the pool `guests`. Only pve1 has a manager."""
+    own = [f'ceph_disks = ["{disk_of(f"pve{number}")}"]' if f"pve{number}" in osds else "" for number in range(1, count + 1)]
+    table = f'[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = {list(monitors)}\nmanagers = ["pve1"]\npools = ["guests"]\n'
+    return description(real.get_target(), own, tables=table)
+
+
+@contextmanager
+def start_ceph_cluster(text: str) -> Iterator[CephLab]:
+    """Boots a cluster of three nodes, and lets the scripts of this description set up Ceph on it."""
+    plain = description(real.get_target(), len(NODES))
+    with CephLab(plain, state=states.state(plain, states.formed_by_pvecm)) as lab:
+        lab.until_whole()
+        lab.rebuild(text)
+        for name in NODES:
+            if "step_ceph()" in lab.scripts[name]:
+                lab.apply(name, "--only", "ceph").expect(0)
+        yield lab
+
+
+def _install_ceph(root: Path) -> list[Path]:
+    """Returns the layer with Ceph's packages, or none if the root file system has them."""
+    if (root / "usr/sbin/ceph-volume").exists():
+        return []
+    # Debian 12 has Ceph 16, where ceph-volume is part of ceph-osd.
+    is_debian_12 = "VERSION_CODENAME=bookworm" in (root / "usr/lib/os-release").read_text()
+    return [addons.install_packages(root, ["ceph-mon", "ceph-mgr", "ceph-osd", "lvm2", *([] if is_debian_12 else ["ceph-volume"])])]
+
+
+def _adapt_to_loop_devices(layers: Sequence[Path], name: str, disk: disks.Disk) -> Files:
+    """Returns the files that make LVM, ceph-volume and Proxmox VE accept this loop device, and no other, as a disk."""
+    real = next(path for layer in layers if (path := layer / "usr/sbin/ceph-volume").exists())
+    files = _read_standins("loop-disks") | {
+        "/usr/sbin/ceph-volume.real": (real.read_bytes(), 0o755),
+        "/etc/lab-disk": (f"{Path(disk_of(name)).name} {disk.whole} {disk.volume}\n".encode(), 0o644),
+        "/etc/lvm/lvmlocal.conf": (LVM_CONFIG.format(device=disk.whole).encode(), 0o644),
+    }
+    if (module := layers[-1] / DISKMANAGE).exists():
+        # get_disks lists only known device names; get_sysdir_info wants a hardware device behind each.
+        changes = {r"\(h\|s\|x\?v\)d\[a-z\]\+": Path(disk.whole).name, r'"\$sysdir/device";': '"$sysdir";'}
+        files[f"/{DISKMANAGE}"] = (_replace_all(module.read_text(), changes).encode(), 0o644)
+    return files
+
+
+def _replace_all(text: str, changes: Mapping[str, str]) -> str:
+    for pattern, new in changes.items():
+        text, count = re.subn(pattern, new, text)
+        assert count, f"{DISKMANAGE} no longer contains {pattern}"
+    return text
+
+
+def _read_standins(name: str) -> Files:
+    top = STANDINS / name
+    paths = (path for path in top.rglob("*") if path.is_file())
+    return {f"/{path.relative_to(top)}": (path.read_bytes(), path.stat().st_mode & 0o755) for path in paths}
+
+
+def _link_units(units: Path) -> None:
+    (units / "sysinit.target.wants").mkdir()
+    (units / "sysinit.target.wants/lab-disks.service").symlink_to("../lab-disks.service")
+    # Debian's Ceph units start before this target and after pve-cluster, which is an ordering cycle in a lab node.
+    (units / "remote-fs-pre.target").symlink_to("/dev/null")
