@@ -85,6 +85,19 @@ class CephLab(Lab):
 
         until(is_healthy, "Ceph is healthy", 300)
 
+    def stop_daemon(self, kind: str, name: str) -> None:
+        """Stops the monitor ("mon"), manager ("mgr") or OSD ("osd") of a node."""
+        self.node[name].run(["systemctl", "stop", f"ceph-{kind}@*"], timeout=120).check()
+        if kind == "mgr":
+            self.ceph("mgr", "fail", name)  # The monitors would take 30 s to notice.
+
+    def start_daemons(self) -> None:
+        """Starts every daemon that has been stopped."""
+        start = 'for path in /var/lib/ceph/m[og][nr]/* /var/lib/ceph/osd/*; do [ -d "$path" ] || continue; '
+        start += 'kind=${path%/*}; systemctl start "ceph-${kind##*/}@${path##*/ceph-}"; done'
+        for node in self.node.values():
+            node.run(f"systemctl reset-failed 'ceph-*'; {start}", timeout=120).check()
+
     def find_osd(self, name: str) -> str:
         """Returns the ID of a node's OSD."""
         return self.ceph("osd", "ls-tree", name).strip()

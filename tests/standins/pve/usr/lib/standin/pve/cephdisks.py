@@ -1,7 +1,7 @@
 """ceph-volume, and what LVM, wipefs, lsblk and ceph-bluestore-tool show of its disks.
 
 A disk is a JSON file in /var/lib/standin/disks. Its keys: other (a signature that is not Ceph's), group, volume, tags,
-formatted. tests/contracts/test_ceph_disks.py states the behaviour.
+formatted. tests/lab/test_ceph.py interrupts the real programs at the same stages.
 """
 
 import json

@@ -1,0 +1,188 @@
+"""The `ceph` command, as the node scripts, update.sh, change.sh and the probe interpret it.
+
+Each test runs against the mock, and against real Ceph in the lab: that of the root file system, or else Debian's. Both
+have a monitor and an OSD on each of pve1, pve2 and pve3, a manager on pve1, and the pool `guests` with three copies.
+"""
+
+import json
+import re
+import uuid
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack
+from pathlib import Path
+from typing import Any
+
+import pytest
+from lab.ceph import CEPH, CephLab, describe_ceph, start_ceph_cluster
+from lab.requirements import require_lab
+from sandbox.machine import Result
+from sandbox.waiting import until
+from scripts.ceph_support import MockCeph
+
+pytestmark = pytest.mark.xdist_group("ceph-contracts")
+EBUSY = 16
+
+
+class Cluster:
+    """What a test does to either Ceph. `undo` collects the commands that restore it."""
+
+    def __init__(self, run: Callable[..., Result], stop: Callable[[str, str], object]) -> None:
+        self.run, self.stop = run, stop
+        self.undo: list[str] = []
+
+    def change(self, command: str, undo: str) -> None:
+        self.undo.insert(0, undo)
+        self.run(command).check()
+
+    def read(self, command: str) -> Any:
+        return json.loads(self.run(f"{command} --format json").check().stdout)
+
+    def read_pg_states(self) -> set[str]:
+        return {row["state_name"] for row in self.read("status")["pgmap"]["pgs_by_state"]}
+
+    def wait_for_check(self, code: str) -> str:
+        """Returns the message of a health check, once it is raised."""
+        until(lambda: code in self.read("status")["health"]["checks"], code, 180, every=2)
+        return str(self.read("status")["health"]["checks"][code]["summary"]["message"])
+
+
+@pytest.fixture(scope="module")
+def start_lab() -> Iterator[Callable[[], CephLab]]:
+    with ExitStack() as stack:
+        labs: list[CephLab] = []
+
+        def start() -> CephLab:
+            require_lab()
+            if not labs:
+                labs.append(stack.enter_context(start_ceph_cluster(describe_ceph())))
+            return labs[0]
+
+        yield start
+
+
+@pytest.fixture(params=["mock", pytest.param("real", marks=pytest.mark.lab)])
+def ceph(request: pytest.FixtureRequest, start_lab: Callable[[], CephLab], tmp_path: Path) -> Iterator[Cluster]:
+    if request.param == "mock":
+        mock = MockCeph(tmp_path / "ceph")
+        yield Cluster(mock.run, lambda kind, node: mock.run(f"mock stop {kind}.{int(node[3]) - 1 if kind == 'osd' else node}").check())
+        return
+    lab = start_lab()
+    lab.wait_until_healthy()
+
+    def run(command: str, *, with_conf: bool = True) -> Result:
+        program = CEPH if with_conf else ("env", "CEPH_CONF=/etc/ceph/absent.conf", "ceph")
+        return lab["pve1"].run([*program, *command.split()], timeout=120)
+
+    cluster = Cluster(run, lab.stop_daemon)
+    yield cluster
+    lab.start_daemons()
+    until(lambda: lab.read_status(), "Ceph answers", 120)
+    for command in cluster.undo:
+        run(command).check()
+
+
+def test_it_needs_a_configuration_file(ceph: Cluster) -> None:
+    done = ceph.run("status", with_conf=False)
+    assert (done.status, done.stdout) == (1, "") and "conf_read_file" in done.stderr
+
+
+def test_the_status_of_a_healthy_cluster(ceph: Cluster) -> None:
+    status = ceph.read("status")
+    assert status["health"]["status"] in ("HEALTH_OK", "HEALTH_WARN") and status["mgrmap"]["available"] is True
+    assert list(status["pgmap"]["pgs_by_state"][0]) == ["state_name", "count"]
+    assert ceph.read_pg_states() == {"active+clean"}
+
+
+def test_the_maps_as_json(ceph: Cluster) -> None:
+    assert [monitor["name"] for monitor in ceph.read("mon dump")["mons"]] == ["pve1", "pve2", "pve3"]
+    assert ceph.read("osd ls-tree pve2") == [1]
+    assert {node["name"]: node["children"] for node in ceph.read("osd tree")["nodes"] if node["type"] == "host"}["pve2"] == [1]
+    assert {pool["pool_name"]: (pool["size"], pool["min_size"]) for pool in ceph.read("osd dump")["pools"]}["guests"] == (3, 2)
+    nodes = json.loads(ceph.run("node ls").check().stdout)
+    assert (nodes["osd"]["pve2"], nodes["mon"]["pve2"], nodes["mgr"]) == ([1], ["pve2"], {"pve1": ["pve1"]})
+    unknown = ceph.run("osd ls-tree pve9 --format json")
+    assert (unknown.status, unknown.stdout.strip()) == (2, "")
+
+
+def test_the_maps_as_text(ceph: Cluster) -> None:
+    dump = ceph.run("osd dump").check().stdout
+    assert re.search(r"(?m)^osd\.1 up +in +weight 1 .* exists,up \S+$", dump), dump
+    pool = r"(?m)^pool \d+ 'guests' replicated size 3 min_size 2 crush_rule 0 .* application rbd\b"
+    assert re.search(pool, dump) and re.search(pool, ceph.run("osd pool ls detail").check().stdout)
+    tree = ceph.run("osd tree").check().stdout
+    assert re.search(r"(?m)^ *-\d+ +[\d.]+ +host pve2 *\n *1 +\w+ +0\.0*[1-9]\d* +osd\.1 +up +1\.00000 +1\.00000 *$", tree), tree
+    assert re.search(r'(?ms)^ +"rule_id": 0,$.*^ +"type": "host"$', ceph.run("osd crush rule dump").check().stdout)
+    assert "\n1: [v2:10.0.0.12:3300/0,v1:10.0.0.12:6789/0] mon.pve2\n" in ceph.run("mon dump").check().stdout
+    assert ceph.run("osd ls-tree pve2").check().stdout == "1\n"
+
+
+def test_flags(ceph: Cluster) -> None:
+    assert "noout" not in ceph.read("osd dump")["flags"]
+    ceph.change("osd set noout", "osd unset noout")
+    assert "noout" in ceph.read("osd dump")["flags"].split(",")
+    ceph.change("osd set pause", "osd unset pause")
+    assert "pauserd,pausewr" in ceph.wait_for_check("OSDMAP_FLAGS")
+    assert ceph.read("status")["health"]["status"] == "HEALTH_WARN"
+    ceph.run("osd unset noout").check()
+    assert "noout" not in ceph.read("osd dump")["flags"]
+
+
+def test_a_registered_osd_is_new_and_does_not_count_as_down(ceph: Cluster) -> None:
+    name = uuid.uuid4()
+    ceph.change(f"osd new {name}", "osd purge 3 --yes-i-really-mean-it")
+    assert re.search(rf"(?m)^osd\.3 down .* exists,new {name}$", ceph.run("osd dump").check().stdout)
+    assert "OSD_DOWN" not in ceph.read("status")["health"]["checks"]
+
+
+def test_one_of_three_daemons_may_stop(ceph: Cluster) -> None:
+    assert [ceph.run(command).status for command in ("osd ok-to-stop 1", "osd ok-to-stop 1 2", "mon ok-to-stop pve2")] == [0, EBUSY, 0]
+    ceph.change("osd pool set guests min_size 3", "osd pool set guests min_size 2")
+    until(lambda: ceph.run("osd ok-to-stop 1").status == EBUSY, "a pool that needs all its copies forbids it", every=2)
+
+
+def test_an_error(ceph: Cluster) -> None:
+    ceph.change("osd set-nearfull-ratio 0.96", "osd set-nearfull-ratio 0.85")
+    ceph.wait_for_check("OSD_OUT_OF_ORDER_FULL")
+    assert ceph.read("status")["health"]["status"] == "HEALTH_ERR"
+
+
+def test_one_of_three_hosts_is_never_safe_to_destroy(ceph: Cluster) -> None:
+    ceph.change("osd out 2", "osd in 2")
+    until(lambda: ceph.read_pg_states() == {"active+clean+remapped"}, "Ceph has moved all that it can", 180, every=2)
+    assert (ceph.run("osd safe-to-destroy osd.2").status, ceph.run("osd ok-to-stop 2").status) == (EBUSY, 0)
+    assert re.search(r"(?m) osd\.2 +up +0 +1\.00000 *$", ceph.run("osd tree").check().stdout)
+    assert ceph.run("osd purge 2 --yes-i-really-mean-it").status == EBUSY
+    assert ceph.run("osd crush remove pve3").status == 39
+
+
+def test_unreadable_data_is_only_a_warning(ceph: Cluster) -> None:
+    def are_all(wanted: str) -> bool:
+        return {state.replace("+degraded", "") for state in ceph.read_pg_states()} == {wanted}
+
+    ceph.stop("osd", "pve3")
+    assert ceph.wait_for_check("OSD_DOWN") == "1 osds down"
+    until(lambda: are_all("active+undersized"), "a copy is missing", 180, every=2)
+    ceph.stop("osd", "pve2")
+    until(lambda: are_all("undersized+peered"), "no placement group is active", 180, every=2)
+    ceph.wait_for_check("PG_AVAILABILITY")
+    assert ceph.read("status")["health"]["status"] == "HEALTH_WARN" and "PG_AVAILABILITY" in ceph.run("health detail").stdout
+
+
+def test_without_a_manager_the_last_state_of_the_data_stays(ceph: Cluster) -> None:
+    ceph.stop("mgr", "pve1")
+    assert ceph.read("status")["mgrmap"]["available"] is False and ceph.read_pg_states() == {"active+clean"}
+
+
+def test_without_a_quorum_of_monitors_there_is_no_answer(ceph: Cluster) -> None:
+    ceph.stop("mon", "pve3")
+    until(lambda: ceph.run("mon ok-to-stop pve2").status == EBUSY, "a second monitor may not stop", 120, every=2)
+    assert ceph.wait_for_check("MON_DOWN").startswith("1/3 mons down")
+    ceph.stop("mon", "pve2")
+    until(lambda: ceph.run("osd dump").status != 0, "Ceph does not answer", 120)
+    done = ceph.run("osd dump")
+    assert (done.status, done.stdout) == (1, "")
+
+
+def test_an_erasure_coded_pool(ceph: Cluster) -> None:
+    ceph.change("osd pool create bulk 1 1 erasure", "osd pool rm bulk bulk --yes-i-really-really-mean-it")
+    assert re.search(r"(?m)^pool \d+ 'bulk' erasure .*size \d min_size \d crush_rule \d ", ceph.run("osd pool ls detail").check().stdout)
