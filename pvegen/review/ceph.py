@@ -1,4 +1,4 @@
-"""The risks of changes to Ceph. Unlike the other cluster-wide steps, its step changes every node that has a part in it."""
+"""The risks of changes to Ceph. Unlike the other cluster-wide steps, its step changes each node that runs Ceph."""
 
 from __future__ import annotations
 

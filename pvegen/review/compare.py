@@ -122,7 +122,8 @@ def compare(
             steps = [step._replace(risk="upgraded") for step in steps]
         elif ceph.is_ceph_key(path):
             nodes = both if path[0] == "ceph" else [origin.node[int(path[1])].name]
-            steps = [step for step in steps if step.step != ceph.STEP] + _list_ceph_steps(str(path[-1]), nodes, before, after)
+            steps = [step for step in steps if step.step != ceph.STEP]
+            steps += _list_ceph_steps(str(path[-1]), nodes, before, after)
         elif kind == "added" and path[:-1] == ("node",):
             steps += _list_ceph_steps("ceph_disks", [now], before, after)
         elif path == ("cluster", "token_coefficient") and now is not None:
@@ -155,7 +156,7 @@ def compare(
 
 
 def _list_ceph_steps(key: str, nodes: list[str], old: dict[str, Script], new: dict[str, Script]) -> list[_Step]:
-    """Returns what a change of a Ceph key does on these nodes. One such key alone may plan nothing, so all changes count."""
+    """Returns what a change of a Ceph key does on these nodes, by the complete plans: a key alone may plan nothing."""
     return [_Step(node, ceph.STEP, risk) for node in nodes for risk in ceph.list_risks(key, old.get(node), new[node])]
 
 

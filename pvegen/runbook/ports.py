@@ -56,7 +56,8 @@ def _list_ceph_ports(view: View) -> list[Port]:
     if ceph.network is None:
         return []
     public = str(ceph.network)
-    found = [Port("nodes", "ceph_monitors", _CEPH_MONITORS, public), Port("nodes", "ceph_daemons", _CEPH_DAEMONS, public)]
+    found = [Port("nodes", "ceph_monitors", _CEPH_MONITORS, public)]
+    found.append(Port("nodes", "ceph_daemons", _CEPH_DAEMONS, public))
     if ceph.cluster_network not in (None, ceph.network):
         found.append(Port("nodes", "ceph_replication", _CEPH_DAEMONS, str(ceph.cluster_network)))
     return found

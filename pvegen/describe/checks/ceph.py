@@ -41,7 +41,8 @@ def _check_pools(context: Context) -> None:
     if not context.sound(("ceph", "pools")):
         return
     hosts = [node.name for node in context.view.nodes if node.node.ceph_disks]
-    if pools and len(hosts) < CEPH_COPIES and all(context.sound((*node.path, "ceph_disks")) for node in context.view.nodes):
+    are_disks_valid = all(context.sound((*node.path, "ceph_disks")) for node in context.view.nodes)
+    if pools and len(hosts) < CEPH_COPIES and are_disks_valid:
         context.say("PVE931", ("ceph", "pools"), copies=CEPH_COPIES, count=len(hosts))
     for number, storage in enumerate(context.description.storage):
         is_on_own_ceph = storage.type == "rbd" and not storage.monhost and not storage.disable
