@@ -582,7 +582,8 @@ is_clustered() {
 
 # read_json FILE: prints the file as flatten_json does, or fails silently.
 read_json() {
-    [ -r "$1" ] && flatten_json <"$1"
+    # One read: in /etc/pve a second one may get the end of a newer version.
+    dd if="$1" bs=1M count=1 2>/dev/null | flatten_json
 }
 
 # query_api PATH [OPTION...]: prints the API's answer as flatten_json does.
@@ -1068,6 +1069,8 @@ can_disarm_ha() {
 require_working_ha() {
     has_ha || return 0
     if is_ha_active; then
+        wait_for 300 'the HA manager' read_json /etc/pve/ha/manager_status ||
+            refuse 'HA has resources, but no manager. See: ha-manager status'
         wait_until_ha_settles || refuse "HA is still working on $(list_busy_ha_guests). See: ha-manager status"
         return
     fi
@@ -1127,7 +1130,7 @@ is_ha_queue_empty() {
 
 # has_new_ha_status TIMESTAMP: whether the manager has finished another round since.
 has_new_ha_status() {
-    [ "$(get_ha_status /timestamp)" != "$1" ]
+    case $(get_ha_status /timestamp) in '' | "$1") false ;; *) true ;; esac
 }
 
 wait_until_ha_settles() {
@@ -1138,7 +1141,7 @@ wait_until_ha_settles() {
 # has_ha_settled: whether no guest of this node is in transition. HA repeats a failed migration forever, each time
 # with a new UID (change_service_state in PVE::HA::Manager). A guest no longer counts from the third attempt on.
 has_ha_settled() {
-    transitions=$(list_ha_transitions)
+    transitions=$(list_ha_transitions) || return 1
     migration_attempts=$(say "$migration_attempts" "$transitions" | grep -E ' (migrate|relocate) ' | sort -u)
     for service in $(say "$transitions" | cut -d ' ' -f 1); do
         [ "$(say "$migration_attempts" | grep -c -e "^$service ")" -ge 3 ] || return 1
@@ -1146,8 +1149,10 @@ has_ha_settled() {
 }
 
 # list_ha_transitions: prints "SERVICE STATE UID" for the busy HA guests that are on this node, coming, or noted.
+# It fails if the status cannot be read, as during a restart of pve-cluster.
 list_ha_transitions() {
-    read_json /etc/pve/ha/manager_status | awk -v here="$here" -v noted="$(list_noted_guests | join_lines ' ')" '
+    manager_status=$(read_json /etc/pve/ha/manager_status) || return 1
+    say "$manager_status" | awk -v here="$here" -v noted="$(list_noted_guests | join_lines ' ')" '
         split($1, path, "/") >= 4 && path[2] == "service_status" { services[path[3]]; value[path[3], path[4]] = $2 "" }
         END {
             for (service in services) {

@@ -93,6 +93,8 @@ def change(node: Node) -> str:
         name, *rest = words(node) or [""]
         if name in LOOKS and rest and not LOOKS[name] & {*rest, " ".join(rest[:2])}:
             return text(node)
+        if name == "dd" and not any(word.startswith("of=") for word in rest):
+            return ""
         if name in CHANGES | hands() - DOORS or (name == "sed" and any(word.startswith("-i") for word in rest)):
             # "exec" alone only turns descriptors around.
             return "" if name == "exec" and not rest else text(node)

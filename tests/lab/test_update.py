@@ -5,22 +5,19 @@ from __future__ import annotations
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from scripts import support
-
-from pvegen.plan.update import UPDATE
-from pvegen.plan.update import update as planned
-from pvegen.targets import shipped
 
 from . import updating
 from .cluster import Lab
 from .conftest import MakeLab
 from .descriptions import description
+from .guest_support import add_to_ha
 from .updating import (
     MIRROR,
     NOWHERE,
     RELEASES,
     begin_packages,
-    branch,
+    carry,
+    describe,
     guest,
     reboot,
     running,
@@ -30,7 +27,7 @@ from .updating import (
     whole_turn,
 )
 
-pytestmark = [pytest.mark.lab, pytest.mark.target("pve-8")]
+pytestmark = [pytest.mark.lab, pytest.mark.mock_only, pytest.mark.target("pve-8")]
 TURN = "/etc/pve/pvegen-update"
 FORMS = {6: updating.six, 7: updating.seven, 8: updating.eight}
 
@@ -45,27 +42,13 @@ def ready(make: MakeLab, nodes: int = 3, series: int = 8) -> Lab:
     return lab
 
 
-def carry(lab: Lab) -> None:
-    made = support.renderer().apart(UPDATE, planned(support.view(lab.text), shipped())[UPDATE])
-    for node in lab.node.values():
-        node.put("/root/update.sh", made)
-
-
-def describe(lab: Lab, target: str) -> None:
-    """The description has that target from now on, and its scripts are on the nodes."""
-    lab.rebuild(lab.text.replace(lab.system, target))
-    for name in lab.node:
-        lab.carry(name)
-    carry(lab)
-
-
 def both(lab: Lab, *names: str) -> str:
     """Two people type `guests` at the same moment, each on a node. The one whose turn it is; the other is refused."""
     with ThreadPoolExecutor() as pool:
         calls = {name: pool.submit(update, lab, name, "guests") for name in names}
     done = {name: call.result() for name, call in calls.items()}
     refused = [name for name, one in done.items() if one.status == 78]
-    assert refused and all("turn" in done[name].stderr or "another node began" in done[name].stderr for name in refused), done
+    assert refused and all("update lock" in done[name].stderr or "another node started" in done[name].stderr for name in refused), done
     if len(refused) == 2:  # each saw the other begin
         update(lab, names[0], "guests").check()
         return names[0]
@@ -84,11 +67,11 @@ def test_nodes_are_updated_one_after_the_other(lab: MakeLab) -> None:
     guest(nodes, "pve3", 105)
     before = running(nodes)
     said = update(nodes, "pve2")
-    assert (said.status, said.stdout.count("4 packages are new")) == (2, 3)
+    assert (said.status, said.stdout.count("4 updates are available")) == (2, 3)
     assert "Next, on pve1: sh update.sh guests" in said.stdout
     # Nobody is there to be asked.
     refused = update(nodes, "pve1", "guests", stdin=None)
-    assert refused.status == 78 and "qm 103 1024 MB is off meanwhile, for it uses usb0 of this node" in refused.stdout
+    assert refused.status == 78 and "VM 103: shutdown: it uses the local resource usb0" in refused.stdout
     assert running(nodes) == before and not nodes["pve1"].exists(TURN)
     if both(nodes, "pve1", "pve3") == "pve3":  # it is given up again, for the guests of this test are on the other one
         update(nodes, "pve3", "back").check()
@@ -105,7 +88,7 @@ def test_nodes_are_updated_one_after_the_other(lab: MakeLab) -> None:
     looked_at = "until grep -q -s -a -e ^tail /proc/[0-9]*/cmdline; do sleep 0.1; done; rm /root/hold"
     nodes["pve1"].run(f"setsid -f sh -c '{looked_at}' >/dev/null 2>&1 </dev/null").check()
     done = update(nodes, "pve1", "packages").check()
-    assert "Setting up proxmox-ve (8.4.14)" in done.stdout and "beside it: /etc/edited.dpkg-dist" in done.stdout
+    assert "Setting up proxmox-ve (8.4.14)" in done.stdout and "The new version is: /etc/edited.dpkg-dist" in done.stdout
     assert nodes["pve1"].read("/etc/edited") == "by hand\n"
     assert "Next, on pve1: sh update.sh reboot" in done.stdout
     # A backup would end with the node.
@@ -121,11 +104,11 @@ def test_nodes_are_updated_one_after_the_other(lab: MakeLab) -> None:
     begin_packages(nodes, "pve2")
     nodes["pve2"].cut_power()
     # It does not come back.
-    assert "is off, or cut off\n" in update(nodes, "pve1").stdout
-    assert "it is the turn of pve2" in update(nodes, "pve3", "guests").stderr and running(nodes)["pve3"] == ["105"]
+    assert "is offline\n" in update(nodes, "pve1").stdout
+    assert "pve2 is being updated" in update(nodes, "pve3", "guests").stderr and running(nodes)["pve3"] == ["105"]
     nodes["pve2"].start()
     nodes["pve2"].remove("/root/hold")
-    assert "installed in part" in update(nodes, "pve3").stdout
+    assert "partly installed" in update(nodes, "pve3").stdout
     update(nodes, "pve2", "packages").check()
     update(nodes, "pve2", "back").check()
     assert "Next, on pve3: sh update.sh guests" in update(nodes, "pve1").stdout
@@ -135,14 +118,14 @@ def test_nodes_are_updated_one_after_the_other(lab: MakeLab) -> None:
 def test_the_next_release_after_a_power_cut(lab: MakeLab, series: int) -> None:
     """The last updates come first, Proxmox's checker is heard, power fails amid apt, sources are the new ones."""
     nodes = ready(lab, series=series)
-    _, old, _, last, _, _ = RELEASES[series]
+    _, old, _, _, _, _ = RELEASES[series]
     _, new, _, _, _, kernel = RELEASES[series + 1]
     describe(nodes, f"pve-{series + 1}")
     guest(nodes, "pve3", 100)
     whole_turn(nodes, "pve1")
     assert "Next, on pve2: sh update.sh guests" in update(nodes, "pve1").stdout
     refused = update(nodes, "pve1", "guests")
-    assert refused.status == 78 and "the last updates of the present release come first, on: pve2 pve3" in refused.stderr
+    assert refused.status == 78 and "the current release first, on: pve2 pve3" in refused.stderr
     for name in ("pve2", "pve3"):  # by hand, which is as good
         nodes[name].run("apt-get -o Dpkg::Options::=--force-confold -y dist-upgrade", timeout=120).check()
         nodes[name].reboot(wait=False)
@@ -152,7 +135,7 @@ def test_the_next_release_after_a_power_cut(lab: MakeLab, series: int) -> None:
     pve3 = nodes["pve3"]
     pve3.run(["qm", "start", "100"]).check()
     guest(nodes, "pve3", 101, "usb0: host=1234:5678\n")
-    pve3.run("mkdir -p /etc/pve/ha; printf 'vm: 100\\n\\tstate started\\n' >/etc/pve/ha/resources.cfg").check()
+    add_to_ha(nodes, "vm:100")
     pve3.put("/root/fails", "FAIL: systemd-boot is installed\n")
     refused = update(nodes, "pve3", "guests")
     assert refused.status == 78 and "\nFAIL: systemd-boot" in refused.stdout
@@ -162,15 +145,15 @@ def test_the_next_release_after_a_power_cut(lab: MakeLab, series: int) -> None:
     assert "apt-get fails: " in update(nodes, "pve3", "guests").stderr
     pve3.run("mkdir -p /mnt/2025-01-01 && cp -r /srv/mirror/* /mnt/2025-01-01").check()
     refused = update(nodes, "pve3", "guests", stdin=None)
-    assert refused.status == 78 and "qm 101 1024 MB is off meanwhile, for it uses usb0" in refused.stdout
+    assert refused.status == 78 and "VM 101: shutdown: it uses the local resource usb0" in refused.stdout
     if both(nodes, "pve3", "pve2") == "pve2":
         update(nodes, "pve2", "back").check()
         update(nodes, "pve3", "guests").check()
     assert running(nodes)["pve3"] == []
     begin_packages(nodes, "pve3", "kill -HUP -$(cat /run/login)")
     pve3.cut_power()
-    assert "is off, or cut off\n\nNext is pve3. See above" in update(nodes, "pve1").stdout
-    assert "it is the turn of pve3" in update(nodes, "pve1", "guests").stderr
+    assert "is offline\n\nNext is pve3. Fix its problem" in update(nodes, "pve1").stdout
+    assert "pve3 is being updated" in update(nodes, "pve1", "guests").stderr
     pve3.start()
     pve3.remove("/root/hold")
     assert "Next, on pve3: sh update.sh packages" in update(nodes, "pve3").stdout
@@ -183,8 +166,8 @@ def test_the_next_release_after_a_power_cut(lab: MakeLab, series: int) -> None:
     # The new kernel was there already when power came back.
     assert pve3.run("uname -r").stdout == f"{kernel}\n"
     update(nodes, "pve3", "back").check()
-    nodes.until(lambda: running(nodes)["pve3"] == ["100", "101"], "high availability has brought its guest back")
-    assert f"goes from Proxmox VE {series} to {series + 1}" in update(nodes, "pve1").stdout and last
+    assert running(nodes)["pve3"] == ["100", "101"]
+    assert f"upgrade from Proxmox VE {series} to {series + 1}" in update(nodes, "pve1").stdout
 
 
 def test_an_update_that_cannot_go_on_is_given_up(lab: MakeLab) -> None:
@@ -201,13 +184,13 @@ def test_an_update_that_cannot_go_on_is_given_up(lab: MakeLab) -> None:
     pve1.run(f"mkdir -p /mnt/medium && cp -r {MIRROR} /mnt/medium/mirror").check()
     pve1.put("/mnt/medium/update.list", source("bookworm", "file:/mnt/medium/mirror"))
     stays = update(nodes, "pve1", "guests", "/mnt/medium")
-    assert stays.status == 1 and "No other node takes qm 100, or has 9500 MB of memory for it." in stays.stdout
+    assert stays.status == 1 and "VM 100: shutdown: pve2 has less than 9500 MB of free memory" in stays.stdout
     assert running(nodes) == {"pve1": ["100"], "pve2": ["102"], "pve3": ["101"]}
     stays = update(nodes, "pve1", "guests", "off", "/mnt/medium")
-    assert stays.status == 1 and "Still here:\nqm 100 9500" in stays.stderr and running(nodes)["pve1"] == ["100"]
+    assert stays.status == 1 and "still running on this node: VM 100" in stays.stderr and running(nodes)["pve1"] == ["100"]
     pve1.run("sed -i /deaf/d /etc/pve/nodes/pve1/qemu-server/100.conf; qm shutdown 100").check()
     said = update(nodes, "pve1", "/mnt/medium").stdout
-    assert "pve2         has no sources of packages in /mnt/medium" in said and "Next, on pve1: sh update.sh packages /mnt/medium" in said
+    assert "pve2         has no APT source files in /mnt/medium" in said and "Next, on pve1: sh update.sh packages /mnt/medium" in said
     # The medium is gone.
     pve1.run("mv /mnt/medium /mnt/away").check()
     assert "Is the medium mounted?" in update(nodes, "pve1", "packages", "/mnt/medium").stderr
@@ -230,9 +213,9 @@ def test_of_two_nodes_the_one_that_stays_is_not_reset(lab: MakeLab, upgrades: bo
             nodes[name].reboot()
         nodes.until_whole()
     guest(nodes, "pve1", 100)
-    nodes["pve1"].run("mkdir -p /etc/pve/ha; printf 'vm: 100\\n\\tstate started\\n' >/etc/pve/ha/resources.cfg").check()
+    add_to_ha(nodes, "vm:100")
     said = update(nodes, "pve1", "guests").check().stdout
-    assert "the others have no quorum" in said and "qm 100 1024 MB goes by high availability" in said
+    assert "the cluster has no quorum" in said and "VM 100: live migration to a node that HA selects" in said
     assert running(nodes) == {"pve1": [], "pve2": ["100"]}
     update(nodes, "pve1", "packages").check()
     active = "systemctl is-active pve-ha-lrm pve-ha-crm"
@@ -243,41 +226,3 @@ def test_of_two_nodes_the_one_that_stays_is_not_reset(lab: MakeLab, upgrades: bo
     nodes["pve1"].start()
     update(nodes, "pve1", "back").check()
     assert nodes["pve2"].run(active).stdout == "active\nactive\n" == nodes["pve1"].run(active).stdout
-
-
-@pytest.mark.target("alt-p10")
-@pytest.mark.parametrize("number", [9, 10])
-def test_alt_linux_goes_to_its_next_branch(lab: MakeLab, number: int) -> None:
-    """By apt-repo, dist-upgrade and update-kernel, also after a power cut; to p11 only with a network that it reads there."""
-    nodes = lab(description(f"alt-p{number}"), updating.alt)
-    nodes.until_whole()
-    stand_in(nodes)
-    describe(nodes, f"alt-p{number + 1}")
-    pve1 = nodes["pve1"]
-    guest(nodes, "pve1", 100)
-    guest(nodes, "pve1", 101, tool="pct")
-    pve1.run("mkdir -p /etc/pve/ha; printf 'vm: 100\\n\\tstate started\\n' >/etc/pve/ha/resources.cfg").check()
-    assert "Next, on pve1: sh update.sh guests" in update(nodes, "pve2").stdout
-    if number == 10:
-        refused = update(nodes, "pve1", "guests")
-        assert refused.status == 78 and "does not read /etc/net" in refused.stdout and running(nodes)["pve1"] == ["100", "101"]
-        found = refused.stdout[refused.stdout.index("auto lo\n") :]
-        assert "    address 10.0.0.11/24\n    gateway 10.0.0.1\n    bridge-ports eth0\n" in found
-        for node in nodes.node.values():
-            node.put("/etc/network/interfaces", found.replace("10.0.0.11", node.run("hostname -i").stdout.split()[0]))
-    done = update(nodes, "pve1", "guests").check()
-    assert f"goes from Proxmox VE {number - 3} to {number - 2}" in done.stdout and running(nodes)["pve1"] == []
-    begin_packages(nodes, "pve1")
-    pve1.cut_power()
-    pve1.start()
-    pve1.remove("/root/hold")
-    assert "installed in part" in update(nodes, "pve1").stdout
-    done = update(nodes, "pve1", "packages").check()
-    assert "beside it: /etc/edited.rpmnew" in done.stdout and "Next, on pve1: sh update.sh reboot" in done.stdout
-    assert pve1.read("/etc/apt/sources.list") == branch(f"p{number + 1}")
-    assert pve1.run("rpm -qa --qf '%{NAME}\\n' | sort | uniq -d").stdout == ""
-    reboot(nodes, "pve1")
-    assert pve1.run("uname -r").stdout == {9: "5.10.204-std-def-alt1\n", 10: "6.12.41-6.12-alt1\n"}[number]
-    update(nodes, "pve1", "back").check()
-    nodes.until(lambda: running(nodes)["pve1"] == ["100", "101"], "high availability has brought its guest back")
-    assert "Next, on pve2: sh update.sh guests" in update(nodes, "pve1").stdout

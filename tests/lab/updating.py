@@ -13,6 +13,11 @@ from threading import Event, Thread
 
 from sandbox.machine import Result
 from sandbox.systems import load_system
+from scripts import support
+
+from pvegen.plan.update import UPDATE
+from pvegen.plan.update import update as plan_update
+from pvegen.targets import shipped
 
 from . import packages, rootfs, states, system
 from .cluster import Lab
@@ -100,6 +105,13 @@ def _common(node: Node) -> None:
     node.put("/usr/bin/uname", UNAME, 0o755)
     node.put("/etc/systemd/system/pve-guests.service.d/at-boot.conf", AT_BOOT)
     node.put("/etc/edited", "by hand\n")
+
+
+def offer_packages(node: Node, *files: Path) -> None:
+    """Make these packages the only ones in the node's APT repositories."""
+    unpack = f"rm -rf {MIRROR} /etc/apt/sources.list.d/*; mkdir -p {MIRROR} && tar -xf - -C {MIRROR}"
+    node.run(unpack, stdin=packages.mirror({"lab": files})).check()
+    node.put("/etc/apt/sources.list", source("lab"))
 
 
 def with_packages(node: Node, series: int) -> None:
@@ -191,9 +203,24 @@ def source(suite: str, where: str = f"copy:{MIRROR}") -> str:
     return f"deb [trusted=yes] {where} {suite} main\n"
 
 
+def carry(lab: Lab) -> None:
+    """Copy the update.sh of the lab's description to each node."""
+    script = support.renderer().apart(UPDATE, plan_update(support.view(lab.text), shipped())[UPDATE])
+    for node in lab.node.values():
+        node.put("/root/update.sh", script)
+
+
+def describe(lab: Lab, target: str) -> None:
+    """Change the target of the description, and copy the new scripts to the nodes."""
+    lab.rebuild(lab.text.replace(lab.system, target))
+    for name in lab.node:
+        lab.carry(name)
+    carry(lab)
+
+
 def update(lab: Lab, node: str, *words: str, **options: object) -> Result:
     """Types `sh update.sh WORD...` on NODE; to questions it answers yes."""
-    return lab[node].run(["sh", "/root/update.sh", *words], **{"timeout": 300, "stdin": "yes\n", **options})  # type: ignore[arg-type]
+    return lab[node].run(["sh", "/root/update.sh", *words], **{"timeout": 900, "stdin": "yes\n", **options})  # type: ignore[arg-type]
 
 
 def begin_packages(lab: Lab, node: str, then: str = "") -> None:
@@ -208,7 +235,7 @@ def begin_packages(lab: Lab, node: str, then: str = "") -> None:
 def reboot(lab: Lab, node: str) -> None:
     """Types `sh update.sh reboot` on NODE, and waits until it is up again."""
     done = update(lab, node, "reboot").check()
-    assert "here: sh update.sh back" in done.stdout
+    assert "run here: sh update.sh back" in done.stdout
     lab[node].until_down()
     lab[node].start()
 

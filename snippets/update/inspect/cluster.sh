@@ -4,7 +4,8 @@ is_clustered() {
 
 # read_json FILE: prints the file as flatten_json does, or fails silently.
 read_json() {
-    [ -r "$1" ] && flatten_json <"$1"
+    # One read: in /etc/pve a second one may get the end of a newer version.
+    dd if="$1" bs=1M count=1 2>/dev/null | flatten_json
 }
 
 # query_api PATH [OPTION...]: prints the API's answer as flatten_json does.
