@@ -18,6 +18,8 @@ from pathlib import Path
 BRANCHES, LISTS, STANDIN = Path("/srv/branches"), Path("/var/lib/apt/branches"), Path("/var/lib/standin")
 INSTALLED = STANDIN / "packages"
 MAIN, PARTS = "/etc/apt/sources.list", "/etc/apt/sources.list.d"
+OFFICIAL = "http://official.invalid/pub/distributions/ALTLinux"
+PRIORITY = Path("/etc/rpm/macros.d/priority_distbranch")
 # What the new one of a package requires, and an older system does not have.
 REQUIRES = {"pve-manager": "ifupdown2"}
 
@@ -91,10 +93,21 @@ def confirm(words: list[str]) -> None:
         sys.exit(1)
 
 
+def list_held(names: list[str]) -> list[str]:
+    """RPMPackageData::HoldPackage: the entries of RPM::Hold are regular expressions. Debian's apt-config reads them."""
+    dump = subprocess.run(["apt-config", "dump", "RPM::Hold"], capture_output=True, text=True, check=True).stdout
+    patterns = re.findall(r'^RPM::Hold:: "(.*)";$', dump, re.M)
+    return [name for name in names if any(re.search(pattern, name, re.I) for pattern in patterns)]
+
+
 def upgrade(config: dict[str, str], words: list[str], only: list[str]) -> None:
     """DoDistUpgrade and pkgSimulate::Describe. Kernels stand side by side, and are not upgraded (RPM::Allow-Duplicated)."""
     here, there = dict(rows(INSTALLED)), offered(config)
     names = [name for name in here if name in there and not name.startswith("kernel-") and order(there[name][0]) > order(here[name])]
+    held = [] if only else list_held(names)
+    if held:  # ShowKept
+        print("The following packages have been kept back", f"  {' '.join(held)}", sep="\n")
+    names = [name for name in names if name not in held]
     names = [new for name, new in REQUIRES.items() if name in names and new in there and new not in here] + names
     names = only if "--reinstall" in words else [name for name in names if not only or name in only]
     if "-s" in words:
@@ -167,19 +180,55 @@ def update_kernel(words: list[str]) -> None:
     Path("/boot/vmlinuz").symlink_to(image.name)
 
 
+def read_lines(path: Path) -> list[str]:
+    return path.read_text().splitlines() if path.exists() else []
+
+
+def write_lines(path: Path, lines: list[str]) -> None:
+    path.write_text("".join(f"{line}\n" for line in lines))
+
+
+def shorten_url(line: str) -> str:
+    """new_format of apt-repo: the last two parts of a long URL move to the next field."""
+    words = line.split()
+    at = 2 if words[1].startswith("[") else 1
+    if len(re.sub(r"^[a-z]+://", "", words[at]).rstrip("/").split("/")) > 2:
+        words[at], *moved = words[at].rstrip("/").rsplit("/", 2)
+        words[at + 1] = "/".join([*moved, words[at + 1]])
+    return " ".join(words)
+
+
+def add_repository(files: list[Path], line: str) -> None:
+    """add_repo of apt-repo: enables an equal line that is commented out, or appends to the main file."""
+    if not re.match(r"rpm\b", line):
+        print("Nothing to add: bad source format.", file=sys.stderr)
+        sys.exit(255)
+    forms = (line, shorten_url(line))
+    known = [path for path in files if any(old.lstrip("# ") in forms for old in read_lines(path))]
+    for path in known:
+        write_lines(path, [old.lstrip("# ") if old.lstrip("# ") in forms else old for old in read_lines(path)])
+    if not known:
+        write_lines(files[0], [*read_lines(files[0]), forms[1]])
+
+
 def apt_repo(words: list[str]) -> None:
-    """rm deletes lines of the main file, and turns others into comments; add appends to the main file."""
-    main = Path(MAIN)
+    """Edits the files that APT's configuration names, so APT_CONFIG redirects it. Follows get_repos, rm_repo, set_repo."""
+    config = options([])[0]
+    main = Path(config.get("Dir::Etc::SourceList", MAIN))
+    files = [main, *sorted(Path(config.get("Dir::Etc::SourceParts", PARTS)).glob("*.list"))]
+    is_active = re.compile(r"\s*[^\s#]").match
     if words[0] == "list":
-        print("\n".join(sources({})))
+        print(*(f"{line}\n" for path in files for line in read_lines(path) if is_active(line)), sep="", end="")
     if words[0] == "set" or words[:2] == ["rm", "all"]:
-        main.write_text("".join(f"{line}\n" for line in main.read_text().splitlines() if not line.startswith("rpm ")))
-        for path in Path(PARTS).glob("*.list"):
-            path.write_text(re.sub(r"(?m)^rpm ", "#rpm ", path.read_text()))
-    if words[0] in ("set", "add"):
-        own = f"rpm [{words[1]}] http://ftp.altlinux.org/pub/distributions/ALTLinux {words[1]}/branch/x86_64 classic"
-        with open(main, "a") as file:
-            file.write(f"{own if words[0] == 'set' else words[1]}\n")
+        write_lines(main, [line for line in read_lines(main) if not is_active(line)])
+        for path in files[1:]:
+            write_lines(path, [f"#{line}" if is_active(line) else line for line in read_lines(path)])
+    if words[0] == "set":
+        PRIORITY.write_text(f"%_priority_distbranch {words[1]}\n")
+        for part in ("x86_64", "noarch", "x86_64-i586"):
+            add_repository(files, f"rpm [{words[1]}] {OFFICIAL}/{words[1]}/branch {part} classic")
+    if words[0] == "add":
+        add_repository(files, words[1])
 
 
 def rpm(words: list[str]) -> None:

@@ -27,7 +27,7 @@ def make_workstation(nodes: Lab, folder: Path) -> Desk:
 
 def list_log_followers(node: Node) -> list[str]:
     """Return the IDs of the processes with which `update.sh packages` shows the installation log."""
-    return node.run("ps -o pid= -C tail").stdout.split()
+    return [line.split()[0] for line in node.run("ps -o pid=,args= -C tail").stdout.splitlines() if "--pid" in line]
 
 
 def test_an_interrupted_run_leaves_only_the_installation(lab: MakeLab, tmp_path: Path) -> None:
