@@ -159,7 +159,7 @@ def alt(lab: Lab) -> None:
     number = int(lab.system.removeprefix("alt-p"))
     for node in lab.node.values():
         _common(node)
-        node.run("mv /usr/bin/rpm /usr/bin/rpm.plain; rm -f /etc/apt/sources.list.d/*; mkdir -p /etc/rpm/macros.d").check()
+        node.run("mv /usr/bin/rpm /usr/bin/rpm.plain; rm -f /etc/apt/sources.list.d/*").check()
         for name in (f"p{number}", f"p{number + 1}"):
             _branch(node, name)
         node.run(f"cp /srv/branches/p{number}/packages /var/lib/standin/packages").check()

@@ -41,6 +41,7 @@ run_packages() {
             download_packages
         fi
     fi
+    rename_old_link_files
     run_installation
     read_package_state
     require_complete_installation
@@ -57,6 +58,7 @@ run_reboot() {
 {% if leaves_etcnet %}
     leave_etcnet
 {% endif %}
+    rename_old_link_files
     add_notes confirmed "$warnings"
     if has_ha && would_lose_quorum; then
         suspend_ha

@@ -1,14 +1,63 @@
-# nics: "NAME MAC" for each. Names such as eth0 are the kernel's to give, and those of virtual functions their NIC's.
-nics() {
+# The file names must not start with 50-pve- or 50-pmx-. Proxmox's virtual-function-naming-helper renames the virtual
+# functions of a NIC that has such a file, and its pinning tool skips that NIC (get_pinned in
+# PVE::CLI::pve_network_interface_pinning). udev applies the first file that matches, so those of Proxmox VE and of the
+# administrator take precedence over these.
+link_dir=/usr/local/lib/systemd/network
+link_prefix=$link_dir/90-pvegen-
+
+# format_link_file NAME MATCH: the policy keeps the alternative names that 99-default.link would have set.
+format_link_file() {
+    say '[Match]' "$2" 'Type=ether' '' '[Link]' "Name=$1" 'AlternativeNamesPolicy=database onboard slot path'
+}
+
+# list_nics: prints "NAME MAC" with the permanent address. udev cannot safely assign a kernel name such as eth0.
+list_nics() {
     for nic in /sys/class/net/*; do
         case ${nic##*/} in eth[0-9]*) continue ;; *) ;; esac
         if [ -e "$nic/device" ] && [ ! -e "$nic/device/physfn" ]; then
-            say "${nic##*/} $(cat "$nic/bonding_slave/perm_hwaddr" 2>/dev/null || cat "$nic/address")"
+            # ip shows "permaddr" only if the address was changed.
+            mac=$(ip -o link show dev "${nic##*/}" 2>/dev/null | sed -n 's/.* permaddr \([^ \\]*\).*/\1/p')
+            say "${nic##*/} ${mac:-$(cat "$nic/bonding_slave/perm_hwaddr" 2>/dev/null || cat "$nic/address")}"
         fi
     done
 }
 
-# link_of MAC: what systemd is told of that NIC.
-link_of() {
-    grep -h -s -i -A 9 -e "$1" /usr/local/lib/systemd/network/*.link /etc/systemd/network/*.link
+# list_used_virtual_functions: prints "NAME PATH" for those that are up. The others are spare, or meant for guests.
+list_used_virtual_functions() {
+    for nic in /sys/class/net/*; do
+        case ${nic##*/} in eth[0-9]*) continue ;; *) ;; esac
+        if [ -e "$nic/device/physfn" ] && [ $(($(cat "$nic/flags" 2>/dev/null || say 0) & 1)) -eq 1 ]; then
+            udevadm info --query=property --path="$nic" | sed -n "s/^ID_PATH=/${nic##*/} /p"
+        fi
+    done
+}
+
+# list_old_link_files: prints the files that earlier versions wrote. Those of Proxmox VE have no AlternativeNamesPolicy.
+list_old_link_files() {
+    for file in "$link_dir"/50-pve-*.link; do
+        [ -f "$file" ] || continue
+        name=${file##*/50-pve-}
+        if [ "$(cat "$file")" = "$(format_link_file "${name%.link}" "$(grep '^MACAddress=' "$file")")" ]; then
+            say "$file"
+        fi
+    done
+}
+
+# find_foreign_link_file MAC: prints the first link file for this NIC that no version of this script has written.
+find_foreign_link_file() {
+    grep -l -s -i -E "^[[:space:]]*(Permanent)?MACAddress[[:space:]]*=.*$1" \
+        /etc/systemd/network/*.link "$link_dir"/*.link |
+        grep -v -F -e "$link_prefix" | grep -v -x -F -e "$(list_old_link_files)" |
+        awk -F / '!first || $NF < first { first = $NF; path = $0 } END { if (first) print path }'
+}
+
+# list_pending_nic_renames: names each NIC to which such a file does not give its current name.
+list_pending_nic_renames() {
+    list_nics | while read -r name mac; do
+        file=$(find_foreign_link_file "$mac")
+        if [ -n "$file" ] && ! tr -d ' \t' <"$file" | grep -q -x -F -e "Name=$name"; then
+            say "$name may get another name at the next boot, because of $file." \
+                "Set Name=$name there, or reboot first if the new name is intended."
+        fi
+    done
 }
