@@ -77,6 +77,7 @@ run_packages() {
             download_packages
         fi
     fi
+    rename_old_link_files
     run_installation
     read_package_state
     require_complete_installation
@@ -90,6 +91,7 @@ run_reboot() {
     require_ceph_can_spare_node
     warnings=$(list_pending_network_changes)
     confirm_warnings "$warnings"
+    rename_old_link_files
     add_notes confirmed "$warnings"
     if has_ha && would_lose_quorum; then
         suspend_ha
@@ -485,20 +487,55 @@ activate_staged_sources() {
     fi
 }
 
-# pin_nic_names: each NIC keeps its name, by its MAC address, in the form of Proxmox VE's pve-network-interface-pinning.
+# pin_nic_names: writes systemd link files, so that the NICs keep their names under a new kernel or systemd.
 pin_nic_names() {
-    links=/usr/local/lib/systemd/network
-    mkdir -p "$links"
-    nics | while read -r name mac; do
-        if [ -z "$(link_of "$mac")" ]; then
-            # Its other names stay as well.
-            printf '[Match]\nMACAddress=%s\nType=ether\n\n[Link]\nName=%s\nAlternativeNamesPolicy=%s\n' \
-                "$mac" "$name" 'database onboard slot path' >"$links/50-pve-$name.link"
+    renamed=$(list_pending_nic_renames)
+    [ -z "$renamed" ] || refuse "$renamed"
+    rename_old_link_files
+    list_nics | while read -r name mac; do
+        if [ -n "$(find_foreign_link_file "$mac")" ]; then
+            # The administrator or Proxmox's tool has pinned it, which makes an earlier file of this script obsolete.
+            remove_link_files "MACAddress=$mac"
+        else
+            write_link_file "$name" "MACAddress=$mac"
         fi
-        if ! link_of "$mac" | grep -q -x -e "Name=$name"; then
-            refuse "$name may have another name after a boot. See $links and /etc/systemd/network: Name=$name"
-        fi
-    done || exit
+    done || exit 1
+    pin_virtual_functions
+}
+
+# pin_virtual_functions: by PCI address, since their MAC addresses may be random.
+pin_virtual_functions() {
+    list_used_virtual_functions | while read -r name path; do
+        write_link_file "$name" "Path=$path"
+    done || exit 1
+}
+
+# rename_old_link_files: earlier versions wrote 50-pve-NAME.link, which Proxmox VE takes for one of its own pins.
+rename_old_link_files() {
+    old_files=$(list_old_link_files)
+    [ -n "$old_files" ] || return 0
+    # Proxmox's helper may have renamed them at an earlier boot, and the network configuration may use those names now.
+    pin_virtual_functions
+    for file in $old_files; do
+        run mv "$file" "$link_prefix${file##*/50-pve-}" || exit 1
+    done
+}
+
+# write_link_file NAME MATCH
+write_link_file() {
+    mkdir -p "$link_dir"
+    if ! { format_link_file "$1" "$2" >"$link_prefix$1.new" && sync "$link_prefix$1.new"; }; then
+        fail "Cannot write $link_prefix$1.link. Check the free space on that file system."
+    fi
+    remove_link_files "$2" "$link_prefix$1.link"
+    mv "$link_prefix$1.new" "$link_prefix$1.link"
+}
+
+# remove_link_files MATCH [EXCEPTION]: removes the files that this script has written for the device.
+remove_link_files() {
+    grep -l -s -x -F -e "$1" "$link_prefix"*.link | while read -r obsolete; do
+        [ "$obsolete" = "${2:-}" ] || rm "$obsolete"
+    done
 }
 
 # --- Read-only functions
@@ -1523,19 +1560,68 @@ get_next_kernel() {
     fi
 }
 
-# nics: "NAME MAC" for each. Names such as eth0 are the kernel's to give, and those of virtual functions their NIC's.
-nics() {
+# The file names must not start with 50-pve- or 50-pmx-. Proxmox's virtual-function-naming-helper renames the virtual
+# functions of a NIC that has such a file, and its pinning tool skips that NIC (get_pinned in
+# PVE::CLI::pve_network_interface_pinning). udev applies the first file that matches, so those of Proxmox VE and of the
+# administrator take precedence over these.
+link_dir=/usr/local/lib/systemd/network
+link_prefix=$link_dir/90-pvegen-
+
+# format_link_file NAME MATCH: the policy keeps the alternative names that 99-default.link would have set.
+format_link_file() {
+    say '[Match]' "$2" 'Type=ether' '' '[Link]' "Name=$1" 'AlternativeNamesPolicy=database onboard slot path'
+}
+
+# list_nics: prints "NAME MAC" with the permanent address. udev cannot safely assign a kernel name such as eth0.
+list_nics() {
     for nic in /sys/class/net/*; do
         case ${nic##*/} in eth[0-9]*) continue ;; *) ;; esac
         if [ -e "$nic/device" ] && [ ! -e "$nic/device/physfn" ]; then
-            say "${nic##*/} $(cat "$nic/bonding_slave/perm_hwaddr" 2>/dev/null || cat "$nic/address")"
+            # ip shows "permaddr" only if the address was changed.
+            mac=$(ip -o link show dev "${nic##*/}" 2>/dev/null | sed -n 's/.* permaddr \([^ \\]*\).*/\1/p')
+            say "${nic##*/} ${mac:-$(cat "$nic/bonding_slave/perm_hwaddr" 2>/dev/null || cat "$nic/address")}"
         fi
     done
 }
 
-# link_of MAC: what systemd is told of that NIC.
-link_of() {
-    grep -h -s -i -A 9 -e "$1" /usr/local/lib/systemd/network/*.link /etc/systemd/network/*.link
+# list_used_virtual_functions: prints "NAME PATH" for those that are up. The others are spare, or meant for guests.
+list_used_virtual_functions() {
+    for nic in /sys/class/net/*; do
+        case ${nic##*/} in eth[0-9]*) continue ;; *) ;; esac
+        if [ -e "$nic/device/physfn" ] && [ $(($(cat "$nic/flags" 2>/dev/null || say 0) & 1)) -eq 1 ]; then
+            udevadm info --query=property --path="$nic" | sed -n "s/^ID_PATH=/${nic##*/} /p"
+        fi
+    done
+}
+
+# list_old_link_files: prints the files that earlier versions wrote. Those of Proxmox VE have no AlternativeNamesPolicy.
+list_old_link_files() {
+    for file in "$link_dir"/50-pve-*.link; do
+        [ -f "$file" ] || continue
+        name=${file##*/50-pve-}
+        if [ "$(cat "$file")" = "$(format_link_file "${name%.link}" "$(grep '^MACAddress=' "$file")")" ]; then
+            say "$file"
+        fi
+    done
+}
+
+# find_foreign_link_file MAC: prints the first link file for this NIC that no version of this script has written.
+find_foreign_link_file() {
+    grep -l -s -i -E "^[[:space:]]*(Permanent)?MACAddress[[:space:]]*=.*$1" \
+        /etc/systemd/network/*.link "$link_dir"/*.link |
+        grep -v -F -e "$link_prefix" | grep -v -x -F -e "$(list_old_link_files)" |
+        awk -F / '!first || $NF < first { first = $NF; path = $0 } END { if (first) print path }'
+}
+
+# list_pending_nic_renames: names each NIC to which such a file does not give its current name.
+list_pending_nic_renames() {
+    list_nics | while read -r name mac; do
+        file=$(find_foreign_link_file "$mac")
+        if [ -n "$file" ] && ! tr -d ' \t' <"$file" | grep -q -x -F -e "Name=$name"; then
+            say "$name may get another name at the next boot, because of $file." \
+                "Set Name=$name there, or reboot first if the new name is intended."
+        fi
+    done
 }
 
 # select_next_action KIND: prints the action that is due on this node; "-" for none, "!" for an error.

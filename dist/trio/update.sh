@@ -75,6 +75,7 @@ run_packages() {
             download_packages
         fi
     fi
+    rename_old_link_files
     run_installation
     read_package_state
     require_complete_installation
@@ -89,6 +90,7 @@ run_reboot() {
     warnings=$(list_pending_network_changes)
     confirm_warnings "$warnings"
     leave_etcnet
+    rename_old_link_files
     add_notes confirmed "$warnings"
     if has_ha && would_lose_quorum; then
         suspend_ha
@@ -438,81 +440,135 @@ apply_described_sources() {
     fi
 }
 
-# install_packages: what the unit runs. rpm asks nothing, and keeps the files that somebody has edited.
+# install_packages: runs in the systemd unit. rpm asks no questions, and keeps modified configuration files.
 install_packages() {
     exec >>"$log" 2>&1
-    # Until all packages are here, the way to the next release can be given up.
+    if ! is_partly_installed && has_stale_repositories; then
+        activate_staged_sources
+        exit
+    fi
+    # An upgrade can be cancelled until all its packages are downloaded.
     call_apt get -y --download-only dist-upgrade || is_partly_installed || exit 1
     [ ! -d "$staged_sources" ] || true >"$upgrade_started"
     if ! rpm -q rpm >/dev/null; then
         rm -f /var/lib/rpm/__db*
         rpm --rebuilddb
     fi
-    replaced_in_part | while read -r name version; do
+    list_duplicate_packages | while read -r name version; do
         rpm -e --nodeps "$name-$version"
-        # Its scripts may not have run.
+        # The scripts of the newer version may not have run.
         call_apt get -y --reinstall install "$name" </dev/null
     done
     call_apt get -y --fix-broken install apt rpm || exit 1
     may_install_updates || exit 0
     call_apt get -y dist-upgrade || exit 1
     update_kernel || exit 1
-    [ ! -d "$staged_sources" ] || activate_staged_sources
+    if [ -d "$staged_sources" ] && is_described_major "$(get_major_version)"; then
+        activate_staged_sources
+    fi
 }
 
-# update_kernel: installs the newest one, with its modules. ALT's program calls apt-get itself.
-update_kernel() {
-    from=$(get_other_sources)
-    if [ -n "$from" ]; then
-        printf 'Dir::Etc::SourceList "/dev/null";\nDir::Etc::SourceParts "%s/";\n' "$from" >/run/pvegen-update.conf
+# update_kernel: installs the newest kernel, with its modules. update-kernel calls apt-get itself, so it gets the
+# sources through APT_CONFIG. The subshell keeps that variable from apt-repo, which would edit those sources.
+update_kernel() (
+    sources=$(get_other_sources)
+    if [ -n "$sources" ]; then
+        printf 'Dir::Etc::SourceList "/dev/null";\nDir::Etc::SourceParts "%s/";\n' "$sources" >/run/pvegen-update.conf
         export APT_CONFIG=/run/pvegen-update.conf
     fi
     find_newer_kernel | while read -r flavour _; do
         update-kernel -f -t "$flavour" </dev/null || exit 1
     done
-}
+)
 
-# stage_sources: those of the next branch, for a trial. Those of a medium (file:) are left out.
+# stage_sources: writes the repositories of the next branch, for the simulation and the installation.
 stage_sources() {
-    apt-repo list | sed -e '/file:/d; /cdrom:/d' -e "s/$previous_suite/$suite/g" >"$staged_sources/sources.list"
+    list_next_repositories >"$staged_sources/sources.list"
 }
 
-# activate_staged_sources: apt-repo also sets the branch for rpm. A mirror stays in use.
+# activate_staged_sources: switches the node's repositories to the new branch. It can be repeated after an interruption.
 activate_staged_sources() {
-    apt-repo set "$suite" || exit 1
-    apt-repo rm all
-    while read -r line; do
-        apt-repo add "$line" </dev/null || exit 1
-    done <"$staged_sources/sources.list"
-    rm -r "$staged_sources"
-}
-
-# leave_etcnet: from the next boot on ifupdown2 brings the network up, from the file that Proxmox VE reads here.
-leave_etcnet() {
-    if [ "$(get_major_version)" -ge "$oldest_major" ] && systemctl is-enabled -q network; then
-        has_interfaces || refuse "$interfaces does not have the address of this node. It would come back without."
-        # For its lock.
-        mkdir -p /run/network
-        ifreload --all --syntax-check || refuse "ifreload does not take $interfaces."
-        run systemctl enable networking || run systemctl enable ifupdown2.networking || exit 1
-        run systemctl disable network || exit 1
+    mkdir -p "$staged_sources"
+    # The list is saved first, because apt-repo removes the lines from which it may be derived.
+    if [ ! -e "$final_repositories" ]; then
+        list_final_repositories >"$final_repositories.new" && sync "$final_repositories.new" &&
+            mv "$final_repositories.new" "$final_repositories" || exit 1
     fi
+    # "set" also tells rpm which branch to prefer (add_repo in apt-repo). Its servers are replaced with the node's own.
+    run apt-repo set "$suite" && run apt-repo rm all || exit 1
+    while read -r line; do
+        run apt-repo add "$line" || exit 1
+    done <"$final_repositories"
+    sync -f /etc/apt
+    # The list and the markers must disappear together.
+    rm -rf "$staged_sources.old"
+    mv "$staged_sources" "$staged_sources.old" || exit 1
+    rm -r "$staged_sources.old"
 }
 
-# pin_nic_names: each NIC keeps its name, by its MAC address, in the form of Proxmox VE's pve-network-interface-pinning.
+# leave_etcnet: from the next boot on, ifupdown2 starts the network, from the file that Proxmox VE reads on this branch.
+leave_etcnet() {
+    if [ "$(get_major_version)" -lt "$oldest_major" ] || ! systemctl is-enabled -q network; then
+        return 0
+    fi
+    require_interfaces_file
+    # ifupdown2 needs this directory for its lock.
+    mkdir -p /run/network
+    ifreload --all --syntax-check </dev/null || refuse "ifreload rejects $interfaces. Fix the errors above."
+    require_interfaces_helpers
+    run systemctl enable networking || run systemctl enable ifupdown2.networking || exit 1
+    run systemctl disable network || exit 1
+}
+
+# pin_nic_names: writes systemd link files, so that the NICs keep their names under a new kernel or systemd.
 pin_nic_names() {
-    links=/usr/local/lib/systemd/network
-    mkdir -p "$links"
-    nics | while read -r name mac; do
-        if [ -z "$(link_of "$mac")" ]; then
-            # Its other names stay as well.
-            printf '[Match]\nMACAddress=%s\nType=ether\n\n[Link]\nName=%s\nAlternativeNamesPolicy=%s\n' \
-                "$mac" "$name" 'database onboard slot path' >"$links/50-pve-$name.link"
+    renamed=$(list_pending_nic_renames)
+    [ -z "$renamed" ] || refuse "$renamed"
+    rename_old_link_files
+    list_nics | while read -r name mac; do
+        if [ -n "$(find_foreign_link_file "$mac")" ]; then
+            # The administrator or Proxmox's tool has pinned it, which makes an earlier file of this script obsolete.
+            remove_link_files "MACAddress=$mac"
+        else
+            write_link_file "$name" "MACAddress=$mac"
         fi
-        if ! link_of "$mac" | grep -q -x -e "Name=$name"; then
-            refuse "$name may have another name after a boot. See $links and /etc/systemd/network: Name=$name"
-        fi
-    done || exit
+    done || exit 1
+    pin_virtual_functions
+}
+
+# pin_virtual_functions: by PCI address, since their MAC addresses may be random.
+pin_virtual_functions() {
+    list_used_virtual_functions | while read -r name path; do
+        write_link_file "$name" "Path=$path"
+    done || exit 1
+}
+
+# rename_old_link_files: earlier versions wrote 50-pve-NAME.link, which Proxmox VE takes for one of its own pins.
+rename_old_link_files() {
+    old_files=$(list_old_link_files)
+    [ -n "$old_files" ] || return 0
+    # Proxmox's helper may have renamed them at an earlier boot, and the network configuration may use those names now.
+    pin_virtual_functions
+    for file in $old_files; do
+        run mv "$file" "$link_prefix${file##*/50-pve-}" || exit 1
+    done
+}
+
+# write_link_file NAME MATCH
+write_link_file() {
+    mkdir -p "$link_dir"
+    if ! { format_link_file "$1" "$2" >"$link_prefix$1.new" && sync "$link_prefix$1.new"; }; then
+        fail "Cannot write $link_prefix$1.link. Check the free space on that file system."
+    fi
+    remove_link_files "$2" "$link_prefix$1.link"
+    mv "$link_prefix$1.new" "$link_prefix$1.link"
+}
+
+# remove_link_files MATCH [EXCEPTION]: removes the files that this script has written for the device.
+remove_link_files() {
+    grep -l -s -x -F -e "$1" "$link_prefix"*.link | while read -r obsolete; do
+        [ "$obsolete" = "${2:-}" ] || rm "$obsolete"
+    done
 }
 
 # --- Read-only functions
@@ -1334,6 +1390,8 @@ describe_packages() {
         say 'repair packages are being installed'
     elif is_partly_installed; then
         say 'repair packages are partly installed'
+    elif has_stale_repositories; then
+        say "repair its APT repositories have not been switched to $suite yet"
     elif ! output=$(refresh_package_lists 2>&1) || ! output=$(call_apt get -s dist-upgrade 2>&1); then
         say "! $(describe_apt_error "$output")"
     else
@@ -1476,49 +1534,721 @@ describe_reboot_reason() {
     fi
 }
 
-# check_upgrade: refuses the way to the next branch where a node would not come back from it.
+# check_upgrade: refuses the upgrade if the node would not come back from it.
 check_upgrade() {
-    if ! has_interfaces; then
-        say "Proxmox VE of $suite does not read /etc/net. This is the network as it is now, for $interfaces:" ''
-        as_interfaces
-        refuse "put that into $interfaces, see that nothing is missing, and type this again."
-    fi
-    # Left over from p9, they have a file that the new openssl-config has as well.
+    require_interfaces_file
+    # These packages of p9 have a file that the new openssl-config has as well.
     if rpm -qa libcrypto10 libssl10 | grep -q .; then
-        refuse "they are in the way of $suite: apt-get remove libcrypto10 libssl10. Then type this again."
+        refuse "old OpenSSL packages conflict with $suite. Run: apt-get remove libcrypto10 libssl10"
     fi
 }
 
+# Proxmox VE on this branch does not read etcnet's files. These functions convert the network to ifupdown2's format, and
+# compare the file that the administrator provides with the result. They do not need ifupdown2.
 interfaces=/etc/network/interfaces
 
-own_address() {
-    list_members | awk -v name="$here" '$1 == name { print $3 }'
+# require_interfaces_file: refuses, and prints the converted network, unless the file configures all of it.
+require_interfaces_file() {
+    # A node that already uses ifupdown2 has nothing to convert.
+    systemctl is-enabled -q network || return 0
+    converted=$(convert_network) || refuse 'cannot read the network configuration. Check: ip -j -d link show'
+    differences=$(compare_interfaces_file "$converted") || refuse "cannot compare $interfaces with the network."
+    [ -n "$differences" ] || return 0
+    say "Proxmox VE of $suite does not read /etc/net. This is the running network, converted for $interfaces:" '' \
+        "$converted"
+    if read_interfaces_file "$interfaces" | grep -q -E '^[[:space:]]*(address|bridge.ports)[[:space:]]'; then
+        say '' "$interfaces differs from the running network:" >&2
+        say "$differences" | sed 's/^/  /' >&2
+    fi
+    say '' 'Set up each MANUAL item yourself, then change the word MANUAL in its comment to REVIEWED.' \
+        'To accept another difference, add a comment with the text after its colon: # REVIEWED: vmbr0 mtu 9000' >&2
+    refuse "$interfaces does not match the running network. Save the text above there, then run this command again."
 }
 
-has_interfaces() {
-    grep -q -s -E "^[[:space:]]*address[[:space:]]+$(own_address)(/|[[:space:]]|$)" "$interfaces"
+# require_interfaces_helpers: ifupdown2 relies on other packages for DHCP and for DNS servers.
+require_interfaces_helpers() {
+    provided=$(read_interfaces_file "$interfaces")
+    if say "$provided" | grep -q -E '^[[:space:]]*iface .* dhcp' && ! command -v dhclient >/dev/null; then
+        refuse "$interfaces uses DHCP, but dhclient is missing. Run: apt-get install dhcp-client"
+    fi
+    if say "$provided" | grep -q '^[[:space:]]*dns-nameservers' && command -v resolvconf >/dev/null &&
+        ! rpm -q resolvconf-ifupdown2 >/dev/null; then
+        say 'WARNING: ifupdown2 may not pass the DNS servers to resolvconf. If names do not resolve after the reboot,' \
+            'install resolvconf-ifupdown2.'
+    fi
 }
 
-# as_interfaces: what the node has now of NICs, bonds and bridges, in the form of /etc/network/interfaces.
-as_interfaces() {
-    say 'auto lo' 'iface lo inet loopback'
-    for path in /sys/class/net/*; do
-        name=${path##*/}
-        case $name in lo | tap* | veth* | fw*) continue ;; *) ;; esac
-        address=$(ip -o addr show dev "$name" scope global | awk '{ print "    address " $4 }')
-        say '' "auto $name" "iface $name inet $([ -n "$address" ] && echo static || echo manual)"
-        if [ -n "$address" ]; then
-            say "$address"
-        fi
-        ip route show default dev "$name" | sed -n 's/.*via \([^ ]*\).*/    gateway \1/p'
-        if [ -d "$path/bridge" ]; then
-            ports=$(find "$path/brif/" -mindepth 1 | sed 's/.*\///' |
-                grep -v -e ^tap -e ^veth -e ^fw | paste -s -d ' ' -)
-            say "    bridge-ports ${ports:-none}" '    bridge-stp off' '    bridge-fd 0'
-        elif [ -d "$path/bonding" ]; then
-            say "    bond-slaves $(cat "$path/bonding/slaves")" "    bond-mode $(sed 's/ .*//' "$path/bonding/mode")"
-        fi
+convert_network() {
+    # The address in /etc/pve/.members is that of the host name, too; a single node has none there.
+    own_address=$(getent ahosts "$here" | awk '$1 !~ /^(127[.]|::1$)/ { print $1; exit }')
+    network=$(describe_running_network) || return 1
+    { say "$network" && describe_etcnet_files; } | awk -v own_address="$own_address" '
+        # Input: the output of describe_network. Output: /etc/network/interfaces. A setting that cannot be converted
+        # becomes a "# MANUAL:" comment.
+        function report_manual(item) {
+            if (!reported[item]++) manual = manual "# MANUAL: " item "\n"
+        }
+        function add_option(name, text) {
+            options[name] = options[name] "    " text "\n"
+        }
+        function add_command(name, text) {
+            commands[name] = commands[name] "    post-up " text "\n"
+        }
+        function get_link(name, key) {
+            return value["link/" position[name] "/" key]
+        }
+        function get_setting(name, key) {
+            return get_link(name, "linkinfo/info_data/" key)
+        }
+        function get_kind(name,    kind) {
+            kind = get_link(name, "linkinfo/info_kind")
+            return (kind == "" || kind == "veth") ? "nic" : kind
+        }
+        function get_address(name, number, key) {
+            return value["address/" address_position[name] "/addr_info/" number "/" key]
+        }
+        function has_global_address(name,    number) {
+            for (number = 0; get_address(name, number, "scope") != ""; number++) {
+                if (get_address(name, number, "scope") == "global") return 1
+            }
+            return 0
+        }
+        function is_guest_port(name) {
+            return name ~ /^(tap|veth|fwbr|fwln)[0-9]+i[0-9]+$/ || name ~ /^fwpr[0-9]+p[0-9]+$/
+        }
+        # The bridges of container engines, and tunnels without etcnet files, are set up by their own services.
+        function is_host_interface(name) {
+            if (name in configured) return is_up[name] || name == "lo"
+            if (name ~ /^(docker|br-|lxcbr|virbr|cni|podman)/) return 0
+            return get_kind(name) ~ /^(nic|bond|bridge|vlan)$/ && has_global_address(name)
+        }
+        function select_with_lower_devices(name,    number) {
+            if (name in selected || !(name in position) || is_guest_port(name)) return
+            selected[name] = 1
+            if (get_kind(name) == "vlan") select_with_lower_devices(get_link(name, "link"))
+            for (number = 0; number < count; number++) {
+                if (get_link(names[number], "master") == name) select_with_lower_devices(names[number])
+            }
+        }
+        function list_ports(name,    number, port, ports) {
+            for (number = 0; number < count; number++) {
+                port = names[number]
+                if (port in selected && get_link(port, "master") == name) ports = ports " " port
+            }
+            return substr(ports, 2)
+        }
+        function convert_setting(name, key, usual, option,    found) {
+            found = get_setting(name, key)
+            if (found == "" || found == usual) return
+            if (option == "") report_manual(name " " key " " found)
+            else add_option(name, option " " found)
+        }
+        function convert_bond(name) {
+            add_option(name, "bond-slaves " list_ports(name))
+            convert_setting(name, "mode", "", "bond-mode")
+            convert_setting(name, "miimon", "", "bond-miimon")
+            convert_setting(name, "updelay", "0", "bond-updelay")
+            convert_setting(name, "downdelay", "0", "bond-downdelay")
+            convert_setting(name, "xmit_hash_policy", "layer2", "bond-xmit-hash-policy")
+            convert_setting(name, "min_links", "0", "bond-min-links")
+            convert_setting(name, "primary", "", "bond-primary")
+            convert_setting(name, "num_peer_notif", "1", "bond-num-grat-arp")
+            convert_setting(name, "ad_actor_sys_prio", "65535", "bond-ad-actor-sys-prio")
+            if (get_setting(name, "ad_lacp_rate") == "fast") add_option(name, "bond-lacp-rate 1")
+            # Not every version of ifupdown2 has options for these (addons/bond.py, _modinfo).
+            convert_setting(name, "arp_interval", "0")
+            convert_setting(name, "use_carrier", "1")
+            convert_setting(name, "primary_reselect", "always")
+            convert_setting(name, "fail_over_mac", "none")
+            convert_setting(name, "ad_select", "stable")
+            convert_setting(name, "ad_actor_system", "00:00:00:00:00:00")
+            convert_setting(name, "all_slaves_active", "0")
+            convert_setting(name, "packets_per_slave", "1")
+        }
+        # Sets vids[PORT] to the tagged VLANs of a bridge port, as ranges, and pvid[PORT] to its untagged VLAN.
+        function read_port_vlans(port,    number, path, id, last, first, previous) {
+            for (number = 0; (path = "vlan/" vlan_position[port] "/vlans/" number "/") "vlan" in value; number++) {
+                id = value[path "vlan"] + 0
+                last = (path "vlanEnd" in value) ? value[path "vlanEnd"] + 0 : id
+                if (value[path "flags/0"] == "PVID" && value[path "flags/1"] == "Egress Untagged") {
+                    pvid[port] = id
+                    continue
+                }
+                if (value[path "flags/0"] != "") report_manual(port " VLAN " id " " value[path "flags/0"])
+                if (first && id > previous + 1) vids[port] = vids[port] format_range(first, previous)
+                if (!first || id > previous + 1) first = id
+                previous = last
+            }
+            if (first) vids[port] = vids[port] format_range(first, previous)
+        }
+        function format_range(first, last) {
+            return " " first (last > first ? "-" last : "")
+        }
+        function convert_bridge_vlans(name,    ports, total, number, port, common) {
+            add_option(name, "bridge-vlan-aware yes")
+            convert_setting(name, "vlan_protocol", "802.1Q", "bridge-vlan-protocol")
+            read_port_vlans(name)
+            if (pvid[name] != 1) report_manual(name " untagged VLAN " (pvid[name] ? pvid[name] : "none"))
+            total = split(list_ports(name), ports, " ")
+            for (number = 1; number <= total; number++) {
+                read_port_vlans(ports[number])
+                if (common == "") common = vids[ports[number]]
+            }
+            if (common != "") add_option(name, "bridge-vids" common)
+            for (number = 1; number <= total; number++) {
+                port = ports[number]
+                if (!pvid[port]) {
+                    report_manual(port " untagged VLAN none")
+                } else if (vids[port] == "" && (common != "" || pvid[port] != 1)) {
+                    add_option(port, "bridge-access " pvid[port])
+                } else if (pvid[port] != 1) {
+                    add_option(port, "bridge-pvid " pvid[port])
+                }
+                if (vids[port] != "" && vids[port] != common) add_option(port, "bridge-vids" vids[port])
+            }
+        }
+        function convert_bridge(name,    ports) {
+            ports = list_ports(name)
+            add_option(name, "bridge-ports " (ports == "" ? "none" : ports))
+            if (get_setting(name, "stp_state") + 0) {
+                add_option(name, "bridge-stp on")
+                # The kernel rounds: 15 seconds may be reported as 1499.
+                add_option(name, "bridge-fd " int(get_setting(name, "forward_delay") / 100 + 0.5))
+                convert_setting(name, "priority", "32768", "bridge-bridgeprio")
+            } else {
+                add_option(name, "bridge-stp off")
+                add_option(name, "bridge-fd 0")
+            }
+            convert_setting(name, "mcast_snooping", "1", "bridge-mcsnoop")
+            convert_setting(name, "mcast_querier", "0", "bridge-mcquerier")
+            if (get_setting(name, "ageing_time") == "0") add_option(name, "bridge-ageing 0")
+            if (get_setting(name, "vlan_filtering") + 0) convert_bridge_vlans(name)
+        }
+        function convert_link(name,    kind, mtu, lower, master) {
+            kind = get_kind(name)
+            if (kind == "bridge") {
+                convert_bridge(name)
+            } else if (kind == "bond") {
+                convert_bond(name)
+            } else if (kind == "vlan") {
+                lower = get_link(name, "link")
+                add_option(name, "vlan-raw-device " lower)
+                add_option(name, "vlan-id " get_setting(name, "id"))
+                convert_setting(name, "protocol", "802.1Q", "vlan-protocol")
+            } else if (kind == "dummy") {
+                add_option(name, "link-type dummy")
+            } else if (kind != "nic") {
+                report_manual(name " is an interface of type " kind)
+            }
+            mtu = get_link(name, "mtu")
+            master = get_link(name, "master")
+            # A bond sets the MTU of its members. A VLAN without an MTU takes that of its parent.
+            if (name != "lo" && (master == "" || get_kind(master) != "bond")) {
+                if (mtu != 1500 || (lower != "" && get_link(lower, "mtu") != 1500)) add_option(name, "mtu " mtu)
+            }
+            # A DHCP server knows the node by this address, and ifupdown2 may choose that of another port.
+            if (name in has_own_mac || (name in uses_dhcp && kind != "nic")) {
+                add_option(name, "hwaddress " get_link(name, "address"))
+            }
+        }
+        # Proxmox VE keeps only one address for each family when it rewrites the file (PVE::INotify), so commands add
+        # the others.
+        function convert_addresses(name,    number, family, address, peer) {
+            for (number = 0; (family = get_address(name, number, "family")) != ""; number++) {
+                address = get_address(name, number, "local")
+                peer = get_address(name, number, "address")
+                is_running[address] = 1
+                if (address == own_address) own_interface = name
+                if (address ~ /^(127[.]0[.]0[.]1|::1|fe80:.*)$/) continue
+                address = address (peer == "" ? "" : " peer " peer) "/" get_address(name, number, "prefixlen")
+                if (family == "inet" && (name in uses_dhcp || get_address(name, number, "dynamic") == "true")) {
+                    uses_dhcp[name] = 1
+                } else if (get_address(name, number, "dynamic") == "true") {
+                    report_manual(name " gets IPv6 addresses automatically")
+                } else if ((name, family) in first_address || name == "lo" || peer != "") {
+                    add_command(name, "ip address replace " address " dev " name)
+                } else {
+                    first_address[name, family] = address
+                }
+            }
+        }
+        function get_word_after(key, text) {
+            if (!match(text, " " key " [^ ]+")) return ""
+            return substr(text, RSTART + length(key) + 2, RLENGTH - length(key) - 2)
+        }
+        function remove_default_metric(route) {
+            route = route " "
+            sub(/ metric 1024 /, " ", route)
+            return route
+        }
+        function convert_route(family, route,    name, protocol, words, ip, key) {
+            gsub(/[ \t\\]+/, " ", route)
+            split(route, words, " ")
+            key = words[1] ~ /^(blackhole|unreachable|prohibit|throw|local)$/ ? words[2] : words[1]
+            is_running[key] = 1
+            name = get_word_after("dev", route)
+            protocol = get_word_after("proto", route)
+            # The kernel, a DHCP client or a routing daemon creates these again.
+            if (protocol !~ /^(boot|static|)$/ || words[1] ~ /^(multicast|broadcast|anycast)$/) return
+            if (name != "" && !(name in selected)) return
+            if (name in uses_dhcp && family == "inet" && route ~ /^default/ && route !~ / table /) return
+            gsub(/ (linkdown|dead|pref medium|proto static|error -[0-9]+)/, "", route)
+            if (family == "inet6") route = remove_default_metric(route)
+            sub(/ +$/, "", route)
+            ip = family == "inet" ? "ip route " : "ip -6 route "
+            if (route ~ / nexthop /) {
+                report_manual(ip route)
+                return
+            }
+            if (name == "") name = own_interface
+            key = family " " key " " get_word_after("table", route) " " get_word_after("metric", route)
+            if (route_count[key]++) {
+                add_command(name, ip "append " route " || true")
+            } else if (route ~ /^default via [^ ]+ dev [^ ]+( onlink)?$/ && (name, family) in first_address) {
+                gateway[name, family] = words[3]
+            } else {
+                add_command(name, ip "replace " route)
+            }
+        }
+        function convert_rule(family, rule,    priority) {
+            gsub(/[ \t]+/, " ", rule)
+            gsub(/ \[detached\]| $/, "", rule)
+            if (rule ~ /^(0: from all lookup local|32766: from all lookup main|32767: from all lookup default)$/) return
+            priority = rule + 0
+            sub(/^[0-9]+: /, "", rule)
+            # ifreload runs the commands again, and the kernel refuses a duplicate rule.
+            rule = "rule add " rule " priority " priority " || true"
+            add_command(own_interface, (family == "inet" ? "ip " : "ip -6 ") rule)
+        }
+        function print_family(name, family) {
+            if ((name, family) in first_address) print "    address " first_address[name, family]
+            if ((name, family) in gateway) print "    gateway " gateway[name, family]
+        }
+        function print_stanza(name,    method) {
+            method = ((name, "inet") in first_address) ? "static" : "manual"
+            if (name in uses_dhcp) method = "dhcp"
+            print (name == "lo" ? "" : "\n") "auto " name
+            print "iface " name " inet " (name == "lo" ? "loopback" : method)
+            print_family(name, "inet")
+            printf "%s%s%s", options[name], resolver[name], commands[name]
+            if ((name, "inet6") in first_address) {
+                print "\niface " name " inet6 static"
+                print_family(name, "inet6")
+            }
+        }
+
+        {
+            rest = $0
+            sub(/^[^ ]+ +/, "", rest)
+        }
+        $1 ~ /^(link|address|vlan)\// { value[$1] = rest }
+        $1 ~ /^(link|address|vlan)\/[0-9]+\/ifname$/ { split($1, path_parts, "/") }
+        $1 ~ /^link\/[0-9]+\/ifname$/ {
+            names[count++] = $2
+            position[$2] = path_parts[2]
+        }
+        $1 ~ /^link\/[0-9]+\/flags\// && $2 == "UP" { is_up[names[count - 1]] = 1 }
+        $1 ~ /^address\/[0-9]+\/ifname$/ { address_position[$2] = path_parts[2] }
+        $1 ~ /^vlan\/[0-9]+\/ifname$/ { vlan_position[$2] = path_parts[2] }
+        $1 == "route" || $1 == "rule" { routing[routing_count++] = $0 }
+        $1 == "configured" { configured[$2] = 1 }
+        $1 == "dhcp" { uses_dhcp[$2] = 1 }
+        $1 == "mac" { has_own_mac[$2] = 1 }
+        $1 == "resolver" { resolver[$2] = resolver[$2] "    " substr(rest, length($2) + 2) "\n" }
+        $1 == "expected" { expected[expected_count++] = rest }
+        $1 == "manual" { report_manual(rest) }
+        END {
+            if (!count) exit 1
+            own_interface = "lo"
+            configured["lo"] = 1
+            for (i = 0; i < count; i++) if (is_host_interface(names[i])) select_with_lower_devices(names[i])
+            for (i = 0; i < count; i++) if (names[i] in selected) convert_addresses(names[i])
+            for (i = 0; i < count; i++) if (names[i] in selected) convert_link(names[i])
+            # A route through a gateway may need a route to that gateway, so those without one come first.
+            for (pass = 0; pass < 2; pass++) {
+                for (i = 0; i < routing_count; i++) {
+                    $0 = routing[i]
+                    if (($0 ~ / via /) != pass) continue
+                    if ($1 == "route") convert_route($2, substr($0, length($2) + 8))
+                    else convert_rule($2, substr($0, length($2) + 7))
+                }
+            }
+            for (i = 0; i < expected_count; i++) {
+                split(expected[i], entry, " ")
+                if (!(entry[2] in is_running)) report_manual(entry[1] " has " entry[2] ", which is not active")
+            }
+            for (i = 0; i < count; i++) if (names[i] in selected) print_stanza(names[i])
+            if (manual != "") printf "\n%s", manual
+        }
+    '
+}
+
+# compare_interfaces_file CONVERTED: prints the differences that the administrator has not marked as reviewed.
+compare_interfaces_file() {
+    { say "$1" provided && read_interfaces_file "$interfaces"; } | awk '
+        # Input: the converted network, the line "provided", and the file of the administrator. Each is reduced to a
+        # set of settings, "INTERFACE OPTION VALUE". Output: one line for each difference.
+        function add_setting(text) {
+            if ((side, text) in has) return
+            has[side, text] = 1
+            settings[side, total[side]++] = text
+        }
+        function add_each(prefix,    number) {
+            for (number = 2; number <= NF; number++) if ($number != "none") add_setting(prefix " " $number)
+        }
+        function add_lower_devices(    number) {
+            for (number = 2; number <= NF; number++) lower[side, name] = lower[side, name] " " $number
+        }
+        function start_at_boot(interface,    devices, number) {
+            if ((side, interface " auto") in has || interface == "none") return
+            add_setting(interface " auto")
+            for (number = split(lower[side, interface], devices, " "); number > 0; number--) {
+                start_at_boot(devices[number])
+            }
+        }
+        function convert_netmask(mask,    octets, number, bits) {
+            if (mask !~ /[.]/) return mask
+            for (number = split(mask, octets, "."); number > 0; number--) {
+                for (; octets[number] > 0; octets[number] = (octets[number] * 2) % 256) bits++
+            }
+            return bits + 0
+        }
+        function finish_stanza() {
+            if (bare_address != "") add_setting(name " address " bare_address "/" convert_netmask(netmask))
+            bare_address = netmask = ""
+        }
+        # Returns the values that follow these keywords in the current command, in a fixed order.
+        function pick_arguments(keywords,    wanted, count, number, text) {
+            count = split(keywords, wanted, " ")
+            for (number = 1; number <= count; number++) {
+                if (wanted[number] in argument) text = text " " wanted[number] " " argument[wanted[number]]
+            }
+            return text
+        }
+        function read_route(destination, family) {
+            if (destination ~ /^(0[.]0[.]0[.]0|::)\/0$/) destination = "default"
+            if (argument["via"] ~ /:/) family = "6"
+            if (argument["via"] == "") delete argument["via"]
+            else if (argument["via"] !~ /^fe80:/) delete argument["dev"]
+            if (argument["table"] ~ /^(main|)$/) delete argument["table"]
+            if (destination ~ /^(blackhole|unreachable|prohibit|throw)$/) delete argument["dev"]
+            if (destination in argument && destination ~ /^[a-z]+$/ && destination != "default") {
+                destination = destination " " argument[destination]
+            }
+            if (destination ~ /:/) family = "6"
+            add_setting("route" family " " destination pick_arguments("from via dev src table metric mtu"))
+        }
+        # Reads one ip command of a hook. Other commands cannot be compared.
+        function read_command(command,    words, count, first, number, family, word) {
+            count = split(command, words, " ")
+            if (words[1] !~ /(^|\/)ip$/) return
+            for (first = 2; words[first] ~ /^-/; first++) if (words[first] == "-6") family = "6"
+            if (words[first + 1] !~ /^(a|ad|add|append|rep|replace)$/) return
+            split("", argument)
+            for (number = first + 2; number <= count; number++) {
+                word = words[number] == "lookup" ? "table" : words[number]
+                sub(words[number + 1] ~ /:/ ? "/128$" : "/32$", "", words[number + 1])
+                argument[word] = words[number + 1] ~ /^[$][{]?IFACE/ ? name : words[number + 1]
+            }
+            word = words[first + 2]
+            if (words[first] ~ /^a/) {
+                add_setting(argument["dev"] " address " word pick_arguments("peer"))
+            } else if (words[first] ~ /^ru/) {
+                if (argument["from"] ~ /^(all|)$/) delete argument["from"]
+                word = (words[first + 2] == "not" ? " not" : "")
+                add_setting("rule" family word pick_arguments("from to fwmark iif oif tos ipproto sport dport table"))
+            } else if (words[first] ~ /^r/) {
+                sub(word ~ /:/ ? "/128$" : "/32$", "", word)
+                read_route(word, family)
+            }
+        }
+        function read_vids(    number, range, id) {
+            gsub(/,/, " ")
+            for (number = 2; number <= NF; number++) {
+                if (side == "running") add_setting(name " bridge-vids " $number)
+                if (split($number, range, "-") == 1) range[2] = range[1]
+                for (id = range[1] + 0; id <= range[2] + 0; id++) has_vid[side, name, id] = 1
+            }
+        }
+        function is_provided(setting,    words, range, id) {
+            if (split(setting, words, " ") != 3 || words[2] != "bridge-vids") return ("provided", setting) in has
+            if (split(words[3], range, "-") == 1) range[2] = range[1]
+            for (id = range[1] + 0; id <= range[2] + 0; id++) if (!(("provided", words[1], id) in has_vid)) return 0
+            return 1
+        }
+        # The same value has several spellings: 802.3ad and 4, yes and on.
+        function normalize(option, text,    modes) {
+            split("balance-rr active-backup balance-xor broadcast 802.3ad balance-tlb balance-alb", modes, " ")
+            if (option == "bond-mode" && text ~ /^[0-6]$/) return modes[text + 1]
+            if (option == "hwaddress") sub(/^ether /, "", text)
+            if (option ~ /^(bridge-(stp|vlan-aware|mcsnoop|mcquerier)|bond-lacp-rate)$/) {
+                return text ~ /^(yes|on|1|fast)$/ ? "yes" : "no"
+            }
+            return option == "hwaddress" ? tolower(text) : text
+        }
+        function read_option(    option, text, commands, count, number) {
+            option = $1
+            gsub(/_/, "-", option)
+            if (option == "slaves") option = "bond-slaves"
+            text = $0
+            sub(/^[^ ]+ ?/, "", text)
+            if (option ~ /^(up|post-up)$/) {
+                count = split(text, commands, /;|&&|[|][|]/)
+                for (number = 1; number <= count; number++) read_command(commands[number])
+            } else if (option == "address" && text !~ /\//) {
+                bare_address = tolower(text)
+            } else if (option == "address") {
+                add_setting(name " address " tolower(text))
+            } else if (option == "netmask") {
+                netmask = text
+            } else if (option == "gateway") {
+                split("", argument)
+                argument["via"] = tolower(text)
+                argument["dev"] = name
+                read_route("default")
+            } else if (option ~ /^dns-/) {
+                add_each(option)
+            } else if (option ~ /^(bridge-ports|bond-slaves|vlan-raw-device)$/) {
+                add_each(name " " option)
+                add_lower_devices()
+            } else if (option == "bridge-vids") {
+                read_vids()
+            } else if (option != "bridge-fd") {
+                add_setting(name " " option " " normalize(option, text))
+            }
+        }
+        function read_iface(    id, parent) {
+            name = $2
+            sub(/:[0-9]+$/, "", name)
+            add_setting(name " iface")
+            if ($4 == "dhcp") add_setting(name " " $3 " dhcp")
+            if (match(name, /[.][0-9]+$/) || match(name, /^vlan[0-9]+$/)) {
+                id = parent = name
+                sub(/^(.*[.]|vlan)/, "", id)
+                add_setting(name " vlan-id " id)
+                if (sub(/[.][0-9]+$/, "", parent)) {
+                    add_setting(name " vlan-raw-device " parent)
+                    lower[side, name] = lower[side, name] " " parent
+                }
+            }
+        }
+        function report(kind, setting) {
+            if (!(setting in reviewed)) print kind ": " setting
+        }
+        # Whether a setting that is only in the provided file changes an interface that is in use.
+        function is_unexpected(setting,    words) {
+            split(setting, words, " ")
+            if (("running", setting) in has) return 0
+            if (setting ~ /^route6? default via [^ ]+$/) return 1
+            if (!(("running", words[1] " iface") in has) || setting ~ / (mtu 1500|bridge-vlan-aware no)$/) return 0
+            # A bond sets the MTU of its members.
+            if (words[2] == "mtu" && words[1] in is_bond_member) return 0
+            return words[2] ~ /^(address|inet|mtu|bond-slaves|bridge-(ports|vlan-aware|access|pvid))$/
+        }
+
+        BEGIN { side = "running" }
+        {
+            sub(/\r$/, "")
+            $0 = continued $0
+            continued = ""
+            if ($1 !~ /^#/ && sub(/\\$/, " ")) {
+                continued = $0
+                next
+            }
+            $1 = $1
+        }
+        side == "running" && sub(/^# MANUAL: /, "") {
+            manual[manual_count++] = $0
+            next
+        }
+        sub(/^# ?REVIEWED: /, "") {
+            reviewed[$0] = 1
+            next
+        }
+        NF == 0 || /^#/ { next }
+        $1 == "provided" || $1 == "iface" { finish_stanza() }
+        $1 == "provided" { side = "provided" }
+        $1 == "provided" || $1 ~ /^source/ { next }
+        $1 == "auto" || $1 == "allow-auto" {
+            for (i = 2; i <= NF; i++) automatic[side] = automatic[side] " " $i
+            next
+        }
+        $1 == "iface" {
+            read_iface()
+            next
+        }
+        side == "running" && $1 == "bond-slaves" { for (i = 2; i <= NF; i++) is_bond_member[$i] = 1 }
+        { read_option() }
+        END {
+            finish_stanza()
+            for (side in automatic) {
+                for (i = split(automatic[side], interfaces, " "); i > 0; i--) start_at_boot(interfaces[i])
+            }
+            for (i = 0; i < total["running"]; i++) {
+                setting = settings["running", i]
+                # A port needs no stanza of its own.
+                if (setting !~ / iface$/ && !is_provided(setting)) report("missing", setting)
+            }
+            for (i = 0; i < total["provided"]; i++) {
+                setting = settings["provided", i]
+                if (is_unexpected(setting)) report("not in the running network", setting)
+            }
+            for (i = 0; i < manual_count; i++) report("cannot be converted automatically", manual[i])
+        }
+    '
+}
+
+# read_interfaces_file FILE [DEPTH]: prints the file, followed by the files that it includes.
+read_interfaces_file() (
+    [ -f "$1" ] && [ "${2:-0}" -lt 5 ] || exit 0
+    cd "${1%/*}" || exit 0
+    awk 1 "$1"
+    awk '$1 == "source" { print $2 }' "$1" | while read -r pattern; do
+        for file in $pattern; do
+            read_interfaces_file "$(realpath -m "$file")" $((${2:-0} + 1))
+        done
     done
+)
+
+describe_running_network() {
+    ip -j -d link show | flatten_json | sed 's/^/link/' | grep . || return 1
+    ip -j address show | flatten_json | sed 's/^/address/' | grep . || return 1
+    if ip -d link show type bridge | grep -q 'vlan_filtering 1'; then
+        bridge -j -compressvlans vlan show | flatten_json | sed 's/^/vlan/' | grep . || return 1
+    fi
+    for family in inet inet6; do
+        ip -o -f "$family" route show table all 2>/dev/null | sed "s/^/route $family /"
+        ip -f "$family" rule show 2>/dev/null | sed "s/^/rule $family /"
+    done
+}
+
+# describe_etcnet_files: what the running network does not show. It follows etcnet's ifup, ifup-common and network.init.
+describe_etcnet_files() {
+    for file in /etc/net/if*-local* /etc/net/netup-* /etc/net/netdown-* /etc/net/iftab* /etc/net/ifaces/sysctl.conf \
+        /etc/net/ifaces/default/iplink* /etc/net/ifaces/default/sysctl.conf; do
+        report_etcnet_file "$file"
+    done
+    # These are the settings that the package ships.
+    read_etcnet_file /etc/net/sysctl.conf | tr -d ' \t' |
+        grep -v -E -x -e 'net.ipv4.(ip_forward=0|icmp_echo_ignore_broadcasts=1|tcp_syncookies=1|tcp_timestamps=.)' \
+            -e 'net.ipv4.conf.(default|all).(rp_filter=1|accept_source_route=0)' |
+        sed 's,^,manual /etc/net/sysctl.conf sets ,'
+    if grep -r -q -s -i -E "^[[:space:]]*CONFIG_FW=[\"']?(y|on|true|1)" /etc/net/ifaces /etc/net/options*; then
+        say 'manual CONFIG_FW enables the firewall rules in /etc/net/ifaces/*/fw'
+    fi
+    read_etcnet_file /etc/net/vlantab | awk '{ print "configured", (NF > 2 && $3 != "AUTO" ? $3 : $1 "." $2) }'
+    for directory in /etc/net/ifaces/*/; do
+        name=${directory%/}
+        name=${name##*/}
+        case $name in
+            default | unknown | '*') ;;
+            *) describe_etcnet_interface "${name%%@*}" "${directory%/}" ;;
+        esac
+    done
+}
+
+# describe_etcnet_interface NAME DIRECTORY
+describe_etcnet_interface() {
+    options=$(read_etcnet_file "$2/options" | tr -d "\"'")
+    say "configured $1"
+    # An interface that etcnet does not start counts only if it is up now.
+    if say "$options" | grep -q -i -E '^(DISABLED=(y|on|true|1)|ONBOOT=(n|off|false|0))' &&
+        ! ip link show dev "$1" up 2>/dev/null | grep -q .; then
+        return
+    fi
+    case $(say "$options" | sed -n 's/^BOOTPROTO=//p' | tail -n 1) in
+        '' | static) ;;
+        dhcp) say "dhcp $1" ;;
+        *) say "manual BOOTPROTO in $2/options" ;;
+    esac
+    say "$options" | sed -n -E "s,^((ETHTOOL_OPTIONS|DHCP_ARGS|DHCP_HOSTNAME))=.+,manual \1 in $2/options,p"
+    for file in "$2"/*; do
+        case ${file##*/} in
+            # The running network shows the effect of these. CONFIG_FW decides about fw.
+            options | brctl | ipv[46]rule | fw) ;;
+            ipv[46]address | ipv[46]route)
+                read_etcnet_file "$file" | awk -v file="$file" '{
+                    sub(/^(add|append|replace|change) +/, "")
+                    sub(/^(to|unicast|blackhole|unreachable|prohibit|throw|local) +/, "")
+                    sub(/^(0|0[.]0[.]0[.]0|::)\/0/, "default")
+                    sub(file ~ /address$/ ? "/.*" : $1 ~ /:/ ? "/128$" : "/32$", "", $1)
+                    if ($1 != "del") print "expected", file, tolower($1)
+                }'
+                ;;
+            resolv.conf)
+                read_etcnet_file "$file" | awk -v name="$1" -v file="$file" '
+                    $1 == "nameserver" { servers = servers " " $2; next }
+                    $1 == "search" || $1 == "domain" { $1 = ""; domains = $0; next }
+                    !/^;/ { print "manual", $1, "in", file }
+                    END {
+                        if (servers != "") print "resolver", name, "dns-nameservers" servers
+                        if (domains != "") print "resolver", name, "dns-search" domains
+                    }'
+                ;;
+            iplink)
+                read_etcnet_file "$file" | awk -v name="$1" -v file="$file" '{
+                    for (i = 1; i <= NF; i++) {
+                        if ($i == "address") print "mac", name
+                        if ($i == "address" || $i == "mtu") i++
+                        else if ($i != "up") { print "manual", $i, "in", file; next }
+                    }
+                }'
+                ;;
+            *) report_etcnet_file "$file" ;;
+        esac
+    done
+}
+
+# read_etcnet_file FILE: prints the lines that are neither empty nor comments.
+read_etcnet_file() {
+    [ ! -f "$1" ] || sed -E 's/^[[:space:]]+//; /^(#|$)/d' "$1" | awk 1
+}
+
+# report_etcnet_file PATH: a hook, or any other file or directory that has no counterpart in ifupdown2.
+report_etcnet_file() {
+    case $1 in
+        *~ | *.rpm*) ;;
+        *) [ -z "$(find -L "$1" -type f -exec grep -l -E '^[[:space:]]*[^#[:space:]]' {} + 2>/dev/null)" ] ||
+            say "manual $1" ;;
+    esac
+}
+
+# This file exists while activate_staged_sources is changing the node's repositories.
+final_repositories=$staged_sources/final.save
+
+# list_next_repositories: prints the node's repositories for the next branch, without those on a medium.
+list_next_repositories() {
+    apt-repo list | sed -e '/file:/d; /cdrom:/d' -e "s/\\<$previous_suite\\>/$suite/g"
+}
+
+# list_final_repositories: prints the repositories that the node must have after the upgrade.
+list_final_repositories() {
+    if [ -e "$staged_sources/sources.list" ] && ! has_disabled_staged_sources; then
+        cat "$staged_sources/sources.list"
+    elif ! list_next_repositories | grep .; then
+        # The "back" of an earlier version has removed all of them.
+        [ ! -e "$staged_sources/sources.list" ] || sed 's/^#//' "$staged_sources/sources.list"
+    fi
+}
+
+# Earlier versions ran apt-repo with APT_CONFIG set, after all packages were installed. It then commented out the
+# staged repositories, or those of the medium, and left the node's own unchanged.
+has_disabled_staged_sources() {
+    grep -q -s '^#' "$staged_sources/sources.list"
+}
+
+# has_stale_repositories: whether the upgrade is over, but the repositories were not switched. With the update lock,
+# "back" switches them.
+has_stale_repositories() {
+    ! holds_update_lock || return 1
+    if [ -e "$final_repositories" ] || has_disabled_staged_sources; then
+        return 0
+    fi
+    # After an upgrade from a medium, the only trace is the macro that "apt-repo set" has written.
+    [ ! -e "$upgrade_started" ] && [ "$(get_major_version)" -ge "$oldest_major" ] &&
+        grep -q -s -x "%_priority_distbranch $suite" /etc/rpm/macros.d/* &&
+        apt-repo list | grep -v -e file: -e cdrom: | grep -q -w "$previous_suite" &&
+        ! apt-repo list | grep -q -w "$suite"
 }
 
 get_major_version() {
@@ -1527,24 +2257,26 @@ get_major_version() {
 
 is_partly_installed() {
     rpm -q rpm >/dev/null || return 0
-    replaced_in_part | grep -q .
+    list_duplicate_packages | grep -q .
 }
 
-# replaced_in_part: "NAME VERSION" of the older one where rpm was killed between two. Kernels are there side by side.
-replaced_in_part() {
+# list_duplicate_packages: prints "NAME VERSION" of each old version that a killed rpm has left beside the new one.
+# Kernels and keys are meant to be installed in several versions.
+list_duplicate_packages() {
     rpm -qa --qf '%{INSTALLTIME} %{NAME} %{VERSION}-%{RELEASE}\n' | sort -rn | grep -v -e ' kernel-' -e ' gpg-pubkey ' |
         awk 'seen[$2]++ { print $2, $3 }'
 }
 
-# get_next_kernel: the one that the next boot starts.
+# get_next_kernel: prints the kernel that the next boot starts.
 get_next_kernel() {
     readlink /boot/vmlinuz | sed 's/.*vmlinuz-//'
 }
 
-# find_newer_kernel: "FLAVOUR VERSION" of the newest one on offer, where it is not installed. dist-upgrade brings none.
+# find_newer_kernel: prints "FLAVOUR VERSION" of the newest available kernel, unless it is installed. dist-upgrade does
+# not install kernels.
 find_newer_kernel() {
     flavour=$(uname -r | sed 's/^[^-]*-\(.*\)-alt.*/\1/')
-    # This branch calls them by their number: kernel-image-6.12#1:6.12.41-alt1.
+    # On this branch the flavour is the version: kernel-image-6.12#1:6.12.41-alt1.
     if [ "$(get_major_version)" -ge "$oldest_major" ]; then
         flavour='[0-9.]*'
     fi
@@ -1562,9 +2294,20 @@ list_package_files() {
     rpm -ql "$@" 2>/dev/null
 }
 
-# describe_held_packages OUTPUT: names the updates that APT's simulation keeps back.
+# describe_held_packages OUTPUT: names the updates that APT's simulation keeps back, and the fix. The entries of
+# RPM::Hold are regular expressions that ignore case (RPMPackageData::HoldPackage in apt-rpm).
 describe_held_packages() {
-    list_kept_back_packages "$1" | join_lines ' ' | sed 's/^/kept back: /'
+    kept=$(list_kept_back_packages "$1")
+    [ -n "$kept" ] || return 0
+    patterns=$(apt-config dump | sed -n 's/^RPM::Hold:: "\(..*\)";$/\1/Ip')
+    held=$([ -z "$patterns" ] || say "$kept" | grep -i -E -e "$patterns" | join_lines ' ')
+    kept=$(say "$kept" | join_lines ' ')
+    if [ -n "$held" ]; then
+        files=$(grep -l -s -i -w Hold /etc/apt/apt.conf /etc/apt/apt.conf.d/* | join_lines ', ')
+        say "kept back: $kept (to release the hold: remove $held from RPM::Hold${files:+ in $files})"
+    else
+        say "kept back: $kept (for the reason: apt-get -s install $kept)"
+    fi
 }
 
 # describe_pinned_kernel: ALT has no pins. The link /boot/vmlinuz selects the kernel.
@@ -1572,19 +2315,68 @@ describe_pinned_kernel() {
     :
 }
 
-# nics: "NAME MAC" for each. Names such as eth0 are the kernel's to give, and those of virtual functions their NIC's.
-nics() {
+# The file names must not start with 50-pve- or 50-pmx-. Proxmox's virtual-function-naming-helper renames the virtual
+# functions of a NIC that has such a file, and its pinning tool skips that NIC (get_pinned in
+# PVE::CLI::pve_network_interface_pinning). udev applies the first file that matches, so those of Proxmox VE and of the
+# administrator take precedence over these.
+link_dir=/usr/local/lib/systemd/network
+link_prefix=$link_dir/90-pvegen-
+
+# format_link_file NAME MATCH: the policy keeps the alternative names that 99-default.link would have set.
+format_link_file() {
+    say '[Match]' "$2" 'Type=ether' '' '[Link]' "Name=$1" 'AlternativeNamesPolicy=database onboard slot path'
+}
+
+# list_nics: prints "NAME MAC" with the permanent address. udev cannot safely assign a kernel name such as eth0.
+list_nics() {
     for nic in /sys/class/net/*; do
         case ${nic##*/} in eth[0-9]*) continue ;; *) ;; esac
         if [ -e "$nic/device" ] && [ ! -e "$nic/device/physfn" ]; then
-            say "${nic##*/} $(cat "$nic/bonding_slave/perm_hwaddr" 2>/dev/null || cat "$nic/address")"
+            # ip shows "permaddr" only if the address was changed.
+            mac=$(ip -o link show dev "${nic##*/}" 2>/dev/null | sed -n 's/.* permaddr \([^ \\]*\).*/\1/p')
+            say "${nic##*/} ${mac:-$(cat "$nic/bonding_slave/perm_hwaddr" 2>/dev/null || cat "$nic/address")}"
         fi
     done
 }
 
-# link_of MAC: what systemd is told of that NIC.
-link_of() {
-    grep -h -s -i -A 9 -e "$1" /usr/local/lib/systemd/network/*.link /etc/systemd/network/*.link
+# list_used_virtual_functions: prints "NAME PATH" for those that are up. The others are spare, or meant for guests.
+list_used_virtual_functions() {
+    for nic in /sys/class/net/*; do
+        case ${nic##*/} in eth[0-9]*) continue ;; *) ;; esac
+        if [ -e "$nic/device/physfn" ] && [ $(($(cat "$nic/flags" 2>/dev/null || say 0) & 1)) -eq 1 ]; then
+            udevadm info --query=property --path="$nic" | sed -n "s/^ID_PATH=/${nic##*/} /p"
+        fi
+    done
+}
+
+# list_old_link_files: prints the files that earlier versions wrote. Those of Proxmox VE have no AlternativeNamesPolicy.
+list_old_link_files() {
+    for file in "$link_dir"/50-pve-*.link; do
+        [ -f "$file" ] || continue
+        name=${file##*/50-pve-}
+        if [ "$(cat "$file")" = "$(format_link_file "${name%.link}" "$(grep '^MACAddress=' "$file")")" ]; then
+            say "$file"
+        fi
+    done
+}
+
+# find_foreign_link_file MAC: prints the first link file for this NIC that no version of this script has written.
+find_foreign_link_file() {
+    grep -l -s -i -E "^[[:space:]]*(Permanent)?MACAddress[[:space:]]*=.*$1" \
+        /etc/systemd/network/*.link "$link_dir"/*.link |
+        grep -v -F -e "$link_prefix" | grep -v -x -F -e "$(list_old_link_files)" |
+        awk -F / '!first || $NF < first { first = $NF; path = $0 } END { if (first) print path }'
+}
+
+# list_pending_nic_renames: names each NIC to which such a file does not give its current name.
+list_pending_nic_renames() {
+    list_nics | while read -r name mac; do
+        file=$(find_foreign_link_file "$mac")
+        if [ -n "$file" ] && ! tr -d ' \t' <"$file" | grep -q -x -F -e "Name=$name"; then
+            say "$name may get another name at the next boot, because of $file." \
+                "Set Name=$name there, or reboot first if the new name is intended."
+        fi
+    done
 }
 
 # select_next_action KIND: prints the action that is due on this node; "-" for none, "!" for an error.

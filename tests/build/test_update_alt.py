@@ -33,8 +33,23 @@ def test_kernels_of_alt_linux(tmp_path: Path, target: str, series: int, runs: st
 
 def test_what_was_left_of_p9_is_in_the_way_of_p11(tmp_path: Path) -> None:
     node = ScriptedNode(tmp_path, "alt-p11")
-    node.write("etc/network/interfaces", "    address 10.0.0.1/24\n")
+    node.mock("systemctl", "exit 1")  # etcnet is disabled already
     node.mock("rpm", "exit 0")
     assert node.call("check_upgrade").returncode == 0
     node.mock("rpm", "[ \"$*\" != '-qa libcrypto10 libssl10' ] || echo libcrypto10-1.0.2u-alt1.p9.2.x86_64")
     assert "apt-get remove libcrypto10 libssl10" in node.call("check_upgrade").stderr
+
+
+@pytest.mark.parametrize(
+    ("hold", "advice"),
+    [("^PVE-", "to release the hold: remove pve-qemu from RPM::Hold in {file}"), ("^kernel", "for the reason: apt-get -s install pve-qemu zfs")],
+)
+def test_held_packages_are_named_with_the_file_that_holds_them(tmp_path: Path, hold: str, advice: str) -> None:
+    node = ScriptedNode(tmp_path, "alt-p10")
+    file = node.write("etc/apt/apt.conf.d/hold.conf", f'RPM::Hold {{ "{hold}"; }};\n')
+    node.write("etc/apt/apt.conf", 'APT::Ignore "x";\n')
+    node.mock("apt-config", f"""printf '%s\\n' 'RPM::Hold "";' 'RPM::Hold:: "^alsa-source";' 'RPM::Hold:: "{hold}";'""")
+    node.mock("apt-cache", ":")
+    node.mock("rpm", "[ $2 != --qf ] || echo 7.4.1")
+    node.set_updates("The following packages have been kept back\n  pve-qemu zfs\n0 upgraded, 0 newly installed, 0 removed and 2 not upgraded.")
+    assert node.call("describe_packages").stdout == f"- has no installable updates; kept back: pve-qemu zfs ({advice.format(file=file)})\n"

@@ -224,6 +224,7 @@ def apt_repo(words: list[str]) -> None:
         for path in files[1:]:
             write_lines(path, [f"#{line}" if is_active(line) else line for line in read_lines(path)])
     if words[0] == "set":
+        PRIORITY.parent.mkdir(parents=True, exist_ok=True)
         PRIORITY.write_text(f"%_priority_distbranch {words[1]}\n")
         for part in ("x86_64", "noarch", "x86_64-i586"):
             add_repository(files, f"rpm [{words[1]}] {OFFICIAL}/{words[1]}/branch {part} classic")

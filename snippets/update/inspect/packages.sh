@@ -18,6 +18,10 @@ describe_packages() {
         say 'repair packages are being installed'
     elif is_partly_installed; then
         say 'repair packages are partly installed'
+{% if by_rpm %}
+    elif has_stale_repositories; then
+        say "repair its APT repositories have not been switched to $suite yet"
+{% endif %}
     elif ! output=$(refresh_package_lists 2>&1) || ! output=$(call_apt get -s dist-upgrade 2>&1); then
         say "! $(describe_apt_error "$output")"
     else

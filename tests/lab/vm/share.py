@@ -39,6 +39,7 @@ def write_share(path: Path, *, formed: bool = False) -> None:
         carried = from_folder(place.PROJECT / "dist/mypve")
         _add(archive, "carried/mypve.tar", tar.pack(carried))
         _add(archive, "carried/mypve.iso", iso.pack(carried))
+        _add(archive, "carried/update-alt-p11.sh", _build_update_script("alt-p11").encode())
         if formed:
             _add(archive, "formed/nfs", pickle.dumps(_formed()))
 
@@ -68,6 +69,16 @@ def _build(text: str) -> dict[str, str]:
     from scripts.support import build
 
     return build(text)
+
+
+def _build_update_script(target: str) -> str:
+    from scripts import support
+
+    from lab.descriptions import description
+    from pvegen.plan.update import UPDATE, update
+    from pvegen.targets import shipped
+
+    return support.renderer().apart(UPDATE, update(support.view(description(target)), shipped())[UPDATE])
 
 
 def _wanted(member: tarfile.TarInfo) -> tarfile.TarInfo | None:

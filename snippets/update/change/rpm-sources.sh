@@ -1,0 +1,24 @@
+# stage_sources: writes the repositories of the next branch, for the simulation and the installation.
+stage_sources() {
+    list_next_repositories >"$staged_sources/sources.list"
+}
+
+# activate_staged_sources: switches the node's repositories to the new branch. It can be repeated after an interruption.
+activate_staged_sources() {
+    mkdir -p "$staged_sources"
+    # The list is saved first, because apt-repo removes the lines from which it may be derived.
+    if [ ! -e "$final_repositories" ]; then
+        list_final_repositories >"$final_repositories.new" && sync "$final_repositories.new" &&
+            mv "$final_repositories.new" "$final_repositories" || exit 1
+    fi
+    # "set" also tells rpm which branch to prefer (add_repo in apt-repo). Its servers are replaced with the node's own.
+    run apt-repo set "$suite" && run apt-repo rm all || exit 1
+    while read -r line; do
+        run apt-repo add "$line" || exit 1
+    done <"$final_repositories"
+    sync -f /etc/apt
+    # The list and the markers must disappear together.
+    rm -rf "$staged_sources.old"
+    mv "$staged_sources" "$staged_sources.old" || exit 1
+    rm -r "$staged_sources.old"
+}

@@ -1,0 +1,37 @@
+# This file exists while activate_staged_sources is changing the node's repositories.
+final_repositories=$staged_sources/final.save
+
+# list_next_repositories: prints the node's repositories for the next branch, without those on a medium.
+list_next_repositories() {
+    apt-repo list | sed -e '/file:/d; /cdrom:/d' -e "s/\\<$previous_suite\\>/$suite/g"
+}
+
+# list_final_repositories: prints the repositories that the node must have after the upgrade.
+list_final_repositories() {
+    if [ -e "$staged_sources/sources.list" ] && ! has_disabled_staged_sources; then
+        cat "$staged_sources/sources.list"
+    elif ! list_next_repositories | grep .; then
+        # The "back" of an earlier version has removed all of them.
+        [ ! -e "$staged_sources/sources.list" ] || sed 's/^#//' "$staged_sources/sources.list"
+    fi
+}
+
+# Earlier versions ran apt-repo with APT_CONFIG set, after all packages were installed. It then commented out the
+# staged repositories, or those of the medium, and left the node's own unchanged.
+has_disabled_staged_sources() {
+    grep -q -s '^#' "$staged_sources/sources.list"
+}
+
+# has_stale_repositories: whether the upgrade is over, but the repositories were not switched. With the update lock,
+# "back" switches them.
+has_stale_repositories() {
+    ! holds_update_lock || return 1
+    if [ -e "$final_repositories" ] || has_disabled_staged_sources; then
+        return 0
+    fi
+    # After an upgrade from a medium, the only trace is the macro that "apt-repo set" has written.
+    [ ! -e "$upgrade_started" ] && [ "$(get_major_version)" -ge "$oldest_major" ] &&
+        grep -q -s -x "%_priority_distbranch $suite" /etc/rpm/macros.d/* &&
+        apt-repo list | grep -v -e file: -e cdrom: | grep -q -w "$previous_suite" &&
+        ! apt-repo list | grep -q -w "$suite"
+}
