@@ -29,6 +29,7 @@ class TouchedTheRealHome(Exception):
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--renew", action="store_true", help="write the expected files anew instead of comparing")
     parser.addoption("--tier", choices=tiers.TIERS, help="which tests to run (tests/tiers.py); of what is named by its path all")
+    real.check_root()  # in the earliest hook, because the lab's modules read the root when they are imported
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -60,11 +61,6 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 def pytest_configure(config: pytest.Config) -> None:
     """The table of faults and the lab's record are put together by the one process to which all workers report."""
     ignore_for_ourselves_alone()
-    try:
-        if root := real.find_root():
-            os.environ[real.VARIABLE] = str(root.path)  # tests change the working directory
-    except real.BadRoot as error:
-        raise pytest.UsageError(str(error)) from None
     # Within a hook, or a rebase that runs the tests, git tells its children of its repository: tests make their own.
     for name in GITS_OWN:
         os.environ.pop(name, None)

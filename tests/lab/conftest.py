@@ -6,17 +6,17 @@ from typing import Any
 
 import pytest
 from faults import sample
-from scripts.nodes import TARGETS
 
 from . import leftovers, real, record, states
 from .cluster import Lab
+from .descriptions import TARGETS
 from .requirements import missing_programs, require_lab
 
 MakeLab = Callable[..., Lab]
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """What goes wrong on both targets is tried on one of them, by the seed, unless every point or a test is asked for."""
+    """What goes wrong on all targets is tried on one of them, by the seed, unless every point or a test is asked for."""
     if sample.EVERY or real.is_real() or config.option.keyword or any("::" in word for word in config.args):
         return
     left = [item for item in items if _is_left(item)]
@@ -26,7 +26,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 
 def _is_left(item: pytest.Item) -> bool:
-    """Whether the scenario is tried on the other target only."""
+    """Whether the scenario is tried on another target only."""
     target = getattr(item, "callspec", None) and item.callspec.params.get("target")  # type: ignore[attr-defined]
     if target is None or not item.path.name.startswith("test_wrong_") or item.get_closest_marker("both_targets"):
         return False

@@ -5,6 +5,12 @@ from collections.abc import Sequence
 
 from scripts import nodes
 
+from . import real
+
+PVE = real.get_target()
+TARGETS = (*nodes.TARGETS, PVE)
+"""The targets of a scenario that suits all: ALT with etcnet, ALT with ifupdown2, and Proxmox VE."""
+
 
 def description(target: str, count: int | Sequence[str] = 3, **more: str) -> str:
     """Nodes pve1, pve2, ... of one NIC at 10.0.0.11, .12, ..., with the limits that users have.

@@ -92,6 +92,15 @@ def _read_versions(root: Path) -> dict[str, str]:
     return versions
 
 
+def check_root() -> None:
+    """Ends pytest with a usage error if the root is unusable. Makes its path absolute, because tests change directory."""
+    try:
+        if root := find_root():
+            os.environ[VARIABLE] = str(root.path)
+    except BadRoot as error:
+        raise pytest.UsageError(str(error)) from None
+
+
 def get_scenario_target(item: pytest.Item) -> str:
     """Returns a test's parameter `target`, or else the argument of its marker `target`; "" if it has neither."""
     parameters = getattr(getattr(item, "callspec", None), "params", {})

@@ -37,7 +37,7 @@ def on_the_nic(lab: MakeLab, target: str) -> Lab:
     """pve1 alone, with its address on eth0: the bridge is yet to come."""
     nodes = lab(description(target, 1))
     node = nodes["pve1"]
-    if target == "alt-p11":
+    if target != "alt-p8":
         # What its installer has made is taken down first: ifupdown2 takes what is gone from the file for nobody's.
         node.run("ifdown vmbr0").check()
         node.put("/etc/network/interfaces", ON_THE_NIC)

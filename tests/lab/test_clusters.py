@@ -9,13 +9,16 @@ from pvegen.receipts import table
 from pvegen.receipts.picture import Built, put_together
 from pvegen.receipts.read import parse
 
+from . import place
+from .adapt import adapt_description
 from .cluster import Lab
 from .conftest import MakeLab
-from .descriptions import description
+from .descriptions import PVE, description
 from .node import Node
-from .states import formed
+from .states import formed, formed_by_pvecm
 
 pytestmark = pytest.mark.lab
+
 
 def is_whole_and_described(lab: Lab) -> None:
     """Everything that a formed cluster has to be, seen on each node and from each to each."""
@@ -28,7 +31,7 @@ def is_whole_and_described(lab: Lab) -> None:
             if other != name:
                 passes_into(node, other, address_of(lab, other))
         port = node.run("ip -o link show master vmbr0").check().stdout
-        assert re.search(r": eth0(@\w+)?: .* state UP", port), port
+        assert re.search(rf": {lab.view_of(name).main.lowers[0]}(@\w+)?: .* state UP", port), port
         assert node.run("cat /sys/class/net/vmbr0/bridge/forward_delay").check().stdout.strip() == "0"
         page = "curl -ks -o /dev/null -w '%{http_code}' https://127.0.0.1:8006/"
         assert node.run(page).stdout == "200"
@@ -75,15 +78,44 @@ def changes_nothing(lab: Lab) -> None:
     assert {name: starts(node) for name, node in lab.node.items()} == before
 
 
-@pytest.mark.ci
-@pytest.mark.target("alt-p11")
-def test_three_nodes_come_back(lab: MakeLab) -> None:
+@pytest.mark.ci("alt-p11")
+@pytest.mark.parametrize("target", ["alt-p11", PVE])
+def test_three_nodes_come_back(lab: MakeLab, target: str) -> None:
     """Three nodes: whole and as described; a second apply changes nothing; whole again after a reboot of all at once."""
-    nodes = lab(description("alt-p11", 3), formed)
+    nodes = lab(description(target, 3), formed)
     nodes.until_whole()
     changes_nothing(nodes)
-    for name in nodes.node:
-        nodes[name].stop()
+    nodes.stop(*nodes.node)
     nodes.start(*nodes.node)
     is_whole_and_described(nodes)
     receipts_say_so(nodes)
+
+
+@pytest.mark.target(PVE)
+def test_scripts_take_over_a_cluster_that_pvecm_formed(lab: MakeLab) -> None:
+    """A cluster formed without the scripts: apply leaves corosync alone, and the cluster is then as described."""
+    nodes = lab(description(PVE, 3), formed_by_pvecm)
+    nodes.until_whole()
+    corosync = "cat /etc/pve/corosync.conf; systemctl show -p MainPID corosync pve-cluster"
+    before = [node.run(corosync).check().stdout for node in nodes.node.values()]
+    for name in nodes.node:
+        nodes.apply(name).expect(0)
+    assert [node.run(corosync).check().stdout for node in nodes.node.values()] == before
+    is_whole_and_described(nodes)
+    changes_nothing(nodes)
+
+
+@pytest.mark.target(PVE)
+def test_the_office_example_survives_the_loss_of_a_link(lab: MakeLab) -> None:
+    """Two nodes of examples/office.toml: the cluster keeps its quorum without the preferred link, and verify fails."""
+    text = (place.PROJECT / "examples" / "office.toml").read_text().rpartition("[[node]]")[0]
+    nodes = lab(adapt_description(text)[0], formed)
+    is_whole_and_described(nodes)
+    link_is_down = "corosync-cmapctl -m stats | grep -q 'node2.link1.connected.* 0'"
+    nodes["pve2"].unplug("nic1")
+    nodes.until(lambda: nodes["pve1"].run(link_is_down).status == 0, "corosync reports link 1 as down")
+    nodes.until_whole()
+    assert "link 1" in nodes.verify("pve1").expect(1).stdout
+    nodes["pve2"].plug("nic1")
+    nodes.until(lambda: nodes["pve1"].run(link_is_down).status == 1, "corosync reports link 1 as up")
+    nodes.verify("pve1").expect(0)

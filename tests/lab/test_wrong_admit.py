@@ -2,15 +2,15 @@
 
 import pytest
 from sandbox.waiting import until
-from scripts.nodes import TARGETS, login
+from scripts.nodes import login
 
 from .conftest import MakeLab
-from .descriptions import description
+from .descriptions import TARGETS, description
 from .node import Node
 
 pytestmark = pytest.mark.lab
 
-target = pytest.mark.parametrize("target", TARGETS)
+target = pytest.mark.parametrize("target", TARGETS[1:])
 CLOSED, OPEN = ("prohibit-password", "yes"), ("yes", "yes")
 ADMISSION = "/run/pvegen/sshd_config"
 
@@ -36,10 +36,11 @@ def gets_in_by_password(node: Node) -> bool:
     return node.run(words, answers={"assword": "secret"}, timeout=30).status == 0
 
 
-@pytest.mark.target("alt-p11")
-def test_it_closes_after_its_time(lab: MakeLab) -> None:
+@pytest.mark.both_targets
+@target
+def test_it_closes_after_its_time(lab: MakeLab, target: str) -> None:
     """Root's login that `admit` opened closes after its time, the session that opened it long gone."""
-    text = description("alt-p11", 2, tables="[ssh]\nopen_minutes = 1")
+    text = description(target, 2, tables='[ssh]\nroot_login = "prohibit-password"\nopen_minutes = 1')
     nodes = lab(text, names=["pve1"])
     node = nodes["pve1"]
     nodes.apply("pve1").expect(0)

@@ -2,10 +2,10 @@
 
 import pytest
 from sandbox import diff_trees
-from scripts.nodes import TARGETS
 
 from .advice import command
 from .conftest import MakeLab
+from .descriptions import TARGETS
 from .switching import (
     SILENT,
     Administrator,

@@ -6,9 +6,9 @@ What a disk was told before the cut is on it: the processes die, the machine's m
 import pytest
 from faults import sample
 from scripts.moments import JOINER, MEMBER, MOMENTS, reach
-from scripts.nodes import TARGETS
 
 from .conftest import MakeLab
+from .descriptions import TARGETS
 from .wrong import Going, both_in, hasty, mend, ready
 
 pytestmark = pytest.mark.lab

@@ -2,9 +2,9 @@
 
 import pytest
 from sandbox import diff_trees
-from scripts.nodes import TARGETS
 
 from .conftest import MakeLab
+from .descriptions import TARGETS
 from .switching import bridge, clean, decided, files, is_new, is_old, on_the_nic, right, seen, silent
 
 pytestmark = pytest.mark.lab

@@ -8,11 +8,11 @@ from sandbox.patience import LONGEST
 from sandbox.trees import Tree
 from scripts import support
 from scripts.moments import there
-from scripts.nodes import TARGETS
 from scripts.test_rollback import FIRST_START
 
 from .cluster import Lab
 from .conftest import MakeLab
+from .descriptions import PVE, TARGETS
 from .node import Node
 from .switching import Administrator, clean, kill_run, network, on_the_nic
 
@@ -80,7 +80,8 @@ def test_killed_and_run_again(lab: MakeLab, target: str) -> None:
     """apply killed at its first file, in the switch of the network, at the names and at pmxcfs: led on by the next."""
     nodes = on_the_nic(lab, target)
     node = nodes["pve1"]
-    for path in POINTS:
+    # Proxmox VE's installer leaves /etc/hosts correct and pmxcfs running, so its runs do not pass the last two points.
+    for path in POINTS[:2] if target == PVE else POINTS:
         node.run("setsid sh /root/pve1.sh apply >/run/said 2>&1 &").check()
         nodes.until(partial(there, node, path), path)
         kill_run(node)

@@ -1,0 +1,143 @@
+"""The lab with ROOT: which roots it accepts, which tests it selects, and that a node cannot change the machine."""
+
+import os
+import subprocess
+import sys
+from collections.abc import Mapping
+from pathlib import Path
+
+import pytest
+
+from . import adapt, place, real, states
+from .cluster import Lab
+from .conftest import MakeLab
+from .descriptions import PVE, description
+
+INSTALLED = "install ok installed"
+SCENARIOS = """
+import pytest
+pytestmark = pytest.mark.lab
+def test_any(): ...
+@pytest.mark.real
+def test_real(): ...
+@pytest.mark.mock_only
+def test_mock(): ...
+@pytest.mark.target("pve-9")
+def test_marked(): ...
+@pytest.mark.parametrize("target", ["alt-p11", "pve-8"])
+def test_parameter(target): ...
+"""
+
+
+def make_root(path: Path, version: str = "8.4.1", status: Mapping[str, str] | None = None) -> Path:
+    """Creates a root that has nothing but a package database. status: dpkg's status of packages that are not installed."""
+    (path / "var/lib/dpkg").mkdir(parents=True)
+    stanzas = (f"Package: {name}\nStatus: {(status or {}).get(name, INSTALLED)}\nVersion: {version}\n" for name in real.PACKAGES)
+    (path / "var/lib/dpkg/status").write_text("\n".join(stanzas))
+    return path
+
+
+def run_with_root(root: str | Path, *words: str) -> subprocess.CompletedProcess[str]:
+    env = {**os.environ, real.VARIABLE: str(root), "PYTHONPATH": f"{place.PROJECT / 'tests'}:{place.PROJECT}"}
+    return subprocess.run(words, env=env, cwd=place.PROJECT, capture_output=True, text=True, check=False)
+
+
+def test_the_target_follows_from_the_root(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    monkeypatch.setenv(real.VARIABLE, str(make_root(tmp_path)))
+    text, notes = adapt.adapt_description(description("alt-p11", 1))
+    assert text == description("pve-8", 1)
+    assert notes == ['ROOT has Proxmox VE 8.4.1: the scripts are built with target = "pve-8".']
+
+
+@pytest.mark.parametrize("supported", [False, True])
+def test_vlan_aware_is_dropped_only_if_the_kernel_lacks_it(monkeypatch: pytest.MonkeyPatch, supported: bool) -> None:
+    monkeypatch.delenv(real.VARIABLE, raising=False)
+    monkeypatch.setattr(adapt, "has_vlan_filtering", lambda: supported)
+    text, notes = adapt.adapt_description((place.PROJECT / "examples" / "office.toml").read_text())
+    assert ("\nvlan_aware = true" in text, len(notes)) == (supported, 0 if supported else 1)
+
+
+def test_an_unusable_root_is_refused(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    for path, fault in {
+        tmp_path / "none": "is not a directory",
+        Path("/"): "is this machine's own root file system",
+        tmp_path: "is not a Debian root file system",
+        make_root(tmp_path / "a:b"): "has a colon",
+        make_root(tmp_path / "half", status={"pve-manager": "install ok half-configured"}): "not configured: pve-manager",
+        make_root(tmp_path / "old", "6.4-15"): "has Proxmox VE 6.4-15, but the lab boots only",
+    }.items():
+        monkeypatch.setenv(real.VARIABLE, str(path))
+        with pytest.raises(real.BadRoot, match=fault):
+            real.find_root()
+
+
+def test_make_reports_a_bad_root_relative_to_the_caller(tmp_path: Path) -> None:
+    pytest_program = f"PYTEST={Path(sys.executable).with_name('pytest')}"
+    done = run_with_root("", "env", f"PWD={tmp_path}", "make", "-s", "lab-check", "ROOT=no such", pytest_program)
+    assert done.returncode and done.stderr.startswith(f"ERROR: ROOT={tmp_path}/no such is not a directory. "), done
+
+
+def test_a_changed_root_has_another_fingerprint(tmp_path: Path) -> None:
+    before = real.RealRoot(tmp_path, "9.0").fingerprint
+    assert real.RealRoot(tmp_path, "9.0").fingerprint == before
+    (tmp_path / "usr").mkdir()
+    (tmp_path / "usr" / "program").touch()
+    assert real.RealRoot(tmp_path, "9.0").fingerprint != before
+
+
+@pytest.mark.parametrize(
+    ("with_root", "selected"),
+    [(False, "any mock marked parameter[alt-p11] parameter[pve-8]"), (True, "any real parameter[pve-8]")],
+    ids=["mocks", "root"],
+)
+def test_unsuitable_scenarios_are_deselected(tmp_path: Path, with_root: bool, selected: str) -> None:
+    (tmp_path / "test_scenarios.py").write_text(SCENARIOS)
+    (tmp_path / "conftest.py").write_text("from lab.real import select as pytest_collection_modifyitems\n")
+    root = make_root(tmp_path / "root") if with_root else ""
+    listed = run_with_root(root, sys.executable, "-m", "pytest", "-q", "--collect-only", "-W", "ignore", str(tmp_path))
+    assert [line.partition("::test_")[2] for line in listed.stdout.splitlines() if "::" in line] == selected.split()
+
+
+@states.recipe(scripts=False)
+def write_first_file(lab: Lab) -> None:
+    lab["pve1"].put("/root/first", "1")
+
+
+@states.recipe(base=write_first_file, scripts=False)
+def write_second_file(lab: Lab) -> None:
+    lab["pve1"].put("/root/second", lab["pve1"].read("/root/first") + "2")
+
+
+@pytest.mark.lab
+@pytest.mark.mock_only
+@pytest.mark.target(PVE)
+def test_a_state_continues_another_and_outlasts_the_scripts(lab: MakeLab, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A saved state has the files of its base, and is reused when the scripts change."""
+    text = description(PVE, 1)
+    assert lab(text, write_second_file)["pve1"].run("cat /root/first /root/second /etc/hostname").stdout == "112pve1\n"
+    saved = states.state(text, write_second_file)
+    monkeypatch.setattr("scripts.support.build", lambda _: {"pve1": "another script"})
+    assert states.state(text, write_second_file) == saved
+
+
+@pytest.mark.lab
+@pytest.mark.real
+def test_a_real_node_is_confined_and_can_be_fenced(lab: MakeLab) -> None:
+    """A real node boots without mocks or failed units, cannot change the machine, and goes off when its watchdog expires."""
+    node = lab(description(PVE, 1))["pve1"]
+    assert node.run("systemctl --failed --no-legend").stdout == ""
+    assert not node.exists("/usr/lib/standin")
+    mounts = node.run("for path in /proc/sys /sys /proc/sys/net; do findmnt -nfo OPTIONS $path | cut -d, -f1; done")
+    assert mounts.stdout.split() == ["ro", "ro", "rw"]
+    sys_module, sys_time = 1 << 16, 1 << 25
+    for process in ("1", "self"):
+        capabilities = node.run(f"sed -n 's/^CapBnd://p' /proc/{process}/status").check().stdout
+        assert int(capabilities, 16) & (sys_module | sys_time) == 0
+    assert "Disabled control of system clock" in node.run("journalctl -u chrony").stdout
+    node.run("systemctl stop pve-ha-lrm pve-ha-crm && systemctl restart watchdog-mux").check()
+    is_fed = "journalctl -u watchdog-mux | grep -c 'Fake watchdog of the lab'"
+    Lab.until(lambda: node.run(is_fed).stdout == "2\n", "watchdog-mux has opened the device again")
+    node.run("systemctl kill --signal=STOP watchdog-mux").check()
+    node.until_down()
+    journals = (node.folder / "upper/var/log/journal").rglob("*.journal")
+    assert any(b"The watchdog has expired" in path.read_bytes() for path in journals)
