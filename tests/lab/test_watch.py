@@ -6,14 +6,14 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 import pytest
-from scripts.nodes import in_quorum
+from scripts.nodes import in_quorum, members
 from scripts.watching import WATCH, look, mails, subjects, told
 
 from .cluster import Lab
 from .conftest import MakeLab
-from .descriptions import description
+from .descriptions import PVE, description
 from .node import Node
-from .states import formed
+from .states import formed, formed_by_pvecm
 from .updating import with_packages
 
 pytestmark = pytest.mark.lab
@@ -214,3 +214,25 @@ def test_nodes_that_go_off_are_told_by_those_that_are_left(lab: MakeLab) -> None
     nodes.start("pve1", "pve3")
     nodes.until_whole()
     assert [told(nodes[name]) for name in ("pve2", "pve3")] == [[f"{name} (mypve): as described again"] for name in ("pve2", "pve3")]
+
+
+def read_delivered_subjects(node: Node) -> list[str]:
+    """Returns the subjects of all mails in root's mailbox, once the real Postfix has emptied its queue."""
+    Lab.until(lambda: "Mail queue is empty" in node.run("mailq").stdout, "Postfix has delivered all mails")
+    return node.run("sed -n 's/^Subject: //p' /var/mail/root").stdout.splitlines()
+
+
+@pytest.mark.real
+def test_postfix_delivers_one_mail_about_an_offline_node(lab: MakeLab) -> None:
+    """A healthy real cluster causes no mail. A node that loses power is reported once, through Postfix."""
+    nodes = lab(description(PVE, 3), formed_by_pvecm)
+    nodes.until_whole()
+    nodes.rebuild(description(PVE, 3, tables=WATCH))
+    node = nodes["pve1"]
+    node.remove("/root/.forward")  # it hands root's mail to Proxmox's notification system
+    nodes.apply("pve1").expect(0)
+    assert (look(node).status, read_delivered_subjects(node)) == (0, []), node.run("journalctl -u pvegen-watch").stdout
+    nodes["pve3"].cut_power()
+    nodes.until(lambda: in_quorum(node) and not members(node)["pve3"], "pve3 is seen offline")
+    for _ in range(2):
+        assert (look(node).status, read_delivered_subjects(node)) == (1, ["pve1 (mypve): pve3 is offline"])
