@@ -43,6 +43,7 @@ def test_it_says_that_it_needs_root(monkeypatch: pytest.MonkeyPatch) -> None:
     assert requirements.missing_programs() == "the lab needs root"
 
 
+@pytest.mark.mock_only
 def test_it_names_the_packages_that_are_missing(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     monkeypatch.setattr(shutil, "which", lambda *_, **__: None)
