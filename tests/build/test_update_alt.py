@@ -33,7 +33,7 @@ def test_kernels_of_alt_linux(tmp_path: Path, target: str, series: int, runs: st
 
 def test_what_was_left_of_p9_is_in_the_way_of_p11(tmp_path: Path) -> None:
     node = ScriptedNode(tmp_path, "alt-p11")
-    node.mock("systemctl", "exit 1")  # etcnet is disabled already
+    node.mock("systemctl", "[ $3 = networking ]")  # the node already uses ifupdown2
     node.mock("rpm", "exit 0")
     assert node.call("check_upgrade").returncode == 0
     node.mock("rpm", "[ \"$*\" != '-qa libcrypto10 libssl10' ] || echo libcrypto10-1.0.2u-alt1.p9.2.x86_64")

@@ -248,6 +248,12 @@ def test_what_cannot_be_converted_is_refused_until_it_is_reviewed(node: Scripted
     assert check(node, printed.replace("MANUAL", "REVIEWED")).returncode == 0
 
 
+@pytest.mark.parametrize(("enabled", "status"), [("networking", 0), ("systemd-networkd", 78)])
+def test_only_a_node_that_already_uses_ifupdown2_is_not_compared(node: ScriptedNode, enabled: str, status: int) -> None:
+    node.mock("systemctl", f"[ $3 = {enabled} ]")
+    assert node.call("check_upgrade").returncode == status
+
+
 def test_an_unreadable_network_is_refused(node: ScriptedNode) -> None:
     node.write("ip/-j -d link show")
     assert "cannot read the network configuration" in check(node, CONVERTED).stderr

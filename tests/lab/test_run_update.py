@@ -16,13 +16,25 @@ from .cluster import Lab
 from .conftest import MakeLab
 from .node import Node
 from .test_update import ready
+from .test_update_ha import MEMORY, prepare
 from .updating import guest, restarting, running
 
-pytestmark = [pytest.mark.lab, pytest.mark.target("pve-8")]
+pytestmark = pytest.mark.lab
 
 
 def make_workstation(nodes: Lab, folder: Path) -> Desk:
     return Desk(nodes, folder, lambda number: f"10.0.0.{10 + number}")
+
+
+def run_and_confirm(workstation: Desk) -> subprocess.CompletedProcess[str]:
+    """Run the update on a terminal, and answer one question with yes."""
+    keyboard, terminal = pty.openpty()
+    with open(keyboard, "wb"), open(terminal, "rb"):
+        os.write(keyboard, b"yes\n\x04")
+        return subprocess.run(
+            workstation.words("run", "update"), cwd=workstation.folder, env=workstation.env, stdin=terminal,
+            capture_output=True, text=True, check=False, timeout=600 * LONGEST,
+        )  # fmt: skip
 
 
 def list_log_followers(node: Node) -> list[str]:
@@ -30,6 +42,8 @@ def list_log_followers(node: Node) -> list[str]:
     return [line.split()[0] for line in node.run("ps -o pid=,args= -C tail").stdout.splitlines() if "--pid" in line]
 
 
+@pytest.mark.mock_only
+@pytest.mark.target("pve-8")
 def test_an_interrupted_run_leaves_only_the_installation(lab: MakeLab, tmp_path: Path) -> None:
     """Ctrl+C and SIGKILL end the script; a lost connection is taken up again; the next run finishes the update."""
     nodes = ready(lab, 2)
@@ -56,22 +70,31 @@ def test_an_interrupted_run_leaves_only_the_installation(lab: MakeLab, tmp_path:
     assert output.endswith("Nothing is left to do.\n")
 
 
+@pytest.mark.mock_only
+@pytest.mark.target("pve-8")
 def test_guests_stop_only_after_a_confirmation(lab: MakeLab, tmp_path: Path) -> None:
     nodes = ready(lab)
     guest(nodes, "pve1", 100)
     guest(nodes, "pve2", 101, "usb0: host=1234:5678\n")
     before = running(nodes)
     workstation = make_workstation(nodes, tmp_path)
-    keyboard, terminal = pty.openpty()
-    with restarting(nodes), open(keyboard, "wb"), open(terminal, "rb"):
+    with restarting(nodes):
         done = workstation.pvegen("run", "update")
         assert done.returncode == 4 and "pve2: guests is not done" in done.stdout, done.stdout + done.stderr
         assert running(nodes) == before
-        os.write(keyboard, b"yes\n")
-        done = subprocess.run(
-            workstation.words("run", "update"), cwd=tmp_path, env=workstation.env, stdin=terminal,
-            capture_output=True, text=True, check=False, timeout=600 * LONGEST,
-        )  # fmt: skip
+        done = run_and_confirm(workstation)
     assert done.returncode == 0 and done.stdout.endswith("Nothing is left to do.\n"), done.stdout + done.stderr
     assert done.stdout.count("Type yes to go on:") == 1 and "not confirmed" not in done.stdout
     assert running(nodes) == before
+
+
+@pytest.mark.target("pve-9")
+def test_a_single_node_is_updated_and_rebooted(lab: MakeLab, tmp_path: Path) -> None:
+    nodes = prepare(lab, tmp_path, 1)
+    guest(nodes, "pve1", 100, memory=MEMORY)
+    workstation = make_workstation(nodes, tmp_path)
+    with restarting(nodes):
+        done = run_and_confirm(workstation)
+    assert done.returncode == 0 and done.stdout.endswith("Nothing is left to do.\n"), done.stdout + done.stderr
+    assert done.stdout.count("Type yes to go on:") == 1
+    assert nodes["pve1"].boots == 2 and running(nodes) == {"pve1": ["100"]}

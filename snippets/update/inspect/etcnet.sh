@@ -5,7 +5,11 @@ interfaces=/etc/network/interfaces
 # require_interfaces_file: refuses, and prints the converted network, unless the file configures all of it.
 require_interfaces_file() {
     # A node that already uses ifupdown2 has nothing to convert.
-    systemctl is-enabled -q network || return 0
+    if ! systemctl is-enabled -q network 2>/dev/null; then
+        for service in networking ifupdown2.networking; do
+            ! systemctl is-enabled -q "$service" 2>/dev/null || return 0
+        done
+    fi
     converted=$(convert_network) || refuse 'cannot read the network configuration. Check: ip -j -d link show'
     differences=$(compare_interfaces_file "$converted") || refuse "cannot compare $interfaces with the network."
     [ -n "$differences" ] || return 0
