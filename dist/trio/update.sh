@@ -512,12 +512,20 @@ leave_etcnet() {
         return 0
     fi
     require_interfaces_file
-    # ifupdown2 needs this directory for its lock.
-    mkdir -p /run/network
-    ifreload --all --syntax-check </dev/null || refuse "ifreload rejects $interfaces. Fix the errors above."
+    require_interfaces_syntax
     require_interfaces_helpers
     run systemctl enable networking || run systemctl enable ifupdown2.networking || exit 1
     run systemctl disable network || exit 1
+}
+
+require_interfaces_syntax() {
+    # ifupdown2 needs this directory for its lock.
+    mkdir -p /run/network
+    errors=$(ifreload --all --syntax-check </dev/null 2>&1) && return 0
+    # It also fails for the MTU of a bridge, which it does apply (_check_mtu_config in addons/address.py).
+    if say "$errors" | grep -v 'bridge inherits mtu from its ports' >&2; then
+        refuse "ifreload rejects $interfaces. Fix the errors above."
+    fi
 }
 
 # pin_nic_names: writes systemd link files, so that the NICs keep their names under a new kernel or systemd.
@@ -1550,7 +1558,11 @@ interfaces=/etc/network/interfaces
 # require_interfaces_file: refuses, and prints the converted network, unless the file configures all of it.
 require_interfaces_file() {
     # A node that already uses ifupdown2 has nothing to convert.
-    systemctl is-enabled -q network || return 0
+    if ! systemctl is-enabled -q network 2>/dev/null; then
+        for service in networking ifupdown2.networking; do
+            ! systemctl is-enabled -q "$service" 2>/dev/null || return 0
+        done
+    fi
     converted=$(convert_network) || refuse 'cannot read the network configuration. Check: ip -j -d link show'
     differences=$(compare_interfaces_file "$converted") || refuse "cannot compare $interfaces with the network."
     [ -n "$differences" ] || return 0

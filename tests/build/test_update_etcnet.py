@@ -254,13 +254,19 @@ def test_only_a_node_that_already_uses_ifupdown2_is_not_compared(node: ScriptedN
     assert node.call("check_upgrade").returncode == status
 
 
+@pytest.mark.parametrize("output", ["", "warning: vmbr0: bridge inherits mtu from its ports.\nerror: line3: invalid"])
+def test_a_file_that_ifupdown2_rejects_is_refused(node: ScriptedNode, output: str) -> None:
+    node.mock("ifreload", f"printf '{output}' >&2; exit 1")
+    assert node.call("require_interfaces_syntax").returncode == 78
+
+
 def test_an_unreadable_network_is_refused(node: ScriptedNode) -> None:
     node.write("ip/-j -d link show")
     assert "cannot read the network configuration" in check(node, CONVERTED).stderr
 
 
 def test_the_file_is_checked_again_before_etcnet_is_disabled(node: ScriptedNode) -> None:
-    node.mock("ifreload", ":")
+    node.mock("ifreload", "echo 'warning: vmbr0: bridge inherits mtu from its ports.' >&2; exit 1")
     node.mock("dhclient", ":")
     node.write(INTERFACES, CONVERTED.replace("    gateway 10.0.0.254\n", ""))
     assert list_differences(node.call("leave_etcnet")) == ["missing: route default via 10.0.0.254"]

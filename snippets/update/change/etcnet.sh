@@ -4,10 +4,18 @@ leave_etcnet() {
         return 0
     fi
     require_interfaces_file
-    # ifupdown2 needs this directory for its lock.
-    mkdir -p /run/network
-    ifreload --all --syntax-check </dev/null || refuse "ifreload rejects $interfaces. Fix the errors above."
+    require_interfaces_syntax
     require_interfaces_helpers
     run systemctl enable networking || run systemctl enable ifupdown2.networking || exit 1
     run systemctl disable network || exit 1
+}
+
+require_interfaces_syntax() {
+    # ifupdown2 needs this directory for its lock.
+    mkdir -p /run/network
+    errors=$(ifreload --all --syntax-check </dev/null 2>&1) && return 0
+    # It also fails for the MTU of a bridge, which it does apply (_check_mtu_config in addons/address.py).
+    if say "$errors" | grep -v 'bridge inherits mtu from its ports' >&2; then
+        refuse "ifreload rejects $interfaces. Fix the errors above."
+    fi
 }

@@ -60,8 +60,8 @@ def test_the_converted_file_restores_the_network(name: str) -> None:
         converted = box.run(". /root/functions.sh; convert_network", timeout=300).check().stdout
         assert "MANUAL" not in converted, converted
         box.put("/etc/network/interfaces", converted)
-        box.run(f"{CLEAR}\nmkdir -p /run/network").check()
-        box.run("ifreload --all --syntax-check && ifup --all && ifreload --all", timeout=600).check()
+        box.run(CLEAR)
+        box.run(". /root/functions.sh; require_interfaces_syntax; ifup --all && ifreload --all", timeout=600).check()
         assert sorted(box.run(STATE).stdout.splitlines()) == before, converted
         compared = box.run('. /root/functions.sh; compare_interfaces_file "$(cat)"', stdin=converted).check()
         assert compared.stdout == ""
