@@ -70,6 +70,13 @@ class NodeView:
         """What names resolve to, as text; "" where only DNS knows it. Every other node's script has it."""
         return "" if self.host_address is None else str(self.host_address)
 
+    @cached_property
+    def sibling_addresses(self) -> list[str]:
+        """The node's other described addresses in the network of `host_address`."""
+        found = [one for interface in self.interfaces for one in (interface.address, *interface.addresses) if one]
+        networks = [one.network for one in found if one.ip == self.host_address]
+        return [str(one.ip) for one in found if one.ip != self.host_address and any(one.ip in net for net in networks)]
+
     def interface(self, name: str) -> Interface | None:
         """The interface of that name, if the node has one."""
         return self._by_name.get(name)

@@ -55,6 +55,7 @@ def names(view: View, target: Target, node: NodeView) -> Step:
         "kept": node.node.address == "keep",
         "hosts": view.description.cluster.names == "hosts",
         "text": "".join(lines.values()),
+        "further": " ".join(f"{n.name}={address}" for n in known for address in n.sibling_addresses),
         "own_line": lines.get(node.name, ""),
         "other_lines": "".join(line for name, line in lines.items() if name != node.name),
         "names": " ".join(f"{n.name} {n.fqdn}" for n in known),

@@ -1,8 +1,14 @@
 step_names() {
+{% if further %}
+    further_addresses={{ further | string }}
+{% endif %}
 {% if hosts %}
     want_hosts {{ text | heredoc }}
 {% else %}
     want_no_block /etc/hosts names
+{% if text %}
+    need_no_foreign_hosts {{ text | heredoc }}
+{% endif %}
 {% if own_address %}
     need {{ m("names.not_other", name=own, address=own_address) }} \
         {{ m("names.not_other_do") }} hosts_agree {{ own_address }}

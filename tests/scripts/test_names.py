@@ -7,6 +7,7 @@ from collections.abc import Iterator
 import pytest
 
 from .nodes import Nodes, address, description
+from .test_keep import ZONE, resolver
 
 pytestmark = pytest.mark.sandbox
 
@@ -44,3 +45,41 @@ def test_a_member_must_resolve_its_own_name(member: Nodes) -> None:
     member.rebuild(UNMANAGED)
     member["pve1"].put("/etc/hosts", "127.0.0.1 localhost\n")
     assert member.call("pve1", "verify", "--only", "names").expect(1).failures[0] == "pve1 resolves to 10.0.0.251, and back"
+
+
+@pytest.mark.ci("pve2")
+@pytest.mark.parametrize("line", ["10.0.0.99 pve2", "10.0.0.99 PVE1.example.org", f"{address(1)} pve2"], ids=["pve2", "own", "swapped"])
+def test_apply_removes_an_appended_wrong_address(member: Nodes, line: str) -> None:
+    box = member["pve1"]
+    member.apply("pve1", "--only", "names").expect(0)
+    right = box.read("/etc/hosts")
+    box.put("/etc/hosts", f"{right}{line}\n")
+    assert "/etc/hosts: change" in member.call("pve1", "verify", "--only", "names").expect(1).failures
+    assert member.apply("pve1", "--only", "names").expect(0).changes == 1
+    assert box.read("/etc/hosts") == right
+
+
+def test_a_wrong_address_in_an_unmanaged_file_is_refused(member: Nodes) -> None:
+    member.rebuild(UNMANAGED)
+    hosts = f"{INSTALLER_HOSTS}{address(2)} pve2.example.org pve2\n10.0.0.99 pve2\n"
+    member["pve1"].put("/etc/hosts", hosts)
+    failure = "names: /etc/hosts has a wrong address for a node: pve2=10.0.0.99"
+    assert failure in member.verify("pve1").expect(1).failures
+    assert member.apply("pve1").expect(78).failures == [failure]
+    assert member["pve1"].read("/etc/hosts") == hosts
+
+
+def test_a_second_wrong_answer_from_dns_fails(member: Nodes) -> None:
+    member.rebuild(UNMANAGED)
+    member["pve1"].put("/usr/sbin/getent", resolver(f"{ZONE}10.0.0.99 pve2.example.org pve2\n"), 0o755)
+    assert member.verify("pve1").expect(1).failures == ["pve2 resolves to 10.0.0.252, and back"]
+
+
+def test_addresses_that_can_be_the_nodes_own_stay(member: Nodes) -> None:
+    """One is described for pve2, one is in a network that the description does not cover, one is on this node."""
+    member.rebuild(description("pve-9", ["", 'addresses = ["10.0.0.60/24"]']))
+    box = member["pve1"]
+    member.apply("pve1", "--only", "names").expect(0)
+    box.run("ip address add 10.0.0.61/24 dev vmbr0").check()
+    box.put("/etc/hosts", box.read("/etc/hosts") + "10.0.0.60 pve2\n10.66.0.2 pve2\n10.0.0.61 pve1\n")
+    member.call("pve1", "verify", "--only", "names").expect(0)

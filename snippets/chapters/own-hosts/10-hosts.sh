@@ -8,6 +8,15 @@ hosts_agree() {
     getent ahosts "$node" | grep -q -e "^$1 "
 }
 
+# need_no_foreign_hosts <<END: requires that /etc/hosts gives none of these nodes an address that cannot be its own.
+need_no_foreign_hosts() {
+    if [ "$phase" != need ]; then return 0; fi
+    foreign_hosts=$(list_foreign_hosts)
+    if [ -n "$foreign_hosts" ]; then
+        need_failed {{ m("names.foreign", entries=v("${foreign_hosts% }")) }} {{ m("names.foreign_do") }}
+    fi
+}
+
 # tell_loopback_first: pmxcfs before 8.0.2 looks at the first address of the node's name alone (lookup_node_ip).
 tell_loopback_first() {
     if [ "$phase" != need ] || ! package_older pve-cluster 8.0.2; then return 0; fi

@@ -7,6 +7,7 @@ want_hosts() {
     # What check has found with the requirements still is so.
     if [ "$call-$phase" != check-want ]; then
         host_lines=$(cat)
+        foreign_hosts=$(printf '%s\n' "$host_lines" | list_foreign_hosts)
         hosts_text=$(printf '%s\n' "$host_lines" | new_hosts && printf x) || hosts_text=''
     fi
     need_hosts_kept
@@ -35,13 +36,52 @@ may_have_more() {
     [ -z "$other_nodes" ] || [ "$1" != "$node" ] || is_member
 }
 
+# list_foreign_hosts <<END: prints "NAME=ADDRESS " for each entry of /etc/hosts that gives a node an address that cannot
+# be its own. The input lines are as for want_hosts.
+list_foreign_hosts() {
+    awk '
+        part == "want" { if (NF) node[tolower($2)] = node[tolower($3)] = $3 " " $1; next }
+        { sub(/[#\r].*/, "") }
+        { for (i = 2; i <= NF; i++) if (tolower($i) in node && !seen[node[tolower($i)], $1]++) print node[tolower($i)], $1 }
+    ' part=want - part=have "$(existing /etc/hosts)" | while read -r entry_name entry_described entry_address; do
+        if is_foreign_address "$entry_name" "$entry_described" "$entry_address"; then
+            printf '%s=%s ' "$entry_name" "$entry_address"
+        fi
+    done
+}
+
+# is_foreign_address NAME DESCRIBED ADDRESS: returns whether ADDRESS cannot belong to the node with this name and this
+# described address. A name may have further addresses in other networks, which the description need not list.
+is_foreign_address() {
+    case $3 in "$2" | 127.* | ::1) return 1 ;; esac
+    if is_word "$1=$3" "${further_addresses:-}"; then return 1; fi
+    if is_local_address "$3"; then
+        [ "$1" != "$node" ]
+        return
+    fi
+    connected_network=$(ip -4 route show match "$3" proto kernel 2>/dev/null)
+    if [ -n "$connected_network" ] && [ "$connected_network" = "$(ip -4 route show match "$2" proto kernel)" ]; then
+        return 0
+    fi
+    # At its next start pmxcfs takes the first answer for this node's address (lookup_node_ip in pmxcfs.c).
+    [ "$1" = "$node" ] && is_local_address "$2" &&
+        [ "$3" = "$(getent ahosts "$1" | awk '$1 !~ /^(127[.].*|::1)$/ && !found++ { print $1 }')" ]
+}
+
+# is_local_address ADDRESS: returns whether an interface of this node has it.
+is_local_address() {
+    [ -n "$(ip -o address show to "$1" 2>/dev/null)" ]
+}
+
 # new_hosts <<END: prints the file with these lines between two marks of ours, but for those that it has elsewhere.
 new_hosts() {
     single_name=$(may_have_more "$node" || echo "$node")
-    awk -v tag="pvegen $cluster: names" -v members=" $member_nodes " -v single="$single_name" '
+    awk -v tag="pvegen $cluster: names" -v members=" $member_nodes " -v single="$single_name" \
+        -v foreign=" ${foreign_hosts:-}" '
         # A name may have a further address: behind its own, or one of this node, or of the other version of IP.
         function may_stay(name, there, wanted,    line, word) {
             if (single != "" && index(name ".", single ".") == 1 || there ~ /^(127[.].*|::1)$/) return 0
+            if (index(tolower(foreign), " " short[wanted] "=" tolower(there) " ")) return 0
             while (("ip -o address show scope global" | getline line) > 0) if (split(line, word, /[ \/]+/)) is_own[word[4]]
             return (name in is_right) || (there in is_own) || (there ~ /:/) != (wanted ~ /:/)
         }
@@ -98,7 +138,12 @@ expect_names() {
 # more; and whether that has this name, in any domain where none is described.
 resolves() {
     actual=$(getent ahosts "$1" | awk '!seen[$1]++ { print $1 }')
-    if printf '%s\n' "$actual" | grep -q -x -F -e "${2:--}" && may_have_more "$1"; then actual=$2; fi
+    if printf '%s\n' "$actual" | grep -q -x -F -e "${2:--}" && may_have_more "$1"; then
+        for resolved in $actual; do
+            if is_foreign_address "$1" "$2" "$resolved"; then return 1; fi
+        done
+        actual=$2
+    fi
     if [ "$actual" != "${2:-$actual}" ]; then return 1; fi
     # The line of the address may begin with a name that the node had before.
     actual=$(getent hosts "$actual" | awk -v name="$1" '{ print tolower($3) == name ? name : tolower($2) }')
