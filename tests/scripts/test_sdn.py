@@ -17,6 +17,11 @@ dhcp = "dnsmasq"
 vnet = "web"
 zone = "simple"
 """
+# What bin/pve-sdn-commit of pve-manager does: commit_config of PVE::Network::SDN, then a reload of this node.
+COMMIT_AT_BOOT = (
+    "version=$(tr -c -d 0-9 </etc/pve/sdn/.running-config) &&"
+    """ printf '{"version":%s}' $((version + 1)) >/etc/pve/sdn/.running-config && pvesh set /nodes/pve1/network"""
+)
 
 
 def test_networks_run_on_all_nodes_where_no_other_change_waits() -> None:
@@ -57,3 +62,14 @@ def test_networks_run_on_all_nodes_where_no_other_change_waits() -> None:
         box.run("pvesh set /cluster/sdn").check()
         assert nodes.apply("pve1", "--only", "sdn-running").expect(0).changes == 0
         nodes.verify("pve2").expect(0)
+
+        # pve-sdn-commit at the boot of pve1 raises the version, and reloads only that node.
+        box.run(COMMIT_AT_BOOT).check()
+        for name in nodes.node:
+            nodes.call(name, "verify", "--only", "sdn-running").expect(0)
+        assert nodes.apply("pve1", "--only", "sdn-running").expect(0).changes == 0
+
+        # If that commit includes a pending change, pve2 does lack it.
+        other.run("touch -d '1 minute ago' /etc/network/interfaces.d/sdn").check()
+        box.run(f"pvesh set /cluster/sdn/zones/simple --mtu 1400 && {COMMIT_AT_BOOT}").check()
+        assert "they do not run on: pve2" in nodes.call("pve2", "verify", "--only", "sdn-running").expect(1).stdout

@@ -45,10 +45,28 @@ sdn_waits() {
 sdn_runs() {
     sdn_version=$(sed -n 's/.*"version":"*\([0-9]*\).*/\1/p' /etc/pve/sdn/.running-config 2>/dev/null)
     sdn_lacks=$(nodes_without "sdn=/etc/network/interfaces.d/sdn
-        [ '$sdn_version' = '' ] || grep -q -x '#version:$sdn_version' \$sdn || exit 1
+        [ '$sdn_version' = '' ] || grep -q -x '#version:$sdn_version' \$sdn || {
+            $(print_sdn_content_test)
+        }
         for name in \$(sed -n 's/^auto //p' \$sdn); do [ -e /sys/class/net/\$name ] || exit 1; done
         for zone in \$(find /etc/dnsmasq.d -mindepth 1 -type d 2>/dev/null); do
             ! grep -q -s -e '^dhcp-range' \$zone/*.conf || systemctl is-active dnsmasq@\${zone##*/} || exit 1
         done")
     [ -z "$sdn_lacks" ]
+}
+
+# print_sdn_content_test: prints commands that exit with 1 unless the file $sdn is current despite its older version.
+# A node that boots may raise the version although nothing has changed, and reloads only itself (bin/pve-sdn-commit of
+# pve-manager). The file is current if no SDN configuration file is newer, and if Proxmox VE would generate the same
+# text now. The generator is no public interface, so that comparison is left out where it yields nothing.
+print_sdn_content_test() {
+    cat <<'END'
+grep -q -s -e '^#version:' $sdn && [ -z "$(find /etc/pve/sdn -name '*.cfg' -newer $sdn)" ] || exit 1
+generated=$(perl -MPVE::Cluster -MPVE::Network::SDN -e '
+    PVE::Cluster::cfs_update();
+    my $generate = PVE::Network::SDN->can("generate_raw_etc_network_config")
+        || PVE::Network::SDN::Zones->can("generate_etc_network_config");
+    print $generate->(PVE::Network::SDN::running_config())' 2>/dev/null | sed 1d)
+[ -z "$generated" ] || [ "$generated" = "$(sed 1d $sdn)" ] || exit 1
+END
 }
