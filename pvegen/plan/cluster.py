@@ -9,7 +9,7 @@ from typing import Any
 from pvegen.describe.derive import NodeView, View
 from pvegen.describe.kinds_cluster import host_and_port
 from pvegen.describe.model_cluster import Storage
-from pvegen.plan import access, ceph, collections, firewall, jobs
+from pvegen.plan import access, ceph, collections, firewall, ha, jobs
 from pvegen.pve import storage as known
 from pvegen.pve.text import ascii, option
 from pvegen.pve.versions import lacks, version, wanted
@@ -27,8 +27,9 @@ def steps(view: View, target: Target, node: NodeView) -> Iterator[tuple[str, dic
     if view.description.datacenter.stated():
         yield "datacenter", jobs.datacenter(view, target)
     if view.description.backup:
-        yield "backup", jobs.backup(view, target)
-    yield from collections.steps(view, target)
+        yield "backup", jobs.backup(view, target, node)
+    for name, values in collections.steps(view, target):
+        yield name, (values | {"ha_services": ha.list_required_services(view, node)} if name == "ha" else values)
     if firewall.is_described(view.description.firewall):
         yield "firewall", firewall.firewall(view)
 

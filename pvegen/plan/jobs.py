@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from pvegen.describe.derive import View
+from pvegen.describe.derive import NodeView, View
 from pvegen.describe.model_jobs import Backup, Datacenter
 from pvegen.pve import datacenter as known
 from pvegen.pve.storage import retention
@@ -36,7 +36,7 @@ def _options(options: Datacenter, stated: list[str]) -> list[str]:
     return [f"{name}={value}" for name, value in found.items()]
 
 
-def backup(view: View, target: Target) -> dict[str, Any]:
+def backup(view: View, target: Target, node: NodeView) -> dict[str, Any]:
     """The values of the step for backup jobs."""
     jobs = view.description.backup
     has_names = not lacks(target, known.NAMED_JOBS_SINCE)
@@ -48,6 +48,7 @@ def backup(view: View, target: Target) -> dict[str, Any]:
         "since": wanted(target, max(came, key=version)),
         "has_names": has_names,
         "jobs": [_job(job, target) if has_names else _line(job, target) for job in jobs],
+        "storages": sorted({job.storage for job in jobs if job.enabled is not False and job.node in (None, node.name)}),
     }
 
 

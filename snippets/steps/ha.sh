@@ -1,3 +1,6 @@
 step_ha() {
 {% include 'steps/collection/things.sh' %}
+{% if ha_services %}
+    expect_ha_services {{ ha_services }}
+{% endif %}
 }
