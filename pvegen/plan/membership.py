@@ -8,6 +8,8 @@ from pvegen.describe.derive import NodeView, View, link_numbers
 from pvegen.plan.script import Step, by_api
 from pvegen.targets import Target
 
+_INSTALLER_STORAGES = ("local-lvm", "local-zfs", "local-btrfs")
+
 
 def has_trust(view: View) -> bool:
     """Whether root has to get from node to node before a join; through the API pvecm sees to that."""
@@ -96,6 +98,7 @@ def join(view: View, target: Target, node: NodeView) -> Step:
         "options": options + _pvecm_options(view, target, node, creates=False),
         "rsync_from": target.pvecm["rsync_from"],
         "link_numbers": " ".join(str(link.number) for link in node.links) or "0",
+        "storages": " ".join(one.id for one in view.description.storage if one.id in _INSTALLER_STORAGES),
         **_membership(view, target, node),
     }
     return Step("join", "join", values)

@@ -11,6 +11,9 @@ step_join() {
 {% endif %}
     # What its member is to know of this node.
     own_address={{ (own_address or "") | string }} own_links={{ link_numbers | string }}
+{% if storages %}
+    described_storages={{ storages | string }}
+{% endif %}
 {% if by_api %}
     need_version pve-cluster 5.0.21 {{ m("api.join") }} {{ m("api.version_do") }}
     want_joined_by_api {{ address }} {{ member }} {{ fingerprint | string }}{{ ' ' | sh if options }}{{ options }}

@@ -12,6 +12,7 @@ want_joined_by_api() {
     elif is_member; then
         same {{ m("cluster.member", cluster=v("$cluster")) }}
     else
+        if [ "$call" = check ]; then warn_of_storages_at_risk; fi
         set -- --fingerprint "${member_print:-FINGERPRINT}" "$@"
         differs {{ m("cluster.name", cluster=v("$cluster")) }} \
             {{ m("cluster.to_run", command=v("pvecm add $join_address $*")) }} '' join_by_api "$@"
@@ -102,6 +103,8 @@ ask_api() {
             /^(ring\d)_addr$/ && print "$1 $member->{$_}\n" for keys %$member;
         }
         eval { print "/etc/pve/nodes/$_->{node}/$_->{vmid}.conf\n" for @{ $api->get("cluster/resources", { type => "vm" }) } };
+        print "storage $_->{storage} ", $_->{nodes} || "-", "\n"
+            for grep { $_->{storage} =~ /^local-/ } @{ $api->get("storage") };
         # "PVE:root@pam:6745A3F0::...": the seconds since 1970.
         print "time ", hex((split /:/, $login->{ticket})[2]) + time - $since, "\nlogin 200\n"' "$1" "$join_address" "$member_print" "$node" 2>/dev/null
 }

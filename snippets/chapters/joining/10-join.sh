@@ -13,6 +13,7 @@ want_joined() {
     elif is_member; then
         same {{ m("cluster.member", cluster=v("$cluster")) }}
     else
+        if [ "$call" = check ]; then warn_of_storages_at_risk; fi
         differs {{ m("cluster.name", cluster=v("$cluster")) }} \
             {{ m("cluster.to_run", command=v("pvecm add $join_address $*")) }} '' join_cluster "$@"
     fi
@@ -92,6 +93,8 @@ echo "members \$(tr -d ' \\t\\n' </etc/pve/.members)"
 sed -n 's/^[[:blank:]]*\\(ring[0-9]\\)_addr:[[:blank:]]*/\\1 /p' /etc/pve/corosync.conf
 sed -n 's/^[[:blank:]]*device {/qdevice yes/p' /etc/pve/corosync.conf
 find /etc/pve/nodes/$node -name '*.conf'
+awk '/^[a-z]+:/ { id = \$2; nodes[id] = "-" } \$1 == "nodes" { nodes[id] = \$2 }
+    END { for (id in nodes) if (id ~ /^local-/) print "storage", id, nodes[id] }' /etc/pve/storage.cfg 2>/dev/null
 cat /etc/machine-id $ssh_dir/ssh_host_*_key.pub
 :
 END

@@ -6,6 +6,7 @@ join_cluster() {
     within "$limit_ssh" ask_member
     if [ "$answer-$trust" = out-password ]; then send_key; fi
     judge_member || stop "$wrong" "$wrong_do"
+    warn_of_storage_changes
     lock_join
     add_node ask_member "$@"
 }

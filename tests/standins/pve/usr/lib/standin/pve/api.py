@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import parse_qsl, urlsplit
 
-from . import certificates, groups, membership, pmxcfs
+from . import certificates, command, groups, membership, pmxcfs, sections
 from .corosyncconf import Conf, parse
 from .daemon import daemonize, on_signal
 from .settings import Failure, complain, era, nodename, seconds, setting
@@ -129,6 +129,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
             return 1
         if method == "POST" and path.startswith("/cluster/config/nodes/"):
             return self._take_in(path.rpartition("/")[2], fields)
+        if path == "/storage":  # PVE/API2/Storage/Config.pm: index
+            found = sections.read(command.content("storage.cfg"))
+            return [{"storage": name, "type": options.pop(""), **options} for name, options in found.items()]
         if path == "/cluster/status":
             return status()
         if path == "/cluster/config/nodes":  # PVE/API2/ClusterConfig.pm: nodes

@@ -1,0 +1,64 @@
+"""A join replaces storage.cfg. The script says beforehand which of the installer's storages that affects."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+
+from . import support
+from .conftest import Make
+from .nodes import PASSWORD, Nodes, description
+from .test_join_api import fingerprint
+
+pytestmark = pytest.mark.sandbox
+
+LOCAL = "dir: local\n\tpath /var/lib/vz\n\tcontent iso,vztmpl,backup\n\n"
+LVM = "lvmthin: local-lvm\n\tthinpool data\n\tvgname pve\n\tcontent rootdir,images\n"
+ZFS = "zfspool: local-zfs\n\tpool rpool/data\n\tsparse\n\tcontent images,rootdir\n"
+BTRFS = "btrfs: local-btrfs\n\tpath /var/lib/pve/local-btrfs\n\tcontent iso,images\n"
+
+
+def list_notes(output: str) -> list[str]:
+    return re.findall(r"# also: (.*?)\r?\n", output)
+
+
+def test_check_prints_the_lines_that_keep_the_storage(make: Make) -> None:
+    box = make(description("pve-9", 2), "pve2", nics={"eth0": ["10.0.0.252/24"]})
+    for storage in (LVM, ZFS):
+        box.put("/etc/pve/storage.cfg", LOCAL + storage)
+        box.put("/root/pve2.sh", support.build(description("pve-9", 2))["pve2"])
+        warning, *lines = list_notes(support.check(box, path="/root/pve2.sh").expect(2).stdout)
+        assert storage.split()[1] in warning and 'nodes = ["pve2"]' in lines
+        box.put("/root/pve2.sh", support.build(description("pve-9", 2, tables="\n".join(lines)))["pve2"])
+        assert list_notes(support.check(box, path="/root/pve2.sh").expect(2).stdout) == []
+    assert lines == [
+        "[[storage]]", 'id = "local-zfs"', 'type = "zfspool"', 'pool = "rpool/data"', "sparse = true",
+        'content = ["images", "rootdir"]', 'nodes = ["pve2"]',
+    ]  # fmt: skip
+    # No description has this type.
+    box.put("/etc/pve/storage.cfg", LOCAL + BTRFS)
+    [warning] = list_notes(support.check(box, path="/root/pve2.sh").expect(2).stdout)
+    assert warning.endswith("pvesm add btrfs local-btrfs --path /var/lib/pve/local-btrfs --content iso,images --nodes pve2")
+
+
+@pytest.mark.parametrize("join", ["ssh", "api"])
+@pytest.mark.parametrize("own", [ZFS, LVM], ids=["zfs", "lvm"])
+def test_apply_names_the_storages_that_differ_before_it_joins(join: str, own: str) -> None:
+    with Nodes(description("pve-9", 2, cluster=f'join = "{join}"')) as nodes:
+        nodes.apply("pve1").expect(0)
+        nodes.apply("pve2", "--only", "names").expect(0)
+        nodes.apply("pve2", "--only", "services").expect(0)
+        nodes["pve1"].put("/etc/pve/storage.cfg", LOCAL + LVM)
+        nodes["pve2"].put("/etc/pve/storage.cfg", LOCAL + own)
+        if join == "ssh":
+            joined = nodes.join("pve2")
+        else:
+            option = ["--fingerprint", fingerprint(nodes)]
+            joined = nodes.apply("pve2", *option, answers={"assword": PASSWORD}).expect(0)
+        notes = list_notes(joined.stdout.partition("pvecm add")[0])
+        if own == LVM:
+            assert notes == []
+        else:
+            assert "removes storage local-zfs" in notes[0] and 'pool = "rpool/data"' in notes
+            assert notes[-1].endswith("pvesm set local-lvm --nodes pve1")
