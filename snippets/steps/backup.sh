@@ -11,4 +11,7 @@ step_backup() {
 {% else %}
     tell_old_jobs
 {% endif %}
+{% if storages %}
+    expect_backup_storages {{ storages }}
+{% endif %}
 }

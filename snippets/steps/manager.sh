@@ -13,4 +13,5 @@ step_manager() {
         {{ m("manager.shows_do") }} shows_own_certificate {{ address }}
     expect_logins
 {% endif %}
+    if ! is_word storage "$step_names"; then report_other_storages; fi
 }

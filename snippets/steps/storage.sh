@@ -30,4 +30,5 @@ step_storage() {
 {% if here %}
     expect_storages {{ here }}
 {% endif %}
+    report_other_storages
 }

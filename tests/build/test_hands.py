@@ -43,7 +43,7 @@ RUNS = {"command", "env", "nice", "nohup", "setsid", "timeout", "time"}
 NOWHERE = ("/dev/null", "/dev/tty", "/dev/stderr", "/dev/stdout")
 # Hands that may be called as they are; all others only by "differs WHAT HOW DIFFERENCE HAND...".
 DOORS = {
-    "apt_reads",
+    "accepts_writes", "apt_reads",
     "begin_changes", "cannot_write", "copy_cluster", "end_earlier_switch", "roll_back", "take_lock",
     "run", "stage_file", "take_over",
     "begin_sharing", "keep_found", "keep_receipt", "mail_root", "need_place_for_token", "wait_for_turn",

@@ -17,29 +17,10 @@ is_new_storage() {
     ! value_of "storage/$1" type
 }
 
-# expect_storages ID...: proves that each is active on this node. One that is not keeps nobody from the rest.
+# expect_storages ID...: proves that each is active on this node, and writable if it holds backups or guest disks.
+# One that is not keeps nobody from the rest.
 expect_storages() {
     if [ "$phase" = need ] || [ "$call" = check ] || { [ "$node" != "$maker" ] && ! is_member; }; then return 0; fi
     if [ "$call" = apply ]; then within 10 storages_are_active "$@"; else storages_are_active "$@"; fi
-    for storage_id in "$@"; do
-        actual=$(printf '%s\n' "$storages_now" | grep -w -F -e "$storage_id")
-        if storage_is "$storage_id" 'active|1|inactive|0'; then
-            leave_to_people {{ m("storage.active", id=v("$storage_id")) }} {{ m("storage.active_todo") }} {{ m("storage.active_do") }} \
-                storage_is "$storage_id" 'active|1'
-        fi
-    done
-}
-
-# storages_are_active ID...: asks PVE, which tries all in one call. Nothing else here touches them: a dead server hangs.
-storages_are_active() {
-    storages_now=$(timeout -k 10 300 pvesm status 2>&1) ||
-        storages_now=$storages_now$line_break$(printf '%s ? inactive \n' "$@")
-    for storage_id in "$@"; do
-        if storage_is "$storage_id" 'inactive|0'; then return 1; fi
-    done
-}
-
-# storage_is ID STATES: tells whether PVE said one of these. What this node does not use is "disabled", or not listed.
-storage_is() {
-    printf '%s\n' "$storages_now" 2>/dev/null | grep -q -E -e "^$1 +[^ ]+ +($2) "
+    for storage_id in "$@"; do expect_usable_storage "$storage_id"; done
 }

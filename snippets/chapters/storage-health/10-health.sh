@@ -1,0 +1,106 @@
+# ---------------------------------------------------------------------------
+# Whether this node can use the storages of the cluster.
+# CHAPTER storage-health {{ digest }}
+
+# expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
+# is meant to be written to. Call storages_are_active first.
+expect_usable_storage() {
+    if ! storage_is "$1" 'active|1|inactive|0'; then return 0; fi
+    if ! is_word "$1" "${checked_storages:-}"; then
+        checked_storages="${checked_storages:-} $1"
+        actual=$(printf '%s\n' "$storages_now" | grep -w -F -e "$1")
+        leave_to_people {{ m("storage.active", id=v("$1")) }} {{ m("storage.active_todo") }} {{ m("storage.active_do") }} \
+            storage_is "$1" 'active|1'
+    fi
+    if ! storage_is "$1" 'active|1' || is_word "$1" "${write_tested_storages:-}"; then return 0; fi
+    storage_directory=$(find_written_directory "$1" "${2:-}")
+    if [ -z "$storage_directory" ]; then return 0; fi
+    write_tested_storages="${write_tested_storages:-} $1"
+    leave_to_people {{ m("storage.writable", id=v("$1")) }} {{ m("storage.writable_todo") }} {{ m("storage.writable_do") }} \
+        accepts_writes "$storage_directory"
+}
+
+# expect_backup_storages ID...: has verify test the storages that the described backup jobs of this node write to.
+expect_backup_storages() {
+    if [ "$phase $call" != 'want verify' ]; then return 0; fi
+    if [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
+    for storage_id in "$@"; do
+        if storage_is "$storage_id" 'active|1|inactive|0'; then
+            expect_usable_storage "$storage_id" is-written
+        elif grep -q -s -E -e "^[a-z0-9]+: *$storage_id\$" /etc/pve/storage.cfg; then
+            # A hook script may enable it for the job, or this node may have no guests.
+            note "also: "{{ m("storage.disabled_target", id=v("$storage_id")) }}
+        else
+            failed {{ m("storage.missing_target", id=v("$storage_id")) }} help {{ m("storage.missing_target_do") }}
+        fi
+    done
+}
+
+# report_other_storages: has verify name the inactive storages that are not described. Such a storage is a failure if a
+# guest that starts at boot uses it, and otherwise a note: it may be a removable disk, or belong to other nodes.
+report_other_storages() {
+    if [ "$phase $call" != 'want verify' ] || [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
+    # shellcheck disable=SC2046 # IDs have no blanks
+    set -- $(awk -v described=" storage/local ${described:-} " '
+        /^[a-z][a-z0-9]*:/ && !index(described, " storage/" $2 " ") { print $2 }' /etc/pve/storage.cfg)
+    if [ "$#" -gt 0 ] && [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
+    for storage_id in "$@"; do
+        if ! storage_is "$storage_id" 'inactive|0'; then continue; fi
+        storage_guests=$(list_boot_guests "$storage_id")
+        if [ -z "$storage_guests" ]; then
+            note "also: "{{ m("storage.inactive", id=v("$storage_id")) }}
+            continue
+        fi
+        checked_storages="${checked_storages:-} $storage_id"
+        failed {{ m("storage.active", id=v("$storage_id")) }} found "$(printf '%s\n' "$storages_now" | grep -w -F -e "$storage_id")" \
+            help {{ m("storage.needed_at_boot", guests=v("${storage_guests% }")) }}
+    done
+}
+
+# list_boot_guests ID: prints the guests of this node that start at boot and have a volume on the storage.
+list_boot_guests() {
+    for guest_file in /etc/pve/local/qemu-server/*.conf /etc/pve/local/lxc/*.conf; do
+        # Snapshots and pending changes follow the current configuration, in sections.
+        awk -v id="$1" -v guest="${guest_file##*/}" '
+            /^\[/ { exit }
+            $1 == "onboot:" && $2 == 1 { starts = 1 }
+            $1 !~ /^(#|unused)/ && (index($2, id ":") == 1 || index($2, "=" id ":")) { uses = 1 }
+            END { if (starts && uses) printf "%d ", guest }' "$(existing "$guest_file")"
+    done
+}
+
+# storages_are_active ID...: asks PVE, which tries all in one call. Nothing else here touches them: a dead server hangs.
+storages_are_active() {
+    if storages_now=$(timeout -k 10 300 pvesm status 2>&1); then
+        has_storage_status=yes
+    else
+        storages_now=$storages_now$line_break$(printf '%s ? inactive \n' "$@")
+    fi
+    for storage_id in "$@"; do
+        if storage_is "$storage_id" 'inactive|0'; then return 1; fi
+    done
+}
+
+# storage_is ID STATES: tells whether PVE said one of these. What this node does not use is "disabled", or not listed.
+storage_is() {
+    printf '%s\n' "$storages_now" 2>/dev/null | grep -q -E -e "^$1 +[^ ]+ +($2) "
+}
+
+# find_written_directory ID [is-written]: prints the storage's directory for backups, or else for guest disks (get_subdir
+# in PVE::Storage::Plugin). It prints nothing if there is none, or if the storage is mounted with "ro" on purpose and
+# is-written is not given.
+find_written_directory() {
+    awk -v id="$1" -v is_written="${2:-}" '
+        /^[a-z][a-z0-9]*:/ { is_wanted = $2 == id; next }
+        is_wanted && /^[ \t]+[a-z]/ { key = $1; sub(/^[ \t]+[^ \t]+[ \t]*/, ""); option[key] = $0 }
+        END {
+            if (option["path"] == "" || !is_written && ("," option["options"] ",") ~ /,ro,/) exit
+            content = "content" in option ? option["content"] : "images"
+            if (content ~ /backup/) { type = "backup"; directory = "dump" }
+            else if (content ~ /images|rootdir/) type = directory = "images"
+            else exit
+            overrides = "," option["content-dirs"]
+            if (match(overrides, "," type "=[^,]*")) directory = substr(overrides, RSTART + 8, RLENGTH - 8)
+            print option["path"] "/" directory
+        }' "$(existing /etc/pve/storage.cfg)"
+}
