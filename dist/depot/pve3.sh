@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fff0f84daf9e75036699f7a86223bc6b2d2bf455f97f771342f31fb15cde6351'
+digest='7b08f91c1f1f2019cbf22cd670d0bdae9def7b54efad25b6d05e90bcb821304e'
 # Sets up node pve3 of the Proxmox VE cluster depot: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -243,6 +243,7 @@ step_manager() {
     expect 'the web interface shows the certificate that the other nodes know' "$limit_api" \
         'Its certificate is new, but pveproxy has not read it: the other nodes'\'' web interfaces cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.0.0.13
     expect_logins # has verify log in to every node that is up, as Proxmox VE does
+    if ! is_word storage "$step_names"; then report_other_storages; fi
 }
 
 # ===========================================================================
@@ -283,8 +284,87 @@ make_directory() {
 }
 
 # ---------------------------------------------------------------------------
+# A join replaces this node's storage.cfg with the cluster's. That matters if the nodes were installed on different
+# file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
+# CHAPTER join-storages bfb002a20604f8b04995d3839b6b2f420c59eabc24730913fe6d58965b464070
+
+# warn_of_storages_at_risk: names the installer's storages that a join may remove. It is for check, which does not ask
+# the member.
+warn_of_storages_at_risk() {
+    for storage_id in $(list_installer_storages); do
+        if is_word "$storage_id" "${described_storages:-}"; then continue; fi
+        advise_keeping_storage "$storage_id" "Joining removes storage $storage_id from this node, unless $join_member has it too."
+    done
+}
+
+# warn_of_storage_changes: names the installer's storages that the join removes from this node, and those that it adds
+# without their disks. The member has printed "storage ID NODES" for each of its storages, with "-" for all nodes.
+warn_of_storage_changes() {
+    own_storages=$(list_installer_storages)
+    for storage_id in $own_storages; do
+        if is_word "$storage_id" "${described_storages:-}"; then continue; fi
+        storage_nodes=$(member_says "storage $storage_id")
+        case ,$storage_nodes, in
+            ,-, | *",$node,"*) ;;
+            ,,) advise_keeping_storage "$storage_id" "Joining removes storage $storage_id from this node; its data stays on the disks." ;;
+            *) note "also: ""The cluster restricts storage $storage_id to other nodes. To keep it on this node, run after the join: pvesm set $storage_id --nodes $storage_nodes,$node" ;;
+        esac
+    done
+    for storage_id in local-lvm local-zfs local-btrfs; do
+        if is_word "$storage_id" "$own_storages ${described_storages:-}"; then continue; fi
+        if [ "$(member_says "storage $storage_id")" != - ]; then continue; fi
+        storage_nodes=$(member_says members | grep -o -E -e '"[^"]*":[{]"(id|online)"' | cut -d '"' -f 2 | paste -s -d , -)
+        note "also: ""The cluster has storage $storage_id on all nodes, but this node was installed without it, so it will be inactive here. To restrict it: pvesm set $storage_id --nodes $storage_nodes"
+    done
+    show
+}
+
+# list_installer_storages: prints the IDs of the installer's storages that this node has, on one line.
+list_installer_storages() {
+    if [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
+    awk '/^[a-z]+:/ && $2 ~ /^local-(lvm|zfs|btrfs)$/ { printf "%s ", $2 }' /etc/pve/storage.cfg
+}
+
+# advise_keeping_storage ID WARNING: prints the warning, and how to define the storage in the cluster.
+advise_keeping_storage() {
+    if ! grep -q -E -e "^(lvmthin|zfspool): *$1\$" /etc/pve/storage.cfg; then
+        storage_command=$(format_pvesm_add "$1")
+        note "also: $2 ""To keep it, run after the join: $storage_command"
+        return 0
+    fi
+    note "also: $2 "'To keep it, add these lines to the description, build again, and run apply on the first node:'
+    while read -r storage_line; do note "also: $storage_line"; done <<END
+$(format_storage_table "$1")
+END
+}
+
+# print_storage_options ID: prints "type TYPE", then "KEY VALUE" for each option of the storage except its nodes.
+print_storage_options() {
+    awk -v id="$1" '
+        /^[a-z]+:/ { is_wanted = $2 == id; if (is_wanted) print "type", substr($1, 1, length($1) - 1); next }
+        is_wanted && /^[ \t]+[a-z]/ && $1 != "nodes" { print $1, (NF > 1 ? $2 : 1) }' /etc/pve/storage.cfg
+}
+
+# format_storage_table ID: prints the storage as a table of the description, restricted to this node.
+format_storage_table() {
+    printf '[[storage]]\nid = "%s"\n' "$1"
+    print_storage_options "$1" | awk '
+        $1 == "content" { gsub(/,/, "\", \"", $2); print "content = [\"" $2 "\"]" }
+        $1 ~ /^(sparse|disable)$/ { print $1 " = " ($2 ? "true" : "false") }
+        $1 ~ /^(type|pool|vgname|thinpool|blocksize)$/ { print $1 " = \"" $2 "\"" }'
+    printf 'nodes = ["%s"]\n' "$node"
+}
+
+# format_pvesm_add ID: prints the command that creates the storage, restricted to this node.
+format_pvesm_add() {
+    print_storage_options "$1" | awk -v id="$1" -v node="$node" '
+        { command = NR == 1 ? "pvesm add " $2 " " id : command " --" $1 " " $2 }
+        END { print command " --nodes " node }'
+}
+
+# ---------------------------------------------------------------------------
 # Joining a cluster through one of its members: that is asked first, and only one node joins at a time.
-# CHAPTER joining 58cccf3b9b9f1da2cd44b90de0d4f3837a9b982e66351efd6e5ab33bfe21372c
+# CHAPTER joining 41a491fc59b0f2b24ad388f84309aa1484183c5a7e50487397a7b3fce12ec01c
 
 # want_joined ADDRESS MEMBER [OPTION...]: has this node in the cluster; it gets there through that member, over ssh.
 want_joined() {
@@ -297,6 +377,7 @@ want_joined() {
     elif is_member; then
         same "this node is in cluster $cluster"
     else
+        if [ "$call" = check ]; then warn_of_storages_at_risk; fi
         differs "cluster $cluster" \
             "run pvecm add $join_address $* (no way back)" '' join_cluster "$@"
     fi
@@ -376,6 +457,8 @@ echo "members \$(tr -d ' \\t\\n' </etc/pve/.members)"
 sed -n 's/^[[:blank:]]*\\(ring[0-9]\\)_addr:[[:blank:]]*/\\1 /p' /etc/pve/corosync.conf
 sed -n 's/^[[:blank:]]*device {/qdevice yes/p' /etc/pve/corosync.conf
 find /etc/pve/nodes/$node -name '*.conf'
+awk '/^[a-z]+:/ { id = \$2; nodes[id] = "-" } \$1 == "nodes" { nodes[id] = \$2 }
+    END { for (id in nodes) if (id ~ /^local-/) print "storage", id, nodes[id] }' /etc/pve/storage.cfg 2>/dev/null
 cat /etc/machine-id $ssh_dir/ssh_host_*_key.pub
 :
 END
@@ -450,6 +533,7 @@ join_cluster() {
     within "$limit_ssh" ask_member
     if [ "$answer-$trust" = out-password ]; then send_key; fi
     judge_member || stop "$wrong" "$wrong_do"
+    warn_of_storage_changes
     lock_join
     add_node ask_member "$@"
 }
@@ -885,6 +969,143 @@ what_keeps_root_out() {
 }
 
 # ---------------------------------------------------------------------------
+# Whether this node can use the storages of the cluster.
+# CHAPTER storage-health e80accc6b3adab0c583fa2096a52e43b7af3e9bb8a976e231f11602cd75b76ed
+
+# expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
+# is meant to be written to. Call storages_are_active first.
+expect_usable_storage() {
+    if ! storage_is "$1" 'active|1|inactive|0'; then return 0; fi
+    if ! is_word "$1" "${checked_storages:-}"; then
+        checked_storages="${checked_storages:-} $1"
+        actual=$(printf '%s\n' "$storages_now" | grep -w -F -e "$1")
+        leave_to_people "storage $1 is active on this node" 'it is not, see: pvesm status; the rest does not wait for it' 'See: pvesm status. Does the server answer, and does it accept this node? Fix that, then run apply again.' \
+            storage_is "$1" 'active|1'
+    fi
+    if ! storage_is "$1" 'active|1' || is_word "$1" "${write_tested_storages:-}"; then return 0; fi
+    storage_directory=$(find_written_directory "$1" "${2:-}")
+    if [ -z "$storage_directory" ]; then return 0; fi
+    write_tested_storages="${write_tested_storages:-} $1"
+    leave_to_people "storage $1 is writable on this node" 'it is not; allow this node to write to it' 'Allow root on this node to write to it. For NFS, export it with rw, and check root_squash and the directory'\''s owner. If it is meant to be read-only, add ro to its mount options, or remove backup, images and rootdir from its content, and send no backup job there.' \
+        accepts_writes "$storage_directory"
+}
+
+# expect_backup_storages ID...: has verify test the storages that the described backup jobs of this node write to.
+expect_backup_storages() {
+    if [ "$phase $call" != 'want verify' ]; then return 0; fi
+    if [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
+    for storage_id in "$@"; do
+        if storage_is "$storage_id" 'active|1|inactive|0'; then
+            expect_usable_storage "$storage_id" is-written
+        elif grep -q -s -E -e "^[a-z0-9]+: *$storage_id\$" /etc/pve/storage.cfg; then
+            # A hook script may enable it for the job, or this node may have no guests.
+            note "also: ""a backup job writes to storage $storage_id, which is disabled on this node"
+        else
+            failed "a backup job writes to storage $storage_id, which does not exist" help 'Describe that storage and run apply, or give the job another one.'
+        fi
+    done
+}
+
+# report_other_storages: has verify name the inactive storages that are not described. Such a storage is a failure if a
+# guest that starts at boot uses it, and otherwise a note: it may be a removable disk, or belong to other nodes.
+report_other_storages() {
+    if [ "$phase $call" != 'want verify' ] || [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
+    # shellcheck disable=SC2046 # IDs have no blanks
+    set -- $(awk -v described=" storage/local ${described:-} " '
+        /^[a-z][a-z0-9]*:/ && !index(described, " storage/" $2 " ") { print $2 }' /etc/pve/storage.cfg)
+    if [ "$#" -gt 0 ] && [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
+    for storage_id in "$@"; do
+        if ! storage_is "$storage_id" 'inactive|0'; then continue; fi
+        storage_guests=$(list_boot_guests "$storage_id")
+        if [ -z "$storage_guests" ]; then
+            note "also: ""storage $storage_id is inactive on this node; see: pvesm status. If only other nodes have it, restrict it to them: pvesm set $storage_id --nodes NODE,NODE"
+            continue
+        fi
+        checked_storages="${checked_storages:-} $storage_id"
+        failed "storage $storage_id is active on this node" found "$(printf '%s\n' "$storages_now" | grep -w -F -e "$storage_id")" \
+            help "These guests use it and would not start at the next boot: ${storage_guests% }. Repair the storage, or move their disks to another one."
+    done
+}
+
+# list_boot_guests ID: prints the guests of this node that start at boot and have a volume on the storage.
+list_boot_guests() {
+    for guest_file in /etc/pve/local/qemu-server/*.conf /etc/pve/local/lxc/*.conf; do
+        # Snapshots and pending changes follow the current configuration, in sections.
+        awk -v id="$1" -v guest="${guest_file##*/}" '
+            /^\[/ { exit }
+            $1 == "onboot:" && $2 == 1 { starts = 1 }
+            $1 !~ /^(#|unused)/ && (index($2, id ":") == 1 || index($2, "=" id ":")) { uses = 1 }
+            END { if (starts && uses) printf "%d ", guest }' "$(existing "$guest_file")"
+    done
+}
+
+# storages_are_active ID...: asks PVE, which tries all in one call. Nothing else here touches them: a dead server hangs.
+storages_are_active() {
+    if storages_now=$(timeout -k 10 300 pvesm status 2>&1); then
+        has_storage_status=yes
+    else
+        storages_now=$storages_now$line_break$(printf '%s ? inactive \n' "$@")
+    fi
+    for storage_id in "$@"; do
+        if storage_is "$storage_id" 'inactive|0'; then return 1; fi
+    done
+}
+
+# storage_is ID STATES: tells whether PVE said one of these. What this node does not use is "disabled", or not listed.
+storage_is() {
+    printf '%s\n' "$storages_now" 2>/dev/null | grep -q -E -e "^$1 +[^ ]+ +($2) "
+}
+
+# find_written_directory ID [is-written]: prints the storage's directory for backups, or else for guest disks (get_subdir
+# in PVE::Storage::Plugin). It prints nothing if there is none, or if the storage is mounted with "ro" on purpose and
+# is-written is not given.
+find_written_directory() {
+    awk -v id="$1" -v is_written="${2:-}" '
+        /^[a-z][a-z0-9]*:/ { is_wanted = $2 == id; next }
+        is_wanted && /^[ \t]+[a-z]/ { key = $1; sub(/^[ \t]+[^ \t]+[ \t]*/, ""); option[key] = $0 }
+        END {
+            if (option["path"] == "" || !is_written && ("," option["options"] ",") ~ /,ro,/) exit
+            content = "content" in option ? option["content"] : "images"
+            if (content ~ /backup/) { type = "backup"; directory = "dump" }
+            else if (content ~ /images|rootdir/) type = directory = "images"
+            else exit
+            overrides = "," option["content-dirs"]
+            if (match(overrides, "," type "=[^,]*")) directory = substr(overrides, RSTART + 8, RLENGTH - 8)
+            print option["path"] "/" directory
+        }' "$(existing /etc/pve/storage.cfg)"
+}
+
+# --- The write test of a storage. It is the only write of verify outside its receipt.
+
+# accepts_writes DIRECTORY: returns whether root can create files there; if not, $actual says why. Proxmox VE calls a
+# read-only storage active. A share that is read-only on the server is still mounted "rw", so on a network file system
+# an empty file is created and removed. Signals cannot separate the two, and the next test reuses the name.
+accepts_writes() {
+    # As in pve_answers, a process that hangs on a dead server holds neither our lock nor the pipe of this command.
+    # shellcheck disable=SC2016 # for perl
+    actual=$(timeout 30 perl -MFcntl -MPOSIX -e '
+        my ($directory, $node) = @ARGV;
+        pipe my $answer, my $to_parent;
+        if (fork) { close $to_parent; print <$answer>; exit }
+        open STDOUT, ">", "/dev/null";
+        open STDERR, ">", "/dev/null";
+        $SIG{$_} = "IGNORE" for qw(HUP INT TERM);
+        $directory =~ s{/[^/]*$}{} if !-e $directory;
+        my $is_writable = access($directory, W_OK);
+        if ($is_writable) {
+            my $file = "$directory/.pvegen-write-test.$node";
+            open my $stat, "-|", "stat", "-f", "-c", "%T", $directory;
+            if (<$stat> =~ /^(nfs|cifs|smb|ceph|fuse)/) {
+                $is_writable = sysopen my $handle, $file, O_WRONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK, 0600;
+                if ($is_writable) { close $handle; unlink $file }
+            }
+        }
+        print $to_parent $is_writable ? "writable" : "$directory: $!"' "$1" "$node" 7>&- 8>&- 9>&-)
+    if [ -z "$actual" ]; then actual="$1 did not answer within 30 s"; fi
+    [ "$actual" = writable ]
+}
+
+# ---------------------------------------------------------------------------
 # What only ALT has: settings in /etc/sysconfig, and corosync's example in the place of its configuration.
 # CHAPTER sysconfig eb698f025b86d9bedb165ff2c25b5a389dadc98c98e04ce1ad560a3d462a1b96
 
@@ -949,7 +1170,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 ef461dba70434f0898abb6318e3e9a704527ba8429f2df8cdfc789146cf9f883
+# RUNTIME 0.3.0 ifupdown2 108281b64b30d58b1327972e7d45aea45bf93925c7dab0dcd0edaf578b2732b6
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4237,6 +4458,7 @@ want_hosts() {
     # What check has found with the requirements still is so.
     if [ "$call-$phase" != check-want ]; then
         host_lines=$(cat)
+        foreign_hosts=$(printf '%s\n' "$host_lines" | list_foreign_hosts)
         hosts_text=$(printf '%s\n' "$host_lines" | new_hosts && printf x) || hosts_text=''
     fi
     need_hosts_kept
@@ -4265,13 +4487,52 @@ may_have_more() {
     [ -z "$other_nodes" ] || [ "$1" != "$node" ] || is_member
 }
 
+# list_foreign_hosts <<END: prints "NAME=ADDRESS " for each entry of /etc/hosts that gives a node an address that cannot
+# be its own. The input lines are as for want_hosts.
+list_foreign_hosts() {
+    awk '
+        part == "want" { if (NF) node[tolower($2)] = node[tolower($3)] = $3 " " $1; next }
+        { sub(/[#\r].*/, "") }
+        { for (i = 2; i <= NF; i++) if (tolower($i) in node && !seen[node[tolower($i)], $1]++) print node[tolower($i)], $1 }
+    ' part=want - part=have "$(existing /etc/hosts)" | while read -r entry_name entry_described entry_address; do
+        if is_foreign_address "$entry_name" "$entry_described" "$entry_address"; then
+            printf '%s=%s ' "$entry_name" "$entry_address"
+        fi
+    done
+}
+
+# is_foreign_address NAME DESCRIBED ADDRESS: returns whether ADDRESS cannot belong to the node with this name and this
+# described address. A name may have further addresses in other networks, which the description need not list.
+is_foreign_address() {
+    case $3 in "$2" | 127.* | ::1) return 1 ;; esac
+    if is_word "$1=$3" "${further_addresses:-}"; then return 1; fi
+    if is_local_address "$3"; then
+        [ "$1" != "$node" ]
+        return
+    fi
+    connected_network=$(ip -4 route show match "$3" proto kernel 2>/dev/null)
+    if [ -n "$connected_network" ] && [ "$connected_network" = "$(ip -4 route show match "$2" proto kernel)" ]; then
+        return 0
+    fi
+    # At its next start pmxcfs takes the first answer for this node's address (lookup_node_ip in pmxcfs.c).
+    [ "$1" = "$node" ] && is_local_address "$2" &&
+        [ "$3" = "$(getent ahosts "$1" | awk '$1 !~ /^(127[.].*|::1)$/ && !found++ { print $1 }')" ]
+}
+
+# is_local_address ADDRESS: returns whether an interface of this node has it.
+is_local_address() {
+    [ -n "$(ip -o address show to "$1" 2>/dev/null)" ]
+}
+
 # new_hosts <<END: prints the file with these lines between two marks of ours, but for those that it has elsewhere.
 new_hosts() {
     single_name=$(may_have_more "$node" || echo "$node")
-    awk -v tag="pvegen $cluster: names" -v members=" $member_nodes " -v single="$single_name" '
+    awk -v tag="pvegen $cluster: names" -v members=" $member_nodes " -v single="$single_name" \
+        -v foreign=" ${foreign_hosts:-}" '
         # A name may have a further address: behind its own, or one of this node, or of the other version of IP.
         function may_stay(name, there, wanted,    line, word) {
             if (single != "" && index(name ".", single ".") == 1 || there ~ /^(127[.].*|::1)$/) return 0
+            if (index(tolower(foreign), " " short[wanted] "=" tolower(there) " ")) return 0
             while (("ip -o address show scope global" | getline line) > 0) if (split(line, word, /[ \/]+/)) is_own[word[4]]
             return (name in is_right) || (there in is_own) || (there ~ /:/) != (wanted ~ /:/)
         }
@@ -4328,7 +4589,12 @@ expect_names() {
 # more; and whether that has this name, in any domain where none is described.
 resolves() {
     actual=$(getent ahosts "$1" | awk '!seen[$1]++ { print $1 }')
-    if printf '%s\n' "$actual" | grep -q -x -F -e "${2:--}" && may_have_more "$1"; then actual=$2; fi
+    if printf '%s\n' "$actual" | grep -q -x -F -e "${2:--}" && may_have_more "$1"; then
+        for resolved in $actual; do
+            if is_foreign_address "$1" "$2" "$resolved"; then return 1; fi
+        done
+        actual=$2
+    fi
     if [ "$actual" != "${2:-$actual}" ]; then return 1; fi
     # The line of the address may begin with a name that the node had before.
     actual=$(getent hosts "$actual" | awk -v name="$1" '{ print tolower($3) == name ? name : tolower($2) }')

@@ -259,6 +259,7 @@ END
 
 # pmxcfs does not start if the node's own name resolves to a loopback address, so lines that say so are corrected.
 step_names() {
+    further_addresses='pve1=10.20.0.111'
     want_hosts <<'END' # /etc/hosts gives these names these addresses, and no others
 10.20.0.11 pve1.example.org pve1
 10.20.0.12 pve2.example.org pve2
@@ -349,6 +350,7 @@ step_manager() {
     expect 'the web interface shows the certificate that the other nodes know' "$limit_api" \
         'Its certificate is new, but pveproxy has not read it: the other nodes'\'' web interfaces cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.20.0.11
     expect_logins # has verify log in to every node that is up, as Proxmox VE does
+    if ! is_word storage "$step_names"; then report_other_storages; fi
 }
 
 # Only the described addresses get an answer from the web interface and the API. The nodes are always among them: they

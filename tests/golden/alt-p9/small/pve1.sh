@@ -182,6 +182,7 @@ step_manager() {
     expect 'the web interface shows the certificate that the other nodes know' "$limit_api" \
         'Its certificate is new, but pveproxy has not read it: the other nodes'\'' web interfaces cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.0.0.11
     expect_logins # has verify log in to every node that is up, as Proxmox VE does
+    if ! is_word storage "$step_names"; then report_other_storages; fi
 }
 
 # ===========================================================================
