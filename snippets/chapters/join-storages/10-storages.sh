@@ -28,7 +28,8 @@ warn_of_storage_changes() {
     for storage_id in local-lvm local-zfs local-btrfs; do
         if is_word "$storage_id" "$own_storages ${described_storages:-}"; then continue; fi
         if [ "$(member_says "storage $storage_id")" != - ]; then continue; fi
-        storage_nodes=$(member_says members | grep -o -E -e '"[^"]*":[{]"(id|online)"' | cut -d '"' -f 2 | paste -s -d , -)
+        storage_nodes=$(member_says members | grep -o -E -e '"[^"]*":[{]"(id|online)"' |
+            cut -d '"' -f 2 | paste -s -d , -)
         note "also: "{{ m("join.storage_foreign", id=v("$storage_id"), nodes=v("$storage_nodes")) }}
     done
     show

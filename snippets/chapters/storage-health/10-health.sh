@@ -86,9 +86,9 @@ storage_is() {
     printf '%s\n' "$storages_now" 2>/dev/null | grep -q -E -e "^$1 +[^ ]+ +($2) "
 }
 
-# find_written_directory ID [is-written]: prints the storage's directory for backups, or else for guest disks (get_subdir
-# in PVE::Storage::Plugin). It prints nothing if there is none, or if the storage is mounted with "ro" on purpose and
-# is-written is not given.
+# find_written_directory ID [is-written]: prints the storage's directory for backups, or else for guest disks
+# (get_subdir in PVE::Storage::Plugin). It prints nothing if there is none, or if the storage is mounted with "ro" on
+# purpose and is-written is not given.
 find_written_directory() {
     awk -v id="$1" -v is_written="${2:-}" '
         /^[a-z][a-z0-9]*:/ { is_wanted = $2 == id; next }

@@ -41,8 +41,11 @@ may_have_more() {
 list_foreign_hosts() {
     awk '
         part == "want" { if (NF) node[tolower($2)] = node[tolower($3)] = $3 " " $1; next }
-        { sub(/[#\r].*/, "") }
-        { for (i = 2; i <= NF; i++) if (tolower($i) in node && !seen[node[tolower($i)], $1]++) print node[tolower($i)], $1 }
+        {
+            sub(/[#\r].*/, "")
+            for (i = 2; i <= NF; i++)
+                if (tolower($i) in node && !seen[node[tolower($i)], $1]++) print node[tolower($i)], $1
+        }
     ' part=want - part=have "$(existing /etc/hosts)" | while read -r entry_name entry_described entry_address; do
         if is_foreign_address "$entry_name" "$entry_described" "$entry_address"; then
             printf '%s=%s ' "$entry_name" "$entry_address"
