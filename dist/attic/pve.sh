@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3a2fa5fb891da3d38c686123b2183fd23942c320c207a2be6604556189ddfedd'
+digest='32a3aceef0c74e0cb177dcfcd4dfdcf9333ae93a2f59b8e179a2d9b0e5cb474d'
 # Sets up node pve of the Proxmox VE cluster attic: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 #
@@ -497,7 +497,7 @@ what_keeps_root_out() {
 
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health e80accc6b3adab0c583fa2096a52e43b7af3e9bb8a976e231f11602cd75b76ed
+# CHAPTER storage-health aba48c4b9e24ae39ef4835ee2ea65ffa6436eaf8b0068e8aa60f29c126903cc3
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -583,9 +583,9 @@ storage_is() {
     printf '%s\n' "$storages_now" 2>/dev/null | grep -q -E -e "^$1 +[^ ]+ +($2) "
 }
 
-# find_written_directory ID [is-written]: prints the storage's directory for backups, or else for guest disks (get_subdir
-# in PVE::Storage::Plugin). It prints nothing if there is none, or if the storage is mounted with "ro" on purpose and
-# is-written is not given.
+# find_written_directory ID [is-written]: prints the storage's directory for backups, or else for guest disks
+# (get_subdir in PVE::Storage::Plugin). It prints nothing if there is none, or if the storage is mounted with "ro" on
+# purpose and is-written is not given.
 find_written_directory() {
     awk -v id="$1" -v is_written="${2:-}" '
         /^[a-z][a-z0-9]*:/ { is_wanted = $2 == id; next }
@@ -697,7 +697,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet c244d68ba22261c31c89edd0530cd5dbf9d041ea20d7e2fb806cad0bab058db3
+# RUNTIME 0.3.0 etcnet 06d5b69955a6aa99ae7915f52d478b94f6c02fd0f61cabe1eb20b6f0c9076882
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4017,8 +4017,11 @@ may_have_more() {
 list_foreign_hosts() {
     awk '
         part == "want" { if (NF) node[tolower($2)] = node[tolower($3)] = $3 " " $1; next }
-        { sub(/[#\r].*/, "") }
-        { for (i = 2; i <= NF; i++) if (tolower($i) in node && !seen[node[tolower($i)], $1]++) print node[tolower($i)], $1 }
+        {
+            sub(/[#\r].*/, "")
+            for (i = 2; i <= NF; i++)
+                if (tolower($i) in node && !seen[node[tolower($i)], $1]++) print node[tolower($i)], $1
+        }
     ' part=want - part=have "$(existing /etc/hosts)" | while read -r entry_name entry_described entry_address; do
         if is_foreign_address "$entry_name" "$entry_described" "$entry_address"; then
             printf '%s=%s ' "$entry_name" "$entry_address"

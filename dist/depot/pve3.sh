@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7b08f91c1f1f2019cbf22cd670d0bdae9def7b54efad25b6d05e90bcb821304e'
+digest='59f20fa42b0c30f3c6e680aaa3b19f0b6177c44406a002ca508a07bbd2eeaea4'
 # Sets up node pve3 of the Proxmox VE cluster depot: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -286,7 +286,7 @@ make_directory() {
 # ---------------------------------------------------------------------------
 # A join replaces this node's storage.cfg with the cluster's. That matters if the nodes were installed on different
 # file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
-# CHAPTER join-storages bfb002a20604f8b04995d3839b6b2f420c59eabc24730913fe6d58965b464070
+# CHAPTER join-storages 48f08b5f7eb27e210b5fb667547a292422fddbee315a99ad66c94279a552631a
 
 # warn_of_storages_at_risk: names the installer's storages that a join may remove. It is for check, which does not ask
 # the member.
@@ -313,7 +313,8 @@ warn_of_storage_changes() {
     for storage_id in local-lvm local-zfs local-btrfs; do
         if is_word "$storage_id" "$own_storages ${described_storages:-}"; then continue; fi
         if [ "$(member_says "storage $storage_id")" != - ]; then continue; fi
-        storage_nodes=$(member_says members | grep -o -E -e '"[^"]*":[{]"(id|online)"' | cut -d '"' -f 2 | paste -s -d , -)
+        storage_nodes=$(member_says members | grep -o -E -e '"[^"]*":[{]"(id|online)"' |
+            cut -d '"' -f 2 | paste -s -d , -)
         note "also: ""The cluster has storage $storage_id on all nodes, but this node was installed without it, so it will be inactive here. To restrict it: pvesm set $storage_id --nodes $storage_nodes"
     done
     show
@@ -970,7 +971,7 @@ what_keeps_root_out() {
 
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health e80accc6b3adab0c583fa2096a52e43b7af3e9bb8a976e231f11602cd75b76ed
+# CHAPTER storage-health aba48c4b9e24ae39ef4835ee2ea65ffa6436eaf8b0068e8aa60f29c126903cc3
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -1056,9 +1057,9 @@ storage_is() {
     printf '%s\n' "$storages_now" 2>/dev/null | grep -q -E -e "^$1 +[^ ]+ +($2) "
 }
 
-# find_written_directory ID [is-written]: prints the storage's directory for backups, or else for guest disks (get_subdir
-# in PVE::Storage::Plugin). It prints nothing if there is none, or if the storage is mounted with "ro" on purpose and
-# is-written is not given.
+# find_written_directory ID [is-written]: prints the storage's directory for backups, or else for guest disks
+# (get_subdir in PVE::Storage::Plugin). It prints nothing if there is none, or if the storage is mounted with "ro" on
+# purpose and is-written is not given.
 find_written_directory() {
     awk -v id="$1" -v is_written="${2:-}" '
         /^[a-z][a-z0-9]*:/ { is_wanted = $2 == id; next }
@@ -1170,7 +1171,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 108281b64b30d58b1327972e7d45aea45bf93925c7dab0dcd0edaf578b2732b6
+# RUNTIME 0.3.0 ifupdown2 0130b7a0b9b4316e9afafaf241e0cbfc28578aca2306fed132c70efa5bd04208
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4492,8 +4493,11 @@ may_have_more() {
 list_foreign_hosts() {
     awk '
         part == "want" { if (NF) node[tolower($2)] = node[tolower($3)] = $3 " " $1; next }
-        { sub(/[#\r].*/, "") }
-        { for (i = 2; i <= NF; i++) if (tolower($i) in node && !seen[node[tolower($i)], $1]++) print node[tolower($i)], $1 }
+        {
+            sub(/[#\r].*/, "")
+            for (i = 2; i <= NF; i++)
+                if (tolower($i) in node && !seen[node[tolower($i)], $1]++) print node[tolower($i)], $1
+        }
     ' part=want - part=have "$(existing /etc/hosts)" | while read -r entry_name entry_described entry_address; do
         if is_foreign_address "$entry_name" "$entry_described" "$entry_address"; then
             printf '%s=%s ' "$entry_name" "$entry_address"

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='36c0cc8b72ecc917121c8ff6c6a23a019cad1b63f6ae9b27f78a6aff489fa629'
+digest='6a9d221bdb9f55ead1faa46378be0691d4d5347f918022c7f41cc485b3534d71'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -676,7 +676,7 @@ what_keeps_root_out() {
 
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health e80accc6b3adab0c583fa2096a52e43b7af3e9bb8a976e231f11602cd75b76ed
+# CHAPTER storage-health aba48c4b9e24ae39ef4835ee2ea65ffa6436eaf8b0068e8aa60f29c126903cc3
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -762,9 +762,9 @@ storage_is() {
     printf '%s\n' "$storages_now" 2>/dev/null | grep -q -E -e "^$1 +[^ ]+ +($2) "
 }
 
-# find_written_directory ID [is-written]: prints the storage's directory for backups, or else for guest disks (get_subdir
-# in PVE::Storage::Plugin). It prints nothing if there is none, or if the storage is mounted with "ro" on purpose and
-# is-written is not given.
+# find_written_directory ID [is-written]: prints the storage's directory for backups, or else for guest disks
+# (get_subdir in PVE::Storage::Plugin). It prints nothing if there is none, or if the storage is mounted with "ro" on
+# purpose and is-written is not given.
 find_written_directory() {
     awk -v id="$1" -v is_written="${2:-}" '
         /^[a-z][a-z0-9]*:/ { is_wanted = $2 == id; next }
@@ -815,7 +815,7 @@ accepts_writes() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 108281b64b30d58b1327972e7d45aea45bf93925c7dab0dcd0edaf578b2732b6
+# RUNTIME 0.3.0 ifupdown2 0130b7a0b9b4316e9afafaf241e0cbfc28578aca2306fed132c70efa5bd04208
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4137,8 +4137,11 @@ may_have_more() {
 list_foreign_hosts() {
     awk '
         part == "want" { if (NF) node[tolower($2)] = node[tolower($3)] = $3 " " $1; next }
-        { sub(/[#\r].*/, "") }
-        { for (i = 2; i <= NF; i++) if (tolower($i) in node && !seen[node[tolower($i)], $1]++) print node[tolower($i)], $1 }
+        {
+            sub(/[#\r].*/, "")
+            for (i = 2; i <= NF; i++)
+                if (tolower($i) in node && !seen[node[tolower($i)], $1]++) print node[tolower($i)], $1
+        }
     ' part=want - part=have "$(existing /etc/hosts)" | while read -r entry_name entry_described entry_address; do
         if is_foreign_address "$entry_name" "$entry_described" "$entry_address"; then
             printf '%s=%s ' "$entry_name" "$entry_address"
