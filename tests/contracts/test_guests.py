@@ -1,4 +1,7 @@
-"""qm, pct and the migration preconditions, for guests that HA does not manage (PVE::API2::Qemu, PVE::API2::LXC)."""
+"""qm, pct and the migration preconditions, for guests that HA does not manage (PVE::API2::Qemu, PVE::API2::LXC).
+
+A command that dies exits with Perl's last errno, which may be unrelated: a script can only rely on a non-zero status.
+"""
 
 import pytest
 from lab.cluster import Lab
@@ -38,15 +41,15 @@ def test_start_and_shutdown_wait_and_report_failure(cluster: Lab) -> None:
     guest(cluster, "pve1", 101, "# deaf\n")
     guest(cluster, "pve1", 102, tool="pct", start=False)
     again = pve1.run("qm start 100 2>&1")
-    assert (again.status, again.stdout) == (255, "VM 100 already running\n")
+    assert again.status != 0 and again.stdout == "VM 100 already running\n"
     ignored = pve1.run("qm shutdown 101 --timeout 1 2>&1")
-    assert ignored.status == 255 and "VM quit/powerdown failed" in ignored.stdout
+    assert ignored.status != 0 and "VM quit/powerdown failed" in ignored.stdout
     pve1.run("qm shutdown 100 --timeout 50").check()
     assert running(cluster)["pve1"] == ["101"]
     # Only pct refuses to shut down a guest that is stopped.
     pve1.run("qm shutdown 100").check()
     stopped = pve1.run("pct shutdown 102 2>&1")
-    assert (stopped.status, stopped.stdout) == (255, "CT 102 not running\n")
+    assert stopped.status != 0 and stopped.stdout == "CT 102 not running\n"
 
 
 def test_a_paused_vm_migrates_and_cannot_be_shut_down(cluster: Lab) -> None:
@@ -58,9 +61,9 @@ def test_a_paused_vm_migrates_and_cannot_be_shut_down(cluster: Lab) -> None:
     current = pvesh_get(pve1, "/nodes/pve1/qemu/100/status/current")
     assert (current["status"], current["qmpstatus"]) == ("running", "paused")
     refused = pve1.run("qm shutdown 100 2>&1")
-    assert (refused.status, refused.stdout) == (255, "VM is paused - cannot shutdown\n")
+    assert refused.status != 0 and refused.stdout == "VM is paused - cannot shutdown\n"
     refused = pve1.run("qm migrate 100 pve2 2>&1")
-    assert (refused.status, refused.stdout) == (255, "can't migrate running VM without --online\n")
+    assert refused.status != 0 and refused.stdout == "can't migrate running VM without --online\n"
     pve1.run("qm migrate 100 pve2 --online --with-local-disks", timeout=120).check()
     assert running(cluster) == {"pve1": [], "pve2": ["100"], "pve3": []}
     assert pve2.run("qm status 100; qm resume 100; qm status 100").check().stdout == "status: paused\nstatus: running\n"
@@ -74,7 +77,7 @@ def test_conntrack_state_is_an_option_since_version_9(cluster: Lab, target: str)
     assert ("--with-conntrack-state" in pve1.run("qm help migrate --verbose").check().stdout) == known
     assert pvesh_get(pve1, "/nodes/pve1/qemu/100/migrate").get("has-dbus-vmstate") == (1 if known else None)
     done = pve1.run("qm migrate 100 pve2 --online --with-conntrack-state", timeout=120)
-    assert (done.status, "Unknown option: with-conntrack-state" in done.stderr) == ((0, False) if known else (255, True))
+    assert (done.status == 0, "Unknown option: with-conntrack-state" in done.stderr) == (known, not known)
 
 
 @each_version
@@ -91,7 +94,7 @@ def test_preconditions_name_the_nodes_without_a_storage(cluster: Lab, target: st
     else:
         assert not {"allowed_nodes", "not_allowed_nodes"} & found.keys()
     refused = pve1.run("qm migrate 100 pve3 --online 2>&1")
-    assert (refused.status, refused.stdout) == (255, "storage 'san' is not available on node 'pve3'\n")
+    assert refused.status != 0 and refused.stdout == "storage 'san' is not available on node 'pve3'\n"
 
 
 SNAPSHOT = "scsi0: here:100/vm-100-disk-0.qcow2,size=1M\n\n[before]\nscsi0: here:100/vm-100-disk-0.qcow2,size=1M\n"
@@ -116,7 +119,7 @@ def test_a_local_volume_blocks_migration_although_all_nodes_are_allowed(cluster:
     assert (attributes | {"shared": 0, "is_unused": 0}).items() <= volume.items()
     assert sorted(found["allowed_nodes"]) == ["pve2", "pve3"]
     refused = pve1.run("qm migrate 100 pve2 --online --with-local-disks 2>&1", timeout=120)
-    assert refused.status == 255 and fault in refused.stdout and refused.stdout.endswith("migration aborted\n")
+    assert refused.status != 0 and fault in refused.stdout and refused.stdout.endswith("migration aborted\n")
     assert running(cluster)["pve1"] == ["100"]
 
 
@@ -138,14 +141,14 @@ def test_local_and_mapped_devices_block_a_live_migration(cluster: Lab) -> None:
         ("101 pve3", "can't migrate to 'pve3': missing mapped devices usb0"),
     ):
         refused = pve1.run(f"qm migrate {arguments} --online 2>&1")
-        assert refused.status == 255 and fault in refused.stdout
+        assert refused.status != 0 and fault in refused.stdout
 
 
 def test_a_locked_vm_has_no_preconditions(cluster: Lab) -> None:
     guest(cluster, "pve1", 100, "lock: backup\n", start=False)
     for command in ("pvesh get /nodes/pve1/qemu/100/migrate --output-format json", "qm migrate 100 pve2", "qm start 100"):
         refused = cluster["pve1"].run(f"{command} 2>&1")
-        assert (refused.status, refused.stdout) == (255, "VM is locked (backup)\n")
+        assert refused.status != 0 and refused.stdout == "VM is locked (backup)\n"
 
 
 @each_version
@@ -160,4 +163,4 @@ def test_container_preconditions_do_not_know_bind_mounts(cluster: Lab, target: s
         refused = pve1.run("pvesh get /nodes/pve1/lxc/100/migrate --output-format json")
         assert refused.status != 0 and "No 'get' handler defined" in refused.stderr
     refused = pve1.run("pct migrate 100 pve2 --restart 2>&1")
-    assert refused.status == 255 and "cannot migrate local bind mount point 'mp0'" in refused.stdout
+    assert refused.status != 0 and "cannot migrate local bind mount point 'mp0'" in refused.stdout

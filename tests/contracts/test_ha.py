@@ -40,7 +40,7 @@ def test_help_lists_the_commands_of_the_version(cluster: Lab, target: str) -> No
         text = pve1.run(command).check().stdout
         assert "crm-command node-maintenance enable <node>" in text
         assert ("crm-command disarm-ha" in text) == (read_version(pve1) >= (9, 1, 7))
-    assert pve1.run("ha-manager crm-command unknown").status == 255
+    assert pve1.run("ha-manager crm-command unknown").status != 0
 
 
 def test_a_closed_pipe_is_reported_on_standard_error(cluster: Lab) -> None:
@@ -155,7 +155,7 @@ def test_rules_keep_guests_on_a_node_in_maintenance(cluster: Lab) -> None:
     assert (found["allowed_nodes"], found["dependent-ha-resources"]) == ([], [])
     assert found["not_allowed_nodes"]["pve2"] == {"blocking-ha-resources": [{"sid": "vm:101", "cause": "resource-affinity"}]}
     refused = pve1.run("qm migrate 100 pve2 --online")
-    assert refused.status == 255 and "cannot migrate resource 'vm:100' to node 'pve2'" in refused.stdout + refused.stderr
+    assert refused.status != 0 and "cannot migrate resource 'vm:100' to node 'pve2'" in refused.stdout + refused.stderr
     pve1.run(f"{MAINTENANCE} enable pve1").check()
     for sid in ("vm:100", "vm:103"):
         wait_for_service(cluster, sid, state="started", node="pve1", maintenance_node="pve1")
@@ -242,6 +242,6 @@ def test_a_guest_that_starts_nowhere_ends_in_the_error_state(cluster: Lab) -> No
     wait_for_service(cluster, "vm:100", state="error", node="pve1")
     for command in ("qm start 100", "qm migrate 100 pve2"):
         refused = pve1.run(command)
-        assert refused.status == 255 and "in error state, must be disabled and fixed first" in refused.stdout + refused.stderr
+        assert refused.status != 0 and "in error state, must be disabled and fixed first" in refused.stdout + refused.stderr
     pve1.run("ha-manager set vm:100 --state disabled").check()
     wait_for_service(cluster, "vm:100", state="stopped")

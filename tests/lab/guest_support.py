@@ -66,7 +66,8 @@ def guest(lab: Lab, node: str, number: int, text: str = "", *, tool: str = "qm",
     """Create a guest on NODE and start it. TEXT has further lines of its configuration.
 
     A real VM gets these lines after its start, so they can name devices and volumes that do not exist. Of the mock's
-    markers (tests/lab/guestmock/guest.py) it only knows "# deaf". Real containers cannot start in the lab.
+    markers (tests/lab/guestmock/guest.py) it only knows "# deaf". It ignores a shutdown request until it has booted,
+    some seconds after its start. Real containers cannot start in the lab.
     """
     here = lab[node]
     path = f"/etc/pve/nodes/{node}/{'qemu-server' if tool == 'qm' else 'lxc'}/{number}.conf"
@@ -76,7 +77,7 @@ def guest(lab: Lab, node: str, number: int, text: str = "", *, tool: str = "qm",
     elif tool == "qm":
         for one in _list_powered(lab):
             if not one.exists(BOOT_DISK):
-                one.put(BOOT_DISK, BOOT_SECTOR)
+                one.put(BOOT_DISK, BOOT_SECTOR.ljust(1 << 20, b"\0"))  # SeaBIOS does not boot a single sector
         config += "kvm: 0\nvga: none\ntablet: 0\nballoon: 0\n" + ("" if "# deaf" in text else f"args: {BOOT_ARGUMENTS}\n")
     here.run(f"mkdir -p {path.rpartition('/')[0]} && cat >{path}", stdin=config).check()
     if start:

@@ -42,7 +42,7 @@ def shut_down(guest: Guest, words: list[str]) -> None:
     if guest.kind == "ct" and not guest.is_running():
         raise Failure(f"{guest.label} not running")
     if guest.read_state() == "paused" and "forceStop" not in options:
-        raise Failure("VM is paused - cannot shutdown")
+        raise Failure("VM is paused - cannot shutdown", 29)
     if ha_config.is_managed(guest.sid):
         _request_ha_stop(guest, options.get("timeout", "60"))
         return
