@@ -65,5 +65,6 @@ def test_alt_linux_is_upgraded_to_its_next_branch(lab: MakeLab, number: int) -> 
     assert running(nodes)["pve1"] == ["100", "101"]
     if number == 10:
         assert pve1.run("systemctl is-enabled network").status != 0
-        assert ROUTE in pve1.run("ip route").stdout and " mtu 1400 " in pve1.run("ip link show vmbr0").stdout
+        # ifupdown2 cannot set an MTU here, as /sys is read-only. inside/test_update_network.py covers that.
+        assert ROUTE in pve1.run("ip route").stdout
     assert "Next, on pve2: sh update.sh guests" in update(nodes, "pve1").stdout
