@@ -71,6 +71,7 @@ run_packages() {
         if [ "${kind%-first}" != small ]; then
             require_healthy_ceph
         elif ! holds_update_lock; then
+            say "$here: ${state#* }."
             failures=$(list_verify_failures)
             take_update_lock
             add_notes failure "$failures"
@@ -324,8 +325,9 @@ enter_maintenance() {
 
 # leave_maintenance: HA returns its guests. A maintenance mode that the administrator has enabled is kept.
 leave_maintenance() {
-    if has_changed maintenance && can_use_maintenance; then
+    if has_note 'changed maintenance' || { has_changed maintenance && can_use_maintenance; }; then
         run ha-manager crm-command node-maintenance disable "$here" || exit 1
+        is_ha_active || return 0
         wait_for 300 'HA to end the maintenance mode' is_online_for_ha || fail_on_silent_ha
     fi
 }
@@ -855,7 +857,7 @@ plan_guests() {
     running=$(list_running_guests)
     [ -n "$running" ] || return 0
     while read -r tool id memory; do
-        obstacles=$(list_obstacles "$tool" "$id" "$memory" </dev/null)
+        obstacles=$(list_obstacles "$tool" "$id" "$memory" </dev/null | awk '!seen[$0]++')
         targets=$(select_targets "$obstacles")
         if say "$obstacles" | grep -q '^? '; then
             say "$tool $id unknown - cannot be checked: $(say "$obstacles" | sed -n 's/^? //p')"
@@ -908,6 +910,7 @@ list_obstacles() {
         say '* there is no other node'
     else
         case $1 in qm) list_vm_obstacles "$2" ;; *) list_container_obstacles "$2" ;; esac
+        list_storage_obstacles "$1" "$2"
         list_ha_obstacles "$2"
         # HA selects the target itself, whatever memory it has.
         if [ -z "$has_maintenance" ] || ! is_ha_guest "$2"; then
@@ -978,6 +981,17 @@ list_container_obstacles() {
     fi
 }
 
+# list_storage_obstacles TOOL ID: the API reports this for no container, and before Proxmox VE 8.4 for no running VM.
+list_storage_obstacles() {
+    case $1 in qm) config=qemu-server/$2.conf ;; *) config=lxc/$2.conf ;; esac
+    read_sections /etc/pve/storage.cfg | awk '$3 == "nodes" { print $1, $4 }' | while read -r storage storage_nodes; do
+        if grep -q -E "^[a-z]+[0-9]*: *(file=|volume=)?$storage:" "/etc/pve/nodes/$here/$config"; then
+            list_other_nodes | grep -v -x -F -e "$(say "$storage_nodes" | tr , '\n')" |
+                sed "s/\$/ lacks the storage $storage/"
+        fi
+    done
+}
+
 list_replication_targets() {
     read_sections /etc/pve/replication.cfg | awk -v id="$1" 'index($1, id "-") == 1 && $3 == "target" { print $4 }'
 }
@@ -1002,7 +1016,7 @@ has_memory_reports() {
     [ -n "$off" ] || [ "$(list_free_memory | wc -l)" -eq "$(list_other_nodes | wc -l)" ]
 }
 
-# confirm_plan PLAN WARNINGS: shows both, and asks once if a guest has to stop or a warning is new.
+# confirm_plan PLAN WARNINGS: shows both, and asks once if this script has to stop a guest, or a warning is new.
 confirm_plan() {
     if would_lose_quorum; then
         say 'While this node reboots, the cluster has no quorum: guests keep running, but none can start or migrate.' \
@@ -1017,7 +1031,7 @@ confirm_plan() {
     fi
     if say "$1" | grep -q -E '^[a-z]+ [^ ]+ unknown '; then
         refuse 'some guests cannot be checked. See the errors above.'
-    elif say "$1" | grep -q -E '^(pct |qm [0-9]+ (ha-)?shutdown )'; then
+    elif say "$1" | grep -q -E '^[a-z]+ [0-9]+ (ha-)?shutdown |^pct [0-9]+ migrate '; then
         [ -z "$2" ] || say "$2"
         confirm 'Some guests will be stopped.'
     else

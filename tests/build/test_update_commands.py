@@ -235,6 +235,13 @@ def test_only_a_maintenance_mode_of_the_update_is_ended(node: ScriptedNode, note
     assert node.call("run_back").returncode == 0 and bool(node.list_calls("node-maintenance disable pve1")) == reverts
 
 
+def test_the_maintenance_mode_also_ends_if_ha_was_disarmed_meanwhile(node: ScriptedNode) -> None:
+    node.set_ha("vm: 100\n", node_status={"pve1": "maintenance"}, disarm={"mode": "freeze", "state": "disarmed"})
+    node.write(LOCK, f"{EVACUATED}changed maintenance\n")
+    assert node.call("run_back").returncode == 0
+    assert node.list_calls("crm-command .*") == ["crm-command node-maintenance disable pve1"]
+
+
 @pytest.mark.parametrize("program", ["mkdir", "find", "grep", "sed"])
 def test_notes_survive_a_run_that_is_killed(node: ScriptedNode, program: str) -> None:
     lock = node.write(LOCK, "qm 100\n")

@@ -57,6 +57,13 @@ def test_nodes_that_proxmox_rules_out_are_no_targets(node: ScriptedNode) -> None
     assert plan(node) == ["qm 100 migrate pve3 live migration to pve3", "qm 101 shutdown - shutdown: it uses the local resource usb0"]
 
 
+@pytest.mark.parametrize(("tool", "config"), [("qm", "scsi0: san:vm-100-disk-0\n"), ("pct", "rootfs: san:vm-100-disk-0,size=8G\n")])
+def test_a_missing_storage_is_found_where_the_api_does_not_report_it(node: ScriptedNode, tool: str, config: str) -> None:
+    node.write("etc/pve/storage.cfg", "lvm: san\n\tnodes pve1,pve3\n\tshared 1\n\ndir: sa\n\tnodes pve1\n")
+    node.add_guest(100, tool=tool, config=config)
+    assert plan(node)[0].split()[2:4] == ["migrate", "pve3"]
+
+
 @pytest.mark.parametrize("device", ["dev0: /dev/dri/card0,gid=44", "dev0: path=/dev/dri/card0", "lxc.mount.entry: /dev/dri/card0 dev none bind"])
 def test_a_container_with_a_local_path_is_shut_down(node: ScriptedNode, device: str) -> None:
     node.add_guest(100, tool="pct", config="mp0: /srv,mp=/srv,shared=1\n[before]\nmp1: /old,mp=/old\n")
@@ -91,6 +98,14 @@ def test_an_ha_guest_that_cannot_leave_is_shut_down_alone(node: ScriptedNode, pr
     node.write(f"etc/pve/ha/{file}.cfg", text)
     lines = plan(node)
     assert [line.split()[2] for line in lines] == ["ha-shutdown" if reason else "ha-migrate", "ha-migrate"] and reason in lines[0]
+
+
+@pytest.mark.parametrize(
+    ("line", "asks"),
+    [("qm 1 migrate", False), ("qm 1 shutdown", True), ("pct 1 migrate", True), ("pct 1 ha-migrate", False), ("pct 1 ha-shutdown", True)],
+)
+def test_the_plan_is_confirmed_if_the_script_stops_a_guest(node: ScriptedNode, line: str, asks: bool) -> None:
+    assert node.call("confirm_plan", f"{line} - text", "").returncode == (78 if asks else 0)
 
 
 def test_a_node_in_maintenance_is_no_target(node: ScriptedNode) -> None:

@@ -70,7 +70,7 @@ def test_run_update_returns_every_guest_to_its_node(lab: MakeLab, tmp_path: Path
 
 
 def test_guests_that_cannot_migrate_are_known_first_and_stop_alone(lab: MakeLab, tmp_path: Path) -> None:
-    """Negative affinity, a strict node affinity, a local ISO, and a paused VM with a serial port."""
+    """Negative affinity, a strict node affinity, a local ISO, and a paused VM with a serial port. Then disarmed HA."""
     nodes = prepare(lab, tmp_path)
     pve1 = nodes["pve1"]
     for number, name in enumerate(["pve1", "pve2", "pve3", "pve1", "pve1"], 100):
@@ -99,18 +99,10 @@ def test_guests_that_cannot_migrate_are_known_first_and_stop_alone(lab: MakeLab,
     pve1.run("sed -i /^serial0/d /etc/pve/qemu-server/106.conf").check()  # the lab has no such device to start it with
     update(nodes, "pve1", "back").check()
     assert running(nodes) == before and not pve1.exists(LOCK)
-
-
-def test_disarmed_ha_is_refused_before_anything_moves(lab: MakeLab, tmp_path: Path) -> None:
-    nodes = prepare(lab, tmp_path)
-    guest(nodes, "pve1", 100, memory=MEMORY)
-    guest(nodes, "pve1", 101, memory=MEMORY)
-    add_to_ha(nodes, "vm:100")
-    nodes["pve1"].run("ha-manager crm-command disarm-ha freeze").check()
-    nodes.until(lambda: "disarm" in read_manager_status(nodes["pve1"]), "HA is disarmed", 120)
+    pve1.run("ha-manager crm-command disarm-ha freeze").check()
+    nodes.until(lambda: "disarm" in read_manager_status(pve1), "HA is disarmed", 120)
     refused = update(nodes, "pve1", "guests")
-    assert refused.status == 78 and "ha-manager crm-command arm-ha" in refused.stderr
-    assert running(nodes)["pve1"] == ["100", "101"]
+    assert refused.status == 78 and "ha-manager crm-command arm-ha" in refused.stderr and running(nodes) == before
 
 
 def test_guests_return_although_another_node_has_lost_power(lab: MakeLab, tmp_path: Path) -> None:

@@ -35,6 +35,7 @@ run_packages() {
         if [ "${kind%-first}" != small ]; then
             require_healthy_ceph
         elif ! holds_update_lock; then
+            say "$here: ${state#* }."
             failures=$(list_verify_failures)
             take_update_lock
             add_notes failure "$failures"

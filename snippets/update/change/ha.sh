@@ -8,8 +8,9 @@ enter_maintenance() {
 
 # leave_maintenance: HA returns its guests. A maintenance mode that the administrator has enabled is kept.
 leave_maintenance() {
-    if has_changed maintenance && can_use_maintenance; then
+    if has_note 'changed maintenance' || { has_changed maintenance && can_use_maintenance; }; then
         run ha-manager crm-command node-maintenance disable "$here" || exit 1
+        is_ha_active || return 0
         wait_for 300 'HA to end the maintenance mode' is_online_for_ha || fail_on_silent_ha
     fi
 }
