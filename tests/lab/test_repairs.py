@@ -54,7 +54,7 @@ def get_ha_status(node: Node, resource: str) -> tuple[str, str]:
 
 
 def test_a_node_never_returns_from_a_reboot() -> None:
-    """Its frozen HA guest is taken over. After its removal, its last LRM status does not block a change of the links."""
+    """The frozen HA guest of a lost node is taken over, and the node's last LRM status does not block a link change."""
     with open_cluster(describe(3)) as nodes:
         pve1, pve2, pve3 = nodes.node.values()
         nodes.until_whole()
@@ -93,6 +93,7 @@ def test_the_printed_migrations_are_accepted(lab: MakeLab) -> None:
     run(pve3, CREATE_VM.format(100) + " && qm start 100 && echo 'usb0: mapping=key' >>/etc/pve/qemu-server/100.conf")
     pve3.put("/root/200.conf", "rootfs: shared:200/vm-200-disk-0.raw,size=1M\nmp0: /srv,mp=/media\narch: amd64\nostype: debian\n")
     run(pve3, "cat 200.conf >/etc/pve/lxc/200.conf; mkdir -p /srv/shared/images/200; truncate -s 1M /srv/shared/images/200/vm-200-disk-0.raw")
+    pve3.put("/usr/bin/lxc-start", "#!/bin/sh\necho 6.0.0\n", 0o755)  # "pct set" asks it for its version
     for command, fault in {"qm migrate 100 pve1 --online": "mapped devices", "pct migrate 200 pve1 --restart": "local bind mount point"}.items():
         refused = pve3.run(command, timeout=120)
         assert refused.status != 0 and fault in refused.stdout + refused.stderr
