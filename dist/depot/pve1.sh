@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e99b12332e6db129688a56e37ea7d057785e97fde05f6ff200631a9760a96859'
+digest='e0bb7fb96b0cfc0b7ab83e5fd7e8731bca33fa5f3ce79822c4f1e5e69214c435'
 # Sets up node pve1 of the Proxmox VE cluster depot: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -901,7 +901,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 0130b7a0b9b4316e9afafaf241e0cbfc28578aca2306fed132c70efa5bd04208
+# RUNTIME 0.3.0 ifupdown2 2c30a62de6a59e306914541c9385a217b68474d9bc9b3160b91a668bf3cd3107
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3453,7 +3453,9 @@ answers() {
     case $1 in *:*) ping=$(command -v ping6 || command -v ping) ;; *) ;; esac
     if "$ping" -c 1 -w 3 ${2:+-I "$2"} "$1" >/dev/null 2>&1; then return 0; fi
     # The kernel probes a stale entry after five seconds (delay_first_probe_time). All other commands try again anyway.
-    if [ "$call" = verify ] && has_neighbour_state 'DELAY|PROBE' "$@"; then within 6 has_neighbour_state REACHABLE "$@"; fi
+    if [ "$call" = verify ] && has_neighbour_state 'DELAY|PROBE' "$@"; then
+        within 6 has_neighbour_state REACHABLE "$@"
+    fi
     has_neighbour_state 'REACHABLE|PERMANENT' "$@"
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4a5f6fee4bf366856c75c640139fdf96c9028c1ddb2dd2233d3e1c866e85232b'
+digest='680d79be07769d879416f4a79d65e7257c1a756ead31530be3c711d890aa2e0a'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1209,7 +1209,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet 06d5b69955a6aa99ae7915f52d478b94f6c02fd0f61cabe1eb20b6f0c9076882
+# RUNTIME 0.3.0 etcnet 71dd91c8d92f1acca1234dc8edec8efe3bfaa4eb8f466d763baa3e79c77dc91d
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3759,7 +3759,9 @@ answers() {
     case $1 in *:*) ping=$(command -v ping6 || command -v ping) ;; *) ;; esac
     if "$ping" -c 1 -w 3 ${2:+-I "$2"} "$1" >/dev/null 2>&1; then return 0; fi
     # The kernel probes a stale entry after five seconds (delay_first_probe_time). All other commands try again anyway.
-    if [ "$call" = verify ] && has_neighbour_state 'DELAY|PROBE' "$@"; then within 6 has_neighbour_state REACHABLE "$@"; fi
+    if [ "$call" = verify ] && has_neighbour_state 'DELAY|PROBE' "$@"; then
+        within 6 has_neighbour_state REACHABLE "$@"
+    fi
     has_neighbour_state 'REACHABLE|PERMANENT' "$@"
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6a9d221bdb9f55ead1faa46378be0691d4d5347f918022c7f41cc485b3534d71'
+digest='336d61adf5b885d2f6448a3b8b3033c5b4fb731022e0c4121b5e0ca8b70f9e48'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -815,7 +815,7 @@ accepts_writes() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 0130b7a0b9b4316e9afafaf241e0cbfc28578aca2306fed132c70efa5bd04208
+# RUNTIME 0.3.0 ifupdown2 2c30a62de6a59e306914541c9385a217b68474d9bc9b3160b91a668bf3cd3107
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3367,7 +3367,9 @@ answers() {
     case $1 in *:*) ping=$(command -v ping6 || command -v ping) ;; *) ;; esac
     if "$ping" -c 1 -w 3 ${2:+-I "$2"} "$1" >/dev/null 2>&1; then return 0; fi
     # The kernel probes a stale entry after five seconds (delay_first_probe_time). All other commands try again anyway.
-    if [ "$call" = verify ] && has_neighbour_state 'DELAY|PROBE' "$@"; then within 6 has_neighbour_state REACHABLE "$@"; fi
+    if [ "$call" = verify ] && has_neighbour_state 'DELAY|PROBE' "$@"; then
+        within 6 has_neighbour_state REACHABLE "$@"
+    fi
     has_neighbour_state 'REACHABLE|PERMANENT' "$@"
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='db9875e18a4d37f6441c850d98d248c015780e160d0f093bb867cce31d918609'
+digest='6cae263a0a3981285aa823c398dda2a5cdcb001317445db9756cc0424e1caa5f'
 # Sets up node pve1 of the Proxmox VE cluster trio: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -1036,7 +1036,7 @@ is_as_packaged() {
 # ---------------------------------------------------------------------------
 # "watch": this node runs verify by itself. It says once when something is no longer as described, and once when all is
 # well again. Of what several nodes see one speaks.
-# CHAPTER watch 070afed1f25288893e12f55b6cea32e53644c8bfda867f78a1bf9a2341012265
+# CHAPTER watch d6b61ab6d4a7d77401305003700a16a841cb846007ce583d2c32742070d568cc
 
 # want_watch EVERY: asks for a timer of systemd that has the newest script look that often.
 want_watch() {
@@ -1113,7 +1113,7 @@ has_quorum() {
     members | grep -q -F -e '"quorate":1'
 }
 
-# --- A look. Of each thing that it finds there is a line, with tabs between SINCE HOW STEP WHAT DIFFERENCE FOUND HELP KIND.
+# --- A check. Each finding is one line, with tabs between SINCE HOW STEP WHAT DIFFERENCE FOUND HELP KIND.
 # HOW is
 #   new       nobody has been told
 #   shared    the same, and other nodes see it, too
@@ -1257,8 +1257,8 @@ others_tell() {
 
 # --- Outages: a node is offline, a corosync link is down, or quorum is lost. The description is not at fault.
 
-# mark_outages <FINDINGS: prints the findings, outages with the KIND "outage" and with the fault in place of WHAT. Only the
-# report uses this text: stored findings are identified by WHAT, also those that earlier versions have accepted.
+# mark_outages <FINDINGS: prints the findings, outages with the KIND "outage" and with the fault in place of WHAT.
+# Only the report uses this text: WHAT identifies a stored finding, also one that an earlier version has accepted.
 mark_outages() {
     awk -F '\t' -v OFS='\t' -v other_nodes="$other_nodes" \
         -v node_up='node @NODE@ is up, and in the cluster' -v node_offline='@NODE@ is offline' \
@@ -1282,7 +1282,8 @@ mark_outages() {
         function mark(fault) { $4 = fault; $6 = ""; $8 = "outage" }
         BEGIN {
             gsub(/=[^ ]*/, "", other_nodes)
-            for (i = split(other_nodes, names, " "); i > 0; i--) offline[fill(node_up, names[i])] = fill(node_offline, names[i])
+            count = split(other_nodes, names, " ")
+            for (i = 1; i <= count; i++) offline[fill(node_up, names[i])] = fill(node_offline, names[i])
         }
         $2 == "gone" { print; next }
         $4 in offline { mark(offline[$4]) }
@@ -1622,7 +1623,7 @@ call_watch() {
 # The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
 # of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 0130b7a0b9b4316e9afafaf241e0cbfc28578aca2306fed132c70efa5bd04208
+# RUNTIME 0.3.0 ifupdown2 2c30a62de6a59e306914541c9385a217b68474d9bc9b3160b91a668bf3cd3107
 # Timeouts, in seconds, where the node's own part has no others.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4174,7 +4175,9 @@ answers() {
     case $1 in *:*) ping=$(command -v ping6 || command -v ping) ;; *) ;; esac
     if "$ping" -c 1 -w 3 ${2:+-I "$2"} "$1" >/dev/null 2>&1; then return 0; fi
     # The kernel probes a stale entry after five seconds (delay_first_probe_time). All other commands try again anyway.
-    if [ "$call" = verify ] && has_neighbour_state 'DELAY|PROBE' "$@"; then within 6 has_neighbour_state REACHABLE "$@"; fi
+    if [ "$call" = verify ] && has_neighbour_state 'DELAY|PROBE' "$@"; then
+        within 6 has_neighbour_state REACHABLE "$@"
+    fi
     has_neighbour_state 'REACHABLE|PERMANENT' "$@"
 }
 

@@ -40,6 +40,9 @@ step_bridge() {
     want_resolver {{ bridge }}
 {% endif %}
 {% include 'steps/bridge/guests.sh' %}
+{% if has_bonds %}
+    expect_bond_ports
+{% endif %}
 {% include 'steps/bridge/reached.sh' %}
     want_units required boot {{ boot_units }}
 }

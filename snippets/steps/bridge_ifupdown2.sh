@@ -35,6 +35,9 @@ step_bridge() {
     need_last_stanza_reached
 {% endif %}
 {% include 'steps/bridge/guests.sh' %}
+{% if has_bonds %}
+    expect_bond_ports
+{% endif %}
 {% include 'steps/bridge/reached.sh' %}
     want_units {{ ("present" if boot_units | length > 1 else "required") | sh }} boot {{ boot_units }}
 }

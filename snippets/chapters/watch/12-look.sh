@@ -1,4 +1,4 @@
-# --- A look. Of each thing that it finds there is a line, with tabs between SINCE HOW STEP WHAT DIFFERENCE FOUND HELP KIND.
+# --- A check. Each finding is one line, with tabs between SINCE HOW STEP WHAT DIFFERENCE FOUND HELP KIND.
 # HOW is
 #   new       nobody has been told
 #   shared    the same, and other nodes see it, too

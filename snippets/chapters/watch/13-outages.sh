@@ -1,7 +1,7 @@
 # --- Outages: a node is offline, a corosync link is down, or quorum is lost. The description is not at fault.
 
-# mark_outages <FINDINGS: prints the findings, outages with the KIND "outage" and with the fault in place of WHAT. Only the
-# report uses this text: stored findings are identified by WHAT, also those that earlier versions have accepted.
+# mark_outages <FINDINGS: prints the findings, outages with the KIND "outage" and with the fault in place of WHAT.
+# Only the report uses this text: WHAT identifies a stored finding, also one that an earlier version has accepted.
 mark_outages() {
     awk -F '\t' -v OFS='\t' -v other_nodes="$other_nodes" \
         -v node_up={{ m("watch.up", name="@NODE@") }} -v node_offline={{ m("watch.offline", name="@NODE@") }} \
@@ -25,7 +25,8 @@ mark_outages() {
         function mark(fault) { $4 = fault; $6 = ""; $8 = "outage" }
         BEGIN {
             gsub(/=[^ ]*/, "", other_nodes)
-            for (i = split(other_nodes, names, " "); i > 0; i--) offline[fill(node_up, names[i])] = fill(node_offline, names[i])
+            count = split(other_nodes, names, " ")
+            for (i = 1; i <= count; i++) offline[fill(node_up, names[i])] = fill(node_offline, names[i])
         }
         $2 == "gone" { print; next }
         $4 in offline { mark(offline[$4]) }

@@ -152,7 +152,9 @@ answers() {
     case $1 in *:*) ping=$(command -v ping6 || command -v ping) ;; *) ;; esac
     if "$ping" -c 1 -w 3 ${2:+-I "$2"} "$1" >/dev/null 2>&1; then return 0; fi
     # The kernel probes a stale entry after five seconds (delay_first_probe_time). All other commands try again anyway.
-    if [ "$call" = verify ] && has_neighbour_state 'DELAY|PROBE' "$@"; then within 6 has_neighbour_state REACHABLE "$@"; fi
+    if [ "$call" = verify ] && has_neighbour_state 'DELAY|PROBE' "$@"; then
+        within 6 has_neighbour_state REACHABLE "$@"
+    fi
     has_neighbour_state 'REACHABLE|PERMANENT' "$@"
 }
 

@@ -1,6 +1,3 @@
-{% if has_bonds %}
-    expect_bond_ports
-{% endif %}
 {% for gateway in gateways %}
     expect {{ m("net.gateway", gateway=gateway.address) }} "$limit_network" \
         {{ m("net.gateway_do") }} \
