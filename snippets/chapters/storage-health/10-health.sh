@@ -81,7 +81,7 @@ storages_are_active() {
     done
 }
 
-# storage_is ID STATES: tells whether PVE said one of these. What this node does not use is "disabled", or not listed.
+# storage_is ID STATES: returns whether pvesm listed one of these. An unused storage is "disabled" or not listed.
 storage_is() {
     printf '%s\n' "$storages_now" 2>/dev/null | grep -q -E -e "^$1 +[^ ]+ +($2) "
 }

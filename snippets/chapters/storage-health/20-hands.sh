@@ -4,7 +4,7 @@
 # read-only storage active. A share that is read-only on the server is still mounted "rw", so on a network file system
 # an empty file is created and removed. Signals cannot separate the two, and the next test reuses the name.
 accepts_writes() {
-    # As in pve_answers, a process that hangs on a dead server holds neither our lock nor the pipe of this command.
+    # As in pve_answers, a process that a dead server blocks holds neither our lock nor the pipe of this command.
     # shellcheck disable=SC2016 # for perl
     actual=$(timeout 30 perl -MFcntl -MPOSIX -e '
         my ($directory, $node) = @ARGV;
