@@ -52,6 +52,13 @@ def imported() -> Iterator[tuple[Lab, str]]:
         yield nodes, annotated.dumps(*describe(facts, shipped()))
 
 
+@pytest.fixture(scope="module")
+def standalone() -> Iterator[Lab]:
+    """One node without a cluster. The tests share it."""
+    with Lab(description(real.get_target(), 1)) as nodes:
+        yield nodes
+
+
 def rebuild(imported: tuple[Lab, str], tables: str = "") -> Lab:
     """Give the nodes the scripts of the imported description with these further tables."""
     nodes, text = imported
@@ -133,10 +140,10 @@ def test_ha_without_its_services(imported: tuple[Lab, str]) -> None:
 
 
 def test_a_reboot_commits_the_sdn(imported: tuple[Lab, str]) -> None:
-    """A node's boot raises the SDN version: all nodes stay healthy, unless it also commits a pending change."""
+    """A node's boot raises the SDN version: all nodes stay healthy."""
     nodes = rebuild(imported, SDN)
     nodes.apply("pve1", "--from", "sdn").expect(0)
-    first, second = nodes["pve1"], nodes["pve2"]
+    second = nodes["pve2"]
     nodes["pve3"].reboot()
     nodes.until_whole()
     version = "head -n 1 /etc/network/interfaces.d/sdn"
@@ -144,16 +151,24 @@ def test_a_reboot_commits_the_sdn(imported: tuple[Lab, str]) -> None:
     nodes["pve3"].run("systemctl start pve-sdn-commit", timeout=120).check()
     for name in nodes.node:
         verify_step(nodes, name, "sdn-running").expect(0)
-    first.run("pvesh set /cluster/sdn/zones/simple --mtu 1400", timeout=120).check()
+
+
+def test_a_commit_of_a_pending_sdn_change(standalone: Lab) -> None:
+    """A pending SDN change is committed without a reload of this node, as at another node's boot: verify fails."""
+    node = standalone["pve1"]
+    standalone.rebuild(description(real.get_target(), 1, tables=SDN))
+    standalone.apply("pve1", "--from", "sdn").expect(0)
     # This reload writes the old configuration again, so only the text of the file shows that it is outdated.
-    first.run("pvesh set /nodes/pve1/network", timeout=120).check()
-    nodes["pve3"].run("systemctl restart pve-sdn-commit", timeout=120).check()
-    assert [verify_step(nodes, name, "sdn-running").status for name in nodes.node] == [1, 1, 0]
+    node.run("pvesh set /cluster/sdn/zones/simple --mtu 1400 && pvesh set /nodes/pve1/network", timeout=120).check()
+    commit = "PVE::Cluster::cfs_update(); PVE::Network::SDN::commit_config()"
+    node.run(["perl", "-MPVE::Cluster", "-MPVE::Network::SDN", "-e", commit], timeout=120).check()
+    assert "they do not run on: pve1" in verify_step(standalone, "pve1", "sdn-running").expect(1).stdout
 
 
-def test_the_firewall_is_confirmed_at_once(imported: tuple[Lab, str]) -> None:
+def test_the_firewall_is_confirmed_at_once(standalone: Lab) -> None:
     """The firewall is confirmed as soon as its prompt appears: it stays on."""
-    nodes = rebuild(imported, '[firewall]\nmanagement = ["10.0.0.0/24"]\n')
+    nodes = standalone
+    nodes.rebuild(description(real.get_target(), 1, tables='[firewall]\nmanagement = ["10.0.0.0/24"]\n'))
     node = nodes["pve1"]
     with ThreadPoolExecutor() as pool:
         applied = pool.submit(node.run, "sh /root/pve1.sh apply --only firewall >/root/output", timeout=400)
