@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5e25cb4145327478a866823e1a3821748ec2017334d30e8f2f7e7d8dcb19acc8'
+digest='25023fc749d66df0b69e2f72e17303a3b4e88ffca69e58e4329b6239850df331'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -946,7 +946,7 @@ what_keeps_root_out() {
 
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health aba48c4b9e24ae39ef4835ee2ea65ffa6436eaf8b0068e8aa60f29c126903cc3
+# CHAPTER storage-health a12531c6e956ba219a3a233ef986f30045563cc37ab2274130f8581f56de7d17
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -1027,7 +1027,7 @@ storages_are_active() {
     done
 }
 
-# storage_is ID STATES: tells whether PVE said one of these. What this node does not use is "disabled", or not listed.
+# storage_is ID STATES: returns whether pvesm listed one of these. An unused storage is "disabled" or not listed.
 storage_is() {
     printf '%s\n' "$storages_now" 2>/dev/null | grep -q -E -e "^$1 +[^ ]+ +($2) "
 }
@@ -1057,7 +1057,7 @@ find_written_directory() {
 # read-only storage active. A share that is read-only on the server is still mounted "rw", so on a network file system
 # an empty file is created and removed. Signals cannot separate the two, and the next test reuses the name.
 accepts_writes() {
-    # As in pve_answers, a process that hangs on a dead server holds neither our lock nor the pipe of this command.
+    # As in pve_answers, a process that a dead server blocks holds neither our lock nor the pipe of this command.
     # shellcheck disable=SC2016 # for perl
     actual=$(timeout 30 perl -MFcntl -MPOSIX -e '
         my ($directory, $node) = @ARGV;
