@@ -1750,7 +1750,7 @@ convert_network() {
             if (get_setting(name, "ageing_time") == "0") add_option(name, "bridge-ageing 0")
             if (get_setting(name, "vlan_filtering") + 0) convert_bridge_vlans(name)
         }
-        function convert_link(name,    kind, mtu, lower, master) {
+        function convert_link(name,    kind, mtu, lower) {
             kind = get_kind(name)
             if (kind == "bridge") {
                 convert_bridge(name)
@@ -1767,10 +1767,9 @@ convert_network() {
                 report_manual(name " is an interface of type " kind)
             }
             mtu = get_link(name, "mtu")
-            master = get_link(name, "master")
-            # A bond sets the MTU of its members. A VLAN without an MTU takes that of its parent.
-            if (name != "lo" && (master == "" || get_kind(master) != "bond")) {
-                if (mtu != 1500 || (lower != "" && get_link(lower, "mtu") != 1500)) add_option(name, "mtu " mtu)
+            # A VLAN without an MTU takes that of its parent.
+            if (name != "lo" && (mtu != 1500 || (lower != "" && get_link(lower, "mtu") != 1500))) {
+                add_option(name, "mtu " mtu)
             }
             # A DHCP server knows the node by this address, and ifupdown2 may choose that of another port.
             if (name in has_own_mac || (name in uses_dhcp && kind != "nic")) {
@@ -1997,7 +1996,10 @@ compare_interfaces_file() {
             }
         }
         function is_provided(setting,    words, range, id) {
-            if (split(setting, words, " ") != 3 || words[2] != "bridge-vids") return ("provided", setting) in has
+            split(setting, words, " ")
+            # A bond sets the MTU of its members.
+            if (words[2] == "mtu" && words[1] in is_bond_member) return 1
+            if (words[2] != "bridge-vids") return ("provided", setting) in has
             if (split(words[3], range, "-") == 1) range[2] = range[1]
             for (id = range[1] + 0; id <= range[2] + 0; id++) if (!(("provided", words[1], id) in has_vid)) return 0
             return 1
@@ -2067,8 +2069,6 @@ compare_interfaces_file() {
             if (("running", setting) in has) return 0
             if (setting ~ /^route6? default via [^ ]+$/) return 1
             if (!(("running", words[1] " iface") in has) || setting ~ / (mtu 1500|bridge-vlan-aware no)$/) return 0
-            # A bond sets the MTU of its members.
-            if (words[2] == "mtu" && words[1] in is_bond_member) return 0
             return words[2] ~ /^(address|inet|mtu|bond-slaves|bridge-(ports|vlan-aware|access|pvid))$/
         }
 

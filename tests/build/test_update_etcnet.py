@@ -19,9 +19,11 @@ iface lo inet loopback
 
 auto eno1
 iface eno1 inet manual
+    mtu 9000
 
 auto eno2
 iface eno2 inet manual
+    mtu 9000
 
 auto eno3
 iface eno3 inet dhcp
@@ -179,7 +181,8 @@ def test_each_missing_line_is_noticed(node: ScriptedNode) -> None:
         node.write(f"cut/{number}", "".join(lines[:number] + lines[number + 1 :]))
     loop = f'for n in {" ".join(map(str, numbers))}; do interfaces={node.root}/cut/$n; [ -n "$(compare_interfaces_file "$text")" ] || echo $n; done'
     unnoticed = node.run(f"text=$(cat)\n{loop}", CONVERTED).stdout.split()
-    assert {lines[int(number)].strip() for number in unnoticed} == {*implied}
+    members_mtu = [lines.index(f"iface {name} inet manual\n") + 1 for name in ("eno1", "eno2")]
+    assert {lines[number].strip() for number in map(int, unnoticed) if number not in members_mtu} == {*implied}
 
 
 def test_other_spellings_and_included_files_are_accepted(node: ScriptedNode) -> None:
@@ -193,7 +196,7 @@ def test_other_spellings_and_included_files_are_accepted(node: ScriptedNode) -> 
         "post-up ip address replace 10.0.1.1/24 dev vmbr0.10": "address 10.0.1.1/24",
         "post-up ip route replace 10.8.0.0/16 via 10.0.0.2 dev vmbr0.10 metric 5": "up /sbin/ip r add 10.8.0.0/16 metric 5 via 10.0.0.2",
         "lookup 20 priority 100 || true": "table 20",
-        "iface eno1 inet manual": "iface eno1 inet manual\n mtu 9000",
+        "iface eno1 inet manual\n    mtu 9000": "iface eno1 inet manual",
     }.items():
         text = text.replace(old, new)
     node.write("etc/network/interfaces.d/all", text)

@@ -9,7 +9,7 @@ from .cluster import Lab
 from .conftest import MakeLab
 from .descriptions import description
 from .guest_support import add_to_ha, guest, running, stand_in
-from .updating import begin_packages, branch, describe, reboot, update
+from .updating import begin_packages, branch, carry, describe, reboot, update
 
 pytestmark = [pytest.mark.lab, pytest.mark.mock_only, pytest.mark.target("alt-p10")]
 INTERFACES = "/etc/network/interfaces"
@@ -32,6 +32,17 @@ def provide_interfaces_file(nodes: Lab) -> None:
     refused = update(nodes, "pve1", "guests")
     assert refused.status == 78 and f"missing: route {ROUTE}\n" in refused.stderr
     pve1.put(INTERFACES, printed)
+
+
+def test_a_held_package_is_named(lab: MakeLab) -> None:
+    nodes = lab(description("alt-p10"), updating.alt)
+    nodes.until_whole()
+    stand_in(nodes)
+    carry(nodes)
+    nodes["pve1"].run("sed -i 's/^corosync .*/corosync 99.0-alt1/' /srv/branches/p10/packages").check()
+    nodes["pve1"].put("/etc/apt/apt.conf.d/hold.conf", 'RPM::Hold { "^coro"; };\n')
+    status = update(nodes, "pve1").stdout
+    assert "kept back: corosync (to release the hold: remove corosync from RPM::Hold in /etc/apt/apt.conf.d/hold.conf)" in status
 
 
 @pytest.mark.parametrize("number", [9, 10])

@@ -83,7 +83,10 @@
             }
         }
         function is_provided(setting,    words, range, id) {
-            if (split(setting, words, " ") != 3 || words[2] != "bridge-vids") return ("provided", setting) in has
+            split(setting, words, " ")
+            # A bond sets the MTU of its members.
+            if (words[2] == "mtu" && words[1] in is_bond_member) return 1
+            if (words[2] != "bridge-vids") return ("provided", setting) in has
             if (split(words[3], range, "-") == 1) range[2] = range[1]
             for (id = range[1] + 0; id <= range[2] + 0; id++) if (!(("provided", words[1], id) in has_vid)) return 0
             return 1
@@ -153,8 +156,6 @@
             if (("running", setting) in has) return 0
             if (setting ~ /^route6? default via [^ ]+$/) return 1
             if (!(("running", words[1] " iface") in has) || setting ~ / (mtu 1500|bridge-vlan-aware no)$/) return 0
-            # A bond sets the MTU of its members.
-            if (words[2] == "mtu" && words[1] in is_bond_member) return 0
             return words[2] ~ /^(address|inet|mtu|bond-slaves|bridge-(ports|vlan-aware|access|pvid))$/
         }
 

@@ -139,7 +139,7 @@
             if (get_setting(name, "ageing_time") == "0") add_option(name, "bridge-ageing 0")
             if (get_setting(name, "vlan_filtering") + 0) convert_bridge_vlans(name)
         }
-        function convert_link(name,    kind, mtu, lower, master) {
+        function convert_link(name,    kind, mtu, lower) {
             kind = get_kind(name)
             if (kind == "bridge") {
                 convert_bridge(name)
@@ -156,10 +156,9 @@
                 report_manual(name " is an interface of type " kind)
             }
             mtu = get_link(name, "mtu")
-            master = get_link(name, "master")
-            # A bond sets the MTU of its members. A VLAN without an MTU takes that of its parent.
-            if (name != "lo" && (master == "" || get_kind(master) != "bond")) {
-                if (mtu != 1500 || (lower != "" && get_link(lower, "mtu") != 1500)) add_option(name, "mtu " mtu)
+            # A VLAN without an MTU takes that of its parent.
+            if (name != "lo" && (mtu != 1500 || (lower != "" && get_link(lower, "mtu") != 1500))) {
+                add_option(name, "mtu " mtu)
             }
             # A DHCP server knows the node by this address, and ifupdown2 may choose that of another port.
             if (name in has_own_mac || (name in uses_dhcp && kind != "nic")) {

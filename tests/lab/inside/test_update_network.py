@@ -62,6 +62,7 @@ def test_the_converted_file_restores_the_network(name: str) -> None:
         box.put("/etc/network/interfaces", converted)
         box.run(CLEAR)
         box.run(". /root/functions.sh; require_interfaces_syntax; ifup --all && ifreload --all", timeout=600).check()
-        assert sorted(box.run(STATE).stdout.splitlines()) == before, converted
+        after = sorted(box.run(STATE).stdout.splitlines())
+        assert after == before, f"lost: {set(before) - set(after)}\nnew: {set(after) - set(before)}\n{converted}"
         compared = box.run('. /root/functions.sh; compare_interfaces_file "$(cat)"', stdin=converted).check()
         assert compared.stdout == ""
