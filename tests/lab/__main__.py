@@ -28,6 +28,8 @@ class Commands(click.Group):
             return super().invoke(ctx)
         except (service.NoLab, real.BadRoot) as error:
             raise click.ClickException(str(error)) from None
+        except BrokenPipeError:
+            raise  # click handles it
         except OSError as error:
             text = f"{error.strerror}: {error.filename} (PVEGEN_LAB names another folder for the lab)"
             raise click.ClickException(text) from None

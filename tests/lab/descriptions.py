@@ -8,8 +8,8 @@ from scripts import nodes
 from . import real
 
 PVE = real.get_target()
-TARGETS = (*nodes.TARGETS, PVE)
-"""The targets of a scenario that suits all: ALT with etcnet, ALT with ifupdown2, and Proxmox VE."""
+TARGETS = (*nodes.TARGETS, PVE) if real.is_real() else nodes.TARGETS
+"""The targets of the fault scenarios. A mocked Proxmox VE would only repeat alt-p11, which has the same programs."""
 
 
 def description(target: str, count: int | Sequence[str] = 3, **more: str) -> str:

@@ -115,6 +115,7 @@ def test_each_fault_is_told_once_and_so_is_its_end(lab: MakeLab) -> None:
         assert told(nodes["pve1"]) + told(nodes["pve2"]) == [], name
 
 
+@pytest.mark.mock_only
 @pytest.mark.target("pve-8")
 def test_a_month_with_updates_and_reboots_has_nothing_to_tell(lab: MakeLab) -> None:
     nodes = lab(description("pve-8", 1, tables=WATCH))
