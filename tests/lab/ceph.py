@@ -98,9 +98,13 @@ class CephLab(Lab):
         for node in self.node.values():
             node.run(f"systemctl reset-failed 'ceph-*'; {start}", timeout=120).check()
 
-    def find_osd(self, name: str) -> str:
-        """Returns the ID of a node's OSD."""
-        return self.ceph("osd", "ls-tree", name).strip()
+    def remove_osd(self, name: str) -> None:
+        """Stops a node's OSD for good and removes it from Ceph. Its logical volume stays on the disk."""
+        number = self.ceph("osd", "ls-tree", name).strip()
+        self.stop_daemon("osd", name)
+        self.node[name].run("rm /etc/systemd/system/multi-user.target.wants/ceph-volume@*").check()
+        self.ceph("osd", "down", number)
+        self.ceph("osd", "purge", number, "--yes-i-really-mean-it")
 
 
 def describe_ceph(monitors: Sequence[str] = NODES, osds: Sequence[str] = NODES, count: int = len(NODES)) -> str:

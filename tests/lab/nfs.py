@@ -23,16 +23,15 @@ EXPORT {{
     FSAL {{ Name = VFS; }}
 }}
 """
-# A container may not mark the server as an I/O flusher.
 _CONFIG = """\
-NFS_CORE_PARAM { Enable_NLM = false; Enable_RQUOTA = false; allow_set_io_flusher_fail = true; }
+NFS_CORE_PARAM { Enable_NLM = false; Enable_RQUOTA = false; }
 NFSV4 { Graceless = true; }
 """
 # Ganesha needs file handles, which the node's overlay does not have.
 _START = f"""
 mknod /dev/export b $(tr : ' ' <"/sys/class/block/${{1#/dev/}}/dev")
 mkfs.ext4 -q -E nodiscard /dev/export 256M
-mkdir -p /srv/nfs /run/ganesha
+mkdir -p /srv/nfs /run/ganesha /var/lib/nfs/ganesha
 mount /dev/export /srv/nfs
 mkdir {WRITABLE} {READ_ONLY}
 ip address add {ADDRESS}/24 dev eth0
@@ -63,5 +62,10 @@ def start_nfs_server(lab: Lab) -> Iterator[Node]:
         (folder / "own/etc/systemd/system/nfs-ganesha.service").symlink_to("/dev/null")
         server.start()
         server.run(["sh", "-ec", _START, "start", disk.whole], timeout=120).check()
-        until(lambda: READ_ONLY in server.run(["showmount", "-e", ADDRESS]).stdout, "the NFS server lists its exports")
+
+        def lists_exports() -> bool:
+            assert server.run("pgrep -x ganesha.nfsd").status == 0, server.read("/var/log/ganesha.log")
+            return READ_ONLY in server.run(["showmount", "-e", ADDRESS]).stdout
+
+        until(lists_exports, "the NFS server lists its exports", every=1)
         yield server

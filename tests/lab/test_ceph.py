@@ -124,10 +124,9 @@ def test_one_of_three_osd_hosts_leaves(nodes: CephLab, tmp_path: Path) -> None:
 )
 def test_a_power_cut_while_an_osd_is_created(nodes: CephLab, program: str, is_refused: bool) -> None:
     """The power is cut when ceph-volume calls PROGRAM. The next apply finishes the OSD, or its repair works."""
-    node, number = nodes["pve3"], nodes.find_osd("pve3")
-    nodes.stop_daemon("osd", "pve3")
-    node.run(f"ceph osd down {number} && ceph osd purge {number} --yes-i-really-mean-it", timeout=120).check()
-    node.run(f"systemctl disable $(ls /etc/systemd/system/multi-user.target.wants | grep ^ceph-volume@); ceph-volume lvm zap --destroy {DISK}", timeout=300).check()
+    node = nodes["pve3"]
+    nodes.remove_osd("pve3")
+    node.run(["ceph-volume", "lvm", "zap", "--destroy", DISK], timeout=300).check()
     # ceph-volume also reads the disk's label before it begins.
     passes = '[ "$1" != show-label ] || exec /usr/bin/ceph-bluestore-tool "$@"\n'
     node.put(f"/run/hang/{program}", HANG.replace("\n", f"\n{passes}", 1), 0o755)

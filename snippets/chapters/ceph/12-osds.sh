@@ -42,7 +42,7 @@ need_usable_volume() {
         refuse_unfinished_osd "${osd_state%% *}"
     elif [ "$osd_cluster" != "$(ceph_setting fsid)" ] || { [ -n "$osd_map" ] && [ -z "$osd_state" ]; }; then
         osd_help={{ m("ceph.old_osd_do", disk=v("$ceph_disk")) }}
-        if [ "$node" != "$ceph_maker" ] && ! is_member; then osd_help={{ m("ceph.old_osd_unjoined_do", disk=v("$ceph_disk")) }}; fi
+        if [ "$node" != "${ceph_maker:-}" ] && ! is_member; then osd_help={{ m("ceph.old_osd_unjoined_do", disk=v("$ceph_disk")) }}; fi
         need_failed {{ m("ceph.old_osd", disk=v("$ceph_disk"), id=v("$osd_id"), fsid=v("$osd_cluster")) }} "$osd_help"
     else
         return 0
