@@ -14,7 +14,7 @@ from .node import Node
 
 ADDRESS = "10.0.0.5"
 WRITABLE, READ_ONLY = "/srv/nfs/writable", "/srv/nfs/read-only"
-PACKAGES = ("nfs-ganesha", "nfs-ganesha-vfs", "libnfs-utils", "nfs-common")
+PACKAGES = ("nfs-ganesha", "nfs-ganesha-vfs", "libnfs-utils", "nfs-common", "netbase")
 
 _EXPORT = """
 EXPORT {{

@@ -104,7 +104,7 @@ def test_import_leaves_out_an_erasure_coded_pool(nodes: CephLab, tmp_path: Path)
 def test_one_of_three_osd_hosts_leaves(nodes: CephLab, tmp_path: Path) -> None:
     (tmp_path / "old.toml").write_text(nodes.text)
     (tmp_path / "new.toml").write_text(describe_ceph(NODES[:2], NODES[:2], count=2))
-    run_pvegen("diff", tmp_path / "old.toml", tmp_path / "new.toml", "--runbook", tmp_path / "change")
+    run_pvegen("diff", tmp_path / "new.toml", "--against", tmp_path / "old.toml", "--runbook", tmp_path / "change")
     nodes["pve3"].put("/root/change.sh", (tmp_path / "change/change.sh").read_text())
     nodes["pve1"].run("rados -p guests put kept /etc/hostname", timeout=120).check()
     advice = nodes["pve3"].run("sh /root/change.sh leaving pve3", timeout=300).check().stdout

@@ -18,7 +18,7 @@ def list_loop_files() -> list[str]:
 def test_the_server_enforces_its_exports_and_releases_its_disk(lab: MakeLab) -> None:
     nodes = lab(description(real.get_target(), 1))
     with nfs.start_nfs_server(nodes) as server:
-        assert "nfs" in nodes["pve1"].run(["rpcinfo", "-p", nfs.ADDRESS]).check().stdout
+        nodes["pve1"].run(f": </dev/tcp/{nfs.ADDRESS}/2049", shell="bash").check()
         if nodes.is_real:
             exports = nodes["pve1"].run(["pvesm", "scan", "nfs", nfs.ADDRESS]).check().stdout
             assert nfs.WRITABLE in exports and nfs.READ_ONLY in exports

@@ -52,7 +52,8 @@ need_usable_volume() {
 
 # refuse_unfinished_osd ID: names the repair for an OSD that was never formatted. ID is empty if Ceph does not know it.
 refuse_unfinished_osd() {
-    osd_repair="${1:+ceph osd purge $1 --yes-i-really-mean-it; }ceph-volume lvm zap --destroy $ceph_disk"
+    # Of an empty volume group, zap leaves the physical volume (ceph_volume/devices/lvm/zap.py, zap_lvm_member).
+    osd_repair="${1:+ceph osd purge $1 --yes-i-really-mean-it; }ceph-volume lvm zap --destroy $ceph_disk; wipefs -a $ceph_disk"
     need_failed {{ m("ceph.unfinished", disk=v("$ceph_disk")) }} {{ m("ceph.unfinished_do", repair=v("$osd_repair")) }}
 }
 

@@ -77,7 +77,7 @@ def ceph_volume(words: list[str]) -> None:
     if words[:2] == ["lvm", "activate"]:
         activate_osd(*words[2:])
     elif words[:3] == ["lvm", "zap", "--destroy"]:
-        write_disk(words[3], {})
+        write_disk(words[3], {} if "volume" in read_disk(words[3]) else {"other": "LVM2_member"})
     else:
         die("ceph-volume: invalid arguments\n", 2)
 
@@ -97,8 +97,9 @@ def pvs(words: list[str]) -> None:
 
 
 def wipefs(words: list[str]) -> None:
-    assert words[0] == "-n", words
-    if disk := read_disk(words[1]):
+    if words[0] == "-a":
+        write_disk(words[1], {})
+    elif disk := read_disk(words[1]):
         print(f"DEVICE OFFSET TYPE UUID LABEL\n{Path(words[1]).name} 0x218 {disk.get('other', 'LVM2_member')}")
 
 
