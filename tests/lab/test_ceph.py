@@ -112,9 +112,9 @@ def test_one_of_three_osd_hosts_leaves(nodes: CephLab, tmp_path: Path) -> None:
     run_advice(nodes, "pve3", advice, "Ceph, with fewer copies: ")
     assert "osd" not in nodes["pve3"].run("sh /root/change.sh leaving pve3", timeout=300).check().stdout
     assert nodes["pve1"].run("rados -p guests get kept -", timeout=120).check().stdout == "pve1\n"
-    # pveceph leaves the logical volume on the disk.
+    # pveceph leaves the logical volume on the disk, without its tags.
     refused = run_step(nodes, "apply", "pve3").expect(78)
-    run_advice(nodes, "pve3", refused.stdout, "erase it: ")
+    run_advice(nodes, "pve3", refused.stdout, "then run apply again: ")
     run_step(nodes, "apply", "pve3").expect(0)
 
 
@@ -138,7 +138,7 @@ def test_a_power_cut_while_an_osd_is_created(nodes: CephLab, program: str, is_re
     nodes.until(lambda: nodes.read_status("pve3"), "Ceph answers", 120)
     done = run_step(nodes, "apply", "pve3")
     if is_refused:
-        assert done.expect(78).failures == [f"ceph: the creation of an OSD on {DISK} was interrupted"]
+        assert done.expect(78).failures == [f"ceph: {DISK} holds an incomplete OSD"]
         run_advice(nodes, "pve3", done.stdout, "then run apply again: ")
         done = run_step(nodes, "apply", "pve3")
     done.expect(0)

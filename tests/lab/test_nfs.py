@@ -26,5 +26,5 @@ def test_the_server_enforces_its_exports_and_releases_its_disk(lab: MakeLab) -> 
         assert server.read(f"{nfs.WRITABLE}/copy") == server.read("/etc/os-release")
         refused = server.run(["nfs-cp", "/etc/os-release", f"nfs://{nfs.ADDRESS}{nfs.READ_ONLY}/copy"])
         assert refused.status != 0 and "ROFS" in refused.stderr, refused
-        assert any(str(nodes.folder) in file for file in list_loop_files())
-    nodes.until(lambda: not any(str(nodes.folder) in file for file in list_loop_files()), "the loop devices are released")
+        assert any(nodes.folder.name in file for file in list_loop_files())
+    nodes.until(lambda: not any(nodes.folder.name in file for file in list_loop_files()), "the loop devices are released")

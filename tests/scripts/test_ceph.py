@@ -146,7 +146,7 @@ def test_an_interrupted_osd_is_finished_or_its_repair_is_named(pair: Nodes, stag
     box.remove(INTERRUPT)
     done = run_step(pair, "apply", "pve2")
     if stage not in ("registered", "formatted"):
-        assert done.expect(78).failures == [f"ceph: the creation of an OSD on {B} was interrupted"]
+        assert done.expect(78).failures == [f"ceph: {B} holds an incomplete OSD"]
         repair = done.stdout.partition("then run apply again: ")[2].partition("\n")[0]
         box.run(f"export CEPH_CONF=/etc/pve/ceph.conf; set -e; {repair}").check()
         done = run_step(pair, "apply", "pve2")
@@ -169,6 +169,9 @@ def test_a_disk_with_other_data_is_refused_by_name(pair: Nodes) -> None:
     for content, fault in ((OLD_OSD, "holds an old OSD"), (purged, "holds an old OSD"), ({"other": "ext4"}, "is empty; found: ")):
         write_disk(box, A, content)
         assert run_step(pair, "apply").expect(78).failures[0].startswith(f"ceph: {A} {fault}")
+    # An OSD in use is never called incomplete, even if its volume has lost its tags.
+    write_disk(box, A, before | {"tags": ""})
+    run_step(pair, "apply").expect(0)
     write_disk(box, A, before)
     assert made(box) == []
 

@@ -12,7 +12,7 @@ want_ceph_disk() {
     make_so has_ceph_data pveceph osd create "$1"
     for osd_volume in $(list_osd_volumes); do
         parse_osd_volume "$osd_volume"
-        if [ "$osd_role" = block ] && [ -n "$(get_osd_state)" ]; then want_osd_running; fi
+        if [ "$osd_role" = block ] && [ -n "$osd_id" ] && [ -n "$(get_osd_state)" ]; then want_osd_running; fi
     done
 }
 
@@ -38,7 +38,12 @@ need_usable_disk() {
 # need_usable_volume: requires that the parsed volume belongs to an OSD of this Ceph that can start; fails otherwise.
 need_usable_volume() {
     osd_state=$(get_osd_state)
-    if [ -z "$osd_cluster" ] || { is_word new "$osd_state" && ! is_osd_formatted; }; then
+    if [ -z "$osd_cluster" ]; then
+        # Without tags, only Ceph can tell whether the volume is in use.
+        if [ -z "$osd_map" ] && has_ceph_monitor; then return 0; fi
+        if [ -n "$osd_state" ] && ! is_word new "$osd_state"; then return 0; fi
+        refuse_unfinished_osd "${osd_state%% *}"
+    elif is_word new "$osd_state" && ! is_osd_formatted; then
         refuse_unfinished_osd "${osd_state%% *}"
     elif [ "$osd_cluster" != "$(ceph_setting fsid)" ] || { [ -n "$osd_map" ] && [ -z "$osd_state" ]; }; then
         osd_help={{ m("ceph.old_osd_do", disk=v("$ceph_disk")) }}
@@ -50,7 +55,7 @@ need_usable_volume() {
     return 1
 }
 
-# refuse_unfinished_osd ID: names the repair for an OSD that was never formatted. ID is empty if Ceph does not know it.
+# refuse_unfinished_osd ID: names the repair for a volume that holds no usable OSD. ID is empty if Ceph does not know it.
 refuse_unfinished_osd() {
     # Of an empty volume group, zap leaves the physical volume (ceph_volume/devices/lvm/zap.py, zap_lvm_member).
     osd_repair="${1:+ceph osd purge $1 --yes-i-really-mean-it; }ceph-volume lvm zap --destroy $ceph_disk; wipefs -a $ceph_disk"
@@ -58,7 +63,7 @@ refuse_unfinished_osd() {
 }
 
 # list_osd_volumes: prints ROLE:ID:UUID:CLUSTER:PATH for each logical volume of ceph-volume on $ceph_disk. A volume that
-# is not tagged yet has only its name, osd-block-UUID.
+# is not tagged yet, or whose OSD "pveceph osd destroy" has removed, has only its name: osd-block-UUID.
 list_osd_volumes() {
     lvs --noheadings --separator ';' -o devices,lv_name,lv_path,lv_tags 2>/dev/null |
         awk -F ';' -v OFS=: -v device="$(readlink -f "$ceph_disk")(" '
