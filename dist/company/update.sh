@@ -1298,7 +1298,7 @@ list_failure_warnings() {
     say "$1" | awk -v is_older="$(($(get_major_version) < oldest_major))" '
         # Until the upgrade, the described release and its repositories are expected to be missing.
         is_older && /^(requirements|packages): / { next }
-        NF { print "Warning: verify already fails before the update: " $0 }'
+        NF { print "Warning: this check already fails before the update: " $0 }'
 }
 
 # require_no_new_failures: fails on what the update broke. A node that is offline is not the fault of the update.
@@ -1307,8 +1307,9 @@ require_no_new_failures() {
     for offline in $(list_offline_nodes); do
         failures=$(say "$failures" | grep -v -w -e "$offline" -e '^ceph')
     done
-    [ -z "$failures" ] || fail "verify reports new failures on $here:" "$(say "$failures" | sed 's/^/  /')" \
-        "For details and fixes: sh $node_script verify" "Then run: $(format_command back)" \
+    [ -z "$failures" ] || fail "These checks passed before the update of $here, and fail now:" \
+        "$(say "$failures" | sed 's/^/  /')" "For details and fixes: sh $node_script verify" \
+        "Then run: $(format_command back)" \
         "To finish the update of this node anyway: $(format_command 'back force')"
 }
 
