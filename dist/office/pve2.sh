@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='25023fc749d66df0b69e2f72e17303a3b4e88ffca69e58e4329b6239850df331'
+digest='fe82ec1f2105aac63ff0be89af56418ac5ea4004644e4f0dfe59aa987af7042d'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -336,7 +336,7 @@ format_pvesm_add() {
 
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members: that is asked first, and only one node joins at a time.
-# CHAPTER joining 41a491fc59b0f2b24ad388f84309aa1484183c5a7e50487397a7b3fce12ec01c
+# CHAPTER joining 2bbb6adf11c27b489731e184da319adf9c231e4d0a94ece74ba23a5b729a7ff2
 
 # want_joined ADDRESS MEMBER [OPTION...]: has this node in the cluster; it gets there through that member, over ssh.
 want_joined() {
@@ -429,8 +429,8 @@ echo "members \$(tr -d ' \\t\\n' </etc/pve/.members)"
 sed -n 's/^[[:blank:]]*\\(ring[0-9]\\)_addr:[[:blank:]]*/\\1 /p' /etc/pve/corosync.conf
 sed -n 's/^[[:blank:]]*device {/qdevice yes/p' /etc/pve/corosync.conf
 find /etc/pve/nodes/$node -name '*.conf'
-awk '/^[a-z]+:/ { id = \$2; nodes[id] = "-" } \$1 == "nodes" { nodes[id] = \$2 }
-    END { for (id in nodes) if (id ~ /^local-/) print "storage", id, nodes[id] }' /etc/pve/storage.cfg 2>/dev/null
+awk '/^[a-z]+:/ { id = \$2; nodes[id] = "-" } \$1 == "nodes" { nodes[id] = \$2 } END {
+    for (id in nodes) if (id ~ /^local-/) print "storage", id, nodes[id] }' /etc/pve/storage.cfg 2>/dev/null
 cat /etc/machine-id $ssh_dir/ssh_host_*_key.pub
 :
 END
