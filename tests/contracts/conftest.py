@@ -13,7 +13,7 @@ from .support import MOCK_VERSIONS, read_lrm_status
 
 # Files that tests write. They are removed after each test.
 HA_FILES = "/etc/pve/ha/rules.cfg /etc/pve/ha/resources.cfg /etc/pve/ha/groups.cfg"
-GUEST_FILES = "/etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf /etc/pve/mapping/*.cfg"
+GUEST_FILES = "/etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf /etc/pve/mapping/*.cfg /etc/pve/replication.cfg"
 
 
 @pytest.fixture(scope="package")
@@ -23,6 +23,7 @@ def shared_cluster() -> Iterator[Lab]:
     with Lab(text, state=states.state(text, states.formed_by_pvecm)) as lab:
         lab.until_whole()
         stand_in(lab)
+        set_mock_setting(lab, "ha-command-delay", 0)
         yield lab
 
 

@@ -144,6 +144,16 @@ def test_local_and_mapped_devices_block_a_live_migration(cluster: Lab) -> None:
         assert refused.status != 0 and fault in refused.stdout
 
 
+def test_a_replicated_vm_only_migrates_live_to_its_replica(cluster: Lab) -> None:
+    """The preconditions do not report this."""
+    pve1 = cluster["pve1"]
+    guest(cluster, "pve1", 100)
+    pve1.run("cat >/etc/pve/replication.cfg", stdin="local: 100-0\n\ttarget pve2\n\tdisable\n\tsource pve1\n").check()
+    assert "pve3" in pvesh_get(pve1, "/nodes/pve1/qemu/100/migrate")["allowed_nodes"]
+    refused = pve1.run("qm migrate 100 pve3 --online")
+    assert refused.status != 0 and "not a replication target" in refused.stderr
+
+
 def test_a_locked_vm_has_no_preconditions(cluster: Lab) -> None:
     guest(cluster, "pve1", 100, "lock: backup\n", start=False)
     for command in ("pvesh get /nodes/pve1/qemu/100/migrate --output-format json", "qm migrate 100 pve2", "qm start 100"):

@@ -44,9 +44,9 @@ def test_help_lists_the_commands_of_the_version(cluster: Lab, target: str) -> No
 
 
 def test_a_closed_pipe_is_reported_on_standard_error(cluster: Lab) -> None:
-    """`ha-manager help | grep -q ...` prints this if grep exits first, so a script must read all of the output."""
-    closed = "exec 3>&1; { until ! (echo) 2>/dev/null; do sleep 0.01; done; ha-manager help 2>&3; } | true"
-    assert cluster["pve1"].run(closed).stdout == "Unable to flush stdout: Broken pipe\n"
+    """Perl reports it if the reader has exited before the last block of output, as `grep -q` may have."""
+    closed = "exec 3>&1; { until ! (echo) 2>/dev/null; do sleep 0.01; done; ha-manager status 2>&3; echo $? >&3; } | true"
+    assert cluster["pve1"].run(closed).stdout == "Unable to flush stdout: Broken pipe\n1\n"
 
 
 def test_migrate_only_queues_a_request(cluster: Lab) -> None:
@@ -240,7 +240,7 @@ def test_a_guest_that_starts_nowhere_ends_in_the_error_state(cluster: Lab) -> No
     guest(cluster, "pve1", 100, "# broken\nargs: -no-such-option\n", start=False)
     pve1.run("ha-manager add vm:100 --max_restart 0 --max_relocate 0").check()
     wait_for_service(cluster, "vm:100", state="error", node="pve1")
-    for command in ("qm start 100", "qm migrate 100 pve2"):
+    for command in ("qm start 100", "qm migrate 100 pve2", "ha-manager set vm:100 --state ignored"):
         refused = pve1.run(command)
         assert refused.status != 0 and "in error state, must be disabled and fixed first" in refused.stdout + refused.stderr
     pve1.run("ha-manager set vm:100 --state disabled").check()

@@ -96,11 +96,10 @@ def print_help() -> None:
         commands += [f"crm-command node-maintenance {verb} <node>" for verb in ("disable", "enable")]
     if is_at_least(9):
         commands += ["rules add <type> <rule> --resources <string> [OPTIONS]", "rules remove <rule>"]
-    print("USAGE: ha-manager <COMMAND> [ARGS] [OPTIONS]\n")
-    print("".join(f"       ha-manager {command}\n" for command in sorted(commands)), flush=True)
-    # The rest is written later, by which time a reader such as `grep -q` has exited.
+    print("".join(f"USAGE: ha-manager {command}\n\n" for command in sorted(commands)), flush=True)
+    # The real text exceeds Perl's buffer of 8 KiB. The rest is written at exit, when `grep -q` may be gone.
     time.sleep(0.1)
-    print("       ha-manager status  [OPTIONS]")
+    print("USAGE: ha-manager status  [OPTIONS]")
 
 
 def main(words: list[str]) -> None:
