@@ -19,7 +19,8 @@ from .node import Node
 
 STANDINS = Path(__file__).with_name("standins")
 NODES = ("pve1", "pve2", "pve3")
-CEPH = ("ceph", "-c", "/etc/pve/ceph.conf", "--connect-timeout", "10")
+# A command that connects just before the monitors lose their quorum hangs despite --connect-timeout.
+CEPH = ("timeout", "60", "ceph", "-c", "/etc/pve/ceph.conf", "--connect-timeout", "10")
 DISKMANAGE = "usr/share/perl5/PVE/Diskmanage.pm"
 # Tiny OSDs without the start-up benchmark, and monitors that do not warn about the machine's own disk.
 DAEMON_OPTIONS = 'CEPH_ARGS="--osd_mclock_skip_benchmark=true --osd_memory_target=1073741824 --mon_data_avail_warn=5"\n'
