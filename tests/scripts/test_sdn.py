@@ -6,7 +6,7 @@ import pytest
 
 from .nodes import Nodes, description
 
-pytestmark = [pytest.mark.sandbox, pytest.mark.ci]
+pytestmark = pytest.mark.sandbox
 
 PLAN = """
 [[sdn.zone]]
@@ -24,6 +24,7 @@ COMMIT_AT_BOOT = (
 )
 
 
+@pytest.mark.ci
 def test_networks_run_on_all_nodes_where_no_other_change_waits() -> None:
     with Nodes(description("pve-9", 2)) as nodes:
         nodes.form()
@@ -62,6 +63,14 @@ def test_networks_run_on_all_nodes_where_no_other_change_waits() -> None:
         box.run("pvesh set /cluster/sdn").check()
         assert nodes.apply("pve1", "--only", "sdn-running").expect(0).changes == 0
         nodes.verify("pve2").expect(0)
+
+
+def test_another_nodes_boot_raises_the_version() -> None:
+    with Nodes(description("pve-9", 2)) as nodes:
+        nodes.form()
+        nodes.rebuild(description("pve-9", 2, tables=PLAN))
+        box, other = nodes["pve1"], nodes["pve2"]
+        nodes.apply("pve1", "--from", "sdn").expect(0)
 
         # pve-sdn-commit at the boot of pve1 raises the version, and reloads only that node.
         box.run(COMMIT_AT_BOOT).check()
