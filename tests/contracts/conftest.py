@@ -48,6 +48,9 @@ def cluster(shared_cluster: Lab, request: pytest.FixtureRequest) -> Iterator[Lab
     for name, vmids in running(lab).items():
         for vmid in vmids:
             lab[name].run(f"qm stop {vmid} --skiplock 2>&1 || pct stop {vmid}").check()
+    # After a real VM has ended, `qm cleanup` takes its lock, which would block the next test's VM of the same ID.
+    for node in lab.node.values() if lab.is_real else []:
+        lab.until(lambda node=node: node.run(["pgrep", "-f", "/qm cleanup"]).status != 0, "qm cleanup has ended", 120)
     lab["pve1"].run(f"rm -f {GUEST_FILES}; cat >/etc/pve/storage.cfg", stdin=storages).check()
 
 
