@@ -42,7 +42,7 @@ def _check_pools(context: Context) -> None:
         return
     hosts = [node.name for node in context.view.nodes if node.node.ceph_disks]
     are_disks_valid = all(context.sound((*node.path, "ceph_disks")) for node in context.view.nodes)
-    if pools and len(hosts) < CEPH_COPIES and are_disks_valid:
+    if pools and context.view.nodes and len(hosts) < CEPH_COPIES and are_disks_valid:
         context.say("PVE931", ("ceph", "pools"), copies=CEPH_COPIES, count=len(hosts))
     for number, storage in enumerate(context.description.storage):
         is_on_own_ceph = storage.type == "rbd" and not storage.monhost and not storage.disable
