@@ -11,7 +11,7 @@
 #   sh update.sh reboot      reboots the node
 #   sh update.sh back        checks the node and returns its guests; it also cancels an unfinished update
 #   sh update.sh back off    the same, but stopped guests stay off
-#   sh update.sh back force  the same, but without waiting for Ceph, and even if verify has new failures
+#   sh update.sh back force  the same, but despite an unhealthy Ceph, new verify failures or failed migrations
 # A command that is not due names the one that is. If a command was interrupted, run it again.
 # On an air-gapped node, append a directory with APT source files, as in /etc/apt/sources.list.d:
 #   sh update.sh guests /mnt/medium
@@ -35,6 +35,8 @@ lock=$lock_dir/$here
 staged_sources=/etc/apt/$suite
 upgrade_started=$staged_sources/begun.save upgrade_paused=$staged_sources/paused.save
 unit=pvegen-update log=/var/log/pvegen-update.log
+# This marker is local, because /etc/pve may be read-only after an installation has restarted corosync.
+installation_failed=/run/pvegen-update.failed
 node_script=$(dirname "$0")/$here.sh
 
 # --- State-changing functions

@@ -8,7 +8,7 @@
 #   sh update.sh reboot      reboots the node
 #   sh update.sh back        checks the node and returns its guests; it also cancels an unfinished update
 #   sh update.sh back off    the same, but stopped guests stay off
-#   sh update.sh back force  the same, but without waiting for Ceph, and even if verify has new failures
+#   sh update.sh back force  the same, but despite an unhealthy Ceph, new verify failures or failed migrations
 # A command that is not due names the one that is. If a command was interrupted, run it again.
 # On an air-gapped node, append a directory with APT source files, as in /etc/apt/sources.list.d:
 #   sh update.sh guests /mnt/medium
@@ -28,6 +28,8 @@ lock=$lock_dir/$here
 staged_sources=/etc/apt/$suite
 upgrade_started=$staged_sources/begun.save upgrade_paused=$staged_sources/paused.save
 unit=pvegen-update log=/var/log/pvegen-update.log
+# This marker is local, because /etc/pve may be read-only after an installation has restarted corosync.
+installation_failed=/run/pvegen-update.failed
 node_script=$(dirname "$0")/$here.sh
 
 # --- State-changing functions
@@ -38,22 +40,23 @@ run_guests() {
     require_quiet_cluster
     require_ceph_can_spare_node
     require_working_ha
+    require_stable_nic_names
     if [ "$kind" = upgrade ] && [ ! -e "$upgrade_started" ]; then
         try_next_release
     fi
-    failures=$(list_verify_failures)
+    failures=$(list_earlier_failures)
     wait_for 60 'all nodes to report their memory' has_memory_reports ||
         refuse 'not all nodes report their memory. On each node, see: systemctl status pvestatd'
     plan=$(plan_guests)
     warnings=$(list_failure_warnings "$failures" && list_pending_network_changes)
     confirm_plan "$plan" "$warnings"
-    pin_nic_names
     take_update_lock
+    add_notes failure "$failures"
+    pin_nic_names
     add_notes '' evacuated
     add_notes '' "$(list_running_guests | cut -d ' ' -f 1,2)"
     add_notes confirmed "$warnings"
-    add_notes failure "$failures"
-    if [ "$kind" = upgrade ]; then
+    if [ "$kind" = upgrade ] || [ -e "$upgrade_started" ]; then
         add_notes changed release
     fi
     rm -f "$upgrade_paused"
@@ -116,6 +119,8 @@ run_back() {
     if has_ceph && has_changed noout; then
         run call_ceph osd unset noout || say 'Could not unset the noout flag. Run later: ceph osd unset noout'
     fi
+    wait_for 3600 'migrations and shutdowns to end' have_guest_tasks_ended ||
+        fail "These tasks are still running: $(list_running_tasks)" "When they have ended, run: $(format_command back)"
     # These need no other node, and may be the router or the DNS server that the checks below depend on.
     start_local_guests
     if ! wait_for 30 'the other nodes' are_all_nodes_online; then
@@ -172,7 +177,6 @@ run_exclusively() {
 #   failure TEXT      verify reported this before the update
 #   confirmed TEXT    the administrator has accepted this warning
 #   downloaded FROM   the packages are in APT's cache
-#   failed packages   the installation has ended with an error
 take_update_lock() {
     # mkdir is atomic in the whole cluster. A run that was killed right after it has left the directory empty.
     rmdir "$lock_dir" 2>/dev/null
@@ -219,8 +223,8 @@ carry_out_plan() {
         case $method in
             migrate) migrate_to_first_target "$tool" "$id" "$targets" ;;
             *) shut_down_guest "$tool" "$id" ;;
-        esac
-    done
+        esac || continue # evacuate_guests reports what is left
+    done || exit 1
 }
 
 # migrate_to_first_target TOOL ID NODE,NODE...: tries the nodes in this order.
@@ -289,7 +293,7 @@ start_local_guests() {
     done
 }
 
-# return_guests: brings back every guest that was running here, and fails if one of them is not running afterwards.
+# return_guests: brings back every guest that was running here, and fails if one is not back, or not running.
 return_guests() {
     [ -n "$(list_noted_guests)" ] || return 0
     wait_for_ha
@@ -299,14 +303,20 @@ return_guests() {
             migrate_guest "$location" "$tool" "$id" "$here"
         fi
         if [ "$(find_guest_node "$id")" = "$here" ]; then
-            start_guest "$tool" "$id"
+            start_guest "$tool" "$id" || continue # reported below
         fi
-    done
+    done || exit 1
     if [ -z "$off" ] && ! have_ha_guests_started; then
         wait_for_ha
         wait_for 600 'HA to start its guests' have_ha_guests_started
     fi
     report_guests_elsewhere
+    unreturned=$(list_unreturned_guests | format_guests)
+    if [ -n "$unreturned" ] && [ -z "$force" ]; then
+        fail "These guests could not be migrated back: $unreturned" \
+            "Fix the errors above, then run: $(format_command back)" \
+            "To leave them where they are: $(format_command 'back force')"
+    fi
     stopped=$(list_stopped_guests | format_guests)
     if [ -n "$stopped" ] && [ -z "$off" ]; then
         fail "These guests are not running: $stopped" "Start them, then run: $(format_command back)" \
@@ -382,6 +392,7 @@ download_packages() {
 run_installation() {
     if ! is_installing; then
         : >"$log"
+        rm -f "$installation_failed"
         run systemd-run -q --collect --unit="$unit" /bin/sh "$(realpath "$0")" install ${source_dir:+"$source_dir"} ||
             exit 1
     fi
@@ -403,7 +414,7 @@ require_complete_installation() {
     fi
     say "$problem" "Fix the cause, then run: $(format_command packages)" >&2
     holds_update_lock || exit 1
-    add_notes failed packages
+    : >"$installation_failed"
     fail "To return the guests and release the update lock instead: $(format_command back)"
 }
 
@@ -532,8 +543,6 @@ require_interfaces_syntax() {
 
 # pin_nic_names: writes systemd link files, so that the NICs keep their names under a new kernel or systemd.
 pin_nic_names() {
-    renamed=$(list_pending_nic_renames)
-    [ -z "$renamed" ] || refuse "$renamed"
     rename_old_link_files
     list_nics | while read -r name mac; do
         if [ -n "$(find_foreign_link_file "$mac")" ]; then
@@ -755,6 +764,11 @@ list_running_tasks() {
         END { for (task in running) if (type[task] !~ /^(vnc|spice|term)/) print type[task] }' | sort | join_lines ' '
 }
 
+# have_guest_tasks_ended: a migration or a shutdown outlives the run of this script that started it.
+have_guest_tasks_ended() {
+    ! list_running_tasks | grep -q -e migrate -e shutdown
+}
+
 # require_quiet_cluster: refuses while a node is offline, or a reboot or a corosync restart would interrupt a task.
 require_quiet_cluster() {
     wait_for 120 'all nodes to be online' are_all_nodes_online ||
@@ -809,10 +823,6 @@ is_evacuated() {
     holds_update_lock && { has_note evacuated || ! has_note 'format 2'; }
 }
 
-has_failed_installation() {
-    has_note 'failed packages' && ! is_installing
-}
-
 # list_running_guests: prints "qm ID MEMORY" or "pct ID MEMORY" for each guest of this node that is not stopped.
 # If the guests cannot be listed, one may be running: its ID is "?".
 list_running_guests() {
@@ -855,6 +865,16 @@ list_stopped_guests() {
     list_noted_guests | while read -r tool id; do
         location=$(find_guest_node "$id")
         if [ -n "$location" ] && ! is_guest_running "$location" "$tool" "$id"; then
+            say "$tool $id"
+        fi
+    done
+}
+
+# list_unreturned_guests: prints "TOOL ID" for each noted guest on another online node, except those that HA places.
+list_unreturned_guests() {
+    list_noted_guests | while read -r tool id; do
+        location=$(find_guest_node "$id")
+        if [ "$location" != "$here" ] && is_node_online "$location" && ! is_ha_guest "$id"; then
             say "$tool $id"
         fi
     done
@@ -1334,6 +1354,18 @@ list_verify_failures() {
         END { if (!count) print "verify: " $0 }'
 }
 
+# list_earlier_failures: prints the failures that this update has not caused. They are determined once, at its start.
+list_earlier_failures() {
+    if has_note 'format 2'; then
+        list_notes failure
+    elif [ "$kind" = upgrade ]; then
+        # The upgrade itself has to set up the described repositories.
+        list_verify_failures | grep -v '^packages: '
+    else
+        list_verify_failures
+    fi
+}
+
 # list_failure_warnings FAILURES: prints a warning for each one.
 list_failure_warnings() {
     say "$1" | awk -v is_older="$(($(get_major_version) < oldest_major))" '
@@ -1426,14 +1458,27 @@ is_installing() {
     systemctl is-active -q "$unit"
 }
 
+has_failed_installation() {
+    [ -e "$installation_failed" ] && ! is_installing
+}
+
 # is_half_updated: whether an installation has started, and is neither complete nor possible to undo.
 is_half_updated() {
     [ "$kind" = repair ] || { [ -e "$upgrade_started" ] && [ "$kind" != - ] && [ "$kind" != reboot ]; }
 }
 
 # may_install_updates: a node that is only being repaired, with its guests running, gets no further updates.
+# A small update is checked again, because the package lists may have changed since it was interrupted.
 may_install_updates() {
-    holds_update_lock || { [ -e "$upgrade_started" ] && [ ! -e "$upgrade_paused" ]; }
+    if is_evacuated || { [ -e "$upgrade_started" ] && [ ! -e "$upgrade_paused" ]; }; then
+        return 0
+    fi
+    holds_update_lock && ! needs_evacuation "$(call_apt get -s dist-upgrade | list_changed_packages)"
+}
+
+# list_changed_packages: reads APT's simulation, and prints the packages that it installs or removes.
+list_changed_packages() {
+    awk '$1 == "Inst" || $1 == "Remv" { print $2 }'
 }
 
 # get_other_sources: prints the directory whose APT sources replace those of the node in this run, if there is one.
@@ -1487,7 +1532,7 @@ list_kept_back_packages() {
 
 # classify_updates OUTPUT NOTICES: does the work of describe_packages, from APT's simulation of the update.
 classify_updates() {
-    changed=$(say "$1" | awk '$1 == "Inst" || $1 == "Remv" { print $2 }')
+    changed=$(say "$1" | list_changed_packages)
     changed=$(say "$changed" "$(find_newer_kernel | sed 's/ .*//; s/^/kernel-image-/')")
     count=$(say "$changed" | grep -c .)
     updates="$count updates are available"
@@ -1511,6 +1556,8 @@ classify_updates() {
         result="reboot$first needs a reboot: $reboot_reason"
     elif [ -n "$first" ]; then
         result="upgrade needs the upgrade from Proxmox VE $major to $oldest_major"
+    elif [ -e "$upgrade_paused" ]; then
+        result='packages has yet to switch its APT sources to the new release'
     elif [ -n "$2" ]; then
         result='- has no installable updates'
     else
@@ -2406,6 +2453,11 @@ list_pending_nic_renames() {
     done
 }
 
+require_stable_nic_names() {
+    renamed=$(list_pending_nic_renames)
+    [ -z "$renamed" ] || refuse "$renamed"
+}
+
 # select_next_action KIND: prints the action that is due on this node; "-" for none, "!" for an error.
 select_next_action() {
     case ${1%-first} in
@@ -2417,7 +2469,8 @@ select_next_action() {
                 # This round has installed the last updates of the current release.
                 say back
             elif ! is_evacuated || [ -n "$(list_running_guests)" ]; then
-                say guests
+                # After "reboot" has suspended HA, only "back" resumes it.
+                if has_note 'changed disarm' || has_note 'changed ha-services'; then say back; else say guests; fi
             elif [ "${1%-first}" = reboot ]; then
                 say reboot
             else
@@ -2617,8 +2670,8 @@ require_source_files() {
 is_allowed_early() {
     case $action in
         guests) [ "${kind%-first}" = small ] ;;
-        # A partial installation must be tried once more before it is given up.
-        back) holds_update_lock && { ! is_half_updated || has_failed_installation; } ;;
+        # A partial installation must be tried once more before it is given up, unless APT cannot even try.
+        back) holds_update_lock && { ! is_half_updated || has_failed_installation || [ "$kind" = ! ]; } ;;
         *) false ;;
     esac
 }

@@ -37,8 +37,8 @@ require_source_files() {
 is_allowed_early() {
     case $action in
         guests) [ "${kind%-first}" = small ] ;;
-        # A partial installation must be tried once more before it is given up.
-        back) holds_update_lock && { ! is_half_updated || has_failed_installation; } ;;
+        # A partial installation must be tried once more before it is given up, unless APT cannot even try.
+        back) holds_update_lock && { ! is_half_updated || has_failed_installation || [ "$kind" = ! ]; } ;;
         *) false ;;
     esac
 }

@@ -45,6 +45,7 @@ def is_locked(node: ScriptedNode) -> bool:
         ("reboot", None, False, True, "guests"),
         ("reboot-first", EVACUATED, False, False, "reboot"),
         ("reboot", EVACUATED, False, True, "guests"),
+        ("reboot", f"{EVACUATED}changed disarm\n", False, True, "back"),
         ("-", EVACUATED, False, False, "back"),
         ("upgrade", EVACUATED, True, True, "guests"),
         ("upgrade", EVACUATED, True, False, "packages"),
@@ -67,10 +68,13 @@ def test_one_action_is_due_in_every_state(node: ScriptedNode, kind: str, notes: 
     [
         ("packages", False, False, True), ("!", False, False, True), ("upgrade", False, False, True), ("reboot", True, False, True),
         ("-", True, False, True), ("upgrade", True, False, False), ("repair", False, False, False), ("repair", True, True, True),
+        ("!", True, False, True),
     ],
 )
 def test_when_an_update_can_be_cancelled(node: ScriptedNode, kind: str, is_started: bool, has_failed: bool, is_allowed: bool) -> None:
-    node.write(LOCK, EVACUATED + "failed packages\n" * has_failed)
+    node.write(LOCK, EVACUATED)
+    if has_failed:
+        node.write("run/pvegen-update.failed")
     node.write("etc/apt/trixie/begun.save" if is_started else "etc/apt/trixie/sources.list")
     assert node.run(f"action=back kind={kind}; require_due_action").returncode == (0 if is_allowed else 78)
 
@@ -154,12 +158,50 @@ def test_earlier_failures_are_confirmed_once_and_only_new_ones_block(node: Scrip
     refused = node.call("main", "guests")
     assert refused.returncode == 78 and "already fails before the update: names: old" in refused.stdout
     assert node.call("main", "guests", answer="yes\n").returncode == 0
-    assert node.call("run_guests").returncode == 0, "it does not ask again"
     set_verify_failures(node, "old", "new")
+    assert node.call("run_guests").returncode == 0, "it neither asks again nor accepts the new failure"
     blocked = node.call("main", "back")
     assert blocked.returncode == 1 and "names: new" in blocked.stderr and "names: old" not in blocked.stderr and is_locked(node)
     set_verify_failures(node, "old")
     assert node.call("main", "back").returncode == 0 and not is_locked(node)
+
+
+def test_an_upgrade_must_repair_the_described_repositories(node: ScriptedNode) -> None:
+    (node.folder / "pve1.sh").write_text("printf '%s\\n' '# Subtest: packages' '    not ok 1 - sources'; exit 1")
+    assert node.run("kind=packages-first; list_earlier_failures").stdout == "packages: sources\n"
+    assert node.run("kind=upgrade; list_earlier_failures").stdout == ""
+
+
+def test_a_guest_that_cannot_return_keeps_the_lock(node: ScriptedNode) -> None:
+    node.add_guest(100, node="pve2")
+    node.write(LOCK, f"{EVACUATED}qm 100\n")
+    node.mock("ssh", "case $* in *' qm status '*) echo 'status: running' ;; *) exit 1 ;; esac")
+    assert "could not be migrated back: VM 100" in node.call("main", "back").stderr and is_locked(node)
+    assert node.call("main", "back", "force").returncode == 0 and not is_locked(node)
+
+
+def test_back_fails_if_ha_stops_responding_during_a_return(node: ScriptedNode) -> None:
+    node.add_guest(100, node="pve2")
+    node.set_ha("vm: 100\n")
+    node.write(LOCK, f"{EVACUATED}qm 100\n")
+    node.mock("ssh", f"echo 'status: running'; case $* in *' qm migrate '*) echo queued >{node.root}/etc/pve/ha/crm_commands ;; esac")
+    done = node.call("main", "back")
+    assert done.returncode == 1 and "HA manager does not respond" in done.stderr and is_locked(node)
+
+
+def test_back_waits_for_the_migration_of_a_killed_run(node: ScriptedNode) -> None:
+    node.write(LOCK, EVACUATED)
+    node.set_api("/nodes/pve1/tasks", [{"type": "qmigrate", "status": "RUNNING"}])
+    assert "still running: qmigrate" in node.call("main", "back").stderr and is_locked(node)
+
+
+def test_an_upgrade_that_was_given_up_and_repaired_manually_is_finished(node: ScriptedNode) -> None:
+    sources = node.write("etc/apt/sources.list", "bookworm")
+    node.write("etc/apt/sources.list.d/other")
+    for name in ("sources.list", "begun.save", "paused.save"):
+        node.write(f"etc/apt/trixie/{name}", "trixie")
+    assert node.call("main", "guests").stdout.endswith("sh update.sh back\n") and "changed release" in (node.root / LOCK).read_text()
+    assert node.call("main", "back").stdout.endswith("Nothing is left to do.\n") and sources.read_text() == "trixie"
 
 
 def test_force_returns_the_guests_despite_new_failures(node: ScriptedNode) -> None:
@@ -223,6 +265,7 @@ def test_a_package_that_cannot_be_configured_does_not_keep_the_guests_away(node:
     node.set_version("9.0.3", "iF ")
     node.mock("systemd-run", ":")
     failed = node.call("main", "packages")
+    assert (node.root / LOCK).read_text() == f"{EVACUATED}qm 100\n", "there may be no quorum to write to /etc/pve"
     assert failed.returncode == 1 and "sh update.sh back" in failed.stderr
     done = node.call("main", "back", answer="yes\n")
     assert done.returncode == 0 and "Do not reboot" in done.stdout and node.list_calls("qm start 100") and not is_locked(node)

@@ -156,6 +156,12 @@ def test_connection_tracking_is_migrated_where_both_nodes_support_it(node: Scrip
     assert node.list_calls("^qm migrate.*") == ["qm migrate 100 pve2 --online --with-local-disks" + " --with-conntrack-state" * supported]
 
 
+def test_a_failed_shutdown_does_not_keep_the_other_guests_running(node: ScriptedNode) -> None:
+    node.mock("qm", "exit 1")
+    assert node.call("carry_out_plan", "qm 100 shutdown\nqm 101 shutdown", "shutdown").returncode == 0
+    assert len(node.list_calls("qm shutdown")) == 2
+
+
 def test_a_container_that_moved_but_did_not_start_is_not_migrated_again(node: ScriptedNode) -> None:
     old, new = node.write("etc/pve/nodes/pve1/lxc/101.conf"), node.write("etc/pve/nodes/pve2/lxc/7.conf").with_name("101.conf")
     node.mock("pct", f"mv {old} {new}; exit 1")

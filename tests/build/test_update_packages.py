@@ -184,6 +184,13 @@ def test_a_repair_installs_no_updates_while_the_guests_are_here(node: ScriptedNo
     assert bool(node.list_calls("-y dist-upgrade")) == installs
 
 
+@pytest.mark.parametrize(("simulation", "installs"), [("Inst pve-docs [1] (2 stable [all])", True), (KERNEL, False)])
+def test_a_resumed_small_update_installs_only_harmless_packages(node: ScriptedNode, simulation: str, installs: bool) -> None:
+    node.write(LOCK, "format 2\n")
+    node.set_updates(simulation)
+    assert node.call("install_packages").returncode == 0 and bool(node.list_calls("-y dist-upgrade")) == installs
+
+
 def test_a_directory_without_sources_is_no_medium(node: ScriptedNode) -> None:
     medium = node.write("mnt/readme").parent
     done = node.call("main", str(medium))

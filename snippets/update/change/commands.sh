@@ -4,22 +4,23 @@ run_guests() {
     require_quiet_cluster
     require_ceph_can_spare_node
     require_working_ha
+    require_stable_nic_names
     if [ "$kind" = upgrade ] && [ ! -e "$upgrade_started" ]; then
         try_next_release
     fi
-    failures=$(list_verify_failures)
+    failures=$(list_earlier_failures)
     wait_for 60 'all nodes to report their memory' has_memory_reports ||
         refuse 'not all nodes report their memory. On each node, see: systemctl status pvestatd'
     plan=$(plan_guests)
     warnings=$(list_failure_warnings "$failures" && list_pending_network_changes)
     confirm_plan "$plan" "$warnings"
-    pin_nic_names
     take_update_lock
+    add_notes failure "$failures"
+    pin_nic_names
     add_notes '' evacuated
     add_notes '' "$(list_running_guests | cut -d ' ' -f 1,2)"
     add_notes confirmed "$warnings"
-    add_notes failure "$failures"
-    if [ "$kind" = upgrade ]; then
+    if [ "$kind" = upgrade ] || [ -e "$upgrade_started" ]; then
         add_notes changed release
     fi
     rm -f "$upgrade_paused"
@@ -84,6 +85,8 @@ run_back() {
     if has_ceph && has_changed noout; then
         run call_ceph osd unset noout || say 'Could not unset the noout flag. Run later: ceph osd unset noout'
     fi
+    wait_for 3600 'migrations and shutdowns to end' have_guest_tasks_ended ||
+        fail "These tasks are still running: $(list_running_tasks)" "When they have ended, run: $(format_command back)"
     # These need no other node, and may be the router or the DNS server that the checks below depend on.
     start_local_guests
     if ! wait_for 30 'the other nodes' are_all_nodes_online; then

@@ -21,8 +21,8 @@ carry_out_plan() {
         case $method in
             migrate) migrate_to_first_target "$tool" "$id" "$targets" ;;
             *) shut_down_guest "$tool" "$id" ;;
-        esac
-    done
+        esac || continue # evacuate_guests reports what is left
+    done || exit 1
 }
 
 # migrate_to_first_target TOOL ID NODE,NODE...: tries the nodes in this order.
@@ -91,7 +91,7 @@ start_local_guests() {
     done
 }
 
-# return_guests: brings back every guest that was running here, and fails if one of them is not running afterwards.
+# return_guests: brings back every guest that was running here, and fails if one is not back, or not running.
 return_guests() {
     [ -n "$(list_noted_guests)" ] || return 0
     wait_for_ha
@@ -101,14 +101,20 @@ return_guests() {
             migrate_guest "$location" "$tool" "$id" "$here"
         fi
         if [ "$(find_guest_node "$id")" = "$here" ]; then
-            start_guest "$tool" "$id"
+            start_guest "$tool" "$id" || continue # reported below
         fi
-    done
+    done || exit 1
     if [ -z "$off" ] && ! have_ha_guests_started; then
         wait_for_ha
         wait_for 600 'HA to start its guests' have_ha_guests_started
     fi
     report_guests_elsewhere
+    unreturned=$(list_unreturned_guests | format_guests)
+    if [ -n "$unreturned" ] && [ -z "$force" ]; then
+        fail "These guests could not be migrated back: $unreturned" \
+            "Fix the errors above, then run: $(format_command back)" \
+            "To leave them where they are: $(format_command 'back force')"
+    fi
     stopped=$(list_stopped_guests | format_guests)
     if [ -n "$stopped" ] && [ -z "$off" ]; then
         fail "These guests are not running: $stopped" "Start them, then run: $(format_command back)" \

@@ -22,7 +22,6 @@ run_exclusively() {
 #   failure TEXT      verify reported this before the update
 #   confirmed TEXT    the administrator has accepted this warning
 #   downloaded FROM   the packages are in APT's cache
-#   failed packages   the installation has ended with an error
 take_update_lock() {
     # mkdir is atomic in the whole cluster. A run that was killed right after it has left the directory empty.
     rmdir "$lock_dir" 2>/dev/null

@@ -1,7 +1,5 @@
 # pin_nic_names: writes systemd link files, so that the NICs keep their names under a new kernel or systemd.
 pin_nic_names() {
-    renamed=$(list_pending_nic_renames)
-    [ -z "$renamed" ] || refuse "$renamed"
     rename_old_link_files
     list_nics | while read -r name mac; do
         if [ -n "$(find_foreign_link_file "$mac")" ]; then

@@ -26,6 +26,7 @@ download_packages() {
 run_installation() {
     if ! is_installing; then
         : >"$log"
+        rm -f "$installation_failed"
         run systemd-run -q --collect --unit="$unit" /bin/sh "$(realpath "$0")" install ${source_dir:+"$source_dir"} ||
             exit 1
     fi
@@ -47,7 +48,7 @@ require_complete_installation() {
     fi
     say "$problem" "Fix the cause, then run: $(format_command packages)" >&2
     holds_update_lock || exit 1
-    add_notes failed packages
+    : >"$installation_failed"
     fail "To return the guests and release the update lock instead: $(format_command back)"
 }
 

@@ -111,6 +111,11 @@ list_running_tasks() {
         END { for (task in running) if (type[task] !~ /^(vnc|spice|term)/) print type[task] }' | sort | join_lines ' '
 }
 
+# have_guest_tasks_ended: a migration or a shutdown outlives the run of this script that started it.
+have_guest_tasks_ended() {
+    ! list_running_tasks | grep -q -e migrate -e shutdown
+}
+
 # require_quiet_cluster: refuses while a node is offline, or a reboot or a corosync restart would interrupt a task.
 require_quiet_cluster() {
     wait_for 120 'all nodes to be online' are_all_nodes_online ||

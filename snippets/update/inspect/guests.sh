@@ -45,6 +45,16 @@ list_stopped_guests() {
     done
 }
 
+# list_unreturned_guests: prints "TOOL ID" for each noted guest on another online node, except those that HA places.
+list_unreturned_guests() {
+    list_noted_guests | while read -r tool id; do
+        location=$(find_guest_node "$id")
+        if [ "$location" != "$here" ] && is_node_online "$location" && ! is_ha_guest "$id"; then
+            say "$tool $id"
+        fi
+    done
+}
+
 report_guests_elsewhere() {
     list_noted_guests | while read -r tool id; do
         location=$(find_guest_node "$id")

@@ -9,6 +9,18 @@ list_verify_failures() {
         END { if (!count) print "verify: " $0 }'
 }
 
+# list_earlier_failures: prints the failures that this update has not caused. They are determined once, at its start.
+list_earlier_failures() {
+    if has_note 'format 2'; then
+        list_notes failure
+    elif [ "$kind" = upgrade ]; then
+        # The upgrade itself has to set up the described repositories.
+        list_verify_failures | grep -v '^packages: '
+    else
+        list_verify_failures
+    fi
+}
+
 # list_failure_warnings FAILURES: prints a warning for each one.
 list_failure_warnings() {
     say "$1" | awk -v is_older="$(($(get_major_version) < oldest_major))" '

@@ -61,3 +61,8 @@ list_pending_nic_renames() {
         fi
     done
 }
+
+require_stable_nic_names() {
+    renamed=$(list_pending_nic_renames)
+    [ -z "$renamed" ] || refuse "$renamed"
+}

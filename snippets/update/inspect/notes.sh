@@ -33,7 +33,3 @@ has_changed() {
 is_evacuated() {
     holds_update_lock && { has_note evacuated || ! has_note 'format 2'; }
 }
-
-has_failed_installation() {
-    has_note 'failed packages' && ! is_installing
-}

@@ -33,14 +33,27 @@ is_installing() {
     systemctl is-active -q "$unit"
 }
 
+has_failed_installation() {
+    [ -e "$installation_failed" ] && ! is_installing
+}
+
 # is_half_updated: whether an installation has started, and is neither complete nor possible to undo.
 is_half_updated() {
     [ "$kind" = repair ] || { [ -e "$upgrade_started" ] && [ "$kind" != - ] && [ "$kind" != reboot ]; }
 }
 
 # may_install_updates: a node that is only being repaired, with its guests running, gets no further updates.
+# A small update is checked again, because the package lists may have changed since it was interrupted.
 may_install_updates() {
-    holds_update_lock || { [ -e "$upgrade_started" ] && [ ! -e "$upgrade_paused" ]; }
+    if is_evacuated || { [ -e "$upgrade_started" ] && [ ! -e "$upgrade_paused" ]; }; then
+        return 0
+    fi
+    holds_update_lock && ! needs_evacuation "$(call_apt get -s dist-upgrade | list_changed_packages)"
+}
+
+# list_changed_packages: reads APT's simulation, and prints the packages that it installs or removes.
+list_changed_packages() {
+    awk '$1 == "Inst" || $1 == "Remv" { print $2 }'
 }
 
 # get_other_sources: prints the directory whose APT sources replace those of the node in this run, if there is one.
@@ -94,7 +107,7 @@ list_kept_back_packages() {
 
 # classify_updates OUTPUT NOTICES: does the work of describe_packages, from APT's simulation of the update.
 classify_updates() {
-    changed=$(say "$1" | awk '$1 == "Inst" || $1 == "Remv" { print $2 }')
+    changed=$(say "$1" | list_changed_packages)
 {% if by_rpm %}
     changed=$(say "$changed" "$(find_newer_kernel | sed 's/ .*//; s/^/kernel-image-/')")
 {% endif %}
@@ -120,6 +133,8 @@ classify_updates() {
         result="reboot$first needs a reboot: $reboot_reason"
     elif [ -n "$first" ]; then
         result="upgrade needs the upgrade from Proxmox VE $major to $oldest_major"
+    elif [ -e "$upgrade_paused" ]; then
+        result='packages has yet to switch its APT sources to the new release'
     elif [ -n "$2" ]; then
         result='- has no installable updates'
     else

@@ -9,7 +9,8 @@ select_next_action() {
                 # This round has installed the last updates of the current release.
                 say back
             elif ! is_evacuated || [ -n "$(list_running_guests)" ]; then
-                say guests
+                # After "reboot" has suspended HA, only "back" resumes it.
+                if has_note 'changed disarm' || has_note 'changed ha-services'; then say back; else say guests; fi
             elif [ "${1%-first}" = reboot ]; then
                 say reboot
             else
