@@ -1277,6 +1277,8 @@ is_ceph_healthy() {
 }
 
 require_healthy_ceph() {
+    # Placement groups peer for some seconds whenever the autoscaler or the balancer moves them.
+    wait_for 30 'Ceph to be healthy' is_ceph_healthy && return 0
     problem=$(describe_ceph_problem)
     [ -z "$problem" ] || refuse "$problem. See: ceph -s"
 }
@@ -1303,13 +1305,18 @@ has_noout_flag() {
 }
 
 # list_verify_failures: runs the node's own script, if it is beside this one. Prints "STEP: TEXT" for each failure.
+# The value that a check has found is left out, because the update may change it.
 list_verify_failures() {
     [ -r "$node_script" ] || return 0
     say "Running: sh $node_script verify" >&2
     report=$(sh "$node_script" verify </dev/null 2>&1) && return 0
     say "$report" | awk '
         /^# Subtest: / { step = $3 }
-        /^    not ok / && !/ # TODO/ && sub(/^    not ok [0-9]+ - /, "") { print step ": " $0; count++ }
+        /^    not ok / && !/ # TODO/ && sub(/^    not ok [0-9]+ - /, "") {
+            sub(/; found: .*/, "")
+            print step ": " $0
+            count++
+        }
         END { if (!count) print "verify: " $0 }'
 }
 
@@ -1327,15 +1334,17 @@ list_earlier_failures() {
 
 # list_failure_warnings FAILURES: prints a warning for each one.
 list_failure_warnings() {
-    say "$1" | awk -v is_older="$(($(get_major_version) < oldest_major))" '
-        # Until the upgrade, the described release and its repositories are expected to be missing.
-        is_older && /^(requirements|packages): / { next }
-        NF { print "Warning: this check already fails before the update: " $0 }'
+    say "$1" | drop_expected_failures | sed 's/^/Warning: this check already fails before the update: /'
+}
+
+# drop_expected_failures: until the upgrade, a node lacks the described release and its repositories.
+drop_expected_failures() {
+    awk -v is_older="$(($(get_major_version) < oldest_major))" 'NF && !(is_older && /^(requirements|packages): /)'
 }
 
 # require_no_new_failures: fails on what the update broke. A node that is offline is not the fault of the update.
 require_no_new_failures() {
-    failures=$(list_verify_failures | grep -v -x -F -e "$(list_notes failure)")
+    failures=$(list_verify_failures | drop_expected_failures | grep -v -x -F -e "$(list_notes failure)")
     for offline in $(list_offline_nodes); do
         failures=$(say "$failures" | grep -v -w -e "$offline" -e '^ceph')
     done

@@ -53,6 +53,13 @@ def test_a_node_reboots_only_if_ceph_can_spare_it(node: ScriptedNode, ceph: dict
     assert bool(node.list_calls("systemctl reboot")) != bool(refusal)
 
 
+def test_placement_groups_that_peer_for_a_moment_are_no_refusal(node: ScriptedNode) -> None:
+    mock_ceph(node, state="peering")
+    with (node.bin / "sleep").open("a") as sleep:
+        sleep.write(f"sed -i s/peering/active+clean/ {node.bin}/ceph\n")
+    assert node.call("require_ceph_can_spare_node").returncode == 0
+
+
 def test_ceph_that_does_not_answer_is_a_refusal_unless_it_has_no_monitor_yet(node: ScriptedNode) -> None:
     mock_ceph(node)
     node.mock("ceph", "exit 124")

@@ -166,6 +166,12 @@ def test_earlier_failures_are_confirmed_once_and_only_new_ones_block(node: Scrip
     assert node.call("main", "back").returncode == 0 and not is_locked(node)
 
 
+def test_an_earlier_failure_is_recognized_although_its_value_has_changed(node: ScriptedNode) -> None:
+    node.write(LOCK, f"{EVACUATED}failure names: the version is right\n")
+    set_verify_failures(node, "the version is right; found: 8.4.14")
+    assert node.call("require_no_new_failures").returncode == 0
+
+
 def test_an_upgrade_must_repair_the_described_repositories(node: ScriptedNode) -> None:
     (node.folder / "pve1.sh").write_text("printf '%s\\n' '# Subtest: packages' '    not ok 1 - sources'; exit 1")
     assert node.run("kind=packages-first; list_earlier_failures").stdout == "packages: sources\n"

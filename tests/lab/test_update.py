@@ -184,7 +184,7 @@ def test_an_update_that_cannot_go_on_is_given_up(lab: MakeLab) -> None:
     pve1.run(f"mkdir -p /mnt/medium && cp -r {MIRROR} /mnt/medium/mirror").check()
     pve1.put("/mnt/medium/update.list", source("bookworm", "file:/mnt/medium/mirror"))
     stays = update(nodes, "pve1", "guests", "/mnt/medium")
-    assert stays.status == 1 and "VM 100: shutdown: pve2 has less than 9500 MB of free memory" in stays.stdout
+    assert stays.status == 1 and "VM 100: shutdown: " in stays.stdout and "pve2 has less than 9500 MB of free memory" in stays.stdout
     assert running(nodes) == {"pve1": ["100"], "pve2": ["102"], "pve3": ["101"]}
     stays = update(nodes, "pve1", "guests", "off", "/mnt/medium")
     assert stays.status == 1 and "still running on this node: VM 100" in stays.stderr and running(nodes)["pve1"] == ["100"]

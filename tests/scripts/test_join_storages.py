@@ -25,6 +25,9 @@ def list_notes(output: str) -> list[str]:
 
 def test_check_prints_the_lines_that_keep_the_storage(make: Make) -> None:
     box = make(description("pve-9", 2), "pve2", nics={"eth0": ["10.0.0.252/24"]})
+    box.put("/etc/hosts", "127.0.0.1 localhost\n10.0.0.252 pve2.example.org pve2\n")
+    box.run("systemctl reset-failed pve-cluster; systemctl start pve-cluster").check()
+    box.put("/usr/sbin/zfs", "#!/bin/sh\n", 0o755)
     for storage in (LVM, ZFS):
         box.put("/etc/pve/storage.cfg", LOCAL + storage)
         box.put("/root/pve2.sh", support.build(description("pve-9", 2))["pve2"])

@@ -39,6 +39,8 @@ is_ceph_healthy() {
 }
 
 require_healthy_ceph() {
+    # Placement groups peer for some seconds whenever the autoscaler or the balancer moves them.
+    wait_for 30 'Ceph to be healthy' is_ceph_healthy && return 0
     problem=$(describe_ceph_problem)
     [ -z "$problem" ] || refuse "$problem. See: ceph -s"
 }
