@@ -18,7 +18,7 @@ read_arguments() {
 
 exit_with_usage() {
     say "$1" >&2
-    sed -n 's/^#   //p' "$0" >&2
+    sed -n -e '/^[^#]/q' -e 's/^#   //p' "$0" >&2
     exit 64
 }
 

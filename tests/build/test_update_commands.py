@@ -98,6 +98,13 @@ def test_the_order_of_the_nodes(node: ScriptedNode, pve1: str, pve2: str, pve3: 
     assert lines[-1] == f"={expected}" and [line.split()[0] for line in lines[:3]] == ["pve1", "pve2", "pve3"]
 
 
+def test_a_usage_error_lists_only_the_commands(node: ScriptedNode) -> None:
+    done = node.call("main", "--check")
+    error, *usage = done.stderr.splitlines()
+    assert (done.returncode, error) == (64, "Unknown argument: --check")
+    assert usage and all(line.startswith("sh update.sh") for line in usage)
+
+
 def test_a_node_that_does_not_answer_stops_the_update(node: ScriptedNode) -> None:
     node.set_updates(KERNEL)
     node.mock("ssh", "echo 'Waiting for pve-cluster to start ...' >&2; exit 78")
