@@ -29,8 +29,15 @@ _TRACED = 3
 
 
 def build(
-    views: list[View], place: Path, *, check: bool, lint: bool, snippets: Path | None, said: TextIO | None = None,
-    targets: Targets | None = None, diff: bool = False,
+    views: list[View],
+    place: Path,
+    *,
+    check: bool,
+    lint: bool,
+    snippets: Path | None,
+    said: TextIO | None = None,
+    targets: Targets | None = None,
+    diff: bool = False,
 ) -> int:
     """Build all views into `place`, or with `check` compare it; the exit status.
 

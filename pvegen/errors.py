@@ -95,12 +95,14 @@ def _fault(error: Exception) -> str:
     import traceback
 
     trace = "".join(traceback.format_exception(error)).rstrip()
-    return "\n".join([
-        "pvegen: this is a bug in pvegen, not a mistake in your description.",
-        "Please report it with everything below and, if you may, the description.",
-        "",
-        f"pvegen {__version__}, Python {platform.python_version()}, {platform.platform()}",
-        f"arguments: {sys.argv[1:]!r}",
-        "",
-        trace,
-    ])
+    return "\n".join(
+        [
+            "pvegen: this is a bug in pvegen, not a mistake in your description.",
+            "Please report it with everything below and, if you may, the description.",
+            "",
+            f"pvegen {__version__}, Python {platform.python_version()}, {platform.platform()}",
+            f"arguments: {sys.argv[1:]!r}",
+            "",
+            trace,
+        ]
+    )

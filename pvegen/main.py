@@ -21,9 +21,12 @@ class _Commands(click.Group):
         return list(dict.fromkeys([*_FIRST, *sorted(self.commands)]))
 
 
-@click.group(cls=_Commands, context_settings={"help_option_names": ["-h", "--help"]},
-             epilog="Exit status: 0 done; 1 mistakes in a description; 2 wrong call; 3 a bug; 4 stale (build --check), "
-             "changes (diff --exit-code, run check).")
+@click.group(
+    cls=_Commands,
+    context_settings={"help_option_names": ["-h", "--help"]},
+    epilog="Exit status: 0 done; 1 mistakes in a description; 2 wrong call; 3 a bug; 4 stale (build --check), "
+    "changes (diff --exit-code, run check).",
+)
 @click.version_option(__version__, prog_name="pvegen", message="%(prog)s %(version)s")
 def cli() -> None:
     """Compile one description of a Proxmox VE cluster into one shell script for each node.

@@ -28,7 +28,9 @@ class TouchedTheRealHome(Exception):
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--renew", action="store_true", help="write the expected files anew instead of comparing")
-    parser.addoption("--tier", choices=tiers.TIERS, help="which tests to run (tests/tiers.py); of what is named by its path all")
+    parser.addoption(
+        "--tier", choices=tiers.TIERS, help="which tests to run (tests/tiers.py); of what is named by its path all"
+    )
     real.check_root()  # in the earliest hook, because the lab's modules read the root when they are imported
 
 

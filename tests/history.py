@@ -25,11 +25,15 @@ def check_out_release(folder: Path) -> Path:
 def build_with_release(commit: str, description: str) -> dict[str, str]:
     """Builds a description with a released version of pvegen, and returns {name of the script without .sh: text}."""
     with tempfile.TemporaryDirectory() as folder:
-        sources = subprocess.run(["git", "-C", REPOSITORY, "archive", commit, "pvegen", "snippets"], check=True, capture_output=True)
+        sources = subprocess.run(
+            ["git", "-C", REPOSITORY, "archive", commit, "pvegen", "snippets"], check=True, capture_output=True
+        )
         subprocess.run(["tar", "-x", "-C", folder], input=sources.stdout, check=True)
         Path(folder, "cluster.toml").write_text(description, "utf-8")
         # "-m" imports from the working directory first. The cache must not outlive the sources that it describes.
         build = [sys.executable, "-m", "pvegen", "build", "--no-lint", "cluster.toml", "-o", "dist"]
-        done = subprocess.run(["env", f"XDG_CACHE_HOME={folder}/cache", *build], cwd=folder, capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            ["env", f"XDG_CACHE_HOME={folder}/cache", *build], cwd=folder, capture_output=True, text=True, check=False
+        )
         assert done.returncode == 0, done.stderr
         return {path.stem: path.read_text("utf-8") for path in Path(folder).glob("dist/*/*.sh")}

@@ -23,9 +23,12 @@ LINES = {"PVE051", "PVE148", "PVE152"}
 # A table that takes the place of a line.
 TABLE = re.compile(
     r"(?:Write (?P<line>.+) instead, and|Remove it, and|Remove this line, change that one to (?P<other>.+), and)"
-    r" add below the last line of this table:\n(?P<table>.+)", re.DOTALL,
+    r" add below the last line of this table:\n(?P<table>.+)",
+    re.DOTALL,
 )
-AT_THE_END = re.compile(r"Remove (?:it, and|\w+\. .+\.) (?:add|State that) at the end of the file:\n(?P<table>.+)", re.DOTALL)
+AT_THE_END = re.compile(
+    r"Remove (?:it, and|\w+\. .+\.) (?:add|State that) at the end of the file:\n(?P<table>.+)", re.DOTALL
+)
 REMOVED = re.compile(r"Remove it(?:: .*|\.|, up to line (?P<last>\d+), or begin each line with #\.)")
 MOVED = re.compile(r"Remove the header and what is below it, and write below (?P<header>\S+): (?P<line>.+)")
 HEADER = re.compile(r"Write (?P<header>.+) above it, on a line of its own \(line (?P<rows>.+)\)\.")

@@ -32,7 +32,9 @@ def can(env: Mapping[str, str], options: Mapping[str, object]) -> bool:
 
 def _of_python(env: Mapping[str, str]) -> dict[str, str]:
     """What Python itself looks at when it starts."""
-    return {k: v for k, v in env.items() if (k.startswith(("PYTHON", "LC_", "LANG")) and k != "PYTHONPATH") or k == "TZ"}
+    return {
+        k: v for k, v in env.items() if (k.startswith(("PYTHON", "LC_", "LANG")) and k != "PYTHONPATH") or k == "TZ"
+    }
 
 
 def call(

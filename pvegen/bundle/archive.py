@@ -61,5 +61,3 @@ def unpack(where: str, data: bytes) -> Bundle:
     if not same:
         raise refused("not_canonical", path=where)
     return bundle
-
-

@@ -42,8 +42,12 @@ def pack(bundle: Bundle) -> bytes:
         image.new(interchange_level=3, vol_ident=_label(bundle.cluster), rock_ridge="1.09", joliet=3)
         for number, (name, content) in enumerate(bundle.files.items()):
             image.add_fp(
-                io.BytesIO(content), len(content), iso_path=f"/{number:08}.;1", rr_name=name,
-                joliet_path=None if name == SUMS else f"/{shown[name]}", file_mode=0o100444,
+                io.BytesIO(content),
+                len(content),
+                iso_path=f"/{number:08}.;1",
+                rr_name=name,
+                joliet_path=None if name == SUMS else f"/{shown[name]}",
+                file_mode=0o100444,
             )
         image.add_fp(io.BytesIO(sums), len(sums), joliet_path=f"/{SUMS}")
         image.write_fp(stream)
@@ -111,8 +115,12 @@ def _at_a_fixed_time() -> Iterator[None]:
     from pycdlib import pycdlib as main
 
     clock = SimpleNamespace(
-        time=lambda: float(MADE), localtime=time.gmtime, gmtime=time.gmtime, strftime=time.strftime,
-        strptime=time.strptime, struct_time=time.struct_time,
+        time=lambda: float(MADE),
+        localtime=time.gmtime,
+        gmtime=time.gmtime,
+        strftime=time.strftime,
+        strptime=time.strptime,
+        struct_time=time.struct_time,
     )
     modules: list[Any] = [dates, headervd, main]
     try:

@@ -156,7 +156,11 @@ def _is_too_old(said: str) -> bool:
 def _ssh_keygen(words: list[str], data: bytes) -> subprocess.CompletedProcess[bytes]:
     try:
         return subprocess.run(
-            ["ssh-keygen", *words], input=data, capture_output=True, check=False, timeout=_PATIENCE,
+            ["ssh-keygen", *words],
+            input=data,
+            capture_output=True,
+            check=False,
+            timeout=_PATIENCE,
             env={**os.environ, "LC_ALL": "C"},
         )
     except FileNotFoundError as error:

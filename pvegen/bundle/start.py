@@ -113,6 +113,10 @@ def _usual(manifest: Manifest, script: Script) -> Iterator[Act]:
 
 def _wrapped(text: str, indent: int = 0) -> list[str]:
     return textwrap.wrap(
-        text, _WIDTH, initial_indent=" " * indent, subsequent_indent=" " * indent, break_long_words=False,
+        text,
+        _WIDTH,
+        initial_indent=" " * indent,
+        subsequent_indent=" " * indent,
+        break_long_words=False,
         break_on_hyphens=False,
     )

@@ -14,8 +14,9 @@ from pvegen.calls.parameters import EXPLAINED, FILE, FILE_PATH, FOLDER_PATH, TAR
 @click.argument("file", type=FILE, default="cluster.toml")
 @click.option("--target", type=TARGET, metavar="NAME", help="The nodes' system; `pvegen targets` lists them.")
 @click.option("--name", metavar="NAME", help="The cluster's name.")
-@click.option("--nodes", metavar="NODES",
-              help="Their number, or their names: pve1,pve2 or pve1=10.0.0.11,pve2=10.0.0.12.")
+@click.option(
+    "--nodes", metavar="NODES", help="Their number, or their names: pve1,pve2 or pve1=10.0.0.11,pve2=10.0.0.12."
+)
 @click.option("--network", metavar="NETWORK", help="The network of the nodes' addresses, such as 10.0.0.0/24.")
 @click.option("--gateway", metavar="ADDRESS", help="Their gateway; by default the first address of the network.")
 @click.option("--nic", metavar="NIC", help="The network card below the bridge.")
@@ -33,8 +34,15 @@ def init(file: str, **answers: str | None) -> int:
 
 @click.command()
 @shared.files
-@click.option("-o", "--output", type=FOLDER_PATH, default="dist", show_default=True, metavar="DIR",
-              help="Write the folder of each cluster there.")
+@click.option(
+    "-o",
+    "--output",
+    type=FOLDER_PATH,
+    default="dist",
+    show_default=True,
+    metavar="DIR",
+    help="Write the folder of each cluster there.",
+)
 @click.option("--check", is_flag=True, help="Write nothing; name what is stale in DIR.")
 @click.option("--diff", is_flag=True, help="With --check: show how it differs.")
 @click.option("--no-lint", is_flag=True, help="Do not run ShellCheck on the scripts.")
@@ -53,12 +61,29 @@ def build(no_lint: bool, **given: Any) -> int:
 
 @click.command()
 @click.argument("file", type=FILE, default="cluster.toml")
-@click.option("-o", "--output", type=FOLDER_PATH, default="answers", show_default=True, metavar="DIR",
-              help="Write NODE.toml there for each node.")
-@click.option("--key", "keys", type=FILE_PATH, multiple=True, metavar="FILE",
-              help="A public ssh key that may log in as root; can be repeated. By default the desk's own.")
-@click.option("--password-hash", type=FILE_PATH, metavar="FILE",
-              help="Root's password as a hash, as `openssl passwd -6` prints it. By default pvegen asks for it.")
+@click.option(
+    "-o",
+    "--output",
+    type=FOLDER_PATH,
+    default="answers",
+    show_default=True,
+    metavar="DIR",
+    help="Write NODE.toml there for each node.",
+)
+@click.option(
+    "--key",
+    "keys",
+    type=FILE_PATH,
+    multiple=True,
+    metavar="FILE",
+    help="A public ssh key that may log in as root; can be repeated. By default the desk's own.",
+)
+@click.option(
+    "--password-hash",
+    type=FILE_PATH,
+    metavar="FILE",
+    help="Root's password as a hash, as `openssl passwd -6` prints it. By default pvegen asks for it.",
+)
 @shared.targets
 @shared.strict
 def answer(**given: Any) -> int:

@@ -12,8 +12,15 @@ from pvegen.calls.parameters import FILE, FILE_PATH, FOLDER_PATH, NODE
 
 @click.command()
 @click.argument("folders", nargs=-1, type=FOLDER_PATH, metavar="[FOLDER]...")
-@click.option("-o", "--output", "place", type=FILE, default=".", metavar="DIR|FILE.tar",
-              help="Write the bundles into DIR, by default the current folder, or a single one to FILE.tar.")
+@click.option(
+    "-o",
+    "--output",
+    "place",
+    type=FILE,
+    default=".",
+    metavar="DIR|FILE.tar",
+    help="Write the bundles into DIR, by default the current folder, or a single one to FILE.tar.",
+)
 @click.option("--iso", is_flag=True, help="Write an ISO image too, for virtual media.")
 def bundle(**given: Any) -> int:
     """Pack a built FOLDER into one file to carry to the nodes.
@@ -27,8 +34,13 @@ def bundle(**given: Any) -> int:
 
 @click.command()
 @click.argument("files", nargs=-1, type=FILE_PATH, metavar="FILE...", required=True)
-@click.option("--key", type=FILE_PATH, metavar="KEY", required=True,
-              help="An OpenSSH private key, or a public key whose private half the agent has.")
+@click.option(
+    "--key",
+    type=FILE_PATH,
+    metavar="KEY",
+    required=True,
+    help="An OpenSSH private key, or a public key whose private half the agent has.",
+)
 def sign(**given: Any) -> int:
     """Sign bundles, and print how a node checks that."""
     from pvegen.commands.sign import sign
@@ -39,8 +51,9 @@ def sign(**given: Any) -> int:
 @click.command("verify-bundle")
 @click.argument("path", type=FILE_PATH, metavar="FILE")
 @click.option("--key", type=FILE_PATH, metavar="FILE", help="Public keys, one per line; one of them must have signed.")
-@click.option("--signature", "signed", type=FILE_PATH, metavar="FILE",
-              help="The signature, if it is not beside the bundle.")
+@click.option(
+    "--signature", "signed", type=FILE_PATH, metavar="FILE", help="The signature, if it is not beside the bundle."
+)
 @click.option("--sum", "digest", metavar="SHA256", help="Check this sum of the bundle instead of a signature.")
 @click.option("--no-signature", "unsigned", is_flag=True, help="Check only the bundle's own sums.")
 def verify_bundle(**given: Any) -> int:
@@ -52,11 +65,13 @@ def verify_bundle(**given: Any) -> int:
 
 @click.command()
 @click.argument("paths", nargs=-1, type=FILE_PATH, metavar="RECEIPT...", required=True)
-@click.option("--built", type=FOLDER_PATH, metavar="FOLDER",
-              help="The built folder; by default dist/<cluster>, if it exists.")
+@click.option(
+    "--built", type=FOLDER_PATH, metavar="FOLDER", help="The built folder; by default dist/<cluster>, if it exists."
+)
 @click.option("--html", type=FILE_PATH, metavar="FILE", help="Write an HTML page too.")
-@click.option("--seen", multiple=True, metavar="DIGEST",
-              help="A digest read from a console; its receipt must be among these.")
+@click.option(
+    "--seen", multiple=True, metavar="DIGEST", help="A digest read from a console; its receipt must be among these."
+)
 @click.option("--format", "form", type=click.Choice(("text", "json")), default="text", show_default=True)
 def receipts(**given: Any) -> int:
     """Combine the receipts of all nodes into one table.
@@ -80,8 +95,13 @@ def probe(**given: Any) -> int:
 
 @click.command("import")
 @click.argument("paths", nargs=-1, type=FILE_PATH, metavar="[FACTS]...")
-@click.option("--ssh", "hosts", multiple=True, metavar="DESTINATION",
-              help="Read the facts from this node over ssh; can be repeated.")
+@click.option(
+    "--ssh",
+    "hosts",
+    multiple=True,
+    metavar="DESTINATION",
+    help="Read the facts from this node over ssh; can be repeated.",
+)
 @click.option("-o", "--output", type=FILE_PATH, metavar="FILE", help="Write to FILE instead of printing.")
 @shared.targets
 def import_facts(**given: Any) -> int:
@@ -99,17 +119,35 @@ def import_facts(**given: Any) -> int:
 @click.command("run")
 @click.argument("call", type=click.Choice(("check", "apply", "verify", "status", "update")))
 @click.argument("words", nargs=-1, metavar="[-- OPTION...]")
-@click.option("--built", type=FOLDER_PATH, metavar="FOLDER",
-              help="The built folder; by default the only cluster in dist/.")
+@click.option(
+    "--built", type=FOLDER_PATH, metavar="FOLDER", help="The built folder; by default the only cluster in dist/."
+)
 @click.option("--node", "only", type=NODE, multiple=True, metavar="NODE", help="Only this node; can be repeated.")
-@click.option("--host", "hosts", multiple=True, metavar="NODE=DESTINATION",
-              help="The ssh destination of a node; by default root at its described address.")
-@click.option("--jobs", type=click.IntRange(1, 64), default=1, show_default=True,
-              help="The number of nodes at a time, for check and verify.")
-@click.option("--verbose", "-v", is_flag=True,
-              help="Also show what is already as described, and of a dry run each command whole.")
-@click.option("--receipts", type=FOLDER_PATH, default="receipts", show_default=True, metavar="DIR",
-              help="Keep the receipts there, in a folder for each cluster.")
+@click.option(
+    "--host",
+    "hosts",
+    multiple=True,
+    metavar="NODE=DESTINATION",
+    help="The ssh destination of a node; by default root at its described address.",
+)
+@click.option(
+    "--jobs",
+    type=click.IntRange(1, 64),
+    default=1,
+    show_default=True,
+    help="The number of nodes at a time, for check and verify.",
+)
+@click.option(
+    "--verbose", "-v", is_flag=True, help="Also show what is already as described, and of a dry run each command whole."
+)
+@click.option(
+    "--receipts",
+    type=FOLDER_PATH,
+    default="receipts",
+    show_default=True,
+    metavar="DIR",
+    help="Keep the receipts there, in a folder for each cluster.",
+)
 @click.option("--dry-run", is_flag=True, help="Print what would be run, as commands for a shell.")
 def run_scripts(call: str, words: tuple[str, ...], **given: Any) -> int:
     """Run the built scripts on their nodes, over ssh.
@@ -129,8 +167,9 @@ def run_scripts(call: str, words: tuple[str, ...], **given: Any) -> int:
     if given["jobs"] > 1 and call == "apply":
         raise click.UsageError("apply runs on one node after another: --jobs is for check and verify.")
     if words and not words[0].startswith("-"):
-        raise click.UsageError(f"{words[0]} is no option of the scripts. For one node: --node; "
-                               "for a built folder: --built.")
+        raise click.UsageError(
+            f"{words[0]} is no option of the scripts. For one node: --node; for a built folder: --built."
+        )
     if words and call == "status":
         raise click.UsageError("status runs no scripts, so they take no options.")
     if taken := {"--receipt", "--password-fd"} & set(words):

@@ -65,8 +65,11 @@ class Listed(click.ParamType[Any]):
         """Those that begin so, in small letters or large ones."""
         from click.shell_completion import CompletionItem
 
-        return [CompletionItem(name, help=said) for name, said in self._known(ctx)
-                if name.lower().startswith(incomplete.lower())]
+        return [
+            CompletionItem(name, help=said)
+            for name, said in self._known(ctx)
+            if name.lower().startswith(incomplete.lower())
+        ]
 
 
 def _targets(_: click.Context) -> Iterable[tuple[str, str]]:

@@ -9,8 +9,14 @@ import click
 from pvegen.calls import shared
 from pvegen.calls.parameters import FILE, FOLDER, FOLDER_PATH, TARGET
 
-_description = click.option("-d", "--description", "stated", type=FILE, metavar="FILE",
-                            help="The description; by default pvegen searches for it.")
+_description = click.option(
+    "-d",
+    "--description",
+    "stated",
+    type=FILE,
+    metavar="FILE",
+    help="The description; by default pvegen searches for it.",
+)
 
 
 @click.command()
@@ -57,11 +63,15 @@ def runtime(**given: Any) -> int:
 @click.option("--against", type=FILE, metavar="FILE", help="Compare with another description.")
 @click.option("--since", metavar="REV", help="Compare with FILE at this git revision.")
 @click.option("--exit-code", is_flag=True, help="Exit with 4 if anything changes.")
-@click.option("--runbook", type=FOLDER_PATH, metavar="DIR",
-              help="Write what to type, in order, to bring the running cluster to it: CHANGE.md, change.html, "
-                   "change.sh.")
-@click.option("--replaced", multiple=True, metavar="NODE",
-              help="With --runbook: a new machine takes this node's place.")
+@click.option(
+    "--runbook",
+    type=FOLDER_PATH,
+    metavar="DIR",
+    help="Write what to type, in order, to bring the running cluster to it: CHANGE.md, change.html, change.sh.",
+)
+@click.option(
+    "--replaced", multiple=True, metavar="NODE", help="With --runbook: a new machine takes this node's place."
+)
 @shared.snippets
 @shared.targets
 @click.option("--format", "form", type=click.Choice(("text", "markdown", "json")), default="text", show_default=True)

@@ -11,8 +11,9 @@ from pvegen.report import FORMATS
 
 files = click.argument("files", nargs=-1, type=FILE, metavar="[FILE]...")
 strict = click.option("--strict", is_flag=True, help="Treat warnings as errors.")
-targets = click.option("--targets", type=FOLDER, metavar="DIR",
-                       help="Your own targets; they replace pvegen's of the same name.")
+targets = click.option(
+    "--targets", type=FOLDER, metavar="DIR", help="Your own targets; they replace pvegen's of the same name."
+)
 
 
 def _fitting(context: click.Context, _: click.Parameter, folder: Any) -> Any:
@@ -27,9 +28,18 @@ def _fitting(context: click.Context, _: click.Parameter, folder: Any) -> Any:
     return folder
 
 
-snippets = click.option("--snippets", type=FOLDER_PATH, metavar="DIR", callback=_fitting,
-                        help="Your own shell snippets; they replace pvegen's of the same name.")
+snippets = click.option(
+    "--snippets",
+    type=FOLDER_PATH,
+    metavar="DIR",
+    callback=_fitting,
+    help="Your own shell snippets; they replace pvegen's of the same name.",
+)
 report_format = click.option(
-    "--format", "form", type=click.Choice(FORMATS), default="text", show_default=True,
+    "--format",
+    "form",
+    type=click.Choice(FORMATS),
+    default="text",
+    show_default=True,
     help="The format of the report.",
 )

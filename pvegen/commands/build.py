@@ -14,8 +14,16 @@ from pvegen.targets import Targets
 
 
 def build(
-    files: Sequence[str], output: Path, *, check: bool, diff: bool, lint: bool, snippets: Path | None,
-    targets: str | None, strict: bool, form: str,
+    files: Sequence[str],
+    output: Path,
+    *,
+    check: bool,
+    diff: bool,
+    lint: bool,
+    snippets: Path | None,
+    targets: str | None,
+    strict: bool,
+    form: str,
 ) -> int:
     """Report mistakes and stop at 1, or build; the exit status.
 
@@ -32,6 +40,4 @@ def build(
     from pvegen.build import build as build_views
 
     views = [one.view for one in loaded if one.view]
-    return build_views(
-        views, output, check=check, diff=diff, lint=lint, snippets=snippets, said=said, targets=known
-    )
+    return build_views(views, output, check=check, diff=diff, lint=lint, snippets=snippets, said=said, targets=known)

@@ -29,8 +29,17 @@ from pvegen.targets import Targets
 
 
 def diff(
-    described: str, *, dist: str | None, against: str | None, since: str | None, exit_code: bool, runbook: Path | None,
-    replaced: Sequence[str], snippets: Path | None, targets: str | None, form: str,
+    described: str,
+    *,
+    dist: str | None,
+    against: str | None,
+    since: str | None,
+    exit_code: bool,
+    runbook: Path | None,
+    replaced: Sequence[str],
+    snippets: Path | None,
+    targets: str | None,
+    form: str,
 ) -> int:
     """Tell it on standard output; 1 where a description has mistakes, 4 for changes if so asked, else 0.
 
@@ -40,8 +49,7 @@ def diff(
     new = load(described, known)
     now = sound(new)
     if against is not None or since is not None:
-        loaded = load(against, known) if against is not None else (
-            earlier.of_revision(described, since or "", known))
+        loaded = load(against, known) if against is not None else (earlier.of_revision(described, since or "", known))
         before = Earlier(loaded.source.name, sound(loaded)) if loaded else Earlier(f"{since}:{described}", None)
     else:
         before = _of_folder(Path(dist or "dist"), now.description.cluster.name, known, snippets)

@@ -29,8 +29,11 @@ def explain_key(stated: str) -> int:
     if name in headers and name:
         print("\n".join(_table(*headers[name])))
         return 0
-    known = {f"{table}.{key}".lstrip("."): (key, header, kind.KEYS[key]) for table, (header, kind, _) in headers.items()
-             for key in _values(kind)}
+    known = {
+        f"{table}.{key}".lstrip("."): (key, header, kind.KEYS[key])
+        for table, (header, kind, _) in headers.items()
+        for key in _values(kind)
+    }
     found = [full for full in known if full == name] or [full for full in known if full.endswith(f".{name}")]
     if not found:
         return _unknown(stated, name, [*known, *filter(None, headers)])
@@ -78,8 +81,9 @@ def _key(name: str, header: str, key: Key) -> list[str]:
 def _wrapped(text: str, further: str = "  ") -> list[str]:
     """Lines below a title; the page's marks for code are no use on a terminal."""
     plain = text.replace("`", "")
-    return textwrap.wrap(plain, _WIDTH, initial_indent="  ", subsequent_indent=further, break_long_words=False,
-                         break_on_hyphens=False)
+    return textwrap.wrap(
+        plain, _WIDTH, initial_indent="  ", subsequent_indent=further, break_long_words=False, break_on_hyphens=False
+    )
 
 
 def _unknown(stated: str, name: str, known: list[str]) -> int:

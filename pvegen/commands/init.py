@@ -96,4 +96,3 @@ def _tell(path: Path, answers: Answers) -> None:
         print(told("add_attributes", path=attributes, line=_ATTRIBUTES))
     calls = {"build": f"pvegen build{argument(str(path))}", "apply": "pvegen run apply", "verify": "pvegen run verify"}
     print(told("next", width=max(map(len, calls.values())), **calls))
-

@@ -19,8 +19,16 @@ from pvegen.remote.update import update
 
 
 def run(
-    call: str, words: Sequence[str], *, built: Path | None, only: Sequence[str], hosts: Sequence[str], jobs: int,
-    dry_run: bool, verbose: bool, receipts: Path,
+    call: str,
+    words: Sequence[str],
+    *,
+    built: Path | None,
+    only: Sequence[str],
+    hosts: Sequence[str],
+    jobs: int,
+    dry_run: bool,
+    verbose: bool,
+    receipts: Path,
 ) -> int:
     """Run the call on the nodes; 0 where all is done or well, 4 where changes wait, else 1.
 

@@ -13,6 +13,7 @@ from pvegen.targets.facts import Fact, facts, shown
 
 _told = partial(catalogue.told, "targets")
 
+
 def table(site: str | None, *, form: str) -> int:
     """Print what each target can do."""
     rows = abilities(Targets(site))

@@ -18,11 +18,13 @@ _PLAIN = re.compile(r"(?![ -])[ !#%&(-\[\]^_a-~]*(?<! )")
 _OF_ANY_TEXT = frozenset({"PVE120", "PVE121", "PVE126", "PVE127", "PVE128", "PVE131", "PVE132"})
 
 # Letters that look like Latin ones. Cyrillic, then Greek.
-_LOOK_ALIKE = dict(zip(
-    "акмтсԁеԍһіјӏорԛѕԝхуАВСЕНІЈКМОРЅТХУаοναрτΑΒΕΖΗΙΚΜΝΟΡΤΥΧ",
-    "akmtcdeghijlopqswxyABCEHIJKMOPSTXYaovaptABEZHIKMNOPTYX",
-    strict=True,
-))
+_LOOK_ALIKE = dict(
+    zip(
+        "акмтсԁеԍһіјӏорԛѕԝхуАВСЕНІЈКМОРЅТХУаοναрτΑΒΕΖΗΙΚΜΝΟΡΤΥΧ",
+        "akmtcdeghijlopqswxyABCEHIJKMOPSTXYaovaptABEZHIKMNOPTYX",
+        strict=True,
+    )
+)
 # Patterns that only a text with something wrong is looked through for are compiled then.
 _INVISIBLE = (
     "[\u00a0\u00ad\u034f\u061c\u115f\u1160\u17b4\u17b5\u180b-\u180e\u2000-\u200f\u202a-\u202f"

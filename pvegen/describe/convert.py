@@ -60,14 +60,16 @@ class _Converter:
         self.elsewhere: set[Path] = set()
         self._excused: set[str] = set()
 
-    def _say(self, code: str, path: Path, part: str = "value", inside: tuple[int, int] | None = None,
-             **facts: Any) -> None:
+    def _say(
+        self, code: str, path: Path, part: str = "value", inside: tuple[int, int] | None = None, **facts: Any
+    ) -> None:
         """Report a mistake, and mark the path's value as bad."""
         self.bad.add(path)
         self._note(code, path, part, inside, **facts)
 
-    def _note(self, code: str, path: Path, part: str = "value", inside: tuple[int, int] | None = None,
-              **facts: Any) -> None:
+    def _note(
+        self, code: str, path: Path, part: str = "value", inside: tuple[int, int] | None = None, **facts: Any
+    ) -> None:
         """Report a mistake whose right value is known."""
         named = next((part for part in reversed(path) if isinstance(part, str)), "")
         self.mistakes.append(Mistake(code, self.source, path, part, inside, {"key": named} | facts))
@@ -146,8 +148,11 @@ class _Converter:
         for header, _ in homes(name):
             table = header.strip("[]")
             data: Any = self._data if not header.startswith("[") else self._data.get(table, {})
-            tables = {(table, number): one for number, one in enumerate(data)} if isinstance(data, list) else {
-                (table,) if header.startswith("[") else (): data}
+            tables = (
+                {(table, number): one for number, one in enumerate(data)}
+                if isinstance(data, list)
+                else {(table,) if header.startswith("[") else (): data}
+            )
             lacking = {(*path, name) for path, one in tables.items() if isinstance(one, dict) and name not in one}
             self.elsewhere |= lacking
             self.bad |= lacking

@@ -59,13 +59,18 @@ class ListOf(NamedTuple):
 
 
 def pattern(
-    name: str, shape: str, code: str, max_length: int | None = None,
-    make: Callable[[re.Match[str]], Any] = lambda found: found[0], **facts: object,
+    name: str,
+    shape: str,
+    code: str,
+    max_length: int | None = None,
+    make: Callable[[re.Match[str]], Any] = lambda found: found[0],
+    **facts: object,
 ) -> Kind:
     """A string kind given by a regular expression; a value that does not fit is mistake `code`, with these facts.
 
     make: what becomes of one that fits.
     """
+
     def parse(value: str) -> Any:
         found = re.fullmatch(shape, value)
         if not found or (max_length is not None and len(value) > max_length):

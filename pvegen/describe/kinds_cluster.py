@@ -153,9 +153,7 @@ NODE_PRIORITY = _formed("node, or with a priority, as pve1:2", "[A-Za-z0-9-]{1,6
 
 TIME = pattern("time of the day, as 21:00", "(?:[01][0-9]|2[0-3]):[0-5][0-9]", "PVE660", 5)
 # pve_verify_mac_prefix of PVE::DataCenterConfig: the first byte is even, for one NIC and no group of them.
-MAC_PREFIX = pattern(
-    "beginning of a MAC address", "[0-9A-Fa-f][02468ACEace](?::[0-9A-Fa-f]{2}){0,2}:?", "PVE661", 9
-)
+MAC_PREFIX = pattern("beginning of a MAC address", "[0-9A-Fa-f][02468ACEace](?::[0-9A-Fa-f]{2}){0,2}:?", "PVE661", 9)
 # With a name and a password in it, it would be a secret in a description.
 PROXY = pattern("http address of a proxy", "http://[A-Za-z0-9.:-]+/?", "PVE662", 200)
 
@@ -213,7 +211,9 @@ _DAY = "(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)"
 # What systemd.time(7) takes, and people write: the rest of its words would be read by nobody but systemd.
 CALENDAR = pattern(
     'time in systemd\'s words, as "daily" or "Sun 03:00"',
-    f"hourly|daily|weekly|(?:{_DAY} )?(?:[01][0-9]|2[0-3]):[0-5][0-9]", "PVE850", 20,
+    f"hourly|daily|weekly|(?:{_DAY} )?(?:[01][0-9]|2[0-3]):[0-5][0-9]",
+    "PVE850",
+    20,
 )
 
 # ------------------------------------------------------------ sources of packages

@@ -33,20 +33,30 @@ class Cluster(Table):
     """What is the same on every node."""
 
     name: str = key(
-        kinds.CLUSTER_NAME, "Name of the cluster. It cannot be changed once the cluster is created.",
-        "`pvecm create <name>`, the folder in `dist/`", '"mypve"',
+        kinds.CLUSTER_NAME,
+        "Name of the cluster. It cannot be changed once the cluster is created.",
+        "`pvecm create <name>`, the folder in `dist/`",
+        '"mypve"',
     )
     target: str = key(
-        kinds.TARGET, "The system that the nodes run; `pvegen targets` lists them.",
-        "the facts and steps of the scripts", '"alt-p8"',
+        kinds.TARGET,
+        "The system that the nodes run; `pvegen targets` lists them.",
+        "the facts and steps of the scripts",
+        '"alt-p8"',
     )
     domain: str = key(
-        kinds.DOMAIN, "DNS domain of the nodes.", "`/etc/hosts`: `<address> <node>.<domain> <node>`",
-        '"example.org"', default="localdomain",
+        kinds.DOMAIN,
+        "DNS domain of the nodes.",
+        "`/etc/hosts`: `<address> <node>.<domain> <node>`",
+        '"example.org"',
+        default="localdomain",
     )
     timezone: str | None = key(
-        kinds.TIMEZONE, "Time zone of the nodes, with its name in the IANA database.",
-        "`/etc/localtime`; `/etc/timezone` where the target reads it", '"Europe/Moscow"', default=None,
+        kinds.TIMEZONE,
+        "Time zone of the nodes, with its name in the IANA database.",
+        "`/etc/localtime`; `/etc/timezone` where the target reads it",
+        '"Europe/Moscow"',
+        default=None,
         derived="left as it is",
     )
     names: str = key(
@@ -54,19 +64,25 @@ class Cluster(Table):
         'How nodes resolve one another\'s names: "hosts" writes a block of all nodes to `/etc/hosts`, '
         '"dns" changes nothing and only checks the names. They must all resolve before a node enters the cluster. '
         "On a member, another node's name that does not resolve is only noted, unless `corosync.conf` uses it.",
-        "`/etc/hosts`", '"dns"', default="hosts",
+        "`/etc/hosts`",
+        '"dns"',
+        default="hosts",
     )
     join: str = key(
         kinds.choice("ssh", "api"),
         'How nodes join: "ssh" works everywhere; "api" needs no ssh between the nodes, but PVE 5.2 or later '
         "and, for each join, root's password of the member.",
-        "`pvecm add <member> --use_ssh 1`, or `pvecm add <member> --fingerprint <fingerprint>`", '"api"',
+        "`pvecm add <member> --use_ssh 1`, or `pvecm add <member> --fingerprint <fingerprint>`",
+        '"api"',
         default="ssh",
     )
     token_coefficient: int | None = key(
         kinds.integer(0, 10000, "milliseconds"),
         "Time that corosync waits longer for a silent node, for each node beyond two.",
-        "`--token-coefficient` of `pvecm create`, from PVE 9.1 on", "125", default=None, derived="pvecm's own",
+        "`--token-coefficient` of `pvecm create`, from PVE 9.1 on",
+        "125",
+        default=None,
+        derived="pvecm's own",
     )
 
 
@@ -74,8 +90,11 @@ class Time(Table):
     """Time service."""
 
     servers: tuple[str, ...] = key(
-        ListOf(kinds.SERVER), "NTP servers.",
-        "a block of `server` lines in `/etc/chrony.conf` or `/etc/ntpd.conf`", '["10.0.0.1"]', default=(),
+        ListOf(kinds.SERVER),
+        "NTP servers.",
+        "a block of `server` lines in `/etc/chrony.conf` or `/etc/ntpd.conf`",
+        '["10.0.0.1"]',
+        default=(),
         derived="left as they are",
     )
 
@@ -87,70 +106,121 @@ class Ssh(Table):
         kinds.choice("password", "keys"),
         'How a joining node logs in to its member: "password" asks for root\'s password, '
         '"keys" uses the public keys in the nodes\' tables.',
-        "`/root/.ssh/authorized_keys` and `/root/.ssh/known_hosts`, or a question at `pvecm add`", '"keys"',
+        "`/root/.ssh/authorized_keys` and `/root/.ssh/known_hosts`, or a question at `pvecm add`",
+        '"keys"',
         default="password",
     )
     root_login: str = key(
         kinds.choice("keep", "prohibit-password", "yes"),
         "sshd's PermitRootLogin after the cluster is formed (pvecm itself sets it to yes): "
         '"keep" restores the previous value.',
-        "`PermitRootLogin` in `sshd_config`", '"prohibit-password"', default="keep",
+        "`PermitRootLogin` in `sshd_config`",
+        '"prohibit-password"',
+        default="keep",
     )
     open_minutes: int = key(
         kinds.integer(1, 120, "minutes"),
         "How long `sh <node>.sh admit` allows root's password login, so that others can join through this node.",
-        "a timer on the node that ends it", "15", default=15,
+        "a timer on the node that ends it",
+        "15",
+        default=15,
     )
 
 
 class Limits(Table):
     """Time limits of the node scripts."""
 
-    unit: int = key(kinds.integer(1, 3600, SECONDS), "Time limit for the start of a service.", "`expect_*` of services",
-                    "60", default=60)
-    network: int = key(kinds.integer(1, 3600, SECONDS),
-                       "Time limit for addresses, routes and neighbours after a restart of the network.",
-                       "the bridge step", "60", default=60)
-    quorum: int = key(kinds.integer(1, 3600, SECONDS),
-                      "Time limit until the cluster has quorum and `/etc/pve` is writable.",
-                      "the create and join steps", "120", default=120)
-    join: int = key(kinds.integer(30, 7200, SECONDS), "Time limit for `pvecm add`; then it is stopped.",
-                    "the join step: `timeout`", "600", default=600)
-    api: int = key(kinds.integer(1, 3600, SECONDS), "Time limit for an answer of the web interface.",
-                   "the manager step", "90", default=90)
-    ssh: int = key(kinds.integer(1, 600, SECONDS), "Time limit for an answer of another node's sshd.",
-                   "the trust, create and join steps: `ConnectTimeout` of ssh, `-T` of ssh-keyscan", "10", default=10)
-    clock: int = key(kinds.integer(1, 3600, SECONDS),
-                     "Largest difference between the clocks of a joining node and its member.", "the join step",
-                     "30", default=30)
-    password: int = key(kinds.integer(10, 3600, SECONDS),
-                        'Time limit for entering the password of the member\'s root, with `join = "api"`.',
-                        "the join step", "300", default=300)
+    unit: int = key(
+        kinds.integer(1, 3600, SECONDS),
+        "Time limit for the start of a service.",
+        "`expect_*` of services",
+        "60",
+        default=60,
+    )
+    network: int = key(
+        kinds.integer(1, 3600, SECONDS),
+        "Time limit for addresses, routes and neighbours after a restart of the network.",
+        "the bridge step",
+        "60",
+        default=60,
+    )
+    quorum: int = key(
+        kinds.integer(1, 3600, SECONDS),
+        "Time limit until the cluster has quorum and `/etc/pve` is writable.",
+        "the create and join steps",
+        "120",
+        default=120,
+    )
+    join: int = key(
+        kinds.integer(30, 7200, SECONDS),
+        "Time limit for `pvecm add`; then it is stopped.",
+        "the join step: `timeout`",
+        "600",
+        default=600,
+    )
+    api: int = key(
+        kinds.integer(1, 3600, SECONDS),
+        "Time limit for an answer of the web interface.",
+        "the manager step",
+        "90",
+        default=90,
+    )
+    ssh: int = key(
+        kinds.integer(1, 600, SECONDS),
+        "Time limit for an answer of another node's sshd.",
+        "the trust, create and join steps: `ConnectTimeout` of ssh, `-T` of ssh-keyscan",
+        "10",
+        default=10,
+    )
+    clock: int = key(
+        kinds.integer(1, 3600, SECONDS),
+        "Largest difference between the clocks of a joining node and its member.",
+        "the join step",
+        "30",
+        default=30,
+    )
+    password: int = key(
+        kinds.integer(10, 3600, SECONDS),
+        'Time limit for entering the password of the member\'s root, with `join = "api"`.',
+        "the join step",
+        "300",
+        default=300,
+    )
 
 
 class Link(Table):
     """A corosync link, defined by its network: it uses each node's address in that network."""
 
     network: Any = key(
-        kinds.NETWORK, "Network of the link. Each node must have exactly one address in it.",
+        kinds.NETWORK,
+        "Network of the link. Each node must have exactly one address in it.",
         "`--link<number> <address>` of `pvecm create` and `pvecm add`",
         '"10.10.10.0/24"',
     )
     number: int | None = key(
-        kinds.integer(0, 7), "Number of the link; 0 replaces the link over the nodes' own addresses.",
-        "`--link<number>`", "1", default=None, derived="the next free number from 1",
+        kinds.integer(0, 7),
+        "Number of the link; 0 replaces the link over the nodes' own addresses.",
+        "`--link<number>`",
+        "1",
+        default=None,
+        derived="the next free number from 1",
     )
     priority: int | None = key(
-        kinds.integer(0, 255), "Priority in passive mode: the highest one that works is used.",
-        "`priority=<n>` of `pvecm create`", "20", default=None, derived="corosync's",
+        kinds.integer(0, 255),
+        "Priority in passive mode: the highest one that works is used.",
+        "`priority=<n>` of `pvecm create`",
+        "20",
+        default=None,
+        derived="corosync's",
     )
 
 
 class Description(Table):
     """A whole description, as the file states it (nothing derived yet)."""
 
-    format: int = key(kinds.integer(1, 1, code="PVE111"), "Version of the description's format.",
-                      "the available keys", "1")
+    format: int = key(
+        kinds.integer(1, 1, code="PVE111"), "Version of the description's format.", "the available keys", "1"
+    )
     cluster: Cluster = table(Cluster, "What is the same on every node.", required=True)
     network: Network = table(Network, "What the nodes' networks have in common.")
     time: Time = table(Time, "Time service.")

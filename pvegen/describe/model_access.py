@@ -18,7 +18,9 @@ class Realm(Table):
     type: str = key(
         kinds.choice(*known.REALMS),
         "Its type: Active Directory, LDAP, OpenID Connect, or one of the built-in realms `pam` and `pve`, which "
-        "always exist.", "`<type>: <name>`", '"ad"',
+        "always exist.",
+        "`<type>: <name>`",
+        '"ad"',
     )
     comment: str | None = option(own.TEXT, "Its name in the login dialog.", '"Our domain"')
     default: bool | None = option(kinds.BOOLEAN, "Whether the login dialog selects it.", "true")
@@ -28,55 +30,88 @@ class Realm(Table):
     port: int | None = option(kinds.integer(1, 65535), "`ad`, `ldap`: the servers' port.", "636")
     mode: str | None = option(
         kinds.choice("ldap", "ldaps", "ldap+starttls"),
-        "`ad`, `ldap`: the protocol; `ldap` sends passwords unencrypted.", '"ldaps"', "`mode`; before PVE 6.2 `secure`",
+        "`ad`, `ldap`: the protocol; `ldap` sends passwords unencrypted.",
+        '"ldaps"',
+        "`mode`; before PVE 6.2 `secure`",
     )
     verify: bool | None = option(kinds.BOOLEAN, "`ad`, `ldap`: whether to verify the servers' certificates.", "true")
     base_dn: str | None = option(
-        own.DIRECTORY, "`ldap`: where in the directory to search for users.", '"ou=people,dc=example,dc=org"',
+        own.DIRECTORY,
+        "`ldap`: where in the directory to search for users.",
+        '"ou=people,dc=example,dc=org"',
         derived="",
     )
     user_attr: str | None = option(own.ATTRIBUTE, "`ldap`: the attribute that holds the login.", '"uid"', derived="")
     bind_dn: str | None = option(
-        own.DIRECTORY, "`ad`, `ldap`: the account for searches. Its password is not in the description.",
+        own.DIRECTORY,
+        "`ad`, `ldap`: the account for searches. Its password is not in the description.",
         '"cn=pve,dc=example,dc=org"',
     )
     filter: str | None = option(
-        own.DIRECTORY, "`ad`, `ldap`: which users a sync imports.", '"(memberOf=cn=pve,dc=example,dc=org)"',
+        own.DIRECTORY,
+        "`ad`, `ldap`: which users a sync imports.",
+        '"(memberOf=cn=pve,dc=example,dc=org)"',
     )
     case_sensitive: bool | None = option(
-        kinds.BOOLEAN, "`ad`, `ldap`: whether logins are case-sensitive.", "false", "`case-sensitive`",
+        kinds.BOOLEAN,
+        "`ad`, `ldap`: whether logins are case-sensitive.",
+        "false",
+        "`case-sensitive`",
     )
     sync_time: str | None = option(
-        own.TIME, "`ad`, `ldap`: time of the daily import of users and groups from the directory.", '"04:00"',
-        "`/etc/pve/jobs.cfg`: `realm-sync: sync-<name>`, `schedule`", derived="by hand: `pveum realm sync`",
+        own.TIME,
+        "`ad`, `ldap`: time of the daily import of users and groups from the directory.",
+        '"04:00"',
+        "`/etc/pve/jobs.cfg`: `realm-sync: sync-<name>`, `schedule`",
+        derived="by hand: `pveum realm sync`",
     )
     sync_scope: str | None = option(
-        kinds.choice("users", "groups", "both"), "`ad`, `ldap`: what is imported at `sync_time`.", '"users"',
-        "`/etc/pve/jobs.cfg`: `scope`", derived=LEFT + "; a new sync imports both",
+        kinds.choice("users", "groups", "both"),
+        "`ad`, `ldap`: what is imported at `sync_time`.",
+        '"users"',
+        "`/etc/pve/jobs.cfg`: `scope`",
+        derived=LEFT + "; a new sync imports both",
     )
     sync_removes: tuple[str, ...] | None = option(
         ListOf(kinds.choice("acl", "entry", "properties")),
         "`ad`, `ldap`: what to remove of users and groups that vanished from the directory: permissions (`acl`), the "
-        "entry itself (`entry`), properties changed here (`properties`).", '["acl", "entry"]',
-        "`/etc/pve/jobs.cfg`: `remove-vanished`", derived=LEFT + "; a new sync removes nothing",
+        "entry itself (`entry`), properties changed here (`properties`).",
+        '["acl", "entry"]',
+        "`/etc/pve/jobs.cfg`: `remove-vanished`",
+        derived=LEFT + "; a new sync removes nothing",
     )
     issuer_url: str | None = option(
-        own.WORD, "`openid`: the provider.", '"https://login.example.org/realms/main"', "`issuer-url`", derived="",
+        own.WORD,
+        "`openid`: the provider.",
+        '"https://login.example.org/realms/main"',
+        "`issuer-url`",
+        derived="",
     )
     client_id: str | None = option(
-        own.WORD, "`openid`: the client ID at the provider. The client key is not in the description.", '"pve"',
-        "`client-id`", derived="",
+        own.WORD,
+        "`openid`: the client ID at the provider. The client key is not in the description.",
+        '"pve"',
+        "`client-id`",
+        derived="",
     )
     username_claim: str | None = option(
-        own.WORD, "`openid`: the claim that becomes the user name; cannot be changed later.", '"username"',
-        "`username-claim`", derived="",
+        own.WORD,
+        "`openid`: the claim that becomes the user name; cannot be changed later.",
+        '"username"',
+        "`username-claim`",
+        derived="",
     )
     autocreate: bool | None = option(
-        kinds.BOOLEAN, "`openid`: whether a first login creates the user, without permissions.", "true",
+        kinds.BOOLEAN,
+        "`openid`: whether a first login creates the user, without permissions.",
+        "true",
     )
     scopes: str | None = option(own.LINE, "`openid`: the scopes to request.", '"email profile"')
     groups_claim: str | None = option(
-        own.WORD, "`openid`: the claim that lists the user's groups.", '"groups"', "`groups-claim`",
+        own.WORD,
+        "`openid`: the claim that lists the user's groups.",
+        '"groups"',
+        "`groups-claim`",
     )
 
 
@@ -87,7 +122,10 @@ class Role(Table):
 
     name: str = key(own.GROUP_NAME, "Its name.", "`role:`", '"Operator"')
     privileges: tuple[str, ...] = key(
-        ListOf(own.PRIVILEGE, at_least=1), "Its privileges.", "`role:`", '["VM.Audit", "VM.Console", "VM.PowerMgmt"]',
+        ListOf(own.PRIVILEGE, at_least=1),
+        "Its privileges.",
+        "`role:`",
+        '["VM.Audit", "VM.Console", "VM.PowerMgmt"]',
     )
 
 
@@ -107,13 +145,24 @@ class User(Table):
 
     name: str = key(own.USER_NAME, "The login, with its realm.", "`user:`", '"ivan@corp"')
     groups: tuple[str, ...] | None = option(
-        ListOf(own.GROUP_NAME), "All groups that the user is in.", '["admins"]', "`group:`", derived="left as they are",
+        ListOf(own.GROUP_NAME),
+        "All groups that the user is in.",
+        '["admins"]',
+        "`group:`",
+        derived="left as they are",
     )
     enable: bool | None = option(
-        kinds.BOOLEAN, "Whether the user may log in.", "true", "`user:`", derived=LEFT + "; a new one may",
+        kinds.BOOLEAN,
+        "Whether the user may log in.",
+        "true",
+        "`user:`",
+        derived=LEFT + "; a new one may",
     )
     expire: str | None = option(
-        own.MOMENT, "Day or moment from which the user may no longer log in.", '"2027-01-31"', "`user:`",
+        own.MOMENT,
+        "Day or moment from which the user may no longer log in.",
+        '"2027-01-31"',
+        "`user:`",
     )
     firstname: str | None = option(own.TEXT, "First name.", '"Ivan"', "`user:`")
     lastname: str | None = option(own.TEXT, "Last name.", '"Petrov"', "`user:`")
@@ -131,10 +180,15 @@ class Token(Table):
     privsep: bool | None = option(
         kinds.BOOLEAN,
         "Whether it has its own permissions, limited by those of its user; if false, it has all of its user's.",
-        "false", "`token:`", derived=LEFT + "; a new one has its own",
+        "false",
+        "`token:`",
+        derived=LEFT + "; a new one has its own",
     )
     expire: str | None = option(
-        own.MOMENT, "Day or moment from which it is no longer valid.", '"2027-01-31"', "`token:`",
+        own.MOMENT,
+        "Day or moment from which it is no longer valid.",
+        '"2027-01-31"',
+        "`token:`",
     )
     comment: str | None = option(own.TEXT, "What uses it.", '"Prometheus on mon1"', "`token:`")
 
@@ -146,21 +200,40 @@ class Acl(Table):
 
     path: str = key(own.RIGHTS_PATH, "The object path, such as `/vms` or `/storage/data`.", "`acl:`", '"/vms"')
     roles: tuple[str, ...] = key(
-        ListOf(own.GROUP_NAME, at_least=1), "All roles that these groups, users and tokens have there.", "`acl:`",
+        ListOf(own.GROUP_NAME, at_least=1),
+        "All roles that these groups, users and tokens have there.",
+        "`acl:`",
         '["PVEVMAdmin"]',
     )
     groups: tuple[str, ...] = option(
-        ListOf(own.GROUP_NAME), "The groups that have them.", '["admins"]', "`acl:`", default=(), derived="",
+        ListOf(own.GROUP_NAME),
+        "The groups that have them.",
+        '["admins"]',
+        "`acl:`",
+        default=(),
+        derived="",
     )
     users: tuple[str, ...] = option(
-        ListOf(own.USER_NAME), "The users who have them.", '["ivan@corp"]', "`acl:`", default=(), derived="",
+        ListOf(own.USER_NAME),
+        "The users who have them.",
+        '["ivan@corp"]',
+        "`acl:`",
+        default=(),
+        derived="",
     )
     tokens: tuple[str, ...] = option(
-        ListOf(own.TOKEN_ID), "The tokens that have them.", '["monitor@pve!prometheus"]', "`acl:`", default=(),
+        ListOf(own.TOKEN_ID),
+        "The tokens that have them.",
+        '["monitor@pve!prometheus"]',
+        "`acl:`",
+        default=(),
         derived="",
     )
     propagate: bool | None = option(
-        kinds.BOOLEAN, "Whether it also applies to everything below the path.", "false", "`acl:`",
+        kinds.BOOLEAN,
+        "Whether it also applies to everything below the path.",
+        "false",
+        "`acl:`",
         derived=LEFT + "; new permissions do",
     )
 
@@ -173,6 +246,10 @@ class Pool(Table):
     name: str = key(own.POOL_NAME, "Its name; `web/shop` is a pool in the pool `web`.", "`pool:`", '"web"')
     comment: str | None = option(own.TEXT, "What it is for.", '"The web shop"', "`pool:`")
     storages: tuple[str, ...] = option(
-        ListOf(own.STORAGE_ID), "Storages in it; it may also have guests and other storages.", '["data"]', "`pool:`",
-        default=(), derived="",
+        ListOf(own.STORAGE_ID),
+        "Storages in it; it may also have guests and other storages.",
+        '["data"]',
+        "`pool:`",
+        default=(),
+        derived="",
     )

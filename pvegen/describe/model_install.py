@@ -16,32 +16,52 @@ class Install(Table):
     """What only Proxmox VE's installer asks for; `pvegen answer` writes the rest from the other tables."""
 
     country: str | None = key(
-        own.COUNTRY, "The country where the nodes stand, by its two letters.", _ANSWER + "`country`", '"ru"',
-        default=None, derived="the installer needs one",
+        own.COUNTRY,
+        "The country where the nodes stand, by its two letters.",
+        _ANSWER + "`country`",
+        '"ru"',
+        default=None,
+        derived="the installer needs one",
     )
     keyboard: str | None = key(
-        own.KEYBOARD, "Keyboard of the nodes' own console.", _ANSWER + "`keyboard`", '"en-us"', default=None,
+        own.KEYBOARD,
+        "Keyboard of the nodes' own console.",
+        _ANSWER + "`keyboard`",
+        '"en-us"',
+        default=None,
         derived='`"en-us"`',
     )
     mailto: str | None = key(
-        own.MAIL, "Who gets root's mail.", _ANSWER + "`mailto`", '"ops@example.org"', default=None,
+        own.MAIL,
+        "Who gets root's mail.",
+        _ANSWER + "`mailto`",
+        '"ops@example.org"',
+        default=None,
         derived="the installer needs one",
     )
     filesystem: str | None = key(
-        kinds.choice("ext4", "xfs", "zfs", "btrfs"), "File system of the system's disks.",
-        _ANSWER + "`disk-setup.filesystem`", '"zfs"', default=None, derived='`"ext4"`',
+        kinds.choice("ext4", "xfs", "zfs", "btrfs"),
+        "File system of the system's disks.",
+        _ANSWER + "`disk-setup.filesystem`",
+        '"zfs"',
+        default=None,
+        derived='`"ext4"`',
     )
     raid: str | None = key(
         kinds.choice("raid0", "raid1", "raid10", "raidz-1", "raidz-2", "raidz-3"),
         "`zfs`, `btrfs`: how the disks work together; `raid1` is a mirror.",
-        _ANSWER + "`disk-setup.zfs.raid` or `btrfs.raid`", '"raid1"', default=None,
+        _ANSWER + "`disk-setup.zfs.raid` or `btrfs.raid`",
+        '"raid1"',
+        default=None,
         derived="`raid0` for one disk, `raid1` for two",
     )
     disks: tuple[str, ...] = key(
         ListOf(own.DISK),
         "The disks for the system, **which the installer erases**: by the kernel's names, or each by a property of "
         "udev that no other disk of the machine has. `lsblk -o NAME,SIZE,MODEL,SERIAL` shows them.",
-        _ANSWER + "`disk-setup.disk-list` or `filter`", '["ID_SERIAL=Samsung_SSD_870_S5RX01"]', default=(),
+        _ANSWER + "`disk-setup.disk-list` or `filter`",
+        '["ID_SERIAL=Samsung_SSD_870_S5RX01"]',
+        default=(),
         derived="the installer needs one",
     )
     nic_names: tuple[Any, ...] = key(
@@ -49,10 +69,15 @@ class Install(Table):
         "Names for the NICs of one node, by their MAC addresses, which stay whatever is plugged in later. "
         "All NICs that the description names need one.",
         _ANSWER + "`network.interface-name-pinning`, from PVE 9.1 on",
-        '["lan0=52:54:00:12:34:56", "lan1=52:54:00:12:34:57"]', default=(), derived="the system's own names",
+        '["lan0=52:54:00:12:34:56", "lan1=52:54:00:12:34:57"]',
+        default=(),
+        derived="the system's own names",
     )
     first_boot: str | None = key(
         kinds.choice("before-network", "network-online", "fully-up"),
         "When the first boot runs a program of yours, which `prepare-iso --on-first-boot FILE` puts on the medium.",
-        _ANSWER + "`first-boot`", '"fully-up"', default=None, derived="no such program",
+        _ANSWER + "`first-boot`",
+        '"fully-up"',
+        default=None,
+        derived="no such program",
     )

@@ -19,38 +19,58 @@ class Datacenter(Table):
     language: str | None = option(kinds.choice(*known.LANGUAGES), "Language of the web interface.", '"ru"')
     keyboard: str | None = option(kinds.choice(*known.KEYBOARDS), "Keyboard of the guests' consoles.", '"en-us"')
     console: str | None = option(
-        kinds.choice("html5", "xtermjs", "vv"), "The default viewer for the guests' consoles.", '"html5"',
+        kinds.choice("html5", "xtermjs", "vv"),
+        "The default viewer for the guests' consoles.",
+        '"html5"',
     )
     email_from: str | None = option(own.MAIL, "Sender address of the cluster's mail.", '"pve@example.org"')
     http_proxy: str | None = option(
-        own.PROXY, "HTTP proxy for downloads. Set one with a password in the web interface.", '"http://10.0.0.3:3128"',
+        own.PROXY,
+        "HTTP proxy for downloads. Set one with a password in the web interface.",
+        '"http://10.0.0.3:3128"',
     )
     mac_prefix: str | None = option(own.MAC_PREFIX, "First bytes of the MAC addresses of new guests.", '"02:AB:CD"')
     max_workers: int | None = option(
-        kinds.integer(1, 64), "How many guests a node starts, stops or moves at a time.", "4",
+        kinds.integer(1, 64),
+        "How many guests a node starts, stops or moves at a time.",
+        "4",
     )
     migration_network: Any = option(
-        kinds.NETWORK, "Network for migrating guests; every node needs one address in it.", '"10.10.10.0/24"',
+        kinds.NETWORK,
+        "Network for migrating guests; every node needs one address in it.",
+        '"10.10.10.0/24"',
         "`migration`: `network`",
     )
     migration_type: str | None = option(
         kinds.choice("secure", "insecure"),
-        "Whether migration is encrypted by ssh. `insecure` is faster, for a private network.", '"insecure"',
-        "`migration`: `type`", derived=LEFT + "; secure where nothing is set",
+        "Whether migration is encrypted by ssh. `insecure` is faster, for a private network.",
+        '"insecure"',
+        "`migration`: `type`",
+        derived=LEFT + "; secure where nothing is set",
     )
     ha_shutdown_policy: str | None = option(
         kinds.choice("freeze", "failover", "conditional", "migrate"),
-        "What happens to HA guests when their node shuts down.", '"migrate"', "`ha`: `shutdown_policy`",
+        "What happens to HA guests when their node shuts down.",
+        '"migrate"',
+        "`ha`: `shutdown_policy`",
     )
     next_id_lower: int | None = option(
-        kinds.integer(100, 999999999), "Lowest ID for new guests.", "1000", "`next-id`: `lower`",
+        kinds.integer(100, 999999999),
+        "Lowest ID for new guests.",
+        "1000",
+        "`next-id`: `lower`",
     )
     next_id_upper: int | None = option(
-        kinds.integer(100, 999999999), "Upper end of the IDs for new guests; itself not used.", "2000",
+        kinds.integer(100, 999999999),
+        "Upper end of the IDs for new guests; itself not used.",
+        "2000",
         "`next-id`: `upper`",
     )
     description: str | None = option(
-        own.TEXT, "Notes on the cluster, one line.", '"Questions: ops@example.org"', "lines that begin with `#`",
+        own.TEXT,
+        "Notes on the cluster, one line.",
+        '"Questions: ops@example.org"',
+        "lines that begin with `#`",
     )
 
 
@@ -63,36 +83,52 @@ class Backup(Table):
     storage: str = key(own.STORAGE_ID, "Where the backups go.", "`storage`", '"backup"')
     time: str = key(own.TIME, "Start time, by the nodes' clocks.", "`schedule`", '"21:00"')
     days: tuple[str, ...] | None = option(
-        ListOf(kinds.choice(*known.DAYS)), "Days of the week on which it runs; `[]` for every day.", '["sat"]',
-        "`schedule`", derived="left as they are; a new job runs every day",
+        ListOf(kinds.choice(*known.DAYS)),
+        "Days of the week on which it runs; `[]` for every day.",
+        '["sat"]',
+        "`schedule`",
+        derived="left as they are; a new job runs every day",
     )
     guests: tuple[int, ...] = option(
-        ListOf(kinds.integer(100, 999999999)), "IDs of the guests.", "[100, 101]", "`vmid`", default=(),
+        ListOf(kinds.integer(100, 999999999)),
+        "IDs of the guests.",
+        "[100, 101]",
+        "`vmid`",
+        default=(),
         derived="left as they are; a new job is for all guests, or those of `pool`",
     )
     pool: str | None = option(own.GROUP_NAME, "Back up only the guests of this pool.", '"web"')
     exclude: tuple[int, ...] | None = option(
-        ListOf(kinds.integer(100, 999999999)), "IDs of guests to leave out when all are backed up.", "[900]",
+        ListOf(kinds.integer(100, 999999999)),
+        "IDs of guests to leave out when all are backed up.",
+        "[900]",
     )
     mode: str | None = option(
         kinds.choice("snapshot", "suspend", "stop"),
-        "Whether the guest keeps running, is suspended, or is stopped during the backup.", '"stop"',
+        "Whether the guest keeps running, is suspended, or is stopped during the backup.",
+        '"stop"',
         derived=LEFT + "; snapshot for a new job",
     )
     compress: str | None = option(
-        kinds.choice("0", "gzip", "lzo", "zstd"), "Compression; a Proxmox Backup Server compresses by itself.",
-        '"zstd"', derived=LEFT + "; for a new job zstd, or lzo where a node may run PVE before 6.2",
+        kinds.choice("0", "gzip", "lzo", "zstd"),
+        "Compression; a Proxmox Backup Server compresses by itself.",
+        '"zstd"',
+        derived=LEFT + "; for a new job zstd, or lzo where a node may run PVE before 6.2",
     )
     enabled: bool | None = option(kinds.BOOLEAN, "Whether it runs.", "false", derived=LEFT + "; a new job runs")
     node: str | None = option(
-        kinds.NODE_NAME, "Back up only the guests of this node.", '"pve1"',
+        kinds.NODE_NAME,
+        "Back up only the guests of this node.",
+        '"pve1"',
         derived=LEFT + "; a new job runs on every node, each for its own guests",
     )
     mailto: str | None = option(own.MAIL, "Who is told.", '"ops@example.org"')
     comment: str | None = option(own.TEXT, "What it is for.", '"Every night"')
     notes_template: str | None = option(
-        own.LINE, "What is noted beside each backup; `{{guestname}}` and its like are filled in.",
-        '"{{guestname}}, {{node}}"', "`notes-template`",
+        own.LINE,
+        "What is noted beside each backup; `{{guestname}}` and its like are filled in.",
+        '"{{guestname}}, {{node}}"',
+        "`notes-template`",
     )
     keep_last: int | None = own.kept("backups, the last ones,")
     keep_hourly: int | None = own.kept("backups of different hours")

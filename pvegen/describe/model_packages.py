@@ -18,21 +18,39 @@ class Packages(Table):
         own.SOURCE,
         'Source of Proxmox VE: "enterprise", "no-subscription", or the address of a mirror of your own or of a mounted '
         "medium (`file:///...`), with a component behind it if that is not `pve-no-subscription`.",
-        _FILES + "proxmox.list` or `.sources`", '"no-subscription"', default=None, derived=_LEFT,
+        _FILES + "proxmox.list` or `.sources`",
+        '"no-subscription"',
+        default=None,
+        derived=_LEFT,
     )
     ceph: Any = key(
-        own.SOURCE, 'Source of Ceph: as for `proxmox`. "enterprise" and "no-subscription" need `ceph_release`.',
-        _FILES + "ceph.list` or `.sources`", '"http://10.0.0.9/debian/ceph-squid"', default=None, derived=_LEFT,
+        own.SOURCE,
+        'Source of Ceph: as for `proxmox`. "enterprise" and "no-subscription" need `ceph_release`.',
+        _FILES + "ceph.list` or `.sources`",
+        '"http://10.0.0.9/debian/ceph-squid"',
+        default=None,
+        derived=_LEFT,
     )
     ceph_release: str | None = key(
-        own.CEPH_RELEASE, "The release of Ceph that the cluster has, or is to have.",
-        _FILES + "ceph.list` or `.sources`", '"squid"', default=None,
+        own.CEPH_RELEASE,
+        "The release of Ceph that the cluster has, or is to have.",
+        _FILES + "ceph.list` or `.sources`",
+        '"squid"',
+        default=None,
     )
     system: str | None = key(
-        own.MIRROR, "Mirror or medium with the packages of the system itself: of Debian, or of the branch of ALT.",
-        _FILES + "system.list` or `.sources`", '"http://10.0.0.9/debian"', default=None, derived=_LEFT,
+        own.MIRROR,
+        "Mirror or medium with the packages of the system itself: of Debian, or of the branch of ALT.",
+        _FILES + "system.list` or `.sources`",
+        '"http://10.0.0.9/debian"',
+        default=None,
+        derived=_LEFT,
     )
     security: str | None = key(
-        own.MIRROR, "Mirror or medium with Debian's security updates.", _FILES + "security.list` or `.sources`",
-        '"http://10.0.0.9/debian-security"', default=None, derived=_LEFT,
+        own.MIRROR,
+        "Mirror or medium with Debian's security updates.",
+        _FILES + "security.list` or `.sources`",
+        '"http://10.0.0.9/debian-security"',
+        default=None,
+        derived=_LEFT,
     )

@@ -12,6 +12,10 @@ class Qdevice(Table):
     """A vote from outside of the cluster: with it, half of the nodes may be off. Its host needs `qdevice_host.sh`."""
 
     address: Any = key(
-        kinds.IP, "The host that votes, too: any machine that is no node and no guest of this cluster.",
-        "`pvecm qdevice setup <address>`", '"10.0.0.9"', default=None, derived="left as it is",
+        kinds.IP,
+        "The host that votes, too: any machine that is no node and no guest of this cluster.",
+        "`pvecm qdevice setup <address>`",
+        '"10.0.0.9"',
+        default=None,
+        derived="left as it is",
     )

@@ -24,18 +24,26 @@ class Watch(Table):
     every: str | None = key(
         own.CALENDAR,
         'How often, in systemd\'s words: "hourly", "daily", "weekly", or a time, as "03:00" or "Sun 03:00".',
-        "`/etc/systemd/system/pvegen-watch.timer`: `OnCalendar`", '"daily"', default=None,
+        "`/etc/systemd/system/pvegen-watch.timer`: `OnCalendar`",
+        '"daily"',
+        default=None,
         derived='`"daily"`; no node looks if the description has no `[watch]`',
     )
     patience: int | None = key(
         kinds.integer(0, 120, "minutes"),
         "What a look has found is told if it is still so after this time: a reboot or an update is nothing to tell.",
-        "the nodes' scripts", "30", default=None, derived=str(_PATIENCE),
+        "the nodes' scripts",
+        "30",
+        default=None,
+        derived=str(_PATIENCE),
     )
     textfiles: str | None = key(
         own.STORAGE_PATH,
         "The directory that node_exporter's textfile collector reads. Nodes without it write nothing.",
-        "`pvegen.prom` in this directory", '"/srv/metrics"', default=None, derived=f'`"{_PLACE}"`',
+        "`pvegen.prom` in this directory",
+        '"/srv/metrics"',
+        default=None,
+        derived=f'`"{_PLACE}"`',
     )
 
     @property

@@ -15,16 +15,28 @@ class Web(Table):
     """Who reaches the web interface and the API of the nodes; without this table that is left as it is."""
 
     allow: tuple[Any, ...] = key(
-        ListOf(kinds.NETWORK), "Networks that reach it. The nodes always do.", _FILE + "`ALLOW_FROM`",
-        '["10.0.0.0/24"]', default=(), derived="none",
+        ListOf(kinds.NETWORK),
+        "Networks that reach it. The nodes always do.",
+        _FILE + "`ALLOW_FROM`",
+        '["10.0.0.0/24"]',
+        default=(),
+        derived="none",
     )
     deny: tuple[Any, ...] = key(
-        ListOf(kinds.NETWORK), "Networks that do not.", _FILE + "`DENY_FROM`", '["10.0.5.0/24"]', default=(),
+        ListOf(kinds.NETWORK),
+        "Networks that do not.",
+        _FILE + "`DENY_FROM`",
+        '["10.0.5.0/24"]',
+        default=(),
         derived="none",
     )
     policy: str | None = key(
-        kinds.choice("allow", "deny"), "What holds for whoever is in neither of these lists, or in both.",
-        _FILE + "`POLICY`", '"deny"', default=None, derived='`"deny"` if `allow` is stated, else `"allow"`',
+        kinds.choice("allow", "deny"),
+        "What holds for whoever is in neither of these lists, or in both.",
+        _FILE + "`POLICY`",
+        '"deny"',
+        default=None,
+        derived='`"deny"` if `allow` is stated, else `"allow"`',
     )
 
     @property

@@ -32,32 +32,48 @@ def own(name: str, doc: str = "") -> Any:
 class Node(Table):
     """One node, for which one script is built."""
 
-    name: str = key(kinds.NODE_NAME, "Host name, without domain. Never change it after the node is in a cluster.",
-                    "`/etc/hosts`; the script refuses to run if `uname -n` differs", '"pve1"')
+    name: str = key(
+        kinds.NODE_NAME,
+        "Host name, without domain. Never change it after the node is in a cluster.",
+        "`/etc/hosts`; the script refuses to run if `uname -n` differs",
+        '"pve1"',
+    )
     mac: str | None = key(
         kinds.MAC,
         "Permanent MAC address of the NIC below the main bridge; with a bond, of any of its NICs. "
         "`cat /sys/class/net/<nic>/address` shows it.",
-        "the script refuses to run if the NIC has another one", '"52:54:00:12:34:56"', default=None,
+        "the script refuses to run if the NIC has another one",
+        '"52:54:00:12:34:56"',
+        default=None,
         derived="not checked",
     )
     machine_id: str | None = key(
-        kinds.MACHINE_ID, "The machine's own id, the content of `/etc/machine-id`.",
-        "the script refuses to run if `/etc/machine-id` differs", '"3c9a1f0e7b5d4826a1b2c3d4e5f60718"',
-        default=None, derived="not checked",
+        kinds.MACHINE_ID,
+        "The machine's own id, the content of `/etc/machine-id`.",
+        "the script refuses to run if `/etc/machine-id` differs",
+        '"3c9a1f0e7b5d4826a1b2c3d4e5f60718"',
+        default=None,
+        derived="not checked",
     )
     address: Any = key(
         kinds.ADDRESS_OR_KEEP,
         'The node\'s own IPv4 address, on the main bridge; "keep" keeps the present address of the NIC.',
-        ETCNET_ADDRESS + "; `/etc/hosts`", '"10.0.0.251/24"',
+        ETCNET_ADDRESS + "; `/etc/hosts`",
+        '"10.0.0.251/24"',
     )
     hosts_address: ipaddress.IPv4Address | None = key(
         kinds.IPV4,
         'The node\'s IPv4 address for `/etc/hosts`, if `address` is "keep" and therefore unknown on the desk.',
-        "`/etc/hosts` of all nodes", '"10.0.0.251"', default=None, derived="`address` without its prefix",
+        "`/etc/hosts` of all nodes",
+        '"10.0.0.251"',
+        default=None,
+        derived="`address` without its prefix",
     )
     address6: ipaddress.IPv6Interface | None = key(
-        kinds.IPV6_CIDR, "IPv6 address, in addition to the IPv4 address.", ETCNET_ADDRESS6, '"fd00::251/64"',
+        kinds.IPV6_CIDR,
+        "IPv6 address, in addition to the IPv4 address.",
+        ETCNET_ADDRESS6,
+        '"fd00::251/64"',
         default=None,
     )
     addresses: tuple[Any, ...] = more_addresses("beside these two")
@@ -74,39 +90,54 @@ class Node(Table):
     vlan_aware: bool | None = own("vlan_aware")
     vlans: str | None = own("vlans")
     joins: str | None = key(
-        kinds.NODE_NAME, "The member through which this node joins the cluster. All members are equal.",
-        "`pvecm add <member>`", '"pve2"', default=None,
+        kinds.NODE_NAME,
+        "The member through which this node joins the cluster. All members are equal.",
+        "`pvecm add <member>`",
+        '"pve2"',
+        default=None,
         derived="the first node, which itself creates the cluster",
     )
-    nodeid: int | None = key(kinds.integer(1, 65535), "corosync's number of the node.", "`--nodeid`", "1",
-                             default=None, derived="pvecm takes the first free number")
-    votes: int | None = key(kinds.integer(0, 255), "Votes of the node for quorum.", "`--votes`", "1", default=None,
-                            derived="pvecm's, 1")
+    nodeid: int | None = key(
+        kinds.integer(1, 65535),
+        "corosync's number of the node.",
+        "`--nodeid`",
+        "1",
+        default=None,
+        derived="pvecm takes the first free number",
+    )
+    votes: int | None = key(
+        kinds.integer(0, 255), "Votes of the node for quorum.", "`--votes`", "1", default=None, derived="pvecm's, 1"
+    )
     ssh_user_key: str | None = key(
         kinds.SSH_PUBLIC_KEY,
-        "Public key of root on this node; `sh <node>.sh keys` prints it. Needed if `ssh.trust` is \"keys\".",
+        'Public key of root on this node; `sh <node>.sh keys` prints it. Needed if `ssh.trust` is "keys".',
         "`/root/.ssh/authorized_keys` of the other nodes",
-        '"ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHO3vRnTsGsMdjmhGt1eJl5vZ1KW1syqRUj+LAyV0OLo root@pve1"', default=None,
+        '"ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHO3vRnTsGsMdjmhGt1eJl5vZ1KW1syqRUj+LAyV0OLo root@pve1"',
+        default=None,
     )
     ssh_host_keys: tuple[str, ...] = key(
         ListOf(kinds.SSH_PUBLIC_KEY),
-        "Public host keys of this node; `sh <node>.sh keys` prints them. Needed if `ssh.trust` is \"keys\".",
+        'Public host keys of this node; `sh <node>.sh keys` prints them. Needed if `ssh.trust` is "keys".',
         "`/root/.ssh/known_hosts` of the other nodes",
-        '["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHO3vRnTsGsMdjmhGt1eJl5vZ1KW1syqRUj+LAyV0OLo"]', default=(),
+        '["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHO3vRnTsGsMdjmhGt1eJl5vZ1KW1syqRUj+LAyV0OLo"]',
+        default=(),
     )
     fingerprint: str | None = key(
         kinds.FINGERPRINT,
-        'SHA-256 fingerprint of the certificate of this node\'s web interface, for nodes that join through it '
+        "SHA-256 fingerprint of the certificate of this node's web interface, for nodes that join through it "
         'with `cluster.join = "api"`; `sh <node>.sh fingerprint` prints it.',
         "`pvecm add <member> --fingerprint <fingerprint>`",
-        '"' + ":".join(f"{n:02X}" for n in range(0x40, 0x60)) + '"', default=None,
+        '"' + ":".join(f"{n:02X}" for n in range(0x40, 0x60)) + '"',
+        default=None,
         derived="give it as `--fingerprint` when the other node joins",
     )
     ceph_disks: tuple[str, ...] = key(
         ListOf(kinds_cluster.CEPH_DISK),
         "Disks of this node that keep Ceph's data, by names that last: `ls -l /dev/disk/by-id`. One that is not empty "
         "is refused.",
-        "`pveceph osd create` for each of them", '["/dev/disk/by-id/ata-ST4000NM0035_ZC1AB2CD"]', default=(),
+        "`pveceph osd create` for each of them",
+        '["/dev/disk/by-id/ata-ST4000NM0035_ZC1AB2CD"]',
+        default=(),
     )
     bond: tuple[Bond, ...] = tables(Bond, "Bonds of this node.")
     vlan: tuple[Vlan, ...] = tables(Vlan, "VLAN interfaces of this node.")

@@ -117,8 +117,12 @@ def _no_text(source: Source, data: bytes, error: UnicodeDecodeError) -> Unreadab
     shown = Source(source.name, plain.lines_ended(error.object.decode(errors="backslashreplace")))
     line, column = len(before), len(before[-1]) + 1
     return _fail(
-        "PVE006", shown, Place(line, column, line, column + 4),
-        byte=f"0x{error.object[error.start]:02x}", at=len(before[-1].encode()) + 1, file=source.name,
+        "PVE006",
+        shown,
+        Place(line, column, line, column + 4),
+        byte=f"0x{error.object[error.start]:02x}",
+        at=len(before[-1].encode()) + 1,
+        file=source.name,
     )
 
 

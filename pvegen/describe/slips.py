@@ -53,7 +53,7 @@ def slips(kind: type[Table], table: str, data: dict[str, Any], bonds: Callable[[
             yield Slip("PVE105", name, "", {"found": Word("array"), "lines": Sample(lines)})
     if "address_vlan" in keys and (number := _number(data.get("vlan"))):
         del data["vlan"]
-        lines = f'[[{table}.vlan]]\nparent = {as_toml(str(data.get("nic") or "eth0"))}\nid = {number}'
+        lines = f"[[{table}.vlan]]\nparent = {as_toml(str(data.get('nic') or 'eth0'))}\nid = {number}"
         yield Slip("PVE144", "vlan", "address_vlan", {"number": number, "lines": Sample(lines)})
     for name in [name for name, value in data.items() if isinstance(value, str) and f"{name}_name" in keys]:
         data.setdefault(f"{name}_name", value := data.pop(name))
@@ -80,7 +80,7 @@ def nodes_by_name(data: dict[str, Any]) -> Slip | None:
         if not addresses:
             return Slip("PVE148", name, "", {"header": "[[node]]", "names": []})
         nodes = [{"name": node, "address": address} for node, address in addresses.items()]
-        lines = [f'[[node]]\nname = {as_toml(one["name"])}\naddress = {as_toml(one["address"])}' for one in nodes]
+        lines = [f"[[node]]\nname = {as_toml(one['name'])}\naddress = {as_toml(one['address'])}" for one in nodes]
         data["node"] = [*(there if name != "node" else []), *nodes]
         return Slip("PVE150", name, "node", {"lines": Sample("\n".join(lines[:_MOST_NICS])), "names": list(addresses)})
     return None
@@ -132,9 +132,7 @@ def _several(value: Any) -> list[str]:
     return value if isinstance(value, list) and all(isinstance(nic, str) for nic in value) else []
 
 
-def _bond(
-    name: str, meant: str, table: str, nics: list[str], bonds: set[str], data: dict[str, Any]
-) -> Slip:
+def _bond(name: str, meant: str, table: str, nics: list[str], bonds: set[str], data: dict[str, Any]) -> Slip:
     """Several NICs where one interface is to stand: they are a bond's. meant: the key that is to name it."""
     from pvegen.catalogue import visible
 

@@ -28,7 +28,11 @@ class Source:
     """
 
     def __init__(
-        self, name: str, text: str | None, parsed: str | None = None, mended: Mapping[int, Place] | None = None,
+        self,
+        name: str,
+        text: str | None,
+        parsed: str | None = None,
+        mended: Mapping[int, Place] | None = None,
         rows: list[int] | None = None,
     ) -> None:
         self.name = name

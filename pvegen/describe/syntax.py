@@ -28,7 +28,7 @@ _CODES = (
     ("Found invalid character '\\n'", "PVE022"),
     ("Unterminated string", "PVE022"),
     ('Expected "\'"', "PVE022"),
-    ('Expected "\'\'\'"', "PVE022"),
+    ("Expected \"'''\"", "PVE022"),
     ("Illegal character", "PVE024"),
     ("Found invalid character", "PVE024"),
     ("Unescaped '\\'", "PVE025"),

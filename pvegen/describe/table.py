@@ -73,9 +73,7 @@ class Table:
         raise AttributeError(f"{type(self).__name__}.{name} cannot be changed")
 
 
-def key(
-    kind: Kind | ListOf, doc: str, lands: str, example: str, *, default: Any = REQUIRED, derived: str = ""
-) -> Any:
+def key(kind: Kind | ListOf, doc: str, lands: str, example: str, *, default: Any = REQUIRED, derived: str = "") -> Any:
     """Declare a key that holds a value."""
     return Key(kind, default, doc, lands, example, derived)
 

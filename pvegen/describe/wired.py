@@ -14,6 +14,7 @@ HASHING_MODES = frozenset({"802.3ad", "balance-xor", "balance-tlb"})
 # What an interface has that nobody gave another, in bytes.
 ETHERNET_MTU = 1500
 
+
 class Way(NamedTuple):
     """A static route of an interface.
 

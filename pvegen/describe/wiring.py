@@ -121,8 +121,14 @@ def _own(
     if vlan_id is not None:
         keys = {"name": "address_vlan", "id": "address_vlan", "parent": "address_vlan", "mtu": "mtu"}
         carrier = Interface(
-            "vlan", f"{main.name}.{vlan_id}", here, mtu=mtu, mtu_stated=mtu is not None, lowers=(main.name,),
-            vlan_id=vlan_id, keys=keys,
+            "vlan",
+            f"{main.name}.{vlan_id}",
+            here,
+            mtu=mtu,
+            mtu_stated=mtu is not None,
+            lowers=(main.name,),
+            vlan_id=vlan_id,
+            keys=keys,
         )
     carrier.own = True
     carrier.keys = carrier.keys | _OWN
@@ -138,10 +144,21 @@ def _main_bridge(description: Description, here: Path, node: Node, nic: str | No
     network = description.network
     ports = node.ports or network.ports
     return Interface(
-        "bridge", node.bridge_name or network.bridge_name, here, mtu=mtu, mtu_stated=mtu is not None,
-        lowers=(*((nic,) if nic else ()), *ports), further_ports=len(ports),
-        keys={"name": "bridge_name", "port": "nic", "ports": "ports", "mtu": "mtu", "vlan_aware": "vlan_aware",
-              "vlans": "vlans"},
+        "bridge",
+        node.bridge_name or network.bridge_name,
+        here,
+        mtu=mtu,
+        mtu_stated=mtu is not None,
+        lowers=(*((nic,) if nic else ()), *ports),
+        further_ports=len(ports),
+        keys={
+            "name": "bridge_name",
+            "port": "nic",
+            "ports": "ports",
+            "mtu": "mtu",
+            "vlan_aware": "vlan_aware",
+            "vlans": "vlans",
+        },
         **_vlans(network.vlan_aware if node.vlan_aware is None else node.vlan_aware, node.vlans or network.vlans),
     )
 
@@ -158,17 +175,31 @@ def _stated(**values: object) -> frozenset[str]:
 
 def _bridge(path: Path, bridge: Bridge) -> Interface:
     return Interface(
-        "bridge", bridge.name, path, address=bridge.address, address6=bridge.address6, addresses=bridge.addresses,
-        mtu=bridge.mtu, mtu_stated=bridge.mtu is not None,
-        lowers=(*((bridge.port,) if bridge.port else ()), *bridge.ports), further_ports=len(bridge.ports),
-        masquerade=bridge.masquerade, routed=bridge.routed, **_vlans(bridge.vlan_aware, bridge.vlans),
+        "bridge",
+        bridge.name,
+        path,
+        address=bridge.address,
+        address6=bridge.address6,
+        addresses=bridge.addresses,
+        mtu=bridge.mtu,
+        mtu_stated=bridge.mtu is not None,
+        lowers=(*((bridge.port,) if bridge.port else ()), *bridge.ports),
+        further_ports=len(bridge.ports),
+        masquerade=bridge.masquerade,
+        routed=bridge.routed,
+        **_vlans(bridge.vlan_aware, bridge.vlans),
     )
 
 
 def _vlan(path: Path, vlan: Vlan | CommonVlan) -> Interface:
     made = Interface(
-        "vlan", vlan.name or f"{vlan.parent}.{vlan.id}", path, mtu=vlan.mtu, mtu_stated=vlan.mtu is not None,
-        lowers=(vlan.parent,), vlan_id=vlan.id,
+        "vlan",
+        vlan.name or f"{vlan.parent}.{vlan.id}",
+        path,
+        mtu=vlan.mtu,
+        mtu_stated=vlan.mtu is not None,
+        lowers=(vlan.parent,),
+        vlan_id=vlan.id,
     )
     if isinstance(vlan, Vlan):
         made.address, made.address6, made.addresses = vlan.address, vlan.address6, vlan.addresses
@@ -179,8 +210,16 @@ def _bond(path: Path, bond: Bond) -> Interface:
     mode = bond.mode or "active-backup"
     policy = bond.hash_policy or ("layer2+3" if mode in HASHING_MODES else "")
     return Interface(
-        "bond", bond.name, path, lowers=tuple(bond.nics), bond_mode=mode, bond_miimon=bond.miimon or 100,
-        bond_hash=policy, bond_primary=bond.primary or "", mtu=bond.mtu, mtu_stated=bond.mtu is not None,
+        "bond",
+        bond.name,
+        path,
+        lowers=tuple(bond.nics),
+        bond_mode=mode,
+        bond_miimon=bond.miimon or 100,
+        bond_hash=policy,
+        bond_primary=bond.primary or "",
+        mtu=bond.mtu,
+        mtu_stated=bond.mtu is not None,
         stated=_stated(mode=bond.mode, miimon=bond.miimon, hash_policy=bond.hash_policy),
     )
 
@@ -229,8 +268,14 @@ def _nics(here: Path, node: Node, nics: list[Interface], others: list[Interface]
     stands on."""
     nics += [
         Interface(
-            "nic", stated.name, (*here, "interface", i), address=stated.address, address6=stated.address6,
-            addresses=stated.addresses, mtu=stated.mtu, mtu_stated=stated.mtu is not None,
+            "nic",
+            stated.name,
+            (*here, "interface", i),
+            address=stated.address,
+            address6=stated.address6,
+            addresses=stated.addresses,
+            mtu=stated.mtu,
+            mtu_stated=stated.mtu is not None,
         )
         for i, stated in enumerate(node.interface)
     ]

@@ -40,8 +40,11 @@ def hook(node: NodeView, interface: Interface) -> list[str]:
     rules = masquerading(node, interface)
     if not rules:
         return []
-    lines = ["#!/bin/sh", f"# Guests on {interface.name} reach the world under the node's own address.",
-             "PATH=/usr/sbin:/sbin:/usr/bin:/bin"]
+    lines = [
+        "#!/bin/sh",
+        f"# Guests on {interface.name} reach the world under the node's own address.",
+        "PATH=/usr/sbin:/sbin:/usr/bin:/bin",
+    ]
     for table, how, rule in rules:
         chain, _, match = rule.partition(" ")
         lines += [f"iptables -t {table} -C {rule} 2>/dev/null ||", f"    iptables -t {table} {how} {chain} {match}"]

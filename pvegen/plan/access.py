@@ -101,7 +101,9 @@ def _rights(acls: tuple[Acl, ...]) -> list[dict[str, Any]]:
                 roles.update({role: below or roles.get(role, "") for role in acl.roles})
     return [
         {
-            "path": path, "of": of, "who": ascii(who),
+            "path": path,
+            "of": of,
+            "who": ascii(who),
             "roles": [role + below.removesuffix("=1") for role, below in sorted(roles.items())],
             "stated": [role + below for role, below in sorted(roles.items())],
         }

@@ -32,19 +32,22 @@ def steps(view: View, target: Target) -> Iterator[tuple[str, dict[str, Any]]]:
     for name, group in groups.items():
         found = [(one, table) for one in group for table in described(view.description, one.name)]
         if found:
-            yield name, {
-                "maker": view.nodes[0].name,
-                "needs": [
-                    {"what": f"{one.name} {getattr(table, one.id)}", "since": since}
-                    for one, table in found
-                    if (since := wanted(target, one.since_of(table)))
-                ],
-                "there": sorted({what for one, table in found for what in _there(one, table, view)}),
-                "servers": [server for one, table in found for server in _servers(one, table, view.description)],
-                "things": [_thing(one, table, view, target) for one, table in found],
-                "packages": _packages(name, view, target),
-                "files": sorted({one.file for one in group if not lacks(target, one.since, one.until[0])}),
-            }
+            yield (
+                name,
+                {
+                    "maker": view.nodes[0].name,
+                    "needs": [
+                        {"what": f"{one.name} {getattr(table, one.id)}", "since": since}
+                        for one, table in found
+                        if (since := wanted(target, one.since_of(table)))
+                    ],
+                    "there": sorted({what for one, table in found for what in _there(one, table, view)}),
+                    "servers": [server for one, table in found for server in _servers(one, table, view.description)],
+                    "things": [_thing(one, table, view, target) for one, table in found],
+                    "packages": _packages(name, view, target),
+                    "files": sorted({one.file for one in group if not lacks(target, one.since, one.until[0])}),
+                },
+            )
         if found and name == "sdn":
             yield "sdn-running", {"maker": view.nodes[0].name}
 

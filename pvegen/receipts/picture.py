@@ -227,9 +227,7 @@ def _clocks(last: Mapping[str, Receipt], built: Built | None, now: float) -> lis
     return remarks
 
 
-def _next(
-    node: str, last: Mapping[str, Receipt], built: Built | None, dated: Mapping[str, Dated]
-) -> list[Remark]:
+def _next(node: str, last: Mapping[str, Receipt], built: Built | None, dated: Mapping[str, Dated]) -> list[Remark]:
     """What is to do on one node, if anything."""
     receipt = last.get(node)
     if receipt is None:

@@ -46,7 +46,12 @@ class Session:
     """
 
     def __init__(
-        self, cluster: Cluster, nodes: Sequence[Node], call: str, words: Sequence[str], ask: Callable[[], str],
+        self,
+        cluster: Cluster,
+        nodes: Sequence[Node],
+        call: str,
+        words: Sequence[str],
+        ask: Callable[[], str],
         place: Path | None = None,
     ) -> None:
         self.statuses: dict[str, int] = {}

@@ -82,7 +82,11 @@ class _Step(NamedTuple):
 
 
 def compare(
-    old: View, old_target: Target, new: View, new_target: Target, renderer: Renderer | None = None,
+    old: View,
+    old_target: Target,
+    new: View,
+    new_target: Target,
+    renderer: Renderer | None = None,
     plans: Sequence[Script] = (),
 ) -> Comparison:
     """What differs between two clusters; each with the target that its description names. Raises SnippetError.
@@ -246,6 +250,7 @@ def _grouped(steps: list[_Step]) -> list[Effect]:
 
 # ------------------------------------------------------------ what was changed
 
+
 class Found(NamedTuple):
     """A change; path: where it is in the old description; made: that description with this one change."""
 
@@ -275,9 +280,7 @@ def _of_table(old: Table, new: Table, whole: Description, path: Path, at: Path) 
             yield Found("changed", dotted(here, whole), here, was, now, vary.with_value(whole, here, now))
 
 
-def _of_tables(
-    old: tuple[Any, ...], new: tuple[Any, ...], whole: Description, path: Path, at: Path
-) -> Iterator[Found]:
+def _of_tables(old: tuple[Any, ...], new: tuple[Any, ...], whole: Description, path: Path, at: Path) -> Iterator[Found]:
     """The changes of several tables, which are told apart by what names them, else by their place."""
     before = {name: i for i, name in enumerate(_identities(old, len(old) == len(new)))}
     after = {name: i for i, name in enumerate(_identities(new, len(old) == len(new)))}

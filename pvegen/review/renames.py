@@ -30,4 +30,3 @@ def renames(old: Description, new: Description) -> list[Rename]:
 def _address(node: Node) -> Any:
     """The address that the other nodes know it by, without its prefix."""
     return node.hosts_address if isinstance(node.address, str) else node.address.ip
-

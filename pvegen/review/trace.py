@@ -201,9 +201,7 @@ class Tracer:
         return changed
 
 
-def sources(
-    views: list[View], node: str, line: int, site: str | os.PathLike[str] | None, targets: Targets
-) -> str:
+def sources(views: list[View], node: str, line: int, site: str | os.PathLike[str] | None, targets: Targets) -> str:
     """What is added to a finding in a node's script: the keys and facts that set its line, or nothing."""
     view = next(view for view in views if view.node(node))
     index = next(one.index for one in view.nodes if one.name == node)

@@ -26,7 +26,11 @@ def _forms() -> Forms:
 
 
 def pages(
-    view: View, target: Target, scripts: list[Script], rendered: list[Rendered], digests: dict[str, str],
+    view: View,
+    target: Target,
+    scripts: list[Script],
+    rendered: list[Rendered],
+    digests: dict[str, str],
     renderer: Renderer,
 ) -> dict[str, str]:
     """The runbook's files, by name.

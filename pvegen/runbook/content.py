@@ -24,7 +24,11 @@ _GROUP = 8
 
 
 def content(
-    view: View, target: Target, scripts: list[Script], rendered: list[Rendered], digests: dict[str, str],
+    view: View,
+    target: Target,
+    scripts: list[Script],
+    rendered: list[Rendered],
+    digests: dict[str, str],
     renderer: Renderer,
 ) -> dict[str, Any]:
     """The values of the template, from what `pages` takes."""

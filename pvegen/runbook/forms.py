@@ -29,9 +29,7 @@ class Forms:
 
     def __init__(self, texts: str = "runbook.j2") -> None:
         self._texts = texts
-        self._markdown = _environment(
-            _as_markdown, code=_markdown_code, name=_markdown_name, fenced=_fenced, flat=flat
-        )
+        self._markdown = _environment(_as_markdown, code=_markdown_code, name=_markdown_name, fenced=_fenced, flat=flat)
         self._html = _environment(_as_html, code=_html_code, name=_html_name)
 
     def markdown(self, values: dict[str, Any]) -> str:

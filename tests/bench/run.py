@@ -237,7 +237,16 @@ def bench_h(desk: Desk) -> None:
 
 
 def main() -> None:
-    benches = {"a": bench_a, "b": bench_b, "c": bench_c, "d": bench_d, "e": bench_e, "f": bench_f, "g": bench_g, "h": bench_h}
+    benches = {
+        "a": bench_a,
+        "b": bench_b,
+        "c": bench_c,
+        "d": bench_d,
+        "e": bench_e,
+        "f": bench_f,
+        "g": bench_g,
+        "h": bench_h,
+    }
     chosen = sys.argv[1:] or list(benches)
     if unknown := set(chosen) - set(benches):
         sys.exit(f"there is no {', '.join(sorted(unknown))}; there are: {', '.join(benches)}")

@@ -42,7 +42,10 @@ def test_a_port_without_a_link_fails_verify(script: str) -> None:
 
 
 def test_ports_with_a_link_pass(script: str) -> None:
-    assert check_ports(script, "verify", "BROADCAST,MULTICAST,SLAVE,UP,LOWER_UP") == "    ok 1 - every bond port has a link\n"
+    assert (
+        check_ports(script, "verify", "BROADCAST,MULTICAST,SLAVE,UP,LOWER_UP")
+        == "    ok 1 - every bond port has a link\n"
+    )
 
 
 def test_a_port_without_a_link_does_not_stop_apply(script: str) -> None:

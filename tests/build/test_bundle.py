@@ -121,7 +121,9 @@ def test_an_image_gets_the_same_name_as_its_bundle(
     assert iso.is_iso((tmp_path / "b.iso").read_bytes()) and not iso.is_iso((tmp_path / "b.tar").read_bytes())
 
 
-@pytest.mark.parametrize(("arguments", "said"), [(["-o", "x.iso"], "add --iso"), (["again", "-o", "x.tar"], "2 clusters")])
+@pytest.mark.parametrize(
+    ("arguments", "said"), [(["-o", "x.iso"], "add --iso"), (["again", "-o", "x.tar"], "2 clusters")]
+)
 def test_a_name_that_does_not_fit_is_refused(
     built: Path, tmp_path: Path, arguments: list[str], said: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -155,7 +157,10 @@ def test_the_runbook_is_told_of_first(tar: bytes) -> None:
     ("change", "said"),
     [
         (lambda d: (d / "pve1.sh").write_text("echo\n"), "pve1.sh was changed after it was built"),
-        (lambda d: (d / "pve1.sh").write_bytes((d / "pve1.sh").read_bytes().replace(b"\n", b"\r\n")), "Windows line endings"),
+        (
+            lambda d: (d / "pve1.sh").write_bytes((d / "pve1.sh").read_bytes().replace(b"\n", b"\r\n")),
+            "Windows line endings",
+        ),
         (lambda d: (d / "pve1.sh").unlink(), "lacks pve1.sh"),
         (lambda d: (d / "RUNBOOK.md").write_text("# Runbook\n"), "RUNBOOK.md was changed after it was built"),
         (lambda d: (d / "runbook.html").unlink(), "lacks runbook.html"),
@@ -295,7 +300,9 @@ def test_an_image_has_room_for_the_longest_names_of_nodes(tmp_path: Path, monkey
     assert {f"{node}.sh" for node in nodes} <= set(_opened(data, "small.iso").files)
     image = pycdlib.PyCdlib()
     image.open_fp(io.BytesIO(data))
-    found = {child.file_identifier().decode("utf-16-be") for child in image.list_children(joliet_path="/") if child.is_file()}
+    found = {
+        child.file_identifier().decode("utf-16-be") for child in image.list_children(joliet_path="/") if child.is_file()
+    }
     stream = io.BytesIO()
     image.get_file_from_iso_fp(stream, joliet_path="/SHA256SUMS")
     image.close()
@@ -316,7 +323,11 @@ def test_what_to_do_first_has_the_commands_of_the_runbook(tmp_path: Path) -> Non
     files = from_folder(tmp_path / "company").files
     ticked = files["RUNBOOK.md"].decode().partition("## What to do")[2].partition("### The whole cluster")[0]
     wanted = [command for command in re.findall(r"^- \[ \] .*?`([^`]+)`", ticked, re.MULTILINE) if command[:3] == "sh "]
-    typed = re.findall(r"^ {7}(?:on \w+: )?(sh pve\S+(?: (?:apply|verify|admit|close|confirm|secret \S+))?)", files[START].decode(), re.MULTILINE)
+    typed = re.findall(
+        r"^ {7}(?:on \w+: )?(sh pve\S+(?: (?:apply|verify|admit|close|confirm|secret \S+))?)",
+        files[START].decode(),
+        re.MULTILINE,
+    )
     assert typed == wanted and "sh pve1.sh confirm" in typed and "sh pve1.sh secret storage/pbs" in typed
     assert "       sh update.sh\n" in files[START].decode()
 

@@ -19,7 +19,9 @@ ip -4 route add default via 10.0.0.1 dev vmbr0
 OWN = "ip address add 10.0.0.251/24 dev vmbr0\nip -4 route add default via 10.0.0.1 dev vmbr0 metric 10\n"
 SECOND = "ip -4 route add default via 10.0.0.2 dev vmbr0 metric 500"
 OF_IPV6 = "ip -6 route add default via fe80::1 dev vmbr0 metric 1024"
-LEASE = "ip address add 192.168.1.7/24 valid_lft 300 dev eth1\nip -4 route add default via 192.168.1.1 dev eth1 metric 200"
+LEASE = (
+    "ip address add 192.168.1.7/24 valid_lft 300 dev eth1\nip -4 route add default via 192.168.1.1 dev eth1 metric 200"
+)
 CASES = {
     "the first way out gives way": ("", []),
     "a second one stays": (SECOND, [SECOND]),

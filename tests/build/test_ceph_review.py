@@ -41,7 +41,17 @@ def describe(
         (describe(more=RBD.format(pool="other") + "disable = true\n"), []),
         (desk.small(target="pve-9") + RBD.format(pool="other"), []),
     ],
-    ids=["sound", "two-hosts", "no-disks", "no-pools", "misspelt", "data-pool", "external", "disabled", "ceph-not-described"],
+    ids=[
+        "sound",
+        "two-hosts",
+        "no-disks",
+        "no-pools",
+        "misspelt",
+        "data-pool",
+        "external",
+        "disabled",
+        "ceph-not-described",
+    ],
 )
 def test_warnings_about_pools(text: str, codes: list[str]) -> None:
     assert [mistake.code for mistake in load_text("cluster.toml", text).mistakes] == codes
@@ -53,14 +63,31 @@ def test_warnings_about_pools(text: str, codes: list[str]) -> None:
         (describe(), describe(ONE_EACH | {"pve1": ["A", "D"]}), {"erases": ["pve1"]}, ["pve1"]),
         (describe(), describe(ONE_EACH | {"pve2": ["D"]}), {"erases": ["pve2"], "left": ["pve2"]}, ["pve2"]),
         (describe(ONE_EACH | {"pve2": ["B", "D"]}), describe(), {"left": ["pve2"]}, []),
-        (describe(), describe(monitors=["pve1", "pve2", "pve4"]), {"ceph_daemon": ["pve4"], "left": ["pve3"]}, ["pve4"]),
-        (describe(), describe(more='managers = ["pve1", "pve4"]\n'), {"ceph_daemon": ["pve4"], "left": ["pve2", "pve3"]}, ["pve4"]),
-        (describe(), describe(network="10.0.0.0/25"), {"ceph_network": ["pve1", "pve2", "pve3"]}, ["pve1", "pve2", "pve3"]),
+        (
+            describe(),
+            describe(monitors=["pve1", "pve2", "pve4"]),
+            {"ceph_daemon": ["pve4"], "left": ["pve3"]},
+            ["pve4"],
+        ),
+        (
+            describe(),
+            describe(more='managers = ["pve1", "pve4"]\n'),
+            {"ceph_daemon": ["pve4"], "left": ["pve2", "pve3"]},
+            ["pve4"],
+        ),
+        (
+            describe(),
+            describe(network="10.0.0.0/25"),
+            {"ceph_network": ["pve1", "pve2", "pve3"]},
+            ["pve1", "pve2", "pve3"],
+        ),
         (describe(), describe(pools=["guests", "more"]), {"shared": ["pve1"]}, ["pve1"]),
     ],
     ids=["further-disk", "other-disk", "disk-removed", "monitor-moved", "managers", "network", "pool"],
 )
-def test_diff_gives_each_change_its_risk(tmp_path: Path, old: str, new: str, effects: dict[str, list[str]], run: list[str]) -> None:
+def test_diff_gives_each_change_its_risk(
+    tmp_path: Path, old: str, new: str, effects: dict[str, list[str]], run: list[str]
+) -> None:
     comparison = compared(desk.view_of(old, tmp_path), desk.view_of(new, tmp_path))
     (change,) = comparison.changes
     assert ({effect.risk: effect.nodes for effect in change.effects}, comparison.run) == (effects, run)

@@ -17,7 +17,12 @@ CEPH = '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
     ("target", "more", "install", "packages"),
     [
         ("pve-7", "", "pveceph install", "ceph"),
-        ("pve-7", '[packages]\nceph = "no-subscription"\nceph_release = "quincy"\n', "pveceph install", "ceph ceph-volume"),
+        (
+            "pve-7",
+            '[packages]\nceph = "no-subscription"\nceph_release = "quincy"\n',
+            "pveceph install",
+            "ceph ceph-volume",
+        ),
         ("pve-9", "", "pveceph install --repository no-subscription", "ceph ceph-volume"),
     ],
 )

@@ -62,9 +62,19 @@ def test_a_change_has_its_parts(tmp_path: Path, old: str, new: str, wanted: list
 
 @pytest.mark.parametrize(
     ("old", "new", "by_update"),
-    [("pve-8", "pve-9", True), ("pve-7", "pve-8", True), ("pve-7", "pve-9", False), ("pve-6", "pve-7", True), ("alt-p9", "alt-p10", True), ("alt-p10", "alt-p11", True), ("alt-p9", "alt-p11", False)],
+    [
+        ("pve-8", "pve-9", True),
+        ("pve-7", "pve-8", True),
+        ("pve-7", "pve-9", False),
+        ("pve-6", "pve-7", True),
+        ("alt-p9", "alt-p10", True),
+        ("alt-p10", "alt-p11", True),
+        ("alt-p9", "alt-p11", False),
+    ],
 )
-def test_to_the_next_release_leads_the_script_that_knows_the_way(tmp_path: Path, old: str, new: str, by_update: bool) -> None:
+def test_to_the_next_release_leads_the_script_that_knows_the_way(
+    tmp_path: Path, old: str, new: str, by_update: bool
+) -> None:
     _, files = change(tmp_path, described(1, 2, target=old), described(1, 2, target=new))
     assert ("sh update.sh" in files[MARKDOWN]) == by_update
     assert ("by the guide of its system" in files[MARKDOWN]) != by_update
@@ -81,10 +91,10 @@ def test_the_command_writes_the_files_and_says_when_there_is_something_to_type(t
     done = desk.pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "change", cwd=tmp_path)
     assert (done.returncode, done.stderr) == (0, "change: CHANGE.md, change.html, change.sh\n")
     assert "pvecm delnode pve3" in (tmp_path / "change" / "CHANGE.md").read_text()
-    wrong = desk.pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "x", "--replaced", "pve3", cwd=tmp_path)
+    wrong = desk.pvegen(
+        "diff", "new.toml", "--against", "old.toml", "--runbook", "x", "--replaced", "pve3", cwd=tmp_path
+    )
     assert wrong.returncode == 1 and "--replaced pve3: there is no such node in both descriptions." in wrong.stderr
-
-
 
 
 def test_a_runbook_outlives_the_build_of_its_change(tmp_path: Path) -> None:
@@ -123,7 +133,9 @@ def test_all_that_is_carried_stands_before_the_first_line(tmp_path: Path) -> Non
     (tmp_path / "new.toml").write_text(described(1, 2, 3, more=SECOND).replace("10.0.0.3/24", "10.0.0.33/24"))
     desk.pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "change", cwd=tmp_path)
     before, _, rest = (tmp_path / "change/CHANGE.md").read_text().partition("sh pve")
-    assert "`pvegen build` has made the new scripts, and each node has its own: `pve1.sh`, `pve2.sh`, `pve3.sh`" in before
+    assert (
+        "`pvegen build` has made the new scripts, and each node has its own: `pve1.sh`, `pve2.sh`, `pve3.sh`" in before
+    )
     assert "arry the new" not in rest
     # What only people can do is a line to tick, too.
     assert "- [ ] **pve3**: it is installed anew, with this name and the address `10.0.0.33`" in rest

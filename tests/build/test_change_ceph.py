@@ -35,7 +35,10 @@ def test_osds_leave_one_after_the_other_if_the_data_can_move(tmp_path: Path) -> 
     pve = cluster(tmp_path, described(1, 2, 3), described(1, 3))
     ceph = add_ceph(pve)
     safe = "ceph osd out {0}; until ceph osd safe-to-destroy osd.{0}; do sleep 60; done; systemctl stop ceph-osd@{0}; pveceph osd destroy {0}"
-    wanted = [*(f"Ceph, one after the other: {safe.format(number)}" for number in (1, 3)), "Ceph: pveceph mon destroy pve2"]
+    wanted = [
+        *(f"Ceph, one after the other: {safe.format(number)}" for number in (1, 3)),
+        "Ceph: pveceph mon destroy pve2",
+    ]
     ceph.run("mock pool guests crush_rule 1").check()  # Copies may share a host.
     assert list_leaving(pve) == wanted
     ceph.run("mock pool guests crush_rule 0").check()
@@ -52,7 +55,9 @@ def test_one_of_three_osd_hosts_is_told_first_that_its_data_cannot_move(tmp_path
     first, *rest = list_leaving(pve)
     assert first == f"{NEVER_SAFE} Other hosts with OSDs: 2. These pools need more: guests"
     assert not any("safe-to-destroy" in line for line in rest)
-    assert any(line.startswith("Ceph, with fewer copies: ceph osd out 1 3; until ceph osd ok-to-stop 1 3;") for line in rest)
+    assert any(
+        line.startswith("Ceph, with fewer copies: ceph osd out 1 3; until ceph osd ok-to-stop 1 3;") for line in rest
+    )
     assert NEVER_SAFE in pve.call("pve1")[1]
     ceph.run("osd pool set guests min_size 3").check()
     text = "\n".join(list_leaving(pve))
@@ -67,9 +72,15 @@ def test_the_dead_monitor_of_a_replaced_node_goes_before_the_new_one_comes(tmp_p
         ceph.run(f"mock stop {daemon}").check()
     assert [pve.call("pve1", number)[0] for number in ("4", "5")] == [0, 0]
     status, out = pve.call("pve1", "6")
-    assert status == 78 and "Ceph lacks data that may be on pve2 alone" in out and ceph.run("osd ls-tree pve2").stdout == "1\n3\n"
+    assert (
+        status == 78
+        and "Ceph lacks data that may be on pve2 alone" in out
+        and ceph.run("osd ls-tree pve2").stdout == "1\n3\n"
+    )
     status, out = pve.call("pve1", "6", "anyway")
-    assert status == 0 and "These Ceph pools lack copies, and verify fails, until a further node has OSDs: guests" in out
+    assert (
+        status == 0 and "These Ceph pools lack copies, and verify fails, until a further node has OSDs: guests" in out
+    )
     assert ceph.run("osd ls-tree pve2").status == 2 and "pve2" not in ceph.run("mon dump").stdout
     wanted = CEPH_CONF.replace("[mon.pve2]\n\tpublic_addr = 10.0.0.12\n", "").replace(" 10.0.0.12 ", " ")
     assert (pve.pve / "ceph.conf").read_text() == wanted and pve.due() == "7 pve2"

@@ -64,7 +64,8 @@ class Cluster:
         names = range(1, nodes + 1)
         (self.pve / "priv" / "authorized_keys").write_text("".join(f"ssh-rsa AAAA{n} root@pve{n}\n" for n in names))
         listed = "".join(
-            f"  node {{\n    name: pve{n}\n    nodeid: {n}\n    quorum_votes: 1\n    ring0_addr: 10.0.0.{n}\n  }}\n" for n in names
+            f"  node {{\n    name: pve{n}\n    nodeid: {n}\n    quorum_votes: 1\n    ring0_addr: 10.0.0.{n}\n  }}\n"
+            for n in names
         )
         interface = "  interface {\n    linknumber: 0\n  }\n"
         self.conf.write_text(
@@ -75,11 +76,19 @@ class Cluster:
         cluster = f'"cluster": {{ "name": "mypve", "version": 9, "nodes": {nodes}, "quorate": 1 }}'
         (self.pve / ".members").write_text(f'{{\n"nodename": "pve1",\n{cluster},\n"nodelist": {{\n{rows}\n  }}\n}}\n')
         for name, text in STANDINS.items():
-            (folder / "bin" / name).write_text(f"#!/bin/sh\nbox={folder}\n[ {name} != pvecm ] || echo \"$*\" >>$box/calls\n{text}\n")
+            (folder / "bin" / name).write_text(
+                f'#!/bin/sh\nbox={folder}\n[ {name} != pvecm ] || echo "$*" >>$box/calls\n{text}\n'
+            )
             (folder / "bin" / name).chmod(0o755)
         (folder / "answers").write_text("")
         (folder / "calls").write_text("")
-        moved = {"/etc/pve": str(self.pve), "/etc/corosync/": f"{folder}/corosync/", "/root/": f"{folder}/root/", "$(id -u)": "0", "PATH=": f"PATH={folder}/bin:"}
+        moved = {
+            "/etc/pve": str(self.pve),
+            "/etc/corosync/": f"{folder}/corosync/",
+            "/root/": f"{folder}/root/",
+            "$(id -u)": "0",
+            "PATH=": f"PATH={folder}/bin:",
+        }
         for old, new in moved.items():
             script = script.replace(old, new)
         (folder / SCRIPT).write_text(script)
@@ -106,7 +115,9 @@ class Cluster:
 
     def call(self, host: str, *words: str) -> tuple[int, str]:
         (self.folder / "host").write_text(host)
-        done = subprocess.run([*self.shell, SCRIPT, *words], cwd=self.folder, capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            [*self.shell, SCRIPT, *words], cwd=self.folder, capture_output=True, text=True, check=False
+        )
         return done.returncode, done.stdout + done.stderr
 
     def due(self) -> str:
@@ -129,7 +140,9 @@ def test_a_node_leaves_step_by_step(tmp_path: Path, shell: tuple[str, ...]) -> N
     (pve.pve / "user.cfg").write_text("user:petr@pve:1:0::::::\n")
     status, out = pve.call("pve1")
     assert status == 2 and "qm migrate 100 pve1 --online" in out and "pvesr delete 101-0" in out
-    assert pve.call("pve2", "leaving", "pve3")[1].startswith("machine 100:   qm migrate 100 pve1 --online --with-local-disks")
+    assert pve.call("pve2", "leaving", "pve3")[1].startswith(
+        "machine 100:   qm migrate 100 pve1 --online --with-local-disks"
+    )
     # What comes too early is refused, whoever types it.
     for number in ("3", "4", "5", "7"):
         status, out = pve.call("pve3" if number == "3" else "pve1", number)
@@ -187,7 +200,9 @@ def test_one_of_two_nodes_is_dead_and_its_guests_come_back_once(tmp_path: Path) 
     assert status == 78 and "Step 3 comes first, on pve2." in out
     # What it says of a node is one thing, wherever it stands.
     out = pve.call("pve1")[1]
-    assert "DUE    3  pve2" in out and "pve2 answers, and is only cut off from the others. On its console: poweroff" in out
+    assert (
+        "DUE    3  pve2" in out and "pve2 answers, and is only cut off from the others. On its console: poweroff" in out
+    )
     # A new machine that is to take its place may be on already.
     (pve.pve / "nodes/pve2/ssh_known_hosts").write_text("pve2 ssh-rsa AAAAold\n")
     (tmp_path / "keys").write_text("10.0.0.2 ssh-rsa AAAAnew\n")
@@ -196,7 +211,11 @@ def test_one_of_two_nodes_is_dead_and_its_guests_come_back_once(tmp_path: Path) 
     assert pve.due() == "3 pve2"
     (tmp_path / "answers").write_text("")
     status, out = pve.call("pve1", "4")
-    assert status == 78 and "has these guests: 200 100 101" in out and "If it is dead for good: sh change.sh 4 anyway" in out
+    assert (
+        status == 78
+        and "has these guests: 200 100 101" in out
+        and "If it is dead for good: sh change.sh 4 anyway" in out
+    )
     assert pve.calls == []
     assert pve.call("pve1", "4", "anyway")[0] == 0 and pve.calls == ["expected 1", "delnode pve2"]
     status, out = pve.call("pve1", "5")
@@ -254,8 +273,14 @@ def test_guests_move_with_their_disks_and_what_keeps_one_is_named(tmp_path: Path
         ("101", "qm migrate 101 pve1 --online --with-local-disks"),
         ("102", "qm migrate 102 pve1 --online --with-local-disks --targetstorage STORAGE; pve1 has no fast"),
         ("103", "qm set 103 --ide2 none,media=cdrom; its medium is on that node alone"),
-        ("103", "cannot move with hostpci0, a device of that node. Without it: qm shutdown 103; qm set 103 --delete hostpci0"),
-        ("103", "usb0 uses the mapping key, which has no entry for pve1. Add one (Datacenter, Resource Mappings), or: qm shutdown 103; qm set 103 --delete usb0"),
+        (
+            "103",
+            "cannot move with hostpci0, a device of that node. Without it: qm shutdown 103; qm set 103 --delete hostpci0",
+        ),
+        (
+            "103",
+            "usb0 uses the mapping key, which has no entry for pve1. Add one (Datacenter, Resource Mappings), or: qm shutdown 103; qm set 103 --delete usb0",
+        ),
         ("103", "qm shutdown 103; qm migrate 103 pve1; no live migration because of usb0"),
         ("104", "qm migrate 104 pve1 --online --with-local-disks --targetstorage STORAGE; pve1 has no near"),
     ]
@@ -274,22 +299,37 @@ MIGRATIONS = {
     "mapped PCI device": ("hostpci0: mapping=gpu,pcie=1", [OFFLINE + "hostpci0"]),
     "mapped PCI device that migrates live": ("hostpci0: mapping=vgpu", [LIVE]),
     "mapped USB device": ("usb0: mapping=key", [OFFLINE + "usb0"]),
-    "no mapping on the target": ("hostpci0: mapping=far", ["mapping far, which has no entry for pve1", OFFLINE + "hostpci0"]),
+    "no mapping on the target": (
+        "hostpci0: mapping=far",
+        ["mapping far, which has no entry for pve1", OFFLINE + "hostpci0"],
+    ),
     "SPICE USB port": ("usb0: spice,usb3=1", [LIVE]),
     "virtiofs": ("virtiofs0: share,cache=auto", [OFFLINE + "virtiofs0"]),
     "memory encryption": ("amd-sev: type=std", [OFFLINE + "amd-sev"]),
     "shared memory": ("ivshmem: size=32", ["qm set 100 --delete ivshmem", LIVE]),
     "raw device": ("scsi1: /dev/disk/by-id/ata-1,size=1T", ["qm set 100 --delete scsi1", LIVE]),
     "shared raw device": ("scsi1: /dev/mapper/san,shared=1", [LIVE]),
-    "LVM snapshot": ("scsi0: thin:vm-100-disk-0\n[old]\nscsi0: thin:vm-100-disk-0", ["qm delsnapshot 100 old", LIVE + " --with-local-disks"]),
+    "LVM snapshot": (
+        "scsi0: thin:vm-100-disk-0\n[old]\nscsi0: thin:vm-100-disk-0",
+        ["qm delsnapshot 100 old", LIVE + " --with-local-disks"],
+    ),
     "ZFS snapshot": ("scsi0: tank:vm-100-disk-0\n[old]\nscsi0: tank:vm-100-disk-0", [OFFLINE + "snapshots"]),
     "shared snapshot": ("scsi0: shelf:100/a.qcow2\n[old]\nscsi0: shelf:100/a.qcow2", [LIVE]),
     "local ISO in a snapshot": ("[old]\nide2: local:iso/a.iso,media=cdrom", ["qm delsnapshot 100 old", LIVE]),
-    "linked clone": ("scsi0: tank:base-9-disk-0/vm-100-disk-0", ["qm move_disk 100 scsi0", LIVE + " --with-local-disks"]),
-    "bind mount": ("rootfs: tank:subvol-100-disk-0\nmp0: /srv/media,mp=/media", ["pct set 100 --mp0 /srv/media,mp=/media,shared=1", RESTART]),
+    "linked clone": (
+        "scsi0: tank:base-9-disk-0/vm-100-disk-0",
+        ["qm move_disk 100 scsi0", LIVE + " --with-local-disks"],
+    ),
+    "bind mount": (
+        "rootfs: tank:subvol-100-disk-0\nmp0: /srv/media,mp=/media",
+        ["pct set 100 --mp0 /srv/media,mp=/media,shared=1", RESTART],
+    ),
     "device mount": ("rootfs: tank:subvol-100-disk-0\nmp1: /dev/sdb1,mp=/data", ["pct set 100 --delete mp1", RESTART]),
     "shared bind mount": ("rootfs: tank:subvol-100-disk-0\nmp0: /mnt/nas,mp=/media,shared=1", [RESTART]),
-    "container snapshot on LVM": ("rootfs: thin:vm-100-disk-0\n[old]\nrootfs: thin:vm-100-disk-0", ["pct delsnapshot 100 old", RESTART]),
+    "container snapshot on LVM": (
+        "rootfs: thin:vm-100-disk-0\n[old]\nrootfs: thin:vm-100-disk-0",
+        ["pct delsnapshot 100 old", RESTART],
+    ),
     "container snapshot on ZFS": ("rootfs: tank:subvol-100-disk-0\n[old]\nrootfs: tank:subvol-100-disk-0", [RESTART]),
 }
 
@@ -317,7 +357,9 @@ def test_a_replicated_guest_migrates_to_its_replica(tmp_path: Path) -> None:
     pve = cluster(tmp_path, described(1, 2, 3), described(1, 2))
     (pve.pve / "storage.cfg").write_text(STORAGES)
     (pve.pve / "replication.cfg").write_text("local: 1000-0\n\ttarget pve1\n\nlocal: 100-0\n\ttarget pve2\n")
-    (pve.pve / "nodes/pve3/qemu-server/100.conf").write_text("scsi0: tank:vm-100-disk-0\n[old]\nscsi0: tank:vm-100-disk-0\n")
+    (pve.pve / "nodes/pve3/qemu-server/100.conf").write_text(
+        "scsi0: tank:vm-100-disk-0\n[old]\nscsi0: tank:vm-100-disk-0\n"
+    )
     assert pve.call("pve1", "leaving", "pve3")[1] == "machine 100:   qm migrate 100 pve2 --online --with-local-disks\n"
     pve.off("pve2")
     assert OFFLINE + "snapshots replication" in pve.call("pve1", "leaving", "pve3")[1]
@@ -355,7 +397,9 @@ def test_a_join_that_was_broken_off_has_one_way_out_on_each_node(tmp_path: Path)
     pve.conf.rename(tmp_path / "corosync/corosync.conf")
     status, out = pve.call("pve3")
     assert status == 78 and "The join of pve3 was interrupted." in out
-    assert [text[text.index(way) :].splitlines()[0] for text in (*said, out)] == [out[out.index(way) :].splitlines()[0]] * 3
+    assert [text[text.index(way) :].splitlines()[0] for text in (*said, out)] == [
+        out[out.index(way) :].splitlines()[0]
+    ] * 3
 
 
 def test_an_earlier_script_is_known_by_its_digest(tmp_path: Path) -> None:
@@ -404,12 +448,18 @@ def test_a_second_link_comes_once_all_nodes_have_its_address(tmp_path: Path) -> 
     (tmp_path / "answers").write_text("10.1.0.1\n")
     before = pve.conf.read_text()
     status, out = pve.call("pve1")
-    assert status == 2 and "On pve2, which has no 10.1.0.2 yet: sh pve2.sh apply --only bridge" in out and "On pve1," not in out
+    assert (
+        status == 2
+        and "On pve2, which has no 10.1.0.2 yet: sh pve2.sh apply --only bridge" in out
+        and "On pve1," not in out
+    )
     assert pve.call("pve1", "3")[0] == 78
     (tmp_path / "answers").write_text("10.1.0.1\n10.1.0.2\n")
     pve.off("pve2")
     status, out = pve.call("pve1", "3")
-    assert status == 78 and "Start pve2 - all nodes get the new corosync.conf." in out and pve.conf.read_text() == before
+    assert (
+        status == 78 and "Start pve2 - all nodes get the new corosync.conf." in out and pve.conf.read_text() == before
+    )
     pve.set('"online": 0', '"online": 1')
     (pve.pve / "ha/resources.cfg").write_text("vm: 100\n\tstate started\n")
     (pve.pve / "nodes/pve1/lrm_status").write_text('{"state":"active","mode":"restart"}')
@@ -422,8 +472,12 @@ def test_a_second_link_comes_once_all_nodes_have_its_address(tmp_path: Path) -> 
     assert pve.call("pve1", "3")[0] == 0
     wanted = before.replace("config_version: 9", "config_version: 10")
     for number in (1, 2):
-        wanted = wanted.replace(f"ring0_addr: 10.0.0.{number}\n", f"ring0_addr: 10.0.0.{number}\n    ring1_addr: 10.1.0.{number}\n")
-    wanted = wanted.replace("version: 2\n", "version: 2\n  interface {\n    linknumber: 1\n    knet_link_priority: 20\n  }\n")
+        wanted = wanted.replace(
+            f"ring0_addr: 10.0.0.{number}\n", f"ring0_addr: 10.0.0.{number}\n    ring1_addr: 10.1.0.{number}\n"
+        )
+    wanted = wanted.replace(
+        "version: 2\n", "version: 2\n  interface {\n    linknumber: 1\n    knet_link_priority: 20\n  }\n"
+    )
     assert pve.conf.read_text() == wanted and (tmp_path / "root/corosync.conf.9").read_text() == before
     assert pve.call("pve2", "3")[1].startswith("Step 3 is done already") and pve.due() == "4 pve1"
     for path in ("ha/manager_status", "nodes/pve1/lrm_status"):
@@ -452,7 +506,11 @@ def test_links_that_nobody_described_are_left_alone(tmp_path: Path) -> None:
     before = pve.conf.read_text().replace("ring0_addr: 10.0.0.1", "ring0_addr: 10.7.0.1")
     pve.conf.write_text(before)
     status, out = pve.call("pve1", "2")
-    assert status == 78 and "The cluster has other links than this change begins with." in out and pve.conf.read_text() == before
+    assert (
+        status == 78
+        and "The cluster has other links than this change begins with." in out
+        and pve.conf.read_text() == before
+    )
 
 
 def test_stock_shellcheck_finds_nothing(tmp_path: Path) -> None:

@@ -15,7 +15,18 @@ LOCAL = desk.ROOT / "examples/local.toml"
 SEED = 20261220
 WIDTH = 79
 # Taken up by others of its functions, or made to be copied as it is.
-AS_IT_IS = {"api.option", "cluster.login_first", "cluster.names_first", "lock.holder", "switch.answer", "switch.edited", "switch.file_not_back", "switch.nothing_seen", "switch.seen", "watch.gone"}
+AS_IT_IS = {
+    "api.option",
+    "cluster.login_first",
+    "cluster.names_first",
+    "lock.holder",
+    "switch.answer",
+    "switch.edited",
+    "switch.file_not_back",
+    "switch.nothing_seen",
+    "switch.seen",
+    "watch.gone",
+}
 
 
 def test_a_script_says_nothing_past_what_folds_it() -> None:
@@ -23,7 +34,9 @@ def test_a_script_says_nothing_past_what_folds_it() -> None:
         (path.name, message)
         for folder in ("runtime", "chapters")
         for path in sorted((desk.ROOT / "snippets" / folder).rglob("*.sh"))
-        for message in re.findall(r"""\b(?:printf '(?!TAP|# )[^']*\\n'|echo) \{\{ m\("([\w.]+)""", path.read_text("utf-8"))
+        for message in re.findall(
+            r"""\b(?:printf '(?!TAP|# )[^']*\\n'|echo) \{\{ m\("([\w.]+)""", path.read_text("utf-8")
+        )
     ]
     assert [(name, message) for name, message in said if message not in AS_IT_IS] == []
 
@@ -36,7 +49,9 @@ def test_whatever_is_said_is_folded_and_none_of_it_is_lost() -> None:
     letters = ["a", "b", "/", "-", ".", ":", "é", "Ж", "\x1b", "'", "\\", "%"]
     cases = []
     for _ in range(150):
-        words = ["".join(dice.choices(letters, k=dice.choice([1, 3, 8, 30, 120]))) for _ in range(dice.randrange(1, 25))]
+        words = [
+            "".join(dice.choices(letters, k=dice.choice([1, 3, 8, 30, 120]))) for _ in range(dice.randrange(1, 25))
+        ]
         if dice.random() < 0.3:
             words.insert(dice.randrange(len(words)), "again: sh /root/pve1.sh apply")
         cases.append((dice.choice([("# ", ""), ("    # ... ", "  ...     create        ")]), " ".join(words)))

@@ -32,18 +32,31 @@ class Node:
     def __init__(self, folder: Path, votes: int = 1) -> None:
         self.root, self.bin = folder / "node", folder / "bin"
         self.bin.mkdir()
-        for path in ("etc/pve/nodes/pve1/qemu-server", "etc/pve/nodes/pve2/qemu-server", "etc/corosync", "root", "var/lib/pve-cluster"):
+        for path in (
+            "etc/pve/nodes/pve1/qemu-server",
+            "etc/pve/nodes/pve2/qemu-server",
+            "etc/corosync",
+            "root",
+            "var/lib/pve-cluster",
+        ):
             (self.root / path).mkdir(parents=True)
         made = apart(desk.view_of(desk.small(target="pve-9"), folder))[DEAD_CLUSTER]
         self.cluster = made["cluster"]
-        script = desk.renderer().apart(DEAD_CLUSTER, made).replace("PATH=/usr/sbin:/usr/bin:/sbin:/bin", f"PATH={self.bin}:/usr/bin:/bin")
+        script = (
+            desk.renderer()
+            .apart(DEAD_CLUSTER, made)
+            .replace("PATH=/usr/sbin:/usr/bin:/sbin:/bin", f"PATH={self.bin}:/usr/bin:/bin")
+        )
         for top in ("/etc/", "/var/lib/", "/root/"):
             script = script.replace(top, f"{self.root}{top}")
         self.script = folder / DEAD_CLUSTER
         self.script.write_text(script, "utf-8")
         self.says("id", "echo 0")
         self.says("uname", "echo pve1")
-        self.says("corosync-quorumtool", f"printf 'Expected votes:   3\\nTotal votes:      {votes}\\nQuorum:           2\\n1 1 pve3\\n'")
+        self.says(
+            "corosync-quorumtool",
+            f"printf 'Expected votes:   3\\nTotal votes:      {votes}\\nQuorum:           2\\n1 1 pve3\\n'",
+        )
         self.says("pvecm", f'echo "$@" >>{folder}/pvecm; {self._quorum()}')
         self.says("systemctl", f'echo "$@" >>{folder}/systemctl')
         self.others(off=["pve2", "pve3"])
@@ -66,7 +79,9 @@ class Node:
         self.write("etc/pve/.members", self._members(quorate))
 
     def _members(self, quorate: int) -> str:
-        return json.dumps({"nodename": "pve1", "cluster": {"name": self.cluster, "nodes": 3, "quorate": quorate}}, indent=1)
+        return json.dumps(
+            {"nodename": "pve1", "cluster": {"name": self.cluster, "nodes": 3, "quorate": quorate}}, indent=1
+        )
 
     def _quorum(self) -> str:
         return f"cat >{self.root}/etc/pve/.members <<'END'\n{self._members(1)}\nEND"
@@ -82,20 +97,29 @@ class Node:
         """A database of pmxcfs (sql_create_db in database.c) with these files."""
         (self.root / path).parent.mkdir(parents=True, exist_ok=True)
         with sqlite3.connect(self.root / path) as connection:
-            connection.execute("CREATE TABLE tree (inode INTEGER PRIMARY KEY, parent INTEGER, type INTEGER, name TEXT, data BLOB)")
+            connection.execute(
+                "CREATE TABLE tree (inode INTEGER PRIMARY KEY, parent INTEGER, type INTEGER, name TEXT, data BLOB)"
+            )
             connection.execute("INSERT INTO tree VALUES (0, 0, 8, '__version__', NULL)")
             known = {"": 0}
             for number, (name, data) in enumerate(files.items(), 1):
                 above, _, last = name.rstrip("/").rpartition("/")
                 known[name.rstrip("/")] = number
                 kind, content = (4, None) if name.endswith("/") else (8, data)
-                connection.execute("INSERT INTO tree VALUES (?, ?, ?, ?, ?)", (number, known[above], kind, last, content))
+                connection.execute(
+                    "INSERT INTO tree VALUES (?, ?, ?, ?, ?)", (number, known[above], kind, last, content)
+                )
         connection.close()
 
     def copy(self, **files: str) -> None:
         """One of the copies that `apply` keeps, with a guest's file in it."""
         place = f"var/lib/pvegen/{self.cluster}/copies/{DATE}"
-        here = {"nodes/": b"", "nodes/pve1/": b"", "nodes/pve1/100.conf": b"name: web\n", "storage.cfg": STORAGES.encode()}
+        here = {
+            "nodes/": b"",
+            "nodes/pve1/": b"",
+            "nodes/pve1/100.conf": b"name: web\n",
+            "storage.cfg": STORAGES.encode(),
+        }
         self.database(f"{place}/config.db", here)
         for name, text in files.items():
             self.write(f"{place}/{name.replace('_', '.')}", text)
@@ -164,7 +188,9 @@ def test_guests_are_taken_over_where_their_disks_are_shared(node: Node) -> None:
     assert lines["104"].startswith("can start here, with its disks as they were at the last replication: ")
     assert lines["105"].endswith("or starts on pve3, which has replicas")
     node.says("ssh-keyscan", "echo 10.0.0.2 ssh-ed25519 AAAA")
-    assert node.run("guests", "pve2", "102")[0] == 78, "a node that is on runs its guests itself, though it may drop pings"
+    assert node.run("guests", "pve2", "102")[0] == 78, (
+        "a node that is on runs its guests itself, though it may drop pings"
+    )
 
 
 def test_a_disk_is_there_only_if_this_node_has_its_storage(node: Node) -> None:
@@ -185,10 +211,18 @@ def test_a_disk_is_there_only_if_this_node_has_its_storage(node: Node) -> None:
 
 def test_high_availability_brings_back_only_what_it_is_to_start(node: Node) -> None:
     node.members(1)
-    states = {100: "", 101: "\tstate ignored\n", 102: "\tstate disabled\n", 103: "\tstate stopped\n", 104: "\tstate enabled\n"}
+    states = {
+        100: "",
+        101: "\tstate ignored\n",
+        102: "\tstate disabled\n",
+        103: "\tstate stopped\n",
+        104: "\tstate enabled\n",
+    }
     for number in states:
         node.write(f"etc/pve/nodes/pve2/qemu-server/{number}.conf", "scsi0: san:a\n")
-    node.write("etc/pve/ha/resources.cfg", "\n".join(f"vm: {number}\n\tgroup a\n{state}" for number, state in states.items()))
+    node.write(
+        "etc/pve/ha/resources.cfg", "\n".join(f"vm: {number}\n\tgroup a\n{state}" for number, state in states.items())
+    )
     said = [line.split("  ", 1)[1] for line in node.run("guests", "pve2")[1].splitlines()]
     back, free = "high availability brings it back by itself", "can start here: sh dead_cluster.sh guests pve2 "
     stopped = "high availability brings it to another node, and leaves it stopped"
@@ -200,7 +234,10 @@ def add_ha_guest(node: Node, state: str, lrm_mode: str = "active", **more: objec
     node.members(1)
     node.write("etc/pve/nodes/pve2/qemu-server/100.conf", "scsi0: san:a\n")
     node.write("etc/pve/ha/resources.cfg", "vm: 100\n\tstate started\n")
-    services = {"vm:1000": {"node": "pve1", "state": "started"}, "vm:100": {"node": "pve2", "state": state, "uid": "a/b"}}
+    services = {
+        "vm:1000": {"node": "pve1", "state": "started"},
+        "vm:100": {"node": "pve2", "state": state, "uid": "a/b"},
+    }
     node.write("etc/pve/ha/manager_status", json.dumps({"service_status": services, **more}))
     node.write("etc/pve/nodes/pve2/lrm_status", json.dumps({"mode": lrm_mode, "results": {}}))
 
@@ -216,14 +253,18 @@ def add_ha_guest(node: Node, state: str, lrm_mode: str = "active", **more: objec
         ("started", "active", {"disarm": {"mode": "ignore", "state": "disarmed"}}, "HA is disarmed"),
     ],
 )
-def test_ha_guests_that_are_never_recovered_are_named(node: Node, state: str, lrm_mode: str, more: dict[str, object], reason: str) -> None:
+def test_ha_guests_that_are_never_recovered_are_named(
+    node: Node, state: str, lrm_mode: str, more: dict[str, object], reason: str
+) -> None:
     add_ha_guest(node, state, lrm_mode, **more)
     output = node.run("guests", "pve2")[1]
     assert f"HA does not recover it: {reason}" in output and "sh dead_cluster.sh guests pve2 100" in output
     assert "by itself" not in output
 
 
-@pytest.mark.parametrize(("state", "lrm_mode"), [("started", "active"), ("started", "shutdown"), ("fence", "restart"), ("freeze", "active")])
+@pytest.mark.parametrize(
+    ("state", "lrm_mode"), [("started", "active"), ("started", "shutdown"), ("fence", "restart"), ("freeze", "active")]
+)
 def test_ha_guests_that_will_be_recovered_are_left_to_ha(node: Node, state: str, lrm_mode: str) -> None:
     add_ha_guest(node, state, lrm_mode)
     assert node.run("guests", "pve2", "100")[1].startswith("100  high availability brings it back by itself\n")

@@ -30,7 +30,13 @@ LOCAL = (desk.ROOT / "examples" / "mypve.toml").read_text("utf-8")
 
 
 def compared(old: View, new: View) -> Comparison:
-    return compare(old, targets.load(old.description.cluster.target), new, targets.load(new.description.cluster.target), desk.renderer())
+    return compare(
+        old,
+        targets.load(old.description.cluster.target),
+        new,
+        targets.load(new.description.cluster.target),
+        desk.renderer(),
+    )
 
 
 def told(comparison: Comparison, view: View) -> str:
@@ -255,7 +261,9 @@ def test_a_node_more_and_a_node_less(place: Path) -> None:
     third = '\n[[node]]\nname = "pve3"\naddress = "10.0.0.253/24"\nnic = "eth0"\n'
     (place / "three.toml").write_text(LOCAL + third, "utf-8")
     shown = said(place, "three.toml")
-    assert "node[pve3]: added" in shown and "pve3: new; its script is run as a whole. No script takes a node out" in shown
+    assert (
+        "node[pve3]: added" in shown and "pve3: new; its script is run as a whole. No script takes a node out" in shown
+    )
     assert "pve1, pve2: bridge (network), names (entries in /etc/hosts)" in shown
     assert "in this order: pve1.sh, pve2.sh, pve3.sh" in shown
     shown = said(place, "--against", "three.toml")
@@ -310,7 +318,9 @@ def test_a_description_written_otherwise_is_no_change(place: Path) -> None:
     text = re.sub(r"#.*", "", LOCAL).replace('domain = "localdomain"', "").replace("\n\n", "\n")
     text = text.replace("[network]\n", "[network]\nbridge_name = 'vmbr0'   # as ever\n")
     (place / "cluster.toml").write_text(text, "utf-8")
-    assert said(place).startswith("cluster.toml and dist/mypve describe the same cluster: nothing changes on any node.\n")
+    assert said(place).startswith(
+        "cluster.toml and dist/mypve describe the same cluster: nothing changes on any node.\n"
+    )
     assert said(place, "--exit-code") != ""
 
 

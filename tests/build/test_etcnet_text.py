@@ -102,7 +102,9 @@ CASES = {
         {"vmbr0/ipv4address": "10.0.0.77/24 broadcast +\n10.0.0.9/24\n", "vmbr0/options": BRIDGE},
     ),
     "another prefix": Case(
-        ADDRESS.replace("/24", "/16"), FRESH, {"vmbr0/ipv4address": "10.0.0.251/16 broadcast +\n", "eth0/ipv4address": ""}
+        ADDRESS.replace("/24", "/16"),
+        FRESH,
+        {"vmbr0/ipv4address": "10.0.0.251/16 broadcast +\n", "eth0/ipv4address": ""},
     ),
     "all addresses are described": Case(
         ADDRESS + 'addresses = ["10.0.1.5/24"]\n',
@@ -117,16 +119,27 @@ CASES = {
     "an address of a further port": Case(
         ADDRESS + 'ports = ["eth1"]\n',
         {**FRESH, "eth1/options": ETH, "eth1/ipv4address": "10.8.0.15/24\n"},
-        {"vmbr0/ipv4address": "10.0.0.251/24 broadcast +\n10.8.0.15/24\n", "eth1/ipv4address": "", "eth0/ipv4address": ""},
+        {
+            "vmbr0/ipv4address": "10.0.0.251/24 broadcast +\n10.8.0.15/24\n",
+            "eth1/ipv4address": "",
+            "eth0/ipv4address": "",
+        },
     ),
     "an address of a further port, and another address for the node": Case(
         ADDRESS.replace("251", "77") + 'ports = ["eth1"]\n',
         {**FRESH, "eth1/options": ETH, "eth1/ipv4address": "10.8.0.15/24\n"},
-        {"vmbr0/ipv4address": "10.0.0.77/24 broadcast +\n10.8.0.15/24\n", "eth1/ipv4address": "", "eth0/ipv4address": ""},
+        {
+            "vmbr0/ipv4address": "10.0.0.77/24 broadcast +\n10.8.0.15/24\n",
+            "eth1/ipv4address": "",
+            "eth0/ipv4address": "",
+        },
     ),
     "routes go with the address": Case(
         ADDRESS,
-        {**FRESH, "eth0/ipv4route": "default via 10.0.0.1\n10.8.0.0/16 via 10.0.0.2 dev eth0\n10.9.0.0/16 via 10.0.0.3\n"},
+        {
+            **FRESH,
+            "eth0/ipv4route": "default via 10.0.0.1\n10.8.0.0/16 via 10.0.0.2 dev eth0\n10.9.0.0/16 via 10.0.0.3\n",
+        },
         {
             "vmbr0/ipv4route": "default via 10.0.0.1\n10.8.0.0/16 via 10.0.0.2 dev vmbr0\n10.9.0.0/16 via 10.0.0.3\n",
             "eth0/ipv4route": "",
@@ -159,7 +172,11 @@ CASES = {
     ),
     "a port that nobody describes": Case(
         ADDRESS,
-        {**BRIDGED, "vmbr0/options": BRIDGE.replace("eth0", "eth0 eth5"), "vmbr0/brctl": "stp AUTO off\nsetfd AUTO 0\n"},
+        {
+            **BRIDGED,
+            "vmbr0/options": BRIDGE.replace("eth0", "eth0 eth5"),
+            "vmbr0/brctl": "stp AUTO off\nsetfd AUTO 0\n",
+        },
     ),
     "another port": Case(
         ADDRESS + 'nic = "eth1"\n',
@@ -185,7 +202,9 @@ CASES = {
     "what nobody has stated of a bond stays": Case(
         ADDRESS + BOND.replace('mode = "802.3ad"\n', ""),
         {
-            **BRIDGED, "vmbr0/options": BRIDGE.replace("eth0", "bond0"), "eth1/options": ETH,
+            **BRIDGED,
+            "vmbr0/options": BRIDGE.replace("eth0", "bond0"),
+            "eth1/options": ETH,
             "bond0/options": "TYPE=bond\nHOST='eth0 eth1'\nBONDMODE=4\nBONDOPTIONS='miimon=50 lacp_rate=1'\n",
             "vmbr0/ipv4route": "default via 10.0.0.1 metric 100\n",
         },
@@ -193,10 +212,14 @@ CASES = {
     "a described option of a bond beside others": Case(
         ADDRESS + BOND + "miimon = 100\n",
         {
-            **BRIDGED, "vmbr0/options": BRIDGE.replace("eth0", "bond0"), "eth1/options": ETH,
+            **BRIDGED,
+            "vmbr0/options": BRIDGE.replace("eth0", "bond0"),
+            "eth1/options": ETH,
             "bond0/options": "TYPE=bond\nHOST='eth0 eth1'\nBONDMODE=4\nBONDOPTIONS='miimon=50 lacp_rate=1 xmit_hash_policy=layer3+4'\n",
         },
-        {"bond0/options": "TYPE=bond\nHOST='eth0 eth1'\nBONDMODE=4\nBONDOPTIONS='miimon=100 lacp_rate=1 xmit_hash_policy=layer3+4'\n"},
+        {
+            "bond0/options": "TYPE=bond\nHOST='eth0 eth1'\nBONDMODE=4\nBONDOPTIONS='miimon=100 lacp_rate=1 xmit_hash_policy=layer3+4'\n"
+        },
     ),
     "a new port takes the frames of its bridge": Case(
         ADDRESS + 'ports = ["eth1"]\n',
@@ -207,7 +230,10 @@ CASES = {
     "what a way out has beside its router goes along": Case(
         ADDRESS,
         {**FRESH, "eth0/ipv4route": "default via 10.0.0.1 table 100\ndefault via 10.0.0.1 metric 200 src 10.0.0.251\n"},
-        {"vmbr0/ipv4route": "default via 10.0.0.1 table 100\ndefault via 10.0.0.1 metric 200 src 10.0.0.251\n", "eth0/ipv4route": ""},
+        {
+            "vmbr0/ipv4route": "default via 10.0.0.1 table 100\ndefault via 10.0.0.1 metric 200 src 10.0.0.251\n",
+            "eth0/ipv4route": "",
+        },
     ),
     "a lease is kept": Case(
         'address = "keep"\nhosts_address = "10.0.0.251"\n',
@@ -230,32 +256,62 @@ CASES = {
     ),
     "what belongs to the address": Case(
         ADDRESS,
-        {**FRESH, "eth0/ipneigh": "10.0.0.7 lladdr 02:00:00:00:00:07\n", "eth0/sysctl.conf": "rp_filter=2\nnet.ipv4.conf.eth0.proxy_arp=1\n",
-         "eth0/ipv4rule": "from 10.0.0.251 lookup 100\n", "eth0/iplink": "mtu 9000\n"},
         {
-            "vmbr0/ipneigh": "10.0.0.7 lladdr 02:00:00:00:00:07\n", "vmbr0/sysctl.conf": "rp_filter=2\nnet.ipv4.conf.vmbr0.proxy_arp=1\n",
-            "vmbr0/ipv4rule": "from 10.0.0.251 lookup 100\n", "vmbr0/iplink": "mtu 9000\n", "eth0/iplink": "mtu 9000\n",
-            "eth0/ipneigh": "", "eth0/sysctl.conf": "", "eth0/ipv4rule": "",
+            **FRESH,
+            "eth0/ipneigh": "10.0.0.7 lladdr 02:00:00:00:00:07\n",
+            "eth0/sysctl.conf": "rp_filter=2\nnet.ipv4.conf.eth0.proxy_arp=1\n",
+            "eth0/ipv4rule": "from 10.0.0.251 lookup 100\n",
+            "eth0/iplink": "mtu 9000\n",
+        },
+        {
+            "vmbr0/ipneigh": "10.0.0.7 lladdr 02:00:00:00:00:07\n",
+            "vmbr0/sysctl.conf": "rp_filter=2\nnet.ipv4.conf.vmbr0.proxy_arp=1\n",
+            "vmbr0/ipv4rule": "from 10.0.0.251 lookup 100\n",
+            "vmbr0/iplink": "mtu 9000\n",
+            "eth0/iplink": "mtu 9000\n",
+            "eth0/ipneigh": "",
+            "eth0/sysctl.conf": "",
+            "eth0/ipv4rule": "",
         },
     ),
     "other words for yes": Case(
-        ADDRESS, {**BRIDGED, "vmbr0/options": BRIDGE + "ONBOOT=on\nCONFIG_IPV4=true\n", "vmbr0/brctl": "stp AUTO off\nsetfd AUTO 0\n"},
+        ADDRESS,
+        {
+            **BRIDGED,
+            "vmbr0/options": BRIDGE + "ONBOOT=on\nCONFIG_IPV4=true\n",
+            "vmbr0/brctl": "stp AUTO off\nsetfd AUTO 0\n",
+        },
     ),
     "of several addresses the one of the same network gives way": Case(
         ADDRESS.replace("251", "77"),
-        {**BRIDGED, "vmbr0/ipv4address": "192.168.1.5/24\n10.0.0.251/24\n", "vmbr0/brctl": "stp AUTO off\nsetfd AUTO 0\n"},
+        {
+            **BRIDGED,
+            "vmbr0/ipv4address": "192.168.1.5/24\n10.0.0.251/24\n",
+            "vmbr0/brctl": "stp AUTO off\nsetfd AUTO 0\n",
+        },
         {"vmbr0/ipv4address": "192.168.1.5/24\n10.0.0.77/24 broadcast +\n"},
     ),
     "of several addresses in other networks none gives way": Case(
         ADDRESS,
-        {**BRIDGED, "vmbr0/ipv4address": "192.168.1.5/24\n172.16.0.5/24\n", "vmbr0/brctl": "stp AUTO off\nsetfd AUTO 0\n"},
+        {
+            **BRIDGED,
+            "vmbr0/ipv4address": "192.168.1.5/24\n172.16.0.5/24\n",
+            "vmbr0/brctl": "stp AUTO off\nsetfd AUTO 0\n",
+        },
         {"vmbr0/ipv4address": "10.0.0.251/24 broadcast +\n192.168.1.5/24\n172.16.0.5/24\n"},
     ),
     "the last of two options counts": Case(
         ADDRESS,
-        {**FRESH, "eth0/options": "BOOTPROTO=static\nTYPE=eth\nBOOTPROTO=dhcp\n", "eth0/ipv4address": "192.168.1.77/24\n"},
+        {
+            **FRESH,
+            "eth0/options": "BOOTPROTO=static\nTYPE=eth\nBOOTPROTO=dhcp\n",
+            "eth0/ipv4address": "192.168.1.77/24\n",
+        },
         # What etcnet did not read does not come to life.
-        {"eth0/options": "BOOTPROTO=static\nTYPE=eth\nBOOTPROTO=static\n", "vmbr0/ipv4address": "10.0.0.251/24 broadcast +\n# 192.168.1.77/24\n"},
+        {
+            "eth0/options": "BOOTPROTO=static\nTYPE=eth\nBOOTPROTO=static\n",
+            "vmbr0/ipv4address": "10.0.0.251/24 broadcast +\n# 192.168.1.77/24\n",
+        },
     ),
     "IPv6 by a lease beside the described address": Case(
         ADDRESS,
@@ -266,7 +322,9 @@ CASES = {
         },
     ),
     "a way out without a router gets one": Case(
-        ADDRESS, {**BRIDGED, "vmbr0/ipv4route": "default dev vmbr0\n"}, {"vmbr0/ipv4route": "default via 10.0.0.1\n"},
+        ADDRESS,
+        {**BRIDGED, "vmbr0/ipv4route": "default dev vmbr0\n"},
+        {"vmbr0/ipv4route": "default via 10.0.0.1\n"},
     ),
     "another router for a way with more words": Case(
         ADDRESS,
@@ -276,8 +334,11 @@ CASES = {
     "ports of a bridge for which none are described": Case(
         ADDRESS + '[[node.bridge]]\nname = "vmbr1"\naddress = "10.9.0.1/24"\n',
         {
-            **BRIDGED, "vmbr0/brctl": "stp AUTO off\nsetfd AUTO 0\n", "vmbr1/brctl": "stp AUTO off\nsetfd AUTO 0\n",
-            "vmbr1/options": "TYPE=bri\nHOST='eth5 eth6'\n", "vmbr1/ipv4address": "10.9.0.1/24\n",
+            **BRIDGED,
+            "vmbr0/brctl": "stp AUTO off\nsetfd AUTO 0\n",
+            "vmbr1/brctl": "stp AUTO off\nsetfd AUTO 0\n",
+            "vmbr1/options": "TYPE=bri\nHOST='eth5 eth6'\n",
+            "vmbr1/ipv4address": "10.9.0.1/24\n",
         },
     ),
     "a remark behind the ports": Case(
@@ -286,7 +347,8 @@ CASES = {
         {"vmbr0/options": BRIDGE.replace("eth0", "eth0 eth1")},
     ),
     "routes of a port that has no address are dead, and stay so": Case(
-        ADDRESS, {**BRIDGED, "eth0/ipv4route": "default via 10.0.0.254\n", "vmbr0/brctl": "stp AUTO off\nsetfd AUTO 0\n"},
+        ADDRESS,
+        {**BRIDGED, "eth0/ipv4route": "default via 10.0.0.254\n", "vmbr0/brctl": "stp AUTO off\nsetfd AUTO 0\n"},
     ),
     "from the bridge back to the NIC": Case(
         ADDRESS + 'address_on = "nic"\n[[node.bridge]]\nname = "vmbr0"\naddress = "192.168.22.254/24"\n',
@@ -311,7 +373,11 @@ def script(own: str, network: str) -> tuple[str, str]:
         own = own.replace("\n", '\nnic = "eth0"\n', 1)
     with tempfile.TemporaryDirectory() as folder:
         rendered = desk.rendered(desk.view_of(ONE.format(network=network) + own, Path(folder)))[0]
-    parts = re.findall(r"^network_interfaces=[^\n]*\n|^network_state='[^']*'\n|^network_file\(\) \{.*?\n\}\n", rendered.text, re.M | re.S)
+    parts = re.findall(
+        r"^network_interfaces=[^\n]*\n|^network_state='[^']*'\n|^network_file\(\) \{.*?\n\}\n",
+        rendered.text,
+        re.M | re.S,
+    )
     return rendered.runtime.text, "".join(parts)
 
 

@@ -49,7 +49,9 @@ def test_dist_is_what_the_examples_compile_to(capsys: pytest.CaptureFixture[str]
 
 
 def test_the_length_of_a_nodes_own_part_is_as_the_docs_say() -> None:
-    said = re.search(r"the node's own steps, some (\d+) lines", (desk.ROOT / "docs" / "node-script.md").read_text("utf-8"))
+    said = re.search(
+        r"the node's own steps, some (\d+) lines", (desk.ROOT / "docs" / "node-script.md").read_text("utf-8")
+    )
     own = (desk.DIST / "mypve" / "pve1.sh").read_text("utf-8").partition("\n# -----")[0]
     assert said and int(said[1]) == pytest.approx(own.count("\n"), rel=0.2)
 

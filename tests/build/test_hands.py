@@ -18,10 +18,48 @@ PARSER = Parser(Language(tree_sitter_bash.language()))
 
 # Commands that change something, whatever they are called with.
 CHANGES = {
-    "apt", "apt-get", "brctl", "chattr", "chgrp", "chmod", "chown", "cp", "dd", "dpkg", "eval", "exec", "ifdown",
-    "ifreload", "ifup", "install", "kill", "ln", "mkdir", "mkfifo", "mknod", "mktemp", "modprobe", "mount", "mv",
-    "network", "patch", "pkill", "reboot", "rm", "rmdir", "scp", "service", "setfacl", "shutdown",
-    "systemd-run", "tee", "touch", "truncate", "umount", "unlink", "xargs",
+    "apt",
+    "apt-get",
+    "brctl",
+    "chattr",
+    "chgrp",
+    "chmod",
+    "chown",
+    "cp",
+    "dd",
+    "dpkg",
+    "eval",
+    "exec",
+    "ifdown",
+    "ifreload",
+    "ifup",
+    "install",
+    "kill",
+    "ln",
+    "mkdir",
+    "mkfifo",
+    "mknod",
+    "mktemp",
+    "modprobe",
+    "mount",
+    "mv",
+    "network",
+    "patch",
+    "pkill",
+    "reboot",
+    "rm",
+    "rmdir",
+    "scp",
+    "service",
+    "setfacl",
+    "shutdown",
+    "systemd-run",
+    "tee",
+    "touch",
+    "truncate",
+    "umount",
+    "unlink",
+    "xargs",
 }
 # Of these, what looks; all else that they do is a change.
 LOOKS = {
@@ -33,7 +71,17 @@ LOOKS = {
     "pveum": {"user list", "role list", "group list"},
     "pveversion": set(),
     "rsync": {"--version"},
-    "systemctl": {"show", "cat", "status", "is-active", "is-enabled", "is-failed", "is-system-running", "list-units", "list-jobs"},
+    "systemctl": {
+        "show",
+        "cat",
+        "status",
+        "is-active",
+        "is-enabled",
+        "is-failed",
+        "is-system-running",
+        "list-units",
+        "list-jobs",
+    },
     "wipefs": {"-n"},
     "ssh-keygen": {"-l", "-F", "-y"},
 }
@@ -65,7 +113,11 @@ def text(node: Node | None) -> str:
 
 def words(command: Node) -> list[str]:
     """A command's words, from the one that it runs in the end."""
-    found = [text(child).strip("'\"") for child in command.named_children if child.type not in ("variable_assignment", "file_redirect")]
+    found = [
+        text(child).strip("'\"")
+        for child in command.named_children
+        if child.type not in ("variable_assignment", "file_redirect")
+    ]
     while found and found[0] in RUNS:
         found = found[1:]
         while found and (found[0].startswith("-") or found[0][:1].isdigit() or "=" in found[0]):
@@ -115,7 +167,7 @@ def changes(shell: str) -> dict[str, list[str]]:
     ("shell", "is_change"),
     [
         ("f() { echo x >/etc/x; }", True),
-        ("f() { : >>\"$path\"; }", True),
+        ('f() { : >>"$path"; }', True),
         ("f() { x=$(rm -f y); }", True),
         ("f() { [ -e x ] || { true && systemctl restart ssh; }; }", True),
         ("f() { timeout -k 10 5 systemctl start ssh; }", True),

@@ -21,14 +21,18 @@ CASES: dict[str, tuple[str | None, str]] = {
     "own name on 127.0.1.1": (f"{LOOPBACK}127.0.1.1 pve1.localdomain pve1\n", LOOPBACK + BLOCK),
     "own name beside localhost": ("127.0.0.1 localhost pve1\n", f"127.0.0.1 localhost\n{BLOCK}"),
     "own name on ::1": (f"::1 localhost pve1\n{LOOPBACK}", f"::1 localhost\n{LOOPBACK}{BLOCK}"),
-    "IPv6 address of the own name": (f"{LOOPBACK}fd00::5 pve1.localdomain pve1\n", f"{LOOPBACK}{BLOCK}fd00::5 pve1.localdomain pve1\n"),
+    "IPv6 address of the own name": (
+        f"{LOOPBACK}fd00::5 pve1.localdomain pve1\n",
+        f"{LOOPBACK}{BLOCK}fd00::5 pve1.localdomain pve1\n",
+    ),
     "older address": (f"{LOOPBACK}10.0.0.9 pve1.localdomain pve1\n", LOOPBACK + BLOCK),
     "older address before the loopback": (f"10.0.0.9 pve1\n{LOOPBACK}", LOOPBACK + BLOCK),
     "other case": (f"{LOOPBACK}10.0.0.9 PVE1.LocalDomain Pve1\n", LOOPBACK + BLOCK),
     "alias of another host": (f"{LOOPBACK}10.0.0.9 store pve1 nas\n", f"{LOOPBACK}{BLOCK}10.0.0.9 store nas\n"),
     "tabs and a comment": (f"{LOOPBACK}10.0.0.9\t store\tpve2 # pve1\n", f"{LOOPBACK}{BLOCK}10.0.0.9 store # pve1\n"),
     "another name first": (
-        f"{LOOPBACK}10.0.0.251 web.example.org pve1.example.org PVE1\n", f"{LOOPBACK}{BLOCK}10.0.0.251 web.example.org pve1.example.org PVE1\n",
+        f"{LOOPBACK}10.0.0.251 web.example.org pve1.example.org PVE1\n",
+        f"{LOOPBACK}{BLOCK}10.0.0.251 web.example.org pve1.example.org PVE1\n",
     ),
     "leading blanks": (f"{LOOPBACK}  10.0.0.9 pve2\n\t10.0.0.8 store\n", f"{LOOPBACK}{BLOCK}\t10.0.0.8 store\n"),
     "comments": (

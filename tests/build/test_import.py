@@ -30,7 +30,13 @@ def facts_of(view: View, node: NodeView) -> str:
     """What the probe prints on a node that is as described."""
     cluster = view.description.cluster
     version, release = PVE[cluster.target]
-    lines = ["pvegen-facts 1", "user 0", "tells addresses", f"node {node.name}", f"release /etc/altlinux-release {release}"]
+    lines = [
+        "pvegen-facts 1",
+        "user 0",
+        "tells addresses",
+        f"node {node.name}",
+        f"release /etc/altlinux-release {release}",
+    ]
     lines += [f"pve {version}", f"timezone {cluster.timezone}", f"domain {cluster.domain}"]
     above = {lower: one for one in node.interfaces for lower in one.lowers if one.kind in ("bridge", "bond")}
     for one in sorted(node.interfaces, key=lambda one: one.name):
@@ -66,7 +72,12 @@ def facts_of(view: View, node: NodeView) -> str:
 def only_runs(node: NodeView) -> list[str]:
     """What programs and people have made on a node until its next boot."""
     lines = ["link docker0 kind bridge", "link docker0 mtu 1500", "address docker0 172.17.0.1/16 static"]
-    lines += ["link wan.9 kind vlan", "link wan.9 id 9", f"link wan.9 parent {node.main.name}", "address wan.9 10.66.6.6/24 static"]
+    lines += [
+        "link wan.9 kind vlan",
+        "link wan.9 id 9",
+        f"link wan.9 parent {node.main.name}",
+        "address wan.9 10.66.6.6/24 static",
+    ]
     lines += [f"address {one.name} 10.77.{number}.1/32 static" for number, one in enumerate(node.interfaces)]
     return [*lines, "route 10.78.0.0/16 172.17.0.9 docker0 0", f"route 10.79.0.0/16 - {node.main.name} 0"]
 
@@ -144,26 +155,38 @@ def wired(draw: st.DrawFn) -> dict[str, Any]:
         network["address_vlan"] = 77
         network.pop("vlans", None)
     if draw(st.booleans()):
-        network["route"] = [{"to": "10.200.0.0/16", "via": "10.0.255.9"}, {"to": "10.201.1.1/32", "via": "10.0.255.8", "metric": 5}]
+        network["route"] = [
+            {"to": "10.200.0.0/16", "via": "10.0.255.9"},
+            {"to": "10.201.1.1/32", "via": "10.0.255.8", "metric": 5},
+        ]
     for index, node in enumerate(data["node"]):
         if node["address"] == "keep" and (vlan or on_nic):
             node["address"] = f"10.0.{index}.1/16"
         if node["address"] != "keep" and draw(st.booleans()):
             node["addresses"] = [f"10.0.{index}.2/16", f"10.44.{index}.2/24"]
         if draw(st.booleans()):
-            guests = {"name": "vmbr9", "address": f"10.90.{index}.1/24", draw(st.sampled_from(["masquerade", "routed"])): True}
+            guests = {
+                "name": "vmbr9",
+                "address": f"10.90.{index}.1/24",
+                draw(st.sampled_from(["masquerade", "routed"])): True,
+            }
             node["bridge"] = [*node.get("bridge", []), guests]
     return data
 
 
 @examples(40, 300)
 @given(data=st.one_of(descriptions(), wired()), has_more=st.booleans())
-def test_what_is_imported_builds_what_is_there(data: dict[str, Any], has_more: bool, tmp_path_factory: pytest.TempPathFactory) -> None:
+def test_what_is_imported_builds_what_is_there(
+    data: dict[str, Any], has_more: bool, tmp_path_factory: pytest.TempPathFactory
+) -> None:
     folder = tmp_path_factory.getbasetemp()
     view = desk.view_of(tomli_w.dumps(data), folder)
     texts = [facts_of(view, node) for node in view.nodes]
     if has_more:
-        texts = [text.replace("\nend\n", "\n".join(["", *only_runs(node), "end", ""])) for text, node in zip(texts, view.nodes, strict=True)]
+        texts = [
+            text.replace("\nend\n", "\n".join(["", *only_runs(node), "end", ""]))
+            for text, node in zip(texts, view.nodes, strict=True)
+        ]
     random.Random(len(texts[0])).shuffle(texts)
     text = imported(texts)
     assert said(desk.view_of(text, folder)) == said(view), text

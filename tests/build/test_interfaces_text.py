@@ -492,7 +492,9 @@ def test_what_becomes_of_a_file(name: str, awk: str, tmp_path: Path) -> None:
 def test_what_nobody_can_tell_is_refused(line: str, tmp_path: Path) -> None:
     path = tmp_path / "interfaces"
     path.write_text(f"{LO}\n{BRIDGE.format('none').replace('bridge-ports none', line)}")
-    assert new_network('nic = "eno1"\n', path, "whole") == f"unclear: {line.split(chr(9))[-1]}".replace("_", "-" if "regex" in line else "_")
+    assert new_network('nic = "eno1"\n', path, "whole") == f"unclear: {line.split(chr(9))[-1]}".replace(
+        "_", "-" if "regex" in line else "_"
+    )
 
 
 @pytest.mark.parametrize("file", [f"{LO}\n{BRIDGE.format('eno1')}", f"{LO}\n# uplink\n{STATIC.format('eno1')}"])
@@ -510,7 +512,11 @@ def test_how_a_file_is_written_changes_nothing(tmp_path: Path) -> None:
     file = tmp_path / "interfaces"
     for name, case in CASES.items():
         made = []
-        for text in (case.file, case.file.replace(" ", "\t").replace("\n", "\r\n"), case.file.replace(" ", "  ").rstrip("\n")):
+        for text in (
+            case.file,
+            case.file.replace(" ", "\t").replace("\n", "\r\n"),
+            case.file.replace(" ", "  ").rstrip("\n"),
+        ):
             file.write_bytes(text.encode())
             whole = new_network(case.own, file, "whole")
             assert whole.rstrip("\n") == text.rstrip("\n") or not case.same, name
@@ -536,10 +542,16 @@ def stanza(dice: random.Random, name: str, address: str = "", ports: str = "") -
 @pytest.mark.parametrize("seed", range(24))
 def test_nothing_is_lost_whatever_is_there(seed: int, tmp_path: Path) -> None:
     dice = random.Random(seed)
-    own = dice.choice(['nic = "eno1"\n', 'nic = "eno1"\naddress_on = "nic"\n', 'nic = "eno1"\nports = ["eno2"]\n', BOND])
+    own = dice.choice(
+        ['nic = "eno1"\n', 'nic = "eno1"\naddress_on = "nic"\n', 'nic = "eno1"\nports = ["eno2"]\n', BOND]
+    )
     had, now = dice.choice(["eno1", "vmbr0"]), "eno1" if "address_on" in own else "vmbr0"
     other = stanza(dice, "eno7", "10.7.0.1")
-    parts = [other, stanza(dice, "eno1", "10.0.0.251" if had == "eno1" else ""), f"iface {had} inet6 static\n\taddress fd00::9/64\n"]
+    parts = [
+        other,
+        stanza(dice, "eno1", "10.0.0.251" if had == "eno1" else ""),
+        f"iface {had} inet6 static\n\taddress fd00::9/64\n",
+    ]
     parts += [stanza(dice, "vmbr0", "10.0.0.251", "eno1")] if had == "vmbr0" else []
     dice.shuffle(parts)
     file = tmp_path / "interfaces"
@@ -548,7 +560,11 @@ def test_nothing_is_lost_whatever_is_there(seed: int, tmp_path: Path) -> None:
     stanzas = re.findall(r"^iface (\S+) .*\n((?:\t.*\n)*)", made, re.MULTILINE)
     assert [name for name, lines in stanzas if "address 10.0.0.251" in lines] == [now], f"{was}\n{made}"
     assert other in made and f"iface {now} inet6 static\n\taddress fd00::9/64\n" in made, f"{was}\n{made}"
-    lines = {re.sub(" dev .*| eno1 | vmbr0 ", " ", line) for line in was.splitlines() if line.split(" ")[0].strip() in " ".join(MORE).split()}
+    lines = {
+        re.sub(" dev .*| eno1 | vmbr0 ", " ", line)
+        for line in was.splitlines()
+        if line.split(" ")[0].strip() in " ".join(MORE).split()
+    }
     assert [line for line in lines if line not in re.sub(" eno1 | vmbr0 ", " ", made)] == [], f"{was}\n{made}"
     file.write_text(made)
     assert new_network(own, file, "whole") == made, "a second run would change it"
@@ -560,7 +576,9 @@ def test_files_that_are_taken_in_are_read_wherever_they_are(tmp_path: Path) -> N
     for name in ("hoster/guests", "cloud/50-cloud-init", "other/none"):
         (tmp_path / name).parent.mkdir()
         (tmp_path / name).write_text(f"# {name}\n")
-    file.write_text(f"# top\nsource {tmp_path}/hoster/*\n  source-directory {tmp_path}/cloud\n#source {tmp_path}/other/*\n")
+    file.write_text(
+        f"# top\nsource {tmp_path}/hoster/*\n  source-directory {tmp_path}/cloud\n#source {tmp_path}/other/*\n"
+    )
     runtime = script('nic = "eth0"\n')[0].replace("/etc/network/interfaces", str(file))
     done = subprocess.run(["sh", "-s"], input=f"{runtime}\nnetwork_text\n", capture_output=True, text=True, check=False)
     assert done.stdout == file.read_text() + "# hoster/guests\n# cloud/50-cloud-init\n", done.stderr

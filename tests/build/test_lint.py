@@ -66,7 +66,12 @@ def shared_part(script: Rendered) -> str:
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("example", "half", "analysis"),
-    [("mypve", shared_part, "plain"), ("trio", shared_part, "plain"), ("mypve", shared_part, "deeper"), ("trio", own_part, "deeper")],
+    [
+        ("mypve", shared_part, "plain"),
+        ("trio", shared_part, "plain"),
+        ("mypve", shared_part, "deeper"),
+        ("trio", own_part, "deeper"),
+    ],
 )
 def test_a_release_is_clean(example: str, half: Callable[[Rendered], str], analysis: str) -> None:
     """This is the one check of our runtime: a build takes it as it is, and goes without the deeper analysis."""
@@ -109,13 +114,17 @@ def test_no_script_has_a_directive_for_more_than_one_command() -> None:
             lines = script.text.split("\n")
             for number, line in enumerate(lines):
                 if re.match(r"\s*#\s*shellcheck", line):
-                    assert re.fullmatch(r"\s*# shellcheck disable=SC\d+(,SC\d+)*( # .+)?", line), f"{script.node}: {line}"
+                    assert re.fullmatch(r"\s*# shellcheck disable=SC\d+(,SC\d+)*( # .+)?", line), (
+                        f"{script.node}: {line}"
+                    )
                     after = lines[number + 1]
                     opens = re.match(r"\s*(\{|\(|if|for|while|until|[a-z_]+\(\))( |$)", after)
                     whole = after.endswith(("done", "fi"))
                     assert after.strip() and (whole or not opens), f"{script.node}: {line} covers {after}"
                     if after.lstrip().startswith("case "):
-                        assert after.endswith("esac") or any(text.strip().startswith("esac") for text in lines[number + 2 : number + 6]), after
+                        assert after.endswith("esac") or any(
+                            text.strip().startswith("esac") for text in lines[number + 2 : number + 6]
+                        ), after
 
 
 # A fault in one script's own text.

@@ -35,7 +35,9 @@ def check_scripts(scripts: Iterable[Rendered]) -> list[str]:
     findings = []
     for script in {tuple(chapter.name for chapter in one.chapters): one for one in scripts}.values():
         done = subprocess.run(lint.command(), input=script.text, capture_output=True, text=True, check=False)
-        findings += [f"{script.node}.sh:{c['line']}: SC{c['code']} {c['message']}" for c in json.loads(done.stdout)["comments"]]
+        findings += [
+            f"{script.node}.sh:{c['line']}: SC{c['code']} {c['message']}" for c in json.loads(done.stdout)["comments"]
+        ]
     return findings
 
 

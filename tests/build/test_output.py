@@ -308,7 +308,11 @@ def _write_until(dist: Path, left: int, swap: bool) -> None:
     opened, begun = Path.open, killing(Path.open)
     with pytest.MonkeyPatch.context() as patched:
         patched.setattr(Path, "mkdir", killing(Path.mkdir))
-        patched.setattr(Path, "open", lambda self, mode="r", *rest, **named: (begun if mode == "xb" else opened)(self, mode, *rest, **named))
+        patched.setattr(
+            Path,
+            "open",
+            lambda self, mode="r", *rest, **named: (begun if mode == "xb" else opened)(self, mode, *rest, **named),
+        )
         patched.setattr(os, "rename", killing(os.rename))
         patched.setattr(output, "_swap", killing(output._swap) if swap else lambda one, other: False)
         patched.setattr(output.shutil, "rmtree", killing(output.shutil.rmtree))
@@ -351,8 +355,27 @@ def test_builds_of_one_folder_at_the_same_time_wait_for_one_another(tmp_path: Pa
     assert [build.wait(300) for build in builds] == [0] * 4
     made = sorted(os.listdir(tmp_path / "dist" / "small"))
     assert made in (
-        ["RUNBOOK.md", "SHA256SUMS", "dead_cluster.sh", "manifest.toml", "pve1.sh", "pve2.sh", "pve3.sh", "runbook.html", "update.sh"],
-        ["RUNBOOK.md", "SHA256SUMS", "dead_cluster.sh", "manifest.toml", "pve4.sh", "pve5.sh", "runbook.html", "update.sh"],
+        [
+            "RUNBOOK.md",
+            "SHA256SUMS",
+            "dead_cluster.sh",
+            "manifest.toml",
+            "pve1.sh",
+            "pve2.sh",
+            "pve3.sh",
+            "runbook.html",
+            "update.sh",
+        ],
+        [
+            "RUNBOOK.md",
+            "SHA256SUMS",
+            "dead_cluster.sh",
+            "manifest.toml",
+            "pve4.sh",
+            "pve5.sh",
+            "runbook.html",
+            "update.sh",
+        ],
     )
     assert os.listdir(tmp_path / "dist") == ["small"]
 
@@ -400,9 +423,7 @@ def test_a_check_shows_what_is_stale_and_writes_nothing(tmp_path: Path) -> None:
     script.write_text(script.read_text().replace("need_release ", "need_relaese "))
     before = desk.tree(tmp_path)
     named = desk.pvegen(*check, cwd=tmp_path)
-    assert (named.returncode, named.stdout) == (
-        STALE, "dist/small/pve2.sh: differs from what would be built now\n"
-    )
+    assert (named.returncode, named.stdout) == (STALE, "dist/small/pve2.sh: differs from what would be built now\n")
     stale = desk.pvegen(*check, "--diff", cwd=tmp_path)
     assert stale.returncode == STALE
     assert "-    need_relaese " in stale.stdout and "+    need_release " in stale.stdout and "is stale" in stale.stderr

@@ -31,7 +31,12 @@ def sources(target: str, stated: str, folder: Path) -> list[dict[str, str]]:
 
 def reads(folder: Path) -> list[str]:
     """Where apt looks for lists, by the sources in a folder; it has no network for that. AssertionError if it cannot read them."""
-    words = ["-o", f"Dir::Etc::SourceList={folder}/sources.list", "-o", f"Dir::Etc::SourceParts={folder}/sources.list.d"]
+    words = [
+        "-o",
+        f"Dir::Etc::SourceList={folder}/sources.list",
+        "-o",
+        f"Dir::Etc::SourceParts={folder}/sources.list.d",
+    ]
     done = subprocess.run(["apt-get", *words, "--print-uris", "update"], capture_output=True, text=True, check=False)
     assert (done.returncode, done.stderr) == (0, "")
     return re.findall(r"'(\S+)/InRelease'", done.stdout)
@@ -46,9 +51,15 @@ def reads(folder: Path) -> list[str]:
         ('proxmox = "no-subscription"', ["http://download.example.org/debian/pve/dists/SUITE"]),
         ('proxmox = "http://10.0.0.9:8080/pve/"', ["http://10.0.0.9:8080/pve/dists/SUITE"]),
         ('proxmox = "file:///media/pve/2025-10-16T08:07:41Z"', ["file:/media/pve/2025-10-16T08:07:41Z/dists/SUITE"]),
-        ('ceph = "no-subscription"\nceph_release = "CEPH"', ["http://download.example.org/debian/ceph-CEPH/dists/SUITE"]),
+        (
+            'ceph = "no-subscription"\nceph_release = "CEPH"',
+            ["http://download.example.org/debian/ceph-CEPH/dists/SUITE"],
+        ),
         ('ceph = "https://10.0.0.9/ceph enterprise"', ["https://10.0.0.9/ceph/dists/SUITE"]),
-        ('system = "http://10.0.0.9/debian"', [f"http://10.0.0.9/debian/dists/SUITE{part}" for part in ("", "-updates")]),
+        (
+            'system = "http://10.0.0.9/debian"',
+            [f"http://10.0.0.9/debian/dists/SUITE{part}" for part in ("", "-updates")],
+        ),
         ('security = "http://10.0.0.9/debian-security"', ["http://10.0.0.9/debian-security/dists/SECURITY"]),
     ],
     ids=["enterprise", "no-subscription", "mirror", "medium", "ceph", "mirror-of-ceph", "system", "security"],
@@ -99,7 +110,13 @@ def offer(folder: Path, suite: str, components: str, signer: list[str]) -> None:
 def test_apt_has_the_packages_of_a_medium(target: str, signer: list[str], tmp_path: Path) -> None:
     """All kinds of sources together, in a root of their own, signed, and older than apt takes from a server."""
     known, root = targets.load(target).packages, tmp_path / "root"
-    for folder in ("etc/apt/sources.list.d", "etc/apt/trusted.gpg.d", "var/lib/apt/lists/partial", "var/cache/apt", "keys"):
+    for folder in (
+        "etc/apt/sources.list.d",
+        "etc/apt/trusted.gpg.d",
+        "var/lib/apt/lists/partial",
+        "var/cache/apt",
+        "keys",
+    ):
         (root / folder).mkdir(parents=True)
     kinds = ("proxmox", "ceph", "system", "security")
     stated = [f'{kind} = "file://{tmp_path}/{kind}"' for kind in kinds]
@@ -113,10 +130,21 @@ def test_apt_has_the_packages_of_a_medium(target: str, signer: list[str], tmp_pa
     place = root / ("keys" if known["key"] else "etc/apt/trusted.gpg.d")
     for file in ("proxmox-archive-keyring.gpg", "debian-archive-keyring.gpg"):
         (place / file).write_bytes(key)
-    apt = ["-o", f"Dir={root}", "-o", "Dir::State::status=/dev/null", "-o", "APT::Architecture=amd64", "-o", "APT::Sandbox::User=root"]
+    apt = [
+        "-o",
+        f"Dir={root}",
+        "-o",
+        "Dir::State::status=/dev/null",
+        "-o",
+        "APT::Architecture=amd64",
+        "-o",
+        "APT::Sandbox::User=root",
+    ]
     done = subprocess.run(["apt-get", *apt, "update"], capture_output=True, text=True, check=False)
     assert (done.returncode, done.stderr) == (0, "")
-    policy = subprocess.run(["apt-cache", *apt, "policy", "from-the-medium"], capture_output=True, text=True, check=True).stdout
+    policy = subprocess.run(
+        ["apt-cache", *apt, "policy", "from-the-medium"], capture_output=True, text=True, check=True
+    ).stdout
     assert {kind for kind in kinds if f"{tmp_path}/{kind} " in policy} == set(kinds)
 
 
@@ -208,7 +236,13 @@ def test_only_what_offers_the_same_from_elsewhere_is_turned_off(
     (tmp_path / file).write_text(text, "utf-8")
     given = f"'{kind}' '{uri}' '{suites}' '{components}' /"
     printed, tested = (
-        subprocess.run(["sh", "-c", f"{chapter('source_entries')}source_entries {mode} {file} {given}"], cwd=tmp_path, capture_output=True, text=True, check=False)
+        subprocess.run(
+            ["sh", "-c", f"{chapter('source_entries')}source_entries {mode} {file} {given}"],
+            cwd=tmp_path,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
         for mode in ("print", "test")
     )
     assert (printed.stderr, tested.stderr, tested.returncode == 0) == ("", "", is_on)
@@ -241,7 +275,12 @@ def test_a_mirror_answers_or_does_not(tmp_path: Path) -> None:
     with ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
         Thread(target=server.serve_forever, daemon=True).start()
         mirror = f"http://127.0.0.1:{server.server_port}"
-        asked = [f"{mirror}/dists/InRelease", f"{mirror}/dists/other", f"file:{tmp_path}/dists/InRelease", f"file:{tmp_path}/other"]
+        asked = [
+            f"{mirror}/dists/InRelease",
+            f"{mirror}/dists/other",
+            f"file:{tmp_path}/dists/InRelease",
+            f"file:{tmp_path}/other",
+        ]
         words = [["sh", "-c", f"{chapter('source_answers')}source_answers {one}"] for one in asked]
         assert [subprocess.run(one, check=False).returncode == 0 for one in words] == [True, False, True, False]
         server.shutdown()

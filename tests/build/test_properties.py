@@ -191,7 +191,9 @@ def _own_part(renderer: Renderer, script: Script, text: str) -> str | None:
 @cache
 def _stubs(runtime: str) -> str:
     """What stands in for the functions of a runtime."""
-    return "".join(_STUB.format(name=name) for name in re.findall(r"^([a-z_][a-z0-9_]*)\(\) \{$", runtime, re.MULTILINE))
+    return "".join(
+        _STUB.format(name=name) for name in re.findall(r"^([a-z_][a-z0-9_]*)\(\) \{$", runtime, re.MULTILINE)
+    )
 
 
 def _run_by_itself(made: Rendered, script: Script) -> str:
@@ -199,7 +201,9 @@ def _run_by_itself(made: Rendered, script: Script) -> str:
     steps_run = "".join(f"step_{step.name.replace('-', '_')}\n" for step in script.steps)
     begin = "outsiders='' phase=want call=apply script=x again=x time_service=chronyd kept_method=static member_nodes='' unit_load=loaded\n"
     limits = "".join(f"limit_{name}=1\n" for name in Limits.KEYS)
-    return signed(f"{made.head}\n{_stubs(made.shared)}{limits}{begin}{{\n{steps_run}printf '%s\\n' \"$network_state\"\n}} </dev/null\n")
+    return signed(
+        f"{made.head}\n{_stubs(made.shared)}{limits}{begin}{{\n{steps_run}printf '%s\\n' \"$network_state\"\n}} </dev/null\n"
+    )
 
 
 def _assert_inert(script: str, text: str, words: tuple[str, ...], scratch: Path) -> None:

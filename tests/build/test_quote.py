@@ -168,7 +168,9 @@ def test_the_name_of_a_nic_is_all_that_comes_alive_beside_data(text: str) -> Non
         f"printf '%s\\n' {quote.word(value)} {quote.string(value)} {quote.message('{it}', {'it': value})}",
         f"cat {quote.heredoc(value + chr(10))}",
     ]
-    done = subprocess.run(["dash", "-c", quote.plain("\n".join(lines) + "\n")], capture_output=True, text=True, check=True)
+    done = subprocess.run(
+        ["dash", "-c", quote.plain("\n".join(lines) + "\n")], capture_output=True, text=True, check=True
+    )
     assert done.stdout == f"{text}/eth0\n" * 4
     assert quote.plain(quote.comment(value)) == f"# {text}/02:00:00:00:00:99"
 

@@ -53,7 +53,9 @@ def crowded(shell: str) -> list[str]:
         parts = [child for child in node.named_children if child.type in STATEMENTS]
         if node.type in ("if_statement", "elif_clause"):
             parts = parts[1:]  # without the condition
-        found |= {after.start_point[0] for before, after in pairwise(parts) if after.start_point[0] == before.end_point[0]}
+        found |= {
+            after.start_point[0] for before, after in pairwise(parts) if after.start_point[0] == before.end_point[0]
+        }
     return [lines[row] for row in sorted(found)]
 
 

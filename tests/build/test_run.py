@@ -193,7 +193,9 @@ def test_apply_goes_from_node_to_node_and_ends_with_the_table(desk: Desk) -> Non
     ]
     assert "run           apply" in done.stdout and "Welcome" not in done.stdout
     assert desk.run("verify", "--jobs", "3").stdout.splitlines()[-1].startswith("Cluster complete")
-    assert sorted(path.name for path in (desk.folder / "receipts" / "mypve").iterdir()) == [f"{n}.receipt" for n in NODES]
+    assert sorted(path.name for path in (desk.folder / "receipts" / "mypve").iterdir()) == [
+        f"{n}.receipt" for n in NODES
+    ]
 
 
 def test_a_joining_nodes_key_is_there_while_its_script_runs_and_no_longer(desk: Desk) -> None:
@@ -477,7 +479,9 @@ def test_a_join_through_the_api_gets_the_password_and_the_fingerprint(desk: Desk
     manifest = desk.folder / "dist" / "mypve" / "manifest.toml"
     manifest.write_text(manifest.read_text().replace('join = "ssh"', 'join = "api"'))
     known = ":".join(["AB"] * 32)
-    (desk.box("pve1") / "behave").write_text(f"""[ "$call" != fingerprint ] || {{ echo 'fingerprint = "{known}"'; exit; }}\n""")
+    (desk.box("pve1") / "behave").write_text(
+        f"""[ "$call" != fingerprint ] || {{ echo 'fingerprint = "{known}"'; exit; }}\n"""
+    )
     (desk.box("pve2") / "behave").write_text('cat >"$box/given"\n')
     secret = "it's $HOME \\ secret"
     done = desk.run("apply", "--node", "pve2", given=f"{secret}\n")
@@ -508,7 +512,9 @@ def test_a_desk_that_is_killed_leaves_no_way_in_and_no_join_half_done(desk: Desk
     slept = desk.folder / "slept"
     slept.touch()
     desk.program("sleep", f'#!/bin/sh\necho "$1" >>"{slept}"\nexec {shutil.which("sleep")} "$1"\n')
-    (desk.box("pve2") / "behave").write_text(f'mkdir "{lock}"\necho joining\nuntil [ -e "$box/go" ]; do sleep 0.1; done\n')
+    (desk.box("pve2") / "behave").write_text(
+        f'mkdir "{lock}"\necho joining\nuntil [ -e "$box/go" ]; do sleep 0.1; done\n'
+    )
     process = desk.begin("apply", "--node", "pve2")
     assert process.stdout is not None
     while "joining" not in process.stdout.readline():

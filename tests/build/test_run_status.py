@@ -34,7 +34,9 @@ def looked(desk: Desk, node: str, seconds: int) -> None:
 def test_the_table_has_the_age_of_each_look(desk: Desk) -> None:
     done = desk.run("status")
     assert (done.returncode, done.stderr) == (0, ""), done
-    assert [line.split() for line in done.stdout.splitlines() if line.startswith("age")] == [["age", *["60", "min"] * 3]]
+    assert [line.split() for line in done.stdout.splitlines() if line.startswith("age")] == [
+        ["age", *["60", "min"] * 3]
+    ]
     assert done.stdout.splitlines()[-1].startswith("Cluster complete") and desk.calls() == {name: [] for name in NODES}
     looked(desk, "pve2", 3 * 86400)
     late = desk.run("status")
@@ -53,7 +55,9 @@ def test_without_a_watch_the_last_verify_counts(desk: Desk) -> None:
 def test_a_node_that_cannot_be_reached_is_told(desk: Desk) -> None:
     desk.box("pve3").rename(desk.folder / "gone")
     done = desk.run("status")
-    assert done.returncode == 1 and "pve3: ssh root@10.0.0.3 cannot log in" in done.stdout.replace("pve3  ssh", "pve3: ssh")
+    assert done.returncode == 1 and "pve3: ssh root@10.0.0.3 cannot log in" in done.stdout.replace(
+        "pve3  ssh", "pve3: ssh"
+    )
     assert "60 min" in done.stdout, "the others are shown"
 
 

@@ -23,7 +23,13 @@ def by_hand(desk: Desk, *arguments: str) -> None:
     desk.program("ssh", SSH.replace("LOGIN", "sh").replace("-T)", "-t)").replace("echo 'Welcome to this node.'", ""))
     path = f"{desk.folder}/bin:/usr/bin:/bin"
     done = subprocess.run(
-        ["sh", "-eu"], input=printed.stdout, cwd=desk.folder, env={"PATH": path}, capture_output=True, text=True, check=False
+        ["sh", "-eu"],
+        input=printed.stdout,
+        cwd=desk.folder,
+        env={"PATH": path},
+        capture_output=True,
+        text=True,
+        check=False,
     )
     assert done.returncode == 0, done
 
@@ -43,7 +49,9 @@ def test_by_hand_a_node_that_joins_through_the_api_gets_the_fingerprint(desk: De
     manifest = desk.folder / "dist" / "mypve" / "manifest.toml"
     manifest.write_text(manifest.read_text().replace('join = "ssh"', 'join = "api"'))
     known = ":".join(["AB"] * 32)
-    (desk.box("pve1") / "behave").write_text(f"""[ "$call" != fingerprint ] || {{ echo 'fingerprint = "{known}"'; exit; }}\n""")
+    (desk.box("pve1") / "behave").write_text(
+        f"""[ "$call" != fingerprint ] || {{ echo 'fingerprint = "{known}"'; exit; }}\n"""
+    )
     by_hand(desk, "apply", "--node", "pve2")
     assert desk.calls()["pve1"] == ["fingerprint"]
     assert desk.calls()["pve2"] == [f"apply --quiet --fingerprint {known}"]

@@ -127,7 +127,9 @@ def test_without_a_terminal_the_question_stops_the_run(desk: Desk) -> None:
     assert "pve2: guests is not done. Do what it says above, then run the same command again" in done.stdout
 
 
-@pytest.mark.parametrize(("end", "answer", "status"), [(" ", "yes", 0), (r"\n", "yes", 0), (" ", "y", 4), (" ", "\x04", 130)])
+@pytest.mark.parametrize(
+    ("end", "answer", "status"), [(" ", "yes", 0), (r"\n", "yes", 0), (" ", "y", 4), (" ", "\x04", 130)]
+)
 def test_the_question_is_answered_in_the_same_call(desk: Desk, end: str, answer: str, status: int) -> None:
     prepare(desk, "pve2 guests", hook=f"end='{end}'\n{ASKS}")
     keyboard, terminal = pty.openpty()
@@ -178,7 +180,16 @@ def test_a_node_may_be_due_again_for_another_reason(desk: Desk, run_update: RunU
         (["pve1 packages 2 new"] * 2, 1),
         (["pve1 back none"] * 2, 1),
         (["pve1 packages 2 new", "pve2 packages 2 new"] * 2, 2),
-        (["pve1 guests 2 new", "pve1 reboot old kernel", "pve1 back", "pve1 guests old kernel", "pve1 reboot old kernel"], 3),
+        (
+            [
+                "pve1 guests 2 new",
+                "pve1 reboot old kernel",
+                "pve1 back",
+                "pve1 guests old kernel",
+                "pve1 reboot old kernel",
+            ],
+            3,
+        ),
         ([f"pve1 packages {number} new" for number in range(9)], 4),
     ],
     ids=["same-call", "same-back", "two-nodes", "old-kernel-boots-again", "changing-reasons"],
@@ -193,7 +204,9 @@ def test_a_loop_stops_the_run(
 
 @pytest.mark.parametrize("call", ["guests", "reboot"])
 @pytest.mark.parametrize("drop", ["", '"$all/bin/ssh.plain" "$@"'], ids=["before-the-call", "after-the-call"])
-def test_a_lost_connection_neither_skips_nor_repeats_a_call(desk: Desk, run_update: RunUpdate, call: str, drop: str) -> None:
+def test_a_lost_connection_neither_skips_nor_repeats_a_call(
+    desk: Desk, run_update: RunUpdate, call: str, drop: str
+) -> None:
     prepare(desk, f"pve1 {call}", "pve1 back")
     (desk.folder / "drop").write_text(drop)
     assert run_update() == 0 and (desk.folder / "dropped").exists()
@@ -220,7 +233,9 @@ def test_a_shutdown_that_kills_the_script_is_a_reboot(desk: Desk, run_update: Ru
     assert run_update() == 0 and read_lines(desk, "typed") == ["pve1 reboot", "pve1 back"]
 
 
-@pytest.mark.parametrize(("hook", "message"), [("exit 0", "pve1 has not rebooted"), ('rm "$all/boot"; exit 0', "pve1 has not answered")])
+@pytest.mark.parametrize(
+    ("hook", "message"), [("exit 0", "pve1 has not rebooted"), ('rm "$all/boot"; exit 0', "pve1 has not answered")]
+)
 def test_back_waits_for_a_new_boot(
     desk: Desk, run_update: RunUpdate, monkeypatch: pytest.MonkeyPatch, hook: str, message: str
 ) -> None:

@@ -60,10 +60,14 @@ def test_chapters_are_one_text_and_in_those_scripts_that_need_them(tmp_path: Pat
     texts: dict[str, set[str]] = {}
     more = 'join = "api"\n[qdevice]\naddress = "10.0.0.9"\n[web]\nallow = ["10.0.0.0/24"]\n[watch]\n[packages]\nsystem = "http://10.0.0.9/mirror"\n[network]'
     by_api = desk.view_of(desk.small().replace("[network]", more), tmp_path)
-    old_jobs = desk.view_of(desk.small(target="alt-p9") + '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "21:00"\n', tmp_path)
+    old_jobs = desk.view_of(
+        desk.small(target="alt-p9") + '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "21:00"\n', tmp_path
+    )
     machine = desk.view_of(desk.small().replace('"pve1"', '"pve1"\nmac = "02:00:00:00:00:01"'), tmp_path)
     behind = '[[node.bridge]]\nname = "vmbr9"\naddress = "10.90.0.1/24"\nmasquerade = true\n'
-    classic = desk.view_of(desk.small(target="pve-6").replace("[network]", 'names = "dns"\n[network]') + behind, tmp_path)
+    classic = desk.view_of(
+        desk.small(target="pve-6").replace("[network]", 'names = "dns"\n[network]') + behind, tmp_path
+    )
     by_keys = desk.view(desk.ROOT / "tests/fixtures/descriptions/trust_by_keys.toml")
     things = '[[sdn.dns]]\ndns = "names"\ntype = "powerdns"\nurl = "http://10.0.0.7"\n[[ha.resource]]\nsid = "vm:100"\n'
     things += '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
@@ -77,7 +81,12 @@ def test_chapters_are_one_text_and_in_those_scripts_that_need_them(tmp_path: Pat
             assert ("join-by-api" in names) == ("\n    want_joined_by_api " in script.head)
             for chapter in script.chapters:
                 texts.setdefault(chapter.name, set()).add(chapter.text)
-                called = {name for function, _ in functions(chapter.text) if function for name in script.runtime.calls[function]}
+                called = {
+                    name
+                    for function, _ in functions(chapter.text)
+                    if function
+                    for name in script.runtime.calls[function]
+                }
                 assert called <= {*DEFINED.findall(script.shared)}
     assert {len(found) for found in texts.values()} == {1}
     assert texts.keys() == {path.name for path in (desk.ROOT / "snippets/chapters").iterdir()} - {FOR_SITES}
@@ -129,7 +138,9 @@ answered=$(who_answers 10.0.0.9)
 wait
 printf '%s\n' "$answered" | sort
 """
-    done = subprocess.run(["/bin/sh", "-c", script], capture_output=True, text=True, cwd=tmp_path, timeout=60, check=False)
+    done = subprocess.run(
+        ["/bin/sh", "-c", script], capture_output=True, text=True, cwd=tmp_path, timeout=60, check=False
+    )
     assert (done.stderr, done.stdout) == ("", "10.0.0.1 vmbr0\n10.0.0.2\n10.0.0.3\n10.0.0.9\n")
 
 
@@ -145,7 +156,11 @@ def test_the_command_prints_what_the_scripts_of_a_description_have(tmp_path: Pat
     told = json.loads(desk.pvegen("runtime", "--target", "alt-p9", "--format", "json").stdout)
     assert (told["manager"], told["sha256"]) == ("etcnet", digest.strip())
     # Without a description it is what all scripts have.
-    assert printed.stdout.endswith(told["text"]) and "\n# CHAPTER " in printed.stdout and "\n# CHAPTER " not in told["text"]
+    assert (
+        printed.stdout.endswith(told["text"])
+        and "\n# CHAPTER " in printed.stdout
+        and "\n# CHAPTER " not in told["text"]
+    )
     (tmp_path / "cluster.toml").write_text(LOCAL.read_text("utf-8"), "utf-8")
     assert desk.pvegen("runtime", cwd=tmp_path).stdout == printed.stdout
 

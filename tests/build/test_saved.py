@@ -20,7 +20,11 @@ import pytest
 )
 def test_a_snippet_of_a_sites_own(saved: Callable[[str], bytes], tmp_path: Path) -> None:
     """The scripts are those that a clean file gives, and of shells' line ends."""
-    text = (desk.ROOT / "snippets" / "steps" / "time.sh").read_text("utf-8").replace("step_time() {", "step_time() {\n    : ours")
+    text = (
+        (desk.ROOT / "snippets" / "steps" / "time.sh")
+        .read_text("utf-8")
+        .replace("step_time() {", "step_time() {\n    : ours")
+    )
     one, scripts = desk.view_of(desk.small().replace("domain =", 'timezone = "UTC"\ndomain ='), tmp_path), []
     for name, data in {"clean": text.encode(), "saved": saved(text)}.items():
         site = tmp_path / name / "steps"

@@ -15,7 +15,9 @@ CHARACTERS = 'ab1 "\\/{}[],:'
 
 
 def flatten(text: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(["sh", "-c", f"{FUNCTION}flatten_json"], input=text, capture_output=True, text=True, check=False)
+    return subprocess.run(
+        ["sh", "-c", f"{FUNCTION}flatten_json"], input=text, capture_output=True, text=True, check=False
+    )
 
 
 def generate_value(chance: random.Random, depth: int) -> object:

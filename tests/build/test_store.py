@@ -74,7 +74,11 @@ def test_what_rollback_leaves_of_a_file(functions: str, tmp_path: Path, shell: s
 def test_a_list_has_whole_lines(functions: str, tmp_path: Path) -> None:
     """What a disk that is full takes half of is not there at all; and half a line of before spoils no other."""
     full = "(trap '' XFSZ; ulimit -f 1; cannot_write() { echo full; exit; }; add_line paths \"one - $(printf %0500d 1) /x\" 2>/dev/null); "
-    found = run(functions, tmp_path, f"open_store; {full} cat $state_dir/paths; printf one >>$state_dir/paths; block one first; back")
+    found = run(
+        functions,
+        tmp_path,
+        f"open_store; {full} cat $state_dir/paths; printf one >>$state_dir/paths; block one first; back",
+    )
     assert found == "full\n# STEP SERVICE SHA-256 PATH\ndone file: restored\n"
     assert (tmp_path / "file").read_text() == "a\nb\nc\n"
 
@@ -102,12 +106,19 @@ def test_a_store_of_released_scripts_is_taken_over(functions: str, tmp_path: Pat
     (tmp_path / "made").write_text("made\n")
     digest, new = (hashlib.sha256(text).hexdigest() for text in (b"made\n", b"new\n"))
     index = ["# steps told kind mode owner first ours since path", f"one - file 644 0:0 1 {new} - {tmp_path}/whole"]
-    index += [f"one:x,two chrony absent - - absent 3,{digest} - {tmp_path}/made", f"two - file 644 0:0 4 absent - {tmp_path}/gone"]
+    index += [
+        f"one:x,two chrony absent - - absent 3,{digest} - {tmp_path}/made",
+        f"two - file 644 0:0 4 absent - {tmp_path}/gone",
+    ]
     (first / str(tmp_path / "gone")[1:]).write_text("gone\n")
     (tmp_path / "state/index").write_text("\n".join([*index, ""]))
     look = "is_ours $T/whole && echo ours; "
-    found = run(functions, tmp_path, f"{look} open_store; {look} cat $state_dir/paths $state_dir/index; back; ls $state_dir")
-    assert found.startswith("ours\nours\n") and {f"{step} chrony 3,{digest} {tmp_path}/made" for step in ("one", "two")} <= {*found.splitlines()}, found
+    found = run(
+        functions, tmp_path, f"{look} open_store; {look} cat $state_dir/paths $state_dir/index; back; ls $state_dir"
+    )
+    assert found.startswith("ours\nours\n") and {
+        f"{step} chrony 3,{digest} {tmp_path}/made" for step in ("one", "two")
+    } <= {*found.splitlines()}, found
     # What such a script finds there makes it stop.
     assert "\nsee paths\n" in found and not (tmp_path / "made").exists(), found
     assert ((tmp_path / "whole").read_text(), (tmp_path / "gone").read_text()) == ("old\n", "gone\n")
@@ -137,7 +148,7 @@ def test_a_block_that_comes_first(functions: str, tmp_path: Path, before: str, a
 
 def test_what_edits_files_of_etcnet_has_all_that_it_calls(tmp_path: Path) -> None:
     text = (desk.ROOT / "examples/local.toml").read_text("utf-8")
-    (tmp_path / "cluster.toml").write_text(re.sub(r'(?m)^target = .*', 'target = "alt-p9"', text), "utf-8")
+    (tmp_path / "cluster.toml").write_text(re.sub(r"(?m)^target = .*", 'target = "alt-p9"', text), "utf-8")
     script = desk.rendered(desk.view(tmp_path / "cluster.toml"))[0].text
     assert "/etc/net/ifaces/$made" in script
     assert {"want_absent", "remove_file", "make_directory"} <= {*re.findall(r"(?m)^(\w+)\(\)", script)}
@@ -146,7 +157,11 @@ def test_what_edits_files_of_etcnet_has_all_that_it_calls(tmp_path: Path) -> Non
 def test_check_compares_a_file_once_for_each_content(functions: str, tmp_path: Path) -> None:
     """Two steps may want something of one file: that it has all lines says nothing of a text with fewer."""
     both = 'for text in "a\nb\nc\nx" "a\nb\nx"; do want_content $T/file "$text" "" edited; done; '
-    found = run(functions, tmp_path, f'call=check; need_safe() {{ :; }}; differs() {{ echo "differs"; }}; phase=need; {both} phase=want; {both}')
+    found = run(
+        functions,
+        tmp_path,
+        f'call=check; need_safe() {{ :; }}; differs() {{ echo "differs"; }}; phase=need; {both} phase=want; {both}',
+    )
     assert found == "ok file\ndiffers\n"
 
 
@@ -155,7 +170,7 @@ def test_the_new_copy_of_the_cluster_stays_whatever_dates_others_have(functions:
     copies = tmp_path / "state/copies"
     for day in range(1, 6):
         (copies / f"2099-01-0{day}T000000Z").mkdir(parents=True)
-    around = "run() { shift; \"$@\"; }; is_member() { false; }; flush_all() { :; }; copy_database() { echo $turn >\"$2\"; }; date() { echo 2026-01-0${turn}T000000Z; }"
+    around = 'run() { shift; "$@"; }; is_member() { false; }; flush_all() { :; }; copy_database() { echo $turn >"$2"; }; date() { echo 2026-01-0${turn}T000000Z; }'
     for turn in (1, 2):
         run(functions, tmp_path, f"{around}; turn={turn}; copy_cluster")
     made = sorted((copy / "config.db").read_text() for copy in copies.iterdir() if not copy.name.startswith("2099"))

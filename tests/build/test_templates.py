@@ -83,8 +83,7 @@ def _unreadable(file: Path) -> None:
     "spoil",
     [
         _other_code,
-        *(pytest.param(spoil, marks=pytest.mark.slow)
-          for spoil in (_truncated, _writable_by_all, _link, _unreadable)),
+        *(pytest.param(spoil, marks=pytest.mark.slow) for spoil in (_truncated, _writable_by_all, _link, _unreadable)),
     ],
     ids=lambda spoil: spoil.__name__.strip("_"),
 )

@@ -170,7 +170,9 @@ def test_a_line_is_told_with_file_and_line(place: Path) -> None:
     assert "step      bridge: " in done.stdout and "snippets/steps/bridge_etcnet.sh:" in done.stdout
     assert "targets/alt-p8.toml:" in done.stdout
     data = json.loads(desk.pvegen("trace", f"dist/mypve/pve2.sh:{line}", "--format", "json", cwd=place).stdout)
-    assert data["lines"] == [line, line] and stated in [key["line"] for key in data["keys"]] and data["step"] == "bridge"
+    assert (
+        data["lines"] == [line, line] and stated in [key["line"] for key in data["keys"]] and data["step"] == "bridge"
+    )
 
 
 @pytest.mark.parametrize("where", ["names", "not ok 5 - names: names of all nodes", "ok 5 - names"])

@@ -25,8 +25,15 @@ def test_kernels_of_alt_linux(tmp_path: Path, target: str, series: int, runs: st
     node.write(f"boot/vmlinuz-{installed}")
     node.mock("uname", f"echo {runs}")
     node.mock("rpm", f"echo {series}.4.1")
-    offered = ["std-def#2:5.10.82-alt1:p10+290646.100.3.1@1638544255", "std-def#2:5.10.102-alt1:p10+295939.100.1.1@1645810219"]
-    offered += ["un-def#1:6.1.32-alt1:p10+1.1.1.1@1", "6.12#1:6.12.41-alt1:p11+1.1.1.1@1", "rt#1:5.10.199-alt1:p10+1.1.1.1@1"]
+    offered = [
+        "std-def#2:5.10.82-alt1:p10+290646.100.3.1@1638544255",
+        "std-def#2:5.10.102-alt1:p10+295939.100.1.1@1645810219",
+    ]
+    offered += [
+        "un-def#1:6.1.32-alt1:p10+1.1.1.1@1",
+        "6.12#1:6.12.41-alt1:p11+1.1.1.1@1",
+        "rt#1:5.10.199-alt1:p10+1.1.1.1@1",
+    ]
     node.mock("apt-cache", "\n".join(f"echo 'kernel-image-{one}'" for one in offered))
     assert node.call("find_newer_kernel").stdout.strip() == newer
 
@@ -42,7 +49,10 @@ def test_what_was_left_of_p9_is_in_the_way_of_p11(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize(
     ("hold", "advice"),
-    [("^PVE-", "to release the hold: remove pve-qemu from RPM::Hold in {file}"), ("^kernel", "for the reason: apt-get -s install pve-qemu zfs")],
+    [
+        ("^PVE-", "to release the hold: remove pve-qemu from RPM::Hold in {file}"),
+        ("^kernel", "for the reason: apt-get -s install pve-qemu zfs"),
+    ],
 )
 def test_held_packages_are_named_with_the_file_that_holds_them(tmp_path: Path, hold: str, advice: str) -> None:
     node = ScriptedNode(tmp_path, "alt-p10")
@@ -51,5 +61,10 @@ def test_held_packages_are_named_with_the_file_that_holds_them(tmp_path: Path, h
     node.mock("apt-config", f"""printf '%s\\n' 'RPM::Hold "";' 'RPM::Hold:: "^alsa-source";' 'RPM::Hold:: "{hold}";'""")
     node.mock("apt-cache", ":")
     node.mock("rpm", "[ $2 != --qf ] || echo 7.4.1")
-    node.set_updates("The following packages have been kept back\n  pve-qemu zfs\n0 upgraded, 0 newly installed, 0 removed and 2 not upgraded.")
-    assert node.call("describe_packages").stdout == f"- has no installable updates; kept back: pve-qemu zfs ({advice.format(file=file)})\n"
+    node.set_updates(
+        "The following packages have been kept back\n  pve-qemu zfs\n0 upgraded, 0 newly installed, 0 removed and 2 not upgraded."
+    )
+    assert (
+        node.call("describe_packages").stdout
+        == f"- has no installable updates; kept back: pve-qemu zfs ({advice.format(file=file)})\n"
+    )

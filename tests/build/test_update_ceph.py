@@ -8,16 +8,29 @@ import pytest
 from update_support import LOCK, ScriptedNode
 
 
-def mock_ceph(node: ScriptedNode, *, health: str = "HEALTH_OK", check: str = "", has_manager: bool = True, state: str = "active+clean",
-              flags: str = "sortbitwise", osds: tuple[int, ...] = (0, 3), unsafe: str = "none") -> None:
+def mock_ceph(
+    node: ScriptedNode,
+    *,
+    health: str = "HEALTH_OK",
+    check: str = "",
+    has_manager: bool = True,
+    state: str = "active+clean",
+    flags: str = "sortbitwise",
+    osds: tuple[int, ...] = (0, 3),
+    unsafe: str = "none",
+) -> None:
     """A node without /etc/ceph/ceph.conf. unsafe: the kind of daemon for which ok-to-stop fails."""
     node.write("etc/pve/ceph.conf", "[global]\n\tmon_host = 10.0.0.1\n")
     status = {
         "health": {"status": health, "checks": {check: {"summary": {"message": f"summary of {check}"}}}},
         "mgrmap": {"available": has_manager},
-        "pgmap": {"pgs_by_state": [{"state_name": name, "count": 1} for name in ("active+clean", state)] if state else []},
+        "pgmap": {
+            "pgs_by_state": [{"state_name": name, "count": 1} for name in ("active+clean", state)] if state else []
+        },
     }
-    node.mock("ceph", f"""
+    node.mock(
+        "ceph",
+        f"""
         [ "$1" = -c ] && shift 2 || exit 1
         case $* in
             status*) echo '{json.dumps(status)}' ;;
@@ -25,7 +38,8 @@ def mock_ceph(node: ScriptedNode, *, health: str = "HEALTH_OK", check: str = "",
             'osd ls-tree pve1'*) {f"echo '{json.dumps(osds)}'" if osds else "exit 2"} ;;
             'mon dump'*) echo '{json.dumps({"mons": [{"name": "pve1" if osds else "pve2"}]})}' ;;
             '{unsafe} ok-to-stop '*) exit 16 ;;
-        esac""")
+        esac""",
+    )
 
 
 @pytest.mark.parametrize(
@@ -68,7 +82,9 @@ def test_ceph_that_does_not_answer_is_a_refusal_unless_it_has_no_monitor_yet(nod
     assert node.call("require_ceph_can_spare_node").returncode == 0
 
 
-@pytest.mark.parametrize(("flags", "calls"), [("sortbitwise", ["osd set noout", "osd unset noout"]), ("noout,sortbitwise", [])])
+@pytest.mark.parametrize(
+    ("flags", "calls"), [("sortbitwise", ["osd set noout", "osd unset noout"]), ("noout,sortbitwise", [])]
+)
 def test_the_noout_flag_of_an_administrator_stays(node: ScriptedNode, flags: str, calls: list[str]) -> None:
     node.write(LOCK, "format 2\nevacuated\n")
     mock_ceph(node, flags=flags)

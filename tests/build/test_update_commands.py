@@ -24,7 +24,9 @@ def node(node: ScriptedNode) -> ScriptedNode:
 def set_verify_failures(node: ScriptedNode, *failures: str) -> None:
     points = "".join(f"    not ok {number} - {text}\n" for number, text in enumerate(failures, 2))
     report = f"# Subtest: names\n    ok 1 - fine\n{points}not ok 1 - names\n# {len(failures)} failed"
-    (node.folder / "pve1.sh").write_text(f"echo \"pve1.sh $*\" >>{node.root}/calls\necho '{report}'\nexit {int(bool(failures))}\n")
+    (node.folder / "pve1.sh").write_text(
+        f"echo \"pve1.sh $*\" >>{node.root}/calls\necho '{report}'\nexit {int(bool(failures))}\n"
+    )
 
 
 def is_locked(node: ScriptedNode) -> bool:
@@ -54,7 +56,9 @@ def is_locked(node: ScriptedNode) -> bool:
         ("repair", EVACUATED, True, True, "packages"),
     ],
 )
-def test_one_action_is_due_in_every_state(node: ScriptedNode, kind: str, notes: str | None, is_staged: bool, has_guest: bool, action: str) -> None:
+def test_one_action_is_due_in_every_state(
+    node: ScriptedNode, kind: str, notes: str | None, is_staged: bool, has_guest: bool, action: str
+) -> None:
     if notes is not None:
         node.write(LOCK, notes)
     if is_staged:
@@ -66,12 +70,20 @@ def test_one_action_is_due_in_every_state(node: ScriptedNode, kind: str, notes: 
 @pytest.mark.parametrize(
     ("kind", "is_started", "has_failed", "is_allowed"),
     [
-        ("packages", False, False, True), ("!", False, False, True), ("upgrade", False, False, True), ("reboot", True, False, True),
-        ("-", True, False, True), ("upgrade", True, False, False), ("repair", False, False, False), ("repair", True, True, True),
+        ("packages", False, False, True),
+        ("!", False, False, True),
+        ("upgrade", False, False, True),
+        ("reboot", True, False, True),
+        ("-", True, False, True),
+        ("upgrade", True, False, False),
+        ("repair", False, False, False),
+        ("repair", True, True, True),
         ("!", True, False, True),
     ],
 )
-def test_when_an_update_can_be_cancelled(node: ScriptedNode, kind: str, is_started: bool, has_failed: bool, is_allowed: bool) -> None:
+def test_when_an_update_can_be_cancelled(
+    node: ScriptedNode, kind: str, is_started: bool, has_failed: bool, is_allowed: bool
+) -> None:
     node.write(LOCK, EVACUATED)
     if has_failed:
         node.write("run/pvegen-update.failed")
@@ -120,19 +132,30 @@ def test_guests_do_not_migrate_to_an_older_release(node: ScriptedNode) -> None:
 
 
 def test_consoles_are_no_tasks_to_wait_for(node: ScriptedNode) -> None:
-    node.set_api("/nodes/pve1/tasks", [*({"type": kind, "status": "RUNNING"} for kind in ("vncshell", "vzdump")), {"type": "qmstart", "status": "OK"}])
+    node.set_api(
+        "/nodes/pve1/tasks",
+        [
+            *({"type": kind, "status": "RUNNING"} for kind in ("vncshell", "vzdump")),
+            {"type": "qmstart", "status": "OK"},
+        ],
+    )
     assert node.call("require_quiet_cluster").stderr.endswith("have ended: vzdump\n")
 
 
 def test_a_wait_counts_the_time_that_its_command_takes(node: ScriptedNode) -> None:
     node.mock("sleep", ":")
-    node.mock("slow", f"IFS=. read -r now _ <{node.root}/proc/uptime; echo $((now + 60)).00 >{node.root}/proc/uptime; exit 1")
+    node.mock(
+        "slow", f"IFS=. read -r now _ <{node.root}/proc/uptime; echo $((now + 60)).00 >{node.root}/proc/uptime; exit 1"
+    )
     assert node.call("wait_for", "120", "it", "slow").returncode == 1 and len(node.list_calls("^slow")) == 2
 
 
 def test_the_output_of_a_perl_program_is_read_to_its_end(node: ScriptedNode) -> None:
     node.set_ha("vm: 100\n")
-    node.mock("ha-manager", "trap '' PIPE; echo node-maintenance; seq 100000 2>/dev/null || echo 'broken pipe' >>" + f"{node.root}/calls")
+    node.mock(
+        "ha-manager",
+        "trap '' PIPE; echo node-maintenance; seq 100000 2>/dev/null || echo 'broken pipe' >>" + f"{node.root}/calls",
+    )
     assert node.call("can_use_maintenance").returncode == 0 and node.list_calls("broken pipe") == []
 
 
@@ -147,7 +170,11 @@ def test_a_single_node_shuts_its_guests_down_and_starts_them_again(tmp_path: Pat
     assert node.call("main", "guests").returncode == 78 and not is_locked(node)
     assert node.call("main", "guests", answer="yes\n").stdout.endswith("Next, on pve1: sh update.sh packages\n")
     assert node.call("main", "back").returncode == 0 and not is_locked(node)
-    assert node.list_calls("--download-only|^qm (shutdown|start) 100") == ["--download-only", "qm shutdown 100", "qm start 100"]
+    assert node.list_calls("--download-only|^qm (shutdown|start) 100") == [
+        "--download-only",
+        "qm shutdown 100",
+        "qm start 100",
+    ]
 
 
 def test_a_small_update_leaves_the_guests_running(node: ScriptedNode) -> None:
@@ -168,7 +195,12 @@ def test_earlier_failures_are_confirmed_once_and_only_new_ones_block(node: Scrip
     set_verify_failures(node, "old", "new")
     assert node.call("run_guests").returncode == 0, "it neither asks again nor accepts the new failure"
     blocked = node.call("main", "back")
-    assert blocked.returncode == 1 and "names: new" in blocked.stderr and "names: old" not in blocked.stderr and is_locked(node)
+    assert (
+        blocked.returncode == 1
+        and "names: new" in blocked.stderr
+        and "names: old" not in blocked.stderr
+        and is_locked(node)
+    )
     set_verify_failures(node, "old")
     assert node.call("main", "back").returncode == 0 and not is_locked(node)
 
@@ -197,7 +229,10 @@ def test_back_fails_if_ha_stops_responding_during_a_return(node: ScriptedNode) -
     node.add_guest(100, node="pve2")
     node.set_ha("vm: 100\n")
     node.write(LOCK, f"{EVACUATED}qm 100\n")
-    node.mock("ssh", f"echo 'status: running'; case $* in *' qm migrate '*) echo queued >{node.root}/etc/pve/ha/crm_commands ;; esac")
+    node.mock(
+        "ssh",
+        f"echo 'status: running'; case $* in *' qm migrate '*) echo queued >{node.root}/etc/pve/ha/crm_commands ;; esac",
+    )
     done = node.call("main", "back")
     assert done.returncode == 1 and "HA manager does not respond" in done.stderr and is_locked(node)
 
@@ -213,7 +248,10 @@ def test_an_upgrade_that_was_given_up_and_repaired_manually_is_finished(node: Sc
     node.write("etc/apt/sources.list.d/other")
     for name in ("sources.list", "begun.save", "paused.save"):
         node.write(f"etc/apt/trixie/{name}", "trixie")
-    assert node.call("main", "guests").stdout.endswith("sh update.sh back\n") and "changed release" in (node.root / LOCK).read_text()
+    assert (
+        node.call("main", "guests").stdout.endswith("sh update.sh back\n")
+        and "changed release" in (node.root / LOCK).read_text()
+    )
     assert node.call("main", "back").stdout.endswith("Nothing is left to do.\n") and sources.read_text() == "trixie"
 
 
@@ -224,7 +262,9 @@ def test_force_returns_the_guests_despite_new_failures(node: ScriptedNode) -> No
     assert node.call("main", "back", "force").returncode == 0 and not is_locked(node)
 
 
-@pytest.mark.parametrize(("path", "named"), [("etc/network/interfaces.new", "interfaces.new"), ("etc/pve/sdn/subnets.cfg", "SDN")])
+@pytest.mark.parametrize(
+    ("path", "named"), [("etc/network/interfaces.new", "interfaces.new"), ("etc/pve/sdn/subnets.cfg", "SDN")]
+)
 def test_pending_network_changes_are_named_before_the_reboot(node: ScriptedNode, path: str, named: str) -> None:
     node.write(LOCK, EVACUATED)
     os.utime(node.write("etc/pve/sdn/.running-config"), (0, 0))
@@ -234,7 +274,10 @@ def test_pending_network_changes_are_named_before_the_reboot(node: ScriptedNode,
     assert node.call("run_reboot", answer="yes\n").returncode == 0 and node.list_calls("systemctl reboot")
 
 
-@pytest.mark.parametrize(("notes", "calls"), [(EVACUATED, ["verify"]), (f"{EVACUATED}changed release\n", ["apply --only packages", "verify"])])
+@pytest.mark.parametrize(
+    ("notes", "calls"),
+    [(EVACUATED, ["verify"]), (f"{EVACUATED}changed release\n", ["apply --only packages", "verify"])],
+)
 def test_described_sources_are_applied_after_an_upgrade(node: ScriptedNode, notes: str, calls: list[str]) -> None:
     (node.folder / "pve1.sh").write_text(f'step_packages() {{ :; }}\necho "pve1.sh $*" >>{node.root}/calls\n')
     node.write(LOCK, notes)
@@ -269,7 +312,11 @@ def test_back_names_the_offline_nodes_if_there_is_no_quorum(node: ScriptedNode) 
 def test_back_does_not_wait_for_a_boot_in_silence(node: ScriptedNode) -> None:
     node.mock("systemctl", "echo starting; exit 1")
     done = node.call("run_back")
-    assert done.returncode == 1 and done.stderr.startswith("Waiting for this node") and "systemctl list-jobs" in done.stderr
+    assert (
+        done.returncode == 1
+        and done.stderr.startswith("Waiting for this node")
+        and "systemctl list-jobs" in done.stderr
+    )
 
 
 def test_a_package_that_cannot_be_configured_does_not_keep_the_guests_away(node: ScriptedNode) -> None:
@@ -281,10 +328,17 @@ def test_a_package_that_cannot_be_configured_does_not_keep_the_guests_away(node:
     assert (node.root / LOCK).read_text() == f"{EVACUATED}qm 100\n", "there may be no quorum to write to /etc/pve"
     assert failed.returncode == 1 and "sh update.sh back" in failed.stderr
     done = node.call("main", "back", answer="yes\n")
-    assert done.returncode == 0 and "Do not reboot" in done.stdout and node.list_calls("qm start 100") and not is_locked(node)
+    assert (
+        done.returncode == 0
+        and "Do not reboot" in done.stdout
+        and node.list_calls("qm start 100")
+        and not is_locked(node)
+    )
 
 
-@pytest.mark.parametrize(("notes", "reverts"), [("", True), (f"{EVACUATED}changed maintenance\n", True), (EVACUATED, False)])
+@pytest.mark.parametrize(
+    ("notes", "reverts"), [("", True), (f"{EVACUATED}changed maintenance\n", True), (EVACUATED, False)]
+)
 def test_only_a_maintenance_mode_of_the_update_is_ended(node: ScriptedNode, notes: str, reverts: bool) -> None:
     node.set_ha("vm: 100\n")
     node.write(LOCK, notes)
@@ -305,7 +359,9 @@ def test_notes_survive_a_run_that_is_killed(node: ScriptedNode, program: str) ->
     node.run("take_update_lock; add_notes qm 102")
     assert lock.read_text().startswith("qm 100\n")
     (node.bin / program).unlink()
-    assert node.run("take_update_lock; add_notes qm '100\n102'").returncode == 0 and lock.read_text() == "qm 100\nqm 102\n"
+    assert (
+        node.run("take_update_lock; add_notes qm '100\n102'").returncode == 0 and lock.read_text() == "qm 100\nqm 102\n"
+    )
 
 
 def test_a_started_guest_does_not_inherit_the_lock_of_the_node(node: ScriptedNode) -> None:

@@ -85,13 +85,25 @@ def make_link(name: str, kind: str = "", settings: dict[str, Any] | None = None,
 
 def make_addresses(name: str, *addresses: str) -> dict[str, Any]:
     rows = [
-        {"family": "inet6" if ":" in text else "inet", "local": text.split("/")[0], "prefixlen": int(text.split("/")[1]), "scope": "global"}
+        {
+            "family": "inet6" if ":" in text else "inet",
+            "local": text.split("/")[0],
+            "prefixlen": int(text.split("/")[1]),
+            "scope": "global",
+        }
         for text in addresses
     ]
     return {"ifname": name, "addr_info": rows}
 
 
-BOND = {"mode": "802.3ad", "miimon": 100, "updelay": 0, "arp_interval": 0, "xmit_hash_policy": "layer3+4", "ad_lacp_rate": "fast"}
+BOND = {
+    "mode": "802.3ad",
+    "miimon": 100,
+    "updelay": 0,
+    "arp_interval": 0,
+    "xmit_hash_policy": "layer3+4",
+    "ad_lacp_rate": "fast",
+}
 LINKS = [
     make_link("lo", mtu=65536),
     make_link("eno1", master="bond0", mtu=9000),
@@ -174,7 +186,15 @@ def test_the_printed_file_is_complete_and_accepted(node: ScriptedNode) -> None:
 
 def test_each_missing_line_is_noticed(node: ScriptedNode) -> None:
     """Except for the lines that others imply."""
-    implied = ("auto eno1", "auto eno2", "auto bond0", "auto vmbr0", "vlan-raw-device vmbr0", "vlan-id 10", "bridge-fd 0")
+    implied = (
+        "auto eno1",
+        "auto eno2",
+        "auto bond0",
+        "auto vmbr0",
+        "vlan-raw-device vmbr0",
+        "vlan-id 10",
+        "bridge-fd 0",
+    )
     lines = CONVERTED.splitlines(keepends=True)
     numbers = [number for number, line in enumerate(lines) if line.startswith(("auto", " "))]
     for number in numbers:
@@ -212,7 +232,9 @@ def test_differences_are_named_and_can_be_accepted(node: ScriptedNode) -> None:
         "missing: vmbr0.10 address 10.0.0.1/24",
         "not in the running network: vmbr0.10 address 10.0.0.2/24",
     ]
-    assert check(node, text + "".join(f"# REVIEWED: {line.partition(': ')[2]}\n" for line in differences)).returncode == 0
+    assert (
+        check(node, text + "".join(f"# REVIEWED: {line.partition(': ')[2]}\n" for line in differences)).returncode == 0
+    )
 
 
 def test_what_cannot_be_converted_is_refused_until_it_is_reviewed(node: ScriptedNode) -> None:
@@ -229,11 +251,16 @@ def test_what_cannot_be_converted_is_refused_until_it_is_reviewed(node: Scripted
     }.items():
         node.write(f"etc/net/{name}", text)
     node.write("ip/-j -d link show", json.dumps(LINKS).replace('"arp_interval": 0', '"arp_interval": 500'))
-    node.write("ip/-o -f inet route show table all", f"{ROUTES}10.5.0.0/16 \\\tnexthop via 10.0.0.2 dev vmbr0.10 weight 1\n")
+    node.write(
+        "ip/-o -f inet route show table all", f"{ROUTES}10.5.0.0/16 \\\tnexthop via 10.0.0.2 dev vmbr0.10 weight 1\n"
+    )
     output = node.call("check_upgrade").stdout
     printed = output[output.index("auto lo") :]
     refused = check(node, printed)
-    items = [line.replace(str(node.root), "").removeprefix("cannot be converted automatically: ") for line in list_differences(refused)]
+    items = [
+        line.replace(str(node.root), "").removeprefix("cannot be converted automatically: ")
+        for line in list_differences(refused)
+    ]
     assert refused.returncode == 78 and sorted(items) == [
         "/etc/net/ifaces/vmbr0/ifup-post",
         "/etc/net/ifaces/vmbr0/ipv4route has 10.44.0.0/16, which is not active",

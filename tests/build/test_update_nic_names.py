@@ -58,7 +58,10 @@ def test_nics_and_used_virtual_functions_are_pinned_apart_from_proxmox(node: Scr
 
 
 def test_a_changed_mac_address_is_not_the_one_that_udev_sees(node: ScriptedNode) -> None:
-    node.mock("ip", r"case $* in *eno1) echo '2: eno1: <UP> \ link/ether 02:00:00:00:00:aa permaddr 02:00:00:00:00:09\ altname x' ;; esac")
+    node.mock(
+        "ip",
+        r"case $* in *eno1) echo '2: eno1: <UP> \ link/ether 02:00:00:00:00:aa permaddr 02:00:00:00:00:09\ altname x' ;; esac",
+    )
     node.run("require_stable_nic_names; pin_nic_names")
     assert "MACAddress=02:00:00:00:00:09\n" in read_links(node)["90-pvegen-eno1.link"]
 
@@ -78,13 +81,18 @@ def test_a_pin_of_proxmox_replaces_that_of_the_script(node: ScriptedNode) -> Non
     node.run("require_stable_nic_names; pin_nic_names")
     proxmox = node.write(f"{LINKS}/50-pmx-nic0.link", format_pin("nic0", f"MACAddress={FIRST}", ""))
     refused = node.run("require_stable_nic_names; pin_nic_names")
-    assert refused.returncode == 78 and f"eno1 may get another name at the next boot, because of {proxmox}" in refused.stderr
+    assert (
+        refused.returncode == 78
+        and f"eno1 may get another name at the next boot, because of {proxmox}" in refused.stderr
+    )
     (node.root / "sys/class/net/eno1").rename(node.root / "sys/class/net/nic0")
     assert node.run("require_stable_nic_names; pin_nic_names").returncode == 0
     assert {*read_links(node)} == {*PINS, proxmox.name} - {"90-pvegen-eno1.link"}
 
 
 def test_a_file_of_the_administrator_is_respected(node: ScriptedNode) -> None:
-    node.write("etc/systemd/network/10-lan.link", f"[Match]\nPermanentMACAddress={FIRST}\n[Link]\nName=eno1\nWakeOnLan=magic\n")
+    node.write(
+        "etc/systemd/network/10-lan.link", f"[Match]\nPermanentMACAddress={FIRST}\n[Link]\nName=eno1\nWakeOnLan=magic\n"
+    )
     assert node.run("require_stable_nic_names; pin_nic_names").returncode == 0
     assert {*read_links(node)} == {*PINS} - {"90-pvegen-eno1.link"}

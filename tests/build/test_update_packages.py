@@ -45,8 +45,15 @@ def test_the_simulation_decides_what_a_node_needs(node: ScriptedNode, simulation
 @pytest.mark.parametrize(
     ("package", "kind"),
     [
-        ("pve-docs", "small"), ("pve-manager", "small"), ("libunused1", "small"), ("libssl3", "packages"), ("corosync", "packages"),
-        ("libknet1t64", "packages"), ("pve-qemu-kvm", "packages"), ("proxmox-kernel-6.14", "packages"), ("intel-microcode", "packages"),
+        ("pve-docs", "small"),
+        ("pve-manager", "small"),
+        ("libunused1", "small"),
+        ("libssl3", "packages"),
+        ("corosync", "packages"),
+        ("libknet1t64", "packages"),
+        ("pve-qemu-kvm", "packages"),
+        ("proxmox-kernel-6.14", "packages"),
+        ("intel-microcode", "packages"),
     ],
 )
 def test_only_harmless_packages_make_a_small_update(node: ScriptedNode, package: str, kind: str) -> None:
@@ -87,22 +94,37 @@ def test_a_newer_kernel_needs_a_reboot_and_a_pin_is_named(node: ScriptedNode) ->
 def test_held_packages_are_named(node: ScriptedNode, other_update: str) -> None:
     node.set_version("9.0.3")
     node.mock("apt-mark", "echo proxmox-ve")
-    node.set_updates(f"The following packages have been kept back:\n  proxmox-ve\n  qemu-server\n0 upgraded\n{other_update}")
+    node.set_updates(
+        f"The following packages have been kept back:\n  proxmox-ve\n  qemu-server\n0 upgraded\n{other_update}"
+    )
     state = describe(node)
-    assert "kept back: proxmox-ve qemu-server" in state and "apt-mark unhold proxmox-ve" in state and "up to date" not in state
+    assert (
+        "kept back: proxmox-ve qemu-server" in state
+        and "apt-mark unhold proxmox-ve" in state
+        and "up to date" not in state
+    )
 
 
 def test_a_repository_that_answers_401_is_named_with_its_file(node: ScriptedNode) -> None:
     node.write("etc/apt/sources.list", "# deb https://shop.example.org/debian/pve bookworm pve-enterprise\n")
     node.write("etc/apt/sources.list.d/pve-enterprise.sources", "URIs: https://shop.example.org/debian/pve\n")
-    node.mock("apt-get", "echo 'E: Failed to fetch https://shop.example.org/debian/pve/dists/bookworm/InRelease  401  Unauthorized [IP: ::1 443]'; exit 100")
+    node.mock(
+        "apt-get",
+        "echo 'E: Failed to fetch https://shop.example.org/debian/pve/dists/bookworm/InRelease  401  Unauthorized [IP: ::1 443]'; exit 100",
+    )
     state = describe(node)
-    assert state.startswith("! ") and "configured in /etc/apt/sources.list.d/pve-enterprise.sources. It needs a subscription" in state
+    assert (
+        state.startswith("! ")
+        and "configured in /etc/apt/sources.list.d/pve-enterprise.sources. It needs a subscription" in state
+    )
 
 
 def test_an_unreachable_mirror_is_an_error_until_the_packages_are_downloaded(node: ScriptedNode) -> None:
     """The APT of Debian 10 has no APT::Update::Error-Mode, and exits with 0."""
-    node.mock("apt-get", f"case $* in *update) echo 'W: Failed to fetch http://mirror/dists/buster/InRelease  Could not connect' ;; *) echo '{KERNEL}' ;; esac")
+    node.mock(
+        "apt-get",
+        f"case $* in *update) echo 'W: Failed to fetch http://mirror/dists/buster/InRelease  Could not connect' ;; *) echo '{KERNEL}' ;; esac",
+    )
     assert describe(node).startswith("! apt-get fails: W: Failed to fetch http://mirror/")
     node.write(LOCK, "format 2\ndownloaded system\n")
     assert describe(node).startswith("packages-first ")
@@ -112,7 +134,9 @@ def mock_checker(node: ScriptedNode, name: str, *lines: str, summary: bool = Tru
     """Like the real one on Debian 10, it prints colors unless ANSI_COLORS_DISABLED is set."""
     failures = sum(line.startswith("FAIL:") for line in lines)
     lines += ("WARNINGS: 1", f"FAILURES: {failures}") if summary else ()
-    node.mock(name, "\n".join(f"[ -n \"$ANSI_COLORS_DISABLED\" ] || printf '\\033[31m'; echo '{line}'" for line in lines))
+    node.mock(
+        name, "\n".join(f"[ -n \"$ANSI_COLORS_DISABLED\" ] || printf '\\033[31m'; echo '{line}'" for line in lines)
+    )
 
 
 @pytest.mark.parametrize("major", [7, 8, 9])
@@ -132,7 +156,10 @@ def test_a_checker_that_crashes_stops_the_upgrade(node: ScriptedNode) -> None:
 def test_the_sources_of_the_next_release(tmp_path: Path) -> None:
     node = ScriptedNode(tmp_path, "pve-7")
     node.write("etc/apt/bullseye/x").unlink()
-    node.write("etc/apt/sources.list", "deb http://deb/debian buster-updates main\ndeb http://security buster/updates main\ndeb file:/mnt/old buster main\n")
+    node.write(
+        "etc/apt/sources.list",
+        "deb http://deb/debian buster-updates main\ndeb http://security buster/updates main\ndeb file:/mnt/old buster main\n",
+    )
     node.write("etc/apt/sources.list.d/ceph.list", "deb http://proxmox/debian/ceph-nautilus buster main\n")
     node.write("etc/apt/sources.list.d/own.sources", "Types: deb\nURIs: file:/mnt/old\nSuites: buster\n")
     node.call("stage_sources")
@@ -145,7 +172,11 @@ def test_the_sources_of_the_next_release(tmp_path: Path) -> None:
     assert "bullseye-security" in (node.root / "etc/apt/sources.list").read_text()
     parts = {path.name: path.read_text() for path in (node.root / "etc/apt/sources.list.d").iterdir()}
     assert {*parts} == {"ceph.list", "ceph.list.save", "own.sources", "own.sources.save"}
-    assert "octopus" in parts["ceph.list"] and "nautilus" in parts["ceph.list.save"] and not (node.root / "etc/apt/bullseye").exists()
+    assert (
+        "octopus" in parts["ceph.list"]
+        and "nautilus" in parts["ceph.list.save"]
+        and not (node.root / "etc/apt/bullseye").exists()
+    )
 
 
 def test_staged_sources_are_removed_after_a_refusal(node: ScriptedNode) -> None:
@@ -175,9 +206,12 @@ def test_an_upgrade_starts_only_after_its_download(node: ScriptedNode) -> None:
 
 
 @pytest.mark.parametrize(
-    ("files", "installs"), [([], False), ([LOCK], True), ([STARTED], True), ([STARTED, "etc/apt/trixie/paused.save"], False)]
+    ("files", "installs"),
+    [([], False), ([LOCK], True), ([STARTED], True), ([STARTED, "etc/apt/trixie/paused.save"], False)],
 )
-def test_a_repair_installs_no_updates_while_the_guests_are_here(node: ScriptedNode, files: list[str], installs: bool) -> None:
+def test_a_repair_installs_no_updates_while_the_guests_are_here(
+    node: ScriptedNode, files: list[str], installs: bool
+) -> None:
     for path in files:
         node.write(path)
     assert node.call("install_packages").returncode == 0
@@ -185,7 +219,9 @@ def test_a_repair_installs_no_updates_while_the_guests_are_here(node: ScriptedNo
 
 
 @pytest.mark.parametrize(("simulation", "installs"), [("Inst pve-docs [1] (2 stable [all])", True), (KERNEL, False)])
-def test_a_resumed_small_update_installs_only_harmless_packages(node: ScriptedNode, simulation: str, installs: bool) -> None:
+def test_a_resumed_small_update_installs_only_harmless_packages(
+    node: ScriptedNode, simulation: str, installs: bool
+) -> None:
     node.write(LOCK, "format 2\n")
     node.set_updates(simulation)
     assert node.call("install_packages").returncode == 0 and bool(node.list_calls("-y dist-upgrade")) == installs

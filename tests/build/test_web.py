@@ -25,5 +25,8 @@ def test_pveproxy_reads_each_network(stated: str, allow: str, deny: str, policy:
     assert made is not None
     first, second, third = made["text"].splitlines()
     own = "127.0.0.0/8,::1/128"
-    assert first.startswith(f'ALLOW_FROM="{own},{allow}') and (second, third) == (f'DENY_FROM="{deny}"', f'POLICY="{policy}"')
+    assert first.startswith(f'ALLOW_FROM="{own},{allow}') and (second, third) == (
+        f'DENY_FROM="{deny}"',
+        f'POLICY="{policy}"',
+    )
     assert (made["allow"], made["deny"]) == (first.split('"')[1].replace(",", " "), deny.replace(",", " "))

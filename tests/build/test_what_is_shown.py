@@ -18,5 +18,7 @@ def test_no_other_function_has_its_variables() -> None:
         if name.startswith("runtime/eyes/1"):
             continue
         text = re.sub(r"\{\{.*?\}\}", "", path.read_text("utf-8"), flags=re.DOTALL)
-        found += [f"{name}: {line.strip()}" for line in text.splitlines() if re.search(rf"(?:^|[\s;])(?:{KEPT})=", line)]
+        found += [
+            f"{name}: {line.strip()}" for line in text.splitlines() if re.search(rf"(?:^|[\s;])(?:{KEPT})=", line)
+        ]
     assert found == []

@@ -13,7 +13,9 @@ from .support import MOCK_VERSIONS, read_lrm_status
 
 # Files that tests write. They are removed after each test.
 HA_FILES = "/etc/pve/ha/rules.cfg /etc/pve/ha/resources.cfg /etc/pve/ha/groups.cfg"
-GUEST_FILES = "/etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf /etc/pve/mapping/*.cfg /etc/pve/replication.cfg"
+GUEST_FILES = (
+    "/etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf /etc/pve/mapping/*.cfg /etc/pve/replication.cfg"
+)
 
 
 @pytest.fixture(scope="package")
@@ -68,6 +70,8 @@ def _reset_ha(lab: Lab) -> None:
         status = read_manager_status(pve1)
         modes = {read_lrm_status(pve1, name).get("mode") for name in lab.node}
         states = set(status.get("node_status", {}).values())
-        return not status.get("service_status") and "disarm" not in status and states <= {"online"} and modes == {"active"}
+        return (
+            not status.get("service_status") and "disarm" not in status and states <= {"online"} and modes == {"active"}
+        )
 
     lab.until(is_idle, "HA has no services, and all nodes are online", 240)

@@ -43,7 +43,10 @@ def mirror(tmp_path_factory: pytest.TempPathFactory) -> bytes:
     folder = tmp_path_factory.mktemp("packages")
     conffile = f"{TOP}/tool.conf"
     tools = [packages.build(folder, "tool", version, {conffile: version}, kept=[conffile]) for version in "12"]
-    drivers = [packages.build(folder, "driver", "1", {}), packages.build(folder, "driver", "2", {}, {"postinst": "exit 1"})]
+    drivers = [
+        packages.build(folder, "driver", "1", {}),
+        packages.build(folder, "driver", "2", {}, {"postinst": "exit 1"}),
+    ]
     return packages.mirror({"old": [tools[0], drivers[0]], "new": [tools[1], drivers[1]]})
 
 
@@ -51,8 +54,12 @@ def mirror(tmp_path_factory: pytest.TempPathFactory) -> bytes:
 def node(shared_cluster: Lab, mirror: bytes) -> Iterator[Node]:
     """A node with version 1 of both packages installed, and the package lists of version 2."""
     pve3 = shared_cluster["pve3"]
-    folders = "etc/apt.conf.d etc/preferences.d etc/sources.list.d state/lists/partial cache/archives/partial dpkg mirror"
-    pve3.run(f"mkdir -p {TOP} && cd {TOP} && mkdir -p {folders} && touch dpkg/status && tar -xf - -C mirror", stdin=mirror).check()
+    folders = (
+        "etc/apt.conf.d etc/preferences.d etc/sources.list.d state/lists/partial cache/archives/partial dpkg mirror"
+    )
+    pve3.run(
+        f"mkdir -p {TOP} && cd {TOP} && mkdir -p {folders} && touch dpkg/status && tar -xf - -C mirror", stdin=mirror
+    ).check()
     pve3.put(f"{TOP}/apt.conf", CONFIG)
     pve3.put(f"{TOP}/etc/sources.list", f"deb [trusted=yes] copy:{TOP}/mirror new main\n")
     if not shared_cluster.is_real:  # the node's own is a mock
@@ -74,7 +81,9 @@ def test_a_simulation_lists_changes_and_held_packages(node: Node) -> None:
 
 def test_an_edited_conffile_is_kept(node: Node) -> None:
     node.put(f"{TOP}/tool.conf", "edited")
-    run(node, "apt-get -q -y -o DPkg::Options::=--force-confdef -o DPkg::Options::=--force-confold install tool").check()
+    run(
+        node, "apt-get -q -y -o DPkg::Options::=--force-confdef -o DPkg::Options::=--force-confold install tool"
+    ).check()
     assert (node.read(f"{TOP}/tool.conf"), node.read(f"{TOP}/tool.conf.dpkg-dist")) == ("edited", "2")
     assert run(node, "dpkg-query -W -f '${Version}' tool").stdout == "2"
     # A package that is not installed fails the call, but does not hide the files of the others.
@@ -92,9 +101,14 @@ def test_a_package_that_cannot_be_configured_stays_half_configured(node: Node) -
 
 def test_an_unreachable_repository_is_only_a_warning_by_default(node: Node) -> None:
     node.put(f"{TOP}/etc/sources.list", "deb http://127.0.0.1:9/pve trixie main\n")
-    assert "\nW: Failed to fetch http://127.0.0.1:9/pve/dists/trixie/InRelease " in run(node, "apt-get -q update").check().stdout
+    assert (
+        "\nW: Failed to fetch http://127.0.0.1:9/pve/dists/trixie/InRelease "
+        in run(node, "apt-get -q update").check().stdout
+    )
     strict = run(node, "apt-get -q -o APT::Update::Error-Mode=any update")
-    assert strict.status == 100 and "\nE: Failed to fetch http://127.0.0.1:9/pve/dists/trixie/InRelease " in strict.stdout
+    assert (
+        strict.status == 100 and "\nE: Failed to fetch http://127.0.0.1:9/pve/dists/trixie/InRelease " in strict.stdout
+    )
 
 
 def test_a_repository_that_answers_401_is_an_error(node: Node) -> None:
@@ -103,4 +117,6 @@ def test_a_repository_that_answers_401_is_an_error(node: Node) -> None:
     start = f"python3 {TOP}/server.py {source} 2>/dev/null & trap 'kill $!' EXIT; until [ -s {source} ]; do sleep 0.05; done"
     done = run(node, f"{start}; apt-get -q update")
     errors = [line for line in done.stdout.splitlines() if line.startswith("E:")]
-    assert done.status == 100 and re.match(r"E: Failed to fetch http://\S+/pve/dists/trixie/InRelease +401 +Unauthorized", errors[0])
+    assert done.status == 100 and re.match(
+        r"E: Failed to fetch http://\S+/pve/dists/trixie/InRelease +401 +Unauthorized", errors[0]
+    )

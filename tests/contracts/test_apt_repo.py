@@ -48,7 +48,9 @@ def test_set_replaces_all_repositories_and_selects_the_branch_for_rpm(box: Sandb
 
 
 def test_add_enables_or_appends_a_line_once(box: Sandbox) -> None:
-    box.run(f"apt-repo rm all; for line in '{MAIN}' '{EXTRA}' '{MAIN}'; do apt-repo add \"$line\" || exit; done").check()
+    box.run(
+        f"apt-repo rm all; for line in '{MAIN}' '{EXTRA}' '{MAIN}'; do apt-repo add \"$line\" || exit; done"
+    ).check()
     assert (box.read(MAIN_LIST), box.read(EXTRA_LIST)) == (f"# mirror\n{MAIN}\n", f"{EXTRA}\n")
 
 

@@ -64,7 +64,10 @@ def start_lab() -> Iterator[Callable[[], CephLab]]:
 def ceph(request: pytest.FixtureRequest, start_lab: Callable[[], CephLab], tmp_path: Path) -> Iterator[Cluster]:
     if request.param == "mock":
         mock = MockCeph(tmp_path / "ceph")
-        yield Cluster(mock.run, lambda kind, node: mock.run(f"mock stop {kind}.{int(node[3]) - 1 if kind == 'osd' else node}").check())
+        yield Cluster(
+            mock.run,
+            lambda kind, node: mock.run(f"mock stop {kind}.{int(node[3]) - 1 if kind == 'osd' else node}").check(),
+        )
         return
     lab = start_lab()
     lab.wait_until_healthy()
@@ -96,8 +99,12 @@ def test_the_status_of_a_healthy_cluster(ceph: Cluster) -> None:
 def test_the_maps_as_json(ceph: Cluster) -> None:
     assert [monitor["name"] for monitor in ceph.read("mon dump")["mons"]] == ["pve1", "pve2", "pve3"]
     assert ceph.read("osd ls-tree pve2") == [1]
-    assert {node["name"]: node["children"] for node in ceph.read("osd tree")["nodes"] if node["type"] == "host"}["pve2"] == [1]
-    assert {pool["pool_name"]: (pool["size"], pool["min_size"]) for pool in ceph.read("osd dump")["pools"]}["guests"] == (3, 2)
+    assert {node["name"]: node["children"] for node in ceph.read("osd tree")["nodes"] if node["type"] == "host"}[
+        "pve2"
+    ] == [1]
+    assert {pool["pool_name"]: (pool["size"], pool["min_size"]) for pool in ceph.read("osd dump")["pools"]}[
+        "guests"
+    ] == (3, 2)
     nodes = json.loads(ceph.run("node ls").check().stdout)
     assert (nodes["osd"]["pve2"], nodes["mon"]["pve2"], nodes["mgr"]) == ([1], ["pve2"], {"pve1": ["pve1"]})
     unknown = ceph.run("osd ls-tree pve9 --format json")
@@ -110,7 +117,9 @@ def test_the_maps_as_text(ceph: Cluster) -> None:
     pool = r"(?m)^pool \d+ 'guests' replicated size 3 min_size 2 crush_rule 0 .* application rbd\b"
     assert re.search(pool, dump) and re.search(pool, ceph.run("osd pool ls detail").check().stdout)
     tree = ceph.run("osd tree").check().stdout
-    assert re.search(r"(?m)^ *-\d+ +[\d.]+ +host pve2 *\n *1 +\w+ +0\.0*[1-9]\d* +osd\.1 +up +1\.00000 +1\.00000 *$", tree), tree
+    assert re.search(
+        r"(?m)^ *-\d+ +[\d.]+ +host pve2 *\n *1 +\w+ +0\.0*[1-9]\d* +osd\.1 +up +1\.00000 +1\.00000 *$", tree
+    ), tree
     assert re.search(r'(?ms)^ +"rule_id": 0,$.*^ +"type": "host"$', ceph.run("osd crush rule dump").check().stdout)
     assert "\n1: [v2:10.0.0.12:3300/0,v1:10.0.0.12:6789/0] mon.pve2\n" in ceph.run("mon dump").check().stdout
     assert ceph.run("osd ls-tree pve2").check().stdout == "1\n"
@@ -135,7 +144,9 @@ def test_a_registered_osd_is_new_and_does_not_count_as_down(ceph: Cluster) -> No
 
 
 def test_one_of_three_daemons_may_stop(ceph: Cluster) -> None:
-    assert [ceph.run(command).status for command in ("osd ok-to-stop 1", "osd ok-to-stop 1 2", "mon ok-to-stop pve2")] == [0, EBUSY, 0]
+    assert [
+        ceph.run(command).status for command in ("osd ok-to-stop 1", "osd ok-to-stop 1 2", "mon ok-to-stop pve2")
+    ] == [0, EBUSY, 0]
     ceph.change("osd pool set guests min_size 3", "osd pool set guests min_size 2")
     until(lambda: ceph.run("osd ok-to-stop 1").status == EBUSY, "a pool that needs all its copies forbids it", every=2)
 
@@ -165,7 +176,10 @@ def test_unreadable_data_is_only_a_warning(ceph: Cluster) -> None:
     ceph.stop("osd", "pve2")
     until(lambda: are_all("undersized+peered"), "no placement group is active", 180, every=2)
     ceph.wait_for_check("PG_AVAILABILITY")
-    assert ceph.read("status")["health"]["status"] == "HEALTH_WARN" and "PG_AVAILABILITY" in ceph.run("health detail").stdout
+    assert (
+        ceph.read("status")["health"]["status"] == "HEALTH_WARN"
+        and "PG_AVAILABILITY" in ceph.run("health detail").stdout
+    )
 
 
 def test_without_a_manager_the_last_state_of_the_data_stays(ceph: Cluster) -> None:
@@ -185,4 +199,7 @@ def test_without_a_quorum_of_monitors_there_is_no_answer(ceph: Cluster) -> None:
 
 def test_an_erasure_coded_pool(ceph: Cluster) -> None:
     ceph.change("osd pool create bulk 1 1 erasure", "osd pool rm bulk bulk --yes-i-really-really-mean-it")
-    assert re.search(r"(?m)^pool \d+ 'bulk' erasure .*size \d min_size \d crush_rule \d ", ceph.run("osd pool ls detail").check().stdout)
+    assert re.search(
+        r"(?m)^pool \d+ 'bulk' erasure .*size \d min_size \d crush_rule \d ",
+        ceph.run("osd pool ls detail").check().stdout,
+    )

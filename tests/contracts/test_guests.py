@@ -15,7 +15,9 @@ pytestmark = ON_CLUSTER
 def add_storage(lab: Lab, name: str, *options: str) -> None:
     """Define a directory storage, with lines of storage.cfg as OPTIONS."""
     lines = ["path /var/lib/" + name, "content images,iso,rootdir", *options]
-    lab["pve1"].run("cat >>/etc/pve/storage.cfg", stdin=f"\ndir: {name}\n" + "".join(f"\t{line}\n" for line in lines)).check()
+    lab["pve1"].run(
+        "cat >>/etc/pve/storage.cfg", stdin=f"\ndir: {name}\n" + "".join(f"\t{line}\n" for line in lines)
+    ).check()
 
 
 def test_lists_are_empty_without_guests_and_have_fixed_columns(cluster: Lab) -> None:
@@ -27,12 +29,21 @@ def test_lists_are_empty_without_guests_and_have_fixed_columns(cluster: Lab) -> 
     guest(cluster, "pve2", 103, start=False)
     rows = [line.split() for line in pve1.run("qm list").check().stdout.splitlines()]
     assert rows[0] == ["VMID", "NAME", "STATUS", "MEM(MB)", "BOOTDISK(GB)", "PID"]
-    assert [row[:5] for row in rows[1:]] == [["100", "g100", "running", "256", "0.00"], ["101", "g101", "stopped", "1024", "0.00"]]
+    assert [row[:5] for row in rows[1:]] == [
+        ["100", "g100", "running", "256", "0.00"],
+        ["101", "g101", "stopped", "1024", "0.00"],
+    ]
     rows = [line.split() for line in pve1.run("pct list").check().stdout.splitlines()]
     assert rows == [["VMID", "Status", "Lock", "Name"], ["102", "stopped", "g102"]]
-    assert pve1.run("qm status 100; qm status 101; pct status 102").stdout == "status: running\nstatus: stopped\nstatus: stopped\n"
+    assert (
+        pve1.run("qm status 100; qm status 101; pct status 102").stdout
+        == "status: running\nstatus: stopped\nstatus: stopped\n"
+    )
     elsewhere = pve1.run("qm status 103")
-    assert (elsewhere.status, elsewhere.stderr) == (2, "Configuration file 'nodes/pve1/qemu-server/103.conf' does not exist\n")
+    assert (elsewhere.status, elsewhere.stderr) == (
+        2,
+        "Configuration file 'nodes/pve1/qemu-server/103.conf' does not exist\n",
+    )
 
 
 def test_start_and_shutdown_wait_and_report_failure(cluster: Lab) -> None:
@@ -101,8 +112,16 @@ SNAPSHOT = "scsi0: here:100/vm-100-disk-0.qcow2,size=1M\n\n[before]\nscsi0: here
 LOCAL_VOLUMES = {
     "iso": ("ide2: here:iso/a.iso,media=cdrom\n", {"volid": "here:iso/a.iso", "cdrom": 1}, "local cdrom image"),
     "drive": ("ide2: cdrom,media=cdrom\n", {"volid": "cdrom", "cdrom": 1}, "can't migrate local cdrom drive"),
-    "device": ("scsi1: /dev/disk/by-id/x\n", {"volid": "/dev/disk/by-id/x", "cdrom": 0, "drivename": "scsi1"}, "local file/device"),
-    "snapshot": (SNAPSHOT, {"size": 1 << 20, "referenced_in_snapshot": {"before": 1}}, "online storage migration not possible"),
+    "device": (
+        "scsi1: /dev/disk/by-id/x\n",
+        {"volid": "/dev/disk/by-id/x", "cdrom": 0, "drivename": "scsi1"},
+        "local file/device",
+    ),
+    "snapshot": (
+        SNAPSHOT,
+        {"size": 1 << 20, "referenced_in_snapshot": {"before": 1}},
+        "online storage migration not possible",
+    ),
 }
 
 
@@ -112,7 +131,9 @@ def test_a_local_volume_blocks_migration_although_all_nodes_are_allowed(cluster:
     text, attributes, fault = LOCAL_VOLUMES[kind]
     add_storage(cluster, "here")
     pve1.put("/var/lib/here/template/iso/a.iso", bytes(4096))
-    pve1.run("mkdir -p /var/lib/here/images/100; qemu-img create -f qcow2 /var/lib/here/images/100/vm-100-disk-0.qcow2 1M")
+    pve1.run(
+        "mkdir -p /var/lib/here/images/100; qemu-img create -f qcow2 /var/lib/here/images/100/vm-100-disk-0.qcow2 1M"
+    )
     guest(cluster, "pve1", 100, text)
     found = pvesh_get(pve1, "/nodes/pve1/qemu/100/migrate")
     (volume,) = found["local_disks"]
@@ -156,7 +177,11 @@ def test_a_replicated_vm_only_migrates_live_to_its_replica(cluster: Lab) -> None
 
 def test_a_locked_vm_has_no_preconditions(cluster: Lab) -> None:
     guest(cluster, "pve1", 100, "lock: backup\n", start=False)
-    for command in ("pvesh get /nodes/pve1/qemu/100/migrate --output-format json", "qm migrate 100 pve2", "qm start 100"):
+    for command in (
+        "pvesh get /nodes/pve1/qemu/100/migrate --output-format json",
+        "qm migrate 100 pve2",
+        "qm start 100",
+    ):
         refused = cluster["pve1"].run(f"{command} 2>&1")
         assert refused.status != 0 and refused.stdout == "VM is locked (backup)\n"
 
@@ -168,7 +193,11 @@ def test_container_preconditions_do_not_know_bind_mounts(cluster: Lab, target: s
     guest(cluster, "pve1", 100, "mp0: /mnt/here,mp=/data\n", tool="pct", start=False)
     if target == "pve-9":
         found = pvesh_get(pve1, "/nodes/pve1/lxc/100/migrate")
-        assert (sorted(found["allowed-nodes"]), found["not-allowed-nodes"], found["running"]) == (["pve2", "pve3"], {}, 0)
+        assert (sorted(found["allowed-nodes"]), found["not-allowed-nodes"], found["running"]) == (
+            ["pve2", "pve3"],
+            {},
+            0,
+        )
     else:
         refused = pve1.run("pvesh get /nodes/pve1/lxc/100/migrate --output-format json")
         assert refused.status != 0 and "No 'get' handler defined" in refused.stderr

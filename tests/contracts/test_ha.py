@@ -22,7 +22,9 @@ MAINTENANCE = "ha-manager crm-command node-maintenance"
 
 
 def wait_for_node(lab: Lab, name: str, state: str) -> None:
-    lab.until(lambda: read_manager_status(lab["pve1"]).get("node_status", {}).get(name) == state, f"{name} is {state}", 120)
+    lab.until(
+        lambda: read_manager_status(lab["pve1"]).get("node_status", {}).get(name) == state, f"{name} is {state}", 120
+    )
 
 
 def wait_for_queue(lab: Lab) -> None:
@@ -45,7 +47,9 @@ def test_help_lists_the_commands_of_the_version(cluster: Lab, target: str) -> No
 
 def test_a_closed_pipe_is_reported_on_standard_error(cluster: Lab) -> None:
     """Perl reports it if the reader has exited before the last block of output, as `grep -q` may have."""
-    closed = "exec 3>&1; { until ! (echo) 2>/dev/null; do sleep 0.01; done; ha-manager status 2>&3; echo $? >&3; } | true"
+    closed = (
+        "exec 3>&1; { until ! (echo) 2>/dev/null; do sleep 0.01; done; ha-manager status 2>&3; echo $? >&3; } | true"
+    )
     assert cluster["pve1"].run(closed).stdout == "Unable to flush stdout: Broken pipe\n1\n"
 
 
@@ -105,7 +109,9 @@ def test_maintenance_moves_guests_away_and_back(cluster: Lab) -> None:
     wait_for_service(cluster, "vm:100", state="started", node="pve2", maintenance_node="pve1")
     status = read_manager_status(pve1)
     assert status["node_status"] == {"pve1": "maintenance", "pve2": "online", "pve3": "online"}
-    assert status["node_request"]["pve1"] == {"maintenance": 1} and read_lrm_status(pve1, "pve1")["mode"] == "maintenance"
+    assert (
+        status["node_request"]["pve1"] == {"maintenance": 1} and read_lrm_status(pve1, "pve1")["mode"] == "maintenance"
+    )
     assert "\nlrm pve1 (maintenance mode, " in pve1.run("ha-manager status").stdout
     pve2.run("qm migrate 100 pve1 --online").check()
     wait_for_queue(cluster)
@@ -146,14 +152,18 @@ def test_rules_keep_guests_on_a_node_in_maintenance(cluster: Lab) -> None:
     for node, vmid in (("pve1", 100), ("pve2", 101), ("pve3", 102), ("pve1", 103)):
         guest(cluster, node, vmid)
     add_to_ha(cluster, "vm:100", "vm:101", "vm:102", "vm:103")
-    pve1.run("ha-manager rules add resource-affinity apart --affinity negative --resources vm:100,vm:101,vm:102").check()
+    pve1.run(
+        "ha-manager rules add resource-affinity apart --affinity negative --resources vm:100,vm:101,vm:102"
+    ).check()
     pve1.run("ha-manager rules add node-affinity home --nodes pve1 --strict 1 --resources vm:103").check()
     rules = pve1.read("/etc/pve/ha/rules.cfg")
     assert "resource-affinity: apart\n\taffinity negative\n\tresources vm:100,vm:101,vm:102\n" in rules
     assert "node-affinity: home\n\tnodes pve1\n\tresources vm:103\n\tstrict 1\n" in rules
     found = pvesh_get(pve1, "/nodes/pve1/qemu/100/migrate")
     assert (found["allowed_nodes"], found["dependent-ha-resources"]) == ([], [])
-    assert found["not_allowed_nodes"]["pve2"] == {"blocking-ha-resources": [{"sid": "vm:101", "cause": "resource-affinity"}]}
+    assert found["not_allowed_nodes"]["pve2"] == {
+        "blocking-ha-resources": [{"sid": "vm:101", "cause": "resource-affinity"}]
+    }
     refused = pve1.run("qm migrate 100 pve2 --online")
     assert refused.status != 0 and "cannot migrate resource 'vm:100' to node 'pve2'" in refused.stdout + refused.stderr
     pve1.run(f"{MAINTENANCE} enable pve1").check()
@@ -184,7 +194,9 @@ def test_a_restricted_group_keeps_a_guest_on_a_node_in_maintenance(cluster: Lab)
     pve1 = cluster["pve1"]
     guest(cluster, "pve1", 100)
     pve1.run("ha-manager groupadd home --nodes pve1 --restricted 1 && ha-manager add vm:100 --group home").check()
-    assert "group: home\n\tnodes pve1\n" in pve1.read("/etc/pve/ha/groups.cfg") and "\trestricted 1\n" in pve1.read("/etc/pve/ha/groups.cfg")
+    assert "group: home\n\tnodes pve1\n" in pve1.read("/etc/pve/ha/groups.cfg") and "\trestricted 1\n" in pve1.read(
+        "/etc/pve/ha/groups.cfg"
+    )
     wait_for_service(cluster, "vm:100", state="started", running=1)
     assert sorted(pvesh_get(pve1, "/nodes/pve1/qemu/100/migrate")["allowed_nodes"]) == ["pve2", "pve3"]
     pve1.run(f"{MAINTENANCE} enable pve1").check()
@@ -197,7 +209,11 @@ def test_disarmed_ha_accepts_requests_and_does_not_act(cluster: Lab) -> None:
     guest(cluster, "pve1", 100)
     add_to_ha(cluster, "vm:100")
     pve1.run("ha-manager crm-command disarm-ha freeze").check()
-    cluster.until(lambda: read_manager_status(pve1).get("disarm") == {"mode": "freeze", "state": "disarmed"}, "HA is disarmed", 120)
+    cluster.until(
+        lambda: read_manager_status(pve1).get("disarm") == {"mode": "freeze", "state": "disarmed"},
+        "HA is disarmed",
+        120,
+    )
     assert {read_lrm_status(pve1, name)["mode"] for name in cluster.node} == {"disarm"}
     assert "\nfencing disarmed, resource mode: freeze (CRM watchdog released)\n" in pve1.run("ha-manager status").stdout
     pve1.run(f"{MAINTENANCE} enable pve1 && qm migrate 100 pve2 --online").check()
@@ -216,7 +232,11 @@ def test_guests_are_managed_directly_while_ha_ignores_them(cluster: Lab) -> None
     guest(cluster, "pve1", 100)
     add_to_ha(cluster, "vm:100")
     pve1.run("ha-manager crm-command disarm-ha ignore").check()
-    cluster.until(lambda: read_manager_status(pve1).get("disarm") == {"mode": "ignore", "state": "disarmed"}, "HA is disarmed", 120)
+    cluster.until(
+        lambda: read_manager_status(pve1).get("disarm") == {"mode": "ignore", "state": "disarmed"},
+        "HA is disarmed",
+        120,
+    )
     assert "migration finished successfully" in pve1.run("qm migrate 100 pve2 --online", timeout=120).check().stdout
     wait_for_service(cluster, "vm:100", state="started", node="pve1", running=None)
     pve1.run("ha-manager crm-command arm-ha").check()
@@ -242,6 +262,9 @@ def test_a_guest_that_starts_nowhere_ends_in_the_error_state(cluster: Lab) -> No
     wait_for_service(cluster, "vm:100", state="error", node="pve1")
     for command in ("qm start 100", "qm migrate 100 pve2", "ha-manager set vm:100 --state ignored"):
         refused = pve1.run(command)
-        assert refused.status != 0 and "in error state, must be disabled and fixed first" in refused.stdout + refused.stderr
+        assert (
+            refused.status != 0
+            and "in error state, must be disabled and fixed first" in refused.stdout + refused.stderr
+        )
     pve1.run("ha-manager set vm:100 --state disabled").check()
     wait_for_service(cluster, "vm:100", state="stopped")

@@ -28,7 +28,10 @@ def test_members_has_a_fixed_order_of_keys(cluster: Lab) -> None:
     """The scripts match this text without white space (pmxcfs/status.c: cfs_create_memberlist_msg)."""
     text = cluster["pve2"].run("tr -d ' \\t\\n' </etc/pve/.members").check().stdout
     name = cluster.view.description.cluster.name
-    assert re.match(rf'{{"nodename":"pve2","version":\d+,"cluster":{{"name":"{name}","version":\d+,"nodes":3,"quorate":1}},"nodelist":{{', text)
+    assert re.match(
+        rf'{{"nodename":"pve2","version":\d+,"cluster":{{"name":"{name}","version":\d+,"nodes":3,"quorate":1}},"nodelist":{{',
+        text,
+    )
     for number in (1, 2, 3):
         assert f'"pve{number}":{{"id":{number},"online":1,"ip":"10.0.0.1{number}"}}' in text
 
@@ -37,16 +40,28 @@ def test_vmlist_names_the_node_of_each_guest(cluster: Lab) -> None:
     guest(cluster, "pve1", 100, start=False)
     guest(cluster, "pve2", 101, tool="pct", start=False)
     found = read_json(cluster["pve2"], "/etc/pve/.vmlist")["ids"]
-    assert {vmid: (one["node"], one["type"]) for vmid, one in found.items()} == {"100": ("pve1", "qemu"), "101": ("pve2", "lxc")}
+    assert {vmid: (one["node"], one["type"]) for vmid, one in found.items()} == {
+        "100": ("pve1", "qemu"),
+        "101": ("pve2", "lxc"),
+    }
 
 
 def test_corosync_reports_votes_and_links(cluster: Lab) -> None:
     pve2 = cluster["pve2"]
-    assert {"Quorate": "Yes", "Expected votes": "3", "Total votes": "3", "Quorum": "2"}.items() <= read_votes(pve2).items()
+    assert {"Quorate": "Yes", "Expected votes": "3", "Total votes": "3", "Quorum": "2"}.items() <= read_votes(
+        pve2
+    ).items()
     assert re.search(r"(?m)^ +2 +1 pve2 \(local\)$", pve2.run("corosync-quorumtool -s").check().stdout)
-    assert re.findall(r"(?m)^ +\d +1 (\S+)", pve2.run("corosync-quorumtool -l").check().stdout) == ["pve1", "pve2", "pve3"]
+    assert re.findall(r"(?m)^ +\d +1 (\S+)", pve2.run("corosync-quorumtool -l").check().stdout) == [
+        "pve1",
+        "pve2",
+        "pve3",
+    ]
     # The node's link to itself counts as connected.
-    links = re.findall(r"(?m)^stats\.knet\.node(\d)\.link0\.connected \(u8\) = 1$", pve2.run("corosync-cmapctl -m stats").check().stdout)
+    links = re.findall(
+        r"(?m)^stats\.knet\.node(\d)\.link0\.connected \(u8\) = 1$",
+        pve2.run("corosync-cmapctl -m stats").check().stdout,
+    )
     assert links == ["1", "2", "3"]
     assert re.search(r"(?m)^Quorate: +Yes$", pve2.run("pvecm status").check().stdout)
 
@@ -58,8 +73,13 @@ def test_writes_on_all_nodes_are_kept_and_one_mkdir_wins(cluster: Lab) -> None:
     for node in cluster.node.values():
         node.run(["setsid", "-f", "sh", "-c", script]).check()
     try:
-        cluster.until(lambda: all(node.exists("/run/written") for node in cluster.node.values()), "all nodes have written")
-        cluster.until(lambda: all(len(node.run(f"cat {folder}/*").stdout) == 30 for node in cluster.node.values()), "each node has all files")
+        cluster.until(
+            lambda: all(node.exists("/run/written") for node in cluster.node.values()), "all nodes have written"
+        )
+        cluster.until(
+            lambda: all(len(node.run(f"cat {folder}/*").stdout) == 30 for node in cluster.node.values()),
+            "each node has all files",
+        )
         assert len(cluster["pve1"].run(f"ls {folder}/won-*").stdout.split()) == 1
     finally:
         cluster["pve1"].run(f"rm -r {folder}")
@@ -102,5 +122,7 @@ def test_delnode_removes_an_offline_node_and_leaves_its_directory(cluster: Lab) 
     finally:
         restored = re.sub(r"(?<=config_version: )\d+", lambda found: str(int(found[0]) + 2), before)
         pve1.run(f"cat >{CONF}.new && mv {CONF}.new {CONF}", stdin=restored).check()
-        cluster.until(lambda: all("pve3" in members(cluster[name]) for name in ("pve1", "pve2")), "pve3 is listed again")
+        cluster.until(
+            lambda: all("pve3" in members(cluster[name]) for name in ("pve1", "pve2")), "pve3 is listed again"
+        )
         cluster["pve3"].put("/etc/corosync/corosync.conf", restored)

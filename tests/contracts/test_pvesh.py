@@ -24,7 +24,14 @@ def test_cluster_resources_have_memory_and_state(cluster: Lab) -> None:
         return [rows[one]["status"] for one in ids] == ["running", "paused", "stopped", "online"]
 
     cluster.until(is_current, "the states have been broadcast", 120)
-    assert {"type": "qemu", "node": "pve1", "vmid": 100, "name": "g100", "maxmem": 256 << 20, "template": 0}.items() <= rows["qemu/100"].items()
+    assert {
+        "type": "qemu",
+        "node": "pve1",
+        "vmid": 100,
+        "name": "g100",
+        "maxmem": 256 << 20,
+        "template": 0,
+    }.items() <= rows["qemu/100"].items()
     assert (rows["qemu/102"]["mem"], rows["qemu/102"]["maxmem"]) == (0, 1024 << 20)
     node = rows["node/pve1"]
     assert (node["type"], node["node"]) == ("node", "pve1") and 0 < node["mem"] < node["maxmem"]
@@ -52,6 +59,9 @@ def test_active_tasks_are_listed_while_they_run(cluster: Lab) -> None:
 
 
 def test_an_error_leaves_standard_output_empty(cluster: Lab) -> None:
-    for path, fault in (("/nodes/pve1/qemu/999/migrate", "does not exist"), ("/cluster/unknown", "No 'get' handler defined")):
+    for path, fault in (
+        ("/nodes/pve1/qemu/999/migrate", "does not exist"),
+        ("/cluster/unknown", "No 'get' handler defined"),
+    ):
         refused = cluster["pve1"].run(["pvesh", "get", path, "--output-format", "json"])
         assert refused.status != 0 and refused.stdout == "" and fault in refused.stderr

@@ -51,7 +51,9 @@ def sources(config: dict[str, str]) -> list[str]:
     """All active lines."""
     parts = Path(config.get("Dir::Etc::SourceParts", PARTS))
     files = [Path(config.get("Dir::Etc::SourceList", MAIN)), *sorted(parts.glob("*.list"))]
-    return [line for path in files if path.exists() for line in path.read_text().splitlines() if line.startswith("rpm ")]
+    return [
+        line for path in files if path.exists() for line in path.read_text().splitlines() if line.startswith("rpm ")
+    ]
 
 
 def branch(line: str) -> str:
@@ -82,7 +84,9 @@ def update(config: dict[str, str]) -> None:
             print(f"Failed to fetch {line.split()[2]}  Could not connect", file=sys.stderr)
             failed = True
     if failed:
-        print("E: Some index files failed to download, they have been ignored, or old ones used instead.", file=sys.stderr)
+        print(
+            "E: Some index files failed to download, they have been ignored, or old ones used instead.", file=sys.stderr
+        )
         sys.exit(100)
 
 
@@ -103,7 +107,11 @@ def list_held(names: list[str]) -> list[str]:
 def upgrade(config: dict[str, str], words: list[str], only: list[str]) -> None:
     """DoDistUpgrade and pkgSimulate::Describe. Kernels stand side by side, and are not upgraded (RPM::Allow-Duplicated)."""
     here, there = dict(rows(INSTALLED)), offered(config)
-    names = [name for name in here if name in there and not name.startswith("kernel-") and order(there[name][0]) > order(here[name])]
+    names = [
+        name
+        for name in here
+        if name in there and not name.startswith("kernel-") and order(there[name][0]) > order(here[name])
+    ]
     held = [] if only else list_held(names)
     if held:  # ShowKept
         print("The following packages have been kept back", f"  {' '.join(held)}", sep="\n")
@@ -245,4 +253,6 @@ def rpm(words: list[str]) -> None:
         os.execv("/usr/bin/rpm.plain", ["rpm", *words])
 
 
-{"apt-get": apt_get, "apt-cache": apt_cache, "apt-repo": apt_repo, "update-kernel": update_kernel, "rpm": rpm}[Path(sys.argv[0]).name](sys.argv[1:])
+{"apt-get": apt_get, "apt-cache": apt_cache, "apt-repo": apt_repo, "update-kernel": update_kernel, "rpm": rpm}[
+    Path(sys.argv[0]).name
+](sys.argv[1:])

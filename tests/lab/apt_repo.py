@@ -16,14 +16,21 @@ PRIORITY_MACRO = "/etc/rpm/macros.d/priority_distbranch"
 
 def format_repositories(branch: str) -> list[str]:
     """Return the lines of a local mirror. Its host name contains the name of a branch."""
-    return [f"rpm [{branch}] http://ftp9.office/ALTLinux {branch}/branch/{part} classic" for part in ("x86_64", "noarch")]
+    return [
+        f"rpm [{branch}] http://ftp9.office/ALTLinux {branch}/branch/{part} classic" for part in ("x86_64", "noarch")
+    ]
 
 
 @contextmanager
 def open_sandbox() -> Iterator[Sandbox]:
     """The real script needs ALT's /bin/sh, bash, and reads its paths from apt-config, for which Debian's serves."""
     program = Path(os.environ.get("PVEGEN_APT_REPO") or Path(__file__).parent / "altpackages.py")
-    with Sandbox("alt-p10", sh="bash", held=list(load_system("alt-p10").units), files={"/usr/bin/apt-repo": (program.read_bytes(), 0o755)}) as box:
+    with Sandbox(
+        "alt-p10",
+        sh="bash",
+        held=list(load_system("alt-p10").units),
+        files={"/usr/bin/apt-repo": (program.read_bytes(), 0o755)},
+    ) as box:
         yield box
 
 

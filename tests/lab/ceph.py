@@ -110,7 +110,10 @@ class CephLab(Lab):
 
 def describe_ceph(monitors: Sequence[str] = NODES, osds: Sequence[str] = NODES, count: int = len(NODES)) -> str:
     """Returns a description of COUNT nodes with the pool `guests`. Only pve1 has a manager."""
-    own = [f'ceph_disks = ["{disk_of(f"pve{number}")}"]' if f"pve{number}" in osds else "" for number in range(1, count + 1)]
+    own = [
+        f'ceph_disks = ["{disk_of(f"pve{number}")}"]' if f"pve{number}" in osds else ""
+        for number in range(1, count + 1)
+    ]
     table = f'[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = {list(monitors)}\nmanagers = ["pve1"]\npools = ["guests"]\n'
     return description(real.get_target(), own, tables=table)
 
@@ -134,7 +137,11 @@ def _install_ceph(root: Path) -> list[Path]:
         return []
     # Debian 12 has Ceph 16, where ceph-volume is part of ceph-osd.
     is_debian_12 = "VERSION_CODENAME=bookworm" in (root / "usr/lib/os-release").read_text()
-    return [addons.install_packages(root, ["ceph-mon", "ceph-mgr", "ceph-osd", "lvm2", *([] if is_debian_12 else ["ceph-volume"])])]
+    return [
+        addons.install_packages(
+            root, ["ceph-mon", "ceph-mgr", "ceph-osd", "lvm2", *([] if is_debian_12 else ["ceph-volume"])]
+        )
+    ]
 
 
 def _adapt_to_loop_devices(layers: Sequence[Path], name: str, disk: disks.Disk) -> Files:

@@ -25,14 +25,19 @@ DROP_INS = {
     "pve-guests": "[Service]\nExecStart=-/usr/lib/standin/startall\n",
 }
 # The operating system of a real test VM: it sleeps, and powers off when the ACPI power button is pressed.
-BOOT_SECTOR = bytes.fromhex(
-    "ba0206 b80001 ef"  # enable the power button event: out 0x602, 0x100
-    "fb f4"  # sti; hlt until the next timer tick
-    "ba0006 ed f6c401 74f5"  # in 0x600; back to hlt unless the button was pressed
-    "ba0406 b80020 ef ebfe"  # power off: out 0x604, 0x2000
-).ljust(510, b"\0") + b"\x55\xaa"
+BOOT_SECTOR = (
+    bytes.fromhex(
+        "ba0206 b80001 ef"  # enable the power button event: out 0x602, 0x100
+        "fb f4"  # sti; hlt until the next timer tick
+        "ba0006 ed f6c401 74f5"  # in 0x600; back to hlt unless the button was pressed
+        "ba0406 b80020 ef ebfe"  # power off: out 0x604, 0x2000
+    ).ljust(510, b"\0")
+    + b"\x55\xaa"
+)
 BOOT_DISK = "/var/lib/lab-guest.raw"
-BOOT_ARGUMENTS = f"-drive file={BOOT_DISK},format=raw,if=none,id=lab,readonly=on -device virtio-blk-pci,drive=lab,bootindex=1"
+BOOT_ARGUMENTS = (
+    f"-drive file={BOOT_DISK},format=raw,if=none,id=lab,readonly=on -device virtio-blk-pci,drive=lab,bootindex=1"
+)
 
 
 def stand_in(lab: Lab) -> None:
@@ -62,7 +67,9 @@ def _list_mocked(lab: Lab, *names: str) -> list[Node]:
     return [node for node in _list_powered(lab) if not lab.is_real and node.name in (names or lab.node)]
 
 
-def guest(lab: Lab, node: str, number: int, text: str = "", *, tool: str = "qm", memory: int = 1024, start: bool = True) -> None:
+def guest(
+    lab: Lab, node: str, number: int, text: str = "", *, tool: str = "qm", memory: int = 1024, start: bool = True
+) -> None:
     """Create a guest on NODE and start it. TEXT has further lines of its configuration.
 
     A real VM gets these lines after its start, so they can name devices and volumes that do not exist. Of the mock's
@@ -78,7 +85,9 @@ def guest(lab: Lab, node: str, number: int, text: str = "", *, tool: str = "qm",
         for one in _list_powered(lab):
             if not one.exists(BOOT_DISK):
                 one.put(BOOT_DISK, BOOT_SECTOR.ljust(1 << 20, b"\0"))  # SeaBIOS does not boot a single sector
-        config += "kvm: 0\nvga: none\ntablet: 0\nballoon: 0\n" + ("" if "# deaf" in text else f"args: {BOOT_ARGUMENTS}\n")
+        config += "kvm: 0\nvga: none\ntablet: 0\nballoon: 0\n" + (
+            "" if "# deaf" in text else f"args: {BOOT_ARGUMENTS}\n"
+        )
     here.run(f"mkdir -p {path.rpartition('/')[0]} && cat >{path}", stdin=config).check()
     if start:
         here.run([tool, "start", str(number)]).check()
@@ -89,7 +98,9 @@ def guest(lab: Lab, node: str, number: int, text: str = "", *, tool: str = "qm",
 def running(lab: Lab) -> dict[str, list[str]]:
     """Return the VMIDs of the guests that run or are paused, by node. A real VM runs on two nodes while it migrates."""
     real = "for f in /run/qemu-server/*.pid; do [ ! -e $f ] || [ ! -d /proc/$(cat $f)/ ] || basename $f .pid; done"
-    return {node.name: node.run(real if lab.is_real else "ls /run/guests").stdout.split() for node in _list_powered(lab)}
+    return {
+        node.name: node.run(real if lab.is_real else "ls /run/guests").stdout.split() for node in _list_powered(lab)
+    }
 
 
 def read_json(node: Node, path: str) -> dict[str, Any]:

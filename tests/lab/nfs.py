@@ -51,7 +51,9 @@ def start_nfs_server(lab: Lab) -> Iterator[Node]:
     """Runs a server at ADDRESS on the lab's first switch. It exports WRITABLE and READ_ONLY."""
     root, folder = rootfs.root(), lab.folder / "nfs"
     exports = [(WRITABLE, "RW"), (READ_ONLY, "RO")]
-    config = _CONFIG + "".join(_EXPORT.format(number=number, path=path, access=access) for number, (path, access) in enumerate(exports, 1))
+    config = _CONFIG + "".join(
+        _EXPORT.format(number=number, path=path, access=access) for number, (path, access) in enumerate(exports, 1)
+    )
     with ExitStack() as stack:
         disk = stack.enter_context(disks.make_disk(lab.folder / "nfs.disk"))
         layers = [folder / "own", addons.install_packages(root, PACKAGES), root]

@@ -224,7 +224,19 @@ class Node(Machine):
         assert self.pid, f"{self.name} is off"
         # Commands from outside must not set the machine's clock or load modules either.
         confined = ["setpriv", "--bounding-set=-sys_time,-sys_module"]
-        return ["dash", "-c", _ENTER, "enter", *self._group.doors(), "--", *confined, "nsenter", "-t", str(self.pid), "-a"]
+        return [
+            "dash",
+            "-c",
+            _ENTER,
+            "enter",
+            *self._group.doors(),
+            "--",
+            *confined,
+            "nsenter",
+            "-t",
+            str(self.pid),
+            "-a",
+        ]
 
     def _start_session(self) -> list[str]:
         # PVE::RESTEnvironment::fork_worker fails on a terminal if its process group is outside the PID namespace.

@@ -13,8 +13,13 @@ from pathlib import Path
 
 
 def build(
-    folder: Path, name: str, version: str, files: Mapping[str, str], scripts: Mapping[str, str] | None = None,
-    depends: str = "", kept: Sequence[str] = (),
+    folder: Path,
+    name: str,
+    version: str,
+    files: Mapping[str, str],
+    scripts: Mapping[str, str] | None = None,
+    depends: str = "",
+    kept: Sequence[str] = (),
 ) -> Path:
     """A package of its own. files: {path: text}; scripts: {"postinst": shell}; kept: files that are dpkg's conffiles."""
     top = folder / f"{name}_{version}"
@@ -39,7 +44,11 @@ def rebuild(folder: Path, root: Path, name: str, version: str, changes: Mapping[
     for path, text in changes.items():
         (top / path.lstrip("/")).parent.mkdir(parents=True, exist_ok=True)
         (top / path.lstrip("/")).write_text(text)
-    scripts = {kind: path.read_text() for kind in ("preinst", "postinst", "prerm", "postrm") if (path := info / f"{name}.{kind}").exists()}
+    scripts = {
+        kind: path.read_text()
+        for kind in ("preinst", "postinst", "prerm", "postrm")
+        if (path := info / f"{name}.{kind}").exists()
+    }
     kept = (info / f"{name}.conffiles").read_text().split()
     return _pack(top, name, version, scripts, "", [path for path in kept if (top / path.lstrip("/")).exists()])
 
@@ -47,7 +56,12 @@ def rebuild(folder: Path, root: Path, name: str, version: str, changes: Mapping[
 def _pack(top: Path, name: str, version: str, scripts: dict[str, str], depends: str, kept: Sequence[str]) -> Path:
     control = top / "DEBIAN"
     control.mkdir(parents=True)
-    lines = [f"Package: {name}", f"Version: {version}", "Architecture: amd64", "Maintainer: nobody <nobody@example.org>"]
+    lines = [
+        f"Package: {name}",
+        f"Version: {version}",
+        "Architecture: amd64",
+        "Maintainer: nobody <nobody@example.org>",
+    ]
     lines += [f"Depends: {depends}"] if depends else []
     (control / "control").write_text("\n".join([*lines, f"Description: {name} of the lab", ""]))
     (control / "conffiles").write_text("".join(f"{path}\n" for path in kept))

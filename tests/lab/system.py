@@ -81,7 +81,11 @@ def _real_units(name: str) -> dict[str, dict[str, object]]:
         return found
     text = (HERE / "systems" / found["like"] / "units.toml").read_text()
     for there, here in found["called"].items():
-        text = re.sub(rf"(?m)^\[{there}\]|\b{there}(?=\.service)", lambda one, here=here: f"[{here}]" if one[0][0] == "[" else here, text)
+        text = re.sub(
+            rf"(?m)^\[{there}\]|\b{there}(?=\.service)",
+            lambda one, here=here: f"[{here}]" if one[0][0] == "[" else here,
+            text,
+        )
     return tomllib.loads(text)
 
 

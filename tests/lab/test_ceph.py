@@ -53,7 +53,10 @@ def test_a_new_cluster_passes_verify_and_needs_no_change(nodes: CephLab) -> None
 
 
 def test_stopped_osds_fail_verify_and_apply_starts_them(nodes: CephLab) -> None:
-    for name, state, fault in (("pve3", "active+undersized", "lost redundancy"), ("pve2", "undersized+peered", "inactive placement groups")):
+    for name, state, fault in (
+        ("pve3", "active+undersized", "lost redundancy"),
+        ("pve2", "undersized+peered", "inactive placement groups"),
+    ):
         nodes.stop_daemon("osd", name)
         nodes.until(lambda wanted=state: wanted in nodes.read_pg_states(), state, 180)
         failures = run_step(nodes, "verify", "pve1").expect(1).failures
@@ -108,7 +111,9 @@ def test_one_of_three_osd_hosts_leaves(nodes: CephLab, tmp_path: Path) -> None:
     nodes["pve3"].put("/root/change.sh", (tmp_path / "change/change.sh").read_text())
     nodes["pve1"].run("rados -p guests put kept /etc/hostname", timeout=120).check()
     advice = nodes["pve3"].run("sh /root/change.sh leaving pve3", timeout=300).check().stdout
-    assert advice.startswith("Ceph cannot move its data off pve3, so 'ceph osd safe-to-destroy' would never succeed."), advice
+    assert advice.startswith(
+        "Ceph cannot move its data off pve3, so 'ceph osd safe-to-destroy' would never succeed."
+    ), advice
     run_advice(nodes, "pve3", advice, "Ceph, with fewer copies: ")
     assert "osd" not in nodes["pve3"].run("sh /root/change.sh leaving pve3", timeout=300).check().stdout
     assert nodes["pve1"].run("rados -p guests get kept -", timeout=120).check().stdout == "pve1\n"

@@ -27,4 +27,6 @@ def test_the_server_enforces_its_exports_and_releases_its_disk(lab: MakeLab) -> 
         refused = server.run(["nfs-cp", "/etc/os-release", f"nfs://{nfs.ADDRESS}{nfs.READ_ONLY}/copy"])
         assert refused.status != 0 and "ROFS" in refused.stderr, refused
         assert any(nodes.folder.name in file for file in list_loop_files())
-    nodes.until(lambda: not any(nodes.folder.name in file for file in list_loop_files()), "the loop devices are released")
+    nodes.until(
+        lambda: not any(nodes.folder.name in file for file in list_loop_files()), "the loop devices are released"
+    )

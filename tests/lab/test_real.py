@@ -32,7 +32,10 @@ def test_parameter(target): ...
 def make_root(path: Path, version: str = "8.4.1", status: Mapping[str, str] | None = None) -> Path:
     """Creates a root that has nothing but a package database. status: dpkg's status of packages that are not installed."""
     (path / "var/lib/dpkg").mkdir(parents=True)
-    stanzas = (f"Package: {name}\nStatus: {(status or {}).get(name, INSTALLED)}\nVersion: {version}\n" for name in real.PACKAGES)
+    stanzas = (
+        f"Package: {name}\nStatus: {(status or {}).get(name, INSTALLED)}\nVersion: {version}\n"
+        for name in real.PACKAGES
+    )
     (path / "var/lib/dpkg/status").write_text("\n".join(stanzas))
     return path
 
@@ -63,7 +66,9 @@ def test_an_unusable_root_is_refused(monkeypatch: pytest.MonkeyPatch, tmp_path: 
         Path("/"): "is this machine's own root file system",
         tmp_path: "is not a Debian root file system",
         make_root(tmp_path / "a:b"): "has a colon",
-        make_root(tmp_path / "half", status={"pve-manager": "install ok half-configured"}): "not configured: pve-manager",
+        make_root(
+            tmp_path / "half", status={"pve-manager": "install ok half-configured"}
+        ): "not configured: pve-manager",
         make_root(tmp_path / "old", "6.4-15"): "has Proxmox VE 6.4-15, but the lab boots only",
     }.items():
         monkeypatch.setenv(real.VARIABLE, str(path))

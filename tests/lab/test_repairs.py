@@ -91,10 +91,19 @@ def test_the_printed_migrations_are_accepted(lab: MakeLab) -> None:
     run(pve3, "pvesh create /cluster/mapping/usb --id key --map node=pve1,id=1234:5678 --map node=pve3,id=1234:5678")
     # The lab has neither USB devices nor LXC, so these settings are written directly.
     run(pve3, CREATE_VM.format(100) + " && qm start 100 && echo 'usb0: mapping=key' >>/etc/pve/qemu-server/100.conf")
-    pve3.put("/root/200.conf", "rootfs: shared:200/vm-200-disk-0.raw,size=1M\nmp0: /srv,mp=/media\narch: amd64\nostype: debian\n")
-    run(pve3, "cat 200.conf >/etc/pve/lxc/200.conf; mkdir -p /srv/shared/images/200; truncate -s 1M /srv/shared/images/200/vm-200-disk-0.raw")
+    pve3.put(
+        "/root/200.conf",
+        "rootfs: shared:200/vm-200-disk-0.raw,size=1M\nmp0: /srv,mp=/media\narch: amd64\nostype: debian\n",
+    )
+    run(
+        pve3,
+        "cat 200.conf >/etc/pve/lxc/200.conf; mkdir -p /srv/shared/images/200; truncate -s 1M /srv/shared/images/200/vm-200-disk-0.raw",
+    )
     pve3.put("/usr/bin/lxc-start", "#!/bin/sh\necho 6.0.0\n", 0o755)  # "pct set" asks it for its version
-    for command, fault in {"qm migrate 100 pve1 --online": "mapped devices", "pct migrate 200 pve1 --restart": "local bind mount point"}.items():
+    for command, fault in {
+        "qm migrate 100 pve1 --online": "mapped devices",
+        "pct migrate 200 pve1 --restart": "local bind mount point",
+    }.items():
         refused = pve3.run(command, timeout=120)
         assert refused.status != 0 and fault in refused.stdout + refused.stderr
 
@@ -131,7 +140,10 @@ def test_the_watch_names_a_dead_link_an_offline_node_and_lost_quorum() -> None:
         assert take_mail(pve1) == ("", "")
 
         pve2.unplug("eth1")
-        nodes.until(lambda: "= 0" in run(pve1, "corosync-cmapctl -m stats -g stats.knet.node2.link1.connected"), "link 1 is down")
+        nodes.until(
+            lambda: "= 0" in run(pve1, "corosync-cmapctl -m stats -g stats.knet.node2.link1.connected"),
+            "link 1 is down",
+        )
         subject, text = take_mail(pve1)
         assert subject == "pve1 (mypve): link 1 to pve2 is down" and "apply" not in text, text
 

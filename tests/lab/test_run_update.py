@@ -52,7 +52,9 @@ def test_an_interrupted_run_leaves_only_the_installation(lab: MakeLab, tmp_path:
     pve1.put("/root/hold", "")
     for number in (signal.SIGINT, signal.SIGKILL):
         with workstation.begin("run", "update") as process:
-            nodes.until(lambda: pve1.exists("/run/held") and list_log_followers(pve1), "packages are being installed", 300)
+            nodes.until(
+                lambda: pve1.exists("/run/held") and list_log_followers(pve1), "packages are being installed", 300
+            )
             process.send_signal(number)
             process.communicate(timeout=90 * LONGEST)
         nodes.until(lambda: not list_log_followers(pve1), "the children of the script have ended", 20)

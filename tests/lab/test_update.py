@@ -48,7 +48,9 @@ def both(lab: Lab, *names: str) -> str:
         calls = {name: pool.submit(update, lab, name, "guests") for name in names}
     done = {name: call.result() for name, call in calls.items()}
     refused = [name for name, one in done.items() if one.status == 78]
-    assert refused and all("update lock" in done[name].stderr or "another node started" in done[name].stderr for name in refused), done
+    assert refused and all(
+        "update lock" in done[name].stderr or "another node started" in done[name].stderr for name in refused
+    ), done
     if len(refused) == 2:  # each saw the other begin
         update(lab, names[0], "guests").check()
         return names[0]
@@ -88,7 +90,9 @@ def test_nodes_are_updated_one_after_the_other(lab: MakeLab) -> None:
     looked_at = "until grep -q -s -a -e ^tail /proc/[0-9]*/cmdline; do sleep 0.1; done; rm /root/hold"
     nodes["pve1"].run(f"setsid -f sh -c '{looked_at}' >/dev/null 2>&1 </dev/null").check()
     done = update(nodes, "pve1", "packages").check()
-    assert "Setting up proxmox-ve (8.4.14)" in done.stdout and "The new version is: /etc/edited.dpkg-dist" in done.stdout
+    assert (
+        "Setting up proxmox-ve (8.4.14)" in done.stdout and "The new version is: /etc/edited.dpkg-dist" in done.stdout
+    )
     assert nodes["pve1"].read("/etc/edited") == "by hand\n"
     assert "Next, on pve1: sh update.sh reboot" in done.stdout
     # A backup would end with the node.
@@ -184,13 +188,22 @@ def test_an_update_that_cannot_go_on_is_given_up(lab: MakeLab) -> None:
     pve1.run(f"mkdir -p /mnt/medium && cp -r {MIRROR} /mnt/medium/mirror").check()
     pve1.put("/mnt/medium/update.list", source("bookworm", "file:/mnt/medium/mirror"))
     stays = update(nodes, "pve1", "guests", "/mnt/medium")
-    assert stays.status == 1 and "VM 100: shutdown: " in stays.stdout and "pve2 has less than 9500 MB of free memory" in stays.stdout
+    assert (
+        stays.status == 1
+        and "VM 100: shutdown: " in stays.stdout
+        and "pve2 has less than 9500 MB of free memory" in stays.stdout
+    )
     assert running(nodes) == {"pve1": ["100"], "pve2": ["102"], "pve3": ["101"]}
     stays = update(nodes, "pve1", "guests", "off", "/mnt/medium")
-    assert stays.status == 1 and "still running on this node: VM 100" in stays.stderr and running(nodes)["pve1"] == ["100"]
+    assert (
+        stays.status == 1 and "still running on this node: VM 100" in stays.stderr and running(nodes)["pve1"] == ["100"]
+    )
     pve1.run("sed -i /deaf/d /etc/pve/nodes/pve1/qemu-server/100.conf; qm shutdown 100").check()
     said = update(nodes, "pve1", "/mnt/medium").stdout
-    assert "pve2         has no APT source files in /mnt/medium" in said and "Next, on pve1: sh update.sh packages /mnt/medium" in said
+    assert (
+        "pve2         has no APT source files in /mnt/medium" in said
+        and "Next, on pve1: sh update.sh packages /mnt/medium" in said
+    )
     # The medium is gone.
     pve1.run("mv /mnt/medium /mnt/away").check()
     assert "Is the medium mounted?" in update(nodes, "pve1", "packages", "/mnt/medium").stderr
@@ -209,7 +222,9 @@ def test_of_two_nodes_the_one_that_stays_is_not_reset(lab: MakeLab, upgrades: bo
     if upgrades:
         describe(nodes, "pve-9")
         for name in nodes.node:
-            nodes[name].run("apt-get update && apt-get -o Dpkg::Options::=--force-confold -y dist-upgrade", timeout=120).check()
+            nodes[name].run(
+                "apt-get update && apt-get -o Dpkg::Options::=--force-confold -y dist-upgrade", timeout=120
+            ).check()
             nodes[name].reboot()
         nodes.until_whole()
     guest(nodes, "pve1", 100)

@@ -24,7 +24,9 @@ def provide_interfaces_file(nodes: Lab) -> None:
         " ip link set vmbr0 mtu 1400 && echo 'nameserver 10.0.0.1' >resolv.conf"
     ).check()
     refused = update(nodes, "pve1", "guests")
-    assert refused.status == 78 and "does not read /etc/net" in refused.stdout and running(nodes)["pve1"] == ["100", "101"]
+    assert (
+        refused.status == 78 and "does not read /etc/net" in refused.stdout and running(nodes)["pve1"] == ["100", "101"]
+    )
     printed = refused.stdout[refused.stdout.index("auto lo\n") :]
     assert "    address 10.0.0.11/24\n    gateway 10.0.0.1\n    bridge-ports eth0\n" in printed
     assert "    mtu 1400\n    dns-nameservers 10.0.0.1\n" in printed and "MANUAL" not in printed
@@ -42,7 +44,10 @@ def test_a_held_package_is_named(lab: MakeLab) -> None:
     nodes["pve1"].run("sed -i 's/^corosync .*/corosync 99.0-alt1/' /srv/branches/p10/packages").check()
     nodes["pve1"].put("/etc/apt/apt.conf.d/hold.conf", 'RPM::Hold { "^coro"; };\n')
     status = update(nodes, "pve1").stdout
-    assert "kept back: corosync (to release the hold: remove corosync from RPM::Hold in /etc/apt/apt.conf.d/hold.conf)" in status
+    assert (
+        "kept back: corosync (to release the hold: remove corosync from RPM::Hold in /etc/apt/apt.conf.d/hold.conf)"
+        in status
+    )
 
 
 @pytest.mark.parametrize("number", [9, 10])

@@ -19,7 +19,10 @@ LOCK = "/etc/pve/pvegen-update"
 def nodes(tmp_path_factory: pytest.TempPathFactory) -> Iterator[CephLab]:
     """Every node has a monitor and an OSD. Each has a kernel update to install."""
     folder = tmp_path_factory.mktemp("packages")
-    old, new = (packages.build(folder, "proxmox-kernel-lab", version, {}, {"postinst": "touch /run/reboot-required"}) for version in "12")
+    old, new = (
+        packages.build(folder, "proxmox-kernel-lab", version, {}, {"postinst": "touch /run/reboot-required"})
+        for version in "12"
+    )
     with start_ceph_cluster(describe_ceph()) as lab:
         for name, node in lab.node.items():
             if not lab.is_real:
@@ -60,7 +63,9 @@ def test_ceph_without_a_manager_is_refused(nodes: CephLab) -> None:
 def test_a_pool_that_needs_both_of_its_copies_is_refused(nodes: CephLab) -> None:
     nodes.ceph("osd", "pool", "set", "guests", "size", "2")
     nodes.ceph("osd", "pool", "set", "guests", "min_size", "2")
-    nodes.until(lambda: nodes["pve1"].run("ceph osd ok-to-stop osd.1").status != 0, "the manager knows the new size", 120)
+    nodes.until(
+        lambda: nodes["pve1"].run("ceph osd ok-to-stop osd.1").status != 0, "the manager knows the new size", 120
+    )
     nodes.wait_until_healthy()
     assert_refused(nodes, "pve2", "some Ceph data would be unavailable without this node")
     nodes.ceph("osd", "pool", "set", "guests", "min_size", "1")
@@ -81,7 +86,9 @@ def test_a_member_without_monitor_or_osd_is_updated(nodes: CephLab) -> None:
     nodes.remove_osd("pve3")
     nodes.ceph("osd", "crush", "remove", "pve3")
     nodes.ceph("mon", "remove", "pve3")
-    nodes["pve3"].run("systemctl disable --now ceph-mon@pve3 && rm -r /var/lib/ceph/mon/ceph-pve3 /etc/ceph/ceph.conf").check()
+    nodes["pve3"].run(
+        "systemctl disable --now ceph-mon@pve3 && rm -r /var/lib/ceph/mon/ceph-pve3 /etc/ceph/ceph.conf"
+    ).check()
     nodes.wait_until_healthy()
     whole_turn(nodes, "pve3")
     assert not nodes["pve3"].exists(LOCK) and not has_noout(nodes)

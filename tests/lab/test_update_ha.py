@@ -23,7 +23,9 @@ MEMORY = 64
 def build_kernel(folder: Path) -> Path:
     """A package that requires a reboot and restarts corosync. Its Perl file makes Proxmox VE restart its daemons."""
     script = "touch /run/reboot-required; systemctl try-restart corosync"
-    return packages.build(folder, "proxmox-kernel-lab", "2", {"/usr/share/perl5/PVE/Lab.pm": "1;\n"}, {"postinst": script})
+    return packages.build(
+        folder, "proxmox-kernel-lab", "2", {"/usr/share/perl5/PVE/Lab.pm": "1;\n"}, {"postinst": script}
+    )
 
 
 def install_old_version(node: Node, folder: Path, name: str) -> None:
@@ -80,7 +82,9 @@ def test_guests_that_cannot_migrate_are_known_first_and_stop_alone(lab: MakeLab,
     guest(nodes, "pve1", 106, "serial0: /dev/ttyS0\n", memory=MEMORY)
     pve1.run("qm suspend 106").check()
     add_to_ha(nodes, *(f"vm:{number}" for number in range(100, 105)))
-    pve1.run("ha-manager rules add resource-affinity apart --resources vm:100,vm:101,vm:102 --affinity negative").check()
+    pve1.run(
+        "ha-manager rules add resource-affinity apart --resources vm:100,vm:101,vm:102 --affinity negative"
+    ).check()
     pve1.run("ha-manager rules add node-affinity home --resources vm:103 --nodes pve1 --strict 1").check()
     before = running(nodes)
     refused = update(nodes, "pve1", "guests", stdin="no\n")
@@ -95,7 +99,11 @@ def test_guests_that_cannot_migrate_are_known_first_and_stop_alone(lab: MakeLab,
     ):
         assert line in refused.stdout
     update(nodes, "pve1", "guests").check()
-    assert running(nodes)["pve1"] == [] and sorted(running(nodes)["pve2"] + running(nodes)["pve3"]) == ["101", "102", "104"]
+    assert running(nodes)["pve1"] == [] and sorted(running(nodes)["pve2"] + running(nodes)["pve3"]) == [
+        "101",
+        "102",
+        "104",
+    ]
     pve1.run("sed -i /^serial0/d /etc/pve/qemu-server/106.conf").check()  # the lab has no such device to start it with
     update(nodes, "pve1", "back").check()
     assert running(nodes) == before and not pve1.exists(LOCK)

@@ -117,7 +117,10 @@ def test_unusable_storages(imported: tuple[Lab, str]) -> None:
     node.run("mkdir /srv/nas && mount -t tmpfs nas /srv/nas").check()
     nodes.apply("pve1", "--only", "storage").expect(0)
     node.run("mount -o remount,ro /srv/nas && pvesm status --storage nas | grep -w active", timeout=120).check()
-    node.run("pvesm add lvmthin missing --vgname none --thinpool data --disable 1 && pvesm set missing --disable 0", timeout=120).check()
+    node.run(
+        "pvesm add lvmthin missing --vgname none --thinpool data --disable 1 && pvesm set missing --disable 0",
+        timeout=120,
+    ).check()
     failed = verify_step(nodes, "pve1", "storage").expect(1)
     assert failed.failures == ["storage nas is writable on this node"]
     assert "also: storage missing is inactive on this node" in failed.stdout

@@ -90,7 +90,7 @@ def seen_by_all(lab: Lab, command: str) -> None:
 
 def days_left(node: Node) -> int:
     """How long Proxmox VE's own certificate is still valid."""
-    seconds = "echo $(($(date -d \"$(openssl x509 -noout -enddate -in /etc/pve/local/pve-ssl.pem | cut -d = -f 2)\" +%s) - $(date +%s)))"
+    seconds = 'echo $(($(date -d "$(openssl x509 -noout -enddate -in /etc/pve/local/pve-ssl.pem | cut -d = -f 2)" +%s) - $(date +%s)))'
     return int(node.run(seconds).check().stdout) // 86400
 
 
@@ -125,12 +125,16 @@ def test_a_month_with_updates_and_reboots_has_nothing_to_tell(lab: MakeLab) -> N
     for day in range(30):
         later(node, day)
         if day == 9:
-            node.run("apt-get update && apt-get -o Dpkg::Options::=--force-confold -y dist-upgrade", timeout=120).check()
+            node.run(
+                "apt-get update && apt-get -o Dpkg::Options::=--force-confold -y dist-upgrade", timeout=120
+            ).check()
         if day % 10 == 9:
             node.reboot()
         if day == 19:
             node.run("systemctl restart pve-cluster pvedaemon pveproxy pvestatd cron ssh").check()
-        assert (look(node).status, mails(node)) == (0, []), f"day {day}: {node.run('journalctl -u pvegen-watch -n 40').stdout}"
+        assert (look(node).status, mails(node)) == (0, []), (
+            f"day {day}: {node.run('journalctl -u pvegen-watch -n 40').stdout}"
+        )
 
 
 @pytest.mark.target("alt-p11")
@@ -214,7 +218,9 @@ def test_nodes_that_go_off_are_told_by_those_that_are_left(lab: MakeLab) -> None
     assert "Subject: pve2 (mypve): pve2 has no quorum, pve3 is offline\n" in mail and "pve1 is offline" not in mail
     nodes.start("pve1", "pve3")
     nodes.until_whole()
-    assert [told(nodes[name]) for name in ("pve2", "pve3")] == [[f"{name} (mypve): as described again"] for name in ("pve2", "pve3")]
+    assert [told(nodes[name]) for name in ("pve2", "pve3")] == [
+        [f"{name} (mypve): as described again"] for name in ("pve2", "pve3")
+    ]
 
 
 def read_delivered_subjects(node: Node) -> list[str]:

@@ -21,7 +21,9 @@ def closed(node: Node) -> None:
     until(lambda: not gets_in_by_password(node), "sshd has read its file", 15)
     assert not node.exists(ADMISSION)
     assert (
-        node.run("ls /etc/systemd/system/*/pvegen* /etc/systemd/system/pvegen* /run/systemd/transient/pvegen* /run/systemd/system/*/pvegen*").stdout
+        node.run(
+            "ls /etc/systemd/system/*/pvegen* /etc/systemd/system/pvegen* /run/systemd/transient/pvegen* /run/systemd/system/*/pvegen*"
+        ).stdout
         == ""
     )
     assert (

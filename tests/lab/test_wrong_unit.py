@@ -22,7 +22,7 @@ from .switching import (
 
 pytestmark = pytest.mark.lab
 
-HANGS = "#!/bin/sh\n[ -e /run/hung ] || { >/run/hung; sleep 1000; }\nexec /usr/lib/real \"$@\"\n"
+HANGS = '#!/bin/sh\n[ -e /run/hung ] || { >/run/hung; sleep 1000; }\nexec /usr/lib/real "$@"\n'
 PLACE = {"alt-p8": "/etc/init.d/network", "alt-p11": "/usr/sbin/ifreload"}
 
 

@@ -58,7 +58,9 @@ RELEASES = {
 
 def _manager(folder: Path, version: str, files: dict[str, str]) -> Path:
     kept = [path for path in files if path.startswith("/etc/")]
-    return packages.build(folder, "pve-manager", version, files, {"postinst": MANAGER.format(version=version)}, kept=kept)
+    return packages.build(
+        folder, "pve-manager", version, files, {"postinst": MANAGER.format(version=version)}, kept=kept
+    )
 
 
 def _kernel(folder: Path, release: str) -> Path:
@@ -69,7 +71,11 @@ def _kernel(folder: Path, release: str) -> Path:
 def mirrors(series: int) -> tuple[bytes, bytes]:
     """The packages that nodes of that series begin with, and a mirror of its last ones and of the next release."""
     root = rootfs.root()
-    unit = {"/lib/systemd/system/corosync.service": (system.layer("pve-8") / "usr/lib/systemd/system/corosync.service").read_text()}
+    unit = {
+        "/lib/systemd/system/corosync.service": (
+            system.layer("pve-8") / "usr/lib/systemd/system/corosync.service"
+        ).read_text()
+    }
     _, suite, old, last, old_kernel, last_kernel = RELEASES[series]
     debian, next_suite, _, new, _, new_kernel = RELEASES[series + 1] if series < 9 else RELEASES[9]
     system_files = {"/etc/debian_version": f"{debian}\n", "/etc/issue": f"Debian GNU/Linux {debian}\n"}
@@ -90,7 +96,9 @@ def mirrors(series: int) -> tuple[bytes, bytes]:
             packages.rebuild(folder, root, "corosync", "3.1.9-pve1", unit),
         ]
         following = [
-            packages.build(folder, "proxmox-ve", new, {}, depends=f"pve-manager (>= {new}), proxmox-kernel-{new_kernel}"),
+            packages.build(
+                folder, "proxmox-ve", new, {}, depends=f"pve-manager (>= {new}), proxmox-kernel-{new_kernel}"
+            ),
             _manager(folder, new, {"/etc/edited": "3\n", **enterprise}),
             _kernel(folder, new_kernel),
             packages.rebuild(folder, root, "base-files", "13.8", system_files),
@@ -176,7 +184,9 @@ def _branch(node: Node, name: str) -> None:
     flavour, _, release = rest.rpartition("-")
     kernel = f"kernel-image-{flavour} {version}-{release}\n"
     folder = f"/srv/branches/{name}"
-    node.put(f"{folder}/packages", f"{there.packages}{kernel}apt 0.5.15lorg2-alt9{name[1:]}\nrpm 4.13.0.1-alt3{name[1:]}\n")
+    node.put(
+        f"{folder}/packages", f"{there.packages}{kernel}apt 0.5.15lorg2-alt9{name[1:]}\nrpm 4.13.0.1-alt3{name[1:]}\n"
+    )
     node.put(f"{folder}/settings.json", json.dumps(dict(there.settings)))
     for path in ("/etc/altlinux-release", "/etc/os-release", "/etc/net/scripts/create-bri"):
         if path in there.files:
@@ -189,7 +199,11 @@ def _branch(node: Node, name: str) -> None:
 def _ifupdown2(layer: str) -> bytes:
     """The real one, as Debian has it, with the unit of that system."""
     root = str(rootfs.root())
-    paths = ["usr/share/ifupdown2", "etc/network/ifupdown2", *(f"usr/sbin/{name}" for name in ("ifup", "ifdown", "ifquery", "ifreload"))]
+    paths = [
+        "usr/share/ifupdown2",
+        "etc/network/ifupdown2",
+        *(f"usr/sbin/{name}" for name in ("ifup", "ifdown", "ifquery", "ifreload")),
+    ]
     words = ["tar", "-cf", "-", "-C", root, *paths, "-C", layer, "usr/lib/systemd/system/networking.service"]
     return subprocess.run(words, check=True, capture_output=True).stdout
 

@@ -158,7 +158,9 @@ def _firewall(parts: Parts) -> Iterator[tuple[tuple[str, str], str]]:
         elif line.strip(" \t}"):
             rule = f"{chain} {re.sub(r'counter packets [0-9]+ bytes [0-9]+', 'counter', line.strip())}"
             pattern = re.search(r'"(\w+)[*]"', rule)
-            meant = [rule.replace(pattern[0], name) for name in links if name.startswith(pattern[1])] if pattern else [rule]
+            meant = (
+                [rule.replace(pattern[0], name) for name in links if name.startswith(pattern[1])] if pattern else [rule]
+            )
             yield from ((("-", one), "there") for one in meant)
 
 

@@ -49,7 +49,9 @@ class Switch:
             passed = self._packets()
             self._holder.close()
             self._holder = None
-            assert passed < LOOP, f"two NICs of one bridge hang on this switch, and {passed} packets went round: cut a cable"
+            assert passed < LOOP, (
+                f"two NICs of one bridge hang on this switch, and {passed} packets went round: cut a cable"
+            )
 
     def _packets(self) -> int:
         """How many the switch has passed on by now."""

@@ -27,4 +27,3 @@ def test_neighbour_has_what_is_left_out() -> None:
 
 def test_variant_has_its_own_hosts() -> None:
     assert "127.0.1.1" in load_system("pve-9").hosts and "127.0.1.1" not in load_system("pve-9:iso").hosts
-

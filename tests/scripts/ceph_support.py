@@ -53,7 +53,10 @@ class MockCeph:
         program.chmod(0o755)
         self.conf.touch()
         hosts = ["pve1", "pve2", "pve3"]
-        osds = [{"id": number, "uuid": f"uuid-{number}", "host": host, "up": True, "in": True} for number, host in enumerate(hosts)]
+        osds = [
+            {"id": number, "uuid": f"uuid-{number}", "host": host, "up": True, "in": True}
+            for number, host in enumerate(hosts)
+        ]
         daemons = {"mons": dict.fromkeys(hosts, True), "mgrs": {"pve1": True}, "osds": osds, "hosts": hosts}
         state.write_text(json.dumps(daemons | {"pools": [], "flags": [], "nearfull": 0.85}))
         self.run("osd pool create guests 32").check()

@@ -125,7 +125,9 @@ class Nodes:
         number = int(name.removeprefix("pve"))
         saved = self._saved.pop(name, None)
         nics = {"eth0": [f"{address(number)}/24"], **self._more_nics}
-        absent = [place for other, place in support.others(self.text, name).items() if other not in {*self._names, *self.node}]
+        absent = [
+            place for other, place in support.others(self.text, name).items() if other not in {*self._names, *self.node}
+        ]
         for other in self.node.values():
             other.arrives(address(number))
         made = {"system": self.system, "nics": nics, "absent": absent, **self._options, **options, "saved": saved}

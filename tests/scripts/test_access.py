@@ -125,7 +125,9 @@ def test_killed_half_way_the_next_run_finishes(make: Make) -> None:
     assert support.apply(box).expect(0).changes == 0
 
 
-STAYS = support.ONE.format(target="pve-9") + """
+STAYS = (
+    support.ONE.format(target="pve-9")
+    + """
 [[realm]]
 name = "corp.north"
 type = "ldap"
@@ -163,6 +165,7 @@ users = ["monitor@pve"]
 tokens = ["monitor@pve!prometheus"]
 roles = ["PVEAuditor"]
 """
+)
 
 
 def test_what_nobody_states_stays_as_it_is(make: Make) -> None:

@@ -42,11 +42,13 @@ def test_creating_alone_does_not_take_the_address_of_another_network_for_good() 
     """The node's name means its address in the storage network."""
     with Nodes(description("alt-p11", 2), ["pve1"]) as nodes:
         box = nodes["pve1"]
-        box.run("ip address add 192.168.5.10/24 dev eth0; echo '192.168.5.10 pve1.example.org pve1' >>/etc/hosts").check()
+        box.run(
+            "ip address add 192.168.5.10/24 dev eth0; echo '192.168.5.10 pve1.example.org pve1' >>/etc/hosts"
+        ).check()
         box.run("systemctl start pve-cluster").check()
         nodes.apply("pve1", "--only", "root-login").expect(0)
         refused = nodes.apply("pve1", "--only", "create").expect(78)
-        assert "pve1 resolves to \"192.168.5.10\", which is not its address" in refused.failures[0]
+        assert 'pve1 resolves to "192.168.5.10", which is not its address' in refused.failures[0]
         assert made(box) == []
 
 
@@ -57,7 +59,9 @@ def test_creating_alone_does_not_take_a_wrong_address_for_good() -> None:
         box.run("systemctl start pve-cluster").check()
         nodes.apply("pve1", "--only", "root-login").expect(0)
         refused = nodes.apply("pve1", "--only", "create").expect(78)
-        assert refused.failures == ['create: pve1 resolves to "10.9.9.9", which is not its address; pvecm would write that down for good']
+        assert refused.failures == [
+            'create: pve1 resolves to "10.9.9.9", which is not its address; pvecm would write that down for good'
+        ]
         assert made(box) == []
         nodes.apply("pve1").expect(0)
         nodes.verify("pve1").expect(0)
@@ -101,7 +105,9 @@ def test_a_node_by_itself_whose_certificate_was_renewed_is_in_no_cluster() -> No
         nodes.prepare("pve2")
         other.run("pvecm updatecerts --force && pvecm updatecerts --force && systemctl restart pveproxy").check()
         first.run("ssh-keyscan 10.0.0.252 2>/dev/null >/root/.ssh/known_hosts").check()
-        shown = first.run("openssl s_client -connect 10.0.0.252:8006 </dev/null 2>/dev/null | openssl x509 -noout -serial").check()
+        shown = first.run(
+            "openssl s_client -connect 10.0.0.252:8006 </dev/null 2>/dev/null | openssl x509 -noout -serial"
+        ).check()
         assert shown.stdout.rstrip() != "serial=01"
         nodes.apply("pve1").expect(0)
 
@@ -171,7 +177,9 @@ def test_half_a_key_pair_does_not_stay() -> None:
         # What the killed run has left at work keeps its lock until it ends.
         box.run("flock /run/pvegen/lock true").check()
         nodes.apply("pve1", "--only", "trust").expect(0)
-        assert box.run("ssh-keygen -y -f /root/.ssh/id_rsa").check().stdout.split()[1] in box.read("/root/.ssh/id_rsa.pub")
+        assert box.run("ssh-keygen -y -f /root/.ssh/id_rsa").check().stdout.split()[1] in box.read(
+            "/root/.ssh/id_rsa.pub"
+        )
         assert [name for name in box.run("ls -A /root/.ssh").stdout.split() if "pvegen" in name] == []
 
 

@@ -9,7 +9,9 @@ from .conftest import Make
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.ci]
 
-ONE = support.ONE.format(target="pve-9") + """
+ONE = (
+    support.ONE.format(target="pve-9")
+    + """
 [[storage]]
 id = "data"
 type = "dir"
@@ -25,6 +27,7 @@ name = "anna@pve"
 comment = "Anna"
 
 """
+)
 PETR = '[[user]]\nname = "petr@pve"\ngroups = ["admins"]\n'
 OLD, NEW = "/root/old.sh", "/root/new.sh"
 
@@ -48,7 +51,12 @@ def test_a_user_that_a_newer_script_has_removed_stays_away(make: Make) -> None:
 
     # What both want alike has only drifted: it is put right, whichever of them runs.
     box.run("pveum usermod anna@pve --comment other").check()
-    assert support.apply(box, "--only", "access", path=OLD).expect(78).failures[0].endswith("group/admins, access: user/petr@pve")
+    assert (
+        support.apply(box, "--only", "access", path=OLD)
+        .expect(78)
+        .failures[0]
+        .endswith("group/admins, access: user/petr@pve")
+    )
     box.run("pveum groupmod admins --comment first; pveum useradd petr@pve --groups admins").check()
     assert support.apply(box, "--only", "access", path=OLD).expect(0).changes == 1
     assert ":Anna:" in box.read("/etc/pve/user.cfg")

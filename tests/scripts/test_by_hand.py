@@ -108,6 +108,7 @@ def test_names_of_files_with_blanks_and_dots(make: Make) -> None:
     support.run(box, "rollback").expect(0)
     assert [box.read(path) for path in paths] == [f"mine: {path}\n" for path in paths]
 
+
 _ABOUT = """
 import os, sys
 path = sys.argv[1]

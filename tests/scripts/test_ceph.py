@@ -116,9 +116,21 @@ def test_an_osd_that_would_not_start_after_a_reboot_is_enabled(pair: Nodes) -> N
 @pytest.mark.parametrize(
     ("breaks", "repairs", "failures"),
     [
-        (["osd pool set guests min_size 1", "osd pool set archive min_size 1", "mock stop osd.1"], ["mock start osd.1"], [OSDS_DOWN, DEGRADED]),
-        (["mock add mon.pve2", "mock stop mon.pve3"], ["mon remove pve3", "mon remove pve2"], ["Ceph has monitors that are down"]),
-        (["mock stop mgr.pve1", "mock stop mgr.pve2"], ["mock start mgr.pve1"], ["Ceph has no active manager, so the state of its data is unknown"]),
+        (
+            ["osd pool set guests min_size 1", "osd pool set archive min_size 1", "mock stop osd.1"],
+            ["mock start osd.1"],
+            [OSDS_DOWN, DEGRADED],
+        ),
+        (
+            ["mock add mon.pve2", "mock stop mon.pve3"],
+            ["mon remove pve3", "mon remove pve2"],
+            ["Ceph has monitors that are down"],
+        ),
+        (
+            ["mock stop mgr.pve1", "mock stop mgr.pve2"],
+            ["mock start mgr.pve1"],
+            ["Ceph has no active manager, so the state of its data is unknown"],
+        ),
         (["osd set pause"], ["osd unset pause"], ["a Ceph flag blocks I/O or keeps OSDs from starting"]),
         (["mock pool guests full 1"], ["mock pool guests full 0"], ["a Ceph pool is full: guests cannot write to it"]),
         (["osd set-nearfull-ratio 0.96"], ["osd set-nearfull-ratio 0.85"], ["Ceph works"]),
@@ -166,7 +178,11 @@ def test_a_disk_with_other_data_is_refused_by_name(pair: Nodes) -> None:
     before = read_disk(box, A)
     box.forget_calls()
     purged = before | {"tags": before["tags"].replace("osd_fsid=", "osd_fsid=0")}
-    for content, fault in ((OLD_OSD, "holds an old OSD"), (purged, "holds an old OSD"), ({"other": "ext4"}, "is empty; found: ")):
+    for content, fault in (
+        (OLD_OSD, "holds an old OSD"),
+        (purged, "holds an old OSD"),
+        ({"other": "ext4"}, "is empty; found: "),
+    ):
         write_disk(box, A, content)
         assert run_step(pair, "apply").expect(78).failures[0].startswith(f"ceph: {A} {fault}")
     # An OSD in use is never called incomplete, even if its volume has lost its tags.

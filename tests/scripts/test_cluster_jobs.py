@@ -30,17 +30,21 @@ def writes(box: Sandbox) -> list[list[str]]:
 
 
 def test_options_and_jobs_with_names(make: Make) -> None:
-    box = make(support.ONE.format(target="alt-p11") + JOBS.replace('days =', 'comment = "Каждую ночь"\ndays ='))
+    box = make(support.ONE.format(target="alt-p11") + JOBS.replace("days =", 'comment = "Каждую ночь"\ndays ='))
     support.apply(box).expect(0)
     assert "schedule mon,sat 21:05" in box.read("/etc/pve/jobs.cfg")
     box.forget_calls()
     # PVE spells both otherwise from the next write on, and somebody adds what is not described.
-    box.run("pvesh set /cluster/options --keyboard en-us; pvesh create /cluster/backup --id own --all 1 --schedule 1:00").check()
+    box.run(
+        "pvesh set /cluster/options --keyboard en-us; pvesh create /cluster/backup --id own --all 1 --schedule 1:00"
+    ).check()
     box.forget_calls()
     assert support.apply(box).expect(0).changes == 0
     assert "not in the description, left as they are: options/keyboard\n" in support.verify(box).expect(0).stdout
     assert writes(box) == []
-    box.run("pvesh set /cluster/options --migration type=insecure; pvesh set /cluster/backup/nightly --exclude 101").check()
+    box.run(
+        "pvesh set /cluster/options --migration type=insecure; pvesh set /cluster/backup/nightly --exclude 101"
+    ).check()
     box.forget_calls()
     assert "migration=type=insecure" in support.check(box).expect(2).stdout
     assert support.apply(box).expect(0).changes == 2

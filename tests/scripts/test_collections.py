@@ -80,10 +80,14 @@ def member(request: pytest.FixtureRequest) -> Iterator[Nodes]:
     with Nodes(description(request.param, 2), ["pve1"]) as nodes:
         nodes.apply("pve1").expect(0)
         box = nodes["pve1"]
-        box.run("cd /etc/pve/nodes/pve1 && mkdir -p qemu-server /srv/media && touch qemu-server/100.conf qemu-server/101.conf").check()
+        box.run(
+            "cd /etc/pve/nodes/pve1 && mkdir -p qemu-server /srv/media && touch qemu-server/100.conf qemu-server/101.conf"
+        ).check()
         if request.param == "pve-7":
             # People add it before Proxmox VE 8.1.
-            box.run("printf '%s\\n' 'libpve-network-perl 0.7.3' 'dnsmasq 2.85-1' 'frr-pythontools 8.2.2-1' >>/var/lib/standin/packages").check()
+            box.run(
+                "printf '%s\\n' 'libpve-network-perl 0.7.3' 'dnsmasq 2.85-1' 'frr-pythontools 8.2.2-1' >>/var/lib/standin/packages"
+            ).check()
         reconfigure(box, "nodelist {\n", f"nodelist {{\n{ABSENT}")
         yield nodes
 
@@ -127,7 +131,11 @@ def test_all_of_them(member: Nodes) -> None:
     box.put("/etc/pve/priv/acme/plugins.cfg", "dns: cloud\n\tapi cf\n\tdata c2VjcmV0\n")
     box.put("/etc/pve/nodes/pve1/config", "wakeonlan: 02:ab:cd:00:00:09\n")
     others = parse("pve1", box.run(PROBE).check().stdout.encode()).lines["other"]
-    assert others == ["/etc/pve/sdn/fabrics.cfg core", "/etc/pve/priv/acme/plugins.cfg cloud", "/etc/pve/local/config wakeonlan"]
+    assert others == [
+        "/etc/pve/sdn/fabrics.cfg core",
+        "/etc/pve/priv/acme/plugins.cfg cloud",
+        "/etc/pve/local/config wakeonlan",
+    ]
 
     found: dict[str, Any] = {}
     assert not any(objects(parse("pve1", box.run(PROBE).check().stdout.encode()).lines["object"], found).values())
@@ -163,7 +171,7 @@ def test_what_names_something_that_is_not_there_is_refused(member: Nodes) -> Non
     """Before anything is changed: a guest, a thing that nobody describes, a directory, a server that is silent."""
     member.rebuild(
         description(member.system, 2)
-        + '''
+        + """
 [[ha.resource]]
 sid = "vm:777"
 [[metrics.server]]
@@ -175,11 +183,15 @@ proto = "tcp"
 [[sdn.vnet]]
 vnet = "far"
 zone = "nowhere"
-'''
+"""
     )
     member["pve1"].forget_calls()
     refused = member.apply("pve1").expect(78)
     assert [line.partition(" - ")[0] for line in refused.failures] == refused.failures
-    for missing in ("ha: guest/777 exists", "sdn: sdn/zones.cfg/nowhere exists", "metrics: 10.0.0.251 answers on port 9"):
+    for missing in (
+        "ha: guest/777 exists",
+        "sdn: sdn/zones.cfg/nowhere exists",
+        "metrics: 10.0.0.251 answers on port 9",
+    ):
         assert any(missing in line for line in refused.failures), refused
     assert member["pve1"].calls("pvesh") == []

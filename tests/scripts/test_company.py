@@ -23,7 +23,11 @@ def adapted() -> str:
     text = re.sub(r"(nameservers|search) = .*\n", "", text)
     text = re.sub(r"(10\.0\.0|10\.10\.10)\.1([123])/24", r"\1.25\2/24", text)
     limits = "".join(f"{name} = {value}\n" for name, value in LIMITS.items())
-    return text.replace('nic = "bond0"', f'nic = "eth0"\n[limits]\n{limits}').replace("eno3", "eth1").replace("mtu = 9000\n", "")
+    return (
+        text.replace('nic = "bond0"', f'nic = "eth0"\n[limits]\n{limits}')
+        .replace("eno3", "eth1")
+        .replace("mtu = 9000\n", "")
+    )
 
 
 def form(nodes: Nodes) -> None:

@@ -33,7 +33,9 @@ def test_a_long_difference_does_not_push_the_outcome_off_the_screen() -> None:
         for call in ("check", "apply"):
             done = said(box, call)
             assert done.status == 78 and done.stdout.count("\n") + PROMPT <= SCREEN, done.stdout
-            assert "\nAll of it:  sh /root/pve1.sh check --text | more\n" in done.stdout and done.stdout.count("+x\n") in (5, 6)
+            assert "\nAll of it:  sh /root/pve1.sh check --text | more\n" in done.stdout and done.stdout.count(
+                "+x\n"
+            ) in (5, 6)
         assert said(box, "check --text").stdout.count("+x\n") == 100
 
 

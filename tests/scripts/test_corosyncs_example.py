@@ -64,7 +64,9 @@ def packaged(box: Sandbox, text: str) -> None:
     """The file is the package's, as it was installed."""
     box.put(CONF, text)
     total = hashlib.sha256(text.encode()).hexdigest()
-    box.run(f"sed -i '\\| {CONF} |d' /var/lib/standin/owned; echo '{total}  {CONF} corosync2' >>/var/lib/standin/owned").check()
+    box.run(
+        f"sed -i '\\| {CONF} |d' /var/lib/standin/owned; echo '{total}  {CONF} corosync2' >>/var/lib/standin/owned"
+    ).check()
 
 
 def test_an_example_with_nodes_goes_too(make: Make) -> None:

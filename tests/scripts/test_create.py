@@ -71,12 +71,16 @@ def test_members_keep_copies_of_what_a_dead_cluster_is_brought_back_from() -> No
         # Of a state that is as before the newest copy stays.
         assert len(box.tree(copies)) == len(tree)
         for number in range(5):
-            box.run(f"mkdir -p {copies}/2020-01-0{number}; echo memory: 512 >/etc/pve/nodes/pve1/qemu-server/10{number}.conf").check()
+            box.run(
+                f"mkdir -p {copies}/2020-01-0{number}; echo memory: 512 >/etc/pve/nodes/pve1/qemu-server/10{number}.conf"
+            ).check()
         nodes.apply("pve1", "--only", "create").expect(0)
         left = box.run(f"ls {copies}").stdout.split()
         assert len(left) == 5 and "2020-01-00" not in left
         # A damaged one would push out the sound ones in time.
-        box.put("/usr/bin/sqlite3", "#!/bin/sh\necho delete\necho 'Tree 3 page 3 cell 8: Offset 0 out of range'\n", 0o755)
+        box.put(
+            "/usr/bin/sqlite3", "#!/bin/sh\necho delete\necho 'Tree 3 page 3 cell 8: Offset 0 out of range'\n", 0o755
+        )
         stopped = nodes.apply("pve1", "--only", "create").expect(1)
         assert bail(stopped) == "STOPPED in step create: cannot copy the database of /etc/pve"
         nodes.call("pve1", "rollback")

@@ -18,7 +18,9 @@ FAILURE = "host: changes of /etc/pve are kept on this node's disk"
 def delete_open_log(box: Sandbox) -> None:
     """The mock of pmxcfs has no such log, so another process holds the deleted file under its PID file."""
     log = "/var/lib/pve-cluster/config.db-wal"
-    box.run(f"exec 3>{log}; setsid sleep 600 </dev/null >/dev/null 2>&1 & echo $! >/run/pve-cluster.pid; rm {log}").check()
+    box.run(
+        f"exec 3>{log}; setsid sleep 600 </dev/null >/dev/null 2>&1 & echo $! >/run/pve-cluster.pid; rm {log}"
+    ).check()
 
 
 @pytest.mark.ci("member")

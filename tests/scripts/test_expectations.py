@@ -30,7 +30,9 @@ def cluster() -> Iterator[Nodes]:
 def test_a_custom_certificate_that_pveproxy_has_not_loaded(cluster: Nodes) -> None:
     """The other nodes accept only that one (PVE/Cluster.pm, get_node_fingerprint)."""
     with broken(cluster["pve1"], NEW_CERTIFICATE, "rm /etc/pve/local/pveproxy-ssl.*; systemctl restart pveproxy"):
-        assert cluster.verify("pve1").expect(1).failures == ["the web interface shows the certificate that the other nodes know"]
+        assert cluster.verify("pve1").expect(1).failures == [
+            "the web interface shows the certificate that the other nodes know"
+        ]
         cluster["pve1"].run("systemctl restart pveproxy").check()
         cluster.verify("pve1").expect(0)
 

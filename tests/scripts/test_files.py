@@ -107,7 +107,9 @@ def test_a_place_far_below_one_that_a_group_can_write_to(make: Make) -> None:
     box.run("chgrp mail /etc; chmod 775 /etc").check()
     run = support.apply(box, "--only", "rrdcached").expect(78)
     assert run.failures == ["rrdcached: /etc/sysconfig/rrdcached is below /etc, where other users than root can write"]
-    assert "ls -ld /etc. If nobody else has to write there: chown root /etc && chmod go-w /etc" in str(run.tap.failures()[0].yaml)
+    assert "ls -ld /etc. If nobody else has to write there: chown root /etc && chmod go-w /etc" in str(
+        run.tap.failures()[0].yaml
+    )
 
 
 @pytest.mark.parametrize(("path", "letter"), [("/etc", "i")])

@@ -60,13 +60,19 @@ def test_realms_of_pve_6_and_7(make: Make) -> None:
 
 def test_metric_servers_without_a_name(make: Make) -> None:
     box = bare(make, "pve-9")
-    box.put("/etc/pve/status.cfg", "influxdb: inf\n\tserver 127.0.0.1\n\tport 8086\n\ngraphite:\n\tserver 127.0.0.2\n\tport 2003\n\n")
+    box.put(
+        "/etc/pve/status.cfg",
+        "influxdb: inf\n\tserver 127.0.0.1\n\tport 8086\n\ngraphite:\n\tserver 127.0.0.2\n\tport 2003\n\n",
+    )
     assert check_of_import(box, "metrics").expect(0).changes == 0
 
 
 def test_a_path_that_ends_with_a_slash(make: Make) -> None:
     box = bare(make, "pve-9")
-    box.put("/etc/pve/storage.cfg", "dir: local\n\tpath /var/lib/vz\n\tcontent iso\n\ndir: backup\n\tpath /mnt/backup/\n\tcontent backup\n\n")
+    box.put(
+        "/etc/pve/storage.cfg",
+        "dir: local\n\tpath /var/lib/vz\n\tcontent iso\n\ndir: backup\n\tpath /mnt/backup/\n\tcontent backup\n\n",
+    )
     now(box, ONE + '[[storage]]\nid = "backup"\ntype = "dir"\npath = "/mnt/backup"\n')
     assert support.check(box).expect(0).changes == 0
 

@@ -84,7 +84,7 @@ def test_the_prompt_can_be_answered_at_once(make: Make) -> None:
     box = make(FIREWALL)
     support.apply(box).expect(0)
     # The real pvesh takes seconds to start. This one notes whether the prompt has come before it.
-    early = "grep -q 'Open a new login' /root/output && [ \"$*\" != \"${*%--enable 2}\" ] && touch /root/too-early"
+    early = 'grep -q \'Open a new login\' /root/output && [ "$*" != "${*%--enable 2}" ] && touch /root/too-early'
     box.put("/usr/sbin/pvesh", f'#!/bin/sh\n{early}\nexec /usr/bin/pvesh "$@"\n', 0o755)
     with ThreadPoolExecutor() as pool:
         run = pool.submit(box.run, "sh /root/pve1.sh apply --only firewall >/root/output", timeout=90)

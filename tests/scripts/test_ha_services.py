@@ -31,7 +31,9 @@ GROUP = 'group = "home"\n[[ha.group]]\ngroup = "home"\nnodes = ["pve1:2", "pve2"
 )
 def test_which_nodes_need_the_services(target: str, tables: str, expected: str) -> None:
     scripts = plan(support.view(description(target, 3, tables=tables)), targets.load(target))
-    found = [script.node for script in scripts for step in script.steps if step.name == "ha" and step.values["ha_services"]]
+    found = [
+        script.node for script in scripts for step in script.steps if step.name == "ha" and step.values["ha_services"]
+    ]
     assert " ".join(found) == expected
 
 
@@ -41,7 +43,9 @@ def test_verify_fails_while_a_service_is_turned_off(make: Make) -> None:
     box.run("for unit in pve-ha-lrm pve-ha-crm; do systemctl disable $unit; systemctl stop $unit; done").check()
     support.apply(box).expect(0)
     support.verify(box).expect(0)
-    box.run("mkdir -p /etc/pve/nodes/pve1/qemu-server; echo 'memory: 512' >/etc/pve/nodes/pve1/qemu-server/100.conf").check()
+    box.run(
+        "mkdir -p /etc/pve/nodes/pve1/qemu-server; echo 'memory: 512' >/etc/pve/nodes/pve1/qemu-server/100.conf"
+    ).check()
     box.put(support.PLACE, support.build(description("pve-9", 2, tables=RESOURCE))["pve1"])
     assert "the HA services are enabled on pve1 # TODO" in support.apply(box).expect(0).stdout
     [failure] = support.verify(box).expect(1).tap.failures()

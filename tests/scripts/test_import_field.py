@@ -49,7 +49,9 @@ def test_a_cluster_that_scripts_have_formed_is_described_as_it_was() -> None:
         for box in nodes.node.values():
             box.run("printf '10.30.0.1 pve1-corosync\\n10.30.0.2 pve2-corosync\\n' >>/etc/hosts").check()
             path = "/etc/pve/corosync.conf /etc/corosync/corosync.conf"
-            box.run(f"sed -i 's/addr: 10.30.0.\\(.\\)/addr: pve\\1-corosync/' {path} && grep pve2-corosync {path}").check()
+            box.run(
+                f"sed -i 's/addr: 10.30.0.\\(.\\)/addr: pve\\1-corosync/' {path} && grep pve2-corosync {path}"
+            ).check()
         found = imported(nodes)
         assert all(line in found for line in ("keep_last = 3", '"sat"', '"9100/tcp from 10.0.6.0/24"')), found
         assert "[[link]]" in found
@@ -146,10 +148,21 @@ def test_the_probe_says_no_secret() -> None:
     with Nodes(description("pve-9", 1)) as nodes:
         box = nodes["pve1"]
         path = "/etc/network/interfaces"
-        box.put(path, box.read(path).replace("bridge-fd 0\n", "bridge-fd 0\n\tpost-up vpn --password hunter2 MASQUERADE\n\twpa-psk hunter2\n"))
-        box.put("/etc/pve/storage.cfg", "cifs: share\n\tserver 10.0.0.9\n\tshare pve\n\tpassword hunter2\n\tencryption-key hunter2\n")
+        box.put(
+            path,
+            box.read(path).replace(
+                "bridge-fd 0\n", "bridge-fd 0\n\tpost-up vpn --password hunter2 MASQUERADE\n\twpa-psk hunter2\n"
+            ),
+        )
+        box.put(
+            "/etc/pve/storage.cfg",
+            "cifs: share\n\tserver 10.0.0.9\n\tshare pve\n\tpassword hunter2\n\tencryption-key hunter2\n",
+        )
         box.put("/etc/pve/user.cfg", "user:anna@pve:1:0:Anna::anna@example.org:On call:x!hunter2:\n")
-        box.put("/etc/pve/domains.cfg", "openid: sso\n\tclient-id pve\n\tclient-key hunter2\n\ttfa type=yubico,key=hunter2\n")
+        box.put(
+            "/etc/pve/domains.cfg",
+            "openid: sso\n\tclient-id pve\n\tclient-key hunter2\n\ttfa type=yubico,key=hunter2\n",
+        )
         box.put("/etc/pve/datacenter.cfg", "keyboard: de\nhttp_proxy: http://me:hunter2@proxy:3128\n")
         said = box.run(PROBE).check().stdout
         assert all(line in said for line in ("realm client-id pve\n", "option keyboard: de\n", ":On call\n"))

@@ -106,7 +106,9 @@ def listed_already(nodes: Nodes) -> Iterator[None]:
 
 def guests_are_left(nodes: Nodes) -> Iterator[None]:
     """Of a machine that had the name before, and their disks."""
-    nodes["pve1"].run("mkdir -p /etc/pve/nodes/pve2/qemu-server; echo memory: 512 >/etc/pve/nodes/pve2/qemu-server/100.conf").check()
+    nodes["pve1"].run(
+        "mkdir -p /etc/pve/nodes/pve2/qemu-server; echo memory: 512 >/etc/pve/nodes/pve2/qemu-server/100.conf"
+    ).check()
     yield
     nodes["pve1"].run("rm -r /etc/pve/nodes/pve2").check()
 
@@ -485,7 +487,9 @@ def test_a_copy_of_the_member_gets_what_is_its_own_by_the_messages() -> None:
         ):
             copy.put(path, member.read(path), 0o600)
         refused = nodes.apply("pve2").expect(78)
-        copy.run(help_of(refused, "one of them is a copy").partition("this is the copy, here: ")[2], timeout=120).check()
+        copy.run(
+            help_of(refused, "one of them is a copy").partition("this is the copy, here: ")[2], timeout=120
+        ).check()
         nodes.apply("pve2").expect(0)
         joined(nodes)
 

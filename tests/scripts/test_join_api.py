@@ -186,7 +186,10 @@ def test_the_option_and_the_description_have_to_agree(still_a_pair: Nodes) -> No
 @pytest.mark.parametrize(
     ("option", "values"),
     [
-        ("--fingerprint", [NOBODY[:-3], NOBODY.replace(":", ""), f"SHA256 Fingerprint={NOBODY}", f"{NOBODY}\n{NOBODY}"]),
+        (
+            "--fingerprint",
+            [NOBODY[:-3], NOBODY.replace(":", ""), f"SHA256 Fingerprint={NOBODY}", f"{NOBODY}\n{NOBODY}"],
+        ),
         ("--password-fd", ["2", "8", "secret"]),
     ],
 )

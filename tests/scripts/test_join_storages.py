@@ -42,7 +42,9 @@ def test_check_prints_the_lines_that_keep_the_storage(make: Make) -> None:
     # No description has this type.
     box.put("/etc/pve/storage.cfg", LOCAL + BTRFS)
     [warning] = list_notes(support.check(box, path="/root/pve2.sh").expect(2).stdout)
-    assert warning.endswith("pvesm add btrfs local-btrfs --path /var/lib/pve/local-btrfs --content iso,images --nodes pve2")
+    assert warning.endswith(
+        "pvesm add btrfs local-btrfs --path /var/lib/pve/local-btrfs --content iso,images --nodes pve2"
+    )
 
 
 @pytest.mark.parametrize("join", ["ssh", "api"])

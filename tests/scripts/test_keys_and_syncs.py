@@ -9,7 +9,9 @@ from .conftest import Make
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.ci]
 
-ONE = support.ONE.format(target="pve-9") + """
+ONE = (
+    support.ONE.format(target="pve-9")
+    + """
 [[storage]]
 id = "open"
 type = "rbd"
@@ -38,6 +40,7 @@ type = "openid"
 issuer_url = "https://login.example.org"
 client_id = "pve"
 """
+)
 
 
 def test_keys_and_syncs(make: Make) -> None:
@@ -77,9 +80,11 @@ def test_the_key_of_the_nodes_own_ceph_is_not_copied(make: Make) -> None:
     box.put("/usr/sbin/rbd", "#!/bin/sh\n", 0o755)
     support.apply(box).expect(0)
     box.run("echo key >/etc/pve/priv/ceph.client.admin.keyring").check()
-    box.put("/root/pve1.sh", support.build(ONE[: ONE.index("[[storage]]\nid = \"files\"")])["pve1"], 0o755)
+    box.put("/root/pve1.sh", support.build(ONE[: ONE.index('[[storage]]\nid = "files"')])["pve1"], 0o755)
     refused = support.apply(box).expect(78)
     assert refused.failures == ["storage: PVE gives storage open no key"]
     # A person has added it without that key.
-    box.run("pvesm add rbd open --pool guests --monhost 10.0.0.21 --content images; rm /etc/pve/priv/ceph/open.keyring").check()
+    box.run(
+        "pvesm add rbd open --pool guests --monhost 10.0.0.21 --content images; rm /etc/pve/priv/ceph/open.keyring"
+    ).check()
     support.apply(box).expect(0)

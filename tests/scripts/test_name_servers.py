@@ -53,7 +53,9 @@ def test_a_hook_that_passes_over_two_families_is_noticed(make: Make) -> None:
     support.apply(box, "--only", "bridge").expect(0)
     both = make(support.changed(text, ('nic = "eth0"', 'nic = "eth0"\naddress6 = "fd00::251/64"')), held=HELD)
     both.put(hook, OPENRESOLV, 0o755)
-    assert support.apply(both, "--only", "bridge").expect(1).failures == ["after 60 s still not true: name server 10.0.0.53 is in /etc/resolv.conf"]
+    assert support.apply(both, "--only", "bridge").expect(1).failures == [
+        "after 60 s still not true: name server 10.0.0.53 is in /etc/resolv.conf"
+    ]
     box.remove(hook)
     box.run("sed -i 's/10.0.0.53/10.0.0.1/' /etc/resolv.conf").check()
     assert support.apply(box).expect(78).failures == [f"bridge: {TAKES}"]

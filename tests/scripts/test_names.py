@@ -36,19 +36,29 @@ def test_a_member_need_not_resolve_the_other_nodes(member: Nodes) -> None:
 def test_a_name_that_corosync_uses_must_resolve(member: Nodes, name: str) -> None:
     member.rebuild(UNMANAGED)
     box = member["pve1"]
-    entry = f"nodelist {{\n  node {{\n    name: pve2\n    nodeid: 2\n    quorum_votes: 0\n    ring0_addr: {name}\n  }}\n"
+    entry = (
+        f"nodelist {{\n  node {{\n    name: pve2\n    nodeid: 2\n    quorum_votes: 0\n    ring0_addr: {name}\n  }}\n"
+    )
     box.put("/etc/pve/corosync.conf", box.read("/etc/pve/corosync.conf").replace("nodelist {\n", entry))
-    assert member.call("pve1", "verify", "--only", "names").expect(1).failures[0] == "pve2 resolves to 10.0.0.252, and back"
+    assert (
+        member.call("pve1", "verify", "--only", "names").expect(1).failures[0]
+        == "pve2 resolves to 10.0.0.252, and back"
+    )
 
 
 def test_a_member_must_resolve_its_own_name(member: Nodes) -> None:
     member.rebuild(UNMANAGED)
     member["pve1"].put("/etc/hosts", "127.0.0.1 localhost\n")
-    assert member.call("pve1", "verify", "--only", "names").expect(1).failures[0] == "pve1 resolves to 10.0.0.251, and back"
+    assert (
+        member.call("pve1", "verify", "--only", "names").expect(1).failures[0]
+        == "pve1 resolves to 10.0.0.251, and back"
+    )
 
 
 @pytest.mark.ci("pve2")
-@pytest.mark.parametrize("line", ["10.0.0.99 pve2", "10.0.0.99 PVE1.example.org", f"{address(1)} pve2"], ids=["pve2", "own", "swapped"])
+@pytest.mark.parametrize(
+    "line", ["10.0.0.99 pve2", "10.0.0.99 PVE1.example.org", f"{address(1)} pve2"], ids=["pve2", "own", "swapped"]
+)
 def test_apply_removes_an_appended_wrong_address(member: Nodes, line: str) -> None:
     box = member["pve1"]
     member.apply("pve1", "--only", "names").expect(0)

@@ -85,7 +85,9 @@ def test_a_cluster_file_system_that_hangs_is_told(make: Make) -> None:
 
 def test_room_in_run_is_a_requirement(make: Make) -> None:
     box = make(ALONE, held=HELD)
-    box.run("mkdir /root/run && cp -a /run/. /root/run && mount -t tmpfs -o size=900k none /run && cp -a /root/run/. /run").check()
+    box.run(
+        "mkdir /root/run && cp -a /run/. /root/run && mount -t tmpfs -o size=900k none /run && cp -a /root/run/. /run"
+    ).check()
     done = support.check(box).expect(78)
     assert "Full or read-only: /run" in done.stdout, done
 
@@ -107,7 +109,9 @@ def test_a_limit_that_systemd_could_not_keep(make: Make, seconds: str) -> None:
 
 def test_close_says_whom_it_waits_for(make: Make) -> None:
     box = make(held=HELD)
-    box.run("mkdir -p /run/pvegen; flock /run/pvegen/lock sleep 4 >/dev/null 2>&1 & while flock -n /run/pvegen/lock true; do :; done").check()
+    box.run(
+        "mkdir -p /run/pvegen; flock /run/pvegen/lock sleep 4 >/dev/null 2>&1 & while flock -n /run/pvegen/lock true; do :; done"
+    ).check()
     done = support.run(box, "close", tap=False)
     assert done.status == 0 and "60 s at most: another pvegen script is running" in " ".join(done.stdout.split()), done
     assert "flock /run/pvegen/lock sleep 4" in " ".join(done.stdout.split())
@@ -123,7 +127,9 @@ def test_flock_is_missing(make: Make) -> None:
 def test_a_command_that_takes_long_is_shown_to_people(make: Make) -> None:
     """It ends only when that was said: the script's other child is what says it."""
     box = make(ALONE, held=HELD)
-    waits = 'if [ "$1" = restart ] || [ "$1" = start ]; then while pgrep -P "$PPID" -f pve1.sh >/dev/null; do :; done; fi\n'
+    waits = (
+        'if [ "$1" = restart ] || [ "$1" = start ]; then while pgrep -P "$PPID" -f pve1.sh >/dev/null; do :; done; fi\n'
+    )
     box.put("/usr/sbin/systemctl", f'#!/usr/bin/dash\n{waits}exec /usr/bin/systemctl "$@"\n', 0o755)
     done = box.run(["sh", support.PLACE, "apply", "--only", "time"], tty=True, timeout=120)
     assert done.status == 0 and "...     time          systemctl start" in done.stdout, done

@@ -76,7 +76,12 @@ def test_verify_and_failures_leave_one_too(make: Make) -> None:
 
 @pytest.mark.parametrize(
     ("call", "signal", "status", "shell"),
-    [("verify", "INT", 130, "dash"), ("verify", "HUP", 129, "bash-posix"), ("verify", "TERM", 143, "busybox"), ("check", "TERM", 0, "dash")],
+    [
+        ("verify", "INT", 130, "dash"),
+        ("verify", "HUP", 129, "bash-posix"),
+        ("verify", "TERM", 143, "busybox"),
+        ("check", "TERM", 0, "dash"),
+    ],
 )
 def test_a_look_that_a_signal_ends_leaves_one(make: Make, call: str, signal: str, status: int, shell: str) -> None:
     """In the place of an earlier one, which said that all is well: verify in a step, check while it writes its own."""
@@ -148,7 +153,9 @@ def test_a_run_that_is_killed_leaves_no_receipt_of_an_earlier_one(make: Make) ->
     support.run(box, "verify", "--only", "names").expect(0)
     # What a run that was killed while it wrote one has left.
     box.run(f"cp {APPLIED} {APPLIED}.new.1").check()
-    box.put("/usr/sbin/mv", "#!/bin/sh\ncase $* in */etc/hosts) kill -KILL $PPID ;; esac\nexec /usr/bin/mv \"$@\"\n", 0o755)
+    box.put(
+        "/usr/sbin/mv", '#!/bin/sh\ncase $* in */etc/hosts) kill -KILL $PPID ;; esac\nexec /usr/bin/mv "$@"\n', 0o755
+    )
     box.put("/etc/hosts", "127.0.0.1 localhost\n")
     assert support.apply(box, "--only", "names", "--overwrite", tap=False).status not in (0, 1, 78)
     assert [name for name in box.run("ls /var/log/pvegen").stdout.split() if "receipt" in name] == []
@@ -170,7 +177,8 @@ def test_check_leaves_one_where_it_is_told_to(make: Make) -> None:
 
 
 @pytest.mark.parametrize(
-    ("call", "plant"), [("check", "ln -s /etc/passwd /root/r"), ("verify", "mkfifo /root/r"), ("apply", "chmod 777 /root")]
+    ("call", "plant"),
+    [("check", "ln -s /etc/passwd /root/r"), ("verify", "mkfifo /root/r"), ("apply", "chmod 777 /root")],
 )
 def test_a_planted_path_is_refused_before_anything_is_done(make: Make, call: str, plant: str) -> None:
     box = make(ALONE["alt-p11"], held=HELD)

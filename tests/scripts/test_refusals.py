@@ -86,10 +86,7 @@ def test_the_described_machine(make: Make) -> None:
     box = make(MACHINE, held=HELD)
     be_machine(box)
     run = support.check(box).expect(2)
-    assert (
-        run.tap.find(f"the MAC address of eth0 is {MAC}").ok
-        and run.tap.find(f"the machine id is {ID}").ok
-    )
+    assert run.tap.find(f"the MAC address of eth0 is {MAC}").ok and run.tap.find(f"the machine id is {ID}").ok
 
 
 def test_the_described_machine_with_its_bridge(make: Make) -> None:
@@ -316,7 +313,11 @@ def test_a_script_that_is_read_from_a_pipe_or_has_blanks_in_its_name(make: Make)
     # Between two functions nothing is wrong for the shell itself.
     for shell in ("dash", "bash", "busybox sh"):
         cut = box.run(f"sed '/^subtest() {{/,$d' {PLACE} | {shell} -s apply")
-        assert (cut.status, cut.stdout, cut.stderr) == (78, "", "This script was cut off on its way: nothing is done.\n")
+        assert (cut.status, cut.stdout, cut.stderr) == (
+            78,
+            "",
+            "This script was cut off on its way: nothing is done.\n",
+        )
         edited = box.run(f"sed s/check/chick/ {PLACE} >/root/edited.sh; {shell} </root/edited.sh")
         assert (edited.status, edited.stderr.count("nothing is done")) == (78, 1), edited
     piped = box.run(["dash", "-s", "apply", "--only", "time"], stdin=box.read(PLACE))
@@ -585,7 +586,9 @@ def test_an_older_bash_without_room_for_text_passes_over_nothing(make: Make) -> 
     full = "mount -t tmpfs -o size=4k full /{0} && head -c 64k /dev/zero >/{0}/fill"
     box.run("; ".join(full.format(path) for path in ("run", "dev/shm", "tmp")))
     done = box.run(f"pvegen=clean BASH_COMPAT=50 bash --posix {PLACE} check")
-    assert done.status == 78 and "Bail out! this shell cannot keep text for its commands: /run is full" in done.stdout, done
+    assert (
+        done.status == 78 and "Bail out! this shell cannot keep text for its commands: /run is full" in done.stdout
+    ), done
 
 
 def test_a_full_disk_changes_nothing_of_what_check_sees(make: Make) -> None:

@@ -245,7 +245,9 @@ def test_what_somebody_has_put_back_already_does_not_come_twice() -> None:
         box.put(support.PLACE, local("pve-9"))
         support.apply(box, "--only", "names").expect(0)
         assert "10.0.0.9 mail" in box.read("/etc/hosts")
-        box.run("sed -i -e 's/^10.0.0.9 .*/10.0.0.9 pve1.example.org pve1 mail/' -e '$a 10.0.0.7 printer' /etc/hosts").check()
+        box.run(
+            "sed -i -e 's/^10.0.0.9 .*/10.0.0.9 pve1.example.org pve1 mail/' -e '$a 10.0.0.7 printer' /etc/hosts"
+        ).check()
         rollback(box).expect(0)
         assert box.read("/etc/hosts") == first + "10.0.0.7 printer\n"
 
@@ -265,7 +267,12 @@ def test_somebody_s_own_rule_for_root_is_not_taken_for_pvecm_s() -> None:
 
 def test_a_service_learns_of_a_rollback_though_a_killed_run_had_not_told_it() -> None:
     with fresh("pve-9") as box:
-        box.put(support.PLACE, support.build(support.changed(support.ONE, ("{target}", "pve-9")) + LIMITS + '[time]\nservers = ["10.0.0.1"]\n')["pve1"])
+        box.put(
+            support.PLACE,
+            support.build(
+                support.changed(support.ONE, ("{target}", "pve-9")) + LIMITS + '[time]\nservers = ["10.0.0.1"]\n'
+            )["pve1"],
+        )
         support.apply(box, "--only", "time").expect(0)
         # As it is after a run that was killed before the restart, and a boot since.
         box.run(f"sed -i '/ tell$/d' {STORE}/units && touch {STORE}/pending/chrony && systemctl restart chrony").check()
@@ -277,7 +284,12 @@ def test_a_service_learns_of_a_rollback_though_a_killed_run_had_not_told_it() ->
 def test_a_service_learns_of_a_file_that_only_a_second_rollback_restores() -> None:
     with fresh("pve-9") as box:
         box.run("systemctl start chrony").check()
-        box.put(support.PLACE, support.build(support.changed(support.ONE, ("{target}", "pve-9")) + LIMITS + '[time]\nservers = ["10.0.0.1"]\n')["pve1"])
+        box.put(
+            support.PLACE,
+            support.build(
+                support.changed(support.ONE, ("{target}", "pve-9")) + LIMITS + '[time]\nservers = ["10.0.0.1"]\n'
+            )["pve1"],
+        )
         support.apply(box, "--only", "time").expect(0)
         box.run("mount --bind /etc/chrony/chrony.conf /etc/chrony/chrony.conf").check()
         assert rollback(box).status == 1
@@ -324,12 +336,16 @@ def test_a_line_of_others_beside_ours_is_theirs_after_a_second_switch_too() -> N
     with fresh("pve-9") as box:
         box.put(support.PLACE, at("10.0.0.77"))
         support.apply(box, "--only", "bridge").expect(0)
-        box.run("sed -i '/address 10.0.0.77/a \\\\tmtu 1400' /etc/network/interfaces && ip link set vmbr0 mtu 1400").check()
+        box.run(
+            "sed -i '/address 10.0.0.77/a \\\\tmtu 1400' /etc/network/interfaces && ip link set vmbr0 mtu 1400"
+        ).check()
         box.put(support.PLACE, at("10.0.0.78"))
         support.apply(box, "--only", "bridge").expect(0)
         assert "\tmtu 1400" in box.read("/etc/network/interfaces").splitlines()
         done = rollback(box)
-        assert done.status == 1 and "/etc/network/interfaces was changed by somebody else" in str(done.failures), str(done)
+        assert done.status == 1 and "/etc/network/interfaces was changed by somebody else" in str(done.failures), str(
+            done
+        )
         assert "\tmtu 1400" in box.read("/etc/network/interfaces").splitlines()
 
 
@@ -360,7 +376,9 @@ def test_name_servers_that_somebody_has_set_between_two_switches_stay() -> None:
 @pytest.mark.parametrize("set_since", ["", "nameserver 10.0.0.54\n"])
 def test_name_servers_of_before_come_back_whoever_has_ended_the_switch(set_since: str) -> None:
     """After a boot that is systemd, with no run of the script beside it. What somebody sets after that is not ours."""
-    text = support.changed(support.ONE, ("{target}", "alt-p11"), ("[network]", '[network]\nnameservers = ["10.0.0.53"]'))
+    text = support.changed(
+        support.ONE, ("{target}", "alt-p11"), ("[network]", '[network]\nnameservers = ["10.0.0.53"]')
+    )
     with fresh("alt-p11") as box:
         box.put(support.PLACE, support.build(text + LIMITS)["pve1"])
         box.put("/etc/resolv.conf", "nameserver 10.0.0.99\n")
@@ -470,7 +488,11 @@ def test_a_member_stays_a_member(target: str) -> None:
             box.forget_calls()
             done = nodes.call(name, "rollback").expect(0)
             assert "pvecm delnode" in done.stdout
-            stay = [line.split(" - ")[1].split(" #")[0].split() for line in done.stdout.splitlines() if "the cluster needs it" in line]
+            stay = [
+                line.split(" - ")[1].split(" #")[0].split()
+                for line in done.stdout.splitlines()
+                if "the cluster needs it" in line
+            ]
             assert stay and [names for names in stay if len(names) > len({*names})] == [], "each is named once"
             assert [] not in stay, "a step that has done nothing keeps nothing"
             assert {path: box.read(path) for path in kept} == kept

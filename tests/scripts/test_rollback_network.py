@@ -19,9 +19,13 @@ PLANNED = support.changed(
 @pytest.fixture
 def moved() -> Iterator[Sandbox]:
     """A node that the installer had put into another network than the one that is described."""
-    with Sandbox("pve-9", "pve1", nics={"eth0": ["10.0.0.251/24"]}, gateway="10.0.0.1", held=["pve-cluster", "pveproxy"]) as box:
+    with Sandbox(
+        "pve-9", "pve1", nics={"eth0": ["10.0.0.251/24"]}, gateway="10.0.0.1", held=["pve-cluster", "pveproxy"]
+    ) as box:
         box.switch.ip("address add 10.9.0.1/24 dev sw0")
-        box.run("mkdir /run/watchdog-mux.active; printf '10.0.0.251 pve1.example.org pve1\\n10.3.3.3 printer\\n10.3.3.4 fax' >/etc/hosts").check()
+        box.run(
+            "mkdir /run/watchdog-mux.active; printf '10.0.0.251 pve1.example.org pve1\\n10.3.3.3 printer\\n10.3.3.4 fax' >/etc/hosts"
+        ).check()
         box.put(support.PLACE, support.build(PLANNED)["pve1"])
         done = support.apply(box).expect(0)
         assert "So the new network has 30 s to pass its test" in done.stdout
@@ -33,7 +37,9 @@ def test_its_gateway_is_asked_and_not_todays(moved: Sandbox) -> None:
     support.run(moved, "rollback").expect(0)
     assert "10.0.0.251/24" in moved.run("ip -o -4 address show").stdout
     # The original file had no end of its last line, and somebody has added one since.
-    assert moved.read("/etc/hosts") == "10.0.0.251 pve1.example.org pve1\n10.3.3.3 printer\n10.3.3.4 fax\n10.9.9.9 nas\n"
+    assert (
+        moved.read("/etc/hosts") == "10.0.0.251 pve1.example.org pve1\n10.3.3.3 printer\n10.3.3.4 fax\n10.9.9.9 nas\n"
+    )
     assert "Nothing to restore" in support.run(moved, "rollback").expect(0).stdout
 
 

@@ -70,7 +70,9 @@ management = ["10.0.0.0/24"]
 
 
 @pytest.mark.ci
-def test_with_a_password_and_the_firewall_the_desk_names_each_call_until_the_cluster_is_complete(tmp_path: Path) -> None:
+def test_with_a_password_and_the_firewall_the_desk_names_each_call_until_the_cluster_is_complete(
+    tmp_path: Path,
+) -> None:
     with Nodes(description("pve-9", 2, tables=FOR_PEOPLE), key=False) as nodes:
         desk, first = Desk(nodes, tmp_path), nodes["pve1"]
         desk.pvegen("run", "apply", "--node", "pve1").check_returncode()

@@ -47,7 +47,9 @@ def test_what_is_imported_changes_nothing(path: Path) -> None:
     is_network_given = any(name.startswith("/etc/net") for name in files)
     with (
         Switch("10.0.0.1/24", "fd00:5::1/64", "fe80::1/64") as switch,
-        Sandbox(case.get("target", "pve-9"), "pve1", nics, switch=switch, files=files, real_network=is_network_given) as box,
+        Sandbox(
+            case.get("target", "pve-9"), "pve1", nics, switch=switch, files=files, real_network=is_network_given
+        ) as box,
     ):
         for tool in ("mount.nfs", "proxmox-backup-client", "vgs", "zfs", "iptables"):
             box.put(f"/usr/sbin/{tool}", "#!/bin/sh\n", 0o755)

@@ -45,13 +45,18 @@ def reads(box: Sandbox, script: str, call: str, status: int = 0) -> str:
     return done.stdout
 
 
-@pytest.mark.parametrize("name", [pytest.param(name, marks=pytest.mark.ci) if name == "company" else name for name in EXAMPLES])
+@pytest.mark.parametrize(
+    "name", [pytest.param(name, marks=pytest.mark.ci) if name == "company" else name for name in EXAMPLES]
+)
 def test_each_call_fits_on_one_screen(make: Make, name: str) -> None:
     text = adapted(name)
     described = tomllib.loads(text)
     network, node = described["network"], described["node"][0]
     gateway = network.get("gateway") or node["gateway"]
-    nics = {node.get("nic") or network["nic"]: [node["address"]], **{one["name"]: [] for one in node.get("interface", [])}}
+    nics = {
+        node.get("nic") or network["nic"]: [node["address"]],
+        **{one["name"]: [] for one in node.get("interface", [])},
+    }
     more = ["2001:db8:20::1/64"] if "gateway6" in node else []
     with Switch(f"{gateway}/24", *more) as switch:
         box = make(text, node["name"], nics=nics, gateway=gateway, switch=switch)

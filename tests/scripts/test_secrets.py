@@ -13,7 +13,9 @@ from .conftest import Make
 pytestmark = pytest.mark.sandbox
 
 PASSWORD = "Sя cret*$(x)"
-SECRETS = support.ONE.format(target="alt-p11") + """
+SECRETS = (
+    support.ONE.format(target="alt-p11")
+    + """
 [[storage]]
 id = "pbs"
 type = "pbs"
@@ -59,6 +61,7 @@ users = ["monitor@pve"]
 tokens = ["monitor@pve!prometheus"]
 roles = ["PVEAuditor"]
 """
+)
 KEPT = {
     "storage/pbs": ("/etc/pve/priv/storage/pbs.pw", PASSWORD),
     "storage/ceph": ("/etc/pve/priv/ceph/ceph.keyring", f"[client.pve]\n\tkey = {PASSWORD}"),
@@ -135,7 +138,9 @@ def test_letters_of_every_language_are_stored_as_the_server_knows_them(make: Mak
 
 
 def test_a_token_that_nobody_could_read_is_not_made(box: Sandbox) -> None:
-    box.run("mkdir /mnt/full && mount -t tmpfs -o size=4k tmpfs /mnt/full && head -c 4096 /dev/zero >/mnt/full/all").check()
+    box.run(
+        "mkdir /mnt/full && mount -t tmpfs -o size=4k tmpfs /mnt/full && head -c 4096 /dev/zero >/mnt/full/all"
+    ).check()
     box.run("ln -s /root/elsewhere /root/link; touch /root/there").check()
     for path in ("/mnt/full/token", "/dev/full", "/root/link", "/root/there", "/nowhere/token"):
         done = secret(box, TOKEN, "--token-file", path).expect(1)
@@ -164,7 +169,12 @@ def test_what_is_left_to_people_is_nothing_that_apply_does(box: Sandbox) -> None
 
 
 def test_wrong_calls(box: Sandbox) -> None:
-    for words in (["secret"], ["secret", "storage/other"], ["secret", "user/anna@pve", "--only", "access"], ["steps", "--token-file", "x"]):
+    for words in (
+        ["secret"],
+        ["secret", "storage/other"],
+        ["secret", "user/anna@pve", "--only", "access"],
+        ["steps", "--token-file", "x"],
+    ):
         assert support.run(box, *words, tap=False).status == 64, words
     # Without a terminal a token would be made whose value nobody sees.
     done = secret(box, TOKEN)

@@ -59,9 +59,7 @@ def with_applets_first(box: Sandbox) -> str:
     return "busybox"
 
 
-@pytest.mark.parametrize(
-    ("system", "shell"), [("alt-p8", shell) for shell in ("dash", "bash-posix", "busybox-static")]
-)
+@pytest.mark.parametrize(("system", "shell"), [("alt-p8", shell) for shell in ("dash", "bash-posix", "busybox-static")])
 def test_life_of_a_node(make: Make, system: str, shell: str, same_in_all_shells: Compare) -> None:
     # Whether p11's pveproxy has failed yet, without a name for its node, is a matter of milliseconds.
     box = make(support.TEXTS[system], held=["pveproxy"])
@@ -118,7 +116,9 @@ def test_calls_that_only_tell(make: Make, system: str, shell: str, same_in_all_s
     for words in WRONG_CALLS:
         wrong = support.run(box, *words, shell=shell, tap=False)
         assert (wrong.status, wrong.stdout) == (64, ""), f"{words}: {wrong}"
-        assert wrong.stderr.endswith("\nAll calls and options: sh /root/pve1.sh help; all steps: sh /root/pve1.sh steps\n"), wrong
+        assert wrong.stderr.endswith(
+            "\nAll calls and options: sh /root/pve1.sh help; all steps: sh /root/pve1.sh steps\n"
+        ), wrong
         same_in_all_shells(" ".join(words), Run(wrong.status, wrong.stderr, ""))
 
     assert support.untouched(before, support.picture(box)) == []

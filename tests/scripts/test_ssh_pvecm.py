@@ -13,7 +13,6 @@ from .nodes import ANSWERS, Nodes, description, login
 pytestmark = pytest.mark.sandbox
 
 
-
 def sshd_config(box: Sandbox) -> str:
     return "/etc/ssh/sshd_config" if box.exists("/etc/debian_version") else "/etc/openssh/sshd_config"
 

@@ -33,7 +33,10 @@ def test_a_read_only_backup_storage_fails(make: Make) -> None:
     mount_share(box, "ro")
     assert f"{READ_ONLY} # TODO" in support.apply(box).expect(0).stdout
     [failure] = support.verify(box).expect(1).tap.failures()
-    assert (failure.description, failure.yaml["found"].strip()) == (READ_ONLY, "/mnt/pve/nas/dump: Read-only file system")
+    assert (failure.description, failure.yaml["found"].strip()) == (
+        READ_ONLY,
+        "/mnt/pve/nas/dump: Read-only file system",
+    )
     mount_share(box, "rw")
     support.verify(box).expect(0)
 
@@ -71,7 +74,9 @@ def test_a_network_file_system_is_asked_by_a_file_that_does_not_stay(make: Make)
     assert support.verify(box).expect(1).failures == [READ_ONLY]
 
 
-@pytest.mark.parametrize("tables", ["", '[[storage]]\nid = "data"\ntype = "dir"\npath = "/srv/data"\n'], ids=["none", "other"])
+@pytest.mark.parametrize(
+    "tables", ["", '[[storage]]\nid = "data"\ntype = "dir"\npath = "/srv/data"\n'], ids=["none", "other"]
+)
 def test_verify_names_an_inactive_storage_that_is_not_described(make: Make, tables: str) -> None:
     box = make(ONE + tables)
     support.apply(box).expect(0)

@@ -199,7 +199,9 @@ def test_an_address_of_keepalived_is_not_put_back(manner: str) -> None:
     """Another node may have it by then; one that somebody has set by hand comes back."""
     with node(manner, silent=True) as nodes:
         box, nic = nodes["pve1"], "vmbr0" if manner in BRIDGED else "eth0"
-        box.run("mkdir -p /etc/keepalived && echo 'virtual_ipaddress { 10.0.0.200/32 }' >/etc/keepalived/keepalived.conf").check()
+        box.run(
+            "mkdir -p /etc/keepalived && echo 'virtual_ipaddress { 10.0.0.200/32 }' >/etc/keepalived/keepalived.conf"
+        ).check()
         box.run(f"ip address add 10.0.0.200/32 dev {nic} && ip address add 10.0.0.201/32 dev {nic}").check()
         taken_back(nodes, "an answer from 10.0.0.9")
         assert sorted(addresses(box)[nic]) == ["10.0.0.201/32", "10.0.0.251/24"]
@@ -287,7 +289,11 @@ def test_nothing_is_switched_that_a_boot_could_not_restore() -> None:
     with node("etcnet") as nodes:
         box = nodes["pve1"]
         before, disk = network(box), files(box)
-        box.put("/usr/sbin/systemctl", '#!/bin/sh\n[ "$1" != daemon-reload ] || exit 1\nexec /usr/bin/systemctl "$@"\n', 0o755)
+        box.put(
+            "/usr/sbin/systemctl",
+            '#!/bin/sh\n[ "$1" != daemon-reload ] || exit 1\nexec /usr/bin/systemctl "$@"\n',
+            0o755,
+        )
         done = bridge(nodes).expect(1)
         assert "cannot enable the unit" in str(done.failures)
         assert network(box) == before
@@ -305,7 +311,9 @@ def test_where_systemd_fails_the_old_network_is_there(has_begun: bool) -> None:
         box = nodes["pve1"]
         before, disk = network(box), files(box)
         nodes.rebuild(re.sub("unit = .*", "unit = 1", nodes.text))
-        refuses = f"""[ "$*" != 'start pvegen-switch' ] || [ ! -e /run/refuses ] || {{ echo '{REFUSES}' >&2; exit 1; }}"""
+        refuses = (
+            f"""[ "$*" != 'start pvegen-switch' ] || [ ! -e /run/refuses ] || {{ echo '{REFUSES}' >&2; exit 1; }}"""
+        )
         box.put("/usr/sbin/systemctl", f'#!/bin/sh\n{refuses}\nexec /usr/bin/systemctl "$@"\n', 0o755)
         if has_begun:
             with under_way(nodes, *within(30)) as runs:
@@ -328,7 +336,9 @@ def test_a_confirmation_is_not_too_late_where_the_run_has_gone_on() -> None:
     with node("etcnet") as nodes:
         box = nodes["pve1"]
         nodes.rebuild(re.sub("(?m)^network = .*", "network = 1", nodes.text))
-        slow = f"""case $(tr '\\0' ' ' </proc/$PPID/cmdline) in *confirm*) while [ -e {DIRECTORY} ]; do :; done ;; esac"""
+        slow = (
+            f"""case $(tr '\\0' ' ' </proc/$PPID/cmdline) in *confirm*) while [ -e {DIRECTORY} ]; do :; done ;; esac"""
+        )
         with under_way(nodes, *within(30), "--confirm", "manual"):
             wait(box, f"[ -e {DIRECTORY}/missing ]", 30)
             box.run("ip route del default").check()
@@ -362,11 +372,19 @@ def test_activate_reboot_changes_files_and_the_next_boot_proves() -> None:
     with node("etcnet") as nodes:
         box = nodes["pve1"]
         before = network(box)
-        assert "Make them:  sh /root/pve1.sh apply --only bridge --activate reboot" in bridge(nodes, "--activate", "reboot", call="check").stdout
+        assert (
+            "Make them:  sh /root/pve1.sh apply --only bridge --activate reboot"
+            in bridge(nodes, "--activate", "reboot", call="check").stdout
+        )
         waits = bridge(nodes, "--activate", "reboot", env={"SSH_CONNECTION": "10.0.0.1 50022 10.0.0.251 22"}).expect(1)
         asked = box.read(f"{DIRECTORY}/must-answer").splitlines()
-        assert [line.split()[0] for line in asked] == ["10.0.0.1"] and len(asked[0].split()) > 1, "only the described gateway"
-        assert "The new network starts at the next boot; until then nothing changes. Reboot" in waits.stdout and waits.failures == []
+        assert [line.split()[0] for line in asked] == ["10.0.0.1"] and len(asked[0].split()) > 1, (
+            "only the described gateway"
+        )
+        assert (
+            "The new network starts at the next boot; until then nothing changes. Reboot" in waits.stdout
+            and waits.failures == []
+        )
         assert "Bail out!" not in waits.stdout and "Fix the cause" not in waits.stdout
         assert network(box) == before
         assert bridge(nodes).status == 78
@@ -508,7 +526,9 @@ def test_a_bridge_that_was_half_made_goes_with_the_new_network() -> None:
         before = network(box)
         brctl = box.run("command -v brctl").check().stdout.strip()
         box.run(f"mv {brctl} {brctl}.real").check()
-        box.put(brctl, f'#!/bin/sh\n[ "$1" != addif ] || {{ >/run/hung; sleep 1000; }}\nexec {brctl}.real "$@"\n', 0o755)
+        box.put(
+            brctl, f'#!/bin/sh\n[ "$1" != addif ] || {{ >/run/hung; sleep 1000; }}\nexec {brctl}.real "$@"\n', 0o755
+        )
         with under_way(nodes, "--confirm-within", "600") as done:
             wait(box, "[ -e /run/hung ]", 30)
             box.run("pkill -INT -f '^/bin/sh /root/pve1.sh apply'")
@@ -571,7 +591,9 @@ def test_what_a_released_script_has_begun_comes_to_its_end(tmp_path: Path) -> No
         box.put("/root/released.sh", built(nodes.text, tmp_path))
         box.run("setsid dash /root/released.sh apply --only bridge --confirm-within 600 >/run/said 2>&1 & true").check()
         wait(box, f"[ -s {support.STATE}/mypve/network/seen ]", 60)
-        box.run("pkill -KILL -f '[r]eleased.sh apply'; systemctl stop pvegen-network-back.timer pvegen-network-try.service")
+        box.run(
+            "pkill -KILL -f '[r]eleased.sh apply'; systemctl stop pvegen-network-back.timer pvegen-network-try.service"
+        )
         support.until_free(box)
         nodes.rebuild(support.changed(nodes.text, SILENT[::-1]))
         assert "tried to switch the network" in bridge(nodes, tap=False).expect(0).stdout
@@ -580,6 +602,7 @@ def test_what_a_released_script_has_begun_comes_to_its_end(tmp_path: Path) -> No
 
 
 # Killed before each command, with and without a power cut ---------------------------------------------------------------
+
 
 @pytest.mark.trap("N6", "B16")
 @pytest.mark.parametrize("manner", MANNERS)

@@ -47,7 +47,10 @@ def test_a_first_node_from_check_to_rollback() -> None:
         assert done.status == 2 and done.stdout.startswith("Node pve1, cluster mypve: check\n")
         assert "\n  CHANGE  time          /etc/timezone\n" in done.stdout
         assert "(no way back)" in done.stdout and done.stdout.endswith("Make them:  sh /root/pve1.sh apply\n")
-        assert "\n  CHANGE  time          /etc/timezone\n              -Etc/UTC\n              +UTC\n" in said(box, "check --text").stdout
+        assert (
+            "\n  CHANGE  time          /etc/timezone\n              -Etc/UTC\n              +UTC\n"
+            in said(box, "check --text").stdout
+        )
         assert not box.exists(LOG)
 
         # What takes its time is told; what fails is told with what stays, on one screen.
@@ -68,7 +71,9 @@ def test_a_first_node_from_check_to_rollback() -> None:
         assert done.status == 0 and "\n  done    create        cluster mypve" in done.stdout
         assert "\n  ok      requirements, host, time, bridge, names, " in done.stdout
         done = said(box, "apply")
-        assert done.status == 0 and ", create, manager\n" in done.stdout and "\nDone. Changes: 0. " in done.stdout, done.stdout
+        assert done.status == 0 and ", create, manager\n" in done.stdout and "\nDone. Changes: 0. " in done.stdout, (
+            done.stdout
+        )
         done = said(box, "verify")
         assert done.status == 0 and "\nThe node is as described and healthy.\n" in done.stdout
 

@@ -357,7 +357,11 @@ def test_a_bridge_that_moves_to_a_nic_of_another_network_is_refused(make: Make) 
     applied(box, "bridge")
     moved = support.changed(ALONE["alt-p8"], ('nic = "eth0"', 'nic = "eth1"'))
     box.put(support.PLACE, support.build(moved)["pve1"])
-    refused(box, "bridge", "two networks would be connected with one another; these have something of their own: eth1: 10.0.9.5/24")
+    refused(
+        box,
+        "bridge",
+        "two networks would be connected with one another; these have something of their own: eth1: 10.0.9.5/24",
+    )
     assert box.read(f"{IFACES}/vmbr0/ipv4address") == "10.0.0.251/24 broadcast +\n"
 
 
@@ -474,7 +478,11 @@ def test_an_interface_that_another_file_describes(make: Make) -> None:
     box = make(support.changed(ALONE["alt-p11"], ('nic = "eth0"', 'nic = "eth0"\nmtu = 1400')), held=HELD)
     box.put("/etc/network/interfaces.d/mine", "auto vmbr0\niface vmbr0 inet manual\n")
     box.run("echo 'source /etc/network/interfaces.d/*' >>/etc/network/interfaces").check()
-    refused(box, "bridge", "another file describes the same interface: /etc/network/interfaces.d/mine:iface vmbr0 inet manual")
+    refused(
+        box,
+        "bridge",
+        "another file describes the same interface: /etc/network/interfaces.d/mine:iface vmbr0 inet manual",
+    )
 
 
 # ssh: S1-S8 -------------------------------------------------------------------------------------------------------

@@ -49,10 +49,14 @@ def test_what_nobody_states_stays(make: Make) -> None:
 
     # Of what differs only that is changed, although PVE replaces such options as a whole.
     box.run("pvesm set local --prune-backups keep-all=1; pvesm set data --prune-backups keep-last=9").check()
-    box.run("pvesh set /cluster/options --migration type=insecure; pvesh set /cluster/backup/nightly --schedule 'sat 3:00'").check()
+    box.run(
+        "pvesh set /cluster/options --migration type=insecure; pvesh set /cluster/backup/nightly --schedule 'sat 3:00'"
+    ).check()
     box.forget_calls()
     support.apply(box).expect(0)
-    assert [words for words in box.calls("pvesm") if words[1] == "set"] == [["pvesm", "set", "local", "--prune-backups", "keep-last=3"]]
+    assert [words for words in box.calls("pvesm") if words[1] == "set"] == [
+        ["pvesm", "set", "local", "--prune-backups", "keep-last=3"]
+    ]
     assert [words[2:] for words in box.calls("pvesh") if words[1] == "set"] == [
         ["/cluster/options", "--migration", "network=10.0.0.0/24,type=insecure"],
         ["/cluster/backup/nightly", "--schedule", "sat 21:05", "--storage", "local"],

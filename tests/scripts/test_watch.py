@@ -84,7 +84,10 @@ def test_a_mail_that_cannot_be_sent_is_told_and_sent_later(alone: Sandbox) -> No
         alone.fail("mail")
         assert (look(alone).status, mails(alone)) == (1, [])
         said = " ".join(support.run(alone, "watch", tap=False).expect(1).stdout.split())
-        assert "The mail to root has not gone out: postdrop: warning: mail_queue_enter: create file maildrop/1.2: Permission denied. See: mailq" in said
+        assert (
+            "The mail to root has not gone out: postdrop: warning: mail_queue_enter: create file maildrop/1.2: Permission denied. See: mailq"
+            in said
+        )
         alone.fail("mail", on=False)
         assert told(alone) == ["pve1 (alone): not as described: services"]
         assert told(alone) == []
@@ -116,11 +119,17 @@ def test_what_hangs_is_told_and_what_was_accepted_stays_so(alone: Sandbox) -> No
             assert "Nothing is accepted, for the look was broken off" in blind
             look(alone)
             (mail,) = mails(alone)
-            assert "not as described: watch\n" in mail and "/etc/pve does not answer: pmxcfs hangs" in " ".join(mail.split())
+            assert "not as described: watch\n" in mail and "/etc/pve does not answer: pmxcfs hangs" in " ".join(
+                mail.split()
+            )
         assert told(alone) == ["pve1 (alone): as described again"]
         whole = alone.read(NEWEST)
         support.edit(alone, (limit, "timeout -k 60 20s"), path=NEWEST)
-        with broken(alone, "printf '#!/bin/sh\\nexec sleep 3600\\n' >/usr/sbin/getent; chmod +x /usr/sbin/getent", "rm /usr/sbin/getent"):
+        with broken(
+            alone,
+            "printf '#!/bin/sh\\nexec sleep 3600\\n' >/usr/sbin/getent; chmod +x /usr/sbin/getent",
+            "rm /usr/sbin/getent",
+        ):
             look(alone)
             (mail,) = mails(alone)
             assert "not as described: watch\n" in mail and "INTERRUPTED in step bridge" in mail
@@ -130,7 +139,11 @@ def test_what_hangs_is_told_and_what_was_accepted_stays_so(alone: Sandbox) -> No
 
 
 def test_what_a_person_accepts_is_told_when_it_changes_again(alone: Sandbox) -> None:
-    with broken(alone, "echo '# ours' >>/etc/chrony/chrony.conf; echo Europe/Berlin >/etc/timezone", "echo Europe/Moscow >/etc/timezone"):
+    with broken(
+        alone,
+        "echo '# ours' >>/etc/chrony/chrony.conf; echo Europe/Berlin >/etc/timezone",
+        "echo Europe/Moscow >/etc/timezone",
+    ):
         assert told(alone) == ["pve1 (alone): not as described: time"]
         assert "accepted" in support.run(alone, "watch", "accept", "time", tap=False).expect(0).stdout
         assert "The last look ended 20" in support.run(alone, "watch", tap=False).expect(0).stdout
@@ -288,7 +301,9 @@ def test_a_later_description_without_it_ends_it() -> None:
         assert refused.status == 64 and "Add to the description a line [watch]" in refused.stderr
         support.apply(box).expect(0)
         assert (look(box).status, mails(box)) == (0, [])
-        assert not box.exists("/var/lib/pvegen/alone/watch") and not box.exists("/etc/systemd/system/pvegen-watch.timer")
+        assert not box.exists("/var/lib/pvegen/alone/watch") and not box.exists(
+            "/etc/systemd/system/pvegen-watch.timer"
+        )
         support.verify(box).expect(0)
 
 

@@ -25,7 +25,11 @@ NAMES = ("pve1", "pve2", "pve3")
 @pytest.fixture(scope="module")
 def formed() -> Iterator[Nodes]:
     """Three nodes with two links, each as described."""
-    text = description("alt-p11", [OWN.format(250 + number) for number in (1, 2, 3)], tables=f'[datacenter]\nkeyboard = "de"\n{LINK}{WATCH}')
+    text = description(
+        "alt-p11",
+        [OWN.format(250 + number) for number in (1, 2, 3)],
+        tables=f'[datacenter]\nkeyboard = "de"\n{LINK}{WATCH}',
+    )
     with Nodes(text, more_nics={"eth1": []}) as nodes:
         nodes.form()
         assert everybody_hears(nodes) == {}
@@ -178,7 +182,9 @@ def test_a_node_whose_postfix_does_not_run_has_another_one_send_its_mail(formed:
     with broken(formed["pve2"], "systemctl stop crond", "systemctl start crond"):
         assert look(formed["pve2"]).status == 1
         (mail,) = [mail for name in NAMES for mail in mails(formed[name])]
-        assert "Subject: pve2 (mypve): not as described: services" in mail and "Mail system is down" in " ".join(mail.split())
+        assert "Subject: pve2 (mypve): not as described: services" in mail and "Mail system is down" in " ".join(
+            mail.split()
+        )
         said = support.run(formed["pve2"], "watch", path="/root/pve2.sh", tap=False).expect(1).stdout
         assert "has not gone out" not in said, "it has"
     formed["pve2"].fail("mail-stopped", on=False)

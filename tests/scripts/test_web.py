@@ -16,7 +16,9 @@ FILE = "/etc/default/pveproxy"
 def test_whoever_applies_it_is_let_in() -> None:
     def apply(admin: str) -> str:
         """As over ssh from there (read_proxy_config of PVE::APIServer::Utils has bash read the file)."""
-        words = f"SSH_CONNECTION='{admin} 50022 10.0.0.251 22' sh {support.PLACE} apply --only web --tap; echo status $?"
+        words = (
+            f"SSH_CONNECTION='{admin} 50022 10.0.0.251 22' sh {support.PLACE} apply --only web --tap; echo status $?"
+        )
         return box.run(words, timeout=90).stdout
 
     with Sandbox("pve-9", "pve1", files={FILE: 'LISTEN_IP="10.0.0.251"\n'}) as box:

@@ -75,6 +75,13 @@ def differences(shell: str, cases: Iterable[tuple[Path, str, list[str]]]) -> lis
 def said(shell: str, lines: list[str]) -> list[str]:
     """What some lines of shell print that call these functions."""
     lines = [shell, "line_break='\n' thing_change=x", *lines]
-    done = subprocess.run(["dash"], input="\n".join(lines), capture_output=True, text=True, env={"LC_ALL": "C", "PATH": "/usr/bin:/bin"}, check=False)
+    done = subprocess.run(
+        ["dash"],
+        input="\n".join(lines),
+        capture_output=True,
+        text=True,
+        env={"LC_ALL": "C", "PATH": "/usr/bin:/bin"},
+        check=False,
+    )
     assert done.stderr == "", done.stderr
     return done.stdout.splitlines()

@@ -26,7 +26,11 @@ path = "/srv/data"
 
 def asked(folder: Path, thing: str, words: str, pve: str = "9.0.3") -> list[str]:
     """The options that PVE would get."""
-    lines = [pve_values.look_at(folder), f"thing={thing} thing_create= pve_version={pve}", f'thing_is {words} || echo "$thing_differs"']
+    lines = [
+        pve_values.look_at(folder),
+        f"thing={thing} thing_create= pve_version={pve}",
+        f'thing_is {words} || echo "$thing_differs"',
+    ]
     return [line for line in pve_values.said(pve_values.functions(HEAD), lines) if line.startswith("--")]
 
 

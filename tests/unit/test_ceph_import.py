@@ -18,8 +18,16 @@ def import_ceph(ceph: MockCeph) -> str:
     ceph.conf.write_text("[global]\n\tpublic_network = 10.0.0.0/24\n")
     probe = dict(functions((desk.ROOT / "pvegen/probe/probe.sh").read_text()))
     script = f"{probe['fact']}{probe['ceph_here']}ceph_here".replace("/etc/pve/ceph.conf", str(ceph.conf))
-    script = script.replace("/dev/disk/by-id", str(ceph.conf.parent / "no-disks")).replace("/var/lib/ceph", str(ceph.conf.parent))
-    done = subprocess.run(["sh", "-c", script], capture_output=True, text=True, check=True, env={"PATH": f"{ceph.conf.parent}:{os.defpath}"})
+    script = script.replace("/dev/disk/by-id", str(ceph.conf.parent / "no-disks")).replace(
+        "/var/lib/ceph", str(ceph.conf.parent)
+    )
+    done = subprocess.run(
+        ["sh", "-c", script],
+        capture_output=True,
+        text=True,
+        check=True,
+        env={"PATH": f"{ceph.conf.parent}:{os.defpath}"},
+    )
     return text_of(with_lines(*done.stdout.splitlines(), "ceph mon pve1"))
 
 

@@ -147,16 +147,20 @@ def lines_run(call: Callable[[], object]) -> int:
         (lambda n: node(1) + many('[[node.interface]]\nname = "e{0}"\naddress = "10.{1}.{2}.1/30"\n', 2 * n), set()),
         (lambda n: node(1) + many('[[node.bridge]]\nname = "vmbr{0}"\nport = "e{0}.1"\n', 2 * n), {"PVE323"}),
         (
-            lambda n: many('[[link]]\nnetwork = "11.{1}.{2}.0/24"\n', 4 * n)
-            + many('[[node]]\nname = "n{0}"\naddress = "10.0.{1}.{2}/16"\nnic = "eth0"\n', n // 2),
+            lambda n: (
+                many('[[link]]\nnetwork = "11.{1}.{2}.0/24"\n', 4 * n)
+                + many('[[node]]\nname = "n{0}"\naddress = "10.0.{1}.{2}/16"\nnic = "eth0"\n', n // 2)
+            ),
             {"PVE408", "PVE504", "PVE902"},
         ),
         (
-            lambda n: node(1)
-            + '[[node.bond]]\nname = "bond0"\nnics = ['
-            + many('"en{0}",', n)
-            + "]\n"
-            + many('[[node.vlan]]\nparent = "bond0"\nid = {0}\naddress = "10.{1}.{2}.1/30"\n', n),
+            lambda n: (
+                node(1)
+                + '[[node.bond]]\nname = "bond0"\nnics = ['
+                + many('"en{0}",', n)
+                + "]\n"
+                + many('[[node.vlan]]\nparent = "bond0"\nid = {0}\naddress = "10.{1}.{2}.1/30"\n', n)
+            ),
             set(),
         ),
     ],

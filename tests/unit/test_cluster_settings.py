@@ -54,7 +54,10 @@ def test_jobs_without_names(tmp_path: Path) -> None:
     lines, shell = [], ""
     for number in range(15):
         keys = {name: value for name, value in JOB.items() if not name.startswith(("keep", "comment"))}
-        text = HEAD.format(target="alt-p9") + '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "07:05"\nkeep_last = 7\n'
+        text = (
+            HEAD.format(target="alt-p9")
+            + '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "07:05"\nkeep_last = 7\n'
+        )
         (job,) = pve_values.steps(text + some(chance, keys))["backup"]["jobs"]
         shell = shell or pve_values.functions(text)
         words = job["words"]
@@ -63,7 +66,10 @@ def test_jobs_without_names(tmp_path: Path) -> None:
         folder.mkdir()
         (folder / "vzdump.cron").write_text("PATH=x\n\n" + datacenter.cron_line(options), "utf-8")
         other = shlex.join(words).replace("07:05", "07:06")
-        lines += [pve_values.look_at(folder), f"job_lines=; has_job_line {shlex.join(words)} || echo {number}: $thing_lacks"]
+        lines += [
+            pve_values.look_at(folder),
+            f"job_lines=; has_job_line {shlex.join(words)} || echo {number}: $thing_lacks",
+        ]
         lines += [f"job_lines=; has_job_line {other} && echo {number}: another line is taken for it"]
         # Two jobs that are alike have two lines.
         lines += [f"job_lines=1; has_job_line {shlex.join(words)} && echo {number}: one line is taken for two"]

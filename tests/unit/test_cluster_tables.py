@@ -72,7 +72,10 @@ def test_a_script_is_made(name: str, tmp_path: Path) -> None:
     assert view is not None
     first, second = (Renderer().script(script).text for script in plan(view, targets.load(name)))
     for step in ("access", "datacenter", "backup", "firewall"):
-        assert all(re.search(rf"\nstep_{step}\(\) {{\n(    # .*\n)*    made_by pve1( # .*)?\n", text) for text in (first, second))
+        assert all(
+            re.search(rf"\nstep_{step}\(\) {{\n(    # .*\n)*    made_by pve1( # .*)?\n", text)
+            for text in (first, second)
+        )
     has_names = name not in ("alt-p8", "alt-p8-pve5", "alt-p9", "pve-6")
     assert ("want_job nightly" in first) == has_names and ("want_nameless_job nightly" in first) != has_names
 

@@ -46,7 +46,12 @@ def test_shells_are_told_what_fits(
 
 @pytest.mark.parametrize(
     ("line", "kind"),
-    [("pvegen check ", "file"), ("pvegen build -o ", "dir"), ("pvegen sign --key ", "file"), ("pvegen bundle d", "dir")],
+    [
+        ("pvegen check ", "file"),
+        ("pvegen build -o ", "dir"),
+        ("pvegen sign --key ", "file"),
+        ("pvegen bundle d", "dir"),
+    ],
 )
 def test_names_of_files_are_left_to_the_shell(
     line: str, kind: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
@@ -64,7 +69,9 @@ def test_nodes_are_those_of_what_is_built(
     assert said.splitlines() == ["plain,pve1", "plain,pve2"]
 
 
-def test_fish_shows_a_description_to_its_end(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+def test_fish_shows_a_description_to_its_end(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
     monkeypatch.setenv(parameters.VARIABLE, "fish_source")
     assert errors.guarded(run, []) == 0
     assert 'string split -m 1 "," $completion' in capsys.readouterr().out

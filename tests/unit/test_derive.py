@@ -120,7 +120,10 @@ def test_networks_of_all_nodes_are_each_nodes_own(tmp_path: Path) -> None:
     assert {mistake.code for mistake in loaded.mistakes} <= {"PVE906"}
     assert loaded.view is not None
     found = [
-        {i.name: [str(a) for a in i.all_addresses] + [str(way.via) + " onlink" * way.onlink for way in i.ways] for i in n.interfaces}
+        {
+            i.name: [str(a) for a in i.all_addresses] + [str(way.via) + " onlink" * way.onlink for way in i.ways]
+            for i in n.interfaces
+        }
         for n in loaded.view.nodes
     ]
     assert found == [

@@ -22,6 +22,8 @@ GOOD = [
     for path in [*(ROOT / "examples").glob("*.toml"), *(ROOT / "tests" / "mistakes").glob("*.toml")]
 ]
 COMMANDS = [["check"], ["check", "--format", "json"], ["check", "--format", "sarif"], ["show"]]
+
+
 def statuses(data: bytes, command: list[str]) -> int:
     with tempfile.TemporaryDirectory() as folder:
         path = os.path.join(folder, "x.toml")

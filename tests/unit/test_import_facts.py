@@ -82,7 +82,19 @@ PLAIN = {
         FACTS.replace("link eno1 mac 52:54:00:00:00:01\n", "").replace("end\n", "lines 18\nend\n").encode(),
         FACTS.encode() + b"\xff\xfe after its end",
     ],
-    ids=["clean", "crlf", "powershell", "utf16be", "bom", "greeted", "quoted", "unbreakable", "coloured", "less", "odd bytes"],
+    ids=[
+        "clean",
+        "crlf",
+        "powershell",
+        "utf16be",
+        "bom",
+        "greeted",
+        "quoted",
+        "unbreakable",
+        "coloured",
+        "less",
+        "odd bytes",
+    ],
 )
 def test_whatever_program_saved_them_they_say_the_same(data: bytes) -> None:
     assert describe([parse("x", data)], shipped())[0] == PLAIN
@@ -97,7 +109,10 @@ def test_whatever_program_saved_them_they_say_the_same(data: bytes) -> None:
         (FACTS.replace("facts 1", "facts 2").encode(), "newer"),
         (FACTS.removesuffix("end\n").encode(), "cut"),
         (FACTS[:200].encode(), "cut"),
-        (FACTS.replace("pve1.example.org ", "pve1.example.org\n").replace("end\n", "lines 18\nend\n").encode(), "wrapped"),
+        (
+            FACTS.replace("pve1.example.org ", "pve1.example.org\n").replace("end\n", "lines 18\nend\n").encode(),
+            "wrapped",
+        ),
         (FACTS.replace("pve 9.0.10\n", "").encode(), "incomplete"),
         (FACTS.replace("node pve1", "node a b").encode(), "incomplete"),
         (b"x" * (1 << 20) + b"x", "too_large"),
@@ -176,7 +191,25 @@ WORDS = st.sampled_from(["vmbr0", "eno1", "kind", "bond", "vlan", "bridge", "mas
                          "10.0.0.11/24", "::1/0", "default", "node {", "name: a", "}", "x" * 300, "\x1b[2J", '"', "0",
                          "user:a:b", "acl:1:/", "pool:", "vzdump: a", "schedule 1:00", "migration: x,y=", "%", "ldap: x", "root", "vzdump", "--storage",
                          "[IPSET management]", "[OPTIONS]", "enable: 1"])  # fmt: skip
-KEYS = st.sampled_from(["link", "address", "route", "configured", "host", "corosync", "storage", "time-server", "release", "realm", "job", "cron", "firewall", "option", "account"])
+KEYS = st.sampled_from(
+    [
+        "link",
+        "address",
+        "route",
+        "configured",
+        "host",
+        "corosync",
+        "storage",
+        "time-server",
+        "release",
+        "realm",
+        "job",
+        "cron",
+        "firewall",
+        "option",
+        "account",
+    ]
+)
 
 
 @examples(150)
@@ -193,7 +226,12 @@ def test_odd_lines_harm_nobody(lines: list[tuple[str, list[str]]]) -> None:
 
 
 def test_what_no_key_can_say_is_told_at_its_place() -> None:
-    more = ["address bond0 10.0.0.12/24 static", "route default 10.0.0.9 eno1 0", "link wg0 kind other", "link br-lan kind bridge"]
+    more = [
+        "address bond0 10.0.0.12/24 static",
+        "route default 10.0.0.9 eno1 0",
+        "link wg0 kind other",
+        "link br-lan kind bridge",
+    ]
     more += ["link bond0 kind bond"]
     text = text_of(with_lines(*more))
     node = text.partition("[[node]]")[2]
@@ -221,7 +259,9 @@ def test_storages_are_described_by_pves_own_words() -> None:
 
 
 def cluster(*names: str, name: str = "mypve") -> list[str]:
-    nodes = [line for number, one in enumerate(names, 1) for line in ("node {", f"name: {one}", f"nodeid: {number}", "}")]
+    nodes = [
+        line for number, one in enumerate(names, 1) for line in ("node {", f"name: {one}", f"nodeid: {number}", "}")
+    ]
     return [f"corosync {line}" for line in ("nodelist {", *nodes, "}", "totem {", f"cluster_name: {name}", "}")]
 
 
@@ -250,14 +290,18 @@ def test_files_that_do_not_make_a_cluster(tmp_path: Path, capsys: pytest.Capture
     assert "pve2 of cluster mypve are missing" in refused("one")
     assert "several clusters: else, mypve" in refused("one", "other")
     assert "are both of pve1" in refused("one", "again")
-    assert "has no facts in it" in refused("broken", "nowhere") and "nowhere: No such file" in refused("broken", "nowhere")
+    assert "has no facts in it" in refused("broken", "nowhere") and "nowhere: No such file" in refused(
+        "broken", "nowhere"
+    )
     assert import_([paths["user"]], [], None, targets=None) == 0
     assert "not run as root" in capsys.readouterr().err
     with pytest.raises(Refused, match="already exists"):
         import_([paths["one"]], [], paths["two"], targets=None)
 
 
-def test_nodes_are_asked_over_ssh(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+def test_nodes_are_asked_over_ssh(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
     (tmp_path / "facts").write_text(FACTS)
     text = f'#!/bin/sh\ncase $* in *root@10.0.0.11*"interfaces()"*) cat {tmp_path}/facts ;; *) echo shut >&2; exit 255 ;; esac\n'
     (tmp_path / "ssh").write_text(text)
@@ -288,7 +332,14 @@ def test_people_rights_and_options_are_described() -> None:
     ]  # fmt: skip
     made = described(with_lines(*lines))
     assert made["user"] == [
-        {"name": "anna@corp", "expire": "2026-12-31", "firstname": "Анна", "comment": "100% :", "enable": False, "groups": ["admins"]}
+        {
+            "name": "anna@corp",
+            "expire": "2026-12-31",
+            "firstname": "Анна",
+            "comment": "100% :",
+            "enable": False,
+            "groups": ["admins"],
+        }
     ]
     assert made["token"] == [{"user": "anna@corp", "name": "ci", "comment": "Builds", "privsep": False}]
     assert made["group"] == [{"name": "admins", "comment": "Run: all"}]
@@ -300,7 +351,14 @@ def test_people_rights_and_options_are_described() -> None:
             "tokens": ["anna@corp!ci"], "propagate": False,
         }
     ]  # fmt: skip
-    realm = {"name": "corp", "type": "ldap", "base_dn": "dc=x", "user_attr": "uid", "server1": "10.0.0.5", "mode": "ldaps"}
+    realm = {
+        "name": "corp",
+        "type": "ldap",
+        "base_dn": "dc=x",
+        "user_attr": "uid",
+        "server1": "10.0.0.5",
+        "mode": "ldaps",
+    }
     assert made["realm"] == [realm]
     assert made["datacenter"] == {"migration_type": "secure", "migration_network": "10.0.0.0/24", "language": "de"}
     assert made["backup"] == [
@@ -315,10 +373,23 @@ def test_people_rights_and_options_are_described() -> None:
 
 def test_of_a_directory_only_those_are_described_who_have_something_here() -> None:
     """A sync makes users and groups by the hundred, and keeps their names up to date by itself."""
-    lines = ["realm ad: corp", "realm domain corp.example.org", "realm server1 10.0.0.5", "realm sync-defaults-options scope=both"]
+    lines = [
+        "realm ad: corp",
+        "realm domain corp.example.org",
+        "realm server1 10.0.0.5",
+        "realm sync-defaults-options scope=both",
+    ]
     lines += [f"account user:u{number}@corp:1:0:A:B:::" for number in range(500)]
-    lines += ["account group:all-corp:u1@corp,u2@corp:", "account group:ops-corp:u3@corp:", "account group:admins:u4@corp:"]
-    lines += ["account token:u5@corp!ci:0:0::", "account acl:1:/vms:u2@corp,@ops-corp,@admins:PVEAuditor:", "account user:eva@pve:1:0:Eva::::"]
+    lines += [
+        "account group:all-corp:u1@corp,u2@corp:",
+        "account group:ops-corp:u3@corp:",
+        "account group:admins:u4@corp:",
+    ]
+    lines += [
+        "account token:u5@corp!ci:0:0::",
+        "account acl:1:/vms:u2@corp,@ops-corp,@admins:PVEAuditor:",
+        "account user:eva@pve:1:0:Eva::::",
+    ]
     facts = with_lines(*lines)
     made = described(facts)
     assert made["user"] == [
@@ -327,11 +398,20 @@ def test_of_a_directory_only_those_are_described_who_have_something_here() -> No
     assert [group["name"] for group in made["group"]] == ["ops-corp", "admins"]
     text = text_of(facts)
     assert "\n# Users of corp that no right, token or group names: 497. The directory knows them.\n" in text
-    assert "\n# Groups that the directory has, and no right names: 1.\n" in text and "# In the groups all-corp.\n" in text
+    assert (
+        "\n# Groups that the directory has, and no right names: 1.\n" in text and "# In the groups all-corp.\n" in text
+    )
 
 
 def test_options_of_an_interface_are_told_by_their_names() -> None:
-    text = text_of(with_lines("configured vmbr0 further hwaddress", "configured lo further up", "configured vmbr0 further up", "configured lo further up"))
+    text = text_of(
+        with_lines(
+            "configured vmbr0 further hwaddress",
+            "configured lo further up",
+            "configured vmbr0 further up",
+            "configured lo further up",
+        )
+    )
     assert "# vmbr0 also has hwaddress, up: left as it is.\n# lo also has up: left as it is.\n" in text
 
 
@@ -372,13 +452,19 @@ def test_jobs_without_names_are_described(line: str, keys: dict[str, Any] | None
 
 @pytest.mark.parametrize(
     ("schedule", "days"),
-    [("21:00", None), ("mon..fri 21:00", ["mon", "tue", "wed", "thu", "fri"]), ("sat,mon..tue 21:00", ["sat", "mon", "tue"])],
+    [
+        ("21:00", None),
+        ("mon..fri 21:00", ["mon", "tue", "wed", "thu", "fri"]),
+        ("sat,mon..tue 21:00", ["sat", "mon", "tue"]),
+    ],
 )
 def test_a_job_is_described_as_it_is_and_no_more(schedule: str, days: list[str] | None) -> None:
     """The web interface leaves out what is usual."""
     lines = [f"job schedule {schedule}", "job storage local", "job all 1", "job prune-backups keep-last=3"]
     made = described(with_lines("job vzdump: own", *lines))["backup"]
-    assert made == [{"id": "own", "time": "21:00", "storage": "local", "keep_last": 3} | ({"days": days} if days else {})]
+    assert made == [
+        {"id": "own", "time": "21:00", "storage": "local", "keep_last": 3} | ({"days": days} if days else {})
+    ]
 
 
 MANAGED = ["[OPTIONS]", "policy_in: DROP", "enable: 1", "[IPSET management]", "10.0.0.11", "10.0.5.0/24", "10.9.9.9"]
@@ -419,6 +505,18 @@ def test_ceph_on_the_nodes_is_described() -> None:
 
 
 def test_a_quorum_device_is_described() -> None:
-    device = ["quorum {", "device {", "model: net", "net {", "algorithm: ffsplit", "host: 10.0.0.9", "tls: on", "}", "votes: 1", "}", "}"]
+    device = [
+        "quorum {",
+        "device {",
+        "model: net",
+        "net {",
+        "algorithm: ffsplit",
+        "host: 10.0.0.9",
+        "tls: on",
+        "}",
+        "votes: 1",
+        "}",
+        "}",
+    ]
     lines = [*cluster("pve1", "pve2"), *(f"corosync {line}" for line in device)]
     assert described(facts(1, *lines), facts(2, *lines))["qdevice"] == {"address": "10.0.0.9"}

@@ -41,7 +41,11 @@ def stanza(draw: st.DrawFn, name: str) -> tuple[list[str], set[str]]:
         elif how == "mask":
             lines += [f"address {address}", f"netmask {MASKS[length]}"]
         elif how == "command":
-            word = draw(st.sampled_from(["up ip addr add", "post-up /sbin/ip address replace", "up ip link set x up && ip addr add"]))
+            word = draw(
+                st.sampled_from(
+                    ["up ip addr add", "post-up /sbin/ip address replace", "up ip link set x up && ip addr add"]
+                )
+            )
             lines.append(f"{word} {address}/{length}{dev}")
         elif how == "route":
             lines.append(f"{draw(st.sampled_from(['up', 'post-up']))} ip route add {address}/32 via 10.0.0.9{dev}")
@@ -53,15 +57,24 @@ def stanza(draw: st.DrawFn, name: str) -> tuple[list[str], set[str]]:
             ])))  # fmt: skip
         if how != "other":
             key = "way" if how == "route" else "has"
-            facts.add(f"configured {name} {key} {address}/{ {'mask': MASKS[length], 'route': '32@10.0.0.9'}.get(how, length)}")
+            facts.add(
+                f"configured {name} {key} {address}/{ {'mask': MASKS[length], 'route': '32@10.0.0.9'}.get(how, length) }"
+            )
     indent = draw(BLANK)
     return [lines[0], *(indent + line.replace(" ", draw(BLANK), 1) + draw(END) for line in lines[1:])], facts
 
 
 @examples(40)
-@given(first=stanza("eth0"), second=stanza("vmbr0"), start=st.sampled_from(["", "# by hand\n", "auto lo\niface lo inet loopback\n\n"]))
+@given(
+    first=stanza("eth0"),
+    second=stanza("vmbr0"),
+    start=st.sampled_from(["", "# by hand\n", "auto lo\niface lo inet loopback\n\n"]),
+)
 def test_the_addresses_and_routes_of_interfaces_are_found(
-    first: tuple[list[str], set[str]], second: tuple[list[str], set[str]], start: str, tmp_path_factory: pytest.TempPathFactory
+    first: tuple[list[str], set[str]],
+    second: tuple[list[str], set[str]],
+    start: str,
+    tmp_path_factory: pytest.TempPathFactory,
 ) -> None:
     folder = tmp_path_factory.getbasetemp()
     text = start + "\n".join(["auto eth0", *first[0], "", "auto vmbr0", *second[0]])
@@ -85,17 +98,27 @@ def test_etcnets_files_are_read(tmp_path: Path) -> None:
         (tmp_path / "vmbr0" / name).write_text(text, newline="")
     said = {line.removeprefix("configured vmbr0 ") for line in probed(tmp_path, "in_etcnet vmbr0/")}
     ways = {"net-way default@10.0.0.1", "net-way 10.8.0.0/16@10.0.0.2", "net-way 10.10.0.1@-"}
-    assert said == ways | {"method static", "below eth0 eth1", "net-has 10.0.0.5/24", "net-has 10.7.7.7/32", "net-has fd00:5::1/64"}
+    assert said == ways | {
+        "method static",
+        "below eth0 eth1",
+        "net-has 10.0.0.5/24",
+        "net-has 10.7.7.7/32",
+        "net-has fd00:5::1/64",
+    }
 
 
 @examples(30)
 @given(hosts=st.lists(st.tuples(st.sampled_from(["10.0.0.5", "127.0.1.1", "::1", "fd00:5::1"]), NAMES, BLANK, END), max_size=6),
        remark=st.sampled_from(["", "#10.0.0.6 gone", "# old", "\t"]))  # fmt: skip
-def test_the_names_of_machines_are_found(hosts: list[Any], remark: str, tmp_path_factory: pytest.TempPathFactory) -> None:
+def test_the_names_of_machines_are_found(
+    hosts: list[Any], remark: str, tmp_path_factory: pytest.TempPathFactory
+) -> None:
     folder = tmp_path_factory.getbasetemp()
     lines = [blank + blank.join([address, *names]) + blank + remark + end for address, names, blank, end in hosts]
     (folder / "hosts").write_text("\n".join([remark, *lines]), newline="")
-    wanted = [f"host {address} {' '.join(names)}" for address, names, _, _ in hosts if address not in ("127.0.1.1", "::1")]
+    wanted = [
+        f"host {address} {' '.join(names)}" for address, names, _, _ in hosts if address not in ("127.0.1.1", "::1")
+    ]
     assert probed(folder, "in_hosts hosts") == wanted
 
 
@@ -114,15 +137,30 @@ MEMBERS = st.lists(
 def test_corosyncs_file_says_the_same_in_any_spelling(
     name: str, members: list[Member], priorities: dict[int, int], data: st.DataObject
 ) -> None:
-    sections = [["interface {", f"linknumber: {link}", f"knet_link_priority: {value}", "}"] for link, value in priorities.items()]
-    lines = ["totem {", "version: 2", f"cluster_name: {name}", *(line for section in sections for line in section), "}", "nodelist {"]
+    sections = [
+        ["interface {", f"linknumber: {link}", f"knet_link_priority: {value}", "}"]
+        for link, value in priorities.items()
+    ]
+    lines = [
+        "totem {",
+        "version: 2",
+        f"cluster_name: {name}",
+        *(line for section in sections for line in section),
+        "}",
+        "nodelist {",
+    ]
     for member in data.draw(st.permutations(members)):
         own = [f"name: {member.name}", f"nodeid: {member.number}", f"quorum_votes: {member.votes}"]
         own += [f"ring{link}_addr: {address}" for link, address in member.links.items()]
         lines += ["node {", *data.draw(st.permutations(own)), "}"]
     blank, end = data.draw(BLANK), data.draw(END)
-    text = "".join(f"{blank}{line.replace(': ', data.draw(st.sampled_from([':', ': ', ' : '])))}{end}\n# node {{\n\n" for line in [*lines, "}"])
-    assert parse(read_by_the_probe(text)) == Corosync(name, sorted(members, key=lambda member: member.number), priorities)
+    text = "".join(
+        f"{blank}{line.replace(': ', data.draw(st.sampled_from([':', ': ', ' : '])))}{end}\n# node {{\n\n"
+        for line in [*lines, "}"]
+    )
+    assert parse(read_by_the_probe(text)) == Corosync(
+        name, sorted(members, key=lambda member: member.number), priorities
+    )
 
 
 def read_by_the_probe(text: str) -> list[str]:

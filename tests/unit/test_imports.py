@@ -80,7 +80,12 @@ def test_no_imports_go_in_a_circle() -> None:
 )
 def test_a_circle_is_named_however_late_it_closes(tmp_path: Path, late: str) -> None:
     (tmp_path / "p").mkdir()
-    for name, text in {"__init__": "", "one": "import p.two\n", "two": "from p.three import x\n", "three": late}.items():
+    for name, text in {
+        "__init__": "",
+        "one": "import p.two\n",
+        "two": "from p.three import x\n",
+        "three": late,
+    }.items():
         (tmp_path / "p" / f"{name}.py").write_text(text)
     known = modules(tmp_path / "p")
     found = circle({name: imported(name, path, known) for name, path in known.items()})
@@ -89,8 +94,17 @@ def test_a_circle_is_named_however_late_it_closes(tmp_path: Path, late: str) -> 
 
 def test_a_package_that_runs_before_its_module_counts(tmp_path: Path) -> None:
     (tmp_path / "p" / "inner").mkdir(parents=True)
-    files = {"__init__": "", "inner/__init__": "from p import low\n", "inner/leaf": "", "low": "from p.inner import leaf\n"}
+    files = {
+        "__init__": "",
+        "inner/__init__": "from p import low\n",
+        "inner/leaf": "",
+        "low": "from p.inner import leaf\n",
+    }
     for name, text in files.items():
         (tmp_path / "p" / f"{name}.py").write_text(text)
     known = modules(tmp_path / "p")
-    assert circle({name: imported(name, path, known) for name, path in known.items()}) == ["p.inner", "p.low", "p.inner"]
+    assert circle({name: imported(name, path, known) for name, path in known.items()}) == [
+        "p.inner",
+        "p.low",
+        "p.inner",
+    ]

@@ -47,7 +47,10 @@ def test_it_has_no_mistake_and_warns_of_two_nodes_alone(name: str, nodes: str, w
 
 
 def test_what_is_stated_stands_in_it(capsys: pytest.CaptureFixture[str]) -> None:
-    assert init("new.toml", "--nodes", "a=192.168.7.2, b,c", "--name", "lab", "--nic", "ens18", "--timezone", "Asia/Omsk") == 0
+    assert (
+        init("new.toml", "--nodes", "a=192.168.7.2, b,c", "--name", "lab", "--nic", "ens18", "--timezone", "Asia/Omsk")
+        == 0
+    )
     assert addresses("new.toml") == {"a": "192.168.7.2/24", "b": "192.168.7.11/24", "c": "192.168.7.12/24"}
     text = Path("new.toml").read_text("utf-8")
     assert 'gateway = "192.168.7.1"' in text and 'nic = "ens18"' in text and 'timezone = "Asia/Omsk"' in text
@@ -66,7 +69,12 @@ def test_it_goes_to_standard_output_too(capsys: pytest.CaptureFixture[str]) -> N
 
 @pytest.mark.parametrize(
     ("network", "first"),
-    [("10.0.0.0/24", "10.0.0.11/24"), ("10.9.0.0/16", "10.9.0.11/16"), ("10.0.0.0/29", "10.0.0.2/29"), ("10.0.0.7/24", "10.0.0.11/24")],
+    [
+        ("10.0.0.0/24", "10.0.0.11/24"),
+        ("10.9.0.0/16", "10.9.0.11/16"),
+        ("10.0.0.0/29", "10.0.0.2/29"),
+        ("10.0.0.7/24", "10.0.0.11/24"),
+    ],
 )
 def test_nodes_get_addresses_of_the_network(network: str, first: str) -> None:
     assert init("--network", network) == 0

@@ -25,7 +25,11 @@ def test_manifests_of_released_versions_are_read(version: str) -> None:
     found = parse(text)
     assert (found.cluster, found.version, found.join, found.trust) == ("trio", version, "ssh", "password")
     assert found.order == ["pve1.sh", "pve2.sh", "pve3.sh"]
-    assert [(script.node, script.joins) for script in found.scripts] == [("pve1", ""), ("pve2", "pve1"), ("pve3", "pve2")]
+    assert [(script.node, script.joins) for script in found.scripts] == [
+        ("pve1", ""),
+        ("pve2", "pve1"),
+        ("pve3", "pve2"),
+    ]
     assert list(found.digests) == ["pve1.sh", "pve2.sh", "pve3.sh", "RUNBOOK.md", "runbook.html"]
     assert all(len(digest) == 64 for digest in (found.digest, *found.digests.values()))
     assert listed(text) == {MANIFEST, SUMS, *found.digests}

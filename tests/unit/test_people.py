@@ -12,7 +12,17 @@ from pve import sections
 from pve.usercfg import Users
 from test_storages import HEAD
 
-TEXTS = ["Администраторы", "a,b; c", "100% : yes", "quotes \" and ' and $HOME `id`", "back\\slash", "日本 ✓", "x=y=z", "* [a] ?", "%D0"]
+TEXTS = [
+    "Администраторы",
+    "a,b; c",
+    "100% : yes",
+    "quotes \" and ' and $HOME `id`",
+    "back\\slash",
+    "日本 ✓",
+    "x=y=z",
+    "* [a] ?",
+    "%D0",
+]
 ROLES = ["Administrator", "PVEAuditor", "PVEVMAdmin", "Own-1", "Own-2"]
 
 
@@ -27,7 +37,10 @@ def some(chance: random.Random, names: list[str], least: int = 0) -> str:
 def described(chance: random.Random) -> str:
     """A description of people with whatever may stand in their tables."""
     groups, users = ["g1", "g2", "g-3"], ["ivan@corp", "anna@pve", "x.y+z@pam"]
-    text = HEAD.format(target="pve-9") + '[[realm]]\nname = "corp"\ntype = "ad"\ndomain = "example.org"\nserver1 = "10.0.0.5"\n'
+    text = (
+        HEAD.format(target="pve-9")
+        + '[[realm]]\nname = "corp"\ntype = "ad"\ndomain = "example.org"\nserver1 = "10.0.0.5"\n'
+    )
     text += f"comment = {toml(chance.choice(TEXTS))}\n"
     for name in ("Own-1", "Own-2"):
         text += f'[[role]]\nname = "{name}"\nprivileges = {some(chance, ["VM.Audit", "Sys.Audit", "VM.Clone"], 1)}\n'
@@ -41,7 +54,9 @@ def described(chance: random.Random) -> str:
         roles = chance.sample(ROLES, chance.randint(2, len(ROLES)))
         text += f"roles = {some(chance, roles[1:], 1)}\npropagate = {chance.choice(['true', 'false'])}\n"
         # The same people have another role there, and not in the same way.
-        text += f'[[acl]]\npath = "{path}"\ngroups = {some(chance, groups, 1)}\nroles = ["{roles[0]}"]\npropagate = false\n'
+        text += (
+            f'[[acl]]\npath = "{path}"\ngroups = {some(chance, groups, 1)}\nroles = ["{roles[0]}"]\npropagate = false\n'
+        )
     return text
 
 
@@ -87,7 +102,9 @@ def test_a_second_run_never_finds_a_difference(tmp_path: Path) -> None:
         for right in step["rights"]:
             who = ("@" if right["of"] == "groups" else "") + right["who"]
             lines.append(f"rights_path={right['path']} rights_key={who}")
-            lines += [f"rights_role={role}; has_right || echo $rights_path {who} $rights_role" for role in right["stated"]]
+            lines += [
+                f"rights_role={role}; has_right || echo $rights_path {who} $rights_role" for role in right["stated"]
+            ]
             roles = " ".join(sorted(role.partition("=")[0] for role in right["stated"]))
             lines.append(f'[ "$(roles_there | sort | xargs)" = "{roles}" ] || echo $rights_path {who} has others')
     assert pve_values.differences(shell, cases) == []
@@ -97,7 +114,9 @@ def test_a_second_run_never_finds_a_difference(tmp_path: Path) -> None:
 def test_rights_that_differ_are_found(tmp_path: Path) -> None:
     """So that the comparison above cannot be content with anything."""
     shell = pve_values.functions(described(random.Random(1)))
-    (tmp_path / "user.cfg").write_text("acl:1:/:@g1,ivan@corp:PVEAuditor,PVEVMAdmin:\nacl:0:/:@g2:PVEAuditor:\n", "utf-8")
+    (tmp_path / "user.cfg").write_text(
+        "acl:1:/:@g1,ivan@corp:PVEAuditor,PVEVMAdmin:\nacl:0:/:@g2:PVEAuditor:\n", "utf-8"
+    )
     look = "rights_path=/ rights_key=@{}; for rights_role in PVEAuditor PVEAuditor=1 Own; do has_right || echo $rights_role; done; roles_there"
     lines = [pve_values.look_at(tmp_path), *(look.format(group) for group in ("g1", "g2", "g3"))]
     lacks, more = ["PVEAuditor=1", "Own"], ["PVEAuditor", "PVEVMAdmin"]
@@ -114,6 +133,10 @@ def test_a_percent_sign_is_one_whoever_wrote_it(tmp_path: Path) -> None:
         folder.mkdir()
         (folder / "user.cfg").write_text(users.format(text.rstrip(":")), "utf-8")
         (folder / "domains.cfg").write_text("ad: corp\n\tcomment 1%\n\tfilter (x=%)\n", "utf-8")
-        told.append(pve_values.said(shell, [pve_values.look_at(folder), "cluster_values user; cluster_values group; cluster_values realm"]))
+        told.append(
+            pve_values.said(
+                shell, [pve_values.look_at(folder), "cluster_values user; cluster_values group; cluster_values realm"]
+            )
+        )
     assert told[0] == told[1]
     assert {"group/g1 comment 50%25 %D0%BD %25", "user/a@pve firstname 5%25", "realm/corp filter (x=%)"} <= set(told[0])

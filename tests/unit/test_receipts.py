@@ -91,13 +91,20 @@ def test_what_a_run_leaves_to_people_is_told_as_it_is_typed() -> None:
     assert f"pve1: left to you: storage/nas: {secret}" in " ".join(table.text(picture, BUILT).split())
     assert [remark.text for remark in picture.next] == ["next_typed"]
     # verify calls it a failure, on every node; it is done once.
-    missing = [receipt(node, f"point not ok - user/a@pve: run sh /root/{node}.sh secret user/a@pve", status=1) for node in BUILT.order]
+    missing = [
+        receipt(node, f"point not ok - user/a@pve: run sh /root/{node}.sh secret user/a@pve", status=1)
+        for node in BUILT.order
+    ]
     picture = put_together(missing, BUILT, NOW)
     assert [remark.facts["what"] for remark in picture.next] == ["user/a@pve: run sh /root/pve1.sh secret user/a@pve"]
     # The firewall is tried on one node, and off on all.
     tried = "firewall: run sh /root/pve1.sh apply --only firewall, and confirm it from a new login"
-    off = [receipt(node, f"point not ok - {how}", status=1)
-           for node, how in zip(BUILT.order, [tried, *["firewall: turn it on; confirm it from a new login"] * 2], strict=True)]
+    off = [
+        receipt(node, f"point not ok - {how}", status=1)
+        for node, how in zip(
+            BUILT.order, [tried, *["firewall: turn it on; confirm it from a new login"] * 2], strict=True
+        )
+    ]
     picture = put_together(off, BUILT, NOW)
     assert [remark.facts for remark in picture.next] == [{"node": "pve1", "what": tried}]
     assert not picture.complete
@@ -429,7 +436,12 @@ def test_broken_and_foreign_files_are_named_and_the_rest_is_shown(
     assert run(["receipts", *PATHS, "cut", "alien", "other", "missing"]) == 1
     out = capsys.readouterr()
     assert "Cluster complete" in out.out
-    for said in ("cut is cut short", "alien is not a pvegen receipt", "other belongs to cluster elsewhere", "cannot read missing"):
+    for said in (
+        "cut is cut short",
+        "alien is not a pvegen receipt",
+        "other belongs to cluster elsewhere",
+        "cannot read missing",
+    ):
         assert said in out.err
 
 
@@ -548,7 +560,10 @@ def test_a_node_that_ran_another_build_is_told_which(desk: Path, capsys: pytest.
 
 def test_a_node_that_has_not_looked_for_two_days_is_no_healthy_node() -> None:
     """Ages stand in the table of those that look by themselves, and of no others."""
-    watching = [receipt(node, "watch 86400", ended=f"{NOW - 7300} x", began=f"{NOW - 7310} x") for node in ("pve1", "pve2", "pve3")]
+    watching = [
+        receipt(node, "watch 86400", ended=f"{NOW - 7300} x", began=f"{NOW - 7310} x")
+        for node in ("pve1", "pve2", "pve3")
+    ]
     picture = put_together(watching, BUILT, NOW)
     rows = [line.split() for line in table.text(picture, BUILT).splitlines()]
     assert picture.complete and ["age", "2", "h", "2", "h", "2", "h"] in rows

@@ -16,14 +16,18 @@ PAGES = reference.pages()
 @pytest.mark.parametrize("name", PAGES)
 def test_page_is_current(name: str) -> None:
     page = DOCS / name
-    assert page.read_text("utf-8") == reference.renewed(page, PAGES[name]), "stale: renew it by `python -m pvegen.reference`"
+    assert page.read_text("utf-8") == reference.renewed(page, PAGES[name]), (
+        "stale: renew it by `python -m pvegen.reference`"
+    )
 
 
 def test_the_introduction_shows_a_description_without_mistakes(tmp_path: Path) -> None:
     from pvegen.describe.load import load
 
     path = tmp_path / "x.toml"
-    path.write_text((DOCS / "description.md").read_text("utf-8").split("```toml\n")[1].split("```")[0], encoding="utf-8")
+    path.write_text(
+        (DOCS / "description.md").read_text("utf-8").split("```toml\n")[1].split("```")[0], encoding="utf-8"
+    )
     assert load(path).mistakes == []
 
 

@@ -125,7 +125,9 @@ def test_sarif_has_what_github_demands() -> None:
     marks = [[result["partialFingerprints"] for result in one["results"]] for one in (before, after)]
     assert marks[0] == marks[1] and marks[0][0] != marks[0][1]
     missing = Source("x.toml", None)
-    gone = json.loads(report.render([(missing, [Mistake("PVE001", missing, part="file", facts={"file": "x.toml"})])], "sarif"))
+    gone = json.loads(
+        report.render([(missing, [Mistake("PVE001", missing, part="file", facts={"file": "x.toml"})])], "sarif")
+    )
     region = gone["runs"][0]["results"][0]["locations"][0]["physicalLocation"]["region"]
     assert region == {"startLine": 1, "startColumn": 1, "endLine": 1, "endColumn": 1}
 

@@ -92,11 +92,16 @@ MORE = {
 
 def written(storages: list[dict[str, str]], chance: random.Random) -> str:
     """storage.cfg with these storages, after several writes by anybody, among others that are not described."""
-    found = {"local": {"": "dir", "path": "/var/lib/vz", "content": "iso,vztmpl,backup"}, "old": {"": "dir", "path": "/old"}}
+    found = {
+        "local": {"": "dir", "path": "/var/lib/vz", "content": "iso,vztmpl,backup"},
+        "old": {"": "dir", "path": "/old"},
+    }
     for storage in storages:
         # `set` with nothing or with 0 is as good as unsaid.
         words = pve_values.words([*storage["fixed"], *storage["words"]])
-        found[storage["id"]] = {"": storage["type"]} | {k: v for k, v in words.items() if v and (k, v) != ("disable", "0")}
+        found[storage["id"]] = {"": storage["type"]} | {
+            k: v for k, v in words.items() if v and (k, v) != ("disable", "0")
+        }
     for _ in range(chance.randrange(1, 4)):
         text = sections.written(found, "storage", chance)
         found = sections.read(text)
@@ -129,7 +134,12 @@ def test_each_difference_is_found(tmp_path: Path) -> None:
     text += f'[[storage]]\nid = "backup"\ntype = "nfs"\n{TYPES["nfs"]}\nnodes = ["pve1"]\ncontent = ["images"]\nkeep_last = 3\n'
     (one,) = pve_values.steps(text)["storage"]["storages"]
     good = written([one], random.Random(1))
-    changes = {"\tserver 10.0.0.9\n": "\tserver 10.0.0.8\n", "\tnodes pve1\n": "", "keep-last=3": "keep-last=4", "\tcontent images\n": "\tcontent images,iso\n"}
+    changes = {
+        "\tserver 10.0.0.9\n": "\tserver 10.0.0.8\n",
+        "\tnodes pve1\n": "",
+        "keep-last=3": "keep-last=4",
+        "\tcontent images\n": "\tcontent images,iso\n",
+    }
     cases = []
     for number, (old, new) in enumerate(changes.items()):
         assert old in good
@@ -169,5 +179,7 @@ def test_the_same_meaning_is_the_same(tmp_path: Path) -> None:
         (tmp_path / file).parent.mkdir(exist_ok=True)
         (tmp_path / file).write_text("\n".join(text for text, _ in things.values()), "utf-8")
         cases += [(tmp_path, thing, [word]) for thing, (_, word) in things.items()]
-    shell = pve_values.functions(HEAD.format(target="pve-6") + '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "21:00"\nkeep_last = 1\n')
+    shell = pve_values.functions(
+        HEAD.format(target="pve-6") + '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "21:00"\nkeep_last = 1\n'
+    )
     assert pve_values.differences(shell, cases) == []

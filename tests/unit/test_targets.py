@@ -92,7 +92,11 @@ def test_the_worst_mark_counts() -> None:
 
 def test_a_fact_has_its_source_in_every_spelling_of_toml() -> None:
     text = 'a.k = 1 # [tried]\n[b]\n"k" = 1 # [tried]\nc.d = 1 # [tried]\n'
-    assert [(fact.line, str(fact.marks[0])) for fact in facts(text, tomllib.loads(text))] == [(1, "tried"), (3, "tried"), (4, "tried")]
+    assert [(fact.line, str(fact.marks[0])) for fact in facts(text, tomllib.loads(text))] == [
+        (1, "tried"),
+        (3, "tried"),
+        (4, "tried"),
+    ]
 
 
 @pytest.mark.parametrize("name", NAMES)

@@ -17,7 +17,9 @@ the last'
     want_mode /etc/a '
 '
 }"""
-    assert explained(step, USES, set()) == """\
+    assert (
+        explained(step, USES, set())
+        == """\
 step_note() {
     want_setting /etc/motd NOTE 'it'\\''s the first line
     want_mode is a text here
@@ -28,6 +30,7 @@ the last'
     want_mode /etc/a '
 '
 }"""
+    )
 
 
 def test_marks_of_values_take_no_room() -> None:

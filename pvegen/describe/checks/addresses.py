@@ -141,8 +141,11 @@ def _overlaps(context: Context, node: NodeView) -> None:
     order of their first addresses only those that are still open need be compared.
     """
     found = [(path, address.network) for path, address in stated(context, node)]
-    sized = [(n.version, int(n.network_address), n.prefixlen, number) for number, (_, n) in enumerate(found)
-            if _LARGEST[n.version] <= n.prefixlen < n.max_prefixlen]
+    sized = [
+        (n.version, int(n.network_address), n.prefixlen, number)
+        for number, (_, n) in enumerate(found)
+        if _LARGEST[n.version] <= n.prefixlen < n.max_prefixlen
+    ]
     around: list[tuple[int, int, int]] = []
     for version, first, _, number in sorted(sized):
         while around and not (around[-1][0] == version and first <= around[-1][1]):

@@ -56,8 +56,9 @@ def _gateway(context: Context, node: NodeView, bridge: Interface) -> None:
     if bridge.address is None and (bridge.masquerade or bridge.address6 is None):
         context.say("PVE345", path, "key", value=bridge.name, key=key)
     if bridge.lowers:
-        context.say("PVE346", context.lower(node, bridge, bridge.lowers[0]), value=bridge.name, key=key,
-                    lower=bridge.lowers[0])
+        context.say(
+            "PVE346", context.lower(node, bridge, bridge.lowers[0]), value=bridge.name, key=key, lower=bridge.lowers[0]
+        )
     gateway6 = context.inherited(node, "gateway6")
     if bridge.address6 is not None and node.main.gateway6 is None and context.sound(gateway6):
         context.say("PVE347", context.key(node, bridge, "address6"), value=bridge.name, node=node.name)

@@ -92,8 +92,14 @@ def _name(context: Context, path: Path, interface: Interface) -> None:
         return
     elif interface.kind in ("nic", "vlan") and seems is not None and seems != interface.kind:
         header = "[[node.interface]]" if interface.kind == "nic" else "[[node.vlan]]"
-        context.say("PVE336", path, value=interface.name, kind=seems, header=header,
-                    right="[[node.interface]]" if seems == "nic" else f"[[node.{seems}]]")
+        context.say(
+            "PVE336",
+            path,
+            value=interface.name,
+            kind=seems,
+            header=header,
+            right="[[node.interface]]" if seems == "nic" else f"[[node.{seems}]]",
+        )
 
 
 def _ports(context: Context, node: NodeView) -> None:
@@ -108,8 +114,9 @@ def _ports(context: Context, node: NodeView) -> None:
             if lower.kind == "nic":
                 _nic(context, node, upper, lower, path, whole)
             if lower.kind not in _CAN_STAND_ON[upper.kind]:
-                context.say("PVE326", path, value=upper.name, kind=Word(upper.kind), lower=name,
-                            lower_kind=Word(lower.kind))
+                context.say(
+                    "PVE326", path, value=upper.name, kind=Word(upper.kind), lower=name, lower_kind=Word(lower.kind)
+                )
             elif upper.kind in ("bridge", "bond"):
                 _own_address(context, node, upper, lower)
 
@@ -176,8 +183,9 @@ def _say_circle(context: Context, node: NodeView, names: list[str]) -> None:
         first = bridges[0]
         at = names.index(first.name)
         below = names[(at + 1) % len(names)]
-        context.say("PVE327", context.lower(node, first, below),
-                    circle=" -> ".join([*names[at:], *names[:at], first.name]))
+        context.say(
+            "PVE327", context.lower(node, first, below), circle=" -> ".join([*names[at:], *names[:at], first.name])
+        )
 
 
 def _bonds(context: Context, node: NodeView) -> None:
@@ -187,8 +195,10 @@ def _bonds(context: Context, node: NodeView) -> None:
             continue
         if len(bond.lowers) == 1 and context.sound((*bond.path, "nics")):
             context.say("PVE907", (*bond.path, "nics"), value=bond.name)
-        if bond.bond_hash and bond.bond_mode not in HASHING_MODES and context.sound(
-            (*bond.path, "mode"), (*bond.path, "hash_policy")
+        if (
+            bond.bond_hash
+            and bond.bond_mode not in HASHING_MODES
+            and context.sound((*bond.path, "mode"), (*bond.path, "hash_policy"))
         ):
             context.say("PVE908", (*bond.path, "hash_policy"), value=bond.bond_hash, mode=bond.bond_mode)
         _primary(context, bond)

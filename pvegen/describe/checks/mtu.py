@@ -96,5 +96,13 @@ def _agree(context: Context, network: Any, found: list[tuple[NodeView, Interface
     first = next(context.key(node, interface, "mtu") for node, interface, mtu in found if mtu == usual)
     for node, interface, mtu in found:
         if mtu != usual:
-            context.say("PVE922", context.key(node, interface, "mtu"), value=mtu, name=interface.name, node=node.name,
-                        network=network, mtu=usual, first=Where(first))
+            context.say(
+                "PVE922",
+                context.key(node, interface, "mtu"),
+                value=mtu,
+                name=interface.name,
+                node=node.name,
+                network=network,
+                mtu=usual,
+                first=Where(first),
+            )

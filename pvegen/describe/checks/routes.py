@@ -90,7 +90,8 @@ def _say_outside(context: Context, nodes: list[NodeView], key: str, address_key:
 def _none(context: Context) -> None:
     """Nodes without any default route: legal, seldom meant."""
     lonely = [
-        node for node in context.view.nodes
+        node
+        for node in context.view.nodes
         if not (node.main.gateway or node.main.gateway6 or node.main.keep)
         and context.sound(("network", "gateway"), (*node.path, "gateway"), (*node.path, "address"))
     ]

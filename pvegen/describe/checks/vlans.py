@@ -116,8 +116,16 @@ def _beside_guests(context: Context, node: NodeView, vlan: Interface, bridge: In
 def _tell(context: Context, code: str, found: list[tuple[NodeView, Interface, Interface]]) -> None:
     """Tell of a VLAN once, at the first of the nodes that all have it alike."""
     _, bridge, vlan = found[0]
-    context.say(code, (*vlan.path, "parent"), value=vlan.name, id=vlan.vlan_id, parent=vlan.lowers[0],
-                bridge=bridge.name, nodes=[node.name for node, _, _ in found], rest=_without(bridge, vlan))
+    context.say(
+        code,
+        (*vlan.path, "parent"),
+        value=vlan.name,
+        id=vlan.vlan_id,
+        parent=vlan.lowers[0],
+        bridge=bridge.name,
+        nodes=[node.name for node, _, _ in found],
+        rest=_without(bridge, vlan),
+    )
 
 
 def _without(bridge: Interface, vlan: Interface) -> str:

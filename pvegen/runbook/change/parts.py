@@ -69,9 +69,7 @@ def parts(old: View, new: View, replaced: Sequence[str]) -> list[Part]:
     return found
 
 
-def leaving(
-    stay: Sequence[str], gone: Mapping[str, str], anew: Sequence[str], moved: Sequence[str]
-) -> Iterator[Part]:
+def leaving(stay: Sequence[str], gone: Mapping[str, str], anew: Sequence[str], moved: Sequence[str]) -> Iterator[Part]:
     """A part for each node that leaves.
 
     gone: node -> its address; anew: those of them that come back as new machines; moved: with another address.

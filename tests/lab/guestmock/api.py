@@ -18,7 +18,13 @@ def list_cluster_resources(wanted: str) -> list[dict[str, Any]]:
     rows: list[dict[str, Any]] = []
     for guest in list_guests() if wanted in ("", "vm") else []:
         kind, config = "qemu" if guest.kind == "vm" else "lxc", guest.read_config()
-        row = {"id": f"{kind}/{guest.vmid}", "type": kind, "node": guest.node, "vmid": int(guest.vmid), "status": "unknown"}
+        row = {
+            "id": f"{kind}/{guest.vmid}",
+            "type": kind,
+            "node": guest.node,
+            "vmid": int(guest.vmid),
+            "status": "unknown",
+        }
         if members.get(guest.node, {}).get("online"):
             state, memory = read_json(BROADCAST / guest.node).get(guest.vmid, "stopped"), guest.read_memory() << 20
             row |= {"status": state, "name": guest.read_name(), "template": int(config.get("template", 0))}
@@ -26,7 +32,12 @@ def list_cluster_resources(wanted: str) -> list[dict[str, Any]]:
         row |= {"lock": config["lock"]} if "lock" in config else {}
         rows.append(row | ({"hastate": services[guest.sid]["state"]} if guest.sid in services else {}))
     for name, member in members.items() if wanted in ("", "node") else []:
-        row = {"id": f"node/{name}", "type": "node", "node": name, "status": "online" if member["online"] else "offline"}
+        row = {
+            "id": f"node/{name}",
+            "type": "node",
+            "node": name,
+            "status": "online" if member["online"] else "offline",
+        }
         rows.append(row | ({"maxmem": 10 << 30, "mem": 9 << 30} if member["online"] else {}))
     return rows
 
@@ -34,7 +45,10 @@ def list_cluster_resources(wanted: str) -> list[dict[str, Any]]:
 def describe_guest_status(guest: Guest) -> dict[str, Any]:
     """PVE::API2::Qemu, vm_status."""
     status = {"vmid": int(guest.vmid), "name": guest.read_name(), "maxmem": guest.read_memory() << 20}
-    status |= {"status": "running" if guest.is_running() else "stopped", "ha": {"managed": int(ha_config.is_managed(guest.sid))}}
+    status |= {
+        "status": "running" if guest.is_running() else "stopped",
+        "ha": {"managed": int(ha_config.is_managed(guest.sid))},
+    }
     return status | ({"qmpstatus": guest.read_state()} if guest.kind == "vm" else {})
 
 

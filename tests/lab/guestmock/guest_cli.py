@@ -86,11 +86,24 @@ def print_config(guest: Guest, _: list[str]) -> None:
 def print_list(kind: str) -> None:
     """Print the local guests, and nothing if there are none. A paused VM is listed as running."""
     guests = [guest for guest in list_guests() if (guest.kind, guest.node) == (kind, HERE)]
-    rows = [("VMID", "NAME", "STATUS", "MEM(MB)", "BOOTDISK(GB)", "PID") if kind == "vm" else ("VMID", "Status", "Lock", "Name")]
+    rows = [
+        ("VMID", "NAME", "STATUS", "MEM(MB)", "BOOTDISK(GB)", "PID")
+        if kind == "vm"
+        else ("VMID", "Status", "Lock", "Name")
+    ]
     for guest in guests:
         state = "running" if guest.is_running() else "stopped"
         if kind == "vm":
-            rows.append((guest.vmid, guest.read_name(), state, str(guest.read_memory()), "0.00", "77" if guest.is_running() else "0"))
+            rows.append(
+                (
+                    guest.vmid,
+                    guest.read_name(),
+                    state,
+                    str(guest.read_memory()),
+                    "0.00",
+                    "77" if guest.is_running() else "0",
+                )
+            )
         else:
             rows.append((guest.vmid, state, guest.read_config().get("lock", ""), guest.read_name()))
     layout = "{:>10} {:<20} {:<10} {:<10} {:>12} {:<10}" if kind == "vm" else "{:<10} {:<10} {:<12} {:<20}"

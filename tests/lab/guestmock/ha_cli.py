@@ -37,7 +37,10 @@ def request_motion(task: str, sid: str, node: str) -> None:
     ha_config.queue_command(f"{task} {sid} {node}")
     dependents, blockers = ha_rules.describe_motion(sid)
     if node in blockers:
-        lines = [f"- resource '{one['sid']}' on target node '{node}' in negative affinity with resource '{sid}'" for one in blockers[node]]
+        lines = [
+            f"- resource '{one['sid']}' on target node '{node}' in negative affinity with resource '{sid}'"
+            for one in blockers[node]
+        ]
         raise Failure("\n".join([f"cannot {task} resource '{sid}' to node '{node}':", "", *lines]))
     for other in dependents:
         print(f"also {task} resource '{other}' in positive affinity with resource '{sid}' to target node '{node}'")

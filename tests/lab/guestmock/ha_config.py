@@ -41,7 +41,9 @@ def is_managed(sid: str) -> bool:
 def update_resource(sid: str, changes: dict[str, str]) -> None:
     with lock_domain("ha"):
         sections = read_sections(RESOURCES)
-        write_sections(RESOURCES, [(kind, vmid, old | changes if f"{kind}:{vmid}" == sid else old) for kind, vmid, old in sections])
+        write_sections(
+            RESOURCES, [(kind, vmid, old | changes if f"{kind}:{vmid}" == sid else old) for kind, vmid, old in sections]
+        )
 
 
 def read_manager_status() -> dict[str, Any]:

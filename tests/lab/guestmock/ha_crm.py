@@ -63,7 +63,9 @@ class ClusterResourceManager(Daemon):
             if state == "maintenance" and not status.get("node_request", {}).get(node)
         ]
         queued = read_text(ha_config.COMMANDS)
-        return bool(ha_config.read_resources() or queued or leaving or status.get("service_status") or "disarm" in status)
+        return bool(
+            ha_config.read_resources() or queued or leaving or status.get("service_status") or "disarm" in status
+        )
 
     def _take_due_commands(self) -> list[list[str]]:
         if not read_text(ha_config.COMMANDS):

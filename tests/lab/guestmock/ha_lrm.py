@@ -48,12 +48,18 @@ class LocalResourceManager(Daemon):
     def _begin_stop(self) -> None:
         """Choose the mode by the shutdown policy (shutdown_request). A node in maintenance stays in it."""
         jobs = subprocess.run(["systemctl", "list-jobs", "--full"], capture_output=True, text=True).stdout
-        self.stop_reason = "service" if "shutdown.target" not in jobs else "reboot" if "reboot.target" in jobs else "poweroff"
+        self.stop_reason = (
+            "service" if "shutdown.target" not in jobs else "reboot" if "reboot.target" in jobs else "poweroff"
+        )
         found = re.search(r"shutdown_policy=(\w+)", read_text(PVE / "datacenter.cfg"))
         policy = found[1] if found else "conditional"
         if self.mode == "maintenance" or (self.stop_reason != "service" and policy == "migrate"):
             self.mode = "maintenance"
-        elif self.stop_reason == "service" or policy == "freeze" or (self.stop_reason, policy) == ("reboot", "conditional"):
+        elif (
+            self.stop_reason == "service"
+            or policy == "freeze"
+            or (self.stop_reason, policy) == ("reboot", "conditional")
+        ):
             self.mode = "restart"
         else:
             self.mode = "shutdown"
@@ -78,7 +84,9 @@ class LocalResourceManager(Daemon):
                 continue
             guest, state = Guest(*sid.split(":")), service["state"]
             result = self.results.get(service["uid"], {}).get("exit_code")
-            drifted = result == SUCCESS and state in ("started", "stopped") and guest.is_running() != (state == "started")
+            drifted = (
+                result == SUCCESS and state in ("started", "stopped") and guest.is_running() != (state == "started")
+            )
             if (result is None or drifted) and state in ("started", "stopped", "request_stop", "migrate", "relocate"):
                 self.workers[sid] = (service, self.pool.submit(run_resource_command, guest, service))
 

@@ -32,7 +32,9 @@ class Manager:
         members = read_members()
         reports = {node: ha_config.read_lrm_status(node) for node in {*self.nodes, *members}}
         self.modes = {node: report.get("mode", "active") for node, report in reports.items()}
-        results = {uid: one["exit_code"] for report in reports.values() for uid, one in report.get("results", {}).items()}
+        results = {
+            uid: one["exit_code"] for report in reports.values() for uid, one in report.get("results", {}).items()
+        }
         self._update_nodes(members)
         self.resources = {sid: one for sid, one in ha_config.read_resources().items() if "node" in one}
         if "disarm" not in self.status:

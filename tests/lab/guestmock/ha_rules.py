@@ -47,7 +47,9 @@ def select_node(sid: str, resource: dict[str, str], services: dict[str, Service]
     priorities, failback = _read_node_affinity(sid, resource)
     allowed = {node: priority for node, priority in priorities.items() if node in online}
     separate = {node for other in list_related(sid, "negative") for node in _list_used_nodes(services.get(other))}
-    together = Counter(node for other in list_related(sid, "positive") for node in _list_used_nodes(services.get(other))[-1:])
+    together = Counter(
+        node for other in list_related(sid, "positive") for node in _list_used_nodes(services.get(other))[-1:]
+    )
     failed = service.get("failed_nodes", []) if not service.get("running") else []
     if not failback and service["node"] in allowed.keys() - separate - set(failed):
         return service["node"]

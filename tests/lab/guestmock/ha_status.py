@@ -26,7 +26,9 @@ def list_entries() -> list[dict[str, Any]]:
     for sid in [*sorted(services), *sorted(resources.keys() - services.keys())]:
         service, resource = services.get(sid, {}), resources.get(sid, {})
         node = service.get("node") or resource.get("node", "---")
-        state = "ignore" if status.get("disarm", {}).get("mode") == "ignore" else describe_service_state(service, resource)
+        state = (
+            "ignore" if status.get("disarm", {}).get("mode") == "ignore" else describe_service_state(service, resource)
+        )
         entry = {"id": f"service:{sid}", "type": "service", "sid": sid, "node": node, "state": state}
         entry |= {"crm_state": service["state"]} if service else {}
         entry |= {"request_state": resource["state"]} if resource else {}
@@ -43,7 +45,13 @@ def _describe_master(status: dict[str, Any], has_resources: bool) -> dict[str, A
     text = f"{status['master_node']} ({state}, {time.ctime(status['timestamp'])})"
     if disarm := status.get("disarm"):
         text += f" - {disarm['state']}, resource mode: {disarm['mode']}"
-    return {"id": "master", "type": "master", "node": status["master_node"], "status": text, "timestamp": status["timestamp"]}
+    return {
+        "id": "master",
+        "type": "master",
+        "node": status["master_node"],
+        "status": text,
+        "timestamp": status["timestamp"],
+    }
 
 
 def _describe_fencing(status: dict[str, Any]) -> dict[str, Any]:
@@ -67,7 +75,9 @@ def _describe_lrm(node: str, services: dict[str, Service]) -> dict[str, Any]:
     elif mode != "active":
         parts = [f"{mode} mode"]
     else:
-        parts = ["idle" if state == "wait_for_agent_lock" and not ha_config.count_active_services(services, node) else state]
+        parts = [
+            "idle" if state == "wait_for_agent_lock" and not ha_config.count_active_services(services, node) else state
+        ]
     if has_disarm():
         protected = _is_recent(report) and state in ("active", "maintenance")
         parts.append(f"watchdog {'active' if protected else 'released' if mode == 'disarm' else 'standby'}")

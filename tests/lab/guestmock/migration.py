@@ -55,7 +55,9 @@ def describe_container_preconditions(guest: Guest) -> dict[str, Any]:
     blockers = _add_ha_dependents(guest, result)
     others = resources.list_other_nodes()
     result["allowed-nodes"] = [node for node in others if node not in blockers]
-    result["not-allowed-nodes"] = {node: {"blocking-ha-resources": blockers[node]} for node in others if node in blockers}
+    result["not-allowed-nodes"] = {
+        node: {"blocking-ha-resources": blockers[node]} for node in others if node in blockers
+    }
     return result
 
 
@@ -83,7 +85,9 @@ def check_request(guest: Guest, target: str, options: dict[str, str]) -> None:
         raise Failure("can't migrate running VM without --online")
     targets = _list_replication_targets(guest)
     if guest.is_running() and targets and target not in targets and "force" not in options:
-        raise Failure(f"Cannot live-migrate replicated VM to node '{target}' - not a replication target. Use 'force' to override.")
+        raise Failure(
+            f"Cannot live-migrate replicated VM to node '{target}' - not a replication target. Use 'force' to override."
+        )
     _require_storages(guest, target)
 
 
@@ -146,7 +150,9 @@ def _check_vm(guest: Guest, target: str, options: dict[str, str]) -> None:
     fixed = [f"{key}:{one['name']}" for key, one in sorted(mapped.items()) if "live-migration" not in one]
     if fixed and guest.is_running():
         raise Failure(f"can't live migrate running VM which uses following mapped devices: {', '.join(fixed)}")
-    faults = {one["volid"]: _find_volume_fault(guest, one, target, options) for one in resources.list_local_volumes(guest)}
+    faults = {
+        one["volid"]: _find_volume_fault(guest, one, target, options) for one in resources.list_local_volumes(guest)
+    }
     for volid, fault in sorted(faults.items()):
         if fault:
             _log(fault if volid == "cdrom" else f"can't migrate local disk '{volid}': {fault}")
@@ -180,5 +186,7 @@ def _check_container(guest: Guest, target: str, options: dict[str, str]) -> None
         raise Failure("lxc live migration is currently not implemented")
     for key, value in guest.read_config().items():
         if resources.MOUNT_POINT.fullmatch(key) and value.startswith("/") and "shared=1" not in value:
-            raise Failure(f"cannot migrate local {'device' if value.startswith('/dev/') else 'bind'} mount point '{key}'")
+            raise Failure(
+                f"cannot migrate local {'device' if value.startswith('/dev/') else 'bind'} mount point '{key}'"
+            )
     _require_storages(guest, target)

@@ -100,7 +100,9 @@ def _read_mapping(key: str, name: str) -> str:
 def list_unmapped_devices(guest: Guest, node: str) -> list[str]:
     """Return the mapped devices whose mapping has no entry for NODE."""
     mapped = list_mapped_devices(guest)
-    return [key for key in mapped if not re.search(rf"\bnode={node}(,|$)", _read_mapping(key, mapped[key]["name"]), re.M)]
+    return [
+        key for key in mapped if not re.search(rf"\bnode={node}(,|$)", _read_mapping(key, mapped[key]["name"]), re.M)
+    ]
 
 
 def list_local_devices(guest: Guest) -> list[str]:

@@ -53,7 +53,9 @@ CLEAR = """
 @pytest.mark.parametrize("name", NETWORKS)
 def test_the_converted_file_restores_the_network(name: str) -> None:
     nics: dict[str, list[str]] = {"eth0": [], "eth1": [], "eth2": []}
-    with Sandbox("alt-p11", "pve1", nics, gateway=None, held=list(load_system("alt-p11").units), real_network=True) as box:
+    with Sandbox(
+        "alt-p11", "pve1", nics, gateway=None, held=list(load_system("alt-p11").units), real_network=True
+    ) as box:
         box.put("/root/functions.sh", SCRIPT.read_text().removesuffix('main "$@"\n'))
         box.run(f"rm -rf /etc/net; echo '10.0.0.251 pve1' >/etc/hosts\n{CLEAR}\nset -e\n{NETWORKS[name]}").check()
         before = sorted(box.run(STATE).stdout.splitlines())

@@ -89,6 +89,8 @@ def _pool(words: list[str]) -> None:
     ceph.pools[:] = [pool for pool in ceph.pools if pool["pool_name"] != name]
     ceph.create_pool(name, pg_num)
     if sum(pool["pg_num"] for pool in ceph.pools) * 3 > 250 * max(3, len(ceph.osds)):
-        die(f"error with 'osd pool create': mon_command failed - pg_num {pg_num} size 3 would mean too many total pgs\n")
+        die(
+            f"error with 'osd pool create': mon_command failed - pg_num {pg_num} size 3 would mean too many total pgs\n"
+        )
     ceph.find_pool(name)["application"] = "rbd"
     ceph.save()

@@ -69,7 +69,13 @@ class Ceph:
         self.pools.append(pool | {"pool": len(self.pools) + 1, "crush_rule": 0, "application": "", "full": False})
 
     def count_hosts(self, *conditions: str, without: tuple[Item, ...] = ()) -> int:
-        return len({osd["host"] for osd in self.osds if osd not in without and all(osd[name] for name in ("host", *conditions))})
+        return len(
+            {
+                osd["host"]
+                for osd in self.osds
+                if osd not in without and all(osd[name] for name in ("host", *conditions))
+            }
+        )
 
     def get_pg_state(self, pool: Item) -> str:
         """An OSD that is out keeps its copies while no other host can take them."""
@@ -143,13 +149,24 @@ class Ceph:
         for osd in self.osds:
             state = "exists,up" if osd["up"] else "exists" if osd["host"] else "exists,new"
             marks = f"{'up  ' if osd['up'] else 'down'} {'in ' if osd['in'] else 'out'} weight {int(osd['in'])}"
-            lines.append(f"osd.{osd['id']} {marks} up_from 5 up_thru 0 down_at 0 last_clean_interval [0,0) {state} {osd['uuid']}")
-        osds = [{"osd": osd["id"], "uuid": osd["uuid"], "up": int(osd["up"]), "in": int(osd["in"])} for osd in self.osds]
-        return "\n".join(lines), {"flags": flags, "flags_set": sorted(flags.split(",")), "pools": self.pools, "osds": osds}
+            lines.append(
+                f"osd.{osd['id']} {marks} up_from 5 up_thru 0 down_at 0 last_clean_interval [0,0) {state} {osd['uuid']}"
+            )
+        osds = [
+            {"osd": osd["id"], "uuid": osd["uuid"], "up": int(osd["up"]), "in": int(osd["in"])} for osd in self.osds
+        ]
+        return "\n".join(lines), {
+            "flags": flags,
+            "flags_set": sorted(flags.split(",")),
+            "pools": self.pools,
+            "osds": osds,
+        }
 
     def show_osd_tree(self) -> tuple[str, Any]:
         lines = ["ID  CLASS  WEIGHT   TYPE NAME      STATUS  REWEIGHT  PRI-AFF", "-1         0.01767  root default"]
-        nodes: list[Item] = [{"id": -1, "name": "default", "type": "root", "children": [-2 - n for n in range(len(self.hosts))]}]
+        nodes: list[Item] = [
+            {"id": -1, "name": "default", "type": "root", "children": [-2 - n for n in range(len(self.hosts))]}
+        ]
         stray: list[Item] = []
         for number, host in enumerate([*self.hosts, None]):
             osds = [osd for osd in self.osds if osd["host"] == host]
@@ -158,8 +175,12 @@ class Ceph:
                 nodes.append({"id": -2 - number, "name": host, "type": "host", "children": [osd["id"] for osd in osds]})
             for osd in osds:
                 name, status = f"osd.{osd['id']}", "up" if osd["up"] else "down"
-                lines.append(f" {osd['id']}  {'hdd  0.00589' if host else '0'}  {name}  {status}  {'1.00000' if osd['in'] else 0}  1.00000")
-                (nodes if host else stray).append({"id": osd["id"], "name": name, "type": "osd", "status": status, "reweight": int(osd["in"])})
+                lines.append(
+                    f" {osd['id']}  {'hdd  0.00589' if host else '0'}  {name}  {status}  {'1.00000' if osd['in'] else 0}  1.00000"
+                )
+                (nodes if host else stray).append(
+                    {"id": osd["id"], "name": name, "type": "osd", "status": status, "reweight": int(osd["in"])}
+                )
         return "\n".join(lines), {"nodes": nodes, "stray": stray}
 
     def show_osds_of(self, host: str) -> tuple[str, Any]:
@@ -170,7 +191,11 @@ class Ceph:
 
     def show_rules(self) -> tuple[str, Any]:
         def make_rule(number: int, domain: str) -> Item:
-            steps = [{"op": "take", "item_name": "default"}, {"op": "chooseleaf_firstn", "num": 0, "type": domain}, {"op": "emit"}]
+            steps = [
+                {"op": "take", "item_name": "default"},
+                {"op": "chooseleaf_firstn", "num": 0, "type": domain},
+                {"op": "emit"},
+            ]
             return {"rule_id": number, "rule_name": f"by_{domain}", "type": 1, "steps": steps}
 
         rules = [make_rule(0, "host"), make_rule(1, "osd")]
@@ -278,7 +303,10 @@ def main(words: list[str]) -> int:
             command.append(word)
     try:
         if command[:1] != ["mock"] and not Path(options["-c"]).exists():
-            fail(1, "Error initializing cluster client: ObjectNotFound('RADOS object not found (error calling conf_read_file)')")
+            fail(
+                1,
+                "Error initializing cluster client: ObjectNotFound('RADOS object not found (error calling conf_read_file)')",
+            )
         ceph = Ceph()
         output = ceph.run(" ".join(command))
     except CephError as error:

@@ -106,7 +106,13 @@ def secret_line() -> str:
 def run(name: str, call: Callable[[list[str]], None]) -> int:
     """One call of a command: noted for tests, its failure said on standard error."""
     words = sys.argv[1:]
-    record(name, *("..." if before in ("--client-key", "--token", "--password", "--key", "--secret") else word for before, word in zip(["", *words], words, strict=False)))
+    record(
+        name,
+        *(
+            "..." if before in ("--client-key", "--token", "--password", "--key", "--secret") else word
+            for before, word in zip(["", *words], words, strict=False)
+        ),
+    )
     try:
         call(words)
     except Failure as failure:

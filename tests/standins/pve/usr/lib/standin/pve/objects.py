@@ -180,7 +180,13 @@ def _check(one: dict[str, Any], name: str, kind: str, found: Values) -> None:
     for needed in one.get("needs", {}).get(kind, []) if found else []:
         if needed not in found:
             die(MISSING.format(needed))
-    guest = name.partition(":")[2] if one["name"] == "sid" else name.partition("-")[0] if one["path"] == "/cluster/replication" else ""
+    guest = (
+        name.partition(":")[2]
+        if one["name"] == "sid"
+        else name.partition("-")[0]
+        if one["path"] == "/cluster/replication"
+        else ""
+    )
     if guest and not list(command.PVE.glob(f"nodes/*/*/{guest}.conf")):
         # PVE::API2::HA::Resources: service_is_configured; PVE::API2::ReplicationConfig: check_guest_exists.
         die(f"resource '{name}' does not exist in cluster\n")
@@ -220,7 +226,11 @@ def _written(one: dict[str, Any], objects: dict[str, Values]) -> Iterator[str]:
             lines = [_text(one, key, value) for value in values[key]]
             if key in one.get("sets", []):
                 command.CHANCE.shuffle(lines)
-                lines = [",".join(command.CHANCE.sample(line.split(","), line.count(",") + 1)) for line in lines] if key not in one.get("many", []) else lines
+                lines = (
+                    [",".join(command.CHANCE.sample(line.split(","), line.count(",") + 1)) for line in lines]
+                    if key not in one.get("many", [])
+                    else lines
+                )
             yield from (f"\t{key} {line}\n" for line in lines if line != "\0")
         yield "\n"
 

@@ -98,7 +98,9 @@ def _keep_key(name: str, kind: str, keyring: str | None) -> None:
 def _set(words: list[str]) -> None:
     name = words[0] if words else ""
     kind = _known().get(name, {"": ""})[""]
-    (_, *_), found = command.options(words, {*MORE.get(kind, []), *COMMON, "delete", "keyring", *SECRETS}, USAGE, SECRETS)
+    (_, *_), found = command.options(
+        words, {*MORE.get(kind, []), *COMMON, "delete", "keyring", *SECRETS}, USAGE, SECRETS
+    )
     if "keyring" in found:
         _keep_key(name, kind, Path(found.pop("keyring")).read_text())
     checked_retention(found)

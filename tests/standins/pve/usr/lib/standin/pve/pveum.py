@@ -9,8 +9,23 @@ from .usercfg import Users
 FILE = "user.cfg"
 USAGE = "pveum <COMMAND> [ARGS] [OPTIONS]"
 USER = {"groups", "comment", "email", "firstname", "lastname", "expire", "enable", "append", "password"}
-BUILT_IN = {"Administrator", "NoAccess", "PVEAdmin", "PVEAuditor", "PVEVMAdmin", "PVEVMUser", "PVEDatastoreAdmin", "PVEDatastoreUser"}
-LONG = {"user add": "useradd", "user modify": "usermod", "group add": "groupadd", "role add": "roleadd", "acl modify": "aclmod"}
+BUILT_IN = {
+    "Administrator",
+    "NoAccess",
+    "PVEAdmin",
+    "PVEAuditor",
+    "PVEVMAdmin",
+    "PVEVMUser",
+    "PVEDatastoreAdmin",
+    "PVEDatastoreUser",
+}
+LONG = {
+    "user add": "useradd",
+    "user modify": "usermod",
+    "group add": "groupadd",
+    "role add": "roleadd",
+    "acl modify": "aclmod",
+}
 
 
 def main(words: list[str]) -> None:

@@ -54,10 +54,18 @@ class Users:
                 for name, one in sorted(self.groups.items())
             ),
             "".join(
-                line("pool", name, encoded(one["comment"]), one["vms"], ",".join(sorted(filter(None, one["storage"].split(",")))))
+                line(
+                    "pool",
+                    name,
+                    encoded(one["comment"]),
+                    one["vms"],
+                    ",".join(sorted(filter(None, one["storage"].split(",")))),
+                )
                 for name, one in sorted(self.pools.items())
             ),
-            "".join(line("role", name, ",".join(sorted(privs.split(",")))) for name, privs in sorted(self.roles.items())),
+            "".join(
+                line("role", name, ",".join(sorted(privs.split(",")))) for name, privs in sorted(self.roles.items())
+            ),
             "".join(self._rights()),
         ]
         return "\n".join(kinds)
@@ -77,7 +85,9 @@ class Users:
     def _rights(self) -> Iterator[str]:
         """On each path, those with the same roles in one line."""
         kept = {key: value for key, value in self.rights.items() if self._known(key[1])}
-        for (path, propagate), rights in groupby(sorted(kept, key=lambda k: (k[0], kept[k])), key=lambda k: (k[0], kept[k])):
+        for (path, propagate), rights in groupby(
+            sorted(kept, key=lambda k: (k[0], kept[k])), key=lambda k: (k[0], kept[k])
+        ):
             roles: dict[str, list[str]] = {}
             for _, who, role in rights:
                 roles.setdefault(who, []).append(role)
