@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import re
 
-# Sixteen letters and digits that are not taken for one another; snippets/runtime/eyes/17-receipt.sh has the same.
+# Sixteen letters and digits that are not taken for one another; snippets/runtime/inspect/17-receipt.sh has the same.
 ALPHABET = "2345679ACFHJKPRX"
 _DIGITS = 20
 

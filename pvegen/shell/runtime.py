@@ -23,8 +23,8 @@ _MAKERS = (
 )  # fmt: skip
 # Where its files are, in the order of the text: first what can change a node ("hands"), then what cannot ("eyes").
 # Those in a folder of its name are for one manager of networks.
-HANDS, EYES = "runtime/hands", "runtime/eyes"
-_PLACES = ("runtime", HANDS, f"{HANDS}/*", EYES, f"{EYES}/*")
+CHANGE_FOLDER, INSPECT_FOLDER = "runtime/change", "runtime/inspect"
+_PLACES = ("runtime", CHANGE_FOLDER, f"{CHANGE_FOLDER}/*", INSPECT_FOLDER, f"{INSPECT_FOLDER}/*")
 CHAPTERS = "chapters"
 # Stands in a text for the SHA-256 of all lines below this one, while that is not known.
 NO_DIGEST = "0" * 64
@@ -122,7 +122,7 @@ class Runtimes:
     def _make(self, manager: str) -> dict[str, Any]:
         """Its pieces, the chapters and what is known of their functions, as plain data."""
         pieces = [_piece(name, self._render(name, manager)) for name in self._names(manager)]
-        hands = [piece for piece in pieces if piece.name.startswith(HANDS)]
+        hands = [piece for piece in pieces if piece.name.startswith(CHANGE_FOLDER)]
         pieces[1 : 1 + len(hands)] = _digested(hands)[0]
         pieces, digest = _digested(pieces, END)
         chapters = [*self._chapters(manager)]

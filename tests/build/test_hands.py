@@ -12,7 +12,7 @@ import tree_sitter_bash
 from tree_sitter import Language, Node, Parser
 
 from pvegen.shell.reach import functions
-from pvegen.shell.runtime import CHAPTERS, EYES, HANDS
+from pvegen.shell.runtime import CHANGE_FOLDER, CHAPTERS, INSPECT_FOLDER
 
 PARSER = Parser(Language(tree_sitter_bash.language()))
 
@@ -128,7 +128,10 @@ def words(command: Node) -> list[str]:
 @cache
 def hands() -> frozenset[str]:
     """The functions that change a node."""
-    files = [*(desk.ROOT / "snippets" / HANDS).rglob("*.sh"), *(desk.ROOT / "snippets" / CHAPTERS).glob("*/*-hands.sh")]
+    files = [
+        *(desk.ROOT / "snippets" / CHANGE_FOLDER).rglob("*.sh"),
+        *(desk.ROOT / "snippets" / CHAPTERS).glob("*/*-change.sh"),
+    ]
     return frozenset(name for path in files for name, _ in functions(path.read_text("utf-8")) if name)
 
 
@@ -186,13 +189,13 @@ def test_a_change_is_seen(shell: str, is_change: bool) -> None:
 
 @pytest.mark.parametrize("example", ["local", "office"])
 def test_only_hands_write(example: str) -> None:
-    """Whatever changes a node is in snippets/runtime/hands/, or in the hands of a chapter. All else says what it wants done."""
+    """Whatever changes a node is in snippets/runtime/change/, or in the hands of a chapter. All else says what it wants done."""
     script = desk.rendered(desk.view(desk.ROOT / f"examples/{example}.toml"))[0]
     runtime = script.runtime
     texts = {"steps": "\n".join(text for name, text in functions(script.head) if name.startswith("step_"))}
-    texts |= {piece.name: piece.text for piece in runtime.pieces if piece.name.startswith(EYES)}
+    texts |= {piece.name: piece.text for piece in runtime.pieces if piece.name.startswith(INSPECT_FOLDER)}
     pieces = [piece for chapter in runtime.chapters for piece in chapter.pieces]
-    texts |= {piece.name: piece.text for piece in pieces if not piece.name.endswith("-hands.sh")}
+    texts |= {piece.name: piece.text for piece in pieces if not piece.name.endswith("-change.sh")}
     found = {(name, function): what for name, shell in texts.items() for function, what in changes(shell).items()}
     assert found == {}
-    assert any(changes(piece.text) for piece in runtime.pieces if piece.name.startswith(HANDS))
+    assert any(changes(piece.text) for piece in runtime.pieces if piece.name.startswith(CHANGE_FOLDER))

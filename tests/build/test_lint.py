@@ -321,7 +321,7 @@ def test_a_line_is_traced_to_its_snippet() -> None:
     lines = script.text.split("\n")
     where = {name: lines.index(text) + 1 for name, text in [
         ("script.sh", "#!/bin/sh"), ("steps/host.sh", "step_host() {"), ("steps/manager.sh", "    need_root"),
-        ("runtime/eyes/11-main.sh", "main() {"), ("steps/create.sh", "step_create() {"),
+        ("runtime/inspect/11-main.sh", "main() {"), ("steps/create.sh", "step_create() {"),
     ] if name != "steps/manager.sh"}  # fmt: skip
     assert {name: script.origin(line) for name, line in where.items()} == {name: name for name in where}
     assert script.origin(len(lines) - 1) == "script.sh"

@@ -116,7 +116,7 @@ def test_what_is_shorter_of_a_name_is_nobody_elses(data: dict[str, Any], scratch
     for script, node in zip(_build(data, scratch), data["node"], strict=True):
         assert script.node == node["name"]
         assert f"\nnode='{node['name']}'\n" in script.text
-        assert {name for _, name in script.origins} >= {"script.sh", "steps/host.sh", "runtime/eyes/11-main.sh"}
+        assert {name for _, name in script.origins} >= {"script.sh", "steps/host.sh", "runtime/inspect/11-main.sh"}
         assert [line for line, _ in script.origins] == sorted(line for line, _ in script.origins)
 
 

@@ -15,7 +15,7 @@ def test_no_other_function_has_its_variables() -> None:
     found = []
     for path in sorted(SNIPPETS.rglob("*.sh")):
         name = path.relative_to(SNIPPETS).as_posix()
-        if name.startswith("runtime/eyes/1"):
+        if name.startswith("runtime/inspect/1"):
             continue
         text = re.sub(r"\{\{.*?\}\}", "", path.read_text("utf-8"), flags=re.DOTALL)
         found += [
