@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import Any, NamedTuple
 
-from pvegen.describe.checks.names import is_installable
-from pvegen.describe.derive import NodeView, View
-from pvegen.describe.installation import Installation, installation
+from pvegen.describe.checks.names import is_installer_timezone
+from pvegen.describe.derivation.installation import Installation, derive_installation
+from pvegen.describe.derivation.views import NodeView, View
 from pvegen.targets import Target
 
 
-class Login(NamedTuple):
+class RootLogin(NamedTuple):
     """How root gets into a node that is just installed; neither stands in a description.
 
     password: its hash, as crypt(5) has it; keys: public ssh keys.
@@ -20,16 +20,16 @@ class Login(NamedTuple):
     keys: list[str]
 
 
-def answer(view: View, target: Target, node: NodeView, login: Login) -> str:
+def render_answer_file(view: View, target: Target, node: NodeView, login: RootLogin) -> str:
     """The text of one node's answer file."""
     import tomli_w
 
-    found = installation(view, node)
+    found = derive_installation(view, node)
     # Sections and the properties of udev have one spelling, whatever the installer.
     sections = {
-        "global": _spelt(_global(view, target, node, found, login), target),
-        "network": _network(view, node, found),
-        "disk-setup": _spelt(_disks(found), target),
+        "global": _apply_key_spelling(_build_global_section(view, target, node, found, login), target),
+        "network": _build_network_section(view, node, found),
+        "disk-setup": _apply_key_spelling(_build_disk_section(found), target),
     }
     if found.first_boot:
         sections["first-boot"] = {"source": "from-iso", "ordering": found.first_boot}
@@ -38,11 +38,13 @@ def answer(view: View, target: Target, node: NodeView, login: Login) -> str:
     return f"{head}\n{tomli_w.dumps(sections)}"
 
 
-def _spelt(section: dict[str, Any], target: Target) -> dict[str, Any]:
+def _apply_key_spelling(section: dict[str, Any], target: Target) -> dict[str, Any]:
     return {name.replace("-", target.release["answer_keys"]): value for name, value in section.items()}
 
 
-def _global(view: View, target: Target, node: NodeView, found: Installation, login: Login) -> dict[str, Any]:
+def _build_global_section(
+    view: View, target: Target, node: NodeView, found: Installation, login: RootLogin
+) -> dict[str, Any]:
     zone = view.description.cluster.timezone or "UTC"
     # What another installer lacks the node's script sets.
     made = {
@@ -50,7 +52,7 @@ def _global(view: View, target: Target, node: NodeView, found: Installation, log
         "fqdn": node.fqdn,
         "keyboard": found.keyboard,
         "mailto": found.mailto,
-        "timezone": zone if is_installable(zone) else "UTC",
+        "timezone": zone if is_installer_timezone(zone) else "UTC",
         "root-password-hashed": login.password,
         "root-ssh-keys": login.keys,
     }
@@ -58,7 +60,7 @@ def _global(view: View, target: Target, node: NodeView, found: Installation, log
     return made | ({"reboot-mode": "power-off"} if target.release["answer_keys"] == "-" else {})
 
 
-def _network(view: View, node: NodeView, found: Installation) -> dict[str, Any]:
+def _build_network_section(view: View, node: NodeView, found: Installation) -> dict[str, Any]:
     """One exact property: the installer takes the first NIC that any of them fits (get_single_udev_index)."""
     by_mac = {"ID_NET_NAME_MAC": f"*{found.nic.replace(':', '')}"}
     made: dict[str, Any] = {
@@ -74,7 +76,7 @@ def _network(view: View, node: NodeView, found: Installation) -> dict[str, Any]:
     return made
 
 
-def _disks(found: Installation) -> dict[str, Any]:
+def _build_disk_section(found: Installation) -> dict[str, Any]:
     """Several properties, each of another name, are several disks: one that fits any of them is taken."""
     made: dict[str, Any] = {"filesystem": found.filesystem}
     if "=" in found.disks[0]:

@@ -26,13 +26,13 @@ _AT_ONCE = getattr(os, "O_NONBLOCK", 0)
 _MAGIC = f"{sys.implementation.cache_tag} ".encode()
 
 
-class Kept:
+class Cache:
     """The user's cache folder, or nothing where there can be none."""
 
     def __init__(self) -> None:
-        self._folder = _own_folder()
+        self._folder = _find_cache_folder()
 
-    def get(self, name: str, source: bytes, make: Callable[[], Any]) -> Any:
+    def get_or_compute(self, name: str, source: bytes, make: Callable[[], Any]) -> Any:
         """What `make` makes of a source, or made of it earlier: plain data of lists, tuples, dicts, sets and texts.
 
         name: one for each kind of source, and for each place that it comes from.
@@ -50,7 +50,7 @@ class Kept:
             return None
         head = _MAGIC + head
         try:
-            content = _own_file(os.path.join(self._folder, name))
+            content = _read_private_file(os.path.join(self._folder, name))
         except OSError:
             return None
         digest, rest = content[:32], content[32:]
@@ -67,7 +67,7 @@ class Kept:
         temporary = f"{path}.{os.getpid()}"
         try:
             content = _MAGIC + head + marshal.dumps(value)
-            with open(temporary, "xb", opener=_private) as file:
+            with open(temporary, "xb", opener=_open_private) as file:
                 file.write(hashlib.sha256(content).digest() + content)
             os.replace(temporary, path)
         except (OSError, ValueError):  # the latter for what marshal does not know, as dates
@@ -75,13 +75,13 @@ class Kept:
                 os.unlink(temporary)
 
 
-def toml(name: str, source: bytes) -> dict[str, Any]:
+def parse_toml_cached(name: str, source: bytes) -> dict[str, Any]:
     """The tables of one of our files of TOML, which take long to read; name: as for `Kept.get`."""
-    found: dict[str, Any] = Kept().get(name, source, lambda: tomllib.loads(source.decode()))
+    found: dict[str, Any] = Cache().get_or_compute(name, source, lambda: tomllib.loads(source.decode()))
     return found
 
 
-def _own_folder() -> str | None:
+def _find_cache_folder() -> str | None:
     """The folder, made if need be; None where this user can have none of his own."""
     base = os.environ.get("XDG_CACHE_HOME", "")
     if not os.path.isabs(base):
@@ -94,22 +94,22 @@ def _own_folder() -> str | None:
         found = os.lstat(folder)
     except OSError:
         return None
-    return folder if stat.S_ISDIR(found.st_mode) and _is_own(found) else None
+    return folder if stat.S_ISDIR(found.st_mode) and _is_private_to_user(found) else None
 
 
-def _is_own(found: os.stat_result) -> bool:
+def _is_private_to_user(found: os.stat_result) -> bool:
     """Whether only this user can have written what was found."""
     return not _OWNERS or (found.st_uid == os.geteuid() and not found.st_mode & 0o022)
 
 
-def _private(path: str, flags: int) -> int:
+def _open_private(path: str, flags: int) -> int:
     return os.open(path, flags | _PLAIN, 0o600)
 
 
-def _own_file(path: str) -> bytes:
+def _read_private_file(path: str) -> bytes:
     """A file's content; OSError unless it is a plain file that only this user can have written."""
     with open(os.open(path, os.O_RDONLY | _PLAIN | _AT_ONCE), "rb") as file:
         found = os.fstat(file.fileno())
-        if not stat.S_ISREG(found.st_mode) or not _is_own(found):
+        if not stat.S_ISREG(found.st_mode) or not _is_private_to_user(found):
             raise PermissionError(path)
         return file.read()

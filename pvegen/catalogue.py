@@ -20,9 +20,9 @@ from collections.abc import Sequence
 from functools import cache
 from typing import Any, NamedTuple
 
-from pvegen.cache import toml
-from pvegen.errors import Refused
-from pvegen.mistakes import Mistake, Sample, Where, Word
+from pvegen.cache import parse_toml_cached
+from pvegen.diagnostic import Diagnostic, GlossaryTerm, LineReference, VerbatimText
+from pvegen.errors import UserError
 
 _MESSAGES = os.path.join(os.path.dirname(__file__), "messages")
 _LONGEST = 120
@@ -49,54 +49,54 @@ class Catalogue:
     def __init__(self, folders: list[str]) -> None:
         self._folders = folders
 
-    def topic(self, name: str) -> dict[str, Any]:
+    def get_topic(self, name: str) -> dict[str, Any]:
         """The messages of one table, as [run] in run.toml."""
-        return self._table(name, name)
+        return self._merge_table(name, name)
 
     @property
     def codes(self) -> list[str]:
         """All codes, in ascending order."""
-        return sorted(_tables(self._folders[-1], "mistakes-*"))
+        return sorted(_read_message_tables(self._folders[-1], "mistakes-*"))
 
-    def entry(self, code: str) -> Entry:
+    def get_entry(self, code: str) -> Entry:
         """The texts of a code; KeyError for an unknown one."""
-        if found := self._table("mistakes-*", code):
+        if found := self._merge_table("mistakes-*", code):
             return Entry(code, **found)
         raise KeyError(code)
 
-    def _table(self, files: str, name: str) -> dict[str, Any]:
+    def _merge_table(self, files: str, name: str) -> dict[str, Any]:
         """A table of these files, with what the first folder has of it and, for the rest, those behind it."""
         found: dict[str, Any] = {}
         for folder in reversed(self._folders):
-            found |= _tables(folder, files).get(name, {})
+            found |= _read_message_tables(folder, files).get(name, {})
         return found
 
-    def count(self, name: str, number: int) -> str:
+    def format_count(self, name: str, number: int) -> str:
         """ "3 errors": a counted word in its right form."""
         import gettext
 
-        report = self.topic("report")
+        report = self.get_topic("report")
         return str(report[name][gettext.c2py(report["plural"])(number)].format(n=number))
 
-    def say(self, template: str, mistake: Mistake) -> str:
+    def format_diagnostic(self, template: str, mistake: Diagnostic) -> str:
         """A text with the mistake's facts filled in."""
-        facts = {name: self._fact(value, mistake) for name, value in mistake.facts.items()}
+        facts = {name: self._format_fact(value, mistake) for name, value in mistake.facts.items()}
         return template.format_map(facts)
 
-    def _fact(self, value: object, mistake: Mistake) -> str:
-        if isinstance(value, Sample):
-            return _lines(value)
-        if isinstance(value, Word):
-            return str(self.topic("words")[value])
-        if isinstance(value, Where):
-            line = mistake.source.place_of(value.path, value.part).line
-            return str(self.topic("words")["line"].format(n=line))
+    def _format_fact(self, value: object, mistake: Diagnostic) -> str:
+        if isinstance(value, VerbatimText):
+            return _escape_lines(value)
+        if isinstance(value, GlossaryTerm):
+            return str(self.get_topic("words")[value])
+        if isinstance(value, LineReference):
+            line = mistake.source.locate(value.path, value.part).line
+            return str(self.get_topic("words")["line"].format(n=line))
         if isinstance(value, list | tuple):
-            return ", ".join(self._fact(item, mistake) for item in value)
-        return visible(_shortened(value))
+            return ", ".join(self._format_fact(item, mistake) for item in value)
+        return escape_unprintable(_truncate_value(value))
 
 
-def _shortened(value: object) -> str:
+def _truncate_value(value: object) -> str:
     """A value as text of bearable length."""
     try:
         text = str(value)
@@ -107,64 +107,66 @@ def _shortened(value: object) -> str:
     return text if len(text) <= _LONGEST else text[: _LONGEST - 3] + "..."
 
 
-def visible(text: str) -> str:
+def escape_unprintable(text: str) -> str:
     """The text with whatever a terminal would obey or hide made visible: \\x1b, \\u202e."""
     if text.isprintable():
         return text
     return "".join(c if c.isprintable() else c.encode("unicode_escape").decode() for c in text)
 
 
-def _lines(sample: Sample) -> str:
+def _escape_lines(sample: VerbatimText) -> str:
     """A sample, which may repeat what somebody wrote, with its lines as they are and each of them visible."""
-    return "\n".join(map(visible, sample.split("\n")))
+    return "\n".join(map(escape_unprintable, sample.split("\n")))
 
 
-def told(topic: str, text: str, /, **facts: object) -> str:
+def format_message(topic: str, text: str, /, **facts: object) -> str:
     """A message of a topic. Whatever a terminal would obey is made visible in its facts; an OSError is told by its
     reason."""
     shown = {
-        name: _lines(fact) if isinstance(fact, Sample) else visible(str(getattr(fact, "strerror", None) or fact))
+        name: _escape_lines(fact)
+        if isinstance(fact, VerbatimText)
+        else escape_unprintable(str(getattr(fact, "strerror", None) or fact))
         for name, fact in facts.items()
     }
-    return str(load().topic(topic)[text].format(**shown)).strip("\n")
+    return str(load_catalogue().get_topic(topic)[text].format(**shown)).strip("\n")
 
 
-def hint(word: str, known: Sequence[str], likeness: float = 0.6) -> str:
+def format_suggestion(word: str, known: Sequence[str], likeness: float = 0.6) -> str:
     """ " Did you mean ...?", for the end of a message: the known word that is nearest to one that is not known."""
-    from pvegen.nearest import nearest
+    from pvegen.spelling import find_closest_match
 
-    near = nearest(word, known, likeness)
-    return told("call", "hint", nearest=near) if near else ""
+    near = find_closest_match(word, known, likeness)
+    return format_message("call", "hint", nearest=near) if near else ""
 
 
-def refused(topic: str, text: str, /, **facts: object) -> Refused:
+def make_user_error(topic: str, text: str, /, **facts: object) -> UserError:
     """What to raise where something cannot be done, with such a message."""
-    return Refused(told(topic, text, **facts))
+    return UserError(format_message(topic, text, **facts))
 
 
-def languages() -> list[str]:
+def list_languages() -> list[str]:
     """All languages with a catalogue."""
     return sorted(os.listdir(_MESSAGES))
 
 
 @cache
-def load(language: str | None = None) -> Catalogue:
+def load_catalogue(language: str | None = None) -> Catalogue:
     """The catalogue of a language, by default the environment's (LC_ALL, LC_MESSAGES, LANG)."""
-    language = language or _wanted()
-    wanted = [language] if language != "en" and language in languages() else []
+    language = language or _detect_language()
+    wanted = [language] if language != "en" and language in list_languages() else []
     return Catalogue([os.path.join(_MESSAGES, name) for name in [*wanted, "en"]])
 
 
-def _wanted() -> str:
+def _detect_language() -> str:
     stated = os.environ.get("LC_ALL") or os.environ.get("LC_MESSAGES") or os.environ.get("LANG") or "en"
     return stated[:2].lower()
 
 
 @cache
-def _tables(folder: str, files: str) -> dict[str, Any]:
+def _read_message_tables(folder: str, files: str) -> dict[str, Any]:
     """The tables of a folder's files of this name, which may be a pattern."""
     source = b""
     for file in fnmatch.filter(sorted(os.listdir(folder)), f"{files}.toml"):
         with open(os.path.join(folder, file), "rb") as stream:
             source += stream.read() + b"\n"
-    return toml(f"{os.path.basename(folder)}-{files.rstrip('-*')}", source)
+    return parse_toml_cached(f"{os.path.basename(folder)}-{files.rstrip('-*')}", source)

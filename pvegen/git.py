@@ -14,10 +14,14 @@ LIMIT = 60
 """Seconds that a call may take."""
 
 
-def git(folder: Path, *words: str) -> subprocess.CompletedProcess[bytes]:
+def run_git(folder: Path, *words: str) -> subprocess.CompletedProcess[bytes]:
     """One call, whatever comes of it. Raises OSError where there is no git, subprocess.TimeoutExpired."""
     alone = {name: value for name, value in os.environ.items() if name not in _OTHERS} | _ALONE
     return subprocess.run(
         ["git", "-C", str(folder), *words],
-        stdin=subprocess.DEVNULL, capture_output=True, env=alone, timeout=LIMIT, check=False,
-    )  # fmt: skip
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        env=alone,
+        timeout=LIMIT,
+        check=False,
+    )

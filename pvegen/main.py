@@ -43,7 +43,7 @@ for _module in (description, review, nodes):
 
 def run(arguments: Sequence[str]) -> int:
     """Run one command line; its exit status. Exceptions other than those of a wrong call pass through."""
-    if (answered := parameters.complete(cli)) is not None:
+    if (answered := parameters.handle_shell_completion(cli)) is not None:
         return answered
     try:
         # Not cli.main(), which would answer some exceptions by itself.
@@ -52,15 +52,15 @@ def run(arguments: Sequence[str]) -> int:
     except click.exceptions.Exit as leave:
         return leave.exit_code
     except click.Abort:
-        raise errors.left_question() from None
+        raise errors.abort_prompt() from None
     except click.ClickException as error:
         error.show()
-        return errors.WRONG_CALL
+        return errors.EXIT_USAGE
 
 
 def main() -> None:
     """The command `pvegen`."""
-    code = errors.guarded(run, parameters.spread(sys.argv[1:]))
+    code = errors.run_with_error_handling(run, parameters.expand_windows_globs(sys.argv[1:]))
     # The process ends: Python need not look through all that is left of it.
     gc.freeze()
     sys.exit(code)

@@ -13,29 +13,29 @@ from pathlib import Path
 
 from pvegen import catalogue
 from pvegen.catalogue import Catalogue
-from pvegen.describe.kinds import Kind, ListOf
-from pvegen.describe.table import REQUIRED, Key, Table
-from pvegen.describe.tables import tables
-from pvegen.markdown import code_span, plain
+from pvegen.describe.model.declarations import REQUIRED, Key, Table
+from pvegen.describe.model.kinds import Kind, ListOf
+from pvegen.describe.model.lookup import list_tables
+from pvegen.markdown import escape_markdown, format_code_span
 from pvegen.report import json as json_format
-from pvegen.runbook.messages import Said
-from pvegen.shell.reach import functions
-from pvegen.shell.released import words_of
+from pvegen.runbook.messages import ScriptMessages
+from pvegen.shell.call_comments import parse_function_comment
+from pvegen.shell.call_graph import split_functions
+from pvegen.shell.legacy import find_command_words
 from pvegen.shell.render import Renderer
-from pvegen.shell.snippets import DO, content, files, snippets_folder
-from pvegen.shell.words import use
+from pvegen.shell.snippets import DO, find_snippets_folder, list_snippet_files, read_normalized_bytes
 
 # What is above this line of a page is written by hand, what is below it made here.
 _MADE = "<!-- Made by `python -m pvegen.reference`. -->\n"
 
 
-def description_page() -> str:
+def render_description_page() -> str:
     """docs/description.md."""
-    sections = "\n".join(_section(header, kind, doc) for header, kind, doc in tables())
-    return f"{_contents(sections)}\n{sections}"
+    sections = "\n".join(_render_table_section(header, kind, doc) for header, kind, doc in list_tables())
+    return f"{_render_table_of_contents(sections)}\n{sections}"
 
 
-def _contents(sections: str) -> str:
+def _render_table_of_contents(sections: str) -> str:
     """All tables, with links to their sections. Anchors of headings that are alike have a number from the second on."""
     links: dict[str, str] = {}
     alike: Counter[str] = Counter()
@@ -44,7 +44,7 @@ def _contents(sections: str) -> str:
         links[heading] = f"[`{heading}`](#{anchor}{f'-{alike[anchor]}' if alike[anchor] else ''})"
         alike[anchor] += 1
     rows = ["## All tables", "", "| Table | For | Tables in it |", "|---|---|---|"]
-    found = [(header, doc) for header, _, doc in tables() if header]
+    found = [(header, doc) for header, _, doc in list_tables() if header]
     for header, doc in found:
         if "." not in header:
             inner = [links[other] for other, _ in found if other.strip("[]").startswith(f"{header.strip('[]')}.")]
@@ -52,31 +52,31 @@ def _contents(sections: str) -> str:
     return "\n".join([*rows, ""])
 
 
-def _section(header: str, kind: type[Table], doc: str) -> str:
+def _render_table_section(header: str, kind: type[Table], doc: str) -> str:
     title = f"`{header}`" if header else "Top of the file"
     lines = [f"## {title}", "", doc, ""]
     values = {name: key for name, key in kind.KEYS.items() if not isinstance(key.kind, type)}
     for name, key in values.items():
-        lines += _key(name, key)
+        lines += _render_key_section(name, key)
     return "\n".join(lines)
 
 
-def _key(name: str, key: Key) -> list[str]:
+def _render_key_section(name: str, key: Key) -> list[str]:
     assert not isinstance(key.kind, type)
     return [
         f"### `{name}`",
         "",
         key.doc,
         "",
-        f"- Type: {type_of(key.kind)}",
-        f"- Default: {default_of(key)}",
+        f"- Type: {describe_type(key.kind)}",
+        f"- Default: {describe_default(key)}",
         f"- Example: `{name} = {key.example}`",
         f"- Ends up in: {key.lands}",
         "",
     ]
 
 
-def type_of(kind: Kind | ListOf) -> str:
+def describe_type(kind: Kind | ListOf) -> str:
     """What a key's values are, in words."""
     if isinstance(kind, ListOf):
         least = f", at least {kind.at_least}" if kind.at_least else ""
@@ -84,7 +84,7 @@ def type_of(kind: Kind | ListOf) -> str:
     return kind.name
 
 
-def default_of(key: Key) -> str:
+def describe_default(key: Key) -> str:
     """What holds where a key is left out, in words."""
     if key.default is REQUIRED:
         return "none, the key is required"
@@ -94,7 +94,7 @@ def default_of(key: Key) -> str:
     return f"{empty}; {key.derived}" if key.derived else empty
 
 
-def errors_page(texts: Catalogue) -> str:
+def render_errors_page(texts: Catalogue) -> str:
     """docs/errors.md."""
     lines = [
         "```text",
@@ -103,69 +103,69 @@ def errors_page(texts: Catalogue) -> str:
         "",
     ]
     for code in texts.codes:
-        entry = texts.entry(code)
+        entry = texts.get_entry(code)
         lines += [f"## {code}: {entry.title}", "", f"> {entry.what}", ">"]
         lines += [f"> {line}".rstrip() for line in entry.do.strip().splitlines()]
         lines += ["", "```text", entry.explain.strip(), "```", ""]
     return "\n".join(lines)
 
 
-def messages_page() -> str:
+def render_messages_page() -> str:
     """docs/messages.md."""
     renderer = Renderer()
-    said, known = Said(renderer, {}), renderer.messages.fields
+    said, known = ScriptMessages(renderer, {}), renderer.messages.fields
     rows = [
-        f"| {plain(said(message))} | {plain(said(name))} |"
+        f"| {escape_markdown(said(message))} | {escape_markdown(said(name))} |"
         for name in known
         if name.endswith(DO) and (message := name.removesuffix(DO)) in known
     ]
     return "\n".join(["| Message | What to do |", "|---|---|", *rows, ""])
 
 
-def words_page() -> str:
+def render_functions_page() -> str:
     """docs/words.md."""
     ours = {
-        name: content(os.path.join(snippets_folder(), name)).decode()
-        for name in sorted(files(snippets_folder()))
+        name: read_normalized_bytes(os.path.join(find_snippets_folder(), name)).decode()
+        for name in sorted(list_snippet_files(find_snippets_folder()))
         if name.endswith(".sh")
     }
     shared = [text for name, text in ours.items() if name.startswith(("runtime/", "chapters/"))]
     # Some are there for steps of others alone.
     of_steps = ("steps/", "chapters/by-name/")
-    steps = {word for name, text in ours.items() if name.startswith(of_steps) for word in words_of(text)}
+    steps = {word for name, text in ours.items() if name.startswith(of_steps) for word in find_command_words(text)}
     rows = []
-    for name, function in sorted(functions("\n".join(shared))):
+    for name, function in sorted(split_functions("\n".join(shared))):
         if name in steps:
-            call, told = use(name, function)
-            rows.append(f"| {code_span(call)} | {plain(_in_short(told))} |")
+            call, told = parse_function_comment(name, function)
+            rows.append(f"| {format_code_span(call)} | {escape_markdown(_strip_reasons(told))} |")
     return "\n".join(["| Word | For what |", "|---|---|", *rows, ""])
 
 
-def _in_short(told: str) -> str:
+def _strip_reasons(told: str) -> str:
     """What a word is for, without the reasons: `pvegen runtime --function` shows them."""
     return re.split(r": |, (?:as|so|for|since|because|without which) ", re.sub(r" \([^)]*\)", "", told))[0]
 
 
-def pages() -> dict[str, str]:
+def render_reference_pages() -> dict[str, str]:
     """What is made of each page: name in docs/ -> text."""
     return {
-        "description.md": description_page(),
-        "errors.md": errors_page(catalogue.load("en")),
-        "messages.md": messages_page(),
-        "words.md": words_page(),
+        "description.md": render_description_page(),
+        "errors.md": render_errors_page(catalogue.load_catalogue("en")),
+        "messages.md": render_messages_page(),
+        "words.md": render_functions_page(),
     }
 
 
-def renewed(page: Path, made: str) -> str:
+def replace_generated_part(page: Path, made: str) -> str:
     """A page, as it should be."""
     return page.read_text("utf-8").partition(_MADE)[0] + _MADE + "\n" + made
 
 
 def main() -> None:
     """Write all pages of a checkout."""
-    for name, made in pages().items():
+    for name, made in render_reference_pages().items():
         page = Path("docs", name)
-        page.write_text(renewed(page, made), encoding="utf-8")
+        page.write_text(replace_generated_part(page, made), encoding="utf-8")
 
 
 if __name__ == "__main__":

@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 import tiers
-import together
+import worker_groups
 from faults import sample, table
 from lab import real, record
-from sandbox import lastwords
+from sandbox import failure_summary
 from sandbox.once import folder_of_this_run
 from sandbox.requirements import missing, missing_shells, require, require_sandbox
 from sandbox.signals import ignore_for_ourselves_alone
@@ -57,7 +57,7 @@ def pytest_xdist_auto_num_workers(config: pytest.Config) -> int | None:
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     real.select(config, items)
     tiers.select(config, items)
-    together.keep_together(items)
+    worker_groups.keep_together(items)
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -69,7 +69,7 @@ def pytest_configure(config: pytest.Config) -> None:
     if not hasattr(config, "workerinput"):
         config.pluginmanager.register(table.Collector(), "faults")
         config.pluginmanager.register(record.Collector(), "lab-record")
-        config.pluginmanager.register(lastwords.Collector(), "last-words")
+        config.pluginmanager.register(failure_summary.Collector(), "last-words")
 
 
 def pytest_report_header() -> str:
@@ -84,7 +84,7 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
         require("this test", missing_shells(tiers.shells_of(item)))
     for mark in item.iter_markers("needs"):
         require("this test", missing(*mark.args))
-    lastwords.forget()
+    failure_summary.forget()
 
 
 @pytest.hookimpl(wrapper=True)
@@ -93,7 +93,7 @@ def pytest_runtest_makereport() -> Iterator[None]:
     report: pytest.TestReport = yield  # type: ignore[misc]
     if report.skipped and os.environ.get("CI") == "true" and not hasattr(report, "wasxfail"):
         report.outcome, report.longrepr = "failed", f"skipped, though it must run here: {report.longrepr}"
-    if report.failed and (why := lastwords.told(report)):
+    if report.failed and (why := failure_summary.told(report)):
         report.user_properties.append(("why", why))
     return report  # type: ignore[return-value]
 

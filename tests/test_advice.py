@@ -10,8 +10,8 @@ from typing import Any
 import pytest
 
 from pvegen import report
-from pvegen.describe.load import load, load_text
-from pvegen.describe.model import Description
+from pvegen.describe.load import load_description, load_description_text
+from pvegen.describe.model.description import Description
 
 FOLDER = Path(__file__).parent / "mistakes"
 EXACT = re.compile(
@@ -55,8 +55,8 @@ NOT_GUESSED = {"value_timezone_abbreviation", "value_timezone_sign"}
 
 def errors(path: Path) -> list[dict[str, Any]]:
     """The mistakes that keep a description from being built, as tools get them; the last of the file first."""
-    loaded = load(str(path))
-    told = json.loads(report.render([(loaded.source, loaded.mistakes)], "json"))
+    loaded = load_description(str(path))
+    told = json.loads(report.render_report([(loaded.source, loaded.mistakes)], "json"))
     return [mistake for mistake in reversed(told["mistakes"]) if mistake["severity"] == "error"]
 
 
@@ -136,6 +136,6 @@ def test_who_follows_it_is_done(case: str, tmp_path: Path) -> None:
 def test_a_value_for_any_table_is_told_with_a_header(value: str) -> None:
     for name in Description.KEYS:
         if isinstance(Description.KEYS[name].kind, type):
-            loaded = load_text("cluster.toml", f"format = 1\n{name} = {value}\n")
+            loaded = load_description_text("cluster.toml", f"format = 1\n{name} = {value}\n")
             told = next(mistake for mistake in loaded.mistakes if mistake.code == "PVE105")
             assert f"[{name}" in told.facts["lines"]

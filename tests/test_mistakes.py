@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from pvegen import catalogue, report
-from pvegen.describe.load import load
+from pvegen.describe.load import load_description
 
 FOLDER = Path(__file__).parent / "mistakes"
 UNIT = Path(__file__).parent / "unit"
@@ -21,8 +21,8 @@ CASES = sorted(path.stem for path in FOLDER.glob("*.toml"))
 @pytest.mark.parametrize("case", CASES)
 def test_report(case: str, renew: bool, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(FOLDER)
-    loaded = load(f"{case}.toml")
-    text = report.render([(loaded.source, loaded.mistakes)])
+    loaded = load_description(f"{case}.toml")
+    text = report.render_report([(loaded.source, loaded.mistakes)])
     expected = FOLDER / f"{case}.txt"
     if renew:
         expected.write_text(text, encoding="utf-8")
@@ -36,4 +36,4 @@ def test_no_report_without_a_description() -> None:
 def test_every_code_is_shown_by_a_fixture_or_a_unit_test() -> None:
     shown = {code for path in FOLDER.glob("*.txt") for code in re.findall(r"PVE\d{3}", path.read_text("utf-8"))}
     tested = {code for path in UNIT.glob("test_*.py") for code in re.findall(r"PVE\d{3}", path.read_text("utf-8"))}
-    assert set(catalogue.load("en").codes) - shown - tested == set()
+    assert set(catalogue.load_catalogue("en").codes) - shown - tested == set()

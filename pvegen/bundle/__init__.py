@@ -6,5 +6,5 @@ from functools import partial
 
 from pvegen import catalogue
 
-told, refused = partial(catalogue.told, "bundle"), partial(catalogue.refused, "bundle")
+told, refused = partial(catalogue.format_message, "bundle"), partial(catalogue.make_user_error, "bundle")
 """A message by its name, with its facts by theirs; and the exception with it."""

@@ -10,7 +10,7 @@ import io
 import tarfile
 
 from pvegen.bundle import refused
-from pvegen.bundle.contents import Bundle, ordered
+from pvegen.bundle.contents import Bundle, sort_bundle_files
 
 # 1980-01-01: GNU tar complains about times about 1970, and ISO 9660 and zip know none before.
 MADE = 315_532_800
@@ -18,7 +18,7 @@ MADE = 315_532_800
 LARGEST = 256 << 20
 
 
-def pack(bundle: Bundle) -> bytes:
+def pack_tar(bundle: Bundle) -> bytes:
     """The tar's bytes."""
     stream = io.BytesIO()
     with tarfile.open(fileobj=stream, mode="w", format=tarfile.USTAR_FORMAT) as archive:
@@ -29,7 +29,7 @@ def pack(bundle: Bundle) -> bytes:
     return stream.getvalue()
 
 
-def unpack(where: str, data: bytes) -> Bundle:
+def unpack_tar(where: str, data: bytes) -> Bundle:
     """The bundle in a tar's bytes; Refused for whatever `pack` would not have made.
 
     where: the file's name, for messages. Nothing is written anywhere.
@@ -55,7 +55,7 @@ def unpack(where: str, data: bytes) -> Bundle:
         raise refused("no_tar", path=where, why="it does not hold one folder")
     bundle = Bundle(clusters.pop(), files)
     try:
-        same = pack(Bundle(bundle.cluster, ordered(files))) == data
+        same = pack_tar(Bundle(bundle.cluster, sort_bundle_files(files))) == data
     except ValueError:
         same = False
     if not same:

@@ -7,11 +7,11 @@ import hashlib
 from pathlib import Path
 from typing import NamedTuple
 
-from pvegen import plain
+from pvegen import textfile
 from pvegen.bundle import refused
-from pvegen.bundle.start import start_here
+from pvegen.bundle.start import render_start_here
 from pvegen.output import lock
-from pvegen.output.manifest import MANIFEST, NAME, SUMS, Manifest, parse, sums_of
+from pvegen.output.manifest import MANIFEST, NAME, SUMS, Manifest, compute_sha256sums, parse_manifest
 
 START = "START-HERE.txt"
 
@@ -23,35 +23,35 @@ class Bundle(NamedTuple):
     files: dict[str, bytes]
 
 
-def from_folder(folder: Path) -> Bundle:
+def create_bundle_from_folder(folder: Path) -> Bundle:
     """The bundle of a folder that a build made; Refused where it is not as it was built."""
     names, files = read_folder(folder)
     where = str(folder)
     manifest = read_manifest(where, files)
-    _refuse_strays(where, set(names), {MANIFEST, SUMS, *manifest.digests})
-    if files.get(SUMS) != sums_of({name: files[name] for name in manifest.digests}):
+    _reject_unlisted_files(where, set(names), {MANIFEST, SUMS, *manifest.digests})
+    if files.get(SUMS) != compute_sha256sums({name: files[name] for name in manifest.digests}):
         raise refused("not_as_built", path=where, file=SUMS)
     del files[SUMS]
-    files[START] = start_here(manifest).encode()
-    return Bundle(manifest.cluster, ordered(files | {SUMS: sums_of(files)}))
+    files[START] = render_start_here(manifest).encode()
+    return Bundle(manifest.cluster, sort_bundle_files(files | {SUMS: compute_sha256sums(files)}))
 
 
 def read_folder(folder: Path) -> tuple[list[str], dict[str, bytes]]:
     """All names in a built folder and the bytes of its files, while no build changes it; Refused where it cannot be."""
     try:
-        with lock.held(folder.parent) if folder.is_dir() else contextlib.nullcontext():
+        with lock.lock_folder(folder.parent) if folder.is_dir() else contextlib.nullcontext():
             names = sorted(entry.name for entry in folder.iterdir())
             return names, {name: (folder / name).read_bytes() for name in names if (folder / name).is_file()}
     except OSError as error:
         raise refused("unreadable", path=error.filename or folder, why=error) from error
 
 
-def ordered(files: dict[str, bytes]) -> dict[str, bytes]:
+def sort_bundle_files(files: dict[str, bytes]) -> dict[str, bytes]:
     """What to read first stands first; the rest by name."""
     return {name: files[name] for name in sorted(files, key=lambda name: (name != START, name))}
 
 
-def check(where: str, bundle: Bundle) -> None:
+def verify_bundle_contents(where: str, bundle: Bundle) -> None:
     """Whether a bundle that was read is whole: Refused where a file is missing, too many or changed.
 
     where: the bundle's name, for messages.
@@ -63,16 +63,16 @@ def check(where: str, bundle: Bundle) -> None:
     manifest = read_manifest(where, files)
     if manifest.cluster != bundle.cluster:
         raise refused("other_cluster", path=where, folder=bundle.cluster, cluster=manifest.cluster)
-    _refuse_strays(where, set(files), {MANIFEST, SUMS, START, *manifest.digests})
+    _reject_unlisted_files(where, set(files), {MANIFEST, SUMS, START, *manifest.digests})
     rest = {name: content for name, content in files.items() if name != SUMS}
-    if START not in rest or files.get(SUMS) != sums_of(rest):
+    if START not in rest or files.get(SUMS) != compute_sha256sums(rest):
         raise refused("not_as_built", path=where, file=SUMS)
 
 
 def read_manifest(where: str, files: dict[str, bytes]) -> Manifest:
     """The manifest of some files; Refused where it is missing or damaged, or a file is not as it was built."""
     try:
-        manifest = parse(plain.text(files[MANIFEST]))
+        manifest = parse_manifest(textfile.decode_text(files[MANIFEST]))
     except (KeyError, ValueError) as error:
         if clusters := sorted(str(path.parent) for path in Path(where).glob(f"*/{MANIFEST}")):
             raise refused("above", path=where, folders=", ".join(clusters)) from error
@@ -81,11 +81,11 @@ def read_manifest(where: str, files: dict[str, bytes]) -> Manifest:
         if file not in files:
             raise refused("missing", path=where, file=file)
         if hashlib.sha256(files[file]).hexdigest() != digest:
-            same = hashlib.sha256(plain.clean(files[file])).hexdigest() == digest
+            same = hashlib.sha256(textfile.normalize_text_bytes(files[file])).hexdigest() == digest
             raise refused("line_ends" if same else "not_as_built", path=where, file=file)
     return manifest
 
 
-def _refuse_strays(where: str, names: set[str], known: set[str]) -> None:
+def _reject_unlisted_files(where: str, names: set[str], known: set[str]) -> None:
     if strays := sorted(names - known):
         raise refused("stray", path=where, files=", ".join(strays))

@@ -8,11 +8,11 @@ import tempfile
 from pathlib import Path
 
 from pvegen.bundle import archive, refused
-from pvegen.bundle.contents import Bundle, check
+from pvegen.bundle.contents import Bundle, verify_bundle_contents
 from pvegen.bundle.iso import is_iso
 
 
-def read(path: Path) -> bytes:
+def read_bundle_bytes(path: Path) -> bytes:
     """A file's bytes; Refused where it cannot be read, or is larger than any bundle."""
     try:
         with path.open("rb") as stream:
@@ -24,7 +24,7 @@ def read(path: Path) -> bytes:
     return data
 
 
-def write(path: Path, data: bytes, mode: int = 0o644) -> None:
+def write_atomically(path: Path, data: bytes, mode: int = 0o644) -> None:
     """Put a file in place whole: it is the old one or the new one, whatever happens."""
     try:
         path.parent.mkdir(parents=True, exist_ok=True)
@@ -42,13 +42,13 @@ def write(path: Path, data: bytes, mode: int = 0o644) -> None:
         raise refused("unwritable", path=path, why=error) from error
 
 
-def opened(path: Path, data: bytes) -> Bundle:
+def unpack_and_verify(path: Path, data: bytes) -> Bundle:
     """The bundle in a file's bytes, tar or ISO image, seen to be whole; Refused where it is not."""
     if is_iso(data):
         from pvegen.bundle import iso
 
-        bundle = iso.unpack(str(path), data)
+        bundle = iso.unpack_iso(str(path), data)
     else:
-        bundle = archive.unpack(str(path), data)
-    check(str(path), bundle)
+        bundle = archive.unpack_tar(str(path), data)
+    verify_bundle_contents(str(path), bundle)
     return bundle

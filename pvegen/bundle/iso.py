@@ -12,8 +12,8 @@ from typing import Any
 
 from pvegen.bundle import refused
 from pvegen.bundle.archive import LARGEST, MADE
-from pvegen.bundle.contents import Bundle, ordered, read_manifest
-from pvegen.errors import Refused
+from pvegen.bundle.contents import Bundle, read_manifest, sort_bundle_files
+from pvegen.errors import UserError
 from pvegen.output.manifest import SUMS
 
 # ISO 9660 starts with 16 empty sectors, then says what it is.
@@ -26,20 +26,20 @@ def is_iso(data: bytes) -> bool:
     return data[_MAGIC] == b"CD001"
 
 
-def pack(bundle: Bundle) -> bytes:
+def pack_iso(bundle: Bundle) -> bytes:
     """The image's bytes; Refused where pycdlib is not installed.
 
     Names are there three times: whole for Linux (Rock Ridge), for others (Joliet), and as
     numbers for whoever knows neither. The sums name the files as each reader sees them.
     """
-    pycdlib = _library()
+    pycdlib = _import_pycdlib()
     image, stream = pycdlib.PyCdlib(), io.BytesIO()
-    shown = {name: _joliet(name, number) for number, name in enumerate(bundle.files)}
+    shown = {name: _shorten_for_joliet(name, number) for number, name in enumerate(bundle.files)}
     sums = bundle.files[SUMS]
     for name, cut in shown.items():
         sums = sums.replace(f"  {name}\n".encode(), f"  {cut}\n".encode())
-    with _at_a_fixed_time():
-        image.new(interchange_level=3, vol_ident=_label(bundle.cluster), rock_ridge="1.09", joliet=3)
+    with _freeze_pycdlib_clock():
+        image.new(interchange_level=3, vol_ident=_make_volume_label(bundle.cluster), rock_ridge="1.09", joliet=3)
         for number, (name, content) in enumerate(bundle.files.items()):
             image.add_fp(
                 io.BytesIO(content),
@@ -55,7 +55,7 @@ def pack(bundle: Bundle) -> bytes:
     return stream.getvalue()
 
 
-def _joliet(name: str, number: int) -> str:
+def _shorten_for_joliet(name: str, number: int) -> str:
     """A file's name for Joliet, which has room for 64 characters: a longer one is cut, and told apart by its number."""
     if len(name) <= _JOLIET:
         return name
@@ -63,9 +63,9 @@ def _joliet(name: str, number: int) -> str:
     return name[: _JOLIET - len(ending)] + ending
 
 
-def unpack(where: str, data: bytes) -> Bundle:
+def unpack_iso(where: str, data: bytes) -> Bundle:
     """The bundle in an image; Refused for whatever `pack` would not have made."""
-    pycdlib = _library()
+    pycdlib = _import_pycdlib()
     image = pycdlib.PyCdlib()
     files: dict[str, bytes] = {}
     left = LARGEST
@@ -85,22 +85,22 @@ def unpack(where: str, data: bytes) -> Bundle:
             files[name] = stream.getvalue()
         image.close()
     except Exception as error:  # the library promises no kinds of exceptions for damaged images
-        if isinstance(error, Refused):
+        if isinstance(error, UserError):
             raise
         raise refused("no_iso", path=where, why=error) from error
     # An image has no folder that is named after the cluster.
-    bundle = Bundle(read_manifest(where, files).cluster, ordered(files))
-    if pack(bundle) != data:
+    bundle = Bundle(read_manifest(where, files).cluster, sort_bundle_files(files))
+    if pack_iso(bundle) != data:
         raise refused("not_canonical", path=where)
     return bundle
 
 
-def _label(cluster: str) -> str:
+def _make_volume_label(cluster: str) -> str:
     """The volume's name, as `mount LABEL=...` and desktops show it: at most 16 letters for Joliet."""
     return re.sub(r"[^A-Z0-9_]", "_", cluster.upper())[:16]
 
 
-def _library() -> Any:
+def _import_pycdlib() -> Any:
     try:
         import pycdlib
     except ImportError as error:
@@ -109,7 +109,7 @@ def _library() -> Any:
 
 
 @contextlib.contextmanager
-def _at_a_fixed_time() -> Iterator[None]:
+def _freeze_pycdlib_clock() -> Iterator[None]:
     """pycdlib takes the time and the time zone from its module `time` and has no other way to be told."""
     from pycdlib import dates, headervd
     from pycdlib import pycdlib as main

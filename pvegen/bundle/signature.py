@@ -16,7 +16,7 @@ import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 
-from pvegen import plain
+from pvegen import textfile
 from pvegen.bundle import refused
 
 NAMESPACE = "pvegen-bundle"
@@ -29,7 +29,7 @@ _PUBLIC = (b"ssh-", b"ecdsa-", b"sk-")
 _PATIENCE = 300
 
 
-def sign(data: bytes, key: Path) -> bytes:
+def create_signature(data: bytes, key: Path) -> bytes:
     """The signature of bytes by a key; Refused with what to do where it cannot be made.
 
     key: a private key, or a public one whose private half the agent has. ssh-keygen
@@ -39,16 +39,16 @@ def sign(data: bytes, key: Path) -> bytes:
         start = key.read_bytes()[:64]
     except OSError as error:
         raise refused("key_unreadable", key=key, why=error) from error
-    done = _ssh_keygen(["-Y", "sign", "-f", os.fspath(key), "-n", NAMESPACE], data)
+    done = _run_ssh_keygen(["-Y", "sign", "-f", os.fspath(key), "-n", NAMESPACE], data)
     if done.returncode != 0:
-        raise _why_not_signed(key, start, done.stderr.decode(errors="replace"))
-    key_of(str(key), done.stdout)
+        raise _explain_signing_failure(key, start, done.stderr.decode(errors="replace"))
+    extract_signer_key(str(key), done.stdout)
     return done.stdout
 
 
-def _why_not_signed(key: Path, start: bytes, said: str) -> Exception:
+def _explain_signing_failure(key: Path, start: bytes, said: str) -> Exception:
     lower = said.lower()
-    if _is_too_old(lower):
+    if _is_unsupported_option_error(lower):
         return refused("too_old")
     if "unprotected private key" in lower or "too open" in lower:
         return refused("key_open", key=key)
@@ -59,42 +59,42 @@ def _why_not_signed(key: Path, start: bytes, said: str) -> Exception:
     return refused("not_signed", key=key, why=" ".join(said.split()) or "-")
 
 
-def verify(where: str, data: bytes, signature: bytes, keys: Sequence[str]) -> str:
+def verify_signature(where: str, data: bytes, signature: bytes, keys: Sequence[str]) -> str:
     """The fingerprint of the one of `keys` by which the bytes are signed; Refused where there is none.
 
     where: the signature's name, for messages; keys: public keys as "ssh-ed25519 AAAA...".
     """
-    signer = key_of(where, signature)
+    signer = extract_signer_key(where, signature)
     if signer not in keys:
-        known = ", ".join(map(fingerprint, keys))
-        raise refused("other_key", path=where, found=fingerprint(signer), known=known)
+        known = ", ".join(map(compute_fingerprint, keys))
+        raise refused("other_key", path=where, found=compute_fingerprint(signer), known=known)
     with tempfile.TemporaryDirectory(prefix="pvegen-") as folder:
         signers, signed = Path(folder, "signers"), Path(folder, "signature")
         signers.write_bytes(f"{PRINCIPAL} {signer}\n".encode())
         signed.write_bytes(signature)
         words = ["-Y", "verify", "-f", str(signers), "-I", PRINCIPAL, "-n", NAMESPACE, "-s", str(signed)]
-        done = _ssh_keygen(words, data)
+        done = _run_ssh_keygen(words, data)
     if done.returncode != 0:
         said = (done.stderr + done.stdout).decode(errors="replace")
-        if _is_too_old(said.lower()):
+        if _is_unsupported_option_error(said.lower()):
             raise refused("too_old")
         raise refused("bad_signature", path=where, why=" ".join(said.split()) or "-")
-    return fingerprint(signer)
+    return compute_fingerprint(signer)
 
 
-def key_of(where: str, signature: bytes) -> str:
+def extract_signer_key(where: str, signature: bytes) -> str:
     """The public key that a signature says it is of: "ssh-ed25519 AAAA..."; Refused where it is no signature."""
     try:
-        blob = _frame(signature)
+        blob = _decode_armour(signature)
         if not blob.startswith(_FRAME):
             raise ValueError
-        key = _string(blob[len(_FRAME) :])
-        return f"{_string(key).decode('ascii')} {base64.b64encode(key).decode()}"
+        key = _read_ssh_string(blob[len(_FRAME) :])
+        return f"{_read_ssh_string(key).decode('ascii')} {base64.b64encode(key).decode()}"
     except (ValueError, struct.error) as error:
         raise refused("no_signature", path=where) from error
 
 
-def _frame(signature: bytes) -> bytes:
+def _decode_armour(signature: bytes) -> bytes:
     """What is in the armour; ValueError where a byte of the armour could be another."""
     if not signature.startswith(_BEGIN) or not signature.endswith(b"\n" + _END):
         raise ValueError
@@ -111,7 +111,7 @@ def _frame(signature: bytes) -> bytes:
     return blob
 
 
-def _string(data: bytes) -> bytes:
+def _read_ssh_string(data: bytes) -> bytes:
     """The first string of SSH's wire format (RFC 4251, section 5); ValueError where it is cut."""
     (length,) = struct.unpack(">I", data[:4])
     if len(data) < 4 + length:
@@ -119,16 +119,16 @@ def _string(data: bytes) -> bytes:
     return data[4 : 4 + length]
 
 
-def fingerprint(key: str) -> str:
+def compute_fingerprint(key: str) -> str:
     """A public key as people compare it: SHA256:..."""
     digest = hashlib.sha256(base64.b64decode(key.split(" ")[1])).digest()
     return "SHA256:" + base64.b64encode(digest).decode().rstrip("=")
 
 
-def public_keys(path: Path) -> list[str]:
+def read_public_keys(path: Path) -> list[str]:
     """The keys of a file of public keys, one a line, without their comments; Refused where one is none."""
     try:
-        text = plain.read(str(path))
+        text = textfile.read_text_file(str(path))
     except (OSError, ValueError) as error:
         raise refused("key_unreadable", key=path, why=getattr(error, "strerror", None) or "no text") from error
     if "PRIVATE KEY" in text:
@@ -139,7 +139,7 @@ def public_keys(path: Path) -> list[str]:
             continue
         try:
             kind, blob = line.split()[:2]
-            if _string(base64.b64decode(blob, validate=True)).decode("ascii") != kind:
+            if _read_ssh_string(base64.b64decode(blob, validate=True)).decode("ascii") != kind:
                 raise ValueError
         except (ValueError, struct.error) as error:
             raise refused("key_none", key=path) from error
@@ -149,11 +149,11 @@ def public_keys(path: Path) -> list[str]:
     return keys
 
 
-def _is_too_old(said: str) -> bool:
+def _is_unsupported_option_error(said: str) -> bool:
     return "unknown option" in said or "illegal option" in said or "invalid option" in said
 
 
-def _ssh_keygen(words: list[str], data: bytes) -> subprocess.CompletedProcess[bytes]:
+def _run_ssh_keygen(words: list[str], data: bytes) -> subprocess.CompletedProcess[bytes]:
     try:
         return subprocess.run(
             ["ssh-keygen", *words],

@@ -7,53 +7,53 @@ from collections.abc import Iterator, Sequence
 
 from pvegen.bundle import told
 from pvegen.output.manifest import Manifest, Script
-from pvegen.plan.apart import DEAD_CLUSTER, DEVICE_HOST
+from pvegen.plan.auxiliary import DEAD_CLUSTER, QDEVICE_HOST
 from pvegen.plan.update import UPDATE
-from pvegen.runbook.act import Act
+from pvegen.runbook.task import Task
 
 _WIDTH = 72
 # What a command may have of that, so that there is room for what it does.
 _COMMAND = 28
 
 
-def start_here(manifest: Manifest) -> str:
+def render_start_here(manifest: Manifest) -> str:
     """The text of a manifest.
 
     A command is never broken: a line with a long name of a node may be wider.
     """
     title = told("start_title", cluster=manifest.cluster)
     alone = len(manifest.order) == 1
-    lines = [title, "=" * len(title), "", *_wrapped(told("start_what")), "", told("start_whole"), ""]
-    lines += [*_wrapped(told("start_whole_do"), 3), "", "       sha256sum -c SHA256SUMS", ""]
+    lines = [title, "=" * len(title), "", *_wrap_paragraph(told("start_what")), "", told("start_whole"), ""]
+    lines += [*_wrap_paragraph(told("start_whole_do"), 3), "", "       sha256sum -c SHA256SUMS", ""]
     lines += [told("start_local" if alone else "start_order"), ""]
     if not alone:
-        lines += [*_wrapped(told("start_order_do"), 3), ""]
+        lines += [*_wrap_paragraph(told("start_order_do"), 3), ""]
     if manifest.trust == "keys":
-        lines += [*_wrapped(told("start_keys"), 3), ""]
-    scripts, acts = {script.file: script for script in manifest.scripts}, _acts(manifest)
+        lines += [*_wrap_paragraph(told("start_keys"), 3), ""]
+    scripts, acts = {script.file: script for script in manifest.scripts}, _list_node_commands(manifest)
     for number, file in enumerate(manifest.order, 1):
-        lines += _node(manifest, scripts[file], number, acts[scripts[file].node])
+        lines += _format_node_instructions(manifest, scripts[file], number, acts[scripts[file].node])
     lines += [told("start_stops"), ""]
     for name in ("start_refused", "start_part", "start_cut", "start_network"):
-        lines += [*_wrapped(told(name), 3), ""]
-    lines += [*_wrapped(told("start_back"), 3), "", "       sh NODE.sh rollback", ""]
-    lines += [told("start_receipts"), "", *_wrapped(told("start_receipts_do"), 3), ""]
+        lines += [*_wrap_paragraph(told(name), 3), ""]
+    lines += [*_wrap_paragraph(told("start_back"), 3), "", "       sh NODE.sh rollback", ""]
+    lines += [told("start_receipts"), "", *_wrap_paragraph(told("start_receipts_do"), 3), ""]
     lines += [f"       /var/log/pvegen/{manifest.cluster}.verify.receipt", ""]
-    if DEVICE_HOST in manifest.runbook:
+    if QDEVICE_HOST in manifest.runbook:
         address = (manifest.stated or {}).get("qdevice", {}).get("address", "")
         odd = " --force" if len(manifest.order) % 2 else ""
-        lines += [*_wrapped(told("start_device", address=address), 3), "", f"       sh {DEVICE_HOST}", ""]
-        lines += [*_wrapped(told("start_device_do"), 3), "", f"       pvecm qdevice setup {address}{odd}", ""]
+        lines += [*_wrap_paragraph(told("start_device", address=address), 3), "", f"       sh {QDEVICE_HOST}", ""]
+        lines += [*_wrap_paragraph(told("start_device_do"), 3), "", f"       pvecm qdevice setup {address}{odd}", ""]
     if UPDATE in manifest.runbook:
-        lines += [*_wrapped(told("start_update")), "", f"       sh {UPDATE}", ""]
+        lines += [*_wrap_paragraph(told("start_update")), "", f"       sh {UPDATE}", ""]
     if DEAD_CLUSTER in manifest.runbook:
-        lines += [*_wrapped(told("start_dead")), "", f"       sh {DEAD_CLUSTER}", ""]
+        lines += [*_wrap_paragraph(told("start_dead")), "", f"       sh {DEAD_CLUSTER}", ""]
     if pages := [name for name in sorted(manifest.runbook) if not name.endswith(".sh")]:
-        lines += [*_wrapped(told("start_runbook", files=", ".join(pages))), ""]
+        lines += [*_wrap_paragraph(told("start_runbook", files=", ".join(pages))), ""]
     return "\n".join(lines)
 
 
-def _node(manifest: Manifest, script: Script, number: int, acts: Sequence[Act]) -> list[str]:
+def _format_node_instructions(manifest: Manifest, script: Script, number: int, acts: Sequence[Task]) -> list[str]:
     """One node: what it is, and what is typed for it, at its own console or that of the node that it joins."""
     role = told("start_alone" if len(manifest.scripts) == 1 else "start_creates")
     if script.joins:
@@ -64,9 +64,9 @@ def _node(manifest: Manifest, script: Script, number: int, acts: Sequence[Act]) 
     ]
     # A long command stands alone, and what it does below it.
     width = max(len(command) for command, _ in said if len(command) <= _COMMAND or command == said[0][0])
-    lines = [*_wrapped(f"[ ] {number}. {script.node}: {role}", 3), ""]
+    lines = [*_wrap_paragraph(f"[ ] {number}. {script.node}: {role}", 3), ""]
     for command, act in said:
-        does = _wrapped(told(f"start_{_word(act, script.joins)}", other=act.other), 7 + width + 2)
+        does = _wrap_paragraph(told(f"start_{_choose_message_key(act, script.joins)}", other=act.other), 7 + width + 2)
         if len(command) <= width:
             does[0] = f"       {command:<{width}}  {does[0].lstrip()}"
         else:
@@ -75,43 +75,50 @@ def _node(manifest: Manifest, script: Script, number: int, acts: Sequence[Act]) 
     return [*lines, ""]
 
 
-def _word(act: Act, member: str) -> str:
+def _choose_message_key(act: Task, member: str) -> str:
     """The name of the message that says what an act does."""
     return "password" if act.kind == "apply" and member and (act.facts["by_api"] or act.facts["admits"]) else act.kind
 
 
-def _acts(manifest: Manifest) -> dict[str, list[Act]]:
+def _list_node_commands(manifest: Manifest) -> dict[str, list[Task]]:
     """What is typed for each node, as its runbook has it; where the manifest does not say of what it was built, what
     every script has."""
-    from pvegen.describe.convert import convert
-    from pvegen.describe.derive import derive
-    from pvegen.describe.source import Source
-    from pvegen.plan import plan
-    from pvegen.runbook.content import acts
-    from pvegen.targets import shipped
+    from pvegen.describe.derivation.views import derive_view
+    from pvegen.describe.document.source import Source
+    from pvegen.describe.parsing.converter import convert_to_description
+    from pvegen.plan import plan_scripts
+    from pvegen.runbook.content import list_node_tasks
+    from pvegen.targets import get_builtin_targets
 
-    converted = convert(Source("", ""), manifest.stated) if manifest.stated else None
-    if converted and not converted.mistakes and converted.description.cluster.target in shipped().names():
-        view = derive(converted.description)
-        scripts = {script.node: script for script in plan(view, shipped().load(view.description.cluster.target))}
-        return {node: acts(script, scripts)[1:] for node, script in scripts.items()}
-    return {script.node: list(_usual(manifest, script)) for script in manifest.scripts}
+    converted = convert_to_description(Source("", ""), manifest.stated) if manifest.stated else None
+    if (
+        converted
+        and not converted.mistakes
+        and converted.description.cluster.target in get_builtin_targets().list_names()
+    ):
+        view = derive_view(converted.description)
+        scripts = {
+            script.node: script
+            for script in plan_scripts(view, get_builtin_targets().load(view.description.cluster.target))
+        }
+        return {node: list_node_tasks(script, scripts)[1:] for node, script in scripts.items()}
+    return {script.node: list(_list_default_commands(manifest, script)) for script in manifest.scripts}
 
 
-def _usual(manifest: Manifest, script: Script) -> Iterator[Act]:
+def _list_default_commands(manifest: Manifest, script: Script) -> Iterator[Task]:
     """What is typed for a node of any cluster."""
     by_api, admits = manifest.join == "api", manifest.join != "api" and manifest.trust == "password"
-    yield Act("check", script.node, f"sh {script.file}")
+    yield Task("check", script.node, f"sh {script.file}")
     if script.joins and (by_api or admits):
         call = "fingerprint" if by_api else "admit"
-        yield Act(call, script.joins, f"sh {script.joins}.sh {call}", script.node)
-    yield Act("apply", script.node, f"sh {script.file} apply", script.joins, {"by_api": by_api, "admits": admits})
+        yield Task(call, script.joins, f"sh {script.joins}.sh {call}", script.node)
+    yield Task("apply", script.node, f"sh {script.file} apply", script.joins, {"by_api": by_api, "admits": admits})
     if script.joins and admits:
-        yield Act("close", script.joins, f"sh {script.joins}.sh close", script.node)
-    yield Act("verify", script.node, f"sh {script.file} verify")
+        yield Task("close", script.joins, f"sh {script.joins}.sh close", script.node)
+    yield Task("verify", script.node, f"sh {script.file} verify")
 
 
-def _wrapped(text: str, indent: int = 0) -> list[str]:
+def _wrap_paragraph(text: str, indent: int = 0) -> list[str]:
     return textwrap.wrap(
         text,
         _WIDTH,

@@ -27,9 +27,9 @@ def init(file: str, **answers: str | None) -> int:
 
     On a terminal, without options, it asks questions. It never overwrites a file.
     """
-    from pvegen.commands.init import init
+    from pvegen.commands.init import create_description
 
-    return init(file, answers)
+    return create_description(file, answers)
 
 
 @click.command()
@@ -52,11 +52,11 @@ def init(file: str, **answers: str | None) -> int:
 @shared.report_format
 def build(no_lint: bool, **given: Any) -> int:
     """Compile descriptions to DIR/<cluster>/<node>.sh."""
-    from pvegen.commands.build import build
+    from pvegen.commands.build import build_descriptions
 
     if given["diff"] and not given["check"]:
         raise click.UsageError("--diff goes with --check. To compare descriptions: pvegen diff")
-    return build(lint=not no_lint, **given)
+    return build_descriptions(lint=not no_lint, **given)
 
 
 @click.command()
@@ -88,9 +88,9 @@ def build(no_lint: bool, **given: Any) -> int:
 @shared.strict
 def answer(**given: Any) -> int:
     """Write answer files for the installer of empty machines."""
-    from pvegen.commands.answer import make
+    from pvegen.commands.answer import write_answer_files
 
-    return make(**given)
+    return write_answer_files(**given)
 
 
 @click.command()
@@ -100,9 +100,9 @@ def answer(**given: Any) -> int:
 @shared.report_format
 def check(**given: Any) -> int:
     """Show all mistakes in descriptions."""
-    from pvegen.commands.check import check
+    from pvegen.commands.check import check_descriptions
 
-    return check(**given)
+    return check_descriptions(**given)
 
 
 @click.command()
@@ -111,18 +111,18 @@ def check(**given: Any) -> int:
 @click.option("--format", "form", type=click.Choice(("toml", "json")), default="toml", show_default=True)
 def show(**given: Any) -> int:
     """Print a description with all derived values filled in."""
-    from pvegen.commands.show import show
+    from pvegen.commands.show import print_expanded_description
 
-    return show(**given)
+    return print_expanded_description(**given)
 
 
 @click.command()
 @shared.targets
 def schema(targets: str | None) -> int:
     """Print the JSON Schema of a description, for editors."""
-    from pvegen.commands.schema import schema
+    from pvegen.commands.schema import print_schema
 
-    return schema(targets)
+    return print_schema(targets)
 
 
 @click.command()
@@ -133,9 +133,9 @@ def explain(name: str | None) -> int:
     CODE is that of a mistake, such as PVE104. KEY is a key of the description, such as
     node.address, or a table, such as node.vlan, for all its keys. Without either: list all codes.
     """
-    from pvegen.commands.explain import explain
+    from pvegen.commands.explain import explain_topic
 
-    return explain(name)
+    return explain_topic(name)
 
 
 @click.command()
@@ -151,9 +151,9 @@ def targets(words: tuple[str, ...], targets: str | None, form: str) -> int:
     from pvegen.commands import targets as command
 
     if not words:
-        return command.table(targets, form=form)
+        return command.print_target_table(targets, form=form)
     if len(words) == 1:
-        return command.one(words[0], targets, form=form)
+        return command.print_target_facts(words[0], targets, form=form)
     if words[0] == "diff" and len(words) == 3:
-        return command.diff(words[1], words[2], targets, form=form)
+        return command.print_target_diff(words[1], words[2], targets, form=form)
     raise click.UsageError("Give nothing, one NAME, or diff and two NAMEs.")

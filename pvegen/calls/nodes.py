@@ -27,9 +27,9 @@ def bundle(**given: Any) -> int:
 
     By default the one in dist/.
     """
-    from pvegen.commands.bundle import bundle
+    from pvegen.commands.bundle import write_bundles
 
-    return bundle(**given)
+    return write_bundles(**given)
 
 
 @click.command()
@@ -43,9 +43,9 @@ def bundle(**given: Any) -> int:
 )
 def sign(**given: Any) -> int:
     """Sign bundles, and print how a node checks that."""
-    from pvegen.commands.sign import sign
+    from pvegen.commands.sign import sign_bundles
 
-    return sign(**given)
+    return sign_bundles(**given)
 
 
 @click.command("verify-bundle")
@@ -58,9 +58,9 @@ def sign(**given: Any) -> int:
 @click.option("--no-signature", "unsigned", is_flag=True, help="Check only the bundle's own sums.")
 def verify_bundle(**given: Any) -> int:
     """Check that a bundle is complete, and who signed it."""
-    from pvegen.commands.verify_bundle import verify_bundle
+    from pvegen.commands.verify_bundle import verify_bundle_file
 
-    return verify_bundle(**given)
+    return verify_bundle_file(**given)
 
 
 @click.command()
@@ -79,18 +79,18 @@ def receipts(**given: Any) -> int:
     Below it stands what to do next. Exit status 0: the cluster is complete, and no receipt was
     left out because of an error.
     """
-    from pvegen.commands.receipts import receipts
+    from pvegen.commands.receipts import show_receipts
 
-    return receipts(**given)
+    return show_receipts(**given)
 
 
 @click.command()
 @click.option("-o", "--output", type=FILE_PATH, metavar="FILE", help="Write to FILE instead of printing.")
 def probe(**given: Any) -> int:
     """Print a script that collects a node's facts for import."""
-    from pvegen.commands.import_ import probe
+    from pvegen.commands.import_ import write_probe_script
 
-    return probe(**given)
+    return write_probe_script(**given)
 
 
 @click.command("import")
@@ -109,11 +109,11 @@ def import_facts(**given: Any) -> int:
 
     FACTS are files with what the script of `pvegen probe` printed on each node.
     """
-    from pvegen.commands.import_ import import_
+    from pvegen.commands.import_ import import_description
 
     if not given["paths"] and not given["hosts"]:
         raise click.UsageError("Give the FACTS of every node, or --ssh for each.")
-    return import_(**given)
+    return import_description(**given)
 
 
 @click.command("run")
@@ -158,12 +158,12 @@ def run_scripts(call: str, words: tuple[str, ...], **given: Any) -> int:
     update brings the nodes up to date by update.sh, one after the other.
     status runs nothing: it shows what the nodes have found by their last looks.
     """
-    from pvegen.commands.run import run
+    from pvegen.commands.run import run_on_nodes
 
     if call == "update":
         if given["only"] or given["dry_run"] or given["jobs"] > 1 or not all(word.startswith("/") for word in words):
             raise click.UsageError("update takes all nodes in their turn, and behind -- only the folder of a medium.")
-        return run(call, words, **given)
+        return run_on_nodes(call, words, **given)
     if given["jobs"] > 1 and call == "apply":
         raise click.UsageError("apply runs on one node after another: --jobs is for check and verify.")
     if words and not words[0].startswith("-"):
@@ -174,4 +174,4 @@ def run_scripts(call: str, words: tuple[str, ...], **given: Any) -> int:
         raise click.UsageError("status runs no scripts, so they take no options.")
     if taken := {"--receipt", "--password-fd"} & set(words):
         raise click.UsageError(f"{taken.pop()} is not for run, which fetches the receipts itself and asks nothing.")
-    return run(call, words, **given)
+    return run_on_nodes(call, words, **given)

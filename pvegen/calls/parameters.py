@@ -17,7 +17,7 @@ VARIABLE = "_PVEGEN_COMPLETE"
 """By it a shell says what it wants, as click has it: bash_source, bash_complete."""
 
 
-class Name(click.ParamType[Any]):
+class PathType(click.ParamType[Any]):
     """A file's or a folder's name, which the shell itself completes."""
 
     name = "path"
@@ -37,18 +37,18 @@ class Name(click.ParamType[Any]):
         return [CompletionItem(incomplete, type=self._kind)]
 
 
-def _path(value: str) -> Path:
+def _to_path(value: str) -> Path:
     """As a Path; pathlib takes a while to load, and only what writes or reads folders needs it."""
     from pathlib import Path
 
     return Path(value)
 
 
-FILE, FOLDER = Name("file"), Name("dir")
-FILE_PATH, FOLDER_PATH = Name("file", _path), Name("dir", _path)
+FILE, FOLDER = PathType("file"), PathType("dir")
+FILE_PATH, FOLDER_PATH = PathType("file", _to_path), PathType("dir", _to_path)
 
 
-class Listed(click.ParamType[Any]):
+class CompletedName(click.ParamType[Any]):
     """One of what pvegen has by name; whether it is, the command says, with what is near."""
 
     name = "name"
@@ -72,40 +72,44 @@ class Listed(click.ParamType[Any]):
         ]
 
 
-def _targets(_: click.Context) -> Iterable[tuple[str, str]]:
-    from pvegen.targets import shipped
+def _list_target_names(_: click.Context) -> Iterable[tuple[str, str]]:
+    from pvegen.targets import get_builtin_targets
 
-    return [(name, shipped().load(name).title) for name in shipped().names()]
+    return [(name, get_builtin_targets().load(name).title) for name in get_builtin_targets().list_names()]
 
 
-def _explained(_: click.Context) -> Iterable[tuple[str, str]]:
+def _list_explain_topics(_: click.Context) -> Iterable[tuple[str, str]]:
     from pvegen import catalogue
-    from pvegen.commands.explain_key import names
+    from pvegen.commands.explain_key import list_key_names
 
-    texts = catalogue.load()
-    return [*((name, "") for name in names()), *((code, texts.entry(code).title) for code in texts.codes)]
+    texts = catalogue.load_catalogue()
+    return [*((name, "") for name in list_key_names()), *((code, texts.get_entry(code).title) for code in texts.codes)]
 
 
-def _nodes(ctx: click.Context) -> Iterable[tuple[str, str]]:
+def _list_built_nodes(ctx: click.Context) -> Iterable[tuple[str, str]]:
     """Those of the built folder that the call names, or of the only one; none where the call would be refused."""
     from pathlib import Path
 
-    from pvegen.commands.bundle import only_one
-    from pvegen.errors import Refused
-    from pvegen.remote.nodes import load
+    from pvegen.commands.bundle import find_only_built_folder
+    from pvegen.errors import UserError
+    from pvegen.remote.nodes import load_cluster
     from pvegen.remote.ssh import Ssh
 
     try:
-        cluster = load(ctx.params.get("built") or only_one(Path("dist")), (), Ssh)
-    except (OSError, Refused):
+        cluster = load_cluster(ctx.params.get("built") or find_only_built_folder(Path("dist")), (), Ssh)
+    except (OSError, UserError):
         return []
     return [(node.name, node.address) for node in cluster.nodes]
 
 
-TARGET, EXPLAINED, NODE = Listed(_targets), Listed(_explained), Listed(_nodes)
+TARGET, EXPLAINED, NODE = (
+    CompletedName(_list_target_names),
+    CompletedName(_list_explain_topics),
+    CompletedName(_list_built_nodes),
+)
 
 
-def complete(command: click.Command) -> int | None:
+def handle_shell_completion(command: click.Command) -> int | None:
     """Answer the shell that asks what could stand in a call; None where none does."""
     instruction = os.environ.get(VARIABLE)
     if not instruction:
@@ -117,12 +121,12 @@ def complete(command: click.Command) -> int | None:
     # Or a description would end at its first comma.
     FishComplete.source_template = FishComplete.source_template.replace('split ","', 'split -m 1 ","')
     if get_completion_class(instruction.partition("_")[0]) is None:
-        errors.complain(catalogue.told("call", "unknown_shell", variable=VARIABLE, value=instruction))
-        return errors.WRONG_CALL
+        errors.print_error(catalogue.format_message("call", "unknown_shell", variable=VARIABLE, value=instruction))
+        return errors.EXIT_USAGE
     return shell_complete(command, {}, "pvegen", VARIABLE, instruction)
 
 
-def spread(arguments: Iterable[str]) -> list[str]:
+def expand_windows_globs(arguments: Iterable[str]) -> list[str]:
     """Arguments with patterns of files spelled out, which shells on Windows leave to the program."""
     if os.name != "nt":
         return list(arguments)

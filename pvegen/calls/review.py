@@ -31,9 +31,9 @@ def trace(**given: Any) -> int:
     It prints the step, the snippet, the keys of the description and the facts of the target.
     In place of LINE, give a step's name, or the line of TAP that a run printed.
     """
-    from pvegen.commands.trace import trace
+    from pvegen.commands.trace import print_trace
 
-    return trace(**given)
+    return print_trace(**given)
 
 
 @click.command()
@@ -50,11 +50,11 @@ def runtime(**given: Any) -> int:
     Read it once for each version of pvegen. FILE does not change it, but states the nodes'
     system: there is one text for each network manager.
     """
-    from pvegen.commands.runtime import runtime
+    from pvegen.commands.runtime import print_runtime
 
     if given["function"] is not None and (given["digest"] or given["form"] == "json"):
         raise click.UsageError("--function prints shell: it takes neither --digest nor --format json.")
-    return runtime(**given)
+    return print_runtime(**given)
 
 
 @click.command()
@@ -80,10 +80,10 @@ def diff(**given: Any) -> int:
 
     FILE is compared with what dist/ was built from, or with what --against or --since names.
     """
-    from pvegen.commands.diff import diff
+    from pvegen.commands.diff import print_diff
 
     if sum(given[name] is not None for name in ("dist", "against", "since")) > 1:
         raise click.UsageError("--dist, --against and --since say what to compare with: give one of them.")
     if given["replaced"] and given["runbook"] is None:
         raise click.UsageError("--replaced works only with --runbook.")
-    return diff(**given)
+    return print_diff(**given)

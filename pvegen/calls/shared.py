@@ -16,15 +16,15 @@ targets = click.option(
 )
 
 
-def _fitting(context: click.Context, _: click.Parameter, folder: Any) -> Any:
+def _delegate_legacy_snippets(context: click.Context, _: click.Parameter, folder: Any) -> Any:
     """A folder of snippets; where it fits an earlier version alone, that one does the whole call."""
     if folder is not None and not context.resilient_parsing:
         from pvegen import catalogue, errors
-        from pvegen.shell import released
+        from pvegen.shell import legacy
 
-        if files := released.needs_released(str(folder)):
-            errors.complain(catalogue.told("build", "released", path=folder, files=", ".join(files)))
-            context.exit(released.run(context.obj))
+        if files := legacy.find_legacy_snippets(str(folder)):
+            errors.print_error(catalogue.format_message("build", "released", path=folder, files=", ".join(files)))
+            context.exit(legacy.run_legacy_version(context.obj))
     return folder
 
 
@@ -32,7 +32,7 @@ snippets = click.option(
     "--snippets",
     type=FOLDER_PATH,
     metavar="DIR",
-    callback=_fitting,
+    callback=_delegate_legacy_snippets,
     help="Your own shell snippets; they replace pvegen's of the same name.",
 )
 report_format = click.option(

@@ -7,12 +7,12 @@ import textwrap
 from functools import partial
 
 from pvegen import catalogue, errors
-from pvegen.describe.table import Key, Table
-from pvegen.describe.tables import tables
-from pvegen.nearest import nearest
-from pvegen.reference import default_of, type_of
+from pvegen.describe.model.declarations import Key, Table
+from pvegen.describe.model.lookup import list_tables
+from pvegen.reference import describe_default, describe_type
+from pvegen.spelling import find_closest_match
 
-_told = partial(catalogue.told, "call")
+_told = partial(catalogue.format_message, "call")
 _WIDTH = 80
 # Which of several tables is meant, as messages and `pvegen diff` say it: node[pve2], node[0].
 _WHICH = re.compile(r"(?<=\w)\[[^]]*\]|[][ ]")
@@ -25,60 +25,60 @@ def explain_key(stated: str) -> int:
     a name without its table is looked for in all of them.
     """
     name = _WHICH.sub("", stated)
-    headers = {header.strip("[]"): (header, kind, doc) for header, kind, doc in tables()}
+    headers = {header.strip("[]"): (header, kind, doc) for header, kind, doc in list_tables()}
     if name in headers and name:
-        print("\n".join(_table(*headers[name])))
+        print("\n".join(_format_table_reference(*headers[name])))
         return 0
     known = {
         f"{table}.{key}".lstrip("."): (key, header, kind.KEYS[key])
         for table, (header, kind, _) in headers.items()
-        for key in _values(kind)
+        for key in _list_value_keys(kind)
     }
     found = [full for full in known if full == name] or [full for full in known if full.endswith(f".{name}")]
     if not found:
-        return _unknown(stated, name, [*known, *filter(None, headers)])
-    print("\n".join(line for full in found for line in _key(*known[full])).strip())
+        return _report_unknown_key(stated, name, [*known, *filter(None, headers)])
+    print("\n".join(line for full in found for line in _format_key_reference(*known[full])).strip())
     return 0
 
 
-def names() -> list[str]:
+def list_key_names() -> list[str]:
     """All tables and keys, as `explain_key` takes them."""
     found = []
-    for header, kind, _ in tables():
+    for header, kind, _ in list_tables():
         table = header.strip("[]")
-        found += [*filter(None, [table]), *(f"{table}.{key}".lstrip(".") for key in _values(kind))]
+        found += [*filter(None, [table]), *(f"{table}.{key}".lstrip(".") for key in _list_value_keys(kind))]
     return found
 
 
-def _values(kind: type[Table]) -> list[str]:
+def _list_value_keys(kind: type[Table]) -> list[str]:
     """The keys of a table that hold a value."""
     return [name for name, key in kind.KEYS.items() if not isinstance(key.kind, type)]
 
 
-def _table(header: str, kind: type[Table], doc: str) -> list[str]:
+def _format_table_reference(header: str, kind: type[Table], doc: str) -> list[str]:
     """A table: what it is, the tables in it, and each of its keys."""
-    lines = [header, *_wrapped(doc), ""]
-    inner = [name for name in kind.KEYS if name not in _values(kind)]
+    lines = [header, *_wrap_paragraph(doc), ""]
+    inner = [name for name in kind.KEYS if name not in _list_value_keys(kind)]
     if inner:
         names = ", ".join(f"{header.strip('[]')}.{name}" for name in inner)
-        lines += [*_wrapped(_told("tables_in_it", tables=names)), ""]
-    for name in _values(kind):
-        lines += _key(name, "", kind.KEYS[name])
+        lines += [*_wrap_paragraph(_told("tables_in_it", tables=names)), ""]
+    for name in _list_value_keys(kind):
+        lines += _format_key_reference(name, "", kind.KEYS[name])
     return lines[:-1]
 
 
-def _key(name: str, header: str, key: Key) -> list[str]:
+def _format_key_reference(name: str, header: str, key: Key) -> list[str]:
     """A key: what it says, and what it can be."""
     assert not isinstance(key.kind, type)
-    lines = [_told("key_in", key=name, table=header) if header else name, *_wrapped(key.doc)]
-    for part, text in (("type", type_of(key.kind)), ("default", default_of(key))):
-        lines += _wrapped(f"{_told(part)}: {text}", "      ")
+    lines = [_told("key_in", key=name, table=header) if header else name, *_wrap_paragraph(key.doc)]
+    for part, text in (("type", describe_type(key.kind)), ("default", describe_default(key))):
+        lines += _wrap_paragraph(f"{_told(part)}: {text}", "      ")
     # What is to be copied stands on one line.
     lines.append(f"  {_told('example')}: {name} = {key.example}")
-    return [*lines, *_wrapped(f"{_told('lands')}: {key.lands}", "      "), ""]
+    return [*lines, *_wrap_paragraph(f"{_told('lands')}: {key.lands}", "      "), ""]
 
 
-def _wrapped(text: str, further: str = "  ") -> list[str]:
+def _wrap_paragraph(text: str, further: str = "  ") -> list[str]:
     """Lines below a title; the page's marks for code are no use on a terminal."""
     plain = text.replace("`", "")
     return textwrap.wrap(
@@ -86,10 +86,10 @@ def _wrapped(text: str, further: str = "  ") -> list[str]:
     )
 
 
-def _unknown(stated: str, name: str, known: list[str]) -> int:
+def _report_unknown_key(stated: str, name: str, known: list[str]) -> int:
     lasts = {full.rpartition(".")[2]: full for full in known}
-    near = nearest(name, known) or lasts.get(nearest(name, sorted(lasts)) or "")
+    near = find_closest_match(name, known) or lasts.get(find_closest_match(name, sorted(lasts)) or "")
     hint = _told("hint", nearest=near) if near else ""
-    top = ", ".join(header.strip("[]") for header, _, _ in tables() if header and "." not in header)
-    errors.complain(_told("unknown_key", name=stated, hint=hint, tables=top))
-    return errors.WRONG_CALL
+    top = ", ".join(header.strip("[]") for header, _, _ in list_tables() if header and "." not in header)
+    errors.print_error(_told("unknown_key", name=stated, hint=hint, tables=top))
+    return errors.EXIT_USAGE

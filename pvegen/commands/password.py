@@ -7,7 +7,7 @@ import sys
 from pvegen import errors
 
 
-def typed(question: str) -> str:
+def prompt_password(question: str) -> str:
     """Typed unseen on a terminal, else a line of standard input; "" where there is none."""
     if sys.stdin is None:
         return ""
@@ -19,4 +19,4 @@ def typed(question: str) -> str:
     try:
         return getpass.getpass(question)
     except (KeyboardInterrupt, EOFError):
-        raise errors.left_question() from None
+        raise errors.abort_prompt() from None

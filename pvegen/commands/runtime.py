@@ -8,12 +8,12 @@ import sys
 from pathlib import Path
 
 from pvegen import __version__, catalogue, errors
-from pvegen.commands.mistakes import sound
-from pvegen.commands.targets import is_known
-from pvegen.describe.load import load
-from pvegen.plan import plan
-from pvegen.shell.reach import functions, reached
-from pvegen.shell.render import Rendered, Renderer
+from pvegen.commands.diagnostics import get_view_or_exit
+from pvegen.commands.targets import check_target_exists
+from pvegen.describe.load import load_description
+from pvegen.plan import plan_scripts
+from pvegen.shell.call_graph import find_reachable_functions, split_functions
+from pvegen.shell.render import RenderedScript, Renderer
 from pvegen.shell.runtime import END, Runtime
 from pvegen.targets import Targets
 
@@ -21,7 +21,7 @@ from pvegen.targets import Targets
 _DESCRIPTION, _TARGET = "cluster.toml", "pve-9"
 
 
-def runtime(
+def print_runtime(
     file: str | None,
     *,
     target: str | None,
@@ -40,20 +40,24 @@ def runtime(
     known = Targets(targets)
     view = None
     if target is None and (file is not None or os.path.exists(_DESCRIPTION)):
-        view = sound(load(file or _DESCRIPTION, known))
+        view = get_view_or_exit(load_description(file or _DESCRIPTION, known))
         target = view.description.cluster.target
     elif target is None:
         target = _TARGET
-        print(catalogue.told("build", "runtime_of", target=target), file=sys.stderr)
-    if not is_known(known, target):
-        return errors.WRONG_CALL
+        print(catalogue.format_message("build", "runtime_of", target=target), file=sys.stderr)
+    if not check_target_exists(known, target):
+        return errors.EXIT_USAGE
     system = known.load(target)
     renderer = Renderer(snippets)
     manager = system.network["manager"]
-    found = renderer.runtime(manager)
+    found = renderer.get_runtime(manager)
     if function is not None:
-        return _function(found, function)
-    needed = set().union(*(_chapters(renderer.script(script)) for script in plan(view, system))) if view else set()
+        return _print_function_with_callees(found, function)
+    needed = (
+        set().union(*(_list_chapter_names(renderer.render_script(script)) for script in plan_scripts(view, system)))
+        if view
+        else set()
+    )
     chapters = [chapter for chapter in found.chapters if chapter.name in needed]
     text = "".join(chapter.text for chapter in chapters) + found.text + END
     if form == "json":
@@ -64,19 +68,19 @@ def runtime(
     return 0
 
 
-def _chapters(script: Rendered) -> set[str]:
+def _list_chapter_names(script: RenderedScript) -> set[str]:
     """The names of those that a script has."""
     return {chapter.name for chapter in script.chapters}
 
 
-def _function(found: Runtime, name: str) -> int:
+def _print_function_with_callees(found: Runtime, name: str) -> int:
     """Print a function, of the runtime or a chapter, and all that it calls, in the order of the text."""
-    texts = dict(functions("".join(chapter.text for chapter in found.chapters) + found.text))
+    texts = dict(split_functions("".join(chapter.text for chapter in found.chapters) + found.text))
     if name not in found.calls:
-        hint = catalogue.hint(name, sorted(found.calls))
-        print(catalogue.told("build", "no_function", name=name, hint=hint), file=sys.stderr)
-        return errors.WRONG_CALL
-    called = reached(name, found.calls)
+        hint = catalogue.format_suggestion(name, sorted(found.calls))
+        print(catalogue.format_message("build", "no_function", name=name, hint=hint), file=sys.stderr)
+        return errors.EXIT_USAGE
+    called = find_reachable_functions(name, found.calls)
     print(texts[name].strip("\n"))
     for other, text in texts.items():
         if other in called and other != name:

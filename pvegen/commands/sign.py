@@ -12,41 +12,41 @@ from pvegen.bundle import file, signature, told
 from pvegen.bundle.iso import is_iso
 
 
-def sign(files: Sequence[Path], key: Path) -> int:
+def sign_bundles(files: Sequence[Path], key: Path) -> int:
     """Sign each file, which has to be a whole bundle, into FILE.sig."""
-    contents = {path: file.read(path) for path in files}
+    contents = {path: file.read_bundle_bytes(path) for path in files}
     for path, data in contents.items():
-        file.opened(path, data)
+        file.unpack_and_verify(path, data)
     for path, data in contents.items():
-        signed = signature.sign(data, key)
+        signed = signature.create_signature(data, key)
         target = path.with_name(f"{path.name}.sig")
-        signer = signature.key_of(str(target), signed)
-        signature.verify(str(target), data, signed, [signer])
-        file.write(target, signed)
-        _tell(path, data, target, signer)
+        signer = signature.extract_signer_key(str(target), signed)
+        signature.verify_signature(str(target), data, signed, [signer])
+        file.write_atomically(target, signed)
+        _print_verification_commands(path, data, target, signer)
     return 0
 
 
-def _tell(path: Path, data: bytes, target: Path, signer: str) -> None:
+def _print_verification_commands(path: Path, data: bytes, target: Path, signer: str) -> None:
     name = shlex.quote(path.name)
     digest = hashlib.sha256(data).hexdigest()
-    print(told("signed", path=target, fingerprint=signature.fingerprint(signer)))
-    print(told("on_the_desk", path=_typed(path), key="KEY.pub"))
+    print(told("signed", path=target, fingerprint=signature.compute_fingerprint(signer)))
+    print(told("on_the_desk", path=_quote_for_local_shell(path), key="KEY.pub"))
     if is_iso(data):
         print(told("from_a_drive"))
         print(f"  head -c {len(data)} /dev/sr0 | sha256sum | grep -q {digest} && echo OK")
     print(told("on_a_node", namespace=signature.NAMESPACE))
-    print(f"  {node_line(name, signer)}")
+    print(f"  {format_node_verify_command(name, signer)}")
     print(told("on_an_old_node", name=name))
     print(f"  echo '{digest}  {path.name}' | sha256sum -c")
 
 
-def _typed(path: Path) -> str:
+def _quote_for_local_shell(path: Path) -> str:
     """A file's name as this desk's shell takes it; those of Windows know double quotes alone."""
     return f'"{path}"' if os.name == "nt" else shlex.quote(str(path))
 
 
-def node_line(name: str, signer: str) -> str:
+def format_node_verify_command(name: str, signer: str) -> str:
     """The line of shell that looks at a signature on a node; name: the bundle's, quoted for the shell."""
     return (
         f"echo '{signature.PRINCIPAL} {signer}' >signers && ssh-keygen -Y verify -f signers -I {signature.PRINCIPAL} "

@@ -9,50 +9,57 @@ from typing import Any
 
 from pvegen import catalogue, errors
 from pvegen.targets import Target, Targets
-from pvegen.targets.facts import Fact, facts, shown
+from pvegen.targets.facts import Fact, format_fact_value, parse_facts
 
-_told = partial(catalogue.told, "targets")
+_told = partial(catalogue.format_message, "targets")
 
 
-def table(site: str | None, *, form: str) -> int:
+def print_target_table(site: str | None, *, form: str) -> int:
     """Print what each target can do."""
-    rows = abilities(Targets(site))
+    rows = collect_capabilities(Targets(site))
     if form == "json":
         return _print_json([{"name": name, **row} for name, row in rows.items()])
-    for line in _columns([catalogue.load().topic("targets")["head"], *plain(rows)]):
+    for line in _align_columns(
+        [catalogue.load_catalogue().get_topic("targets")["head"], *format_capability_rows(rows)]
+    ):
         print(line)
     return 0
 
 
-def one(name: str, site: str | None, *, form: str) -> int:
+def print_target_facts(name: str, site: str | None, *, form: str) -> int:
     """Print a target's facts, each with its confidence and source; 2 for an unknown one."""
     targets = Targets(site)
-    if (found := _facts(targets, name)) is None:
-        return errors.WRONG_CALL
+    if (found := _load_target_facts(targets, name)) is None:
+        return errors.EXIT_USAGE
     if form == "json":
         title = targets.load(name).title
-        return _print_json({"name": name, "title": title, "facts": [_as_data(fact) for fact in found]})
+        return _print_json({"name": name, "title": title, "facts": [_convert_fact_to_json(fact) for fact in found]})
     print(f"{name}: {targets.load(name).title}")
     section = ""
     for fact in found:
         if fact.section != section:
             section = fact.section
             print(f"\n[{section}]")
-        print(f"{_flag(fact)} {fact.key} = {shown(fact.value)}\n      {_remark(fact)}")
-    print(f"\n{_guesses(found)}")
+        print(
+            f"{_format_inferred_flag(fact)} {fact.key} = {format_fact_value(fact.value)}\n"
+            f"      {_format_fact_remark(fact)}"
+        )
+    print(f"\n{_summarize_inferred_facts(found)}")
     return 0
 
 
-def diff(first: str, second: str, site: str | None, *, form: str) -> int:
+def print_target_diff(first: str, second: str, site: str | None, *, form: str) -> int:
     """Print the facts in which two targets differ; 2 for an unknown one."""
     targets = Targets(site)
-    both = [_facts(targets, name) for name in (first, second)]
+    both = [_load_target_facts(targets, name) for name in (first, second)]
     a, b = both
     if a is None or b is None:
-        return errors.WRONG_CALL
-    pairs = differences(a, b)
+        return errors.EXIT_USAGE
+    pairs = find_differing_facts(a, b)
     if form == "json":
-        return _print_json([{"name": x.name, first: _as_data(x), second: _as_data(y)} for x, y in pairs])
+        return _print_json(
+            [{"name": x.name, first: _convert_fact_to_json(x), second: _convert_fact_to_json(y)} for x, y in pairs]
+        )
     if not pairs:
         print(_told("same", a=first, b=second))
     width = max(len(first), len(second))
@@ -61,18 +68,18 @@ def diff(first: str, second: str, site: str | None, *, form: str) -> int:
     if pairs:
         print(_told("differ", count=len(pairs), all=len(a)))
     for x, y in pairs:
-        print(f"\n{x.name}: {changed(x.value, y.value)}")
+        print(f"\n{x.name}: {format_value_change(x.value, y.value)}")
         for name, fact in ((first, x), (second, y)):
-            print(f"    {_flag(fact)} {name:<{width}}  {_remark(fact)}")
+            print(f"    {_format_inferred_flag(fact)} {name:<{width}}  {_format_fact_remark(fact)}")
     return 0
 
 
-def abilities(targets: Targets) -> dict[str, dict[str, Any]]:
+def collect_capabilities(targets: Targets) -> dict[str, dict[str, Any]]:
     """What each target can do, by its name."""
-    return {name: _of(targets.load(name)) for name in targets.names()}
+    return {name: _get_target_capabilities(targets.load(name)) for name in targets.list_names()}
 
 
-def _of(target: Target) -> dict[str, Any]:
+def _get_target_capabilities(target: Target) -> dict[str, Any]:
     return {
         "pve": target.pve["series"],
         "corosync": target.pve["corosync"],
@@ -88,83 +95,91 @@ def _of(target: Target) -> dict[str, Any]:
     }
 
 
-def plain(rows: dict[str, dict[str, Any]]) -> list[list[str]]:
+def format_capability_rows(rows: dict[str, dict[str, Any]]) -> list[list[str]]:
     """What each target can do as texts, its name first."""
 
-    def text(value: object) -> str:
+    def format_cell(value: object) -> str:
         if isinstance(value, bool):
             return _told("yes" if value else "no")
         if isinstance(value, list):
             return " or ".join(map(str, value)) if isinstance(value[0], int) else ", ".join(value)
         return str(value)
 
-    def cells(row: dict[str, Any]) -> list[str]:
+    def format_row(row: dict[str, Any]) -> list[str]:
         needs = row["vlan_aware_needs"]
         shown = row | ({"vlan_aware": _told("with", name=needs)} if needs else {})
-        return [text(value) for key, value in shown.items() if key != "vlan_aware_needs"]
+        return [format_cell(value) for key, value in shown.items() if key != "vlan_aware_needs"]
 
-    return [[name, *cells(row)] for name, row in rows.items()]
+    return [[name, *format_row(row)] for name, row in rows.items()]
 
 
-def differences(first: Iterable[Fact], second: Iterable[Fact]) -> list[tuple[Fact, Fact]]:
+def find_differing_facts(first: Iterable[Fact], second: Iterable[Fact]) -> list[tuple[Fact, Fact]]:
     """The facts in which two targets differ, in the order of the first."""
     others = {fact.name: fact for fact in second}
     return [(fact, others[fact.name]) for fact in first if fact.value != others[fact.name].value]
 
 
-def changed(old: Any, new: Any) -> str:
+def format_value_change(old: Any, new: Any) -> str:
     """How a value became another: of lists and tables, what went and what came."""
-    before, after = _items(old), _items(new)
+    before, after = _list_value_items(old), _list_value_items(new)
     kept = [item for item in before if item in after]
     if kept and kept == [item for item in after if item in before]:
         gone = [f"-{item}" for item in before if item not in after]
         return " ".join([*gone, *(f"+{item}" for item in after if item not in before)])
-    return f"{shown(old)} → {shown(new)}"
+    return f"{format_fact_value(old)} → {format_fact_value(new)}"
 
 
-def _items(value: Any) -> list[str]:
+def _list_value_items(value: Any) -> list[str]:
     """What a list or a table consists of; a table has no order."""
     if isinstance(value, dict):
-        return sorted(f"{key} = {shown(item)}" for key, item in value.items())
-    return [shown(item) for item in value] if isinstance(value, list) else []
+        return sorted(f"{key} = {format_fact_value(item)}" for key, item in value.items())
+    return [format_fact_value(item) for item in value] if isinstance(value, list) else []
 
 
-def _facts(targets: Targets, name: str) -> list[Fact] | None:
+def _load_target_facts(targets: Targets, name: str) -> list[Fact] | None:
     """A target's facts; where there is none of the name that is said."""
-    return facts(targets.text(name), targets.load(name).data) if is_known(targets, name) else None
+    return parse_facts(targets.read_text(name), targets.load(name).data) if check_target_exists(targets, name) else None
 
 
-def is_known(targets: Targets, name: str) -> bool:
+def check_target_exists(targets: Targets, name: str) -> bool:
     """Whether there is a target of this name; where there is none that is said, with the nearest one."""
-    if name in targets.names():
+    if name in targets.list_names():
         return True
-    errors.complain(catalogue.told("call", "unknown_target", name=name, hint=catalogue.hint(name, targets.names())))
+    errors.print_error(
+        catalogue.format_message(
+            "call", "unknown_target", name=name, hint=catalogue.format_suggestion(name, targets.list_names())
+        )
+    )
     return False
 
 
-def _flag(fact: Fact) -> str:
+def _format_inferred_flag(fact: Fact) -> str:
     return "!" if fact.confidence == "inferred" else " "
 
 
-def _remark(fact: Fact) -> str:
+def _format_fact_remark(fact: Fact) -> str:
     """What the file says of a fact, how sure it is, and where it is from."""
     source = "; ".join(str(mark).replace("inferred", "INFERRED", 1) for mark in fact.marks)
     return f"{fact.remark} [{source}]".lstrip()
 
 
-def _guesses(found: Sequence[Fact]) -> str:
+def _summarize_inferred_facts(found: Sequence[Fact]) -> str:
     """Which facts are inferred."""
     names = [fact.name for fact in found if fact.confidence == "inferred"]
     return _told("guesses" if names else "no_guesses", count=len(names), all=len(found), names=", ".join(names))
 
 
-def _as_data(fact: Fact) -> dict[str, Any]:
+def _convert_fact_to_json(fact: Fact) -> dict[str, Any]:
     value = fact.value if isinstance(fact.value, str | int | list | dict) else str(fact.value)
     sources = [{"confidence": mark.confidence, "source": mark.source} for mark in fact.marks]
     return {
-        "section": fact.section, "key": fact.key, "value": value, "confidence": fact.confidence, "sources": sources,
+        "section": fact.section,
+        "key": fact.key,
+        "value": value,
+        "confidence": fact.confidence,
+        "sources": sources,
         "remark": fact.remark,
-    }  # fmt: skip
+    }
 
 
 def _print_json(data: object) -> int:
@@ -172,7 +187,7 @@ def _print_json(data: object) -> int:
     return 0
 
 
-def _columns(rows: Sequence[Sequence[str]]) -> list[str]:
+def _align_columns(rows: Sequence[Sequence[str]]) -> list[str]:
     """Rows as lines, their columns one below another."""
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     return ["  ".join(f"{cell:<{width}}" for cell, width in zip(row, widths, strict=True)).rstrip() for row in rows]

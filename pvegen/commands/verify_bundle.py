@@ -12,7 +12,7 @@ from pvegen.bundle import file, refused, signature, told
 from pvegen.bundle.contents import read_manifest
 
 
-def verify_bundle(path: Path, *, key: Path | None, signed: Path | None, digest: str | None, unsigned: bool) -> int:
+def verify_bundle_file(path: Path, *, key: Path | None, signed: Path | None, digest: str | None, unsigned: bool) -> int:
     """See who made a bundle and that it is whole; Refused where it is not.
 
     key: a file of public keys, any of which may have signed; signed: the signature,
@@ -20,22 +20,24 @@ def verify_bundle(path: Path, *, key: Path | None, signed: Path | None, digest: 
     """
     if [key is not None, digest is not None, unsigned].count(True) != 1:
         raise click.UsageError(told("how"))
-    data = file.read(path)
+    data = file.read_bundle_bytes(path)
     by = told("whole_unsigned")
     if key is not None:
         place = signed or path.with_name(f"{path.name}.sig")
-        found = signature.verify(str(place), data, file.read(place), signature.public_keys(key))
+        found = signature.verify_signature(
+            str(place), data, file.read_bundle_bytes(place), signature.read_public_keys(key)
+        )
         by = told("whole_signed", fingerprint=found)
     elif digest is not None:
-        _compare(path, data, digest)
+        _verify_checksum(path, data, digest)
         by = told("whole_sum")
-    bundle = file.opened(path, data)
+    bundle = file.unpack_and_verify(path, data)
     version = read_manifest(str(path), bundle.files).version
     print(told("whole", path=path, count=len(bundle.files), cluster=bundle.cluster, version=version) + "; " + by)
     return 0
 
 
-def _compare(path: Path, data: bytes, digest: str) -> None:
+def _verify_checksum(path: Path, data: bytes, digest: str) -> None:
     wanted = digest.strip().lower()
     if not re.fullmatch("[0-9a-f]{64}", wanted):
         raise click.UsageError(told("sum_form"))

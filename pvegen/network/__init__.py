@@ -1,8 +1,17 @@
 """The network of a node: as files, for whoever manages it there, and what must be true of it once it runs."""
 
-from pvegen.network.common import by_mac, macs
-from pvegen.network.directories import etcnet, hook
-from pvegen.network.running import commands, state
-from pvegen.network.stanzas import interfaces_file, mirror_file
+from pvegen.network.common import list_nic_macs, replace_macs_with_nic_names
+from pvegen.network.etcnet import render_etcnet_lines, render_masquerade_hook
+from pvegen.network.ifupdown import render_interfaces_file, render_legacy_interfaces_file
+from pvegen.network.running_state import list_expected_ip_commands, list_routing_commands
 
-__all__ = ["by_mac", "commands", "etcnet", "hook", "interfaces_file", "macs", "mirror_file", "state"]
+__all__ = [
+    "list_expected_ip_commands",
+    "list_nic_macs",
+    "list_routing_commands",
+    "render_etcnet_lines",
+    "render_interfaces_file",
+    "render_legacy_interfaces_file",
+    "render_masquerade_hook",
+    "replace_macs_with_nic_names",
+]

@@ -5,12 +5,12 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from pvegen.describe.derive import NodeView, View
-from pvegen.describe.wired import Interface
+from pvegen.describe.derivation.interface_view import Interface
+from pvegen.describe.derivation.views import NodeView, View
 from pvegen.shell import quote
 
 
-def resolver(view: View) -> list[str]:
+def format_resolv_conf(view: View) -> list[str]:
     """Lines of a resolv.conf; none where the description states no name servers."""
     network = view.description.network
     if not network.nameservers:
@@ -19,7 +19,7 @@ def resolver(view: View) -> list[str]:
     return ["search " + " ".join(search)] + [f"nameserver {server}" for server in network.nameservers]
 
 
-def forwarding(node: NodeView, interface: Interface) -> list[str]:
+def list_forwarding_sysctls(node: NodeView, interface: Interface) -> list[str]:
     """The kernel's settings, below /proc/sys, that have it route between guests on a bridge and the world.
 
     Guests with addresses of the node's own network are found by others because the node answers for them (proxy_arp;
@@ -35,7 +35,7 @@ def forwarding(node: NodeView, interface: Interface) -> list[str]:
     return found
 
 
-def masquerading(node: NodeView, interface: Interface) -> list[tuple[str, str, str]]:
+def list_masquerade_rules(node: NodeView, interface: Interface) -> list[tuple[str, str, str]]:
     """The rules of iptables that masquerade guests on a bridge: table, how it is added, and the rule.
 
     The second one lets the guests' own firewall see their connections apart from the masqueraded ones (PVE's manual,
@@ -49,17 +49,17 @@ def masquerading(node: NodeView, interface: Interface) -> list[tuple[str, str, s
     ]
 
 
-def macs(node: NodeView) -> list[str]:
+def list_nic_macs(node: NodeView) -> list[str]:
     """The NICs that the description knows by their MAC addresses."""
     return [interface.name for interface in node.interfaces if interface.kind == "nic" and ":" in interface.name]
 
 
-def by_mac(value: Any, known: list[str]) -> Any:
+def replace_macs_with_nic_names(value: Any, known: list[str]) -> Any:
     """A value for a snippet in which the name that a NIC has on the node stands for its MAC address, at any depth."""
     if isinstance(value, str):
         for mac in known:
-            value = re.sub(f"(?<![0-9a-f:]){mac}(?![0-9a-f:])", quote.nic(mac), value)
+            value = re.sub(f"(?<![0-9a-f:]){mac}(?![0-9a-f:])", quote.make_nic_placeholder(mac), value)
         return value
     if isinstance(value, dict):
-        return {name: by_mac(item, known) for name, item in value.items()}
-    return [by_mac(item, known) for item in value] if isinstance(value, (list, tuple)) else value
+        return {name: replace_macs_with_nic_names(item, known) for name, item in value.items()}
+    return [replace_macs_with_nic_names(item, known) for item in value] if isinstance(value, (list, tuple)) else value

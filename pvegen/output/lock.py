@@ -29,7 +29,7 @@ _FILE = f"{PREFIX}lock"
 
 
 @contextlib.contextmanager
-def held(folder: Path) -> Iterator[None]:
+def lock_folder(folder: Path) -> Iterator[None]:
     """Have a folder to oneself; BlockingIOError where somebody keeps it too long.
 
     It is made where it is not there, with those above it, and removed again where
@@ -37,7 +37,7 @@ def held(folder: Path) -> Iterator[None]:
     """
     made = [one for one in (folder, *folder.parents) if not one.exists()]
     deadline = time.monotonic() + LIMIT
-    while (taken := _take(folder, made)) is None:
+    while (taken := _try_lock(folder, made)) is None:
         if time.monotonic() > deadline:
             raise BlockingIOError(errno.EAGAIN, "another build is writing there")
         time.sleep(0.02)
@@ -45,19 +45,19 @@ def held(folder: Path) -> Iterator[None]:
         yield
 
 
-def _take(folder: Path, made: list[Path]) -> contextlib.ExitStack | None:
+def _try_lock(folder: Path, made: list[Path]) -> contextlib.ExitStack | None:
     """What lets go of the folder when it is closed; None while somebody else has it."""
     folder.mkdir(parents=True, exist_ok=True)
-    return _by_file(folder, made) if fcntl is None else _by_folder(folder, made)
+    return _try_lock_file(folder, made) if fcntl is None else _try_flock(folder, made)
 
 
-def _unmake(made: list[Path]) -> None:
+def _remove_empty_folders(made: list[Path]) -> None:
     for folder in made:
         with contextlib.suppress(OSError):
             folder.rmdir()
 
 
-def _by_folder(folder: Path, made: list[Path]) -> contextlib.ExitStack | None:
+def _try_flock(folder: Path, made: list[Path]) -> contextlib.ExitStack | None:
     with contextlib.ExitStack() as taken:
         try:
             opened = os.open(folder, os.O_RDONLY | os.O_DIRECTORY)
@@ -73,16 +73,16 @@ def _by_folder(folder: Path, made: list[Path]) -> contextlib.ExitStack | None:
         # Whoever had it may have removed it, and another may stand there by now.
         if not folder.exists() or not os.path.samestat(os.fstat(opened), os.stat(folder)):
             return None
-        taken.callback(_unmake, made)
+        taken.callback(_remove_empty_folders, made)
         return taken.pop_all()
 
 
-def _by_file(folder: Path, made: list[Path]) -> contextlib.ExitStack | None:
+def _try_lock_file(folder: Path, made: list[Path]) -> contextlib.ExitStack | None:
     """By a file that only one can make. Windows removes it when it is closed, however that comes (O_TEMPORARY)."""
     path = folder / _FILE
     temporary = getattr(os, "O_TEMPORARY", 0)
     taken = contextlib.ExitStack()
-    taken.callback(_unmake, made)
+    taken.callback(_remove_empty_folders, made)
     try:
         opened = os.open(path, os.O_CREAT | os.O_EXCL | os.O_WRONLY | temporary)
     except (FileExistsError, PermissionError):  # the latter while it is being removed, or where nobody may write

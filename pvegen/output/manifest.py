@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from pvegen import __version__
 
 if TYPE_CHECKING:
-    from pvegen.describe.derive import View
+    from pvegen.describe.derivation.views import View
 
 MANIFEST = "manifest.toml"
 SUMS = "SHA256SUMS"
@@ -59,11 +59,11 @@ class Manifest(NamedTuple):
         return {script.file: script.sha256 for script in self.scripts} | self.runbook
 
 
-def text_of(view: View, digests: Mapping[str, str], runbook: Sequence[str]) -> str:
+def render_manifest(view: View, digests: Mapping[str, str], runbook: Sequence[str]) -> str:
     """The manifest of a built cluster; digests: of its files by name; runbook: the names of the runbook's files."""
     import tomli_w
 
-    from pvegen.describe.derive import order_of_running
+    from pvegen.describe.derivation.views import sort_nodes_in_run_order
 
     cluster = view.description.cluster
     return tomli_w.dumps(
@@ -74,51 +74,53 @@ def text_of(view: View, digests: Mapping[str, str], runbook: Sequence[str]) -> s
             "target": cluster.target,
             "join": cluster.join,
             "trust": view.description.ssh.trust,
-            "description": {"sha256": description_digest(view)},
-            "order": [f"{node.name}.sh" for node in order_of_running(view.nodes)],
-            "script": [_entry(node.name, node.member, digests) for node in view.nodes],
+            "description": {"sha256": hash_description(view)},
+            "order": [f"{node.name}.sh" for node in sort_nodes_in_run_order(view.nodes)],
+            "script": [_build_script_entry(node.name, node.member, digests) for node in view.nodes],
             "runbook": [{"file": name, "sha256": digests[name]} for name in runbook],
-            "stated": _canonical(view.description),
+            "stated": _canonicalize(view.description),
         }
     )
 
 
-def _entry(node: str, member: str | None, digests: Mapping[str, str]) -> dict[str, str]:
+def _build_script_entry(node: str, member: str | None, digests: Mapping[str, str]) -> dict[str, str]:
     """What the manifest has of a node's script."""
     name = f"{node}.sh"
     return {"file": name, "node": node, "sha256": digests[name], **({"joins": member} if member else {})}
 
 
-def description_digest(view: View) -> str:
+def hash_description(view: View) -> str:
     """SHA-256 (hex) of what a description says, whatever its comments, the order of its keys and its spelling."""
     import json
 
-    text = json.dumps(_canonical(view.description), sort_keys=True, separators=(",", ":"), ensure_ascii=False)
+    text = json.dumps(_canonicalize(view.description), sort_keys=True, separators=(",", ":"), ensure_ascii=False)
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def _canonical(value: Any) -> Any:
+def _canonicalize(value: Any) -> Any:
     """A description's tables as plain dicts, without unset keys and tables that say nothing."""
     if hasattr(value, "KEYS"):
-        found = {name: _canonical(item) for name, item in vars(value).items() if item is not None and item != ()}
+        found = {name: _canonicalize(item) for name, item in vars(value).items() if item is not None and item != ()}
         return {name: item for name, item in found.items() if item != {}}
     if isinstance(value, (list, tuple)):
-        return [_canonical(item) for item in value]
+        return [_canonicalize(item) for item in value]
     return value if isinstance(value, (int, bool)) else str(value)
 
 
-def parse(text: str) -> Manifest:
+def parse_manifest(text: str) -> Manifest:
     """What a manifest says; ValueError with the reason where no build can have written it."""
     try:
         data = tomllib.loads(text)
         if data["format"] != _FORMAT:
             raise ValueError(f"format {data['format']}, expected {_FORMAT}")
         scripts = [
-            Script(_name(one["file"]), _name(one["node"]), str(one["sha256"]), str(one.get("joins", "")))
+            Script(
+                _validate_name(one["file"]), _validate_name(one["node"]), str(one["sha256"]), str(one.get("joins", ""))
+            )
             for one in data["script"]
         ]
-        runbook = {_name(one["file"]): str(one["sha256"]) for one in data.get("runbook", [])}
-        order = [_name(file) for file in data["order"]]
+        runbook = {_validate_name(one["file"]): str(one["sha256"]) for one in data.get("runbook", [])}
+        order = [_validate_name(file) for file in data["order"]]
         files = {script.file for script in scripts}
         if sorted(order) != sorted(files) or len(files) < len(scripts) or not runbook.keys() <= set(RUNBOOKS):
             raise ValueError("it lists other files than a build makes")
@@ -126,24 +128,30 @@ def parse(text: str) -> Manifest:
             raise ValueError("a script is not named after its node")
         stated = data.get("stated")
         return Manifest(
-            _name(data["cluster"]), str(data.get("pvegen", "?")), str(data.get("join", "ssh")),
-            str(data.get("trust", "")), str(data.get("description", {}).get("sha256", "")), order, scripts, runbook,
+            _validate_name(data["cluster"]),
+            str(data.get("pvegen", "?")),
+            str(data.get("join", "ssh")),
+            str(data.get("trust", "")),
+            str(data.get("description", {}).get("sha256", "")),
+            order,
+            scripts,
+            runbook,
             stated if isinstance(stated, dict) else None,
-        )  # fmt: skip
+        )
     except KeyError as error:
         raise ValueError(f"it lacks {error.args[0]}") from error
     except (AttributeError, TypeError, RecursionError) as error:
         raise ValueError(str(error)) from error
 
 
-def _name(value: object) -> str:
+def _validate_name(value: object) -> str:
     """A file's, a node's or a cluster's name; ValueError for what none is called."""
     if not isinstance(value, str) or not NAME.fullmatch(value):
         raise ValueError(f"{value!r} is no name")
     return value
 
 
-def listed(text: str) -> set[str]:
+def list_built_files(text: str) -> set[str]:
     """The files that a build made, itself included, as far as its manifest can be read; none where it cannot."""
     try:
         data = tomllib.loads(text)
@@ -152,11 +160,11 @@ def listed(text: str) -> set[str]:
         return set()
 
 
-def sums(digests: Mapping[str, str]) -> bytes:
+def format_sha256sums(digests: Mapping[str, str]) -> bytes:
     """SHA256SUMS, as `sha256sum -c` reads it."""
     return "".join(f"{digests[name]}  {name}\n" for name in sorted(digests)).encode()
 
 
-def sums_of(files: Mapping[str, bytes]) -> bytes:
+def compute_sha256sums(files: Mapping[str, bytes]) -> bytes:
     """The same of the files themselves."""
-    return sums({name: hashlib.sha256(content).hexdigest() for name, content in files.items()})
+    return format_sha256sums({name: hashlib.sha256(content).hexdigest() for name, content in files.items()})

@@ -6,67 +6,67 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
-from pvegen.describe.derive import NodeView, View
-from pvegen.describe.kinds_cluster import host_and_port
-from pvegen.describe.model_cluster import Storage
+from pvegen.describe.derivation.views import NodeView, View
+from pvegen.describe.model.kinds_cluster import split_host_and_port
+from pvegen.describe.model.storage import Storage
 from pvegen.plan import access, ceph, collections, firewall, ha, jobs
 from pvegen.pve import storage as known
-from pvegen.pve.text import ascii, option
-from pvegen.pve.versions import lacks, version, wanted
+from pvegen.pve.text import escape_non_ascii, format_option_value
+from pvegen.pve.versions import get_required_version, parse_version, target_lacks_feature
 from pvegen.targets import Target
 
 
-def steps(view: View, target: Target, node: NodeView) -> Iterator[tuple[str, dict[str, Any]]]:
+def plan_cluster_steps(view: View, target: Target, node: NodeView) -> Iterator[tuple[str, dict[str, Any]]]:
     """The steps that come after a node is in the cluster, each with its values; its snippet has its name."""
-    if values := ceph.ceph(view, target, node):
+    if values := ceph.plan_ceph(view, target, node):
         yield "ceph", values
     if view.description.storage:
-        yield "storage", _storage(view, target, node)
+        yield "storage", _plan_storage_step(view, target, node)
     if any(getattr(view.description, table) for table in access.TABLES):
-        yield "access", access.access(view, target)
-    if view.description.datacenter.stated():
-        yield "datacenter", jobs.datacenter(view, target)
+        yield "access", access.plan_access(view, target)
+    if view.description.datacenter.list_explicit_keys():
+        yield "datacenter", jobs.plan_datacenter(view, target)
     if view.description.backup:
-        yield "backup", jobs.backup(view, target, node)
-    for name, values in collections.steps(view, target):
+        yield "backup", jobs.plan_backup(view, target, node)
+    for name, values in collections.plan_collection_steps(view, target):
         yield name, (values | {"ha_services": ha.list_required_services(view, node)} if name == "ha" else values)
     if firewall.is_described(view.description.firewall):
-        yield "firewall", firewall.firewall(view)
+        yield "firewall", firewall.plan_firewall(view)
 
 
-def secrets(view: View) -> Iterator[str]:
+def list_secret_names(view: View) -> Iterator[str]:
     """What has a password, a key or a value that stands in no description, as the call `secret` takes it."""
     description = view.description
     for storage in description.storage:
-        if known.secret(storage):
+        if known.has_secret(storage):
             yield f"storage/{storage.id}"
     yield from (f"realm/{realm.name}" for realm in description.realm if realm.bind_dn or realm.type == "openid")
-    yield from (f"user/{ascii(user.name)}" for user in description.user if user.name.endswith("@pve"))
-    yield from (f"token/{ascii(token.user)}!{token.name}" for token in description.token)
-    yield from collections.secrets(view)
+    yield from (f"user/{escape_non_ascii(user.name)}" for user in description.user if user.name.endswith("@pve"))
+    yield from (f"token/{escape_non_ascii(token.user)}!{token.name}" for token in description.token)
+    yield from collections.list_object_secrets(view)
 
 
 # ------------------------------------------------------------ storages
 
 
-def _storage(view: View, target: Target, node: NodeView) -> dict[str, Any]:
+def _plan_storage_step(view: View, target: Target, node: NodeView) -> dict[str, Any]:
     storages = view.description.storage
     here = [one for one in storages if node.name in (one.nodes or [node.name]) and not one.disable]
     return {
         "maker": view.nodes[0].name,
-        "needs": [need for storage in here for need in _needs(storage, target)],
-        "storages": [_stated(storage, target) for storage in storages],
+        "needs": [need for storage in here for need in _list_storage_requirements(storage, target)],
+        "storages": [_plan_storage(storage, target) for storage in storages],
         "here": [storage.id for storage in here],
     }
 
 
-def _stated(storage: Storage, target: Target) -> dict[str, Any]:
+def _plan_storage(storage: Storage, target: Target) -> dict[str, Any]:
     """A storage as `want_storage` takes it."""
     kind = known.TYPES[storage.type]
     # The path of one that PVE has by itself is PVE's affair.
-    apart = _APART | {"path"} if storage.id in known.OWN else _APART
-    stated = [name for name in storage.stated() if name not in apart]
-    words = {name: f"{known.option(name)}={option(storage, name)}" for name in stated}
+    apart = _NON_OPTION_KEYS | {"path"} if storage.id in known.OWN else _NON_OPTION_KEYS
+    stated = [name for name in storage.list_explicit_keys() if name not in apart]
+    words = {name: f"{known.to_storage_option_name(name)}={format_option_value(storage, name)}" for name in stated}
     if storage.path and storage.is_mountpoint == storage.path:
         # To PVE that is the same as "yes" (parse_is_mountpoint of PVE::Storage::DirPlugin).
         words["is_mountpoint"] = "is_mountpoint=1"
@@ -74,24 +74,24 @@ def _stated(storage: Storage, target: Target) -> dict[str, Any]:
     return {
         "type": storage.type,
         "id": storage.id,
-        "secret": known.secret(storage),
+        "secret": known.has_secret(storage),
         "fixed": fixed,
-        "words": [*words.values(), *known.retention(storage, target)],
+        "words": [*words.values(), *known.format_retention(storage, target)],
     }
 
 
 # What of a storage's table is no option of its own.
-_APART = {"id", "type", "keyring", *known.KEEP}
+_NON_OPTION_KEYS = {"id", "type", "keyring", *known.KEEP}
 
 
 _PORTS = {"nfs": 2049, "cifs": 445, "iscsi": 3260, "pbs": 8007}
 
 
-def _needs(storage: Storage, target: Target) -> list[dict[str, Any]]:
+def _list_storage_requirements(storage: Storage, target: Target) -> list[dict[str, Any]]:
     """What a node has to have for a storage, in the words of the step."""
     kind = known.TYPES[storage.type]
     found: list[dict[str, Any]] = []
-    if since := wanted(target, _since(storage, target)):
+    if since := get_required_version(target, _get_minimum_pve_version(storage, target)):
         found.append({"kind": "version", "since": since, "what": storage.type})
     if kind.tool is not None:
         command, packages = kind.tool
@@ -111,21 +111,21 @@ def _needs(storage: Storage, target: Target) -> list[dict[str, Any]]:
     return [{"id": storage.id, **need} for need in found]
 
 
-def server_of(storage: Storage) -> tuple[str, int] | None:
+def get_storage_server(storage: Storage) -> tuple[str, int] | None:
     """The host and the port that a storage is reached at; None where that is no one server."""
     if storage.type not in _PORTS:
         return None
     mounted_by = re.search(r"(?:^|,)port=(\d+)", storage.options or "") if storage.type == "nfs" else None
     usual = storage.port or int(mounted_by[1] if mounted_by else _PORTS[storage.type])
-    return host_and_port(storage.portal, usual) if storage.portal else (str(storage.server), usual)
+    return split_host_and_port(storage.portal, usual) if storage.portal else (str(storage.server), usual)
 
 
-def _since(storage: Storage, target: Target) -> str:
+def _get_minimum_pve_version(storage: Storage, target: Target) -> str:
     """The version of PVE that has all that a storage states."""
-    stated = storage.stated()
-    found = [known.since(storage, name) for name in stated]
-    if any(name in stated for name in known.KEEP) and not lacks(target, known.PRUNE_SINCE):
+    stated = storage.list_explicit_keys()
+    found = [known.get_storage_key_min_version(storage, name) for name in stated]
+    if any(name in stated for name in known.KEEP) and not target_lacks_feature(target, known.PRUNE_SINCE):
         found.append(known.PRUNE_SINCE)
     if storage.type == "rbd" and not storage.monhost:
         found.append(known.OWN_CEPH_SINCE)
-    return max(found, key=version)
+    return max(found, key=parse_version)

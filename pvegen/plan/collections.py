@@ -7,30 +7,30 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import Any
 
-from pvegen.describe.derive import View
+from pvegen.describe.derivation.views import View
 from pvegen.pve.collections import (
     Collection,
-    below,
-    collections,
-    described,
-    name_of,
-    place,
-    place_of,
-    secret_of,
-    type_of,
+    get_object_name,
+    get_secret_option,
+    get_section_type,
+    list_collections_under,
+    list_described_objects,
+    load_collections,
+    locate_object,
+    locate_undescribed_object,
 )
-from pvegen.pve.text import ascii, encoded
-from pvegen.pve.versions import lacks, span, version, wanted
+from pvegen.pve.text import encode_pve_text, escape_non_ascii
+from pvegen.pve.versions import get_required_version, get_version_range, parse_version, target_lacks_feature
 from pvegen.targets import Target
 
 
-def steps(view: View, target: Target) -> Iterator[tuple[str, dict[str, Any]]]:
+def plan_collection_steps(view: View, target: Target) -> Iterator[tuple[str, dict[str, Any]]]:
     """The steps of a description, each with its values; its snippet has its name."""
     groups: dict[str, list[Collection]] = {}
-    for one in collections().values():
+    for one in load_collections().values():
         groups.setdefault(one.group, []).append(one)
     for name, group in groups.items():
-        found = [(one, table) for one in group for table in described(view.description, one.name)]
+        found = [(one, table) for one in group for table in list_described_objects(view.description, one.name)]
         if found:
             yield (
                 name,
@@ -39,27 +39,35 @@ def steps(view: View, target: Target) -> Iterator[tuple[str, dict[str, Any]]]:
                     "needs": [
                         {"what": f"{one.name} {getattr(table, one.id)}", "since": since}
                         for one, table in found
-                        if (since := wanted(target, one.since_of(table)))
+                        if (since := get_required_version(target, one.get_min_version(table)))
                     ],
-                    "there": sorted({what for one, table in found for what in _there(one, table, view)}),
-                    "servers": [server for one, table in found for server in _servers(one, table, view.description)],
-                    "things": [_thing(one, table, view, target) for one, table in found],
-                    "packages": _packages(name, view, target),
-                    "files": sorted({one.file for one in group if not lacks(target, one.since, one.until[0])}),
+                    "there": sorted(
+                        {what for one, table in found for what in _list_external_prerequisites(one, table, view)}
+                    ),
+                    "servers": [
+                        server
+                        for one, table in found
+                        for server in _list_required_servers(one, table, view.description)
+                    ],
+                    "things": [_plan_object(one, table, view, target) for one, table in found],
+                    "packages": _list_required_packages(name, view, target),
+                    "files": sorted(
+                        {one.file for one in group if not target_lacks_feature(target, one.since, one.until[0])}
+                    ),
                 },
             )
         if found and name == "sdn":
             yield "sdn-running", {"maker": view.nodes[0].name}
 
 
-def secrets(view: View) -> Iterator[str]:
+def list_object_secrets(view: View) -> Iterator[str]:
     """The objects that have a secret, as the call `secret` takes them."""
-    for one in collections().values():
-        tables = described(view.description, one.name)
-        yield from (place(one, table, view.description) for table in tables if secret_of(one, table))
+    for one in load_collections().values():
+        tables = list_described_objects(view.description, one.name)
+        yield from (locate_object(one, table, view.description) for table in tables if get_secret_option(one, table))
 
 
-def _packages(group: str, view: View, target: Target) -> list[str]:
+def _list_required_packages(group: str, view: View, target: Target) -> list[str]:
     """What is a package of its own: on ALT, and on Debian before Proxmox VE 8.1; and what Proxmox VE only suggests.
 
     Without dnsmasq the reload of a network ends half way (PVE::Network::SDN::Dhcp::Dnsmasq, before_regenerate).
@@ -67,50 +75,54 @@ def _packages(group: str, view: View, target: Target) -> list[str]:
     if group != "sdn":
         return []
     is_rpm = target.release["package_manager"] == "rpm"
-    found = ["pve-network"] if is_rpm else ["libpve-network-perl"] if span(target)[0] < (8, 1) else []
-    if any(zone.dhcp for zone in described(view.description, "sdn.zone")):
+    found = ["pve-network"] if is_rpm else ["libpve-network-perl"] if get_version_range(target)[0] < (8, 1) else []
+    if any(zone.dhcp for zone in list_described_objects(view.description, "sdn.zone")):
         found.append("dnsmasq")
-    if described(view.description, "sdn.controller"):
+    if list_described_objects(view.description, "sdn.controller"):
         found.append("frr" if is_rpm else "frr-pythontools")
     return found
 
 
-def _thing(one: Collection, table: Any, view: View, target: Target) -> dict[str, Any]:
+def _plan_object(one: Collection, table: Any, view: View, target: Target) -> dict[str, Any]:
     """An object as `want_thing` takes it."""
     description = view.description
-    name, kind = name_of(one, table, description), type_of(one, table)
+    name, kind = get_object_name(one, table, description), get_section_type(one, table)
     path = one.path.format(vnet=getattr(table, "vnet", ""))
     made = f"{path}/{name}" if one.at == "path" else f"{path} --{one.id} {getattr(table, one.id)}"
     change = " ".join(filter(None, (f"pvesh set {path}/{name}", one.change and f"{one.change} {kind}")))
     create = " ".join(filter(None, ("pvesh create", made, f"--type {kind}" if one.types else one.create)))
     # What is in the path is no option.
     in_path = [key for key in one.keys if f"{{{key}}}" in one.path]
-    words = {key: list(_words(one, key, getattr(table, key))) for key in _options(one, table) if key not in in_path}
+    words = {
+        key: list(_format_option_arguments(one, key, getattr(table, key)))
+        for key in _list_option_keys(one, table)
+        if key not in in_path
+    }
     fixed = [word for key in one.fixed for word in words.pop(key, ())]
     # Several types share a file, and the names there.
-    if one.types or Counter(other.file for other in collections().values())[one.file] > 1:
+    if one.types or Counter(other.file for other in load_collections().values())[one.file] > 1:
         fixed.insert(0, f"type={kind}")
-    is_whole = span(target)[0] < version(one.whole) if isinstance(one.whole, str) else one.whole
+    is_whole = get_version_range(target)[0] < parse_version(one.whole) if isinstance(one.whole, str) else one.whole
     wanted = [word for of_key in words.values() for word in of_key]
     return {
-        "thing": place(one, table, description),
-        "secret": secret_of(one, table),
-        "after": list(dict.fromkeys(_after(one, table, view))),
+        "thing": locate_object(one, table, description),
+        "secret": get_secret_option(one, table),
+        "after": list(dict.fromkeys(_list_dependencies(one, table, view))),
         "create": change if name in one.built_in else create,
         "change": change,
         "words": [*fixed, *(["--"] if fixed else []), *(["whole", *in_path] if is_whole else []), *wanted],
     }
 
 
-def _options(one: Collection, table: Any) -> list[str]:
+def _list_option_keys(one: Collection, table: Any) -> list[str]:
     """The keys that a table states beside its name and type."""
-    return [key for key in table.stated() if key not in (one.id, "type")]
+    return [key for key in table.list_explicit_keys() if key not in (one.id, "type")]
 
 
-def _words(one: Collection, key: str, value: Any) -> Iterator[str]:
+def _format_option_arguments(one: Collection, key: str, value: Any) -> Iterator[str]:
     """KEY=VALUE, for each value of an option that comes several times."""
     if one.keys[key].kind.startswith("many "):
-        yield from (f"{key}={ascii(str(item))}" for item in value)
+        yield from (f"{key}={escape_non_ascii(str(item))}" for item in value)
     elif isinstance(value, tuple):
         # A node without a priority has 0, which PVE leaves out (PVE::HA::Rules::NodeAffinity, encode_plugin_value).
         has_priority = one.keys[key].kind.endswith("node:priority")
@@ -118,59 +130,65 @@ def _words(one: Collection, key: str, value: Any) -> Iterator[str]:
     elif isinstance(value, bool):
         yield f"{key}={int(value)}"
     else:
-        yield f"{key}={encoded(value) if key in ('comment', 'description') else ascii(str(value))}"
+        yield f"{key}={encode_pve_text(value) if key in ('comment', 'description') else escape_non_ascii(str(value))}"
 
 
 # ------------------------------------------------------------ what has to come first
 
 
-def _named(one: Collection, table: Any, key: str) -> list[str]:
+def _list_key_values(one: Collection, table: Any, key: str) -> list[str]:
     """The names that a key states."""
     value = getattr(table, key)
     return [] if value is None else [str(item) for item in (value if isinstance(value, tuple) else (value,))]
 
 
-def _referred(one: Collection, table: Any, description: Any) -> Iterator[tuple[Collection, str, Any]]:
+def _list_referenced_objects(one: Collection, table: Any, description: Any) -> Iterator[tuple[Collection, str, Any]]:
     """The objects that one names: their collections, names, and tables where they are described."""
     for key, refers in one.refers.items():
-        for name in _named(one, table, key):
-            others = [other for other in below(refers) if name not in other.built_in]
-            tables = [(other, of) for other in others for of in described(description, other.name)]
+        for name in _list_key_values(one, table, key):
+            others = [other for other in list_collections_under(refers) if name not in other.built_in]
+            tables = [(other, of) for other in others for of in list_described_objects(description, other.name)]
             found = [(other, name, of) for other, of in tables if getattr(of, other.id) == name]
-            yield from found or [(other, name, None) for other in others[:1] if len(others) == len(below(refers))]
+            yield from found or [
+                (other, name, None) for other in others[:1] if len(others) == len(list_collections_under(refers))
+            ]
 
 
-def _there(one: Collection, table: Any, view: View) -> Iterator[str]:
+def _list_external_prerequisites(one: Collection, table: Any, view: View) -> Iterator[str]:
     """What PVE wants to see before it takes an object, and nothing of the description makes."""
     for key, known in one.keys.items():
-        names = _named(one, table, key)
+        names = _list_key_values(one, table, key)
         if known.kind == "replication":
             yield from (f"guest/{name.partition('-')[0]}" for name in names)
         elif known.kind.endswith("guest"):
             yield from (f"guest/{name.partition(':')[2]}" for name in names)
-    yield from (place_of(other, name) for other, name, of in _referred(one, table, view.description) if of is None)
+    yield from (
+        locate_undescribed_object(other, name)
+        for other, name, of in _list_referenced_objects(one, table, view.description)
+        if of is None
+    )
     if one.name == "mapping.dir":
         # PVE::Mapping::Dir, assert_valid_map_list: of the node that makes it alone.
         parts = [dict(re.findall(r"(\w+)=([^,]*)", item)) for item in table.map]
         yield from (part["path"] for part in parts if part.get("node") == view.nodes[0].name and "path" in part)
 
 
-def _after(one: Collection, table: Any, view: View) -> Iterator[str]:
+def _list_dependencies(one: Collection, table: Any, view: View) -> Iterator[str]:
     """What an object has to wait for: guests, nodes that join later, and whatever it names that lacks a secret."""
-    yield from (what for what in _there(one, table, view) if not what.startswith("/"))
+    yield from (what for what in _list_external_prerequisites(one, table, view) if not what.startswith("/"))
     for key in one.joined:
-        nodes = (name.partition(":")[0] for name in _named(one, table, key))
+        nodes = (name.partition(":")[0] for name in _list_key_values(one, table, key))
         yield from (f"node/{name}" for name in nodes if name != view.nodes[0].name)
-    for other, _, of in _referred(one, table, view.description):
+    for other, _, of in _list_referenced_objects(one, table, view.description):
         if of is not None:
-            if secret_of(other, of).rstrip("?") == secret_of(other, of) != "":
-                yield place(other, of, view.description)
-            yield from _after(other, of, view)
+            if get_secret_option(other, of).rstrip("?") == get_secret_option(other, of) != "":
+                yield locate_object(other, of, view.description)
+            yield from _list_dependencies(other, of, view)
 
 
-def _servers(one: Collection, table: Any, description: Any) -> Iterator[dict[str, Any]]:
+def _list_required_servers(one: Collection, table: Any, description: Any) -> Iterator[dict[str, Any]]:
     """The server that PVE connects to before it writes an object down."""
     if one.name != "metrics.server" or table.disable:
         return
     if {table.proto, table.influxdbproto} & {"tcp", "http", "https"} or table.type == "opentelemetry":
-        yield {"thing": place(one, table, description), "server": table.server, "port": table.port}
+        yield {"thing": locate_object(one, table, description), "server": table.server, "port": table.port}

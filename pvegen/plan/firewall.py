@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from pvegen.describe.derive import View, addresses_in, link_numbers
-from pvegen.describe.model_firewall import Firewall
-from pvegen.pve.collections import described
+from pvegen.describe.derivation.views import View, assign_link_numbers, find_addresses_in_network
+from pvegen.describe.model.firewall import Firewall
+from pvegen.pve.collections import list_described_objects
 
 # PVE lets in what comes from its IPSET management (ssh, 8006, consoles, migration), and 5404:5405 of corosync's
 # first two links alone (enable_host_firewall of PVE::Firewall).
-_CEPH = ("3300", "6789", "6800:7300")
+_CEPH_PORTS = ("3300", "6789", "6800:7300")
 
 
 def is_described(stated: Firewall) -> bool:
@@ -19,24 +19,24 @@ def is_described(stated: Firewall) -> bool:
     return bool(stated.management) or stated.enable is False
 
 
-def firewall(view: View) -> dict[str, Any]:
+def plan_firewall(view: View) -> dict[str, Any]:
     """The values of the step.
 
     members: who is let in; rules: what else is open, lines: the same as PVE writes it, are_all: whether the description
     names all of them; has_ceph: Ceph's ports are among them; is_new: turned on only where nobody has decided that.
     """
     stated = view.description.firewall
-    inside = [node for node in _nodes(view) if not any(node in network for network in stated.management)]
-    members = dict.fromkeys(map(_member, [*stated.management, *inside] if stated.management else ()))
-    rules = dict.fromkeys([*_links(view), *_ceph(view), *_networks(view)])
+    inside = [node for node in _list_node_addresses(view) if not any(node in network for network in stated.management)]
+    members = dict.fromkeys(map(_format_ipset_member, [*stated.management, *inside] if stated.management else ()))
+    rules = dict.fromkeys([*_list_corosync_rules(view), *_list_ceph_rules(view), *_list_sdn_rules(view)])
     for port in stated.allow or ():
         ports = f"{port.first}:{port.last}" if port.last != port.first else str(port.first)
-        rules[_rule(port.source, port.protocol, ports)] = None
+        rules[_format_rule(port.source, port.protocol, ports)] = None
     return {
         "maker": view.nodes[0].name,
         "members": list(members),
         "rules": list(rules),
-        "lines": [_line(*rule.split(" ")) for rule in rules],
+        "lines": [_format_cluster_fw_line(*rule.split(" ")) for rule in rules],
         "are_all": stated.allow is not None,
         "has_ceph": any(" 6789" in rule for rule in rules),
         "enable": int(stated.enable is not False),
@@ -44,22 +44,22 @@ def firewall(view: View) -> dict[str, Any]:
     }
 
 
-def _line(source: str, protocol: str, ports: str) -> str:
+def _format_cluster_fw_line(source: str, protocol: str, ports: str) -> str:
     """A rule in cluster.fw (PVE::Firewall, save_clusterfw_conf)."""
     return f"IN ACCEPT{'' if source == 'any' else f' -source {source}'} -p {protocol} -dport {ports}"
 
 
-def _member(network: Any) -> str:
+def _format_ipset_member(network: Any) -> str:
     """A network, or one address, as PVE writes it."""
     return str(network).removesuffix("/32").removesuffix("/128")
 
 
-def _rule(source: Any, protocol: str, ports: str) -> str:
+def _format_rule(source: Any, protocol: str, ports: str) -> str:
     """What a rule lets in, as `want_ports` takes it; "any" for every address."""
-    return f"{_member(source) if source else 'any'} {protocol} {ports}"
+    return f"{_format_ipset_member(source) if source else 'any'} {protocol} {ports}"
 
 
-def _nodes(view: View) -> Iterator[Any]:
+def _list_node_addresses(view: View) -> Iterator[Any]:
     """Where nodes speak to one another from: their own addresses, and those that guests move through."""
     for node in view.nodes:
         if node.host_address is not None:
@@ -67,49 +67,49 @@ def _nodes(view: View) -> Iterator[Any]:
     options = view.description.datacenter
     if options is not None and options.migration_network is not None:
         for node in view.nodes:
-            yield from addresses_in(node, options.migration_network)
+            yield from find_addresses_in_network(node, options.migration_network)
 
 
 # Links have ports one after another: 5405 for the first, up to 5412.
-_COROSYNC = "5404:5412"
+_COROSYNC_PORTS = "5404:5412"
 
 
-def _links(view: View) -> Iterator[str]:
+def _list_corosync_rules(view: View) -> Iterator[str]:
     """Links from the second on have ports of their own, from 5406 on."""
     if not view.is_cluster:
         return
-    for link, number in zip(view.description.link, link_numbers(view.description), strict=True):
+    for link, number in zip(view.description.link, assign_link_numbers(view.description), strict=True):
         if number > 0:
-            yield _rule(link.network, "udp", _COROSYNC)
+            yield _format_rule(link.network, "udp", _COROSYNC_PORTS)
 
 
-def _networks(view: View) -> Iterator[str]:
+def _list_sdn_rules(view: View) -> Iterator[str]:
     """What software-defined networks need of the nodes: PVE lets in none of it (enable_host_firewall of PVE::Firewall).
 
     VXLAN carries guests between nodes, BGP tells where they are, and guests ask their node for an address (dnsmasq).
     """
     description = view.description
-    controllers = {str(one.controller): one for one in described(description, "sdn.controller")}
+    controllers = {str(one.controller): one for one in list_described_objects(description, "sdn.controller")}
     for one in controllers.values():
         if one.type in ("evpn", "bgp"):
-            yield from (_rule(peer, "tcp", "179") for peer in one.peers or ())
-    for zone in described(description, "sdn.zone"):
+            yield from (_format_rule(peer, "tcp", "179") for peer in one.peers or ())
+    for zone in list_described_objects(description, "sdn.zone"):
         controller = controllers.get(str(zone.controller)) if zone.type == "evpn" else None
         peers = (controller.peers if controller else zone.peers if zone.type == "vxlan" else None) or ()
-        yield from (_rule(peer, "udp", str(getattr(zone, "vxlan-port") or 4789)) for peer in peers)
+        yield from (_format_rule(peer, "udp", str(getattr(zone, "vxlan-port") or 4789)) for peer in peers)
         if zone.dhcp:
-            yield _rule(None, "udp", "67")
+            yield _format_rule(None, "udp", "67")
 
 
-def _ceph(view: View) -> Iterator[str]:
+def _list_ceph_rules(view: View) -> Iterator[str]:
     """Ceph's ports, where the nodes keep it: by its own table, or as storages tell by the monitors that they name."""
     ceph = view.description.ceph
     if ceph.network is not None:
         for network in filter(None, (ceph.network, ceph.cluster_network)):
-            yield from (_rule(network, "tcp", ports) for ports in _CEPH)
+            yield from (_format_rule(network, "tcp", ports) for ports in _CEPH_PORTS)
         return
     own = [address for node in view.nodes for interface in node.interfaces for address in interface.first_addresses]
     monitors = {one.partition(":")[0] for storage in view.description.storage for one in storage.monhost}
     here = any(one.type in ("rbd", "cephfs") and not one.monhost for one in view.description.storage)
     if here or monitors & {str(address.ip) for address in own}:
-        yield from (_rule(address.network, "tcp", ports) for address in own for ports in _CEPH)
+        yield from (_format_rule(address.network, "tcp", ports) for address in own for ports in _CEPH_PORTS)

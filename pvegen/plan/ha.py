@@ -5,22 +5,26 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
-from pvegen.describe.derive import NodeView, View
-from pvegen.pve.collections import described
+from pvegen.describe.derivation.views import NodeView, View
+from pvegen.pve.collections import list_described_objects
 
 SERVICES = ("pve-ha-crm", "pve-ha-lrm")
 
 
 def list_required_services(view: View, node: NodeView) -> list[str]:
     """Return the HA services if the node may have to run a described HA resource, and otherwise none."""
-    resources = [one for one in described(view.description, "ha.resource") if one.state != "ignored"]
+    resources = [one for one in list_described_objects(view.description, "ha.resource") if one.state != "ignored"]
     return list(SERVICES) if any(_may_run(view, node, resource) for resource in resources) else []
 
 
 def _may_run(view: View, node: NodeView, resource: Any) -> bool:
     """Return whether the node is allowed by the resource's restricted group and by its strict node affinity rules."""
-    groups = [one for one in described(view.description, "ha.group") if one.restricted and one.group == resource.group]
-    rules = [one for one in described(view.description, "ha.rule") if one.strict and not one.disable]
+    groups = [
+        one
+        for one in list_described_objects(view.description, "ha.group")
+        if one.restricted and one.group == resource.group
+    ]
+    rules = [one for one in list_described_objects(view.description, "ha.rule") if one.strict and not one.disable]
     limits = [*groups, *(rule for rule in rules if resource.sid in rule.resources)]
     return all(node.name in _strip_priorities(limit.nodes) for limit in limits)
 

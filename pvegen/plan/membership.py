@@ -4,19 +4,19 @@ from __future__ import annotations
 
 from typing import Any
 
-from pvegen.describe.derive import NodeView, View, link_numbers
-from pvegen.plan.script import Step, by_api
+from pvegen.describe.derivation.views import NodeView, View, assign_link_numbers
+from pvegen.plan.script import Step, joins_through_api
 from pvegen.targets import Target
 
 _INSTALLER_STORAGES = ("local-lvm", "local-zfs", "local-btrfs")
 
 
-def has_trust(view: View) -> bool:
+def needs_ssh_trust(view: View) -> bool:
     """Whether root has to get from node to node before a join; through the API pvecm sees to that."""
-    return view.is_cluster and (view.description.ssh.trust == "keys" or not by_api(view))
+    return view.is_cluster and (view.description.ssh.trust == "keys" or not joins_through_api(view))
 
 
-def ssh(target: Target) -> Step:
+def plan_ssh(target: Target) -> Step:
     values = {
         "sshd_config": f"{target.ssh['config']}/sshd_config",
         "ssh_config": f"{target.ssh['config']}/ssh_config",
@@ -26,7 +26,7 @@ def ssh(target: Target) -> Step:
     return Step("ssh", "ssh", values)
 
 
-def trust(view: View, target: Target, node: NodeView) -> Step:
+def plan_ssh_trust(view: View, target: Target, node: NodeView) -> Step:
     others = [n for n in view.nodes if n is not node]
     user_keys = [f"{n.node.ssh_user_key}\n" for n in others if n.node.ssh_user_key]
     host_keys = [
@@ -44,7 +44,7 @@ def trust(view: View, target: Target, node: NodeView) -> Step:
     return Step("trust", "trust", values)
 
 
-def _pvecm_options(view: View, target: Target, node: NodeView, creates: bool) -> list[str]:
+def _build_pvecm_options(view: View, target: Target, node: NodeView, creates: bool) -> list[str]:
     """Options of `pvecm create` or `pvecm add`: node id, votes and links."""
     spelling = target.pvecm
     options: list[str] = []
@@ -55,7 +55,7 @@ def _pvecm_options(view: View, target: Target, node: NodeView, creates: bool) ->
     links = [(link.number, link.address, link.priority) for link in node.links]
     if not links and spelling["link_always"] and node.host_address is not None:
         links = [(0, node.host_address, None)]
-    networks = dict(zip(link_numbers(view.description), view.description.link, strict=True))
+    networks = dict(zip(assign_link_numbers(view.description), view.description.link, strict=True))
     for number, address, priority in links:
         suffix = f",priority={priority}" if priority is not None and creates else ""
         options += [spelling["link"].format(number), f"{address}{suffix}"]
@@ -66,56 +66,56 @@ def _pvecm_options(view: View, target: Target, node: NodeView, creates: bool) ->
     return options
 
 
-def _many_links_from(target: Target, node: NodeView) -> str:
+def _get_min_version_for_links(target: Target, node: NodeView) -> str:
     """The pve-cluster that a node's links need, where not every one of the target has as many."""
     last = max((link.number for link in node.links), default=0)
     return str(target.corosync["many_links_from"]) if last >= target.corosync["few_links"] else ""
 
 
-def create(view: View, target: Target, node: NodeView) -> Step:
+def plan_cluster_creation(view: View, target: Target, node: NodeView) -> Step:
     values = {
         "cluster": view.description.cluster.name,
-        "options": _pvecm_options(view, target, node, creates=True),
+        "options": _build_pvecm_options(view, target, node, creates=True),
         "coefficient_from": target.corosync["token_coefficient_from"]
         if view.description.cluster.token_coefficient is not None
         else "",
         "coefficient": view.description.cluster.token_coefficient,
-        **_membership(view, target, node),
+        **_plan_common_membership_values(view, target, node),
     }
     return Step("create", "create", values)
 
 
-def join(view: View, target: Target, node: NodeView) -> Step:
+def plan_cluster_join(view: View, target: Target, node: NodeView) -> Step:
     member = view.node(node.member or "")
     if member is None:
         raise ValueError(f"{node.name} joins nobody")
-    options = ["--use_ssh", "1"] if target.pvecm["use_ssh"] and not by_api(view) else []
+    options = ["--use_ssh", "1"] if target.pvecm["use_ssh"] and not joins_through_api(view) else []
     values = {
         "cluster": view.description.cluster.name,
         "member": member.name,
         "address": member.host_address or member.name,
         "fingerprint": member.node.fingerprint or "",
-        "options": options + _pvecm_options(view, target, node, creates=False),
+        "options": options + _build_pvecm_options(view, target, node, creates=False),
         "rsync_from": target.pvecm["rsync_from"],
         "link_numbers": " ".join(str(link.number) for link in node.links) or "0",
         "storages": " ".join(one.id for one in view.description.storage if one.id in _INSTALLER_STORAGES),
-        **_membership(view, target, node),
+        **_plan_common_membership_values(view, target, node),
     }
     return Step("join", "join", values)
 
 
-def _membership(view: View, target: Target, node: NodeView) -> dict[str, Any]:
+def _plan_common_membership_values(view: View, target: Target, node: NodeView) -> dict[str, Any]:
     """What creating and joining have in common."""
     return {
         "boot": target.services["boot"],
         "corosync": target.pve["corosync"],
         "own_address": node.host_address,
         "links": " ".join(f"{link.number}={link.address}" for link in node.links),
-        "many_links_from": _many_links_from(target, node),
+        "many_links_from": _get_min_version_for_links(target, node),
     }
 
 
-def root_login(view: View, target: Target) -> dict[str, Any]:
+def plan_root_login(view: View, target: Target) -> dict[str, Any]:
     policy = view.description.ssh.root_login
     return {
         "login": target.ssh["root_by_key"] if policy == "prohibit-password" else policy,

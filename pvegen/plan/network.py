@@ -6,30 +6,32 @@ from datetime import date
 from typing import Any
 
 from pvegen import network
-from pvegen.describe.derive import NodeView, View
-from pvegen.describe.wired import Interface
+from pvegen.describe.derivation.interface_view import Interface
+from pvegen.describe.derivation.views import NodeView, View
 from pvegen.plan.script import Step
 from pvegen.targets import Target
 
 
-def nics_below(node: NodeView, name: str) -> list[str]:
+def list_underlying_nics(node: NodeView, name: str) -> list[str]:
     """The NICs that an interface stands on in the end."""
     interface = node.interface(name)
     if interface is None or interface.kind == "nic":
         return [name]
-    return [nic for lower in interface.lowers for nic in nics_below(node, lower)]
+    return [nic for lower in interface.lowers for nic in list_underlying_nics(node, lower)]
 
 
-def by_mac(node: NodeView, step: Step) -> Step:
+def resolve_step_macs(node: NodeView, step: Step) -> Step:
     """A step in which NICs that are known by their MAC addresses have the names that they have on the node."""
-    known = network.macs(node)
+    known = network.list_nic_macs(node)
     macs = [{"digits": mac.replace(":", ""), "address": mac} for mac in known]
     # What the step's title says is for people.
     told = {"carrier": node.main.name}
-    return Step(step.name, step.snippet, {**network.by_mac(step.values, known), "macs": macs, **told})
+    return Step(
+        step.name, step.snippet, {**network.replace_macs_with_nic_names(step.values, known), "macs": macs, **told}
+    )
 
 
-def bridge(view: View, target: Target, node: NodeView) -> Step:
+def plan_network(view: View, target: Target, node: NodeView) -> Step:
     main = node.main
     manager = target.network["manager"]
     # By what carries the node's own address; all else is the same.
@@ -49,13 +51,13 @@ def bridge(view: View, target: Target, node: NodeView) -> Step:
         "has_bonds": any(i.kind == "bond" for i in node.interfaces),
         "boot_units": target.network["boot_units"],
         "bridges": " ".join(i.name for i in bridges),
-        "state": "".join(f"{command}\n" for command in network.state(node)),
-        "commands": network.commands(node),
+        "state": "".join(f"{command}\n" for command in network.list_expected_ip_commands(node)),
+        "commands": network.list_routing_commands(node),
         "gateways": [
             {"address": g, "on": main.name if g.is_link_local else ""} for g in (main.gateway, main.gateway6) if g
         ],
         "interface_names": " ".join(i.name for i in reversed(node.interfaces)),
-        "own_nics": " ".join(dict.fromkeys(nics_below(node, next(i.name for i in node.interfaces if i.own)))),
+        "own_nics": " ".join(dict.fromkeys(list_underlying_nics(node, next(i.name for i in node.interfaces if i.own)))),
         "peers": " ".join(n.host for n in view.nodes if n is not node and n.host),
         "nameservers": list(view.description.network.nameservers),
     }
@@ -67,24 +69,24 @@ def bridge(view: View, target: Target, node: NodeView) -> Step:
         # udev gives them from systemd 242 on, which is of that month.
         values["bridges_have_macs"] = target.pve["released"] >= date(2019, 4, 1)
         values["files"] = "".join(
-            f"{line}\n" for line in network.etcnet(node, view.description.network, domain, target.network)
+            f"{line}\n" for line in network.render_etcnet_lines(node, view.description.network, domain, target.network)
         )
         values["hooks"] = [
             {"path": f"/etc/net/ifaces/{i.name}/ifup-post", "text": "\n".join(lines) + "\n"}
             for i in bridges
-            if (lines := network.hook(node, i))
+            if (lines := network.render_masquerade_hook(node, i))
         ]
         return Step("bridge", f"{kind}_etcnet", values)
-    values["described"] = "\n".join(network.interfaces_file(view, node, whole=False)) + "\n"
+    values["described"] = "\n".join(network.render_interfaces_file(view, node, whole=False)) + "\n"
     # What the system has to have for classic ifupdown; no question where ifupdown2 has to be there.
     values["may_be_classic"] = target.may_be_classic
     values["has_ipv6"] = any(address.version == 6 for i in node.interfaces for address in i.all_addresses)
-    values["kinds"] = sorted({kind for i in node.interfaces for kind in _kinds(i)})
+    values["kinds"] = sorted({kind for i in node.interfaces for kind in _list_required_ifupdown_features(i)})
     values["several_aware"] = sum(bridge.vlan_aware for bridge in bridges) > 1
     return Step("bridge", f"{kind}_ifupdown2", values)
 
 
-def _kinds(interface: Interface) -> list[str]:
+def _list_required_ifupdown_features(interface: Interface) -> list[str]:
     """What an interface is that classic ifupdown does not bring up by itself, in the words of `need_brings_up`.
 
     It makes a VLAN PARENT.ID itself, the package vlan one called vlanID, with up to four digits filled up by zeros;
@@ -99,10 +101,14 @@ def _kinds(interface: Interface) -> list[str]:
     return [interface.kind, *aware] if interface.kind in ("bridge", "bond") else []
 
 
-def mirror(view: View, target: Target, node: NodeView) -> Step:
-    return Step("mirror", "mirror", {
-        "bridge": node.main.name,
-        "package": target.network["mirror_package"],
-        "before": target.network["mirror_interfaces_before"],
-        "mirror": "\n".join(network.mirror_file(view, node)) + "\n",
-    })  # fmt: skip
+def plan_interfaces_mirror(view: View, target: Target, node: NodeView) -> Step:
+    return Step(
+        "mirror",
+        "mirror",
+        {
+            "bridge": node.main.name,
+            "package": target.network["mirror_package"],
+            "before": target.network["mirror_interfaces_before"],
+            "mirror": "\n".join(network.render_legacy_interfaces_file(view, node)) + "\n",
+        },
+    )

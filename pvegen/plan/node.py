@@ -6,15 +6,15 @@ from datetime import date
 from typing import Any
 
 from pvegen import network
-from pvegen.describe.derive import NodeView, View
-from pvegen.plan.network import nics_below
+from pvegen.describe.derivation.views import NodeView, View
+from pvegen.plan.network import list_underlying_nics
 from pvegen.plan.script import Step
 from pvegen.targets import Target
 
 EPOCH = date(1970, 1, 1)
 
 
-def host(view: View, target: Target, node: NodeView) -> Step:
+def plan_host_checks(view: View, target: Target, node: NodeView) -> Step:
     values = {
         "release_file": target.release["file"],
         "release_pattern": target.release["pattern"],
@@ -23,13 +23,15 @@ def host(view: View, target: Target, node: NodeView) -> Step:
         "rivals": target.network["rivals"],
         "written": ["/etc", "/root", "/var/lib", "/var/log"],
         "mac": node.node.mac,
-        "mac_nics": network.by_mac(nics_below(node, node.main.name), network.macs(node)),
+        "mac_nics": network.replace_macs_with_nic_names(
+            list_underlying_nics(node, node.main.name), network.list_nic_macs(node)
+        ),
         "machine_id": node.node.machine_id,
     }
     return Step("host", "host", values)
 
 
-def time(view: View, target: Target, node: NodeView) -> Step:
+def plan_time_sync(view: View, target: Target, node: NodeView) -> Step:
     released = target.pve["released"]
     values = {
         "timezone": view.description.cluster.timezone,
@@ -45,7 +47,7 @@ def time(view: View, target: Target, node: NodeView) -> Step:
     return Step("time", "time" if view.description.cluster.timezone else "time_service", values)
 
 
-def names(view: View, target: Target, node: NodeView) -> Step:
+def plan_host_names(view: View, target: Target, node: NodeView) -> Step:
     known = [n for n in view.nodes if n.host]
     lines = {n.name: f"{n.host} {n.fqdn} {n.name}\n" for n in known}
     values = {
@@ -64,13 +66,13 @@ def names(view: View, target: Target, node: NodeView) -> Step:
     return Step("names", "names", values)
 
 
-def services(view: View, target: Target) -> dict[str, Any]:
+def plan_services(view: View, target: Target) -> dict[str, Any]:
     # Of older packages a node may still have corosync's example. Where each has it, a step of its own sees to it.
     example = target.release["package_manager"] == "rpm" and not target.corosync["stub"]
     return {**target.services, "alone": not view.is_cluster, "example": example}
 
 
-def manager(view: View, target: Target, node: NodeView) -> Step:
+def plan_pve_manager(view: View, target: Target, node: NodeView) -> Step:
     values = {
         "after": target.services["after"],
         "onboot": target.services["onboot"],

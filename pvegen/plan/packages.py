@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from pvegen.describe.derive import View
+from pvegen.describe.derivation.views import View
 from pvegen.targets import Target
 
 # Where Proxmox's own servers keep what is free, and what needs a subscription. Their addresses are known on the node.
@@ -13,7 +13,7 @@ _SERVERS = {"no-subscription": "http://PROXMOX-DOWNLOAD", "enterprise": "https:/
 _DEBIAN_KEY = "/usr/share/keyrings/debian-archive-keyring.gpg"
 
 
-class _Source(NamedTuple):
+class _Repository(NamedTuple):
     """What apt is told of one source; key: the file with the signer's key, "" where apt knows it."""
 
     kind: str
@@ -23,46 +23,51 @@ class _Source(NamedTuple):
     key: str
 
 
-def packages(view: View, target: Target) -> list[dict[str, Any]]:
+def plan_apt_repositories(view: View, target: Target) -> list[dict[str, Any]]:
     """Each source that is stated."""
     form = target.packages["form"]
     return [
         {
             "kind": one.kind,
             "file": f"/etc/apt/sources.list.d/pvegen-{one.kind}.{'sources' if form == 'sources' else 'list'}",
-            "text": "\n".join((_stanza if form == "sources" else _lines)(one, target)) + "\n",
+            "text": "\n".join((_format_deb822_stanza if form == "sources" else _format_sources_list_lines)(one, target))
+            + "\n",
         }
-        for one in _sources(view, target)
+        for one in _list_repositories(view, target)
     ]
 
 
-def _sources(view: View, target: Target) -> Iterator[_Source]:
+def _list_repositories(view: View, target: Target) -> Iterator[_Repository]:
     stated, known = view.description.packages, target.packages
     suite, key = known["suite"], known["key"]
     if stated.proxmox is not None:
         server = _SERVERS.get(stated.proxmox.at)
         component = stated.proxmox.component or f"pve-{stated.proxmox.at if server else 'no-subscription'}"
-        yield _Source("proxmox", f"{server}/debian/pve" if server else stated.proxmox.at, [suite], component, key)
+        yield _Repository("proxmox", f"{server}/debian/pve" if server else stated.proxmox.at, [suite], component, key)
     if stated.ceph is not None:
         # Before PVE 8 there is one source for everybody.
         at = stated.ceph.at if known["ceph_by_key"] or "/" in stated.ceph.at else "no-subscription"
         component = "main" if not known["ceph_by_key"] else at if at in _SERVERS else "no-subscription"
         uri = f"{_SERVERS[at]}/debian/ceph-{stated.ceph_release}" if at in _SERVERS else at
-        yield _Source("ceph", uri, [suite], stated.ceph.component or component, key)
+        yield _Repository("ceph", uri, [suite], stated.ceph.component or component, key)
     if stated.system is not None and known["form"] == "rpm":
         suites = [f"{suite}/branch/{kind}" for kind in ("x86_64", "noarch")]
-        yield _Source("system", stated.system.replace("file://", "file:"), suites, "classic", key)
+        yield _Repository("system", stated.system.replace("file://", "file:"), suites, "classic", key)
     elif stated.system is not None:
-        yield _Source("system", stated.system, [suite, f"{suite}-updates"], known["components"], _debian(target))
+        yield _Repository(
+            "system", stated.system, [suite, f"{suite}-updates"], known["components"], _get_debian_keyring(target)
+        )
     if stated.security is not None:
-        yield _Source("security", stated.security, [known["security"]], known["components"], _debian(target))
+        yield _Repository(
+            "security", stated.security, [known["security"]], known["components"], _get_debian_keyring(target)
+        )
 
 
-def _debian(target: Target) -> str:
+def _get_debian_keyring(target: Target) -> str:
     return _DEBIAN_KEY if target.packages["form"] == "sources" else ""
 
 
-def _stanza(one: _Source, _: Target) -> Iterator[str]:
+def _format_deb822_stanza(one: _Repository, _: Target) -> Iterator[str]:
     """As Proxmox VE 9 has them (deb822)."""
     yield from ("Types: deb", f"URIs: {one.uri}", f"Suites: {' '.join(one.suites)}", f"Components: {one.components}")
     yield f"Signed-By: {one.key}"
@@ -71,7 +76,7 @@ def _stanza(one: _Source, _: Target) -> Iterator[str]:
         yield "Check-Valid-Until: no"
 
 
-def _lines(one: _Source, target: Target) -> Iterator[str]:
+def _format_sources_list_lines(one: _Repository, target: Target) -> Iterator[str]:
     """One line for each suite; ALT names the signer."""
     kind = f"rpm [{one.key}]" if target.packages["form"] == "rpm" else "deb"
     if kind == "deb" and one.uri.startswith("file:"):

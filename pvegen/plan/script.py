@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, NamedTuple
 
-from pvegen.describe.derive import View
+from pvegen.describe.derivation.views import View
 
 
 class Step(NamedTuple):
@@ -30,5 +30,5 @@ class Script(NamedTuple):
     values: dict[str, Any]
 
 
-def by_api(view: View) -> bool:
+def joins_through_api(view: View) -> bool:
     return view.description.cluster.join == "api"

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from pvegen.describe.derive import NodeView, View
+from pvegen.describe.derivation.views import NodeView, View
 
 
-def watch(view: View, node: NodeView) -> dict[str, Any]:
+def plan_drift_detection(view: View, node: NodeView) -> dict[str, Any]:
     """The values of the step; none where the description has no watch."""
     stated = view.description.watch
     if stated.every is None:

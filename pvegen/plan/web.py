@@ -6,17 +6,17 @@ import ipaddress
 from collections.abc import Iterable
 from typing import Any
 
-from pvegen.describe.derive import View
+from pvegen.describe.derivation.views import View
 
 # The node itself: PVE's programs and the scripts ask its API.
-_OWN = ("127.0.0.0/8", "::1/128")
-_IPV4 = ipaddress.IPv6Network("::ffff:0:0/96")
+_LOOPBACK = ("127.0.0.0/8", "::1/128")
+_IPV4_MAPPED = ipaddress.IPv6Network("::ffff:0:0/96")
 """IPv4 addresses as IPv6 writes them: with a network that has them pveproxy does not start (normalize_v4_in_v6)."""
 _IPV6 = tuple(map(ipaddress.IPv6Network, ("2000::/3", "fc00::/7", "fe80::/10")))
 """All IPv6 addresses that machines have."""
 
 
-def web(view: View) -> dict[str, Any] | None:
+def plan_web_access(view: View) -> dict[str, Any] | None:
     """The values of the step; None where nobody has stated anything.
 
     Nodes reach one another: each passes on what its web interface is asked about the others.
@@ -25,21 +25,21 @@ def web(view: View) -> dict[str, Any] | None:
     if not stated.allow and not stated.deny and stated.policy is None:
         return None
     nodes = [ipaddress.ip_network(node.host_address) for node in view.nodes if node.host_address is not None]
-    allow = [*_OWN, *_readable([*stated.allow, *nodes])]
-    policy, deny = stated.decides, _readable(stated.deny)
+    allow = [*_LOOPBACK, *_normalize_pveproxy_networks([*stated.allow, *nodes])]
+    policy, deny = stated.decides, _normalize_pveproxy_networks(stated.deny)
     lines = [f'ALLOW_FROM="{",".join(allow)}"', f'DENY_FROM="{",".join(deny)}"', f'POLICY="{policy}"']
     return {"allow": " ".join(allow), "deny": " ".join(deny), "policy": policy, "text": "\n".join(lines) + "\n"}
 
 
-def _readable(networks: Iterable[Any]) -> list[str]:
+def _normalize_pveproxy_networks(networks: Iterable[Any]) -> list[str]:
     """Networks as pveproxy takes them, each once."""
     found: dict[str, None] = {}
     for network in networks:
         parts = [network]
-        if network.version == 6 and network.overlaps(_IPV4):
+        if network.version == 6 and network.overlaps(_IPV4_MAPPED):
             parts = [part for part in _IPV6 if part.subnet_of(network)]
-            if network.subnet_of(_IPV4):
+            if network.subnet_of(_IPV4_MAPPED):
                 low = int(network.network_address) & 0xFFFFFFFF
-                parts = [ipaddress.IPv4Network((low, network.prefixlen - _IPV4.prefixlen))]
+                parts = [ipaddress.IPv4Network((low, network.prefixlen - _IPV4_MAPPED.prefixlen))]
         found.update(dict.fromkeys(map(str, parts)))
     return list(found)

@@ -6,5 +6,5 @@ from functools import partial
 
 from pvegen import catalogue
 
-said = partial(catalogue.told, "import")
+import_message = partial(catalogue.format_message, "import")
 """A message by its name, with its facts by theirs."""

@@ -9,40 +9,40 @@ from datetime import UTC, datetime
 from typing import Any
 from urllib.parse import unquote
 
-from pvegen.describe.model_access import Realm
-from pvegen.describe.source import Path
-from pvegen.probe import said
-from pvegen.probe.sections import Found, sections, take
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.access import Realm
+from pvegen.probe import import_message
+from pvegen.probe.sections import ImportedTable, import_option, parse_config_sections
 from pvegen.pve import access as known
 
 Tables = dict[str, list[dict[str, Any]]]
 Notes = dict[Path, list[str]]
 
 
-def realms(lines: Sequence[str]) -> tuple[list[Found], list[str]]:
+def import_realms(lines: Sequence[str]) -> tuple[list[ImportedTable], list[str]]:
     """[[realm]] of the lines of domains.cfg; and what others there are. PVE's own two are left as they are."""
     found, others = [], []
-    for section in sections(lines):
+    for section in parse_config_sections(lines):
         if section.type not in known.REALMS:
             others.append(f"{section.type}: {section.id}")
         elif section.type not in ("pam", "pve"):
             kind = known.REALMS[section.type]
-            names = {known.option(key): key for key in ("comment", "default", *kind.needs, *kind.takes)}
-            one = Found({"name": section.id, "type": section.type}, [])
+            names = {known.to_realm_option_name(key): key for key in ("comment", "default", *kind.needs, *kind.takes)}
+            one = ImportedTable({"name": section.id, "type": section.type}, [])
             for option, value in section.options:
                 if option == "secure":
                     one.table.setdefault("mode", "ldaps" if value == "1" else "ldap")
                 else:
-                    take(one, Realm.KEYS, names, option, value)
+                    import_option(one, Realm.KEYS, names, option, value)
             found.append(one)
     return found, others
 
 
-def syncs(lines: Sequence[str], realms: Sequence[Found]) -> set[str]:
+def import_realm_sync_jobs(lines: Sequence[str], realms: Sequence[ImportedTable]) -> set[str]:
     """Into the realms' tables: when their people are synced, by the lines of jobs.cfg; the ids of those jobs."""
     told = {"realm", "schedule", "scope", "remove-vanished", "enabled"}
     taken = set()
-    for section in sections(lines):
+    for section in parse_config_sections(lines):
         words = dict(section.options)
         one = next((one for one in realms if one.table["name"] == words.get("realm")), None)
         if section.type != "realm-sync" or one is None or "sync_time" in one.table:
@@ -52,7 +52,9 @@ def syncs(lines: Sequence[str], realms: Sequence[Found]) -> set[str]:
         if not daily or not told <= words.keys():
             continue
         removes = sorted(word for word in words["remove-vanished"].split(";") if word != "none")
-        one.table.update(_said(sync_time=words["schedule"], sync_scope=words["scope"], sync_removes=removes))
+        one.table.update(
+            _drop_empty_values(sync_time=words["schedule"], sync_scope=words["scope"], sync_removes=removes)
+        )
         # What it does by itself need not be said.
         more = words.keys() - told - ({"enable-new"} if words.get("enable-new") == "1" else set())
         one.left.extend(f"{section.type} {option}" for option in sorted(more))
@@ -60,17 +62,17 @@ def syncs(lines: Sequence[str], realms: Sequence[Found]) -> set[str]:
     return taken
 
 
-def directories(realms: Sequence[str], jobs: Sequence[str]) -> dict[str, bool]:
+def find_directory_realms(realms: Sequence[str], jobs: Sequence[str]) -> dict[str, bool]:
     """The realms of LDAP and AD, by the lines of domains.cfg and jobs.cfg; whether each is synced."""
-    synced = {dict(job.options).get("realm") for job in sections(jobs) if job.type == "realm-sync"}
+    synced = {dict(job.options).get("realm") for job in parse_config_sections(jobs) if job.type == "realm-sync"}
     return {
         realm.id: realm.id in synced or any(option.startswith("sync") for option, _ in realm.options)
-        for realm in sections(realms)
+        for realm in parse_config_sections(realms)
         if realm.type in ("ad", "ldap")
     }
 
 
-def people(lines: Sequence[str], directories: Mapping[str, bool]) -> tuple[Tables, Notes]:
+def import_user_config(lines: Sequence[str], directories: Mapping[str, bool]) -> tuple[Tables, Notes]:
     """The other tables, of the lines of user.cfg, and comments on them; what is as PVE makes it is not said.
 
     directories: realm of LDAP or AD -> whether it is synced.
@@ -80,31 +82,36 @@ def people(lines: Sequence[str], directories: Mapping[str, bool]) -> tuple[Table
     for line in lines:
         kind, *fields = [*line.split(":"), *[""] * 9][:9]
         if kind == "group":
-            made[kind].append(_said(name=fields[0], comment=unquote(fields[2])))
-            for user in _words(fields[1]):
+            made[kind].append(_drop_empty_values(name=fields[0], comment=unquote(fields[2])))
+            for user in _split_list(fields[1]):
                 groups.setdefault(user, []).append(fields[0])
         elif kind == "user":
-            made[kind].append(_user(fields))
+            made[kind].append(_parse_user(fields))
         elif kind == "token":
             user, _, name = fields[0].partition("!")
             own = {"privsep": False} if fields[2] == "0" else {}
-            made[kind].append(_said(user=user, name=name, expire=_until(fields[1]), comment=unquote(fields[3])) | own)
+            made[kind].append(
+                _drop_empty_values(user=user, name=name, expire=_format_expiry(fields[1]), comment=unquote(fields[3]))
+                | own
+            )
         elif kind == "role":
-            made[kind].append({"name": fields[0], "privileges": _words(fields[1])})
+            made[kind].append({"name": fields[0], "privileges": _split_list(fields[1])})
         elif kind == "pool":
-            made[kind].append(_said(name=fields[0], comment=unquote(fields[1]), storages=_words(fields[3])))
+            made[kind].append(
+                _drop_empty_values(name=fields[0], comment=unquote(fields[1]), storages=_split_list(fields[3]))
+            )
         elif kind == "acl":
-            made[kind].append(_acl(fields))
+            made[kind].append(_parse_acl(fields))
     for table in made["user"]:
         # Root has all rights as it is.
         if table["name"] in groups and table["name"] != "root@pam":
             table["groups"] = groups[table["name"]]
     made["user"] = [table for table in made["user"] if table != {"name": "root@pam"}]
-    notes = _of_directories(made, directories)
+    notes = _drop_directory_accounts(made, directories)
     return {name: tables for name, tables in made.items() if tables}, notes
 
 
-def _of_directories(made: Tables, directories: Mapping[str, bool]) -> Notes:
+def _drop_directory_accounts(made: Tables, directories: Mapping[str, bool]) -> Notes:
     """Leave of a directory's users and groups those that have something here; the others are told by their number.
 
     A sync calls a group NAME-REALM, and brings its users' names and addresses along (PVE::API2::Domains).
@@ -127,45 +134,49 @@ def _of_directories(made: Tables, directories: Mapping[str, bool]) -> Notes:
                 user.pop(key, None)
         if own != groups:
             del user["groups"]
-            notes["user", len(users) - 1] = [said("in_groups", groups=", ".join(groups))]
+            notes["user", len(users) - 1] = [import_message("in_groups", groups=", ".join(groups))]
     made["user"] = users
     groups = [group for group in made["group"] if group["name"] in named or not group["name"].endswith(synced)]
     if left := len(made["group"]) - len(groups):
-        notes["group",] = [said("synced_groups", count=left)]
+        notes["group",] = [import_message("synced_groups", count=left)]
     made["group"] = groups
     if others:
-        notes["user",] = [said("users_of_realm", realm=realm, count=count) for realm, count in others.items()]
+        notes["user",] = [import_message("users_of_realm", realm=realm, count=count) for realm, count in others.items()]
     return notes
 
 
-def _user(fields: Sequence[str]) -> dict[str, Any]:
+def _parse_user(fields: Sequence[str]) -> dict[str, Any]:
     name, enable, expire, *texts = fields
     first, last, email, comment = (unquote(text) for text in texts[:4])
-    table = _said(name=name, expire=_until(expire), firstname=first, lastname=last, email=email, comment=comment)
+    table = _drop_empty_values(
+        name=name, expire=_format_expiry(expire), firstname=first, lastname=last, email=email, comment=comment
+    )
     return table | ({"enable": False} if enable == "0" else {})
 
 
-def _acl(fields: Sequence[str]) -> dict[str, Any]:
+def _parse_acl(fields: Sequence[str]) -> dict[str, Any]:
     """Who has the same rights shares a line: "1:/vms:@admins,anna@pve:PVEAdmin,Ops"."""
-    who = _words(fields[2])
-    table = _said(
-        path=fields[1], roles=_words(fields[3]), groups=[one[1:] for one in who if one.startswith("@")],
+    who = _split_list(fields[2])
+    table = _drop_empty_values(
+        path=fields[1],
+        roles=_split_list(fields[3]),
+        groups=[one[1:] for one in who if one.startswith("@")],
         users=[one for one in who if "!" not in one and not one.startswith("@")],
         tokens=[one for one in who if "!" in one],
-    )  # fmt: skip
+    )
     return table | ({"propagate": False} if fields[0] == "0" else {})
 
 
-def _said(**values: Any) -> dict[str, Any]:
+def _drop_empty_values(**values: Any) -> dict[str, Any]:
     """Those that say something."""
     return {name: value for name, value in values.items() if value not in ("", [])}
 
 
-def _words(text: str) -> list[str]:
+def _split_list(text: str) -> list[str]:
     return [word for word in re.split(r"[,; ]+", text) if word]
 
 
-def _until(seconds: str) -> str:
+def _format_expiry(seconds: str) -> str:
     """The day that an account ends on, or the moment; "" for never."""
     if not re.fullmatch(r"[1-9][0-9]{0,10}", seconds):
         return ""

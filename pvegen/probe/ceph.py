@@ -6,17 +6,17 @@ import ipaddress
 from collections.abc import Sequence
 from typing import Any
 
-from pvegen.probe import said
-from pvegen.probe.read import Facts
+from pvegen.probe import import_message
+from pvegen.probe.facts import Facts
 
 
-def ceph(ordered: Sequence[Facts], data: dict[str, Any]) -> list[str]:
+def import_ceph(ordered: Sequence[Facts], data: dict[str, Any]) -> list[str]:
     """Adds the nodes' own Ceph to a description's data, and returns the comments for its table."""
-    own = {facts.node: _stated(facts) for facts in ordered}
+    own = {facts.node: _parse_ceph_facts(facts) for facts in ordered}
     if not (first := next((one for one in own.values() if "public" in one), None)):
         return []
-    table: dict[str, Any] = {"network": _network(first["public"][0])}
-    if "cluster" in first and (cluster := _network(first["cluster"][0])) != table["network"]:
+    table: dict[str, Any] = {"network": _normalize_network(first["public"][0])}
+    if "cluster" in first and (cluster := _normalize_network(first["cluster"][0])) != table["network"]:
         table["cluster_network"] = cluster
     table["monitors"] = [name for name, one in own.items() if "mon" in one]
     managers = [name for name, one in own.items() if "mgr" in one]
@@ -29,12 +29,12 @@ def ceph(ordered: Sequence[Facts], data: dict[str, Any]) -> list[str]:
         if disks := own[node["name"]].get("disk"):
             node["ceph_disks"] = disks
     if all("silent" in one for one in own.values() if one):
-        return [said("ceph_silent")]
+        return [import_message("ceph_silent")]
     erasure_coded = dict.fromkeys(pool for one in own.values() for pool in one.get("erasure-pool", ()))
-    return [said("ceph_erasure_pool", pool=pool) for pool in erasure_coded]
+    return [import_message("ceph_erasure_pool", pool=pool) for pool in erasure_coded]
 
 
-def _stated(facts: Facts) -> dict[str, list[str]]:
+def _parse_ceph_facts(facts: Facts) -> dict[str, list[str]]:
     found: dict[str, list[str]] = {}
     for line in facts.lines["ceph"]:
         what, _, value = line.partition(" ")
@@ -42,7 +42,7 @@ def _stated(facts: Facts) -> dict[str, list[str]]:
     return found
 
 
-def _network(text: str) -> str:
+def _normalize_network(text: str) -> str:
     """Proxmox's web interface writes down an address of a node, with its prefix."""
     try:
         return str(ipaddress.ip_network(text, strict=False))

@@ -7,21 +7,21 @@ from collections.abc import Sequence
 from fnmatch import fnmatchcase
 from typing import Any
 
-from pvegen.describe.source import Path
-from pvegen.errors import Refused
-from pvegen.probe import corosync, said
-from pvegen.probe.access import directories, people, realms, syncs
-from pvegen.probe.allowed import leave_out
-from pvegen.probe.ceph import ceph
-from pvegen.probe.collections import objects
-from pvegen.probe.corosync import Corosync, Member
-from pvegen.probe.firewall import firewall
-from pvegen.probe.jobs import backups, options
-from pvegen.probe.lasting import lasting
-from pvegen.probe.node import Said, node
-from pvegen.probe.read import Facts
-from pvegen.probe.sections import Found
-from pvegen.probe.storage import storages
+from pvegen.describe.document.source import Path
+from pvegen.errors import UserError
+from pvegen.probe import corosync, import_message
+from pvegen.probe.access import find_directory_realms, import_realm_sync_jobs, import_realms, import_user_config
+from pvegen.probe.ceph import import_ceph
+from pvegen.probe.collections import import_collection_objects
+from pvegen.probe.corosync import CorosyncConfig, Member
+from pvegen.probe.facts import Facts
+from pvegen.probe.firewall import import_firewall
+from pvegen.probe.invalid_settings import drop_invalid_settings
+from pvegen.probe.jobs import import_backup_jobs, import_datacenter_options
+from pvegen.probe.node import ImportedNode, import_node
+from pvegen.probe.persistence import filter_persistent
+from pvegen.probe.sections import ImportedTable
+from pvegen.probe.storage import import_storages
 from pvegen.targets import Targets
 
 Notes = dict[Path, list[str]]
@@ -35,61 +35,63 @@ _FOR_ALL = ("nameservers", "search")
 _DEFAULTS = {"bridge_name": "vmbr0"}
 
 
-def describe(all_facts: Sequence[Facts], targets: Targets) -> tuple[dict[str, Any], Notes]:
+def import_cluster(all_facts: Sequence[Facts], targets: Targets) -> tuple[dict[str, Any], Notes]:
     """A description's data, and comments for its tables.
 
     all_facts: of every node of one cluster; Refused where nodes are missing or too many.
     """
-    configuration = corosync.parse(next(filter(None, (facts.lines["corosync"] for facts in all_facts)), []))
-    ordered = _in_order(all_facts, configuration)
-    hosts = {facts.node: _known_as(facts, ordered, configuration) for facts in ordered}
-    running = {facts.node: _lasting(facts, hosts[facts.node], targets) for facts in ordered}
+    configuration = corosync.parse_corosync_conf(
+        next(filter(None, (facts.lines["corosync"] for facts in all_facts)), [])
+    )
+    ordered = _sort_by_node_id(all_facts, configuration)
+    hosts = {facts.node: _find_host_address(facts, ordered, configuration) for facts in ordered}
+    running = {facts.node: _filter_persistent_facts(facts, hosts[facts.node], targets) for facts in ordered}
     ordered = [facts for facts, _ in running.values()]
     data: dict[str, Any] = {"format": 1, "cluster": {}, "network": {}}
-    notes: Notes = {(): [said("head")]}
-    data["cluster"] = _cluster(ordered, configuration, hosts, targets, notes)
+    notes: Notes = {(): [import_message("head")]}
+    data["cluster"] = _import_cluster_table(ordered, configuration, hosts, targets, notes)
     if servers := ordered[0].lines["time-server"]:
         data["time"] = {"servers": servers}
     if all(facts.one.get("trust") == "keys" for facts in ordered):
         data["ssh"] = {"trust": "keys"}
-    links, notes[("link",)] = _links(ordered, configuration, hosts)
+    links, notes[("link",)] = _import_corosync_links(ordered, configuration, hosts)
     if links:
         data["link"] = links
     if configuration.device:
         data["qdevice"] = {"address": configuration.device}
     data["node"] = []
     for number, facts in enumerate(ordered):
-        made = node(facts, hosts[facts.node])
+        made = import_node(facts, hosts[facts.node])
         made.notes.setdefault((), [])[:0] = running[facts.node][1]
-        _keys(facts, made, data)
-        made.table |= _membership(configuration, facts.node, number + 1)
+        _import_ssh_keys(facts, made, data)
+        made.table |= _import_node_id_and_votes(configuration, facts.node, number + 1)
         data["node"].append(made.table)
         notes |= {("node", number, *path): lines for path, lines in made.notes.items()}
-    _things(ordered[0], data, notes, targets)
-    notes[("ceph",)] = ceph(ordered, data)
-    _share(data)
+    _import_cluster_objects(ordered[0], data, notes, targets)
+    notes[("ceph",)] = import_ceph(ordered, data)
+    _hoist_common_settings(data)
     for number, table in enumerate(data["node"]):
         for key in _FOR_ALL:
             if key in table:
                 values = ", ".join(table.pop(key))
-                notes.setdefault(("node", number), []).append(said("own_dns", key=key, values=values))
-    leave_out(data, notes, targets)
+                notes.setdefault(("node", number), []).append(import_message("own_dns", key=key, values=values))
+    drop_invalid_settings(data, notes, targets)
     return data, notes
 
 
-def _in_order(all_facts: Sequence[Facts], configuration: Corosync) -> list[Facts]:
+def _sort_by_node_id(all_facts: Sequence[Facts], configuration: CorosyncConfig) -> list[Facts]:
     """By corosync's numbers: the first node is the one that created the cluster, as far as anybody knows."""
-    names = {corosync.parse(facts.lines["corosync"]).name for facts in all_facts}
+    names = {corosync.parse_corosync_conf(facts.lines["corosync"]).name for facts in all_facts}
     if len(names) > 1 or (names == {""} and len(all_facts) > 1):
-        raise Refused(said("several", clusters=", ".join(sorted(name or "-" for name in names))))
+        raise UserError(import_message("several", clusters=", ".join(sorted(name or "-" for name in names))))
     found = {facts.node: facts for facts in all_facts}
     wanted = [member.name for member in configuration.members] or list(found)
     if missing := [name for name in wanted if name not in found]:
-        raise Refused(said("missing", nodes=", ".join(missing), cluster=configuration.name))
+        raise UserError(import_message("missing", nodes=", ".join(missing), cluster=configuration.name))
     return [found[name] for name in wanted]
 
 
-def _known_as(facts: Facts, ordered: Sequence[Facts], configuration: Corosync) -> str:
+def _find_host_address(facts: Facts, ordered: Sequence[Facts], configuration: CorosyncConfig) -> str:
     """The address by which the others know a node: what its name means, else that of corosync's first link."""
     if any(str(one.value.ip) == facts.one.get("known-as") and one.value.version == 4 for one in facts.addresses):
         return facts.one["known-as"]
@@ -105,35 +107,39 @@ def _known_as(facts: Facts, ordered: Sequence[Facts], configuration: Corosync) -
     order = [name for name in dict.fromkeys((*facts.configured, *facts.links)) if name in facts.links]
     order = [name for name in order if not facts.configured.get(name, {}).keys() & {"masquerade", "routed"}]
     order.sort(key=lambda name: facts.links[name].get("kind") != "bridge")
-    return next((str(one.value.ip) for link in [*routed, *order] for one in facts.on(link, 4)), "")
+    return next((str(one.value.ip) for link in [*routed, *order] for one in facts.list_addresses(link, 4)), "")
 
 
-def _cluster(
-    ordered: Sequence[Facts], configuration: Corosync, hosts: dict[str, str], targets: Targets, notes: Notes
+def _import_cluster_table(
+    ordered: Sequence[Facts], configuration: CorosyncConfig, hosts: dict[str, str], targets: Targets, notes: Notes
 ) -> dict[str, Any]:
     first = ordered[0]
     table: dict[str, Any] = {"name": configuration.name or first.one.get("described-as") or first.node[:15]}
-    notes[("cluster",)] = [] if configuration.name else [said("alone")]
-    found = {facts.node: _target(facts, targets) for facts in ordered}
+    notes[("cluster",)] = [] if configuration.name else [import_message("alone")]
+    found = {facts.node: _detect_target(facts, targets) for facts in ordered}
     table["target"] = found[first.node]
     if len(set(found.values())) > 1:
-        notes[("cluster",)].append(said("targets", said=", ".join(f"{name}: {one}" for name, one in found.items())))
-    table["domain"] = _domain(first) or "localdomain"
+        notes[("cluster",)].append(
+            import_message("targets", said=", ".join(f"{name}: {one}" for name, one in found.items()))
+        )
+    table["domain"] = _find_domain(first) or "localdomain"
     table["timezone"] = first.one.get("timezone") or "UTC"
-    lacking = [facts.node for facts in ordered if not _has_all(facts, hosts)]
+    lacking = [facts.node for facts in ordered if not _has_all_hosts_entries(facts, hosts)]
     # DNS knows nobody in no domain.
-    if lacking and (len(ordered) == 1 or _domain(first)):
+    if lacking and (len(ordered) == 1 or _find_domain(first)):
         table["names"] = "dns"
-        notes[("cluster",)].append(said("names_dns", nodes=", ".join(lacking)))
-    elif further := [line for facts in ordered for line in _other_lines(facts, hosts, table["domain"])]:
+        notes[("cluster",)].append(import_message("names_dns", nodes=", ".join(lacking)))
+    elif further := [
+        line for facts in ordered for line in _list_conflicting_hosts_lines(facts, hosts, table["domain"])
+    ]:
         table["names"] = "dns"
-        notes[("cluster",)].append(said("names_further", lines="; ".join(dict.fromkeys(further))))
+        notes[("cluster",)].append(import_message("names_further", lines="; ".join(dict.fromkeys(further))))
     if configuration.coefficient is not None and targets.load(table["target"]).corosync["token_coefficient_from"]:
         table["token_coefficient"] = configuration.coefficient
     return table
 
 
-def _domain(facts: Facts) -> str:
+def _find_domain(facts: Facts) -> str:
     """Behind the node's name, as all nodes are to be known; else what the system says."""
     for names in facts.hosts.values():
         for name in names:
@@ -142,11 +148,11 @@ def _domain(facts: Facts) -> str:
     return facts.one.get("domain", "")
 
 
-def _has_all(facts: Facts, hosts: dict[str, str]) -> bool:
+def _has_all_hosts_entries(facts: Facts, hosts: dict[str, str]) -> bool:
     return all(name in facts.hosts.get(address, ()) for name, address in hosts.items())
 
 
-def _other_lines(facts: Facts, hosts: dict[str, str], domain: str) -> list[str]:
+def _list_conflicting_hosts_lines(facts: Facts, hosts: dict[str, str], domain: str) -> list[str]:
     """Lines of /etc/hosts that no script with names = "hosts" would leave as they are: they give a node the address of
     the loopback or of another machine, or begin its own line with something else than its whole name."""
     own = {str(one.value.ip) for one in facts.addresses}
@@ -163,32 +169,35 @@ def _other_lines(facts: Facts, hosts: dict[str, str], domain: str) -> list[str]:
     return found
 
 
-def _target(facts: Facts, targets: Targets) -> str:
+def _detect_target(facts: Facts, targets: Targets) -> str:
     """The system that a node runs, by its release file and the series of its Proxmox VE."""
     series = facts.one["pve"].partition(".")[0]
-    for name in targets.names():
+    for name in targets.list_names():
         target = targets.load(name)
         line = facts.release.get(target.release["file"])
         if line is not None and series in target.pve["series"] and fnmatchcase(line, target.release["pattern"]):
             return name
     release = ", ".join(facts.release.values())
-    raise Refused(said("no_target", node=facts.node, release=release, pve=facts.one["pve"]))
+    raise UserError(import_message("no_target", node=facts.node, release=release, pve=facts.one["pve"]))
 
 
-def _links(
-    ordered: Sequence[Facts], configuration: Corosync, hosts: dict[str, str]
+def _import_corosync_links(
+    ordered: Sequence[Facts], configuration: CorosyncConfig, hosts: dict[str, str]
 ) -> tuple[list[dict[str, Any]], list[str]]:
     """[[link]]: every link of corosync's but the nodes' own addresses; and comments on those that no table can have."""
     tables, notes = [], []
     following = 1
     for number in sorted({number for member in configuration.members for number in member.links}):
-        ends = {facts.node: _end(facts, _of(configuration, facts.node), number, hosts) for facts in ordered}
+        ends = {
+            facts.node: _get_link_address(facts, _get_member(configuration, facts.node), number, hosts)
+            for facts in ordered
+        }
         priority = configuration.priorities.get(number)
         if number == 0 and ends == hosts and priority is None:
             continue
-        networks = {_network(facts, ends[facts.node]) for facts in ordered}
+        networks = {_find_network_of_address(facts, ends[facts.node]) for facts in ordered}
         if len(networks) > 1 or "" in networks:
-            notes.append(said("link_left", number=number, addresses=", ".join(ends.values())))
+            notes.append(import_message("link_left", number=number, addresses=", ".join(ends.values())))
             continue
         table: dict[str, Any] = {"network": networks.pop()}
         if number != following:
@@ -200,11 +209,11 @@ def _links(
     return tables, notes
 
 
-def _of(configuration: Corosync, name: str) -> Member:
+def _get_member(configuration: CorosyncConfig, name: str) -> Member:
     return next(member for member in configuration.members if member.name == name)
 
 
-def _end(facts: Facts, member: Member, number: int, hosts: dict[str, str]) -> str:
+def _get_link_address(facts: Facts, member: Member, number: int, hosts: dict[str, str]) -> str:
     """The address of a node's end of a link, which may stand there by a name of /etc/hosts."""
     said_there = member.links.get(number, "")
     if number == 0 and said_there in ("", member.name):
@@ -213,23 +222,23 @@ def _end(facts: Facts, member: Member, number: int, hosts: dict[str, str]) -> st
     return hosts.get(said_there) or next(named, said_there)
 
 
-def _network(facts: Facts, address: str) -> str:
+def _find_network_of_address(facts: Facts, address: str) -> str:
     """The network that one of the node's addresses lies in, "" where none of its interfaces has it."""
     return next((str(one.value.network) for one in facts.addresses if str(one.value.ip) == address), "")
 
 
-def _lasting(facts: Facts, address: str, targets: Targets) -> tuple[Facts, list[str]]:
-    manager = targets.load(_target(facts, targets)).network["manager"]
-    return lasting(facts, address, is_etcnet=manager == "etcnet")
+def _filter_persistent_facts(facts: Facts, address: str, targets: Targets) -> tuple[Facts, list[str]]:
+    manager = targets.load(_detect_target(facts, targets)).network["manager"]
+    return filter_persistent(facts, address, is_etcnet=manager == "etcnet")
 
 
-def _keys(facts: Facts, made: Said, data: dict[str, Any]) -> None:
+def _import_ssh_keys(facts: Facts, made: ImportedNode, data: dict[str, Any]) -> None:
     if data.get("ssh", {}).get("trust") == "keys":
         made.table["ssh_user_key"] = facts.one.get("user-key", "")
         made.table["ssh_host_keys"] = facts.lines["host-key"]
 
 
-def _membership(configuration: Corosync, name: str, usual: int) -> dict[str, int]:
+def _import_node_id_and_votes(configuration: CorosyncConfig, name: str, usual: int) -> dict[str, int]:
     """corosync's number and votes of a node, where they are not what pvecm gives by itself."""
     member = next((member for member in configuration.members if member.name == name), None)
     if member is None:
@@ -239,43 +248,47 @@ def _membership(configuration: Corosync, name: str, usual: int) -> dict[str, int
     )
 
 
-def _things(facts: Facts, data: dict[str, Any], notes: Notes, targets: Targets) -> None:
+def _import_cluster_objects(facts: Facts, data: dict[str, Any], notes: Notes, targets: Targets) -> None:
     """What belongs to the whole cluster, as its first node has it."""
     target = targets.load(data["cluster"]["target"])
-    _take("storage", storages(facts.lines["storage"], target), data, notes)
-    found, others = realms(facts.lines["realm"])
-    synced = syncs(facts.lines["job"], found)
-    _take("realm", (found, others), data, notes)
-    tables, told = people(facts.lines["account"], directories(facts.lines["realm"], facts.lines["job"]))
+    _add_imported_tables("storage", import_storages(facts.lines["storage"], target), data, notes)
+    found, others = import_realms(facts.lines["realm"])
+    synced = import_realm_sync_jobs(facts.lines["job"], found)
+    _add_imported_tables("realm", (found, others), data, notes)
+    tables, told = import_user_config(
+        facts.lines["account"], find_directory_realms(facts.lines["realm"], facts.lines["job"])
+    )
     data |= tables
     notes |= told
-    datacenter = options(facts.lines["option"])
-    notes[("datacenter",)] = [said("option", option=option) for option in datacenter.left]
+    datacenter = import_datacenter_options(facts.lines["option"])
+    notes[("datacenter",)] = [import_message("option", option=option) for option in datacenter.left]
     if datacenter.table or datacenter.left:
         data["datacenter"] = datacenter.table
-    _take("backup", backups(facts, target, synced), data, notes)
-    for path, lines in objects(facts.lines["object"], data).items():
+    _add_imported_tables("backup", import_backup_jobs(facts, target, synced), data, notes)
+    for path, lines in import_collection_objects(facts.lines["object"], data).items():
         notes.setdefault(path, []).extend(lines)
-    if table := firewall(facts.lines["firewall"], data, targets):
+    if table := import_firewall(facts.lines["firewall"], data, targets):
         data["firewall"] = table
     elif facts.lines["firewall"]:
-        notes[("firewall",)] = [said("other_thing", thing="firewall")]
+        notes[("firewall",)] = [import_message("other_thing", thing="firewall")]
     for line in facts.lines["other"]:
         file, *names = line.split()
-        notes[()].append(said("other_thing", thing=f"{file}: {', '.join(names)}"))
+        notes[()].append(import_message("other_thing", thing=f"{file}: {', '.join(names)}"))
 
 
-def _take(name: str, read: tuple[list[Found], list[str]], data: dict[str, Any], notes: Notes) -> None:
+def _add_imported_tables(
+    name: str, read: tuple[list[ImportedTable], list[str]], data: dict[str, Any], notes: Notes
+) -> None:
     """Tables of one kind, with what their keys cannot say; and what no table can."""
     found, others = read
-    notes[(name,)] = [said("other_thing", thing=other) for other in others]
+    notes[(name,)] = [import_message("other_thing", thing=other) for other in others]
     if found:
         data[name] = [one.table for one in found]
     for number, one in enumerate(found):
-        notes[(name, number)] = [said("option", option=option) for option in one.left]
+        notes[(name, number)] = [import_message("option", option=option) for option in one.left]
 
 
-def _share(data: dict[str, Any]) -> None:
+def _hoist_common_settings(data: dict[str, Any]) -> None:
     """What all nodes say alike is said once, for all; what is the default is not said."""
     nodes = data["node"]
     for key in _COMMON:

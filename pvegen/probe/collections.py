@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from pvegen.describe.kinds import ListOf
-from pvegen.describe.model import Description
-from pvegen.describe.source import Path
-from pvegen.probe import said
-from pvegen.probe.sections import Found, Section, sections, take
-from pvegen.pve.collections import Collection, collections
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.description import Description
+from pvegen.describe.model.kinds import ListOf
+from pvegen.probe import import_message
+from pvegen.probe.sections import ImportedTable, Section, import_option, parse_config_sections
+from pvegen.pve.collections import Collection, load_collections
 
 Notes = dict[Path, list[str]]
 
 
-def objects(lines: Sequence[str], data: dict[str, Any]) -> Notes:
+def import_collection_objects(lines: Sequence[str], data: dict[str, Any]) -> Notes:
     """Into a description's data: what the lines say, each "FILE LINE"; comments on what no table says."""
     files: dict[str, list[str]] = {}
     notes: Notes = {}
@@ -23,23 +23,32 @@ def objects(lines: Sequence[str], data: dict[str, Any]) -> Notes:
         file, _, rest = line.partition(" ")
         files.setdefault(file, []).append(rest)
     for file, those in files.items():
-        for section in sections(those):
-            one = next((one for one in collections().values() if one.file == file and _is_of(section, one)), None)
+        for section in parse_config_sections(those):
+            one = next(
+                (
+                    one
+                    for one in load_collections().values()
+                    if one.file == file and _belongs_to_collection(section, one)
+                ),
+                None,
+            )
             if one is None:
-                notes.setdefault((), []).append(said("other_thing", thing=f"{file}: {section.id}"))
+                notes.setdefault((), []).append(import_message("other_thing", thing=f"{file}: {section.id}"))
                 continue
-            found = _object(one, section)
-            tables = _tables(data, one.name)
+            found = _import_object(one, section)
+            tables = _get_collection_tables(data, one.name)
             tables.append(found.table)
-            notes[(*one.name.split("."), len(tables) - 1)] = [said("option", option=option) for option in found.left]
+            notes[(*one.name.split("."), len(tables) - 1)] = [
+                import_message("option", option=option) for option in found.left
+            ]
     return notes
 
 
-def _is_of(section: Section, one: Collection) -> bool:
+def _belongs_to_collection(section: Section, one: Collection) -> bool:
     return one.type == "of id" or section.type in (one.type, *one.types)
 
 
-def _tables(data: dict[str, Any], name: str) -> list[dict[str, Any]]:
+def _get_collection_tables(data: dict[str, Any], name: str) -> list[dict[str, Any]]:
     """The tables of a collection in a description's data."""
     *above, last = name.split(".")
     for part in above:
@@ -48,12 +57,12 @@ def _tables(data: dict[str, Any], name: str) -> list[dict[str, Any]]:
     return found
 
 
-def _object(one: Collection, section: Section) -> Found:
+def _import_object(one: Collection, section: Section) -> ImportedTable:
     """An object's table."""
     kind: Any = Description
     for part in one.name.split("."):
         kind = kind.KEYS[part].kind
-    found = Found({one.id: f"{section.type}:{section.id}" if one.type == "of id" else section.id}, [])
+    found = ImportedTable({one.id: f"{section.type}:{section.id}" if one.type == "of id" else section.id}, [])
     if one.type == "subnet":
         # It is called by its zone, too: simple-10.1.0.0-24.
         found.table[one.id] = "/".join(section.id.partition("-")[2].rsplit("-", 1))
@@ -65,5 +74,5 @@ def _object(one: Collection, section: Section) -> Found:
             found.table.setdefault(option, []).append(text)
         elif option != "source" or one.name != "replication":
             # The source of a replication follows the guest.
-            take(found, kind.KEYS, {name: name for name in one.keys}, option, text)
+            import_option(found, kind.KEYS, {name: name for name in one.keys}, option, text)
     return found

@@ -17,7 +17,7 @@ class Member(NamedTuple):
 
 
 @dataclass
-class Corosync:
+class CorosyncConfig:
     """A cluster's configuration; priorities: link -> priority; device: the quorum device's host."""
 
     name: str = ""
@@ -27,14 +27,14 @@ class Corosync:
     device: str = ""
 
 
-def parse(lines: Sequence[str]) -> Corosync:
+def parse_corosync_conf(lines: Sequence[str]) -> CorosyncConfig:
     """What its lines say; whatever is not understood is passed over."""
-    found, sections = Corosync(), list[tuple[str, dict[str, str]]]()
+    found, sections = CorosyncConfig(), list[tuple[str, dict[str, str]]]()
     for line in lines:
         if line.endswith("{"):
             sections.append((line.removesuffix("{").strip(), {}))
         elif line.startswith("}") and sections:
-            _take(found, *sections.pop())
+            _apply_section(found, *sections.pop())
         elif ":" in line and sections:
             key, _, value = line.partition(":")
             sections[-1][1][key.strip()] = value.strip()
@@ -42,22 +42,24 @@ def parse(lines: Sequence[str]) -> Corosync:
     return found
 
 
-def _take(found: Corosync, section: str, values: dict[str, str]) -> None:
+def _apply_section(found: CorosyncConfig, section: str, values: dict[str, str]) -> None:
     if section == "node":
         links = {number: values[key] for number in range(8) if (key := f"ring{number}_addr") in values}
         name = values.get("name", links.get(0, ""))
-        found.members.append(Member(name, _number(values, "nodeid", 0), _number(values, "quorum_votes", 1), links))
+        found.members.append(
+            Member(name, _parse_number(values, "nodeid", 0), _parse_number(values, "quorum_votes", 1), links)
+        )
     elif section == "totem":
         found.name = values.get("cluster_name", "")
         if "token_coefficient" in values:
-            found.coefficient = _number(values, "token_coefficient", 0)
+            found.coefficient = _parse_number(values, "token_coefficient", 0)
     elif section == "net":
         found.device = values.get("host", "")
     elif section == "interface" and "knet_link_priority" in values:
-        link = _number(values, "linknumber", _number(values, "ringnumber", 0))
-        found.priorities[link] = _number(values, "knet_link_priority", 0)
+        link = _parse_number(values, "linknumber", _parse_number(values, "ringnumber", 0))
+        found.priorities[link] = _parse_number(values, "knet_link_priority", 0)
 
 
-def _number(values: dict[str, str], key: str, default: int) -> int:
+def _parse_number(values: dict[str, str], key: str, default: int) -> int:
     text = values.get(key, "")
     return int(text) if text.isascii() and text.isdecimal() and len(text) < 10 else default

@@ -6,8 +6,8 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from pvegen.plan.firewall import firewall as planned
-from pvegen.probe.wants import described
+from pvegen.plan.firewall import plan_firewall as planned
+from pvegen.probe.validation import validate_imported_data
 from pvegen.targets import Targets
 
 _HEAD = re.compile(r"\[(\w+)(?: +([^\] ]+))? *\]")
@@ -18,32 +18,32 @@ _RULE = re.compile(r"IN ACCEPT(?: -source (\S+))? -p (tcp|udp) -dport ([0-9:]+)"
 _NOBODY = "192.0.2.1/32"
 
 
-def firewall(lines: Sequence[str], data: Mapping[str, Any], targets: Targets) -> dict[str, Any] | None:
+def import_firewall(lines: Sequence[str], data: Mapping[str, Any], targets: Targets) -> dict[str, Any] | None:
     """The table by which scripts would leave the firewall as it is; None where there is none.
 
     lines: those of cluster.fw; data: what else is described.
     """
-    found = _sections(lines)
+    found = _parse_firewall_sections(lines)
     members, group = found.get("ipset management", []), found.get("group pvegen", [])
     rules = [_RULE.fullmatch(line) for line in group]
     if "enable: 1" not in found.get("options", []) or not members or None in rules:
         return None
     there = [f"{rule[1] or 'any'} {rule[2]} {rule[3]}" for rule in rules if rule]
     # What scripts let in of their own accord is not stated.
-    first = _planned({"management": [_NOBODY]}, data, targets)
+    first = _plan_candidate_firewall({"management": [_NOBODY]}, data, targets)
     if first is None:
         return None
     stated = [member for member in members if member not in first["members"]] or members
-    table: dict[str, Any] = {"management": [_network(member) for member in stated]}
-    if own := [_port(rule) for rule in there if rule not in first["rules"]]:
+    table: dict[str, Any] = {"management": [_add_prefix_length(member) for member in stated]}
+    if own := [_format_allow_entry(rule) for rule in there if rule not in first["rules"]]:
         table["allow"] = own
-    last = _planned(table, data, targets)
+    last = _plan_candidate_firewall(table, data, targets)
     if last is None or not set(last["members"]) <= set(members) or set(last["rules"]) != set(there):
         return None
     return table if not there or "GROUP pvegen" in found.get("rules", []) else None
 
 
-def _sections(lines: Sequence[str]) -> dict[str, list[str]]:
+def _parse_firewall_sections(lines: Sequence[str]) -> dict[str, list[str]]:
     """ "options", "ipset NAME", "rules", "group NAME", each with its lines."""
     found: dict[str, list[str]] = {}
     section: list[str] = []
@@ -55,20 +55,20 @@ def _sections(lines: Sequence[str]) -> dict[str, list[str]]:
     return found
 
 
-def _network(member: str) -> str:
+def _add_prefix_length(member: str) -> str:
     """A member of an IP set with the prefix that a description wants."""
     return member if "/" in member else f"{member}/128" if ":" in member else f"{member}/32"
 
 
-def _port(rule: str) -> str:
+def _format_allow_entry(rule: str) -> str:
     """A rule as `allow` says it."""
     source, protocol, ports = rule.split(" ")
-    return f"{ports}/{protocol}" + ("" if source == "any" else f" from {_network(source)}")
+    return f"{ports}/{protocol}" + ("" if source == "any" else f" from {_add_prefix_length(source)}")
 
 
-def _planned(table: dict[str, Any], data: Mapping[str, Any], targets: Targets) -> dict[str, Any] | None:
+def _plan_candidate_firewall(table: dict[str, Any], data: Mapping[str, Any], targets: Targets) -> dict[str, Any] | None:
     """What scripts of such a description want; None where the table has mistakes."""
-    come_to = described({**data, "firewall": table}, targets)
-    if any(path[:1] == ("firewall",) for path in come_to.wrong):
+    come_to = validate_imported_data({**data, "firewall": table}, targets)
+    if any(path[:1] == ("firewall",) for path in come_to.invalid_tables):
         return None
     return planned(come_to.view)

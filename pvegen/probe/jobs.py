@@ -6,36 +6,49 @@ import re
 from collections.abc import Container, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from pvegen.describe.model_jobs import Backup, Datacenter
-from pvegen.probe.read import Facts
-from pvegen.probe.sections import Found, sections, take, value
+from pvegen.describe.model.jobs import Backup, Datacenter
+from pvegen.probe.facts import Facts
+from pvegen.probe.sections import ImportedTable, convert_to_toml_value, import_option, parse_config_sections
 from pvegen.pve import datacenter as known
-from pvegen.pve.storage import earlier
-from pvegen.pve.versions import lacks
+from pvegen.pve.storage import list_legacy_options
+from pvegen.pve.versions import target_lacks_feature
 from pvegen.targets import Target
 
 _SCHEDULE = re.compile(r"(?:([a-z0-9.,-]+) )?([0-9]{1,2}):([0-9]{2})")
-_NAMES = {key.replace("_", "-"): key for key in ("storage", "pool", "mode", "compress", "enabled", "node", "mailto",
-          "comment", "notes_template", "exclude")} | {"vmid": "guests"}  # fmt: skip
+_NAMES = {
+    key.replace("_", "-"): key
+    for key in (
+        "storage",
+        "pool",
+        "mode",
+        "compress",
+        "enabled",
+        "node",
+        "mailto",
+        "comment",
+        "notes_template",
+        "exclude",
+    )
+} | {"vmid": "guests"}
 
 
-def options(lines: Sequence[str]) -> Found:
+def import_datacenter_options(lines: Sequence[str]) -> ImportedTable:
     """[datacenter] of the lines of datacenter.cfg."""
-    found = Found({}, [])
+    found = ImportedTable({}, [])
     keys = {(option.name, option.part): key for key, option in known.OPTIONS.items()}
     for line in lines:
         name, _, text = line.partition(": ")
         if name == "description":
             text = "\n".join(other.partition(": ")[2] for other in lines if other.startswith("description:"))
         if (name, "") in keys:
-            found.table[keys[name, ""]] = value(Datacenter.KEYS[keys[name, ""]].kind, text)
+            found.table[keys[name, ""]] = convert_to_toml_value(Datacenter.KEYS[keys[name, ""]].kind, text)
             continue
         for part in text.split(","):
             # The type of a migration may stand without its name.
             key, _, said = part.rpartition("=") if "=" not in part else part.partition("=")
             key = key or "type"
             if (name, key) in keys:
-                found.table[keys[name, key]] = value(Datacenter.KEYS[keys[name, key]].kind, said)
+                found.table[keys[name, key]] = convert_to_toml_value(Datacenter.KEYS[keys[name, key]].kind, said)
             else:
                 found.left.append(f"{name}: {part}")
     return found
@@ -49,14 +62,16 @@ class _Job(NamedTuple):
     options: list[tuple[str, str]]
 
 
-def backups(facts: Facts, target: Target, told_already: Container[str] = ()) -> tuple[list[Found], list[str]]:
+def import_backup_jobs(
+    facts: Facts, target: Target, told_already: Container[str] = ()
+) -> tuple[list[ImportedTable], list[str]]:
     """[[backup]] of the jobs; and the others, in a few words. told_already: the ids of jobs that are none of these."""
-    has_names = not lacks(target, known.NAMED_JOBS_SINCE)
-    named = [_Job(*section) for section in sections(facts.lines["job"]) if section.id not in told_already]
-    names = _NAMES | earlier(target)
+    has_names = not target_lacks_feature(target, known.NAMED_JOBS_SINCE)
+    named = [_Job(*section) for section in parse_config_sections(facts.lines["job"]) if section.id not in told_already]
+    names = _NAMES | list_legacy_options(target)
     found, others = [], []
-    for number, job in enumerate([*named, *map(_line, facts.lines["cron"])], 1):
-        table = _table(job, number, names) if bool(job.id) == has_names else None
+    for number, job in enumerate([*named, *map(_parse_vzdump_cron_line, facts.lines["cron"])], 1):
+        table = _import_backup_job(job, number, names) if bool(job.id) == has_names else None
         if table:
             found.append(table)
         else:
@@ -64,21 +79,21 @@ def backups(facts: Facts, target: Target, told_already: Container[str] = ()) -> 
     return found, others
 
 
-def _table(job: _Job, number: int, names: Mapping[str, str]) -> Found | None:
+def _import_backup_job(job: _Job, number: int, names: Mapping[str, str]) -> ImportedTable | None:
     """What a table says of it; None where it is no backup, or none can say when it runs."""
     schedule = _SCHEDULE.fullmatch(dict(job.options).get("schedule", ""))
-    days = _days(schedule[1] or "") if schedule else None
+    days = _parse_weekdays(schedule[1] or "") if schedule else None
     if job.type != "vzdump" or schedule is None or days is None:
         return None
     table: dict[str, Any] = {"id": job.id or f"job{number}", "time": f"{int(schedule[2]):02}:{schedule[3]}"}
-    found = Found(table | ({"days": days} if days else {}), [])
+    found = ImportedTable(table | ({"days": days} if days else {}), [])
     for option, text in job.options:
         if option != "schedule" and (option, text) not in (("all", "1"), ("enabled", "1")):
-            take(found, Backup.KEYS, names, option, text)
+            import_option(found, Backup.KEYS, names, option, text)
     return found
 
 
-def _days(text: str) -> list[str] | None:
+def _parse_weekdays(text: str) -> list[str] | None:
     """The days of a schedule: "mon..fri,sun" (PVE::CalendarEvent), in a line for cron "1-5,7"; None for any others."""
     numbers = {name: number for number, day in enumerate(known.DAYS) for name in (day, str(number + 1))} | {"0": 6}
     found: list[str] = []
@@ -91,7 +106,7 @@ def _days(text: str) -> list[str] | None:
     return found
 
 
-def _line(line: str) -> _Job:
+def _parse_vzdump_cron_line(line: str) -> _Job:
     """A line of vzdump.cron, where jobs have no names: "0 21 * * 1,2 root vzdump 100 101 --storage data"."""
     minute, hour, _, _, days, _, command, *words = [*line.replace("'", "").split(), *["-"] * 7]
     options, guests, rest = [], [], iter(words[:-7])

@@ -5,12 +5,12 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from pvegen.probe.read import Facts
+from pvegen.probe.facts import Facts
 
 _ALL_VLANS = "2-4094"
 
 
-def bridge(facts: Facts, name: str) -> dict[str, Any]:
+def import_bridge_options(facts: Facts, name: str) -> dict[str, Any]:
     """What a bridge of its own and the main one have in common."""
     configured = facts.configured.get(name, {})
     table: dict[str, Any] = {}
@@ -21,16 +21,16 @@ def bridge(facts: Facts, name: str) -> dict[str, Any]:
     return table
 
 
-def ports(facts: Facts, name: str) -> list[str]:
+def list_bridge_ports(facts: Facts, name: str) -> list[str]:
     """The ports of a bridge, in the order of the network's file."""
     found = [one for one, link in facts.links.items() if link.get("master") == name]
-    return _ordered(facts, name, found)
+    return _sort_in_file_order(facts, name, found)
 
 
-def bond(facts: Facts, name: str) -> dict[str, Any]:
+def import_bond(facts: Facts, name: str) -> dict[str, Any]:
     """The kernel says mode and policy with their numbers: "active-backup 1"."""
     link = facts.links[name]
-    table: dict[str, Any] = {"name": name, "nics": _ordered(facts, name, link.get("nics", "").split())}
+    table: dict[str, Any] = {"name": name, "nics": _sort_in_file_order(facts, name, link.get("nics", "").split())}
     mode, policy = (link.get(key, "").partition(" ")[0] for key in ("mode", "hash-policy"))
     if mode and mode != "active-backup":
         table["mode"] = mode
@@ -43,7 +43,7 @@ def bond(facts: Facts, name: str) -> dict[str, Any]:
     return table
 
 
-def vlan(facts: Facts, name: str) -> dict[str, Any]:
+def import_vlan(facts: Facts, name: str) -> dict[str, Any]:
     """A VLAN whose name says neither parent nor number has it as a key."""
     link = facts.links[name]
     number = link.get("id", "")
@@ -53,20 +53,20 @@ def vlan(facts: Facts, name: str) -> dict[str, Any]:
     return table
 
 
-def mtu(facts: Facts, name: str) -> int | None:
+def get_configured_mtu(facts: Facts, name: str) -> int | None:
     """What the network's file gives to it."""
     # An interface has a stanza for each family.
     given = set(facts.configured.get(name, {}).get("mtu", "").split())
     return int(min(given)) if len(given) == 1 and re.fullmatch(r"[0-9]{1,6}", min(given)) else None
 
 
-def smaller(facts: Facts, name: str, mtu: int) -> list[str]:
+def list_ports_with_smaller_mtu(facts: Facts, name: str, mtu: int) -> list[str]:
     """The ports of a bridge or bond that take smaller frames: a described MTU would be for them, too."""
     below = {one: link.get("mtu", "") for one, link in facts.links.items() if link.get("master") == name}
     return [one for one, given in below.items() if given.isdecimal() and int(given) < mtu]
 
 
-def _ordered(facts: Facts, name: str, found: list[str]) -> list[str]:
+def _sort_in_file_order(facts: Facts, name: str, found: list[str]) -> list[str]:
     """The interfaces below one: those that its file names, in that order, where it does so (not by a pattern)."""
     below = facts.configured.get(name, {}).get("below", "").split()
     if below == ["none"]:

@@ -7,49 +7,53 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import Any
 
-from pvegen.describe.source import Path
-from pvegen.probe import links, said
-from pvegen.probe.place import Place, has_its_name, place
-from pvegen.probe.read import Address, Facts, Route
+from pvegen.describe.document.source import Path
+from pvegen.probe import import_message, links
+from pvegen.probe.address_location import AddressLocation, has_describable_name, locate_address
+from pvegen.probe.facts import Address, Facts, Route
 
 
 @dataclass
-class Said:
+class ImportedNode:
     """A node's table. table: its keys; notes: path below the table -> comments."""
 
     table: dict[str, Any] = field(default_factory=dict)
     notes: dict[Path, list[str]] = field(default_factory=dict)
 
-    def note(self, path: Path, text: str, **facts: object) -> None:
+    def add_note(self, path: Path, text: str, **facts: object) -> None:
         """A comment at a place of the table."""
-        self.notes.setdefault(path, []).append(said(text, **facts))
+        self.notes.setdefault(path, []).append(import_message(text, **facts))
 
 
-def node(facts: Facts, address: str) -> Said:
+def import_node(facts: Facts, address: str) -> ImportedNode:
     """What a node's table says. address: by which the others know the node."""
-    made = Said({"name": facts.node})
-    where = place(facts, address)
+    made = ImportedNode({"name": facts.node})
+    where = locate_address(facts, address)
     if where is None:
-        made.note((), "no_address", address=address or "-")
+        made.add_note((), "no_address", address=address or "-")
         return made
-    _own(facts, made, where, address)
+    _import_main_interface(facts, made, where, address)
     if where.is_kept:
         of_switch = "ovs_type" in facts.configured.get(where.carrier, {}).get("further", "").split()
-        made.note((), "open_vswitch" if of_switch else "kept", link=where.carrier, address=address)
-    _tables(facts, made, where)
-    _routes(facts, made, where)
+        made.add_note((), "open_vswitch" if of_switch else "kept", link=where.carrier, address=address)
+    _import_other_interfaces(facts, made, where)
+    _import_static_routes(facts, made, where)
     for name, configured in facts.configured.items():
         if further := dict.fromkeys(configured.get("further", "").split()):
-            made.note((), "further", link=name, options=", ".join(further))
-    _hardware(facts, made)
+            made.add_note((), "further", link=name, options=", ".join(further))
+    _add_nic_comments(facts, made)
     return made
 
 
-def _own(facts: Facts, made: Said, where: Place, address: str) -> None:
+def _import_main_interface(facts: Facts, made: ImportedNode, where: AddressLocation, address: str) -> None:
     """The node's own keys: its addresses, gateways and name servers, and what carries them."""
     table, configured = made.table, facts.configured.get(where.carrier, {})
-    _addresses(facts, table, where.carrier, address)
-    if where.is_kept or configured.get("method") == "dhcp" or any(one.dynamic for one in facts.on(where.carrier, 4)):
+    _import_addresses(facts, table, where.carrier, address)
+    if (
+        where.is_kept
+        or configured.get("method") == "dhcp"
+        or any(one.dynamic for one in facts.list_addresses(where.carrier, 4))
+    ):
         table["hosts_address"] = table["address"].partition("/")[0]
         table["address"] = "keep"
     for route in facts.routes:
@@ -58,32 +62,32 @@ def _own(facts: Facts, made: Said, where: Place, address: str) -> None:
             table.setdefault(key, route.via)
             # 1024 is the kernel's own for IPv6.
             if route.metric not in (0, 1024 if ":" in route.via else 0):
-                made.note((), "metric", via=route.via, metric=route.metric)
+                made.add_note((), "metric", via=route.via, metric=route.metric)
     if facts.links[where.main]["kind"] == "bridge":
-        nic, *further = [*links.ports(facts, where.main), ""]
+        nic, *further = [*links.list_bridge_ports(facts, where.main), ""]
         table |= {"nic": nic} if nic else {}
         table |= {"ports": further[:-1]} if further[:-1] else {}
-        table |= links.bridge(facts, where.main)
+        table |= links.import_bridge_options(facts, where.main)
     table |= where.keys
-    _mtu(facts, made, table, (), where.main)
-    _name_servers(facts, made, configured)
+    _import_mtu(facts, made, table, (), where.main)
+    _import_dns_servers(facts, made, configured)
 
 
-def _name_servers(facts: Facts, made: Said, configured: dict[str, str]) -> None:
+def _import_dns_servers(facts: Facts, made: ImportedNode, configured: dict[str, str]) -> None:
     """Those of the network's files, where they are asked: without resolvconf nobody reads these lines."""
     servers, search = (configured.get(f"dns-{name}", "").split() for name in ("nameservers", "search"))
     if "name-servers" in facts.one and not {*servers} <= {*facts.one["name-servers"].split()}:
-        made.note((), "other_servers", key="dns-nameservers", values=" ".join(servers))
+        made.add_note((), "other_servers", key="dns-nameservers", values=" ".join(servers))
         return
     made.table |= {"nameservers": servers} if servers else {}
     made.table |= {"search": search} if search else {}
 
 
-def _is_gateway(route: Route, where: Place) -> bool:
+def _is_gateway(route: Route, where: AddressLocation) -> bool:
     return route.to == "default" and route.link == where.carrier and route.via != "-"
 
 
-def _tables(facts: Facts, made: Said, where: Place) -> None:
+def _import_other_interfaces(facts: Facts, made: ImportedNode, where: AddressLocation) -> None:
     """The tables below the node's: bonds, VLANs, further bridges, NICs with addresses."""
     # In the order of the network's file, which is the scripts' as well.
     order = [*(name for name in facts.configured if name in facts.links), *facts.links]
@@ -93,59 +97,63 @@ def _tables(facts: Facts, made: Said, where: Place) -> None:
         own = name == where.main or name == where.carrier
         if own and (where.is_kept or kind in ("bridge", "nic") or name != where.main):
             continue
-        if not has_its_name(facts, name):
-            made.note((), "other_link", link=name, kind=kind)
+        if not has_describable_name(facts, name):
+            made.add_note((), "other_link", link=name, kind=kind)
         elif kind == "bond":
-            _add(facts, made, kind, name, links.bond(facts, name), own)
+            _add_interface_table(facts, made, kind, name, links.import_bond(facts, name), own)
         elif kind == "vlan":
-            _add(facts, made, kind, name, links.vlan(facts, name), own)
+            _add_interface_table(facts, made, kind, name, links.import_vlan(facts, name), own)
         elif kind == "bridge":
-            _add(facts, made, kind, name, _bridge(facts, name), own)
+            _add_interface_table(facts, made, kind, name, _import_bridge(facts, name), own)
         elif any(not one.dynamic for one in facts.addresses if one.link == name):
-            _add(facts, made, "interface", name, {"name": name}, own)
+            _add_interface_table(facts, made, "interface", name, {"name": name}, own)
 
 
-def _bridge(facts: Facts, name: str) -> dict[str, Any]:
-    port, *further = [*links.ports(facts, name), ""]
+def _import_bridge(facts: Facts, name: str) -> dict[str, Any]:
+    port, *further = [*links.list_bridge_ports(facts, name), ""]
     table: dict[str, Any] = {"name": name, **({"port": port} if port else {})}
     table |= {"ports": further[:-1]} if further[:-1] else {}
     for key in ("masquerade", "routed"):
         if facts.configured.get(name, {}).get(key) and not port:
             table[key] = True
             break
-    return table | links.bridge(facts, name)
+    return table | links.import_bridge_options(facts, name)
 
 
-def _add(facts: Facts, made: Said, kind: str, name: str, table: dict[str, Any], own: bool) -> None:
+def _add_interface_table(
+    facts: Facts, made: ImportedNode, kind: str, name: str, table: dict[str, Any], own: bool
+) -> None:
     """One more table of a kind, with the addresses of its interface; own: those are the node's, and stand there."""
     tables = made.table.setdefault(kind, [])
     tables.append(table)
     path = (kind, len(tables) - 1)
     if kind == "bond" and not own:
         for one in (one for one in facts.addresses if one.link == name):
-            made.note(path, "address_there", address=one.value, link=name)
+            made.add_note(path, "address_there", address=one.value, link=name)
     elif not own:
-        _addresses(facts, table, name)
+        _import_addresses(facts, table, name)
     if not own:
-        _mtu(facts, made, table, path, name)
+        _import_mtu(facts, made, table, path, name)
 
 
-def _mtu(facts: Facts, made: Said, table: dict[str, Any], path: Path, name: str) -> None:
+def _import_mtu(facts: Facts, made: ImportedNode, table: dict[str, Any], path: Path, name: str) -> None:
     """What the interface is given is a key; what it has from another is told."""
-    given, has = links.mtu(facts, name), facts.links[name].get("mtu", "")
-    if given is not None and (smaller := links.smaller(facts, name, given)):
-        made.note(path, "mtu_of_ports", link=name, mtu=given, ports=", ".join(smaller))
+    given, has = links.get_configured_mtu(facts, name), facts.links[name].get("mtu", "")
+    if given is not None and (smaller := links.list_ports_with_smaller_mtu(facts, name, given)):
+        made.add_note(path, "mtu_of_ports", link=name, mtu=given, ports=", ".join(smaller))
     elif given is not None and has in ("", str(given)):
         table["mtu"] = given
     elif has not in ("", "1500"):
-        made.note(path, "mtu", link=name, mtu=has)
+        made.add_note(path, "mtu", link=name, mtu=has)
 
 
-def _addresses(facts: Facts, table: dict[str, Any], link: str, known_as: str = "") -> None:
+def _import_addresses(facts: Facts, table: dict[str, Any], link: str, known_as: str = "") -> None:
     """The first address of each family is a key of its own, or the one that a node is known by; others are a list."""
     further = []
     for version, key in ((4, "address"), (6, "address6")):
-        static = sorted(_static(facts.on(link, version)), key=lambda one: str(one.value.ip) != known_as)
+        static = sorted(
+            _filter_static_addresses(facts.list_addresses(link, version)), key=lambda one: str(one.value.ip) != known_as
+        )
         found = [str(one.value) for one in static]
         if found:
             table[key] = found[0]
@@ -154,12 +162,12 @@ def _addresses(facts: Facts, table: dict[str, Any], link: str, known_as: str = "
         table["addresses"] = further
 
 
-def _static(addresses: Iterable[Address]) -> list[Address]:
+def _filter_static_addresses(addresses: Iterable[Address]) -> list[Address]:
     """Those of IPv6 that somebody announced come by themselves; a lease of IPv4 is the node's."""
     return [one for one in addresses if one.value.version == 4 or not one.dynamic]
 
 
-def _routes(facts: Facts, made: Said, where: Place) -> None:
+def _import_static_routes(facts: Facts, made: ImportedNode, where: AddressLocation) -> None:
     """Static routes; the way to a router that lies outside of all networks comes with the route that needs it."""
     routers = {route.via for route in facts.routes}
     for route in facts.routes:
@@ -168,7 +176,7 @@ def _routes(facts: Facts, made: Said, where: Place) -> None:
         try:
             table: dict[str, Any] = {"to": str(ipaddress.ip_network(route.to))}
         except ValueError:
-            made.note((), "route", to=route.to, via=route.via, link=route.link)
+            made.add_note((), "route", to=route.to, via=route.via, link=route.link)
             continue
         table["via"] = route.link if route.via == "-" else route.via
         # The kernel's own for IPv6.
@@ -177,9 +185,9 @@ def _routes(facts: Facts, made: Said, where: Place) -> None:
         made.table.setdefault("route", []).append(table)
 
 
-def _hardware(facts: Facts, made: Said) -> None:
+def _add_nic_comments(facts: Facts, made: ImportedNode) -> None:
     """Which NIC is which, for whoever reads the description in front of the machine."""
     for name, link in facts.links.items():
         if link.get("kind") == "nic":
             state = "nic_up" if link.get("carrier") == "1" else "nic_down"
-            made.note((), state, nic=name, mac=link.get("mac", "-"), driver=link.get("driver", "-"))
+            made.add_note((), state, nic=name, mac=link.get("mac", "-"), driver=link.get("driver", "-"))

@@ -7,8 +7,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 from urllib.parse import unquote
 
-from pvegen.describe.kinds import Kind, ListOf
-from pvegen.describe.table import Key
+from pvegen.describe.model.declarations import Key
+from pvegen.describe.model.kinds import Kind, ListOf
 
 _HEAD = re.compile(r"([a-z0-9-]+): *(\S+)")
 # parse_boolean of PVE::JSONSchema; "disable" may stand alone.
@@ -16,7 +16,7 @@ _SWITCH = dict.fromkeys(("", "1", "on", "yes", "true"), True) | dict.fromkeys(("
 _KEEP = re.compile(r"(keep-[a-z]+)=([0-9]{1,5})")
 
 
-class Found(NamedTuple):
+class ImportedTable(NamedTuple):
     """What a description can have: its table, and the options for which there is no key."""
 
     table: dict[str, Any]
@@ -31,7 +31,7 @@ class Section(NamedTuple):
     options: list[tuple[str, str]]
 
 
-def sections(lines: Sequence[str]) -> Iterator[Section]:
+def parse_config_sections(lines: Sequence[str]) -> Iterator[Section]:
     """The sections of storage.cfg, domains.cfg or jobs.cfg."""
     last: Section | None = None
     for line in lines:
@@ -46,7 +46,9 @@ def sections(lines: Sequence[str]) -> Iterator[Section]:
         yield last
 
 
-def take(one: Found, keys: Mapping[str, Key], names: Mapping[str, str], option: str, text: str) -> None:
+def import_option(
+    one: ImportedTable, keys: Mapping[str, Key], names: Mapping[str, str], option: str, text: str
+) -> None:
     """One option into a table, or among what is left.
 
     keys: those of the table's kind; names: PVE's option -> the key that says it.
@@ -61,15 +63,15 @@ def take(one: Found, keys: Mapping[str, Key], names: Mapping[str, str], option: 
             else:
                 one.left.append(f"{option} {part}")
     elif option in names:
-        one.table[names[option]] = value(keys[names[option]].kind, text)
+        one.table[names[option]] = convert_to_toml_value(keys[names[option]].kind, text)
     else:
         one.left.append(f"{option} {text}".strip())
 
 
-def value(kind: Kind | ListOf | type, text: str) -> Any:
+def convert_to_toml_value(kind: Kind | ListOf | type, text: str) -> Any:
     """PVE's text as a value of TOML; text where it is none of its kind, for the description's checks to tell."""
     if isinstance(kind, ListOf):
-        return [value(kind.item, part) for part in re.split(r"[,; ]+", text) if part]
+        return [convert_to_toml_value(kind.item, part) for part in re.split(r"[,; ]+", text) if part]
     base = kind.base if isinstance(kind, Kind) else ""
     if "boolean" in base and text.lower() in _SWITCH:
         return _SWITCH[text.lower()]

@@ -32,10 +32,12 @@ REALMS: dict[str, Realm] = {
     "ad": Realm("4.0", ("domain", "server1"), (), _SERVERS, "bind_dn"),
     "ldap": Realm("4.0", ("base_dn", "user_attr", "server1"), (), _SERVERS | {"bind_dn": "4.0"}, "bind_dn"),
     "openid": Realm(
-        "7.0", ("issuer_url", "client_id"), ("username_claim",),
+        "7.0",
+        ("issuer_url", "client_id"),
+        ("username_claim",),
         {"username_claim": "7.0", "autocreate": "7.0", "scopes": "7.2", "groups_claim": "8.4"},
     ),
-}  # fmt: skip
+}
 
 # `mode` came with this version; before, `secure` was 1 for ldaps and 0 for ldap.
 MODE_SINCE = "6.2"
@@ -56,11 +58,35 @@ HYPHENS = {"issuer_url", "client_id", "username_claim", "groups_claim", "case_se
 PRIVILEGES: dict[str, tuple[str, str]] = {
     name: ("4.0", "")
     for name in (
-        "Datastore.Allocate", "Datastore.AllocateSpace", "Datastore.AllocateTemplate", "Datastore.Audit",
-        "Group.Allocate", "Permissions.Modify", "Pool.Allocate", "Realm.Allocate", "Realm.AllocateUser", "Sys.Audit",
-        "Sys.Console", "Sys.Modify", "Sys.PowerMgmt", "Sys.Syslog", "User.Modify", "VM.Allocate", "VM.Audit",
-        "VM.Backup", "VM.Clone", "VM.Config.CDROM", "VM.Config.CPU", "VM.Config.Disk", "VM.Config.HWType",
-        "VM.Config.Memory", "VM.Config.Network", "VM.Config.Options", "VM.Console", "VM.Migrate", "VM.PowerMgmt",
+        "Datastore.Allocate",
+        "Datastore.AllocateSpace",
+        "Datastore.AllocateTemplate",
+        "Datastore.Audit",
+        "Group.Allocate",
+        "Permissions.Modify",
+        "Pool.Allocate",
+        "Realm.Allocate",
+        "Realm.AllocateUser",
+        "Sys.Audit",
+        "Sys.Console",
+        "Sys.Modify",
+        "Sys.PowerMgmt",
+        "Sys.Syslog",
+        "User.Modify",
+        "VM.Allocate",
+        "VM.Audit",
+        "VM.Backup",
+        "VM.Clone",
+        "VM.Config.CDROM",
+        "VM.Config.CPU",
+        "VM.Config.Disk",
+        "VM.Config.HWType",
+        "VM.Config.Memory",
+        "VM.Config.Network",
+        "VM.Config.Options",
+        "VM.Console",
+        "VM.Migrate",
+        "VM.PowerMgmt",
         "VM.Snapshot",
     )
 } | {
@@ -75,20 +101,43 @@ PRIVILEGES: dict[str, tuple[str, str]] = {
     **dict.fromkeys(("Mapping.Audit", "Mapping.Modify", "Mapping.Use"), ("8.0", "")),
     "Sys.AccessNetwork": ("8.2", ""),
     **dict.fromkeys(
-        ("VM.GuestAgent.Audit", "VM.GuestAgent.FileRead", "VM.GuestAgent.FileSystemMgmt", "VM.GuestAgent.FileWrite",
-         "VM.GuestAgent.Unrestricted", "VM.Replicate"), ("9.0", ""),
+        (
+            "VM.GuestAgent.Audit",
+            "VM.GuestAgent.FileRead",
+            "VM.GuestAgent.FileSystemMgmt",
+            "VM.GuestAgent.FileWrite",
+            "VM.GuestAgent.Unrestricted",
+            "VM.Replicate",
+        ),
+        ("9.0", ""),
     ),
-}  # fmt: skip
+}
 
 # Roles that PVE makes by itself, with the version that brought each (create_roles).
 ROLES: dict[str, str] = {
     **dict.fromkeys(
-        ("Administrator", "NoAccess", "PVEAdmin", "PVEAuditor", "PVEDatastoreAdmin", "PVEDatastoreUser", "PVEPoolAdmin",
-         "PVESysAdmin", "PVETemplateUser", "PVEUserAdmin", "PVEVMAdmin", "PVEVMUser"), "4.0",
+        (
+            "Administrator",
+            "NoAccess",
+            "PVEAdmin",
+            "PVEAuditor",
+            "PVEDatastoreAdmin",
+            "PVEDatastoreUser",
+            "PVEPoolAdmin",
+            "PVESysAdmin",
+            "PVETemplateUser",
+            "PVEUserAdmin",
+            "PVEVMAdmin",
+            "PVEVMUser",
+        ),
+        "4.0",
     ),
-    "PVESDNAdmin": "6.1", "PVEPoolUser": "7.0", "PVESDNUser": "7.4", "PVEMappingAdmin": "8.0",
+    "PVESDNAdmin": "6.1",
+    "PVEPoolUser": "7.0",
+    "PVESDNUser": "7.4",
+    "PVEMappingAdmin": "8.0",
     "PVEMappingUser": "8.0",
-}  # fmt: skip
+}
 
 _NAME = r"[A-Za-z0-9._-]+"
 # Where rights can be given, with the versions that brought and dropped each form (check_path). Before PATHS_SINCE any
@@ -108,17 +157,17 @@ PATHS: dict[str, tuple[str, str]] = {
 }  # fmt: skip
 
 
-def since(realm: Any, name: str) -> str:
+def get_realm_key_min_version(realm: Any, name: str) -> str:
     """The version that has a key of a realm with what is stated there."""
     kind = REALMS[realm.type]
     return MODE_SINCE if getattr(realm, name) == "ldap+starttls" else kind.takes.get(name, kind.since)
 
 
-def path_versions(path: str) -> tuple[str, str]:
+def get_acl_path_versions(path: str) -> tuple[str, str]:
     """The versions that brought and dropped rights on a path."""
     return next(versions for shape, versions in PATHS.items() if re.fullmatch(shape, path))
 
 
-def option(key: str) -> str:
+def to_realm_option_name(key: str) -> str:
     """What PVE calls a key of `[[realm]]`."""
     return key.replace("_", "-") if key in HYPHENS else key

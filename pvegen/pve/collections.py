@@ -10,8 +10,8 @@ from contextlib import suppress
 from functools import cache
 from typing import Any, NamedTuple
 
-from pvegen.cache import toml
-from pvegen.pve.versions import version
+from pvegen.cache import parse_toml_cached
+from pvegen.pve.versions import parse_version
 
 
 class Key(NamedTuple):
@@ -55,57 +55,60 @@ class Collection(NamedTuple):
         """What its step is called."""
         return self.name.partition(".")[0]
 
-    def takes(self, kind: str) -> set[str]:
+    def list_keys_of_type(self, kind: str) -> set[str]:
         """The keys that objects of a type may have."""
-        others = {key for one in self.types.values() for key in _of_type(one)}
-        return (self.keys.keys() - others) | set(_of_type(self.types.get(kind, {})))
+        others = {key for one in self.types.values() for key in _list_type_specific_keys(one)}
+        return (self.keys.keys() - others) | set(_list_type_specific_keys(self.types.get(kind, {})))
 
-    def since_of(self, table: Any) -> str:
+    def get_min_version(self, table: Any) -> str:
         """The release that has all that a table states."""
-        came = [self.since, self.types.get(type_of(self, table), {}).get("since", "")]
-        return max([*came, *(self.keys[name].since for name in table.stated() if name in self.keys)], key=version)
+        came = [self.since, self.types.get(get_section_type(self, table), {}).get("since", "")]
+        return max(
+            [*came, *(self.keys[name].since for name in table.list_explicit_keys() if name in self.keys)],
+            key=parse_version,
+        )
 
 
-def _of_type(one: dict[str, Any]) -> list[str]:
+def _list_type_specific_keys(one: dict[str, Any]) -> list[str]:
     return [*one.get("needs", ()), *one.get("takes", ())]
 
 
 @cache
-def collections() -> dict[str, Collection]:
+def load_collections() -> dict[str, Collection]:
     """All there are, by the names of their tables."""
     with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "collections.toml"), "rb") as file:
-        return {one.name: one for one in _read("", toml("collections", file.read()))}
+        return {one.name: one for one in _parse_collections("", parse_toml_cached("collections", file.read()))}
 
 
-def _read(name: str, data: dict[str, Any]) -> Iterator[Collection]:
+def _parse_collections(name: str, data: dict[str, Any]) -> Iterator[Collection]:
     """A table of the file: a collection, or several below one name."""
     if "path" not in data:
         for inner, table in data.items():
-            yield from _read(f"{name}.{inner}".lstrip("."), table)
+            yield from _parse_collections(f"{name}.{inner}".lstrip("."), table)
         return
     lists = {key: tuple(value) for key, value in data.items() if isinstance(value, list)}
-    keys = {key: _key(data["since"], *values) for key, values in data["keys"].items()}
+    keys = {key: _parse_key(data["since"], *values) for key, values in data["keys"].items()}
     yield Collection(name, **{**data, **lists, "keys": keys})
 
 
-def _key(first: str, kind: str, example: str, doc: str, *more: str) -> Key:
+def _parse_key(first: str, kind: str, example: str, doc: str, *more: str) -> Key:
     versions = [*(one for one in more if one != "!"), "", ""]
     return Key(kind, example, doc, "!" in more, versions[0] or first, versions[1])
 
 
-def secret_of(one: Collection, table: Any) -> str:
+def get_secret_option(one: Collection, table: Any) -> str:
     """The option with the secret that an object has beside its table, "?" behind it where it can do without; or "".
 
     Of a webhook it is the one that its texts name, with this name: secret=NAME.
     """
-    option, _, key = str(one.types.get(type_of(one, table), {}).get("ask", one.ask)).partition(" ")
+    option, _, key = str(one.types.get(get_section_type(one, table), {}).get("ask", one.ask)).partition(" ")
     if key == "named":
-        names = _secrets_in(table)
+        names = _list_webhook_secrets(table)
         return f"{option}={names[0]}" if len(names) == 1 else ""
     return "" if key and getattr(table, key) is None else option
 
 
-def _secrets_in(table: Any) -> list[str]:
+def _list_webhook_secrets(table: Any) -> list[str]:
     """The names of the secrets that a webhook's address, headers and text have a place for."""
     packed = [table.body or "", *(header.partition("value=")[2] for header in table.header or ())]
     texts = [table.url or ""]
@@ -115,22 +118,22 @@ def _secrets_in(table: Any) -> list[str]:
     return sorted({name for text in texts for name in re.findall(r"\{\{\s*secrets\.([\w.-]+?)\s*\}\}", text)})
 
 
-def place(one: Collection, table: Any, description: Any) -> str:
+def locate_object(one: Collection, table: Any, description: Any) -> str:
     """Where an object stands: the file, and its id there."""
-    return place_of(one, name_of(one, table, description))
+    return locate_undescribed_object(one, get_object_name(one, table, description))
 
 
-def place_of(one: Collection, name: str) -> str:
+def locate_undescribed_object(one: Collection, name: str) -> str:
     """The same of an object that nobody describes."""
     return f"{one.file}/{name.partition(':')[2] if one.type == 'of id' else name}"
 
 
-def below(name: str) -> list[Collection]:
+def list_collections_under(name: str) -> list[Collection]:
     """What a reference may name: a collection, or all below one name."""
-    return [one for one in collections().values() if f"{one.name}.".startswith(f"{name}.")]
+    return [one for one in load_collections().values() if f"{one.name}.".startswith(f"{name}.")]
 
 
-def name_of(one: Collection, table: Any, description: Any) -> str:
+def get_object_name(one: Collection, table: Any, description: Any) -> str:
     """What PVE calls an object; a subnet by its zone and network, from when it is made."""
     name = str(getattr(table, one.id))
     if one.type != "subnet":
@@ -139,14 +142,14 @@ def name_of(one: Collection, table: Any, description: Any) -> str:
     return f"{zone}-{name.replace('/', '-')}"
 
 
-def type_of(one: Collection, table: Any) -> str:
+def get_section_type(one: Collection, table: Any) -> str:
     """What type an object's section has."""
     if one.type == "of id":
         return str(getattr(table, one.id)).partition(":")[0]
     return one.type or str(table.type)
 
 
-def described(description: Any, name: str) -> tuple[Any, ...]:
+def list_described_objects(description: Any, name: str) -> tuple[Any, ...]:
     """The tables of a collection."""
     found = description
     for part in name.split("."):

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from typing import Any, NamedTuple
 
-from pvegen.pve.versions import version, wanted
+from pvegen.pve.versions import get_required_version, parse_version
 
 
 class Option(NamedTuple):
@@ -64,9 +64,9 @@ _JOB = {"pool": "6.0", "comment": NAMED_JOBS_SINCE, "notes_template": "7.2"}
 DAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 
 
-def compression(target: Any) -> str:
+def choose_default_compression(target: Any) -> str:
     """How a new job packs its backups where that is not stated: in the best way that every node of the target has."""
-    return "lzo" if wanted(target, ZSTD_SINCE) else "zstd"
+    return "lzo" if get_required_version(target, ZSTD_SINCE) else "zstd"
 
 
 _JOB_ID = re.compile("[A-Za-z][A-Za-z0-9_-]{1,49}|[0-9A-Fa-f]{8}(-[0-9A-Fa-f]{4}){3}-[0-9A-Fa-f]{12}")
@@ -77,11 +77,11 @@ def is_job_id(name: str) -> bool:
     return _JOB_ID.fullmatch(name) is not None
 
 
-def job_since(job: Any, name: str) -> str:
+def get_job_key_min_version(job: Any, name: str) -> str:
     """The version that has a key of a backup job with what is stated there."""
     return ZSTD_SINCE if getattr(job, name) == "zstd" else _JOB.get(name, "4.0")
 
 
-def since(name: str, value: object) -> str:
+def get_datacenter_key_min_version(name: str, value: object) -> str:
     """The version that has an option of `[datacenter]` with this value."""
-    return max(OPTIONS[name].since, VALUES.get(name, {}).get(str(value), "4.0"), key=version)
+    return max(OPTIONS[name].since, VALUES.get(name, {}).get(str(value), "4.0"), key=parse_version)

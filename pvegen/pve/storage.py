@@ -9,10 +9,10 @@ from __future__ import annotations
 
 from typing import Any, NamedTuple
 
-from pvegen.pve.versions import lacks, version
+from pvegen.pve.versions import parse_version, target_lacks_feature
 
 
-class Type(NamedTuple):
+class StorageType(NamedTuple):
     """One type of storage.
 
     since, gone: the versions that brought and dropped it; needs: keys that PVE demands; fixed: those that
@@ -36,42 +36,72 @@ class Type(NamedTuple):
 _FILES = ("images", "rootdir", "vztmpl", "iso", "backup", "snippets", "import")
 _DISKS = ("images", "rootdir")
 
-TYPES: dict[str, Type] = {
-    "dir": Type("4.0", ("path",), ("path",), {"is_mountpoint": "4.0", "shared": "4.0"}, _DISKS, (*_FILES, "none")),
-    "lvm": Type("4.0", ("vgname",), ("vgname",), {"shared": "4.0", "saferemove": "4.0"}, ("images",), _DISKS),
-    "lvmthin": Type("4.0", ("vgname", "thinpool"), ("vgname", "thinpool"), {}, _DISKS, _DISKS),
-    "zfspool": Type("4.0", ("pool",), ("pool",), {"sparse": "4.0", "blocksize": "4.0"}, _DISKS, _DISKS),
-    "nfs": Type(
-        "4.0", ("server", "export"), ("server", "export"), {"options": "4.0"}, ("images",), _FILES,
+TYPES: dict[str, StorageType] = {
+    "dir": StorageType(
+        "4.0", ("path",), ("path",), {"is_mountpoint": "4.0", "shared": "4.0"}, _DISKS, (*_FILES, "none")
+    ),
+    "lvm": StorageType("4.0", ("vgname",), ("vgname",), {"shared": "4.0", "saferemove": "4.0"}, ("images",), _DISKS),
+    "lvmthin": StorageType("4.0", ("vgname", "thinpool"), ("vgname", "thinpool"), {}, _DISKS, _DISKS),
+    "zfspool": StorageType("4.0", ("pool",), ("pool",), {"sparse": "4.0", "blocksize": "4.0"}, _DISKS, _DISKS),
+    "nfs": StorageType(
+        "4.0",
+        ("server", "export"),
+        ("server", "export"),
+        {"options": "4.0"},
+        ("images",),
+        _FILES,
         ("mount.nfs", {"dpkg": "nfs-common", "rpm": "nfs-clients"}),
     ),
-    "cifs": Type(
-        "5.2", ("server", "share"), ("server", "share"),
+    "cifs": StorageType(
+        "5.2",
+        ("server", "share"),
+        ("server", "share"),
         {"username": "5.2", "domain": "5.2", "smbversion": "5.2", "subdir": "7.4", "options": "8.0"},
-        ("images",), _FILES,
-        ("mount.cifs", {"dpkg": "cifs-utils", "rpm": "cifs-utils"}), "username",
+        ("images",),
+        _FILES,
+        ("mount.cifs", {"dpkg": "cifs-utils", "rpm": "cifs-utils"}),
+        "username",
     ),
-    "iscsi": Type(
-        "4.0", ("portal", "target"), ("portal", "target"), {}, ("images",), ("images", "none"),
+    "iscsi": StorageType(
+        "4.0",
+        ("portal", "target"),
+        ("portal", "target"),
+        {},
+        ("images",),
+        ("images", "none"),
         ("iscsiadm", {"dpkg": "open-iscsi", "rpm": "open-iscsi"}),
     ),
-    "rbd": Type(
-        "4.0", ("pool",), (),
+    "rbd": StorageType(
+        "4.0",
+        ("pool",),
+        (),
         {"monhost": "4.0", "username": "4.0", "keyring": "4.0", "krbd": "4.0", "namespace": "6.4", "data_pool": "7.2"},
-        ("images",), _DISKS, ("rbd", {"dpkg": "ceph-common", "rpm": "ceph-common"}), "monhost",
+        ("images",),
+        _DISKS,
+        ("rbd", {"dpkg": "ceph-common", "rpm": "ceph-common"}),
+        "monhost",
     ),
-    "cephfs": Type(
-        "5.3", (), (),
+    "cephfs": StorageType(
+        "5.3",
+        (),
+        (),
         {"monhost": "5.3", "username": "5.3", "keyring": "5.3", "subdir": "5.3", "fuse": "5.3", "fs_name": "7.1"},
-        ("backup",), ("backup", "iso", "vztmpl", "snippets", "import"),
-        ("mount.ceph", {"dpkg": "ceph-common", "rpm": "ceph-common"}), "monhost",
+        ("backup",),
+        ("backup", "iso", "vztmpl", "snippets", "import"),
+        ("mount.ceph", {"dpkg": "ceph-common", "rpm": "ceph-common"}),
+        "monhost",
     ),
-    "pbs": Type(
-        "6.2", ("server", "datastore", "username"), ("server", "datastore"),
-        {"fingerprint": "6.2", "port": "6.3", "namespace": "7.3"}, ("backup",), ("backup", "none"),
-        ("proxmox-backup-client", {"dpkg": "proxmox-backup-client", "rpm": "proxmox-backup-client"}), "username",
+    "pbs": StorageType(
+        "6.2",
+        ("server", "datastore", "username"),
+        ("server", "datastore"),
+        {"fingerprint": "6.2", "port": "6.3", "namespace": "7.3"},
+        ("backup",),
+        ("backup", "none"),
+        ("proxmox-backup-client", {"dpkg": "proxmox-backup-client", "rpm": "proxmox-backup-client"}),
+        "username",
     ),
-}  # fmt: skip
+}
 
 # Kinds of content that not every version has.
 CONTENT = {"snippets": "5.4", "import": "8.3"}
@@ -102,22 +132,22 @@ OWN = {"local": ("dir", "/var/lib/vz")}
 _INSTALLED = ("backup", "iso", "vztmpl")
 
 
-def option(key: str) -> str:
+def to_storage_option_name(key: str) -> str:
     """What PVE calls a key of the description."""
     return key if key in ("is_mountpoint",) else key.replace("_", "-")
 
 
-def earlier(target: Any) -> dict[str, str]:
+def list_legacy_options(target: Any) -> dict[str, str]:
     """Options of earlier versions that the target's PVE still obeys, with the keys that say them."""
-    return {} if lacks(target, "4.0", _MAXFILES_GONE) else {"maxfiles": "keep_last"}
+    return {} if target_lacks_feature(target, "4.0", _MAXFILES_GONE) else {"maxfiles": "keep_last"}
 
 
-def contents(storage: Any) -> tuple[str, ...]:
+def get_content_types(storage: Any) -> tuple[str, ...]:
     """What a storage keeps: as it is stated, else what PVE takes for its type, or has installed it with."""
     return storage.content or (_INSTALLED if storage.id in OWN else TYPES[storage.type].content)
 
 
-def since(storage: Any, name: str) -> str:
+def get_storage_key_min_version(storage: Any, name: str) -> str:
     """The version that has a key of a storage with what is stated there."""
     kind, value = TYPES[storage.type], getattr(storage, name)
     came = [kind.takes.get(name, kind.since)]
@@ -127,16 +157,16 @@ def since(storage: Any, name: str) -> str:
         came.append(SMB_VERSIONS.get(value, "4.0"))
     elif name == "is_mountpoint" and isinstance(value, str):
         came.append(MOUNTED_ABOVE_SINCE)
-    return max(came, key=version)
+    return max(came, key=parse_version)
 
 
-def secret(storage: Any) -> bool:
+def has_secret(storage: Any) -> bool:
     """Whether a storage has a password or key of its own."""
     name = TYPES[storage.type].secret
     return name != "" and getattr(storage, name) not in (None, ()) and storage.keyring is not False
 
 
-def retention(table: Any, target: Any) -> list[str]:
+def format_retention(table: Any, target: Any) -> list[str]:
     """Which backups are kept, as the target's PVE has it: a word for the step; none where it is not said.
 
     Counts of 0 alone mean that all are kept (validate_prune_backups of PVE::Storage::Plugin).
@@ -144,8 +174,10 @@ def retention(table: Any, target: Any) -> list[str]:
     kept = {name: getattr(table, name) for name in KEEP if getattr(table, name) is not None}
     if not kept:
         return []
-    if lacks(target, PRUNE_SINCE):
+    if target_lacks_feature(target, PRUNE_SINCE):
         return [f"maxfiles={kept['keep_last']}"]
     if not any(kept.values()):
         return ["prune-backups=keep-all=1"]
-    return ["prune-backups+=" + ",".join(sorted(f"{option(name)}={count}" for name, count in kept.items()))]
+    return [
+        "prune-backups+=" + ",".join(sorted(f"{to_storage_option_name(name)}={count}" for name, count in kept.items()))
+    ]

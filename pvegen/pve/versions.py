@@ -15,27 +15,27 @@ ANY_BRIDGE_SINCE = "8.2"
 OLD_BRIDGE = re.compile(r"vmbr(0|[1-9]\d{0,2}|[1-3]\d{3}|40([0-8]\d|9[0-4]))")
 
 
-def version(text: str) -> Version:
+def parse_version(text: str) -> Version:
     """ "7.1" as numbers to compare."""
     return tuple(int(number) for number in re.findall("[0-9]+", text))
 
 
-def span(target: Any) -> tuple[Version, Version]:
+def get_version_range(target: Any) -> tuple[Version, Version]:
     """The first and the last version that nodes of a target may run. ValueError for a target without any series."""
     series = sorted(int(one) for one in target.pve["series"])
     if not series:
         raise ValueError("a target without a series")
     newest = target.pve.get("newest", "")
-    return (series[0], 0), version(newest) if newest else (series[-1], _NEWEST)
+    return (series[0], 0), parse_version(newest) if newest else (series[-1], _NEWEST)
 
 
-def lacks(target: Any, since: str, gone: str = "") -> bool:
+def target_lacks_feature(target: Any, since: str, gone: str = "") -> bool:
     """Whether no node of a target can have what came with a version, or went with another one."""
-    first, last = span(target)
-    return version(since) > last or (gone != "" and version(gone) <= first)
+    first, last = get_version_range(target)
+    return parse_version(since) > last or (gone != "" and parse_version(gone) <= first)
 
 
-def wanted(target: Any, since: str) -> str:
+def get_required_version(target: Any, since: str) -> str:
     """The version that a node must have for something, where not every node of the target has it; else nothing."""
-    first, _ = span(target)
-    return since if version(since) > first else ""
+    first, _ = get_version_range(target)
+    return since if parse_version(since) > first else ""

@@ -8,12 +8,12 @@ from pathlib import Path
 from pvegen.bundle import refused
 from pvegen.bundle.contents import read_folder, read_manifest
 from pvegen.output.manifest import MANIFEST
-from pvegen.receipts.picture import Built
+from pvegen.receipts.summary import Build
 
 _DIGEST = re.compile(rb"#!/bin/sh\ndigest='?([0-9a-f]{64})'?\n")
 
 
-def load(folder: Path) -> Built:
+def load_build(folder: Path) -> Build:
     """A built folder; Refused where it is not as it was built."""
     _, files = read_folder(folder)
     manifest = read_manifest(str(folder), files)
@@ -24,15 +24,15 @@ def load(folder: Path) -> Built:
             raise refused("not_as_built", path=folder, file=script.file)
         digests[script.node] = found[1].decode()
     joins = {script.node: script.joins for script in manifest.scripts if script.joins}
-    return Built(manifest.cluster, [file.removesuffix(".sh") for file in manifest.order], digests, joins)
+    return Build(manifest.cluster, [file.removesuffix(".sh") for file in manifest.order], digests, joins)
 
 
-def beside(cluster: str) -> Built | None:
+def find_build(cluster: str) -> Build | None:
     """What stands in dist/ for a cluster, if there is anything."""
-    folder = place(cluster)
-    return load(folder) if (folder / MANIFEST).is_file() else None
+    folder = get_build_folder(cluster)
+    return load_build(folder) if (folder / MANIFEST).is_file() else None
 
 
-def place(cluster: str) -> Path:
+def get_build_folder(cluster: str) -> Path:
     """Where a cluster's folder is, as `pvegen build` names it."""
     return Path("dist") / cluster

@@ -6,5 +6,5 @@ from functools import partial
 
 from pvegen import catalogue
 
-said, refused = partial(catalogue.told, "run"), partial(catalogue.refused, "run")
+run_message, run_error = partial(catalogue.format_message, "run"), partial(catalogue.make_user_error, "run")
 """A message by its name, with its facts by theirs; and the exception with it."""

@@ -11,7 +11,7 @@ from typing import Any
 
 from pvegen import catalogue
 from pvegen.bundle.contents import read_folder, read_manifest
-from pvegen.remote import refused
+from pvegen.remote import run_error
 from pvegen.remote.ssh import Ssh
 
 # What begins like an option would be one to ssh; it takes nothing else with a blank or a control character.
@@ -30,17 +30,17 @@ class Node:
     way: Ssh
 
     @property
-    def sum(self) -> str:
+    def checksum(self) -> str:
         """The SHA-256 of the script, in hexadecimal."""
         return hashlib.sha256(self.script).hexdigest()
 
     @property
-    def file(self) -> str:
+    def script_path(self) -> str:
         """Where the script is put on the node."""
         return f"/root/{self.name}.sh"
 
     @property
-    def receipt(self) -> str:
+    def receipt_path(self) -> str:
         """Where its runs leave their receipt there."""
         return f"/root/{self.name}.receipt"
 
@@ -68,7 +68,7 @@ class Cluster:
         return 30 + sum(self.limits.values()) // 60
 
 
-def load(folder: Path, hosts: Sequence[str], way: Callable[[str, str], Ssh]) -> Cluster:
+def load_cluster(folder: Path, hosts: Sequence[str], way: Callable[[str, str], Ssh]) -> Cluster:
     """The cluster of a folder that is as it was built; Refused where it is not.
 
     hosts: NODE=DESTINATION, where ssh knows a node by another name than the address that is
@@ -79,11 +79,11 @@ def load(folder: Path, hosts: Sequence[str], way: Callable[[str, str], Ssh]) -> 
     scripts = {script.file: script for script in manifest.scripts}
     stated = manifest.stated or {}
     try:
-        addresses = {str(node["name"]): _address(node) for node in stated.get("node", ())}
+        addresses = {str(node["name"]): _get_host_address(node) for node in stated.get("node", ())}
         limits = {name: int(value) for name, value in stated.get("limits", {}).items()}
     except (AttributeError, KeyError, TypeError, ValueError) as error:  # somebody has changed it
-        raise catalogue.refused("bundle", "no_manifest", path=folder) from error
-    named = _named(hosts, [script.node for script in manifest.scripts])
+        raise catalogue.make_user_error("bundle", "no_manifest", path=folder) from error
+    named = _parse_host_options(hosts, [script.node for script in manifest.scripts])
     nodes = []
     for file in manifest.order:
         name, joins = scripts[file].node, scripts[file].joins
@@ -93,31 +93,31 @@ def load(folder: Path, hosts: Sequence[str], way: Callable[[str, str], Ssh]) -> 
     return Cluster(manifest.cluster, folder, manifest.join, manifest.trust, limits, nodes, stated)
 
 
-def _address(node: Mapping[str, Any]) -> str:
+def _get_host_address(node: Mapping[str, Any]) -> str:
     """What the others know the node by: `hosts_address`, or the address itself; "" where only DNS knows it."""
     address = str(node.get("hosts_address") or node.get("address", "")).partition("/")[0]
     return address if re.fullmatch(r"[0-9.]+", address) else ""
 
 
-def _named(hosts: Sequence[str], known: Sequence[str]) -> dict[str, str]:
+def _parse_host_options(hosts: Sequence[str], known: Sequence[str]) -> dict[str, str]:
     """{node: destination} of what --host says."""
     found = {}
     for host in hosts:
         name, _, destination = host.partition("=")
         if name not in known:
-            raise refused("no_node", node=name, nodes=", ".join(known))
-        if not is_destination(destination):
-            raise refused("no_destination", host=host, node=name)
-        found[name] = as_root(destination)
+            raise run_error("no_node", node=name, nodes=", ".join(known))
+        if not is_valid_ssh_destination(destination):
+            raise run_error("no_destination", host=host, node=name)
+        found[name] = default_to_root_user(destination)
     return found
 
 
-def is_destination(text: str) -> bool:
+def is_valid_ssh_destination(text: str) -> bool:
     """Whether ssh can be given this as a destination, and as nothing else."""
     return _DESTINATION.fullmatch(text) is not None
 
 
-def as_root(destination: str) -> str:
+def default_to_root_user(destination: str) -> str:
     """The destination, with root as the user where it names none."""
     if "@" in destination:
         return destination

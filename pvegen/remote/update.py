@@ -11,17 +11,17 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from pvegen import errors
-from pvegen.catalogue import visible
+from pvegen.catalogue import escape_unprintable
 from pvegen.plan.update import UPDATE
-from pvegen.remote import refused, said
+from pvegen.remote import run_error, run_message
 from pvegen.remote.nodes import Cluster, Node
-from pvegen.remote.shell import program
+from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import LOST
-from pvegen.remote.update_call import SCRIPT_PATH, Outcome, run_script
+from pvegen.remote.update_script import SCRIPT_PATH, Outcome, run_update_script
 
 _NEXT = re.compile(r"^Next, on (\S+): sh update\.sh ([a-z]+)", re.MULTILINE)
 _PENDING, _REFUSED = 2, 78
-BOOT = 900.0
+BOOT_TIMEOUT = 900.0
 """Seconds that a node may take to reboot, or to answer again after a lost connection."""
 PAUSE = 3.0
 """Seconds between two attempts to reach a node."""
@@ -46,43 +46,43 @@ class Boot(NamedTuple):
     stopping: bool
 
 
-def update(cluster: Cluster, words: Sequence[str]) -> int:
+def run_rolling_update(cluster: Cluster, words: Sequence[str]) -> int:
     """Continue the update of a cluster or a single node. Return 0 if nothing is left, 4 if the user must act, else 1.
 
     words: further arguments for each call, such as the folder of a medium. Raises Refused if a node cannot be reached.
     """
     script = cluster.folder / UPDATE
     if not script.is_file():
-        raise refused("no_update", cluster=cluster.name)
+        raise run_error("no_update", cluster=cluster.name)
     for node in cluster.nodes:
-        _put(node, SCRIPT_PATH, script.read_bytes())
-        _put(node, node.file, node.script)
+        _upload_file(node, SCRIPT_PATH, script.read_bytes())
+        _upload_file(node, node.script_path, node.script)
     nodes = {node.name: node for node in cluster.nodes}
     run_id = f"update-{os.urandom(8).hex()}"
     history: list[Step] = []
     step = None
     while True:
         if step is None:
-            survey = _survey(cluster.nodes, run_id, words)
+            survey = _query_update_status(cluster.nodes, run_id, words)
             if survey.status != _PENDING:
                 return _convert_status(survey.status)
             step = _parse_next_step(survey.output)
         if step is None or step.node not in nodes:
-            return errors.STALE
+            return errors.EXIT_CHANGES
         if _is_loop(history, step):
-            print(said("update_loops", node=step.node, call=step.call))
-            return errors.STALE
+            print(run_message("update_loops", node=step.node, call=step.call))
+            return errors.EXIT_CHANGES
         history.append(step)
-        outcome = _run_call(nodes[step.node], run_id, step.call, words)
+        outcome = _run_update_action(nodes[step.node], run_id, step.call, words)
         if outcome.status != 0:
-            print(said("update_stops", node=step.node, call=step.call))
+            print(run_message("update_stops", node=step.node, call=step.call))
             return _convert_status(outcome.status)
         step = _parse_next_step(outcome.output)
 
 
 def _convert_status(status: int) -> int:
     """Return pvegen's exit status for that of update.sh."""
-    return {0: 0, _PENDING: errors.STALE, _REFUSED: errors.STALE}.get(status, errors.MISTAKES)
+    return {0: 0, _PENDING: errors.EXIT_CHANGES, _REFUSED: errors.EXIT_CHANGES}.get(status, errors.EXIT_FAILURE)
 
 
 def _parse_next_step(output: str) -> Step | None:
@@ -107,31 +107,31 @@ def _is_loop(history: Sequence[Step], step: Step) -> bool:
     return sum((old.node, old.call) == (step.node, step.call) for old in history) >= _MAX_REPEATS
 
 
-def _put(node: Node, file: str, content: bytes) -> None:
-    done = node.way.run(program("put", file=file, sum=hashlib.sha256(content).hexdigest()), content)
+def _upload_file(node: Node, file: str, content: bytes) -> None:
+    done = node.way.run(build_remote_command("put", file=file, sum=hashlib.sha256(content).hexdigest()), content)
     if done.status:
-        raise refused("not_put", node=node.name, why=done.err.strip())
+        raise run_error("not_put", node=node.name, why=done.err.strip())
 
 
-def _survey(nodes: Sequence[Node], run_id: str, words: Sequence[str]) -> Outcome:
+def _query_update_status(nodes: Sequence[Node], run_id: str, words: Sequence[str]) -> Outcome:
     """Print the state of the update, as the first reachable node reports it."""
     for node in nodes:
-        outcome = run_script(node, run_id, words)
+        outcome = run_update_script(node, run_id, words)
         if outcome.status != LOST:
-            print("\n".join(map(visible, outcome.output.rstrip().splitlines())), flush=True)
+            print("\n".join(map(escape_unprintable, outcome.output.rstrip().splitlines())), flush=True)
             return outcome
-    raise refused("update_no_node", why=visible(outcome.ssh_error))
+    raise run_error("update_no_node", why=escape_unprintable(outcome.ssh_error))
 
 
-def _run_call(node: Node, run_id: str, call: str, words: Sequence[str]) -> Outcome:
+def _run_update_action(node: Node, run_id: str, call: str, words: Sequence[str]) -> Outcome:
     """Run one call on its node, and wait for the reboot if it causes one. A lost connection repeats the call."""
 
     def show(line: str) -> None:
-        print(f"{node.name}  {visible(line)}", flush=True)
+        print(f"{node.name}  {escape_unprintable(line)}", flush=True)
 
     boot_before = _wait_for_node(node).id if call == "reboot" else ""
     for attempt in range(_ATTEMPTS):
-        outcome = run_script(node, run_id, [call, *words], show)
+        outcome = run_update_script(node, run_id, [call, *words], show)
         # A shutdown may also kill the script before it exits.
         lost = outcome.status == LOST or (call == "reboot" and outcome.status > 128)
         if call == "reboot" and (lost or outcome.status == 0) and not _parse_next_step(outcome.output):
@@ -143,7 +143,10 @@ def _run_call(node: Node, run_id: str, call: str, words: Sequence[str]) -> Outco
             return Outcome(0, "")
         elif not lost:
             return outcome
-        print(said("update_reconnects", node=node.name, why=visible(outcome.ssh_error or "ssh")), flush=True)
+        print(
+            run_message("update_reconnects", node=node.name, why=escape_unprintable(outcome.ssh_error or "ssh")),
+            flush=True,
+        )
         time.sleep(PAUSE)
         _wait_for_node(node)
     return outcome
@@ -152,7 +155,7 @@ def _run_call(node: Node, run_id: str, call: str, words: Sequence[str]) -> Outco
 def _read_boot(node: Node) -> Boot | None:
     """Return None if the node does not answer."""
     try:
-        done = node.way.run(program("boot"), limit=30)
+        done = node.way.run(build_remote_command("boot"), limit=30)
     except subprocess.TimeoutExpired:
         return None
     fields = done.out.strip().rpartition("\n")[2].split()
@@ -161,10 +164,10 @@ def _read_boot(node: Node) -> Boot | None:
 
 def _wait_for_node(node: Node) -> Boot:
     """Wait until the node answers. Raises Refused if it does not."""
-    deadline = time.monotonic() + BOOT
+    deadline = time.monotonic() + BOOT_TIMEOUT
     while (boot := _read_boot(node)) is None:
         if time.monotonic() >= deadline:
-            raise refused("update_unreachable", node=node.name, minutes=round(BOOT / 60))
+            raise run_error("update_unreachable", node=node.name, minutes=round(BOOT_TIMEOUT / 60))
         time.sleep(PAUSE)
     return boot
 
@@ -175,8 +178,8 @@ def _wait_for_reboot(node: Node, boot_before: str, *, is_certain: bool) -> bool:
     is_certain: the reboot was requested. Otherwise the connection may have been lost before that: return False
     if the node keeps running normally.
     """
-    print(said("update_boots", node=node.name), flush=True)
-    deadline = time.monotonic() + BOOT
+    print(run_message("update_boots", node=node.name), flush=True)
+    deadline = time.monotonic() + BOOT_TIMEOUT
     normal_answers = 0
     while (boot := _read_boot(node)) is None or boot.id == boot_before:
         normal_answers = normal_answers + 1 if boot and not boot.stopping else 0
@@ -185,6 +188,6 @@ def _wait_for_reboot(node: Node, boot_before: str, *, is_certain: bool) -> bool:
             return False
         if time.monotonic() >= deadline:
             message = "update_not_rebooted" if boot else "update_unreachable"
-            raise refused(message, node=node.name, minutes=round(BOOT / 60))
+            raise run_error(message, node=node.name, minutes=round(BOOT_TIMEOUT / 60))
         time.sleep(PAUSE)
     return True

@@ -10,11 +10,11 @@ from collections.abc import Iterable
 from importlib import import_module
 from typing import TYPE_CHECKING, Any, NamedTuple, TextIO
 
-from pvegen.describe.source import Place, Source
+from pvegen.describe.document.source import Place, Source
 
 if TYPE_CHECKING:
     from pvegen.catalogue import Catalogue
-    from pvegen.mistakes import Mistake
+    from pvegen.diagnostic import Diagnostic
 
 FORMATS = ("text", "json", "github", "sarif")
 
@@ -22,7 +22,7 @@ FORMATS = ("text", "json", "github", "sarif")
 class Finding(NamedTuple):
     """A mistake with its texts: what every format shows."""
 
-    mistake: Mistake
+    mistake: Diagnostic
     place: Place | None
     title: str
     what: str
@@ -53,48 +53,56 @@ class Report(NamedTuple):
         return len(self.findings) - self.errors
 
 
-def render(
-    checked: Iterable[tuple[Source, list[Mistake]]], form: str = "text", *, strict: bool = False, colour: bool = False
+def render_report(
+    checked: Iterable[tuple[Source, list[Diagnostic]]],
+    form: str = "text",
+    *,
+    strict: bool = False,
+    colour: bool = False,
 ) -> str:
     """The report of several files' mistakes in one of FORMATS."""
     from pvegen import catalogue
 
-    texts = catalogue.load()
+    texts = catalogue.load_catalogue()
     findings: list[Finding] = []
     sources = []
     for source, mistakes in checked:
         sources.append(source)
-        findings += _findings(texts, mistakes)
+        findings += _collect_findings(texts, mistakes)
     module = import_module(f"pvegen.report.{form}")
     rendered: str = module.render(Report(findings, sources, strict, colour), texts)
     return rendered
 
 
-def _findings(texts: Catalogue, mistakes: list[Mistake]) -> list[Finding]:
+def _collect_findings(texts: Catalogue, mistakes: list[Diagnostic]) -> list[Finding]:
     """One file's findings in the order of its text, none twice."""
     found: dict[tuple[Place, str, str], Finding] = {}
     for mistake in mistakes:
-        entry = texts.entry(mistake.code)
+        entry = texts.get_entry(mistake.code)
         finding = Finding(
-            mistake, _place(mistake), entry.title, texts.say(entry.what, mistake), texts.say(entry.do, mistake)
+            mistake,
+            _locate_diagnostic(mistake),
+            entry.title,
+            texts.format_diagnostic(entry.what, mistake),
+            texts.format_diagnostic(entry.do, mistake),
         )
         found.setdefault((finding.place or Place(0, 0, 0, 0), mistake.code, finding.what), finding)
     return [found[key] for key in sorted(found)]
 
 
-def _place(mistake: Mistake) -> Place | None:
+def _locate_diagnostic(mistake: Diagnostic) -> Place | None:
     if mistake.part == "file":
         return None
-    return mistake.place or mistake.source.place_of(mistake.path, mistake.part, mistake.inside)
+    return mistake.place or mistake.source.locate(mistake.path, mistake.part, mistake.inside)
 
 
-def wants_colour(stream: TextIO) -> bool:
+def supports_colour(stream: TextIO) -> bool:
     """Whether a stream is a terminal whose user has not asked for plain text (no-color.org)."""
     wanted = stream.isatty() and not os.environ.get("NO_COLOR") and os.environ.get("TERM") != "dumb"
-    return wanted and (os.name != "nt" or _colours_on_windows(stream))
+    return wanted and (os.name != "nt" or _enable_windows_colours(stream))
 
 
-def _colours_on_windows(stream: TextIO) -> bool:
+def _enable_windows_colours(stream: TextIO) -> bool:
     """Have the console obey colours, which it prints as signs until it is told to; whether it does."""
     import ctypes
 

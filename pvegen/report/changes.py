@@ -22,13 +22,13 @@ from functools import partial
 from typing import Any, NamedTuple
 
 from pvegen import __version__, catalogue
-from pvegen.describe.toml import plain
-from pvegen.markdown import plain as plain_text
-from pvegen.markdown import with_code
-from pvegen.review.baseline import Earlier
+from pvegen.describe.document.toml import to_plain_value
+from pvegen.markdown import escape_markdown as plain_text
+from pvegen.markdown import escape_outside_code
+from pvegen.review.baseline import Baseline
 from pvegen.review.compare import RISKS, Change, Comparison, Effect
-from pvegen.shell.steps import known
-from pvegen.targets.facts import shown
+from pvegen.shell.steps import load_step_metadata
+from pvegen.targets.facts import format_fact_value
 
 # Colours of a terminal: harmless things green, those to look at yellow, those that need a console or fail red.
 _COLOURS = {
@@ -41,17 +41,17 @@ _COLOURS = {
 # So many are named in a line; --format json has all.
 _MOST_NODES = 12
 
-_said = partial(catalogue.told, "review")
+_said = partial(catalogue.format_message, "review")
 
 
-class Told(NamedTuple):
+class DiffReport(NamedTuple):
     """What is told: the earlier cluster, the name of the later one, what differs.
 
     runbook: the call that writes what people do of it by hand, "" where they do nothing.
     reverted: node -> the earlier commit whose script the node gets again.
     """
 
-    before: Earlier
+    before: Baseline
     after: str
     compared: Comparison
     runbook: str = ""
@@ -60,7 +60,7 @@ class Told(NamedTuple):
     @property
     def old(self) -> str:
         """The earlier one's name, for people."""
-        return catalogue.visible(self.before.name)
+        return catalogue.escape_unprintable(self.before.name)
 
     @property
     def new(self) -> bool:
@@ -68,33 +68,33 @@ class Told(NamedTuple):
         return self.before.view is None
 
 
-def text(told: Told, *, colour: bool) -> str:
+def format_diff_text(told: DiffReport, *, colour: bool) -> str:
     """For a terminal."""
-    lines = _start(told)
+    lines = _format_header(told)
     for change in told.compared.changes:
-        lines += ["", f"{_title(change)}"]
-        for risk, said in _effects(change):
+        lines += ["", f"{_format_change_title(change)}"]
+        for risk, said in _format_effects(change):
             lines.append("  " + (f"\x1b[{_COLOURS[risk]}m{said}\x1b[0m" if colour else said))
         if not change.effects:
             lines.append("  " + _said("no_effect"))
-    rest = _end(told)
+    rest = _format_footer(told)
     return "\n".join([*lines, *([""] if told.compared.changes or told.new else []), *rest]) + "\n"
 
 
-def markdown(told: Told) -> str:
+def format_diff_markdown(told: DiffReport) -> str:
     """For the comment of a pull request."""
-    lines = [*map(with_code, _start(told)), ""]
+    lines = [*map(escape_outside_code, _format_header(told)), ""]
     for change in told.compared.changes:
-        lines.append(f"- **{plain_text(_title(change))}**")
-        lines += [f"  - {with_code(said)}" for _, said in _effects(change)]
+        lines.append(f"- **{plain_text(_format_change_title(change))}**")
+        lines += [f"  - {escape_outside_code(said)}" for _, said in _format_effects(change)]
         if not change.effects:
             lines.append(f"  - {_said('no_effect')}")
-    for line in _end(told):
-        lines += ["", with_code(line)]
+    for line in _format_footer(told):
+        lines += ["", escape_outside_code(line)]
     return "\n".join(lines).replace("\n\n\n", "\n\n") + "\n"
 
 
-def json_text(told: Told) -> str:
+def format_diff_json(told: DiffReport) -> str:
     """For tools."""
     compared = told.compared
     whole = {
@@ -103,7 +103,7 @@ def json_text(told: Told) -> str:
         "old": told.old,
         "new": told.after,
         "risk": max((change.risk for change in compared.changes), key=RISKS.index, default="none"),
-        "changes": [_data(change) for change in compared.changes],
+        "changes": [_convert_change_to_json(change) for change in compared.changes],
         "run": compared.run,
         "added": compared.added,
         "removed": compared.removed,
@@ -117,21 +117,25 @@ def json_text(told: Told) -> str:
     return json.dumps(whole, indent=2, ensure_ascii=False) + "\n"
 
 
-def _data(change: Change) -> dict[str, Any]:
+def _convert_change_to_json(change: Change) -> dict[str, Any]:
     effects = [effect._asdict() for effect in change.effects]
     return {
-        "kind": change.kind, "key": change.key, "old": plain(change.old), "new": plain(change.new),
-        "risk": change.risk, "effects": effects,
-    }  # fmt: skip
+        "kind": change.kind,
+        "key": change.key,
+        "old": to_plain_value(change.old),
+        "new": to_plain_value(change.new),
+        "risk": change.risk,
+        "effects": effects,
+    }
 
 
-def _start(told: Told) -> list[str]:
+def _format_header(told: DiffReport) -> list[str]:
     name = "new_cluster" if told.new else "head" if told.compared.changes else "nothing"
     lines = [_said(name, old=told.old, new=told.after)]
     return [*lines, _said("built_already")] if name == "nothing" and told.before.version else lines
 
 
-def _end(told: Told) -> list[str]:
+def _format_footer(told: DiffReport) -> list[str]:
     """Nodes that come and go, those that need a run, and what is not of the cluster."""
     compared = told.compared
     if old_name := next((change.old for change in compared.changes if change.key == "cluster.name"), ""):
@@ -161,28 +165,34 @@ def _end(told: Told) -> list[str]:
     return lines
 
 
-def _title(change: Change) -> str:
-    old, new = (_said("unset") if value in (None, ()) else shown(plain(value)) for value in (change.old, change.new))
+def _format_change_title(change: Change) -> str:
+    old, new = (
+        _said("unset") if value in (None, ()) else format_fact_value(to_plain_value(value))
+        for value in (change.old, change.new)
+    )
     return _said(f"change_{change.kind}", key=change.key, old=old, new=new)
 
 
-def _effects(change: Change) -> Iterator[tuple[str, str]]:
+def _format_effects(change: Change) -> Iterator[tuple[str, str]]:
     """The risk and the line of each effect; all that is harmless is in one line, the last."""
     for effect in change.effects:
         if effect.risk != "harmless":
-            yield effect.risk, _effect(effect.nodes, [effect], effect.risk)
+            yield effect.risk, _format_effect(effect.nodes, [effect], effect.risk)
     if harmless := [effect for effect in change.effects if effect.risk == "harmless"]:
         most_first = sorted(harmless, key=lambda effect: -len(effect.nodes))
         nodes = list(dict.fromkeys(node for effect in most_first for node in effect.nodes))
         # A node whose network is switched may have something harmless in the same step.
-        yield "harmless", _effect(nodes, harmless, "harmless", rest=len(harmless) < len(change.effects))
+        yield "harmless", _format_effect(nodes, harmless, "harmless", rest=len(harmless) < len(change.effects))
 
 
-def _effect(nodes: list[str], effects: list[Effect], risk: str, rest: bool = False) -> str:
+def _format_effect(nodes: list[str], effects: list[Effect], risk: str, rest: bool = False) -> str:
     """A line: nodes, what is done there, and the risk of it; rest: beside what other lines say."""
     # What a script's frame has besides is no news where a step has it, too.
     steps = list(dict.fromkeys(effect.step for effect in effects if effect.step)) or [""]
-    told = [_said("step_does", step=step, does=known()[step].does) if step else _said("frame") for step in steps]
+    told = [
+        _said("step_does", step=step, does=load_step_metadata()[step].does) if step else _said("frame")
+        for step in steps
+    ]
     named = ", ".join(nodes[:_MOST_NODES])
     if len(nodes) > _MOST_NODES:
         named = _said("more_nodes", nodes=named, count=len(nodes) - _MOST_NODES)

@@ -16,7 +16,7 @@ _BITS = (1 << 64) - 1
 _END = 0xFFFF
 
 
-def of_lines(text: str) -> list[str]:
+def compute_line_fingerprints(text: str) -> list[str]:
     """The fingerprint of each line: its number, in hexadecimal, and how often that number was there by then."""
     codes, starts = list[int](), set[int]()
     for line in text.replace("\r\n", "\n").replace("\r", "\n").split("\n"):

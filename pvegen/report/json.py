@@ -25,24 +25,24 @@ def render(report: Report, texts: Catalogue) -> str:
         "pvegen": __version__,
         "errors": report.errors,
         "warnings": report.warnings,
-        "files": [_name(source.name) for source in report.sources],
-        "mistakes": [_mistake(finding) for finding in report.findings],
+        "files": [_escape_filename(source.name) for source in report.sources],
+        "mistakes": [_convert_finding_to_json(finding) for finding in report.findings],
     }
     return json.dumps(whole, indent=2) + "\n"
 
 
-def _name(file: str) -> str:
+def _escape_filename(file: str) -> str:
     """A file's name; a byte of it that is no UTF-8 as \\xff, since JSON has none."""
     return file.encode(errors="surrogateescape").decode(errors="backslashreplace")
 
 
-def _mistake(finding: Finding) -> dict[str, object]:
+def _convert_finding_to_json(finding: Finding) -> dict[str, object]:
     mistake = finding.mistake
     line, column, end_line, end_column = finding.place or (None, None, None, None)
     return {
         "code": mistake.code,
         "severity": finding.severity,
-        "file": _name(mistake.source.name),
+        "file": _escape_filename(mistake.source.name),
         "line": line,
         "column": column,
         "end_line": end_line,

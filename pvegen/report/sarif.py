@@ -11,11 +11,11 @@ from functools import cache
 
 from pvegen import __version__
 from pvegen.catalogue import Catalogue, Entry
-from pvegen.describe.source import Place
-from pvegen.mistakes import is_warning
+from pvegen.describe.document.source import Place
+from pvegen.diagnostic import is_warning
 from pvegen.report import Finding, Report
-from pvegen.report.fingerprints import of_lines
-from pvegen.report.names import in_repository, uri
+from pvegen.report.fingerprints import compute_line_fingerprints
+from pvegen.report.paths import convert_path_to_uri, make_relative_to_repository
 
 _SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json"
 # Where a file as a whole is meant.
@@ -25,16 +25,16 @@ _START = Place(1, 1, 1, 1)
 def render(report: Report, texts: Catalogue) -> str:
     """One run; its rules are those codes of the catalogue that were met."""
     codes = sorted({finding.mistake.code for finding in report.findings})
-    rules = [_rule(texts.entry(code)) for code in codes]
+    rules = [_build_sarif_rule(texts.get_entry(code)) for code in codes]
     run = {
         "tool": {"driver": {"name": "pvegen", "version": __version__, "rules": rules}},
         "columnKind": "unicodeCodePoints",
-        "results": _results(report.findings, codes),
+        "results": _build_sarif_results(report.findings, codes),
     }
     return json.dumps({"$schema": _SCHEMA, "version": "2.1.0", "runs": [run]}, indent=2) + "\n"
 
 
-def _rule(entry: Entry) -> dict[str, object]:
+def _build_sarif_rule(entry: Entry) -> dict[str, object]:
     explained = entry.explain.strip()
     return {
         "id": entry.code,
@@ -45,10 +45,13 @@ def _rule(entry: Entry) -> dict[str, object]:
     }
 
 
-def _results(findings: list[Finding], codes: list[str]) -> list[dict[str, object]]:
-    results, known = [], cache(of_lines)
+def _build_sarif_results(findings: list[Finding], codes: list[str]) -> list[dict[str, object]]:
+    results, known = [], cache(compute_line_fingerprints)
     for finding in findings:
-        place, file = finding.place or _START, uri(in_repository(finding.mistake.source.name))
+        place, file = (
+            finding.place or _START,
+            convert_path_to_uri(make_relative_to_repository(finding.mistake.source.name)),
+        )
         fingerprints = known(finding.mistake.source.text or "")
         region = {
             "startLine": place.line,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from pvegen.describe.source import Path
+from pvegen.describe.document.source import Path
 from pvegen.plan import Script
 
 STEP = "ceph"

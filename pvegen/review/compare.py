@@ -11,20 +11,20 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
-from pvegen.describe.derive import View, derive, order_of_running
-from pvegen.describe.model import Description
-from pvegen.describe.model_access import Acl
-from pvegen.describe.source import Path
-from pvegen.describe.table import Key, Table
-from pvegen.output.manifest import description_digest
-from pvegen.plan import Script, plan
-from pvegen.pve.fixed import is_fixed
+from pvegen.describe.derivation.views import View, derive_view, sort_nodes_in_run_order
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.access import Acl
+from pvegen.describe.model.declarations import Key, Table
+from pvegen.describe.model.description import Description
+from pvegen.output.manifest import hash_description
+from pvegen.plan import Script, plan_scripts
+from pvegen.pve.immutable import is_immutable_key
 from pvegen.review import ceph
 from pvegen.review import variants as vary
-from pvegen.review.renames import renames
-from pvegen.review.trace import dotted
+from pvegen.review.renames import find_renamed_nodes
+from pvegen.review.trace import format_key_path
 from pvegen.shell.render import Renderer
-from pvegen.shell.steps import known
+from pvegen.shell.steps import load_step_metadata
 from pvegen.targets import Target
 
 # What is done to a running node, from the least to the most; the words stand in the catalogue.
@@ -73,7 +73,7 @@ class Comparison(NamedTuple):
     removed: list[str]
 
 
-class _Step(NamedTuple):
+class _ChangedStep(NamedTuple):
     """A step of a node in which two plans differ, and with which risk."""
 
     node: str
@@ -81,7 +81,7 @@ class _Step(NamedTuple):
     risk: str
 
 
-def compare(
+def compare_clusters(
     old: View,
     old_target: Target,
     new: View,
@@ -93,36 +93,41 @@ def compare(
 
     plans: the old cluster's, where they are there already.
     """
-    if old_target is new_target and description_digest(old) == description_digest(new):
+    if old_target is new_target and hash_description(old) == hash_description(new):
         return Comparison([], [], [], [])
-    named = renames(old.description, new.description)
+    named = find_renamed_nodes(old.description, new.description)
     names = {one.old: one.new for one in named}
-    before = {names.get(node, node): script for node, script in (_by_node(plans) or _plans(old, old_target)).items()}
-    after = _plans(new, new_target)
+    before = {
+        names.get(node, node): script
+        for node, script in (_index_by_node(plans) or _plan_by_node(old, old_target)).items()
+    }
+    after = _plan_by_node(new, new_target)
     renderer = renderer or Renderer()
     both = [node for node in after if node in before]
     # A value may be one that a node's script has no use for.
     same = {
-        node for node in both
-        if before[node] == after[node] or _script(renderer, before[node]) == _script(renderer, after[node])
-    }  # fmt: skip
-    whole = [step for step in _differences(before, after) if step.node not in same]
+        node
+        for node in both
+        if before[node] == after[node]
+        or _render_for_comparison(renderer, before[node]) == _render_for_comparison(renderer, after[node])
+    }
+    whole = [step for step in _find_changed_steps(before, after) if step.node not in same]
     changes = []
     explained: set[tuple[str, str]] = set()
     origin, basis = old.description, before
     for one in named:
-        origin = vary.renamed(origin, one.number, one.new)
-        basis, earlier = _try(origin, old_target, after), basis
-        steps = [_Step(one.new, "host", "renamed"), *_differences(earlier, basis)]
+        origin = vary.rename_node(origin, one.number, one.new)
+        basis, earlier = _try_planning(origin, old_target, after), basis
+        steps = [_ChangedStep(one.new, "host", "renamed"), *_find_changed_steps(earlier, basis)]
         explained |= {(step.node, step.step) for step in steps}
         told = [step for step in steps if step.risk == "renamed" or step.node not in same | {one.new}]
-        changes.append(Change("renamed", f"node[{one.old}]", one.old, one.new, _grouped(told)))
-    for kind, key, path, was, now, made in described_changes(origin, new.description):
+        changes.append(Change("renamed", f"node[{one.old}]", one.old, one.new, _group_into_effects(told)))
+    for kind, key, path, was, now, made in find_description_changes(origin, new.description):
         if kind == "changed" and path == ("cluster", "target"):
             steps = list(whole)
         else:
-            steps = _differences(basis, _try(made, old_target, after))
-        if path == ("cluster", "target") and _leads_to(old_target, new_target):
+            steps = _find_changed_steps(basis, _try_planning(made, old_target, after))
+        if path == ("cluster", "target") and _is_upgrade_path(old_target, new_target):
             steps = [step._replace(risk="upgraded") for step in steps]
         elif ceph.is_ceph_key(path):
             nodes = both if path[0] == "ceph" else [origin.node[int(path[1])].name]
@@ -132,9 +137,9 @@ def compare(
             steps += _list_ceph_steps("ceph_disks", [now], before, after)
         elif path == ("cluster", "token_coefficient") and now is not None:
             steps = [step._replace(risk="compared") if step.step == "create" else step for step in steps]
-        elif kind == "changed" and is_fixed(origin, path):
+        elif kind == "changed" and is_immutable_key(origin, path):
             steps = [step._replace(risk="remade") if step.risk in ("shared", "guests") else step for step in steps]
-        elif kind == "changed" and now in (None, ()) and _key(path).stays:
+        elif kind == "changed" and now in (None, ()) and _look_up_key(path).is_unmanaged_if_omitted:
             steps = [step._replace(risk="left") for step in steps]
         elif path in _FIXED:
             steps = [step._replace(risk="refused") for step in steps]
@@ -147,30 +152,32 @@ def compare(
             ]
         explained |= {(step.node, step.step) for step in steps}
         told = [step for step in steps if step.node not in same]
-        changes.append(Change(kind, key, was, now, _grouped(told)))
+        changes.append(Change(kind, key, was, now, _group_into_effects(told)))
     if left := [step for step in whole if (step.node, step.step) not in explained]:
-        changes.append(Change("order", "", None, None, _grouped(left)))
+        changes.append(Change("order", "", None, None, _group_into_effects(left)))
     # What only stays as it is needs no run.
     effects = [(node, effect) for change in changes for effect in change.effects for node in effect.nodes]
     at_work = {(node, effect.step) for node, effect in effects if effect.risk != "left"}
     left_alone = {(node, effect.step) for node, effect in effects} - at_work
     changed = {step.node for step in whole if (step.node, step.step) not in left_alone}
-    run = [node.name for node in order_of_running(new.nodes) if node.name in changed or node.name not in before]
+    run = [node.name for node in sort_nodes_in_run_order(new.nodes) if node.name in changed or node.name not in before]
     return Comparison(changes, run, [n for n in after if n not in before], [n for n in before if n not in after])
 
 
-def _list_ceph_steps(key: str, nodes: list[str], old: dict[str, Script], new: dict[str, Script]) -> list[_Step]:
+def _list_ceph_steps(key: str, nodes: list[str], old: dict[str, Script], new: dict[str, Script]) -> list[_ChangedStep]:
     """Returns what a change of a Ceph key does on these nodes, by the complete plans: a key alone may plan nothing."""
-    return [_Step(node, ceph.STEP, risk) for node in nodes for risk in ceph.list_risks(key, old.get(node), new[node])]
+    return [
+        _ChangedStep(node, ceph.STEP, risk) for node in nodes for risk in ceph.list_risks(key, old.get(node), new[node])
+    ]
 
 
-def _leads_to(old: Target, new: Target) -> bool:
+def _is_upgrade_path(old: Target, new: Target) -> bool:
     """Whether running nodes can be upgraded from one target to the other: it is a later one of the same system."""
     same = old.release["package_manager"] == new.release["package_manager"]
     return bool(same and old.pve["released"] < new.pve["released"])
 
 
-def _key(path: Path) -> Key:
+def _look_up_key(path: Path) -> Key:
     """What is known of a key, by its path."""
     tables: type[Table] = Description
     *above, name = (part for part in path if isinstance(part, str))
@@ -179,67 +186,67 @@ def _key(path: Path) -> Key:
     return tables.KEYS[name]
 
 
-def _script(renderer: Renderer, plan: Script) -> tuple[str, list[str]]:
+def _render_for_comparison(renderer: Renderer, plan: Script) -> tuple[str, list[str]]:
     """What makes a script another: which runtime it has, and the lines above that."""
-    return plan.values["manager"], renderer.own_lines(plan)
+    return plan.values["manager"], renderer.render_node_lines(plan)
 
 
-def _plans(view: View, target: Target) -> dict[str, Script]:
-    return _by_node(plan(view, target))
+def _plan_by_node(view: View, target: Target) -> dict[str, Script]:
+    return _index_by_node(plan_scripts(view, target))
 
 
-def _by_node(plans: Sequence[Script]) -> dict[str, Script]:
+def _index_by_node(plans: Sequence[Script]) -> dict[str, Script]:
     return {script.node: script for script in plans}
 
 
-def _try(description: Description, target: Target, otherwise: dict[str, Script]) -> dict[str, Script]:
+def _try_planning(description: Description, target: Target, otherwise: dict[str, Script]) -> dict[str, Script]:
     """The plans of a description with one change of several; where that is no cluster, those with all changes."""
     try:
-        return _plans(derive(description), target)
+        return _plan_by_node(derive_view(description), target)
     except (ValueError, KeyError, StopIteration):
         return otherwise
 
 
-def _differences(old: dict[str, Script], new: dict[str, Script]) -> list[_Step]:
+def _find_changed_steps(old: dict[str, Script], new: dict[str, Script]) -> list[_ChangedStep]:
     """The steps in which the nodes that are in both differ."""
-    return [step for name in new if name in old for step in _of_node(old[name], new[name])]
+    return [step for name in new if name in old for step in _find_node_step_changes(old[name], new[name])]
 
 
-def _of_node(old: Script, new: Script) -> Iterator[_Step]:
+def _find_node_step_changes(old: Script, new: Script) -> Iterator[_ChangedStep]:
     if old.values != new.values:
-        yield _Step(new.node, "", "harmless")
+        yield _ChangedStep(new.node, "", "harmless")
     before = {step.name: step for step in old.steps}
     after = {step.name: step for step in new.steps}
     for name in [*after, *(name for name in before if name not in after)]:
         was, now = before.get(name), after.get(name)
         if was != now:
-            risk = _risk(name, was.values if was else {}, now.values if now else {})
-            of_cluster = known()[name].of_cluster
+            risk = _assess_step_risk(name, was.values if was else {}, now.values if now else {})
+            of_cluster = load_step_metadata()[name].of_cluster
             only_looks = of_cluster and new.values["member"] != ""
             of_tables = risk in ("shared", "guests")
-            if of_cluster and was and (now is None or (of_tables and _asks_no_more(now.values, was.values))):
+            if of_cluster and was and (now is None or (of_tables and _requires_nothing_new(now.values, was.values))):
                 risk = "left"
-            yield _Step(new.node, name, "harmless" if only_looks else risk)
+            yield _ChangedStep(new.node, name, "harmless" if only_looks else risk)
 
 
-def _risk(step: str, old: dict[str, Any], new: dict[str, Any]) -> str:
+def _assess_step_risk(step: str, old: dict[str, Any], new: dict[str, Any]) -> str:
     """The risk of a step whose values are others: none where those are only looked at."""
     differing = {name for name in old.keys() | new.keys() if old.get(name) != new.get(name)}
-    facts = known()[step]
+    facts = load_step_metadata()[step]
     return "harmless" if differing <= facts.looks_at else facts.risk
 
 
-def _asks_no_more(now: Any, was: Any, key: str = "") -> bool:
+def _requires_nothing_new(now: Any, was: Any, key: str = "") -> bool:
     """Whether a step asks for nothing that it did not ask for before: what it leaves out stays in the cluster."""
     if isinstance(now, dict) and isinstance(was, dict):
-        return all(name in was and _asks_no_more(value, was[name], name) for name, value in now.items())
+        return all(name in was and _requires_nothing_new(value, was[name], name) for name, value in now.items())
     # Of the roles that somebody has on a path, the others are taken away.
     if isinstance(now, list) and isinstance(was, list) and key != "roles":
-        return all(one in was or any(_asks_no_more(one, other) for other in was) for one in now)
+        return all(one in was or any(_requires_nothing_new(one, other) for other in was) for one in now)
     return bool(now == was)
 
 
-def _grouped(steps: list[_Step]) -> list[Effect]:
+def _group_into_effects(steps: list[_ChangedStep]) -> list[Effect]:
     """Steps with the nodes that they are changed on in one go, the riskiest first."""
     found: dict[tuple[str, str], list[str]] = {}
     for step in steps:
@@ -251,7 +258,7 @@ def _grouped(steps: list[_Step]) -> list[Effect]:
 # ------------------------------------------------------------ what was changed
 
 
-class Found(NamedTuple):
+class KeyChange(NamedTuple):
     """A change; path: where it is in the old description; made: that description with this one change."""
 
     kind: str
@@ -262,47 +269,58 @@ class Found(NamedTuple):
     made: Description
 
 
-def described_changes(old: Description, new: Description) -> Iterator[Found]:
+def find_description_changes(old: Description, new: Description) -> Iterator[KeyChange]:
     """Each change of what is described."""
-    yield from _of_table(old, new, old, (), ())
+    yield from _compare_tables(old, new, old, (), ())
 
 
-def _of_table(old: Table, new: Table, whole: Description, path: Path, at: Path) -> Iterator[Found]:
+def _compare_tables(old: Table, new: Table, whole: Description, path: Path, at: Path) -> Iterator[KeyChange]:
     """The changes of one table; path: where it is in the old description; at: and in the new one."""
     for name, key in old.KEYS.items():
         was, now = getattr(old, name), getattr(new, name)
         here, there = (*path, name), (*at, name)
         if key.many:
-            yield from _of_tables(was, now, whole, here, there)
+            yield from _compare_table_arrays(was, now, whole, here, there)
         elif isinstance(key.kind, type):
-            yield from _of_table(was or key.kind(), now or key.kind(), whole, here, there)
+            yield from _compare_tables(was or key.kind(), now or key.kind(), whole, here, there)
         elif was != now:
-            yield Found("changed", dotted(here, whole), here, was, now, vary.with_value(whole, here, now))
+            yield KeyChange(
+                "changed", format_key_path(here, whole), here, was, now, vary.copy_with_value(whole, here, now)
+            )
 
 
-def _of_tables(old: tuple[Any, ...], new: tuple[Any, ...], whole: Description, path: Path, at: Path) -> Iterator[Found]:
+def _compare_table_arrays(
+    old: tuple[Any, ...], new: tuple[Any, ...], whole: Description, path: Path, at: Path
+) -> Iterator[KeyChange]:
     """The changes of several tables, which are told apart by what names them, else by their place."""
-    before = {name: i for i, name in enumerate(_identities(old, len(old) == len(new)))}
-    after = {name: i for i, name in enumerate(_identities(new, len(old) == len(new)))}
+    before = {name: i for i, name in enumerate(_list_table_identities(old, len(old) == len(new)))}
+    after = {name: i for i, name in enumerate(_list_table_identities(new, len(old) == len(new)))}
     for name, i in before.items():
         here = (*path, i)
         if name in after:
-            yield from _of_table(old[i], new[after[name]], whole, here, (*at, after[name]))
+            yield from _compare_tables(old[i], new[after[name]], whole, here, (*at, after[name]))
         else:
             rest = old[:i] + old[i + 1 :]
-            yield Found("removed", _named(here, name, whole), here, name, None, vary.with_value(whole, path, rest))
+            yield KeyChange(
+                "removed",
+                _format_table_name(here, name, whole),
+                here,
+                name,
+                None,
+                vary.copy_with_value(whole, path, rest),
+            )
     for name, i in after.items():
         if name not in before:
             added = (*path, len(old))
-            made = vary.with_value(whole, path, (*old, new[i]))
-            yield Found("added", _named(added, name, made), added, None, name, made)
+            made = vary.copy_with_value(whole, path, (*old, new[i]))
+            yield KeyChange("added", _format_table_name(added, name, made), added, None, name, made)
 
 
-def _identities(items: tuple[Any, ...], by_place: bool) -> Iterator[str]:
+def _list_table_identities(items: tuple[Any, ...], by_place: bool) -> Iterator[str]:
     """What tells each table from the others of its kind; by_place: as many are in the other description."""
     seen: Counter[str] = Counter()
     for number, item in enumerate(items):
-        name = _identity(item, number)
+        name = _identify_table(item, number)
         # Rights have no name: with one table more or less, those behind it are still the same.
         if isinstance(item, Acl) and not by_place:
             name = " ".join([item.path, *item.groups, *item.users, *item.tokens])
@@ -310,7 +328,7 @@ def _identities(items: tuple[Any, ...], by_place: bool) -> Iterator[str]:
         yield name if seen[name] == 1 else f"{name} ({seen[name]})"
 
 
-def _identity(item: Any, number: int) -> str:
+def _identify_table(item: Any, number: int) -> str:
     """What tells a table from others of its kind."""
     for key in ("name", "id"):
         if isinstance(name := getattr(item, key, None), str):
@@ -321,6 +339,6 @@ def _identity(item: Any, number: int) -> str:
     return str(number + 1)
 
 
-def _named(path: Path, name: str, description: Description) -> str:
+def _format_table_name(path: Path, name: str, description: Description) -> str:
     """A table as people name it."""
-    return f"{dotted(path, description).rpartition('[')[0]}[{name}]"
+    return f"{format_key_path(path, description).rpartition('[')[0]}[{name}]"

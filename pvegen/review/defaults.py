@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from pvegen.describe.derive import View, derive
-from pvegen.review.compare import described_changes
-from pvegen.review.variants import with_value
+from pvegen.describe.derivation.views import View, derive_view
+from pvegen.review.compare import find_description_changes
+from pvegen.review.variants import copy_with_value
 
 _BRIDGE = {"vlan_aware": False, "vlans": "2-4094"}
 _BOND = {"mode": "active-backup", "miimon": 100}
@@ -20,11 +20,11 @@ _TABLES: dict[str, dict[str, object]] = {
 }
 
 
-def unstated(old: View, new: View) -> View:
+def drop_legacy_defaults(old: View, new: View) -> View:
     """The old cluster without such defaults, where the new description does not state these keys either."""
     description = old.description
-    for change in described_changes(description, new.description):
+    for change in find_description_changes(description, new.description):
         *_, table, key = [part for part in change.path if isinstance(part, str)]
         if change.now is None and change.was is not None and _TABLES.get(table, {}).get(key) == change.was:
-            description = with_value(description, change.path, None)
-    return derive(description)
+            description = copy_with_value(description, change.path, None)
+    return derive_view(description)

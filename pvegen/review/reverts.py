@@ -10,12 +10,12 @@ import subprocess
 from collections.abc import Collection, Iterator
 from pathlib import Path
 
-from pvegen.describe.derive import View
-from pvegen.describe.load import load_text
-from pvegen.git import git
-from pvegen.output.manifest import description_digest
-from pvegen.plan import Script, plan
-from pvegen.review.compare import compare
+from pvegen.describe.derivation.views import View
+from pvegen.describe.load import load_description_text
+from pvegen.git import run_git
+from pvegen.output.manifest import hash_description
+from pvegen.plan import Script, plan_scripts
+from pvegen.review.compare import compare_clusters
 from pvegen.targets import Targets
 
 # How many commits of the description are searched.
@@ -30,13 +30,13 @@ def find_reverted_scripts(path: str, now: View, nodes: Collection[str] | None, t
     """
     target = targets.load(now.description.cluster.target)
     history = [*_read_history(Path(path), targets)] if nodes is None or nodes else []
-    while history and description_digest(history[0][1]) == description_digest(now):
+    while history and hash_description(history[0][1]) == hash_description(now):
         del history[0]
     if len(history) < 2:
         return {}
     if nodes is None:
         previous = history[0][1]
-        nodes = compare(previous, targets.load(previous.description.cluster.target), now, target).run
+        nodes = compare_clusters(previous, targets.load(previous.description.cluster.target), now, target).run
     current = _plan_by_node(now, targets)
     differed: set[str] = set()
     reverted: dict[str, str] = {}
@@ -52,16 +52,18 @@ def find_reverted_scripts(path: str, now: View, nodes: Collection[str] | None, t
 
 
 def _plan_by_node(view: View, targets: Targets) -> dict[str, Script]:
-    return {script.node: script for script in plan(view, targets.load(view.description.cluster.target))}
+    return {script.node: script for script in plan_scripts(view, targets.load(view.description.cluster.target))}
 
 
 def _read_history(path: Path, targets: Targets) -> Iterator[tuple[str, View]]:
     """Yields (commit, description) for the valid committed versions of a description, newest first."""
     try:
-        log = git(path.parent, "rev-list", "--abbrev-commit", f"--max-count={MAX_COMMITS}", "HEAD", "--", path.name)
+        log = run_git(path.parent, "rev-list", "--abbrev-commit", f"--max-count={MAX_COMMITS}", "HEAD", "--", path.name)
         for commit in log.stdout.decode().split():
-            shown = git(path.parent, "show", f"{commit}:./{path.name}")
-            if shown.returncode == 0 and (view := load_text(f"{commit}:{path}", shown.stdout, targets).view):
+            shown = run_git(path.parent, "show", f"{commit}:./{path.name}")
+            if shown.returncode == 0 and (
+                view := load_description_text(f"{commit}:{path}", shown.stdout, targets).view
+            ):
                 yield commit, view
     except (OSError, subprocess.TimeoutExpired):
         return

@@ -14,23 +14,23 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from pvegen import catalogue
-from pvegen.describe.derive import View, derive
-from pvegen.describe.model import Description
-from pvegen.describe.source import Path
-from pvegen.plan import plan_of
+from pvegen.describe.derivation.views import View, derive_view
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.description import Description
+from pvegen.plan import plan_script_at
 from pvegen.review import variants as vary
 from pvegen.review.variants import Leaf
-from pvegen.shell.marks import Line, aligned
 from pvegen.shell.render import Renderer
-from pvegen.shell.runtime import is_shared
+from pvegen.shell.runtime import is_shared_snippet
 from pvegen.shell.snippets import SnippetError
+from pvegen.shell.source_marks import SourceLine, align_with_sources
 from pvegen.targets import Target, Targets
-from pvegen.targets.rules import SHAPE
+from pvegen.targets.validation import SHAPE
 
 _FUNCTION = re.compile(r"([a-z_][a-z0-9_]*)\(\) \{")
 
 
-class Part(NamedTuple):
+class Influence(NamedTuple):
     """One key or fact, and what it does to the lines asked for: sets what they say, or only decides that they stand."""
 
     name: str
@@ -38,7 +38,7 @@ class Part(NamedTuple):
     leaf: Leaf | None = None
 
 
-class Traced(NamedTuple):
+class Trace(NamedTuple):
     """What some lines of a script come from.
 
     step: "" outside of the steps; title, why: what the script says of the step;
@@ -55,8 +55,8 @@ class Traced(NamedTuple):
     snippet: str
     snippet_line: int
     function: str
-    keys: list[Part]
-    facts: list[Part]
+    keys: list[Influence]
+    facts: list[Influence]
 
 
 class Tracer:
@@ -66,44 +66,53 @@ class Tracer:
         """index: the node's number in the description. Raises SnippetError."""
         self._view, self._index, self._target = view, index, target
         self._renderer = renderer or Renderer()
-        self._plan = plan_of(view, target, index)
-        self.script = self._renderer.script(self._plan)
+        self._plan = plan_script_at(view, target, index)
+        self.script = self._renderer.render_script(self._plan)
         self.lines = self.script.text.split("\n")
-        self._own = self._renderer.own_lines(self._plan)
-        self._printed: dict[str, dict[int, Line]] = {}
-        self._effects: list[tuple[Part, str, dict[int, bool]]] | None = None
+        self._own = self._renderer.render_node_lines(self._plan)
+        self._printed: dict[str, dict[int, SourceLine]] = {}
+        self._effects: list[tuple[Influence, str, dict[int, bool]]] | None = None
 
-    def steps(self) -> list[str]:
+    def list_steps(self) -> list[str]:
         """The names of the script's steps, in order."""
         return [step.name for step in self._plan.steps]
 
-    def step_lines(self, name: str) -> tuple[int, int]:
+    def find_step_lines(self, name: str) -> tuple[int, int]:
         """The first and the last line of a step: of all that its snippet made. KeyError for none of that name."""
-        number = self.steps().index(name) if name in self.steps() else -1
+        number = self.list_steps().index(name) if name in self.list_steps() else -1
         if number < 0:
             raise KeyError(name)
         starts = [i for i, (_, snippet) in enumerate(self.script.origins) if snippet.startswith("steps/")]
         here = starts[number]
         return self.script.origins[here][0], self.script.origins[here + 1][0] - 1
 
-    def trace(self, first: int, last: int) -> Traced:
+    def trace_lines(self, first: int, last: int) -> Trace:
         """Where the lines from first to last come from, which are of one snippet."""
-        snippet = self.script.origin(first)
-        step = self._step_of(first) if snippet.startswith("steps/") else ""
-        title, why = self._renderer.told(self._plan, step) if step else ("", "")
-        printed_by, number = self._printed_by(snippet, first) if first == last else (snippet, 0)
-        return Traced(
-            first, last, "\n".join(self.lines[first - 1 : last]), step, title, why,
-            printed_by, number,
-            self._function(first) if is_shared(snippet) else "",
-            self._parts("key", first, last), self._parts("fact", first, last),
-        )  # fmt: skip
+        snippet = self.script.find_snippet_for_line(first)
+        step = self._find_step_at(first) if snippet.startswith("steps/") else ""
+        title, why = self._renderer.describe_step(self._plan, step) if step else ("", "")
+        printed_by, number = self._find_source_line(snippet, first) if first == last else (snippet, 0)
+        return Trace(
+            first,
+            last,
+            "\n".join(self.lines[first - 1 : last]),
+            step,
+            title,
+            why,
+            printed_by,
+            number,
+            self._find_function_at(first) if is_shared_snippet(snippet) else "",
+            self._find_influences("key", first, last),
+            self._find_influences("fact", first, last),
+        )
 
-    def _step_of(self, line: int) -> str:
+    def _find_step_at(self, line: int) -> str:
         """The name of the step that a line stands in."""
-        return next(name for name in self.steps() if self.step_lines(name)[0] <= line <= self.step_lines(name)[1])
+        return next(
+            name for name in self.list_steps() if self.find_step_lines(name)[0] <= line <= self.find_step_lines(name)[1]
+        )
 
-    def _function(self, line: int) -> str:
+    def _find_function_at(self, line: int) -> str:
         """The shared function that a line is in, or stands right above as its comment; "" elsewhere."""
         for number in range(line, 0, -1):
             if found := _FUNCTION.fullmatch(self.lines[number - 1]):
@@ -117,18 +126,18 @@ class Tracer:
                 break
         return ""
 
-    def _printed_by(self, snippet: str, line: int) -> tuple[str, int]:
+    def _find_source_line(self, snippet: str, line: int) -> tuple[str, int]:
         """The snippet, which may be an included one, and its line that printed a line; 0 where it cannot be told.
 
         Of a value with several lines that is the line that prints the value.
         """
-        file = snippet if is_shared(snippet) else "script.sh"
+        file = snippet if is_shared_snippet(snippet) else "script.sh"
         if file not in self._printed:
-            self._printed[file] = self._lines_of(file)
+            self._printed[file] = self._map_source_lines(file)
         found = self._printed[file].get(line)
         return (found.snippet, found.number) if found else (snippet, 0)
 
-    def _lines_of(self, file: str) -> dict[int, Line]:
+    def _map_source_lines(self, file: str) -> dict[int, SourceLine]:
         """What printed the lines of a file of the runtime, or of the script's own part, by their numbers."""
         if file == "script.sh":
             last = len(self.lines) - 1
@@ -140,85 +149,91 @@ class Tracer:
             numbers = list(range(start, end))
             texts = self.lines[start - 1 : end - 1]
         try:
-            printed = self._renderer.printed(self._plan, file)
+            printed = self._renderer.render_with_sources(self._plan, file)
         except SnippetError:  # a site's own, which does something to its text that marks do not outlive
             return {}
-        return dict(zip(numbers, aligned(texts, printed), strict=False))
+        return dict(zip(numbers, align_with_sources(texts, printed), strict=False))
 
-    def _parts(self, kind: str, first: int, last: int) -> list[Part]:
-        found: list[Part] = []
+    def _find_influences(self, kind: str, first: int, last: int) -> list[Influence]:
+        found: list[Influence] = []
         if first > len(self._own):  # the runtime, and the last line
             return found
-        for part, sort, changed in self._all_effects():
+        for part, sort, changed in self._compute_effects():
             touched = [sets for line, sets in changed.items() if first <= line <= last]
             if sort == kind and touched:
                 found.append(part._replace(sets=any(touched)))
         return sorted(found, key=lambda part: not part.sets)
 
-    def _all_effects(self) -> list[tuple[Part, str, dict[int, bool]]]:
+    def _compute_effects(self) -> list[tuple[Influence, str, dict[int, bool]]]:
         """Each key and fact with the lines that it changes: whether it sets what they say."""
         if self._effects is None:
-            self._effects = [*self._of_keys(), *self._of_facts()]
+            self._effects = [*self._compute_key_effects(), *self._compute_fact_effects()]
         return self._effects
 
-    def _of_keys(self) -> Iterator[tuple[Part, str, dict[int, bool]]]:
+    def _compute_key_effects(self) -> Iterator[tuple[Influence, str, dict[int, bool]]]:
         description = self._view.description
-        for leaf in vary.leaves(description):
+        for leaf in vary.list_leaves(description):
             if leaf.path == ("cluster", "target"):
                 named = Target("another", self._target.title, self._target.data)
-                renamed = vary.with_value(description, leaf.path, "another")
+                renamed = vary.copy_with_value(description, leaf.path, "another")
                 variants: Iterator[tuple[Description, Target]] = iter([(renamed, named)])
-            elif self._matters(leaf):
-                variants = ((changed, self._target) for changed in vary.described(description, leaf))
+            elif self._can_affect_node(leaf):
+                variants = ((changed, self._target) for changed in vary.vary_description(description, leaf))
             else:
                 continue
-            yield Part(dotted(leaf.path, description), False, leaf), "key", self._changed(variants)
+            yield (
+                Influence(format_key_path(leaf.path, description), False, leaf),
+                "key",
+                self._find_lines_changed_by(variants),
+            )
 
-    def _matters(self, leaf: Leaf) -> bool:
+    def _can_affect_node(self, leaf: Leaf) -> bool:
         """Whether to try a key: what another node leaves out comes to nothing here."""
         own = leaf.path[:1] != ("node",) or leaf.path[1] == self._index
         return own or (leaf.value is not None and leaf.value != leaf.key.default)
 
-    def _of_facts(self) -> Iterator[tuple[Part, str, dict[int, bool]]]:
+    def _compute_fact_effects(self) -> Iterator[tuple[Influence, str, dict[int, bool]]]:
         description = self._view.description
         named = Target(self._target.name, self._target.title + "x", self._target.data)
-        yield Part("title", False), "fact", self._changed(iter([(description, named)]))
+        yield Influence("title", False), "fact", self._find_lines_changed_by(iter([(description, named)]))
         for section, keys in SHAPE.items():
             for key in keys:
-                variants = ((description, changed) for changed in vary.targets(self._target, section, key))
-                yield Part(f"{section}.{key}", False), "fact", self._changed(variants)
+                variants = ((description, changed) for changed in vary.vary_target(self._target, section, key))
+                yield Influence(f"{section}.{key}", False), "fact", self._find_lines_changed_by(variants)
 
-    def _changed(self, variants: Iterator[tuple[Description, Target]]) -> dict[int, bool]:
+    def _find_lines_changed_by(self, variants: Iterator[tuple[Description, Target]]) -> dict[int, bool]:
         """The lines of the script's own part that are otherwise in some variant."""
         changed: dict[int, bool] = {}
         for description, target in variants:
             try:
-                made = self._renderer.own_lines(plan_of(derive(description), target, self._index))
+                made = self._renderer.render_node_lines(plan_script_at(derive_view(description), target, self._index))
             except (ValueError, KeyError, SnippetError):  # there is no such script
                 continue
-            for line, sets in _by_parts(self._own, made).items():
+            for line, sets in _diff_header_and_body(self._own, made).items():
                 changed[line] = changed.get(line, False) or sets
         return changed
 
 
-def sources(views: list[View], node: str, line: int, site: str | os.PathLike[str] | None, targets: Targets) -> str:
+def format_finding_sources(
+    views: list[View], node: str, line: int, site: str | os.PathLike[str] | None, targets: Targets
+) -> str:
     """What is added to a finding in a node's script: the keys and facts that set its line, or nothing."""
     view = next(view for view in views if view.node(node))
     index = next(one.index for one in view.nodes if one.name == node)
     tracer = Tracer(view, index, targets.load(view.description.cluster.target), Renderer(site))
-    traced = tracer.trace(line, line)
+    traced = tracer.trace_lines(line, line)
     names = [part.name for part in (*traced.keys, *traced.facts) if part.sets]
-    return " " + catalogue.told("review", "finding", names=", ".join(names)) if names else ""
+    return " " + catalogue.format_message("review", "finding", names=", ".join(names)) if names else ""
 
 
-def _by_parts(old: list[str], new: list[str]) -> dict[int, bool]:
+def _diff_header_and_body(old: list[str], new: list[str]) -> dict[int, bool]:
     """What `differing` says of the head, which tells of all that is below it, and of the rest, each by itself."""
     a, b = (next((i for i, line in enumerate(lines) if line.startswith("node=")), 0) for lines in (old, new))
-    rest = differing(old[a:], new[b:])
-    return differing(old[:a], new[:b]) | {line + a: sets for line, sets in rest.items()}
+    rest = find_differing_lines(old[a:], new[b:])
+    return find_differing_lines(old[:a], new[:b]) | {line + a: sets for line, sets in rest.items()}
 
 
-def differing(old: list[str], new: list[str]) -> dict[int, bool]:
+def find_differing_lines(old: list[str], new: list[str]) -> dict[int, bool]:
     """The lines of old that new has not, from 1; whether new has as many others in their place."""
     start = 0
     while start < min(len(old), len(new)) and old[start] == new[start]:
@@ -234,7 +249,7 @@ def differing(old: list[str], new: list[str]) -> dict[int, bool]:
     return found
 
 
-def dotted(path: Path, description: Description) -> str:
+def format_key_path(path: Path, description: Description) -> str:
     """A key as people name it: a node by its name, other tables of several by their number from 1."""
     words: list[str] = []
     for i, part in enumerate(path):

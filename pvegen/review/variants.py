@@ -11,24 +11,72 @@ from collections.abc import Iterator
 from datetime import date, timedelta
 from typing import Any, NamedTuple
 
-from pvegen.describe.kinds import Kind, ListOf, Rejected
-from pvegen.describe.model import Description
-from pvegen.describe.source import Path
-from pvegen.describe.table import Key, Table
-from pvegen.targets import Target, rules
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.declarations import Key, Table
+from pvegen.describe.model.description import Description
+from pvegen.describe.model.kinds import InvalidValue, Kind, ListOf
+from pvegen.targets import Target, validation
 
 # Texts that some kind of value accepts: of each two, so that one is another than what stands there.
 _SAMPLES = (
-    "other", "another", "bond77", "bond78", "vmbr77", "vmbr78", "77", "77-78", "alt-p8", "192.0.2.77", "192.0.2.78",
-    "192.0.2.77/24", "192.0.2.78/24", "2001:db8::77", "2001:db8::78", "2001:db8::77/64", "2001:db8::78/64",
-    "192.0.2.0/24", "198.51.100.0/24", "52:54:00:00:00:77", "52:54:00:00:00:78", "0123456789abcdef" * 2,
-    "fedcba9876543210" * 2, "/srv/other", "/srv/another", "other@pve", "another@pve", "other@pve!key",
-    "another@pve!key", "/vms/177", "/vms/178", "2030-01-01", "2030-01-02", "01:17", "01:18", "02:77", "02:78", "http://192.0.2.77",
-    "http://192.0.2.78", "Europe/Oslo", "Asia/Tokyo", ":".join(["AB"] * 32), ":".join(["CD"] * 32),
-    "ssh-ed25519 " + "A" * 64, "ssh-ed25519 " + "B" * 64,
-    "de", "fr", "sda", "sdb", "file:///media/one", "file:///media/two",
-    "lan7=52:54:00:00:00:77", "lan8=52:54:00:00:00:78", "vm:177", "vm:178", "177-0", "178-0",
-)  # fmt: skip
+    "other",
+    "another",
+    "bond77",
+    "bond78",
+    "vmbr77",
+    "vmbr78",
+    "77",
+    "77-78",
+    "alt-p8",
+    "192.0.2.77",
+    "192.0.2.78",
+    "192.0.2.77/24",
+    "192.0.2.78/24",
+    "2001:db8::77",
+    "2001:db8::78",
+    "2001:db8::77/64",
+    "2001:db8::78/64",
+    "192.0.2.0/24",
+    "198.51.100.0/24",
+    "52:54:00:00:00:77",
+    "52:54:00:00:00:78",
+    "0123456789abcdef" * 2,
+    "fedcba9876543210" * 2,
+    "/srv/other",
+    "/srv/another",
+    "other@pve",
+    "another@pve",
+    "other@pve!key",
+    "another@pve!key",
+    "/vms/177",
+    "/vms/178",
+    "2030-01-01",
+    "2030-01-02",
+    "01:17",
+    "01:18",
+    "02:77",
+    "02:78",
+    "http://192.0.2.77",
+    "http://192.0.2.78",
+    "Europe/Oslo",
+    "Asia/Tokyo",
+    ":".join(["AB"] * 32),
+    ":".join(["CD"] * 32),
+    "ssh-ed25519 " + "A" * 64,
+    "ssh-ed25519 " + "B" * 64,
+    "de",
+    "fr",
+    "sda",
+    "sdb",
+    "file:///media/one",
+    "file:///media/two",
+    "lan7=52:54:00:00:00:77",
+    "lan8=52:54:00:00:00:78",
+    "vm:177",
+    "vm:178",
+    "177-0",
+    "178-0",
+)
 
 
 class Leaf(NamedTuple):
@@ -39,34 +87,34 @@ class Leaf(NamedTuple):
     value: Any
 
 
-def leaves(table: Table, path: Path = ()) -> Iterator[Leaf]:
+def list_leaves(table: Table, path: Path = ()) -> Iterator[Leaf]:
     """All keys of a description that hold values, stated or not, but those of tables that are not there."""
     for name, key in table.KEYS.items():
         value = getattr(table, name)
         if key.many:
             for number, item in enumerate(value):
-                yield from leaves(item, (*path, name, number))
+                yield from list_leaves(item, (*path, name, number))
         elif isinstance(key.kind, type):
-            yield from leaves(value or key.kind(), (*path, name))
+            yield from list_leaves(value or key.kind(), (*path, name))
         else:
             yield Leaf((*path, name), key, value)
 
 
-def others(leaf: Leaf) -> list[Any]:
+def list_alternative_values(leaf: Leaf) -> list[Any]:
     """Other values that a key could have: of a list one for each item; none for what has but one value."""
     kind = leaf.key.kind
     if isinstance(kind, ListOf):
         if not leaf.value:
-            return [(_other(kind.item, None),)]
-        changed = [_other(kind.item, item) for item in leaf.value]
+            return [(_pick_alternative_value(kind.item, None),)]
+        changed = [_pick_alternative_value(kind.item, item) for item in leaf.value]
         return [(*leaf.value[:i], item, *leaf.value[i + 1 :]) for i, item in enumerate(changed) if item is not None]
     if not isinstance(kind, Kind):
         return []
-    found = _other(kind, leaf.value)
+    found = _pick_alternative_value(kind, leaf.value)
     return [] if found is None else [found]
 
 
-def _other(kind: Kind, value: Any) -> Any:
+def _pick_alternative_value(kind: Kind, value: Any) -> Any:
     """Another value of a kind; None where there is none."""
     if kind.base == "boolean" or isinstance(value, bool):
         return not value
@@ -81,60 +129,64 @@ def _other(kind: Kind, value: Any) -> Any:
     for text in _SAMPLES:
         try:
             found = kind.parse(text)
-        except Rejected:
+        except InvalidValue:
             continue
         if found != value and type(found) is (type(value) if value is not None else type(found)):
             return found
     return None
 
 
-def with_value(table: Any, path: Path, value: Any) -> Any:
+def copy_with_value(table: Any, path: Path, value: Any) -> Any:
     """A copy of a table in which one key has another value; a table on the way that is not there is made."""
     if not path:
         return value
     first, rest = path[0], path[1:]
     if isinstance(table, tuple):
-        return tuple(with_value(item, rest, value) if i == first else item for i, item in enumerate(table))
+        return tuple(copy_with_value(item, rest, value) if i == first else item for i, item in enumerate(table))
     now = getattr(table, str(first))
     if now is None and rest:
         now = table.KEYS[str(first)].kind()
     values = {name: getattr(table, name) for name in table.KEYS}
-    return type(table)(**values | {str(first): with_value(now, rest, value)})
+    return type(table)(**values | {str(first): copy_with_value(now, rest, value)})
 
 
-def described(description: Description, leaf: Leaf) -> Iterator[Description]:
+def vary_description(description: Description, leaf: Leaf) -> Iterator[Description]:
     """Descriptions that differ in one key; what refers to a node by its name follows a new name."""
     is_node = len(leaf.path) == 3 and leaf.path[0] == "node"
-    for value in _members(description, leaf) if is_node and leaf.path[2] == "joins" else others(leaf):
+    for value in (
+        _list_joinable_nodes(description, leaf)
+        if is_node and leaf.path[2] == "joins"
+        else list_alternative_values(leaf)
+    ):
         if is_node and leaf.path[2] == "name":
-            yield renamed(description, int(leaf.path[1]), value)
+            yield rename_node(description, int(leaf.path[1]), value)
         else:
-            yield with_value(description, leaf.path, value)
+            yield copy_with_value(description, leaf.path, value)
 
 
-def renamed(description: Description, number: int, name: str) -> Description:
+def rename_node(description: Description, number: int, name: str) -> Description:
     """A copy in which a node has another name; what refers to it follows."""
     old = description.node[number].name
-    changed: Description = with_value(description, ("node", number, "name"), name)
+    changed: Description = copy_with_value(description, ("node", number, "name"), name)
     for i, node in enumerate(changed.node):
         if node.joins == old:
-            changed = with_value(changed, ("node", i, "joins"), name)
+            changed = copy_with_value(changed, ("node", i, "joins"), name)
     return changed
 
 
-def _members(description: Description, leaf: Leaf) -> list[str]:
+def _list_joinable_nodes(description: Description, leaf: Leaf) -> list[str]:
     """The other nodes that a node could join."""
     return [node.name for i, node in enumerate(description.node) if i != leaf.path[1] and node.name != leaf.value]
 
 
-def targets(target: Target, section: str, key: str) -> Iterator[Target]:
+def vary_target(target: Target, section: str, key: str) -> Iterator[Target]:
     """Targets that differ in one fact."""
-    kind = rules.SHAPE[section][key]
-    for value in _other_fact(kind, target.data[section][key]):
+    kind = validation.SHAPE[section][key]
+    for value in _list_alternative_facts(kind, target.data[section][key]):
         yield Target(target.name, target.title, {**target.data, section: {**target.data[section], key: value}})
 
 
-def _other_fact(kind: Any, value: Any) -> list[Any]:
+def _list_alternative_facts(kind: Any, value: Any) -> list[Any]:
     if isinstance(kind, tuple):
         return [other for other in kind if other != value]
     if isinstance(value, bool):

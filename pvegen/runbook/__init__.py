@@ -9,27 +9,27 @@ from __future__ import annotations
 
 from functools import cache
 
-from pvegen.describe.derive import View
+from pvegen.describe.derivation.views import View
 from pvegen.plan import Script
-from pvegen.runbook.content import content
-from pvegen.runbook.forms import Forms
-from pvegen.shell.render import Rendered, Renderer
+from pvegen.runbook.content import build_runbook_values
+from pvegen.runbook.renderer import PageRenderer
+from pvegen.shell.render import RenderedScript, Renderer
 from pvegen.targets import Target
 
 MARKDOWN, HTML = "RUNBOOK.md", "runbook.html"
 
 
 @cache
-def _forms() -> Forms:
+def _get_shared_renderer() -> PageRenderer:
     """One for all clusters of a build: what they have in common is made once."""
-    return Forms()
+    return PageRenderer()
 
 
-def pages(
+def render_runbook(
     view: View,
     target: Target,
     scripts: list[Script],
-    rendered: list[Rendered],
+    rendered: list[RenderedScript],
     digests: dict[str, str],
     renderer: Renderer,
 ) -> dict[str, str]:
@@ -39,6 +39,6 @@ def pages(
 
     Raises SnippetError where a message of a site's own cannot be filled in.
     """
-    values = content(view, target, scripts, rendered, digests, renderer)
-    forms = _forms()
-    return {MARKDOWN: forms.markdown(values), HTML: forms.html(values)}
+    values = build_runbook_values(view, target, scripts, rendered, digests, renderer)
+    forms = _get_shared_renderer()
+    return {MARKDOWN: forms.render_markdown(values), HTML: forms.render_html(values)}

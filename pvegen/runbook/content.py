@@ -6,16 +6,16 @@ import re
 from typing import Any
 
 from pvegen import __version__
-from pvegen.describe.derive import NodeView, View, order_of_running
-from pvegen.plan import Script, device
-from pvegen.plan.update import is_updated
-from pvegen.runbook import whole
-from pvegen.runbook.act import Act
-from pvegen.runbook.messages import Said
-from pvegen.runbook.picture import picture
-from pvegen.runbook.ports import ports
-from pvegen.runbook.tree import network_rows, outline, tree, words
-from pvegen.shell.render import Rendered, Renderer
+from pvegen.describe.derivation.views import NodeView, View, sort_nodes_in_run_order
+from pvegen.plan import Script, qdevice
+from pvegen.plan.update import has_update_script
+from pvegen.runbook import cluster_objects
+from pvegen.runbook.diagram import draw_cluster_diagram
+from pvegen.runbook.messages import ScriptMessages
+from pvegen.runbook.ports import list_required_ports
+from pvegen.runbook.task import Task
+from pvegen.runbook.tree import build_interface_tree, format_interface_tree, list_node_networks, load_diagram_labels
+from pvegen.shell.render import RenderedScript, Renderer
 from pvegen.targets import Target
 
 # How long a new network may take, where the call does not say it: the runtime's own line.
@@ -23,52 +23,52 @@ _WITHIN = re.compile(r"confirm_within=(?:\$\{confirm_within:-)?(\d+)")
 _GROUP = 8
 
 
-def content(
+def build_runbook_values(
     view: View,
     target: Target,
     scripts: list[Script],
-    rendered: list[Rendered],
+    rendered: list[RenderedScript],
     digests: dict[str, str],
     renderer: Renderer,
 ) -> dict[str, Any]:
     """The values of the template, from what `pages` takes."""
     by_node = {script.node: script for script in scripts}
-    order = order_of_running(view.nodes)
-    nodes = [_node(view, node, by_node) for node in order]
-    networks = network_rows(view)
-    said = Said(renderer, _known(view, target, renderer))
+    order = sort_nodes_in_run_order(view.nodes)
+    nodes = [_build_node_values(view, node, by_node) for node in order]
+    networks = list_node_networks(view)
+    said = ScriptMessages(renderer, _get_common_placeholders(view, target, renderer))
     return {
         "what": "Runbook",
         "cluster": view.description.cluster.name,
         "title": target.title,
         "version": __version__,
         "is_cluster": view.is_cluster,
-        "is_updated": is_updated(view, target),
+        "is_updated": has_update_script(view, target),
         "series": target.pve["series"],
         "target": target.name,
         "trust": view.description.ssh.trust,
         "by_api": scripts[0].values["fingerprints"],
-        "within": _within(rendered),
+        "within": _find_confirm_timeout(rendered),
         "limits": scripts[0].values["limits"],
         "minutes": view.description.ssh.open_minutes,
         "nodes": nodes,
         "networks": networks,
-        "tiles": picture(nodes, networks),
-        "keys": _keys(view, order, by_node),
-        "needs": _needs(view, target),
-        "sums": [(name, _grouped(digest)) for name, digest in digests.items()],
-        "ports": ports(view, target, renderer),
-        "things": whole.rows(view),
+        "tiles": draw_cluster_diagram(nodes, networks),
+        "keys": _list_key_setup_tasks(view, order, by_node),
+        "needs": _list_prerequisites(view, target),
+        "sums": [(name, _group_digits(digest)) for name, digest in digests.items()],
+        "ports": list_required_ports(view, target, renderer),
+        "things": cluster_objects.list_cluster_objects(view),
         "storages": bool(view.description.storage),
         "ceph": {script.node: step.values for script in scripts for step in script.steps if step.name == "ceph"},
-        "device": device.step(view),
-        "kinds": _kinds([act for node in nodes for act in node["acts"]]),
+        "device": qdevice.plan_qdevice(view),
+        "kinds": _pick_one_task_per_kind([act for node in nodes for act in node["acts"]]),
         "said": said,
         "first": f"{order[0].name}.sh",
     }
 
 
-def _known(view: View, target: Target, renderer: Renderer) -> dict[str, str]:
+def _get_common_placeholders(view: View, target: Target, renderer: Renderer) -> dict[str, str]:
     """What messages name and is the same on every node."""
     known = {
         "cluster": view.description.cluster.name,
@@ -76,25 +76,27 @@ def _known(view: View, target: Target, renderer: Renderer) -> dict[str, str]:
         "dir": str(target.ssh["config"]),
     }
     if view.is_cluster:
-        known["ports"] = renderer.messages.words(f"cluster.ports_{target.pve['corosync']}")
+        known["ports"] = renderer.messages.format_plain(f"cluster.ports_{target.pve['corosync']}")
     return known
 
 
-def _within(rendered: list[Rendered]) -> str:
+def _find_confirm_timeout(rendered: list[RenderedScript]) -> str:
     """Seconds in which a new network has to be proved, as the runtime has it; "" where a site's own says otherwise."""
     found = _WITHIN.search(rendered[0].runtime.text)
     return found[1] if found else ""
 
 
-def _grouped(digest: str) -> list[str]:
+def _group_digits(digest: str) -> list[str]:
     """A digest in groups of eight digits."""
     return [digest[at : at + _GROUP] for at in range(0, len(digest), _GROUP)]
 
 
-def _node(view: View, node: NodeView, by_node: dict[str, Script]) -> dict[str, Any]:
+def _build_node_values(view: View, node: NodeView, by_node: dict[str, Script]) -> dict[str, Any]:
     """One node: what it is, its interfaces and storages, and what is done for it."""
     script = by_node[node.name]
-    rows = tree(node, alone=not script.values["is_cluster"]) + whole.storages(view, node)
+    rows = build_interface_tree(node, alone=not script.values["is_cluster"]) + cluster_objects.list_storage_rows(
+        view, node
+    )
     return {
         "name": node.name,
         "fqdn": node.fqdn,
@@ -102,56 +104,61 @@ def _node(view: View, node: NodeView, by_node: dict[str, Script]) -> dict[str, A
         "creates": node.creates,
         "member": node.member or "",
         "mac": node.node.mac or "",
-        "role": _role(node, is_cluster=script.values["is_cluster"]),
+        "role": _describe_node_role(node, is_cluster=script.values["is_cluster"]),
         "tree": rows,
-        "outline": outline(rows),
-        "acts": acts(script, by_node),
+        "outline": format_interface_tree(rows),
+        "acts": list_node_tasks(script, by_node),
     }
 
 
-def _role(node: NodeView, *, is_cluster: bool) -> str:
+def _describe_node_role(node: NodeView, *, is_cluster: bool) -> str:
     """What a node does in its cluster, in words."""
     kind = "alone" if not is_cluster else "creates" if node.creates else "joins"
-    return words()[kind].format(member=node.member)
+    return load_diagram_labels()[kind].format(member=node.member)
 
 
-def acts(script: Script, by_node: dict[str, Script]) -> list[Act]:
+def list_node_tasks(script: Script, by_node: dict[str, Script]) -> list[Task]:
     """What is typed for one node, in order."""
     node, name = script.node, f"{script.node}.sh"
     member = by_node.get(script.values["member"])
     admits = member is not None and member.values["admits"]
-    found = [Act("sum", node, f"sha256sum {name}"), Act("check", node, f"sh {name}")]
+    found = [Task("sum", node, f"sha256sum {name}"), Task("check", node, f"sh {name}")]
     facts: dict[str, Any] = {"creates": script.values["creates"], "by_api": script.values["by_api"], "admits": admits}
     apply = f"sh {name} apply"
     if member is not None and script.values["by_api"]:
         step = next(step for step in script.steps if step.name == "join")
         stated = facts["fingerprint"] = step.values["fingerprint"]
-        found.append(Act("fingerprint", member.node, f"sh {member.node}.sh fingerprint", node, {"fingerprint": stated}))
+        found.append(
+            Task("fingerprint", member.node, f"sh {member.node}.sh fingerprint", node, {"fingerprint": stated})
+        )
         if not stated:
             apply += " --fingerprint AA:BB:..."
     if member is not None and admits:
-        found.append(Act("admit", member.node, f"sh {member.node}.sh admit", node))
-    found.append(Act("apply", node, apply, member.node if member else "", facts))
-    found += [Act(kind, node, command, facts={"name": name}) for kind, command, name in whole.calls(script)]
+        found.append(Task("admit", member.node, f"sh {member.node}.sh admit", node))
+    found.append(Task("apply", node, apply, member.node if member else "", facts))
+    found += [
+        Task(kind, node, command, facts={"name": name})
+        for kind, command, name in cluster_objects.list_follow_up_commands(script)
+    ]
     if member is not None and admits:
-        found.append(Act("close", member.node, f"sh {member.node}.sh close", node))
-    found.append(Act("verify", node, f"sh {name} verify"))
+        found.append(Task("close", member.node, f"sh {member.node}.sh close", node))
+    found.append(Task("verify", node, f"sh {name} verify"))
     return found
 
 
-def _keys(view: View, order: list[NodeView], by_node: dict[str, Script]) -> list[Act]:
+def _list_key_setup_tasks(view: View, order: list[NodeView], by_node: dict[str, Script]) -> list[Task]:
     """What makes and prints each node's keys, where the description has not all of them."""
     steps = [step for script in by_node.values() for step in script.steps if step.name == "trust"]
     if view.description.ssh.trust != "keys" or not any(step.values["missing"] for step in steps):
         return []
     return [
-        Act(kind, node.name, f"sh {node.name}.sh {call}")
+        Task(kind, node.name, f"sh {node.name}.sh {call}")
         for node in order
         for kind, call in (("make_key", "apply --only trust"), ("keys", "keys"))
     ]
 
 
-def _needs(view: View, target: Target) -> dict[str, Any]:
+def _list_prerequisites(view: View, target: Target) -> dict[str, Any]:
     """What has to be there before the first script is run, beside the nodes."""
     interfaces = [interface for node in view.nodes for interface in node.interfaces]
     return {
@@ -165,9 +172,9 @@ def _needs(view: View, target: Target) -> dict[str, Any]:
     }
 
 
-def _kinds(acts: list[Act]) -> list[Act]:
+def _pick_one_task_per_kind(acts: list[Task]) -> list[Task]:
     """One act of each kind; of an apply that of a node that joins, which asks more."""
-    found: dict[str, Act] = {}
+    found: dict[str, Task] = {}
     for act in acts:
         if act.kind not in found or (act.other and not found[act.kind].other):
             found[act.kind] = act

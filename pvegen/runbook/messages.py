@@ -7,7 +7,7 @@ import re
 from pvegen.shell.render import Renderer
 
 
-class Said:
+class ScriptMessages:
     """Messages with what is known filled in, the rest in capitals: "member MEMBER answers"."""
 
     def __init__(self, renderer: Renderer, known: dict[str, str]) -> None:
@@ -20,4 +20,4 @@ class Said:
         known = self.known | known
         gaps = {field: known.get(field, field.upper()) for field in self._messages.fields[name]}
         # A gap that stands right behind a word is filled in with words that have a blank before them.
-        return re.sub(r"(?<=[a-z:])(?=[A-Z]{4})", " ", self._messages.words(name, **gaps).strip())
+        return re.sub(r"(?<=[a-z:])(?=[A-Z]{4})", " ", self._messages.format_plain(name, **gaps).strip())

@@ -9,14 +9,14 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from pvegen.describe.derive import View
-from pvegen.runbook.whole import servers
+from pvegen.describe.derivation.views import View
+from pvegen.runbook.cluster_objects import list_storage_servers
 from pvegen.shell.render import Renderer
 from pvegen.targets import Target
 
 # name in the template of texts: protocol and ports.
 BETWEEN_NODES = {"ssh": "tcp 22", "web": "tcp 8006", "migration": "tcp 60000-60050", "ping": "icmp echo"}
-FROM_DESKS = {"web": "tcp 8006", "spice": "tcp 3128", "console": "tcp 5900-5999", "ssh": "tcp 22"}
+FROM_WORKSTATIONS = {"web": "tcp 8006", "spice": "tcp 3128", "console": "tcp 5900-5999", "ssh": "tcp 22"}
 _DEVICE = {"device": "tcp 5403", "device_setup": "tcp 22"}
 _CEPH_MONITORS, _CEPH_DAEMONS = "tcp 3300, 6789", "tcp 6800-7300"
 TIME, NAMES = "udp 123", "udp and tcp 53"
@@ -31,17 +31,19 @@ class Port(NamedTuple):
     to: str = ""
 
 
-def ports(view: View, target: Target, renderer: Renderer) -> list[Port]:
+def list_required_ports(view: View, target: Target, renderer: Renderer) -> list[Port]:
     """All lines for a cluster; a node alone has no others to reach."""
     found = []
     if view.is_cluster:
-        found.append(Port("nodes", "corosync", renderer.messages.words(f"cluster.ports_{target.pve['corosync']}")))
+        found.append(
+            Port("nodes", "corosync", renderer.messages.format_plain(f"cluster.ports_{target.pve['corosync']}"))
+        )
         found += [Port("nodes", purpose, number) for purpose, number in BETWEEN_NODES.items()]
         found += _list_ceph_ports(view)
-    found += [Port("desks", purpose, number) for purpose, number in FROM_DESKS.items()]
+    found += [Port("desks", purpose, number) for purpose, number in FROM_WORKSTATIONS.items()]
     found += [Port("out", "time", TIME, server) for server in view.description.time.servers]
     found += [Port("out", "names", NAMES, str(server)) for server in view.description.network.nameservers]
-    found += [Port("out", "storage", ports, server) for ports, server in dict.fromkeys(servers(view))]
+    found += [Port("out", "storage", ports, server) for ports, server in dict.fromkeys(list_storage_servers(view))]
     if view.is_cluster and view.description.qdevice.address:
         device = str(view.description.qdevice.address)
         found += [Port("out", purpose, number, device) for purpose, number in _DEVICE.items()]

@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Any, NamedTuple
 
 from pvegen import catalogue
-from pvegen.describe.derive import NodeView, View
-from pvegen.describe.wired import Interface
+from pvegen.describe.derivation.interface_view import Interface
+from pvegen.describe.derivation.views import NodeView, View
 
 
 class Row(NamedTuple):
@@ -33,7 +33,7 @@ class Network(NamedTuple):
     ends: list[tuple[str, str, str]]
 
 
-def tree(node: NodeView, *, alone: bool) -> list[Row]:
+def build_interface_tree(node: NodeView, *, alone: bool) -> list[Row]:
     """The interfaces of a node: the one with its own address first, each with those that it stands on below it."""
     stood_on = {lower for interface in node.interfaces for lower in interface.lowers}
     tops = [interface for interface in node.interfaces if interface.name not in stood_on]
@@ -46,15 +46,15 @@ def tree(node: NodeView, *, alone: bool) -> list[Row]:
         interface, depth = todo.pop()
         again = interface.name in seen
         seen.add(interface.name)
-        addresses = [] if again else _addresses(node, interface, alone=alone)
-        rows.append(Row(depth, interface.name, interface.kind, _words(interface, again), addresses, again))
+        addresses = [] if again else _list_interface_addresses(node, interface, alone=alone)
+        rows.append(Row(depth, interface.name, interface.kind, _describe_interface(interface, again), addresses, again))
         if not again:
             lowers = [lower for name in interface.lowers if (lower := node.interface(name))]
             todo += [(lower, depth + 1) for lower in reversed(lowers)]
     return rows
 
 
-def outline(rows: list[Row]) -> list[str]:
+def format_interface_tree(rows: list[Row]) -> list[str]:
     """The rows as lines of text, indented by what stands on them."""
     lines = []
     for row in rows:
@@ -63,13 +63,13 @@ def outline(rows: list[Row]) -> list[str]:
     return lines
 
 
-def words() -> dict[str, str]:
+def load_diagram_labels() -> dict[str, str]:
     """The short words of pictures. The language is the scripts' own, whatever the desk's is."""
-    return catalogue.load("en").topic("runbook")
+    return catalogue.load_catalogue("en").get_topic("runbook")
 
 
-def _words(interface: Interface, again: bool) -> str:
-    texts = words()
+def _describe_interface(interface: Interface, again: bool) -> str:
+    texts = load_diagram_labels()
     found = [texts[interface.kind].format(id=interface.vlan_id, mode=interface.bond_mode)]
     if again:
         return f"{found[0]}, {texts['again']}"
@@ -87,19 +87,21 @@ def _words(interface: Interface, again: bool) -> str:
     return ", ".join(found)
 
 
-def _addresses(node: NodeView, interface: Interface, *, alone: bool) -> list[tuple[str, str, Any]]:
+def _list_interface_addresses(node: NodeView, interface: Interface, *, alone: bool) -> list[tuple[str, str, Any]]:
     """What an interface has of addresses, and which cluster links end there."""
-    texts = words()
+    texts = load_diagram_labels()
     found: list[tuple[str, str, Any]] = []
     if interface.keep:
         shown = texts["keep_known"].format(address=node.host_address) if node.host_address else texts["keep"]
-        found.append((shown, _links(node, node.host_address, interface, alone=alone), None))
+        found.append((shown, _describe_corosync_links(node, node.host_address, interface, alone=alone), None))
     for address in interface.all_addresses:
-        found.append((str(address), _links(node, address.ip, interface, alone=alone), address.network))
+        found.append(
+            (str(address), _describe_corosync_links(node, address.ip, interface, alone=alone), address.network)
+        )
     return found
 
 
-def ends(node: NodeView, *, alone: bool) -> list[tuple[int, Any, int | None]]:
+def list_link_endpoints(node: NodeView, *, alone: bool) -> list[tuple[int, Any, int | None]]:
     """A node's ends of the cluster links: number, address, priority; the node's own address is the only one
     where no link is stated."""
     if alone:
@@ -108,18 +110,18 @@ def ends(node: NodeView, *, alone: bool) -> list[tuple[int, Any, int | None]]:
     return stated or [(0, node.host_address, None)]
 
 
-def _links(node: NodeView, address: Any, interface: Interface, *, alone: bool) -> str:
+def _describe_corosync_links(node: NodeView, address: Any, interface: Interface, *, alone: bool) -> str:
     """The cluster links that end at an address of an interface, in words."""
-    texts = words()
+    texts = load_diagram_labels()
     return ", ".join(
         texts["link"].format(number=number)
         + (texts["priority"].format(priority=priority) if priority is not None else "")
-        for number, end, priority in ends(node, alone=alone)
+        for number, end, priority in list_link_endpoints(node, alone=alone)
         if end == address and (end is not None or interface.own)
     )
 
 
-def network_rows(view: View) -> list[Network]:
+def list_node_networks(view: View) -> list[Network]:
     """The networks in which nodes have addresses, in the order in which the nodes' interfaces name them."""
     found: dict[Any, Network] = {}
     for node in view.nodes:
@@ -127,7 +129,7 @@ def network_rows(view: View) -> list[Network]:
             for address in interface.first_addresses:
                 network = found.setdefault(address.network, Network(address.network, [], []))
                 network.ends.append((node.name, interface.name, str(address.ip)))
-        for number, end, _ in ends(node, alone=not view.is_cluster):
+        for number, end, _ in list_link_endpoints(node, alone=not view.is_cluster):
             for network in found.values():
                 if end is not None and end.version == network.network.version and end in network.network:
                     network.links.extend([number] if number not in network.links else [])

@@ -58,7 +58,7 @@ class Expansion(str):
     __slots__ = ()
 
 
-def data(value: Any) -> Any:
+def mark_as_data(value: Any) -> Any:
     """A value for a template: every text in it, at any depth, is made `Data`.
 
     Raises TypeError for what a template has no business with.
@@ -68,20 +68,20 @@ def data(value: Any) -> Any:
     if value is None or isinstance(value, int):
         return value
     if isinstance(value, dict):
-        return {name: data(item) for name, item in value.items()}
+        return {name: mark_as_data(item) for name, item in value.items()}
     if isinstance(value, (list, tuple)):
-        return [data(item) for item in value]
+        return [mark_as_data(item) for item in value]
     if isinstance(value, _ADDRESSES):
         return Data(value)
     raise TypeError(f"{type(value).__name__} is not for templates")
 
 
-def nic(mac: str) -> str:
+def make_nic_placeholder(mac: str) -> str:
     """What stands in data for the name of a NIC that is known by its MAC address: a variable of the script's own."""
     return _NIC + mac.replace(":", "")
 
 
-def shell(value: str) -> Sh:
+def mark_as_shell(value: str) -> Sh:
     """Text that a snippet puts into the script unquoted: names and blanks, nothing else.
 
     Raises ValueError for anything that could be more than a word to a shell.
@@ -93,7 +93,7 @@ def shell(value: str) -> Sh:
     return Sh(value)
 
 
-def expansion(text: str) -> Expansion:
+def mark_as_expansion(text: str) -> Expansion:
     """Text with shell variables that stay alive in a message; TypeError for text of the description."""
     if isinstance(text, Data):
         raise TypeError(f"{text!r} is data: no variable in it may come alive")
@@ -102,7 +102,7 @@ def expansion(text: str) -> Expansion:
     return Expansion(text)
 
 
-def word(value: object) -> Sh:
+def quote_word(value: object) -> Sh:
     """Quote one piece of data as one shell word; a list becomes several words.
 
     Raises TypeError for what has no meaning in a shell, ValueError for text that
@@ -111,54 +111,54 @@ def word(value: object) -> Sh:
     if isinstance(value, Sh):
         return value
     if isinstance(value, (list, tuple)):
-        return Sh(" ".join(word(item) for item in value))
+        return Sh(" ".join(quote_word(item) for item in value))
     if isinstance(value, bool) or not isinstance(value, _WORDS):
         raise TypeError(f"{value!r} has no meaning as a shell word")
-    return Sh(_OPEN + quoted(str(value)) + _CLOSE)
+    return Sh(_OPEN + quote_if_needed(str(value)) + _CLOSE)
 
 
-def quoted(text: str) -> str:
+def quote_if_needed(text: str) -> str:
     """The text as one shell word, bare where it can be."""
-    _refuse_unprintable(text)
+    _reject_unprintable(text)
     if _BARE.fullmatch(text) and text not in _RESERVED:
         return text
-    return _in_quotes(text)
+    return _add_quotes(text)
 
 
-def string(text: str) -> Sh:
+def quote_string(text: str) -> Sh:
     """The text as one word that is always in quotes, for variables and messages."""
-    _refuse_unprintable(text)
-    return Sh(_OPEN + _in_quotes(text) + _CLOSE)
+    _reject_unprintable(text)
+    return Sh(_OPEN + _add_quotes(text) + _CLOSE)
 
 
-def lines(text: str) -> Sh:
+def quote_lines(text: str) -> Sh:
     """Several lines as one word in quotes, without the last line break."""
-    _refuse_unprintable(text.replace("\n", ""))
-    return Sh(_OPEN + _in_quotes(text.removesuffix("\n")) + _CLOSE)
+    _reject_unprintable(text.replace("\n", ""))
+    return Sh(_OPEN + _add_quotes(text.removesuffix("\n")) + _CLOSE)
 
 
-def heredoc(text: str) -> Sh:
+def format_heredoc(text: str) -> Sh:
     """A here-document of the text, nothing in it expanded; ends with its delimiter line."""
     if text and not text.endswith("\n"):
         raise ValueError("a here-document ends with a line break")
-    _refuse_unprintable(text.replace("\n", "").replace("\t", ""))
+    _reject_unprintable(text.replace("\n", "").replace("\t", ""))
     end = "END"
     while end in text.split("\n"):
         end += "_"
     if _NIC in text:
-        text = _with_nics(re.sub(r"[\\$`]", r"\\\g<0>", text))
+        text = _expand_nic_placeholders(re.sub(r"[\\$`]", r"\\\g<0>", text))
         return Sh(f"<<{end}\n{_OPEN}{text}{_CLOSE}{end}")
     return Sh(f"<<'{end}'\n{_OPEN}{text}{_CLOSE}{end}")
 
 
-def message(template: str, values: dict[str, object]) -> Sh:
+def quote_message(template: str, values: dict[str, object]) -> Sh:
     """A message of the catalogue as one shell word.
 
     `{name}` in the template is data; where the value is an `Expansion`, its shell
     variables stay alive and the word is in double quotes.
     """
     parts: list[tuple[str, str]] = []
-    for literal, name in _parts(template):
+    for literal, name in _split_template(template):
         parts.append(("text", literal))
         if name is not None:
             value = values[name]
@@ -166,29 +166,33 @@ def message(template: str, values: dict[str, object]) -> Sh:
                 value = ", ".join(map(str, value))
             parts.append(("variable" if isinstance(value, Expansion) else "data", str(value)))
     for _, text in parts:
-        _refuse_unprintable(text)
+        _reject_unprintable(text)
     if not any(kind == "variable" or _NIC in text for kind, text in parts):
-        return Sh("'" + "".join(_in_single(kind, text) for kind, text in parts) + "'")
+        return Sh("'" + "".join(_escape_for_single_quotes(kind, text) for kind, text in parts) + "'")
     following = [text for _, text in parts[1:]] + [""]
-    return Sh('"' + "".join(_in_double(*part, after) for part, after in zip(parts, following, strict=True)) + '"')
+    return Sh(
+        '"'
+        + "".join(_escape_for_double_quotes(*part, after) for part, after in zip(parts, following, strict=True))
+        + '"'
+    )
 
 
-def _parts(template: str) -> list[tuple[str, str | None]]:
+def _split_template(template: str) -> list[tuple[str, str | None]]:
     """A message's own words, each piece with the name of the data behind it."""
     return [(literal, name) for literal, name, _, _ in Formatter().parse(template)]
 
 
-def comment(text: str, width: int = _WIDTH) -> Sh:
+def format_comment(text: str, width: int = _WIDTH) -> Sh:
     """The text as comment lines of at most this width, without "# "; a list keeps its lines."""
     text = _NAMED.sub(lambda found: ":".join(re.findall("..", found[1])), text)
-    _refuse_unprintable(text.replace("\n", ""))
-    lines = [line for paragraph in text.split("\n") for line in _wrapped(paragraph, width)]
+    _reject_unprintable(text.replace("\n", ""))
+    lines = [line for paragraph in text.split("\n") for line in _wrap_paragraph(paragraph, width)]
     if lines[-1] == "":
         lines.pop()
-    return Sh("\n".join(f"{_REMARK}# {_no_directive(line)}".rstrip() for line in lines))
+    return Sh("\n".join(f"{_REMARK}# {_defuse_shellcheck_directive(line)}".rstrip() for line in lines))
 
 
-def _wrapped(paragraph: str, width: int) -> list[str]:
+def _wrap_paragraph(paragraph: str, width: int) -> list[str]:
     """Lines of at most this width; those after a listing's first stand below its last column."""
     found = _LISTING.match(paragraph)
     indent = " " * min(len(found[0]) if found else 0, width // 2)
@@ -202,54 +206,54 @@ def _wrapped(paragraph: str, width: int) -> list[str]:
     return [*lines, paragraph.rstrip()]
 
 
-def _no_directive(line: str) -> str:
+def _defuse_shellcheck_directive(line: str) -> str:
     """A comment line that ShellCheck cannot take for an order to it."""
     return f"- {line}" if line.lstrip(" ").startswith("shellcheck") else line
 
 
-def _with_nics(text: str) -> str:
+def _expand_nic_placeholders(text: str) -> str:
     """Text that the shell is to expand, with the variables that hold NICs' names."""
     return _NAMED.sub(r"${nic_\1}", text)
 
 
-def _in_quotes(text: str) -> str:
+def _add_quotes(text: str) -> str:
     if _NIC in text:
-        return f'"{_with_nics(_escape(text))}"'
+        return f'"{_expand_nic_placeholders(_escape_shell_specials(text))}"'
     # Text for people may have what ShellCheck would take for a slip between single quotes.
     if "$" in text or "`" in text:
-        return f'"{_escape(text)}"'
+        return f'"{_escape_shell_specials(text)}"'
     return "'" + text.replace("'", "'\\''") + "'"
 
 
-def _in_single(kind: str, text: str) -> str:
+def _escape_for_single_quotes(kind: str, text: str) -> str:
     text = text.replace("'", "'\\''")
     return _OPEN + text + _CLOSE if kind == "data" else text
 
 
-def _in_double(kind: str, text: str, after: str) -> str:
+def _escape_for_double_quotes(kind: str, text: str, after: str) -> str:
     """One part of a message in double quotes; only shell variables stay alive in it.
 
     after: what follows, which must not become part of a variable's name.
     """
     if kind == "text":
-        return _escape(text)
+        return _escape_shell_specials(text)
     if kind == "data":
-        return _OPEN + _with_nics(_escape(text)) + _CLOSE
+        return _OPEN + _expand_nic_placeholders(_escape_shell_specials(text)) + _CLOSE
     done, last = "", 0
     for found in _VARIABLE.finditer(text):
-        done += _escape(text[last : found.start()]) + found.group()
+        done += _escape_shell_specials(text[last : found.start()]) + found.group()
         last = found.end()
     if text and last == len(text) and re.match("[A-Za-z0-9_]", after):
         name = re.search(r"\$([a-z_][a-z0-9_]*)$", done)
         done = f"{done[: name.start()]}${{{name[1]}}}" if name else done
-    return done + _escape(text[last:])
+    return done + _escape_shell_specials(text[last:])
 
 
-def _escape(text: str) -> str:
+def _escape_shell_specials(text: str) -> str:
     return text.replace("\\", "\\\\").replace('"', '\\"').replace("$", "\\$").replace("`", "\\`")
 
 
-def _refuse_unprintable(text: str) -> None:
+def _reject_unprintable(text: str) -> None:
     """Text with line breaks, control or invisible characters, or our own marks is a fault of the checks."""
     text = _NAMED.sub("", text)
     if not text.isprintable():
@@ -257,7 +261,7 @@ def _refuse_unprintable(text: str) -> None:
         raise ValueError(f"character {found!r} in {text!r}")
 
 
-def rows(words: Iterable[str], width: int = 90) -> list[list[str]]:
+def split_into_rows(words: Iterable[str], width: int = 90) -> list[list[str]]:
     """The words in as many lists as it takes for each to fit into a line."""
     found: list[list[str]] = []
     for word in words:
@@ -267,11 +271,11 @@ def rows(words: Iterable[str], width: int = 90) -> list[list[str]]:
     return found
 
 
-def plain(marked: str) -> str:
+def strip_data_marks(marked: str) -> str:
     """The script itself: the text without the marks."""
     return marked.replace(_OPEN, "").replace(_CLOSE, "").replace(_REMARK, "")
 
 
-def without_data(marked: str) -> str:
+def strip_data(marked: str) -> str:
     """The text without any data, and without what comments say."""
     return _MARKED.sub("", marked)

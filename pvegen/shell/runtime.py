@@ -12,14 +12,15 @@ from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
 from pvegen import __version__
-from pvegen.cache import Kept
-from pvegen.shell.reach import calls, functions, reached
-from pvegen.shell.snippets import Messages, content, key, listed
-from pvegen.shell.words import use
+from pvegen.cache import Cache
+from pvegen.shell.call_comments import parse_function_comment
+from pvegen.shell.call_graph import build_call_graph, find_reachable_functions, split_functions
+from pvegen.shell.snippets import Messages, list_folder, make_cache_key, read_normalized_bytes
 
 # What makes the text, beside the snippets and the messages.
 _MAKERS = (
-    "quote.py", "reach.py", "render.py", "runtime.py", "snippets.py", "steps.py", "words.py", "../describe/model.py",
+    "quote.py", "call_graph.py", "render.py", "runtime.py", "snippets.py", "steps.py",
+    "call_comments.py", "../describe/model/description.py",
 )  # fmt: skip
 # Where its files are, in the order of the text: first what can change a node ("hands"), then what cannot ("eyes").
 # Those in a folder of its name are for one manager of networks.
@@ -32,7 +33,7 @@ NO_DIGEST = "0" * 64
 END = 'main "$@"\n'
 
 
-def is_shared(snippet: str) -> bool:
+def is_shared_snippet(snippet: str) -> bool:
     """Whether a snippet is of what scripts share."""
     return snippet.startswith(("runtime/", f"{CHAPTERS}/"))
 
@@ -70,16 +71,16 @@ class Runtime(NamedTuple):
     between: dict[str, frozenset[str]]
     uses: dict[str, str]
 
-    def chapters_for(self, own: str) -> list[Chapter]:
+    def select_chapters(self, own: str) -> list[Chapter]:
         """The chapters that a script needs; own: its own part, or all names in it that matter."""
-        found = {self.inside[name] for name in reached(own, self.between)}
+        found = {self.inside[name] for name in find_reachable_functions(own, self.between)}
         # A chapter comes with all that its functions call, whichever of them the script comes to.
         beside = " ".join(name for name, chapter in self.inside.items() if chapter in found)
-        found |= {self.inside[name] for name in reached(beside, self.between)}
+        found |= {self.inside[name] for name in find_reachable_functions(beside, self.between)}
         return [chapter for chapter in self.chapters if chapter.name in found]
 
 
-class Runtimes:
+class RuntimeBuilder:
     """The runtime for each manager of networks, from our snippets."""
 
     def __init__(self, folders: list[str], messages: Messages, render: Callable[..., str]) -> None:
@@ -87,11 +88,13 @@ class Runtimes:
         self._folders, self._messages, self._render = folders, messages, render
         self._made: dict[str, Runtime] = {}
 
-    def of(self, manager: str) -> Runtime:
+    def get_runtime(self, manager: str) -> Runtime:
         """The runtime of a manager."""
         if manager not in self._made:
-            source = b"\0".join([__version__.encode(), self._messages.source, *self._sources(manager)])
-            kept = Kept().get(key(*self._folders, manager), source, lambda: self._make(manager))
+            source = b"\0".join([__version__.encode(), self._messages.source, *self._read_cache_inputs(manager)])
+            kept = Cache().get_or_compute(
+                make_cache_key(*self._folders, manager), source, lambda: self._build_runtime(manager)
+            )
             pieces = [Piece(*one) for one in kept["pieces"]]
             chapters = [Chapter(name, text, [Piece(*one) for one in made]) for name, text, made in kept["chapters"]]
             text, inside, calls = "".join(piece.text for piece in pieces), kept["inside"], kept["calls"]
@@ -100,54 +103,56 @@ class Runtimes:
             self._made[manager] = made
         return self._made[manager]
 
-    def _names(self, manager: str) -> Iterator[str]:
+    def _list_runtime_files(self, manager: str) -> Iterator[str]:
         """The files of the runtime, in its order."""
         for place in (place.replace("*", manager) for place in _PLACES):
-            names = sorted(listed(os.path.join(self._folders[-1], place)))
+            names = sorted(list_folder(os.path.join(self._folders[-1], place)))
             yield from (f"{place}/{name}" for name in names if name.endswith(".sh"))
 
-    def _of_chapters(self) -> Iterator[str]:
+    def _list_chapter_files(self) -> Iterator[str]:
         """The files of all chapters."""
-        for name in sorted(listed(os.path.join(self._folders[-1], CHAPTERS))):
+        for name in sorted(list_folder(os.path.join(self._folders[-1], CHAPTERS))):
             place = f"{CHAPTERS}/{name}"
-            yield from (f"{place}/{file}" for file in sorted(listed(os.path.join(self._folders[-1], place))))
+            yield from (f"{place}/{file}" for file in sorted(list_folder(os.path.join(self._folders[-1], place))))
 
-    def _sources(self, manager: str) -> Iterator[bytes]:
+    def _read_cache_inputs(self, manager: str) -> Iterator[bytes]:
         package = os.path.dirname(os.path.abspath(__file__))
-        yield from (content(os.path.join(package, name)) for name in _MAKERS)
-        included = (f"shared/{name}" for name in sorted(listed(os.path.join(self._folders[-1], "shared"))))
-        for name in (*self._names(manager), *self._of_chapters(), *included):
-            yield name.encode() + b"\0" + content(os.path.join(self._folders[-1], name))
+        yield from (read_normalized_bytes(os.path.join(package, name)) for name in _MAKERS)
+        included = (f"shared/{name}" for name in sorted(list_folder(os.path.join(self._folders[-1], "shared"))))
+        for name in (*self._list_runtime_files(manager), *self._list_chapter_files(), *included):
+            yield name.encode() + b"\0" + read_normalized_bytes(os.path.join(self._folders[-1], name))
 
-    def _make(self, manager: str) -> dict[str, Any]:
+    def _build_runtime(self, manager: str) -> dict[str, Any]:
         """Its pieces, the chapters and what is known of their functions, as plain data."""
-        pieces = [_piece(name, self._render(name, manager)) for name in self._names(manager)]
+        pieces = [_make_piece(name, self._render(name, manager)) for name in self._list_runtime_files(manager)]
         hands = [piece for piece in pieces if piece.name.startswith(CHANGE_FOLDER)]
-        pieces[1 : 1 + len(hands)] = _digested(hands)[0]
-        pieces, digest = _digested(pieces, END)
-        chapters = [*self._chapters(manager)]
+        pieces[1 : 1 + len(hands)] = _insert_checksum(hands)[0]
+        pieces, digest = _insert_checksum(pieces, END)
+        chapters = [*self._build_chapters(manager)]
         whole = "".join(piece.text for piece in pieces) + "".join(chapter.text for chapter in chapters)
-        texts = {name: text for name, text in functions(whole) if name}
+        texts = {name: text for name, text in split_functions(whole) if name}
         return {
             "digest": digest,
             "pieces": [tuple(piece) for piece in pieces],
             "chapters": [(name, text, [tuple(piece) for piece in made]) for name, text, made in chapters],
-            "inside": {name: chapter.name for chapter in chapters for name, _ in functions(chapter.text) if name},
-            "calls": calls(texts),
-            "uses": {name: ": ".join(told) for name, text in texts.items() if all(told := use(name, text))},
+            "inside": {name: chapter.name for chapter in chapters for name, _ in split_functions(chapter.text) if name},
+            "calls": build_call_graph(texts),
+            "uses": {
+                name: ": ".join(told) for name, text in texts.items() if all(told := parse_function_comment(name, text))
+            },
         }
 
-    def _chapters(self, manager: str) -> Iterator[Chapter]:
+    def _build_chapters(self, manager: str) -> Iterator[Chapter]:
         """All chapters, in the order of their names."""
         made: dict[str, list[Piece]] = {}
-        for name in self._of_chapters():
-            made.setdefault(name.split("/")[1], []).append(_piece(name, self._render(name, manager)))
+        for name in self._list_chapter_files():
+            made.setdefault(name.split("/")[1], []).append(_make_piece(name, self._render(name, manager)))
         for name, pieces in made.items():
-            pieces, _ = _digested(pieces)
+            pieces, _ = _insert_checksum(pieces)
             yield Chapter(name, "".join(piece.text for piece in pieces), pieces)
 
 
-def _digested(pieces: list[Piece], end: str = "") -> tuple[list[Piece], str]:
+def _insert_checksum(pieces: list[Piece], end: str = "") -> tuple[list[Piece], str]:
     """Pieces whose first one has a line for the SHA-256 of all that is below it, with that; and the SHA-256."""
     first, *others = pieces
     below = "".join([first.text.partition(f" {NO_DIGEST}\n")[2], *(piece.text for piece in others), end])
@@ -155,7 +160,7 @@ def _digested(pieces: list[Piece], end: str = "") -> tuple[list[Piece], str]:
     return [first._replace(text=first.text.replace(NO_DIGEST, digest)), *others], digest
 
 
-def _piece(name: str, text: str) -> Piece:
+def _make_piece(name: str, text: str) -> Piece:
     """A file's text with one empty line behind it."""
     text = text.strip("\n") + "\n\n"
     return Piece(name, text, text.count("\n"))

@@ -10,36 +10,38 @@ import os
 from collections.abc import Iterator
 from pathlib import Path
 
-from pvegen import catalogue, plain
-from pvegen.nearest import nearest
-from pvegen.shell.runtime import is_shared
-from pvegen.shell.snippets import FOLDERS, snippets_folder
+from pvegen import catalogue, textfile
+from pvegen.shell.runtime import is_shared_snippet
+from pvegen.shell.snippets import FOLDERS, find_snippets_folder
+from pvegen.spelling import find_closest_match
 
 # A site's own messages can stand in one file, whereas ours are in a folder of that name.
 _MESSAGES = {"messages/en.toml"}
 
 
-def faults(site: Path) -> list[str]:
+def find_unused_snippets(site: Path) -> list[str]:
     """The unused files of a site's folder, one line each."""
-    place = Path(snippets_folder())
-    ours = {name for name in _listed(place) if (place / name).is_file() and not is_shared(name)} | _MESSAGES
-    found = sorted(_listed(site))
-    included = _included(site, found)
+    place = Path(find_snippets_folder())
+    ours = {
+        name for name in _list_snippet_paths(place) if (place / name).is_file() and not is_shared_snippet(name)
+    } | _MESSAGES
+    found = sorted(_list_snippet_paths(site))
+    included = _find_included_snippets(site, found)
     said = []
     for name in found:
         path = site / name
         if path.is_dir() and name not in ours:
             continue
         if not path.is_file():
-            said.append(catalogue.told("build", "unused_kind", name=name))
+            said.append(catalogue.format_message("build", "unused_kind", name=name))
         elif name not in ours and name not in included:
-            near = nearest(name, sorted(ours))
-            shown = catalogue.visible(name)
-            said.append(catalogue.told("build", "unused_near", name=name, near=near) if near else shown)
+            near = find_closest_match(name, sorted(ours))
+            shown = catalogue.escape_unprintable(name)
+            said.append(catalogue.format_message("build", "unused_near", name=name, near=near) if near else shown)
     return said
 
 
-def _listed(folder: Path) -> Iterator[str]:
+def _list_snippet_paths(folder: Path) -> Iterator[str]:
     """All that is in the folders of snippets, but for hidden files, and the shell beside them: paths from here."""
     todo = [name for name in os.listdir(folder) if name in FOLDERS or name.endswith(".sh")]
     while todo:
@@ -49,7 +51,7 @@ def _listed(folder: Path) -> Iterator[str]:
             todo += [f"{name}/{entry}" for entry in os.listdir(folder / name) if not entry.startswith(".")]
 
 
-def _included(site: Path, names: list[str]) -> set[str]:
+def _find_included_snippets(site: Path, names: list[str]) -> set[str]:
     """The snippets that a site's own ones include; what cannot be parsed is told when it is rendered."""
     import jinja2
     from jinja2 import meta
@@ -62,7 +64,7 @@ def _included(site: Path, names: list[str]) -> set[str]:
         if not (site / name).is_file() or name.startswith("messages/"):
             continue
         try:
-            parsed = environment.parse(plain.read(str(site / name)))
+            parsed = environment.parse(textfile.read_text_file(str(site / name)))
         except (jinja2.TemplateError, ValueError):
             continue
         for used in meta.find_referenced_templates(parsed):

@@ -14,9 +14,9 @@ from typing import Any
 import jinja2
 from jinja2.loaders import split_template_path
 
-from pvegen import catalogue, plain
-from pvegen.cache import Kept
-from pvegen.errors import InternalError, Refused
+from pvegen import catalogue, textfile
+from pvegen.cache import Cache
+from pvegen.errors import InternalError, UserError
 from pvegen.shell import quote
 
 # What a script says of a step, of all that stands beside its snippet.
@@ -37,15 +37,15 @@ class SnippetError(Exception):
     """A snippet or a catalogue that cannot be used."""
 
 
-class _OfSite(SnippetError, Refused):
+class _SiteSnippetError(SnippetError, UserError):
     """A site's own: it has to mend it."""
 
 
-class _Ours(SnippetError, InternalError):
+class _BuiltinSnippetError(SnippetError, InternalError):
     """One of pvegen's: a bug."""
 
 
-def unusable(site: str | None, name: str, line: int, why: str) -> SnippetError:
+def make_snippet_error(site: str | None, name: str, line: int, why: str) -> SnippetError:
     """What to raise for a snippet.
 
     site: the folder of a site's own, None for ours; name: the file below the snippets' folder; line: 0 where none is to
@@ -53,11 +53,11 @@ def unusable(site: str | None, name: str, line: int, why: str) -> SnippetError:
     """
     text = f"snippets/{name}{f':{line}' if line else ''}: {why}"
     if site is None:
-        return _Ours(text)
-    return _OfSite(catalogue.told("build", "site", path=site, why=text))
+        return _BuiltinSnippetError(text)
+    return _SiteSnippetError(catalogue.format_message("build", "site", path=site, why=text))
 
 
-def snippets_folder() -> str:
+def find_snippets_folder() -> str:
     """Our snippets: inside the installed package, or beside it in a checkout."""
     package = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
     for folder in (os.path.join(package, "snippets"), os.path.join(os.path.dirname(package), "snippets")):
@@ -70,13 +70,13 @@ def snippets_folder() -> str:
 FOLDERS = ("steps", "files", "messages", "runtime", "chapters")
 
 
-def content(path: str) -> bytes:
+def read_normalized_bytes(path: str) -> bytes:
     """What a file of text holds, whatever an editor or git on Windows has made of its line ends."""
     with open(path, "rb") as file:
-        return plain.clean(file.read())
+        return textfile.normalize_text_bytes(file.read())
 
 
-class Folders(jinja2.BaseLoader):
+class SnippetLoader(jinja2.BaseLoader):
     """Snippets by their names, from the first of some folders that has one."""
 
     def __init__(self, folders: Sequence[str]) -> None:
@@ -87,11 +87,11 @@ class Folders(jinja2.BaseLoader):
         for folder in self._folders:
             path = os.path.join(folder, *split_template_path(template))
             if os.path.isfile(path):
-                return content(path).decode(), path, None
+                return read_normalized_bytes(path).decode(), path, None
         raise jinja2.TemplateNotFound(template)
 
 
-def listed(folder: str) -> list[str]:
+def list_folder(folder: str) -> list[str]:
     """The names in a folder; none where there is no such folder."""
     try:
         return os.listdir(folder)
@@ -99,16 +99,16 @@ def listed(folder: str) -> list[str]:
         return []
 
 
-def files(folder: str, place: str = "") -> Iterator[str]:
+def list_snippet_files(folder: str, place: str = "") -> Iterator[str]:
     """The snippets in a folder and in those below it; what else a site keeps there is its own affair."""
-    for name in listed(os.path.join(folder, place) if place else folder):
+    for name in list_folder(os.path.join(folder, place) if place else folder):
         if name.endswith((".sh", ".toml", ".conf")) and (place or name.endswith(".sh")):
             yield place + name
         elif place or name in FOLDERS:
-            yield from files(folder, f"{place}{name}/")
+            yield from list_snippet_files(folder, f"{place}{name}/")
 
 
-def key(*paths: str) -> str:
+def make_cache_key(*paths: str) -> str:
     """A name for what is made of these places."""
     return hashlib.sha256("\0".join(map(os.path.abspath, paths)).encode(errors="surrogateescape")).hexdigest()[:40]
 
@@ -126,39 +126,47 @@ class Messages:
         self._site = folders[0] if len(folders) > 1 else None
         self.source = b""
         for folder in reversed(folders):
-            self._add(folder, [*_steps(folder), *_catalogue(folder, language)], is_site=folder != folders[-1])
+            self._load_folder(
+                folder,
+                [*_list_step_metadata_files(folder), *_list_message_files(folder, language)],
+                is_site=folder != folders[-1],
+            )
 
-    def _add(self, folder: str, names: list[str], *, is_site: bool) -> None:
+    def _load_folder(self, folder: str, names: list[str], *, is_site: bool) -> None:
         """The messages of a folder, from the files of these names."""
         site = folder if is_site else None
-        sources = {name: content(os.path.join(folder, name)) for name in names}
+        sources = {name: read_normalized_bytes(os.path.join(folder, name)) for name in names}
         source = b"\0".join([*map(str.encode, names), *sources.values()])
         self.source += source
-        tables = Kept().get(key(folder), source, lambda: {name: _read(site, name, sources[name]) for name in names})
+        tables = Cache().get_or_compute(
+            make_cache_key(folder),
+            source,
+            lambda: {name: _parse_message_file(site, name, sources[name]) for name in names},
+        )
         for name, found in tables.items():
             if site is not None:
                 self._of_site |= dict.fromkeys(found, name)
                 for message, text in found.items():
-                    if why := _unsound(text):
-                        raise unusable(site, name, 0, f'"{message}" {why}')
+                    if why := _find_message_defect(text):
+                        raise make_snippet_error(site, name, 0, f'"{message}" {why}')
             self._texts |= found
 
-    def word(self, name: str, /, **values: object) -> quote.Sh:
+    def format_quoted(self, name: str, /, **values: object) -> quote.Sh:
         """A message as one shell word."""
         try:
-            return quote.message(self._texts[name], self._filled(name, values))
+            return quote.quote_message(self._texts[name], self._fill_missing_values(name, values))
         except _UNFILLED as error:
-            raise self._blamed(name, error) from error
+            raise self._attribute_format_error(name, error) from error
 
-    def words(self, name: str, /, **values: object) -> quote.Data:
+    def format_plain(self, name: str, /, **values: object) -> quote.Data:
         """A message as plain text."""
         shown = {k: ", ".join(v) if isinstance(v, list) else v for k, v in values.items()}
         try:
-            return quote.Data(self._texts[name].format_map(self._filled(name, shown)))
+            return quote.Data(self._texts[name].format_map(self._fill_missing_values(name, shown)))
         except _UNFILLED as error:
-            raise self._blamed(name, error) from error
+            raise self._attribute_format_error(name, error) from error
 
-    def _filled(self, name: str, values: dict[str, object]) -> dict[str, object]:
+    def _fill_missing_values(self, name: str, values: dict[str, object]) -> dict[str, object]:
         """The values, with dots for what a site's snippet or message of an earlier version does not know of."""
         if self._site is None:
             return values
@@ -175,39 +183,39 @@ class Messages:
             for name, text in self._texts.items()
         }
 
-    def _blamed(self, name: str, error: Exception) -> Exception:
+    def _attribute_format_error(self, name: str, error: Exception) -> Exception:
         """A message of a site's own that names what is not there is its catalogue's fault, not that of who says it."""
         if name not in self._of_site:
             return error
         why = f"there is no {{{error.args[0]}}}" if isinstance(error, KeyError) else str(error)
-        return unusable(self._site, self._of_site[name], 0, f'"{name}": {why}')
+        return make_snippet_error(self._site, self._of_site[name], 0, f'"{name}": {why}')
 
 
-def _steps(folder: str) -> list[str]:
+def _list_step_metadata_files(folder: str) -> list[str]:
     """What is said of the steps, which stands beside each (`pvegen.shell.steps`); in English."""
-    return [f"steps/{name}" for name in sorted(listed(os.path.join(folder, "steps"))) if name.endswith(".toml")]
+    return [f"steps/{name}" for name in sorted(list_folder(os.path.join(folder, "steps"))) if name.endswith(".toml")]
 
 
-def _catalogue(folder: str, language: str) -> list[str]:
+def _list_message_files(folder: str, language: str) -> list[str]:
     """The files of a folder's catalogue: one named by the language, or any in the folder of that name."""
     place = f"messages/{language}"
-    several = [f"{place}/{name}" for name in sorted(listed(os.path.join(folder, place))) if name.endswith(".toml")]
-    return several + ([f"{place}.toml"] if f"{language}.toml" in listed(os.path.join(folder, "messages")) else [])
+    several = [f"{place}/{name}" for name in sorted(list_folder(os.path.join(folder, place))) if name.endswith(".toml")]
+    return several + ([f"{place}.toml"] if f"{language}.toml" in list_folder(os.path.join(folder, "messages")) else [])
 
 
-def _read(site: str | None, name: str, source: bytes) -> dict[str, Any]:
+def _parse_message_file(site: str | None, name: str, source: bytes) -> dict[str, Any]:
     """The messages of one file; site: the folder of a site's own. Raises SnippetError."""
     try:
         found = tomllib.loads(source.decode())
     except ValueError as error:
-        raise unusable(site, name, 0, str(error)) from error
+        raise make_snippet_error(site, name, 0, str(error)) from error
     if not name.startswith("steps/"):
         return found
     step = os.path.basename(name).removesuffix(".toml")
     return {f"step.{step}.{word}": found[word] for word in STEP_WORDS if word in found}
 
 
-def _unsound(text: object) -> str:
+def _find_message_defect(text: object) -> str:
     """Why this can be no message; nothing where it can."""
     if not isinstance(text, str):
         return "is no text"

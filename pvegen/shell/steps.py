@@ -10,10 +10,10 @@ import tomllib
 from functools import cache
 from typing import NamedTuple
 
-from pvegen.shell.snippets import content, listed, snippets_folder
+from pvegen.shell.snippets import find_snippets_folder, list_folder, read_normalized_bytes
 
 
-class Facts(NamedTuple):
+class StepMetadata(NamedTuple):
     """Of one step.
 
     name: as --only takes it; snippet: what its file is called; does: in a few words;
@@ -33,16 +33,21 @@ class Facts(NamedTuple):
 
 
 @cache
-def known() -> dict[str, Facts]:
+def load_step_metadata() -> dict[str, StepMetadata]:
     """All known steps, by their names."""
-    folder = os.path.join(snippets_folder(), "steps")
+    folder = os.path.join(find_snippets_folder(), "steps")
     found = {}
-    for file in sorted(name for name in listed(folder) if name.endswith(".toml")):
-        facts = tomllib.loads(content(os.path.join(folder, file)).decode())
+    for file in sorted(name for name in list_folder(folder) if name.endswith(".toml")):
+        facts = tomllib.loads(read_normalized_bytes(os.path.join(folder, file)).decode())
         snippet = file.removesuffix(".toml")
         name = facts.get("step", snippet.replace("_", "-"))
-        found[name] = Facts(
-            name, snippet, facts["does"], facts["risk"], frozenset(facts.get("looks_at", [])),
-            facts.get("of_cluster", False), tuple(facts.get("member_undoes", [])),
-        )  # fmt: skip
+        found[name] = StepMetadata(
+            name,
+            snippet,
+            facts["does"],
+            facts["risk"],
+            frozenset(facts.get("looks_at", [])),
+            facts.get("of_cluster", False),
+            tuple(facts.get("member_undoes", [])),
+        )
     return found

@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from functools import cache
 from typing import Any
 
-from pvegen import plain
-from pvegen.targets.facts import FILE, LATER, files
+from pvegen import textfile
+from pvegen.targets.facts import FILE, LATER, list_target_files
 
 _FOLDER = os.path.dirname(__file__)
 
@@ -46,54 +46,54 @@ class Targets:
 
     def __init__(self, site: str | os.PathLike[str] | None = None) -> None:
         """site: a folder of further targets. Raises Refused where one of them cannot be used."""
-        self._paths = _found(_FOLDER)
+        self._paths = _find_target_files(_FOLDER)
         self._loaded: dict[str, Target] = {}
         if site is not None:
-            from pvegen.targets.rules import look_at
+            from pvegen.targets.validation import validate_target_folder
 
-            look_at(os.fspath(site))
-            self._paths |= _found(os.fspath(site))
-        self._names = sorted(self._paths, key=_release_order)
+            validate_target_folder(os.fspath(site))
+            self._paths |= _find_target_files(os.fspath(site))
+        self._names = sorted(self._paths, key=_get_release_sort_key)
 
-    def names(self) -> list[str]:
+    def list_names(self) -> list[str]:
         """The names of all targets, sorted by system and release."""
         return self._names
 
     def load(self, name: str) -> Target:
         """A target by its name; raises KeyError for an unknown one."""
         if name not in self._loaded:
-            data = tomllib.loads(self.text(name))
+            data = tomllib.loads(self.read_text(name))
             for (section, key), unknown in LATER.items():
                 data.setdefault(section, {}).setdefault(key, unknown)
             self._loaded[name] = Target(name, data["title"], data)
         return self._loaded[name]
 
-    def text(self, name: str) -> str:
+    def read_text(self, name: str) -> str:
         """The text of a target's file; raises KeyError for an unknown one."""
-        return plain.read(self._paths[name])
+        return textfile.read_text_file(self._paths[name])
 
 
-def _found(folder: str) -> dict[str, str]:
+def _find_target_files(folder: str) -> dict[str, str]:
     """The files of targets in a folder, by the targets' names."""
-    return {name.removesuffix(FILE): os.path.join(folder, name) for name in files(folder)}
+    return {name.removesuffix(FILE): os.path.join(folder, name) for name in list_target_files(folder)}
 
 
-def _release_order(name: str) -> tuple[str, int, str]:
+def _get_release_sort_key(name: str) -> tuple[str, int, str]:
     digits = "".join(c for c in name.split("-")[1] if c.isdigit()) if "-" in name else ""
     return (name.split("-")[0], int(digits or 0), name)
 
 
 @cache
-def shipped() -> Targets:
+def get_builtin_targets() -> Targets:
     """The targets that come with pvegen."""
     return Targets()
 
 
-def names() -> list[str]:
+def list_builtin_target_names() -> list[str]:
     """The names of all targets that come with pvegen."""
-    return shipped().names()
+    return get_builtin_targets().list_names()
 
 
-def load(name: str) -> Target:
+def load_builtin_target(name: str) -> Target:
     """One of the targets that come with pvegen; raises KeyError for an unknown one."""
-    return shipped().load(name)
+    return get_builtin_targets().load(name)

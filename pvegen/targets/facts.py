@@ -31,12 +31,12 @@ _MARK = re.compile(rf"\[((?:{'|'.join(CONFIDENCES)})\b[^\]]*)\]")
 _PART = re.compile(rf";\s*(?=(?:{'|'.join(CONFIDENCES)})\b)")
 
 
-def files(folder: str) -> list[str]:
+def list_target_files(folder: str) -> list[str]:
     """The names of all files of targets in a folder; what else is kept there is its owner's affair."""
     return sorted(name for name in os.listdir(folder) if name.endswith(FILE) and not name.startswith("."))
 
 
-class Mark(NamedTuple):
+class Citation(NamedTuple):
     """One source of a fact: how sure it makes it, and which it is ("" where none is named)."""
 
     confidence: str
@@ -57,7 +57,7 @@ class Fact(NamedTuple):
     key: str
     value: Any
     line: int
-    marks: tuple[Mark, ...]
+    marks: tuple[Citation, ...]
     remark: str
 
     @property
@@ -76,33 +76,33 @@ class Fact(NamedTuple):
         return "; ".join(map(str, self.marks))
 
 
-def facts(text: str, data: dict[str, Any]) -> list[Fact]:
+def parse_facts(text: str, data: dict[str, Any]) -> list[Fact]:
     """The facts of a target's file, in its order; text: the file's, data: what TOML makes of it."""
-    from pvegen.describe import positions
+    from pvegen.describe.document import positions
 
-    places, comments = positions.index(text), positions.comments(text)
+    places, comments = positions.index_positions(text), positions.collect_comments(text)
     found = []
     for section, table in data.items():
         for key, value in table.items() if isinstance(table, dict) else ():
             (first, *_), (_, _, last, _) = places.get((section, key), ((-1, 0, 0, 0), (0, 0, -1, 0)))
             # A value may go over several lines.
             comment = " ".join(comments.get(row, "").lstrip("# ") for row in range(first, last + 1))
-            found.append(_fact(section, key, value, first + 1, comment))
+            found.append(_parse_fact(section, key, value, first + 1, comment))
     return found
 
 
-def _fact(section: str, key: str, value: Any, line: int, comment: str) -> Fact:
+def _parse_fact(section: str, key: str, value: Any, line: int, comment: str) -> Fact:
     parts = [part.partition(":") for inner in _MARK.findall(comment) for part in _PART.split(inner)]
-    marks = tuple(Mark(confidence.strip(), source.strip()) for confidence, _, source in parts)
+    marks = tuple(Citation(confidence.strip(), source.strip()) for confidence, _, source in parts)
     remark = " ".join(_MARK.sub("", comment).split()).strip(" ;,").replace(" ;", ";")
     return Fact(section, key, value, line, marks, remark)
 
 
-def shown(value: Any) -> str:
+def format_fact_value(value: Any) -> str:
     """A value in one line, as TOML writes it."""
     if isinstance(value, list):
-        return f"[{', '.join(map(shown, value))}]"
+        return f"[{', '.join(map(format_fact_value, value))}]"
     if isinstance(value, dict):
-        items = ", ".join(f"{key} = {shown(item)}" for key, item in value.items())
+        items = ", ".join(f"{key} = {format_fact_value(item)}" for key, item in value.items())
         return f"{{ {items} }}" if items else "{}"
     return json.dumps(value, ensure_ascii=False) if isinstance(value, str | int | float) else str(value)

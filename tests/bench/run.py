@@ -94,7 +94,7 @@ class Desk:
 
         if not (self.folder / "dist" / "three").exists():
             self.build("--no-lint", self.describe("three", 3))
-        return [*lint.command()[:-1], self.folder / "dist" / "three" / "pve2.sh"]
+        return [*lint.build_shellcheck_command()[:-1], self.folder / "dist" / "three" / "pve2.sh"]
 
 
 def in_turns(times: int, *sides: Callable[[], float]) -> list[float]:

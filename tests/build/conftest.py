@@ -1,11 +1,13 @@
-"""What tests of the build share: the shells."""
+"""Fixtures for the build tests: shells, a scripted node and a browser."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from pathlib import Path
 
-import desk
 import pytest
+import workstation
+from browser import Browser, found
 from sandbox.shells import SHELLS
 from update_support import ScriptedNode
 
@@ -18,7 +20,7 @@ def shell(request: pytest.FixtureRequest) -> tuple[str, ...]:
     """The words that start a shell: this machine's own, and each of those that node scripts have to run in."""
     words = SHELLS.get(request.param, SH)
     if not Path(words[0]).exists():
-        desk.absent(f"there is no {words[0]} here")
+        workstation.absent(f"there is no {words[0]} here")
     return words
 
 
@@ -29,7 +31,7 @@ def shells(request: pytest.FixtureRequest) -> dict[str, tuple[str, ...]]:
         return {"sh": SH}
     missing = [words[0] for words in SHELLS.values() if not Path(words[0]).exists()]
     if missing:
-        desk.absent(f"missing here: {', '.join(missing)}")
+        workstation.absent(f"missing here: {', '.join(missing)}")
     return SHELLS
 
 
@@ -37,3 +39,13 @@ def shells(request: pytest.FixtureRequest) -> dict[str, tuple[str, ...]]:
 def node(tmp_path: Path) -> ScriptedNode:
     """A node for the tests of update.sh."""
     return ScriptedNode(tmp_path)
+
+
+@pytest.fixture(scope="module")
+def browser(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Browser]:
+    program = found()
+    if program is None:
+        workstation.absent("there is no chromium here: apt-get install chromium")
+    one = Browser(program, tmp_path_factory.mktemp("browser"))
+    yield one
+    one.close()

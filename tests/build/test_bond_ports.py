@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import subprocess
 
-import desk
 import pytest
+import workstation
 
 from pvegen.shell.runtime import END
 
@@ -25,7 +25,9 @@ within() { shift; "$@"; }
 
 @pytest.fixture(scope="module")
 def script() -> str:
-    return desk.rendered(desk.view(desk.ROOT / "tests/fixtures/descriptions/bonds_and_vlans_etcnet.toml"))[0].text
+    return workstation.rendered(
+        workstation.view(workstation.ROOT / "tests/fixtures/descriptions/bonds_and_vlans_etcnet.toml")
+    )[0].text
 
 
 def check_ports(script: str, command: str, flags: str) -> str:

@@ -13,41 +13,41 @@ import tomllib
 from collections.abc import Callable
 from pathlib import Path
 
-import desk
 import pytest
+import workstation
 
 from pvegen import build, errors
 from pvegen.bundle import archive, file, iso
-from pvegen.bundle.contents import START, Bundle, from_folder
+from pvegen.bundle.contents import START, Bundle, create_bundle_from_folder
 from pvegen.main import run
-from pvegen.output.manifest import sums_of
+from pvegen.output.manifest import compute_sha256sums
 
 
 @pytest.fixture(scope="module")
 def built(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A folder that a build made."""
     place = tmp_path_factory.mktemp("built")
-    view = desk.view_of(desk.small(), place)
-    build.build([view], place / "dist", check=False, lint=False, snippets=None, said=io.StringIO())
+    view = workstation.view_of(workstation.small(), place)
+    build.build_clusters([view], place / "dist", check=False, lint=False, snippets=None, said=io.StringIO())
     return place / "dist" / "small"
 
 
 @pytest.fixture(scope="module")
 def tar(built: Path) -> bytes:
-    return archive.pack(from_folder(built))
+    return archive.pack_tar(create_bundle_from_folder(built))
 
 
 @pytest.fixture(scope="module")
 def image(built: Path) -> bytes:
-    return iso.pack(from_folder(built))
+    return iso.pack_iso(create_bundle_from_folder(built))
 
 
 def _opened(data: bytes, name: str = "small.tar") -> Bundle:
-    return file.opened(Path(name), data)
+    return file.unpack_and_verify(Path(name), data)
 
 
 def _refusal(call: Callable[[], object]) -> str:
-    with pytest.raises(errors.Refused) as caught:
+    with pytest.raises(errors.UserError) as caught:
         call()
     return str(caught.value)
 
@@ -80,7 +80,7 @@ def test_it_is_the_same_wherever_and_whenever_it_is_made(built: Path, tmp_path: 
     made = []
     for number, zone in enumerate(("UTC", "Asia/Tokyo", "America/Caracas")):
         env = {"TZ": zone, "PYTHONHASHSEED": str(number), "LC_ALL": "C", "HOME": str(tmp_path)}
-        done = desk.pvegen("bundle", built, "--iso", "-o", tmp_path / zone, env=env)
+        done = workstation.pvegen("bundle", built, "--iso", "-o", tmp_path / zone, env=env)
         assert done.returncode == 0, done.stderr
         data = (tmp_path / zone / f"small.{kind}").read_bytes()
         assert hashlib.sha256(data).hexdigest() in done.stdout
@@ -136,8 +136,8 @@ def test_it_is_the_same_another_day(built: Path, monkeypatch: pytest.MonkeyPatch
     import time
 
     monkeypatch.setattr(time, "time", lambda: 4_000_000_000.0)
-    assert archive.pack(from_folder(built)) == tar
-    assert iso.pack(from_folder(built)) == image
+    assert archive.pack_tar(create_bundle_from_folder(built)) == tar
+    assert iso.pack_iso(create_bundle_from_folder(built)) == image
 
 
 def test_tools_of_a_node_unpack_and_check_it(tar: bytes, tmp_path: Path) -> None:
@@ -180,7 +180,7 @@ def test_only_what_was_built_is_bundled(
     for path in built.iterdir():
         (folder / path.name).write_bytes(path.read_bytes())
     change(folder)
-    assert said in _refusal(lambda: from_folder(folder))
+    assert said in _refusal(lambda: create_bundle_from_folder(folder))
 
 
 @pytest.mark.ci
@@ -269,8 +269,8 @@ def test_a_changed_script_with_a_changed_sum_is_refused(tar: bytes) -> None:
     bundle = _opened(tar)
     files = {name: content for name, content in bundle.files.items() if name != "SHA256SUMS"}
     files["pve1.sh"] += b"# more\n"
-    wrong = Bundle(bundle.cluster, archive.ordered({**files, "SHA256SUMS": sums_of(files)}))
-    assert "pve1.sh was changed after it was built" in _refusal(lambda: _opened(archive.pack(wrong)))
+    wrong = Bundle(bundle.cluster, archive.sort_bundle_files({**files, "SHA256SUMS": compute_sha256sums(files)}))
+    assert "pve1.sh was changed after it was built" in _refusal(lambda: _opened(archive.pack_tar(wrong)))
 
 
 def test_an_image_has_every_file_under_its_name_by_every_way(image: bytes, built: Path) -> None:
@@ -279,7 +279,7 @@ def test_an_image_has_every_file_under_its_name_by_every_way(image: bytes, built
     bundle = _opened(image, "small.iso")
     opened = pycdlib.PyCdlib()
     opened.open_fp(io.BytesIO(image))
-    for name, content in from_folder(built).files.items():
+    for name, content in create_bundle_from_folder(built).files.items():
         assert bundle.files[name] == content
         for way in ("rr_path", "joliet_path"):
             stream = io.BytesIO()
@@ -294,7 +294,7 @@ def test_an_image_has_room_for_the_longest_names_of_nodes(tmp_path: Path, monkey
 
     monkeypatch.chdir(tmp_path)
     nodes = ["n" * 62 + last for last in "abc"]
-    Path("cluster.toml").write_text(desk.small(nodes=nodes))
+    Path("cluster.toml").write_text(workstation.small(nodes=nodes))
     assert run(["build", "--no-lint"]) == 0 and run(["bundle", "--iso"]) == 0
     data = Path("small.iso").read_bytes()
     assert {f"{node}.sh" for node in nodes} <= set(_opened(data, "small.iso").files)
@@ -306,7 +306,7 @@ def test_an_image_has_room_for_the_longest_names_of_nodes(tmp_path: Path, monkey
     stream = io.BytesIO()
     image.get_file_from_iso_fp(stream, joliet_path="/SHA256SUMS")
     image.close()
-    assert len(found) == len(from_folder(Path("dist/small")).files) and max(map(len, found)) == 64
+    assert len(found) == len(create_bundle_from_folder(Path("dist/small")).files) and max(map(len, found)) == 64
     assert {line.split("  ")[1] for line in stream.getvalue().decode().splitlines()} == found - {"SHA256SUMS"}
 
 
@@ -318,9 +318,9 @@ def test_without_pycdlib_it_says_what_to_install(built: Path, tmp_path: Path, mo
 
 def test_what_to_do_first_has_the_commands_of_the_runbook(tmp_path: Path) -> None:
     """All of them, in its order: also those for the firewall and for what stands in no description."""
-    company = desk.view(desk.ROOT / "examples" / "company.toml")
-    build.build([company], tmp_path, check=False, lint=False, snippets=None, said=io.StringIO())
-    files = from_folder(tmp_path / "company").files
+    company = workstation.view(workstation.ROOT / "examples" / "company.toml")
+    build.build_clusters([company], tmp_path, check=False, lint=False, snippets=None, said=io.StringIO())
+    files = create_bundle_from_folder(tmp_path / "company").files
     ticked = files["RUNBOOK.md"].decode().partition("## What to do")[2].partition("### The whole cluster")[0]
     wanted = [command for command in re.findall(r"^- \[ \] .*?`([^`]+)`", ticked, re.MULTILINE) if command[:3] == "sh "]
     typed = re.findall(
@@ -335,11 +335,11 @@ def test_what_to_do_first_has_the_commands_of_the_runbook(tmp_path: Path) -> Non
 @pytest.mark.ci
 @pytest.mark.slow
 def test_what_to_do_first_fits_a_console_and_is_in_order(tmp_path: Path) -> None:
-    for path in [*desk.EXAMPLES, *desk.FIXTURES]:
-        view = desk.view(path)
-        build.build([view], tmp_path, check=False, lint=False, snippets=None, said=io.StringIO())
+    for path in [*workstation.EXAMPLES, *workstation.FIXTURES]:
+        view = workstation.view(path)
+        build.build_clusters([view], tmp_path, check=False, lint=False, snippets=None, said=io.StringIO())
         folder = tmp_path / view.description.cluster.name
-        text = from_folder(folder).files[START].decode("ascii")
+        text = create_bundle_from_folder(folder).files[START].decode("ascii")
         assert max(map(len, text.splitlines())) <= 72, path.name
         order = tomllib.loads((folder / "manifest.toml").read_text())["order"]
         places = [text.index(f"sh {name} apply") for name in order]

@@ -7,8 +7,8 @@ import random
 import subprocess
 from pathlib import Path
 
-import desk
 import pytest
+import workstation
 from test_etcnet_text import AWKS
 
 STATE = """\
@@ -33,7 +33,7 @@ CASES = {
 
 def printed(shell: str, awk: str) -> str:
     program = f'awk() {{ command {awk}{" awk" if awk == "busybox" else ""} "$@"; }}\n'
-    text = f"{desk.renderer().runtime('etcnet').text}\n{program}{shell}\n"
+    text = f"{workstation.renderer().get_runtime('etcnet').text}\n{program}{shell}\n"
     done = subprocess.run(["sh", "-s"], input=text, capture_output=True, text=True, check=False, timeout=60)
     assert done.stderr == ""
     return done.stdout

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-import desk
 import pytest
-from test_diff import compared, told
-from test_runbook import made, markdown, section
+import workstation
+from diff_support import compared, told
+from runbook_support import made, markdown, section
 
-from pvegen.describe.load import load_text
+from pvegen.describe.load import load_description_text
 
 NODES = ("pve1", "pve2", "pve3", "pve4")
 ONE_EACH = {"pve1": ["A"], "pve2": ["B"], "pve3": ["C"]}
@@ -21,7 +21,7 @@ def describe(
     disks: Mapping[str, Sequence[str]] = ONE_EACH, monitors: Sequence[str] = NODES[:3], pools: Sequence[str] = ("guests",),
     more: str = "", network: str = "10.0.0.0/24", nodes: Sequence[str] = NODES,
 ) -> str:  # fmt: skip
-    text = desk.small(target="pve-9", nodes=nodes)
+    text = workstation.small(target="pve-9", nodes=nodes)
     for node, names in disks.items():
         paths = [f"/dev/disk/by-id/ata-{name}" for name in names]
         text = text.replace(f'name = "{node}"\n', f'name = "{node}"\nceph_disks = {paths}\n')
@@ -39,7 +39,7 @@ def describe(
         (describe(more=RBD.format(pool="guests") + 'data_pool = "data"\n'), []),
         (describe(more=RBD.format(pool="other") + 'monhost = ["10.9.0.1"]\n'), []),
         (describe(more=RBD.format(pool="other") + "disable = true\n"), []),
-        (desk.small(target="pve-9") + RBD.format(pool="other"), []),
+        (workstation.small(target="pve-9") + RBD.format(pool="other"), []),
     ],
     ids=[
         "sound",
@@ -54,7 +54,7 @@ def describe(
     ],
 )
 def test_warnings_about_pools(text: str, codes: list[str]) -> None:
-    assert [mistake.code for mistake in load_text("cluster.toml", text).mistakes] == codes
+    assert [mistake.code for mistake in load_description_text("cluster.toml", text).mistakes] == codes
 
 
 @pytest.mark.parametrize(
@@ -88,23 +88,23 @@ def test_warnings_about_pools(text: str, codes: list[str]) -> None:
 def test_diff_gives_each_change_its_risk(
     tmp_path: Path, old: str, new: str, effects: dict[str, list[str]], run: list[str]
 ) -> None:
-    comparison = compared(desk.view_of(old, tmp_path), desk.view_of(new, tmp_path))
+    comparison = compared(workstation.view_of(old, tmp_path), workstation.view_of(new, tmp_path))
     (change,) = comparison.changes
     assert ({effect.risk: effect.nodes for effect in change.effects}, comparison.run) == (effects, run)
 
 
 def test_diff_says_that_disks_are_erased_when_ceph_or_a_node_is_new(tmp_path: Path) -> None:
-    before = desk.view_of(desk.small(target="pve-9", nodes=NODES), tmp_path)
-    text = told(compared(before, desk.view_of(describe(), tmp_path)), before)
+    before = workstation.view_of(workstation.small(target="pve-9", nodes=NODES), tmp_path)
+    text = told(compared(before, workstation.view_of(describe(), tmp_path)), before)
     assert all(f"  {node}: ceph (Ceph on the nodes): each added disk is erased" in text for node in ONE_EACH), text
     assert "order of the nodes" not in text
-    before = desk.view_of(describe(nodes=NODES[:3]), tmp_path)
-    text = told(compared(before, desk.view_of(describe(ONE_EACH | {"pve4": ["D"]}), tmp_path)), before)
+    before = workstation.view_of(describe(nodes=NODES[:3]), tmp_path)
+    text = told(compared(before, workstation.view_of(describe(ONE_EACH | {"pve4": ["D"]}), tmp_path)), before)
     assert "  pve4: ceph (Ceph on the nodes): each added disk is erased" in text, text
 
 
 def test_the_runbook_covers_installation_disks_and_ports(tmp_path: Path) -> None:
-    text = markdown(made(desk.view_of(describe(more='cluster_network = "10.9.0.0/24"\n'), tmp_path)))
+    text = markdown(made(workstation.view_of(describe(more='cluster_network = "10.9.0.0/24"\n'), tmp_path)))
     before = section(text, "Before")
     assert "`pveceph install --repository no-subscription`" in before and "erased" in before
     rows = [line for line in section(text, "Ceph").splitlines() if line.startswith("|")]
@@ -119,4 +119,4 @@ def test_the_runbook_covers_installation_disks_and_ports(tmp_path: Path) -> None
 
 
 def test_a_runbook_without_ceph_does_not_mention_it(tmp_path: Path) -> None:
-    assert "Ceph" not in markdown(made(desk.view_of(desk.small(target="pve-9"), tmp_path)))
+    assert "Ceph" not in markdown(made(workstation.view_of(workstation.small(target="pve-9"), tmp_path)))

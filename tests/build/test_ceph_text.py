@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import desk
 import pytest
+import workstation
 
 from pvegen import targets
-from pvegen.plan.ceph import ceph
+from pvegen.plan.ceph import plan_ceph
 
 CEPH = '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
 
@@ -27,6 +27,6 @@ CEPH = '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
     ],
 )
 def test_how_it_is_installed(tmp_path: Path, target: str, more: str, install: str, packages: str) -> None:
-    view = desk.view_of(desk.small(target=target) + CEPH + more, tmp_path)
-    values = ceph(view, targets.load(target), view.nodes[0])
+    view = workstation.view_of(workstation.small(target=target) + CEPH + more, tmp_path)
+    values = plan_ceph(view, targets.load_builtin_target(target), view.nodes[0])
     assert (values["install"], values["packages"]) == (install, packages)

@@ -4,35 +4,13 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import desk
 import pytest
+import workstation
+from change_support import DEVICE, SECOND, TABLES, change, described
 
-from pvegen.plan.update import UPDATE, update
-from pvegen.runbook.change import HTML, MARKDOWN, SCRIPT, pages
-from pvegen.runbook.change.parts import parts
+from pvegen.plan.update import UPDATE, plan_update_script
+from pvegen.runbook.change import HTML, MARKDOWN, SCRIPT
 from pvegen.targets import Targets
-
-TABLES = '[[storage]]\nid = "tank"\ntype = "dir"\npath = "/srv/tank"\n[[user]]\nname = "petr@pve"\n'
-DEVICE = '[qdevice]\naddress = "10.0.0.9"\n'
-SECOND = '[[link]]\nnetwork = "10.1.0.0/24"\n'
-
-
-def described(*nodes: int, target: str = "pve-9", more: str = "", own: str = "10.0.0", second: str = "10.1.0") -> str:
-    head = f'format = 1\n[cluster]\nname = "mypve"\ntarget = "{target}"\ndomain = "example.org"\n[network]\n'
-    tables = "".join(
-        f'[[node]]\nname = "pve{number}"\naddress = "{own}.{number}/24"\n'
-        f'[[node.interface]]\nname = "eth1"\naddress = "{second}.{number}/24"\n'
-        for number in nodes
-    )
-    return f'{head}gateway = "{own}.254"\nnic = "eth0"\n{more}{tables}'
-
-
-def change(tmp_path: Path, old: str, new: str, *replaced: str) -> tuple[list[str], dict[str, str]]:
-    """The parts by their kinds, and the files."""
-    before, after = desk.view_of(old, tmp_path), desk.view_of(new, tmp_path)
-    target = Targets(None).load(after.description.cluster.target)
-    kinds = [f"{part.kind} {part.facts.get('node', '')}".strip() for part in parts(before, after, replaced)]
-    return kinds, pages(before, after, target, [], replaced, {})
 
 
 @pytest.mark.parametrize(
@@ -79,19 +57,19 @@ def test_to_the_next_release_leads_the_script_that_knows_the_way(
     assert ("sh update.sh" in files[MARKDOWN]) == by_update
     assert ("by the guide of its system" in files[MARKDOWN]) != by_update
     assert ("does not read etcnet" in files[MARKDOWN]) == (new == "alt-p11")
-    built = update(desk.view_of(described(1, 2, target=new), tmp_path), Targets(None))
+    built = plan_update_script(workstation.view_of(described(1, 2, target=new), tmp_path), Targets(None))
     assert UPDATE in built or not by_update
 
 
 def test_the_command_writes_the_files_and_says_when_there_is_something_to_type(tmp_path: Path) -> None:
     (tmp_path / "old.toml").write_text(described(1, 2, 3))
     (tmp_path / "new.toml").write_text(described(1, 2))
-    plain = desk.pvegen("diff", "new.toml", "--against", "old.toml", cwd=tmp_path)
+    plain = workstation.pvegen("diff", "new.toml", "--against", "old.toml", cwd=tmp_path)
     assert "`pvegen diff --against old.toml --runbook change new.toml` writes down what to type." in plain.stdout
-    done = desk.pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "change", cwd=tmp_path)
+    done = workstation.pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "change", cwd=tmp_path)
     assert (done.returncode, done.stderr) == (0, "change: CHANGE.md, change.html, change.sh\n")
     assert "pvecm delnode pve3" in (tmp_path / "change" / "CHANGE.md").read_text()
-    wrong = desk.pvegen(
+    wrong = workstation.pvegen(
         "diff", "new.toml", "--against", "old.toml", "--runbook", "x", "--replaced", "pve3", cwd=tmp_path
     )
     assert wrong.returncode == 1 and "--replaced pve3: there is no such node in both descriptions." in wrong.stderr
@@ -100,21 +78,21 @@ def test_the_command_writes_the_files_and_says_when_there_is_something_to_type(t
 def test_a_runbook_outlives_the_build_of_its_change(tmp_path: Path) -> None:
     """Whoever asks for it once more after the build is told how, and keeps the one that there is."""
     (tmp_path / "cluster.toml").write_text(described(1, 2), "utf-8")
-    desk.pvegen("build", cwd=tmp_path)
+    workstation.pvegen("build", cwd=tmp_path)
     (tmp_path / "old.toml").write_text(described(1, 2), "utf-8")
     (tmp_path / "cluster.toml").write_text(described(1, 2, 3), "utf-8")
     call = ("diff", "--runbook", "change")
-    desk.pvegen(*call, cwd=tmp_path)
+    workstation.pvegen(*call, cwd=tmp_path)
     written = {path.name: path.read_bytes() for path in (tmp_path / "change").iterdir()}
     assert SCRIPT in written
-    desk.pvegen("build", cwd=tmp_path)
-    again = desk.pvegen(*call, cwd=tmp_path)
+    workstation.pvegen("build", cwd=tmp_path)
+    again = workstation.pvegen(*call, cwd=tmp_path)
     assert again.returncode == 0 and "--against FILE" in again.stdout
     assert {path.name: path.read_bytes() for path in (tmp_path / "change").iterdir()} == written
-    assert "pve3: new" in desk.pvegen(*call, "--against", "old.toml", cwd=tmp_path).stdout
+    assert "pve3: new" in workstation.pvegen(*call, "--against", "old.toml", cwd=tmp_path).stdout
     # A change without steps leaves no script of another change beside its pages.
     (tmp_path / "cluster.toml").write_text(described(1, 2, 3).replace("eth0", "eth3"), "utf-8")
-    desk.pvegen(*call, cwd=tmp_path)
+    workstation.pvegen(*call, cwd=tmp_path)
     assert sorted(path.name for path in (tmp_path / "change").iterdir()) == [MARKDOWN, HTML]
 
 
@@ -122,16 +100,16 @@ def test_a_cluster_that_gets_another_name_has_one_answer(tmp_path: Path) -> None
     (tmp_path / "old.toml").write_text(described(1, 2, 3, more=TABLES))
     (tmp_path / "new.toml").write_text(described(1, 2).replace("mypve", "other"))
     answer = 'Proxmox VE cannot rename a cluster: its nodes refuse these scripts. Keep cluster.name = "mypve"'
-    told = desk.pvegen("diff", "new.toml", "--against", "old.toml", cwd=tmp_path)
+    told = workstation.pvegen("diff", "new.toml", "--against", "old.toml", cwd=tmp_path)
     assert answer in told.stdout and "new run" not in told.stdout and "--runbook" not in told.stdout
-    refused = desk.pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "change", cwd=tmp_path)
+    refused = workstation.pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "change", cwd=tmp_path)
     assert refused.returncode == 1 and answer in refused.stderr and not (tmp_path / "change").exists()
 
 
 def test_all_that_is_carried_stands_before_the_first_line(tmp_path: Path) -> None:
     (tmp_path / "old.toml").write_text(described(1, 2, 3))
     (tmp_path / "new.toml").write_text(described(1, 2, 3, more=SECOND).replace("10.0.0.3/24", "10.0.0.33/24"))
-    desk.pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "change", cwd=tmp_path)
+    workstation.pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "change", cwd=tmp_path)
     before, _, rest = (tmp_path / "change/CHANGE.md").read_text().partition("sh pve")
     assert (
         "`pvegen build` has made the new scripts, and each node has its own: `pve1.sh`, `pve2.sh`, `pve3.sh`" in before

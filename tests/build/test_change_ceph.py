@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from change_steps_support import Cluster, cluster
+from change_support import described
 from scripts.ceph_support import MockCeph
-from test_change import described
-from test_change_steps import Cluster, cluster
 
 CEPH_CONF = """[global]
 \tfsid = 1-2

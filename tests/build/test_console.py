@@ -7,11 +7,11 @@ import re
 import shlex
 import subprocess
 
-import desk
+import workstation
 
-from pvegen.shell.runtime import functions
+from pvegen.shell.runtime import split_functions
 
-LOCAL = desk.ROOT / "examples/local.toml"
+LOCAL = workstation.ROOT / "examples/local.toml"
 SEED = 20261220
 WIDTH = 79
 # Taken up by others of its functions, or made to be copied as it is.
@@ -33,7 +33,7 @@ def test_a_script_says_nothing_past_what_folds_it() -> None:
     said = [
         (path.name, message)
         for folder in ("runtime", "chapters")
-        for path in sorted((desk.ROOT / "snippets" / folder).rglob("*.sh"))
+        for path in sorted((workstation.ROOT / "snippets" / folder).rglob("*.sh"))
         for message in re.findall(
             r"""\b(?:printf '(?!TAP|# )[^']*\\n'|echo) \{\{ m\("([\w.]+)""", path.read_text("utf-8")
         )
@@ -43,8 +43,8 @@ def test_a_script_says_nothing_past_what_folds_it() -> None:
 
 def test_whatever_is_said_is_folded_and_none_of_it_is_lost() -> None:
     """Long words and commands, other people's alphabets, orders to the terminal; behind margins of any width."""
-    runtime = "".join(piece.text for piece in desk.rendered(desk.view(LOCAL))[0].runtime.pieces)
-    ours = next(text for name, text in functions(runtime) if name == "people")
+    runtime = "".join(piece.text for piece in workstation.rendered(workstation.view(LOCAL))[0].runtime.pieces)
+    ours = next(text for name, text in split_functions(runtime) if name == "people")
     dice = random.Random(SEED)
     letters = ["a", "b", "/", "-", ".", ":", "é", "Ж", "\x1b", "'", "\\", "%"]
     cases = []

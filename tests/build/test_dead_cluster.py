@@ -8,10 +8,10 @@ import subprocess
 import sys
 from pathlib import Path
 
-import desk
 import pytest
+import workstation
 
-from pvegen.plan.apart import DEAD_CLUSTER, apart
+from pvegen.plan.auxiliary import DEAD_CLUSTER, plan_auxiliary_scripts
 
 DATE = "2026-12-21T074000Z"
 # The command line of sqlite3, as far as the script uses it.
@@ -40,11 +40,11 @@ class Node:
             "var/lib/pve-cluster",
         ):
             (self.root / path).mkdir(parents=True)
-        made = apart(desk.view_of(desk.small(target="pve-9"), folder))[DEAD_CLUSTER]
+        made = plan_auxiliary_scripts(workstation.view_of(workstation.small(target="pve-9"), folder))[DEAD_CLUSTER]
         self.cluster = made["cluster"]
         script = (
-            desk.renderer()
-            .apart(DEAD_CLUSTER, made)
+            workstation.renderer()
+            .render_auxiliary_script(DEAD_CLUSTER, made)
             .replace("PATH=/usr/sbin:/usr/bin:/sbin:/bin", f"PATH={self.bin}:/usr/bin:/bin")
         )
         for top in ("/etc/", "/var/lib/", "/root/"):

@@ -9,38 +9,25 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
-import desk
 import pytest
+import workstation
+from diff_support import compared, told
 
 from pvegen import __version__, catalogue, targets
-from pvegen.describe.derive import View, derive
-from pvegen.describe.model import Description
-from pvegen.describe.table import Table
-from pvegen.report.changes import Told, markdown, text
+from pvegen.describe.derivation.views import View, derive_view
+from pvegen.describe.model.declarations import Table
+from pvegen.describe.model.description import Description
+from pvegen.report.changes import DiffReport, format_diff_markdown, format_diff_text
 from pvegen.review import variants as vary
-from pvegen.review.baseline import Earlier
-from pvegen.review.compare import RISKS, Change, Comparison, Effect, compare
-from pvegen.shell.steps import known
+from pvegen.review.baseline import Baseline
+from pvegen.review.compare import RISKS, Change, Comparison, Effect
+from pvegen.shell.steps import load_step_metadata
 
 # Of all targets this one has all of its keys.
-RICH = (desk.ROOT / "tests" / "golden" / "rich.toml").read_text("utf-8").replace('"alt-p11"', '"pve-9"')
-OF_CLUSTER = (desk.ROOT / "tests" / "fixtures" / "descriptions" / "whole_cluster.toml").read_text("utf-8")
+RICH = (workstation.ROOT / "tests" / "golden" / "rich.toml").read_text("utf-8").replace('"alt-p11"', '"pve-9"')
+OF_CLUSTER = (workstation.ROOT / "tests" / "fixtures" / "descriptions" / "whole_cluster.toml").read_text("utf-8")
 OF_CLUSTER = OF_CLUSTER.replace('name = "prometheus"\n', 'name = "prometheus"\nprivsep = true\n')
-LOCAL = (desk.ROOT / "examples" / "mypve.toml").read_text("utf-8")
-
-
-def compared(old: View, new: View) -> Comparison:
-    return compare(
-        old,
-        targets.load(old.description.cluster.target),
-        new,
-        targets.load(new.description.cluster.target),
-        desk.renderer(),
-    )
-
-
-def told(comparison: Comparison, view: View) -> str:
-    return text(Told(Earlier("old", view), "new", comparison), colour=False)
+LOCAL = (workstation.ROOT / "examples" / "mypve.toml").read_text("utf-8")
 
 
 def model_keys(table: type[Table] = Description) -> set[tuple[str, str]]:
@@ -61,7 +48,7 @@ def table_of(description: Description, path: vary.Path) -> str:
 
 @pytest.fixture(scope="module")
 def rich(tmp_path_factory: pytest.TempPathFactory) -> View:
-    return desk.view_of(RICH, tmp_path_factory.mktemp("rich"))
+    return workstation.view_of(RICH, tmp_path_factory.mktemp("rich"))
 
 
 def keys_told(rich: View, own: bool = False, once: bool = False) -> set[tuple[str, str]]:
@@ -70,9 +57,9 @@ def keys_told(rich: View, own: bool = False, once: bool = False) -> set[tuple[st
     once: takes each key in the first table of its kind alone; own: leaves out the tables that every
     description has, and keys that this one does not state.
     """
-    right = {script.node: script.text for script in desk.rendered(rich)}
+    right = {script.node: script.text for script in workstation.rendered(rich)}
     seen = set()
-    for leaf in vary.leaves(rich.description):
+    for leaf in vary.list_leaves(rich.description):
         if own and (
             leaf.path[0] in ("cluster", "network", "time", "ssh", "limits", "node") or leaf.value in (None, ())
         ):
@@ -80,11 +67,11 @@ def keys_told(rich: View, own: bool = False, once: bool = False) -> set[tuple[st
         table = table_of(rich.description, leaf.path)
         if once and (table, leaf.path[-1]) in seen:
             continue
-        for changed in vary.described(rich.description, leaf):
+        for changed in vary.vary_description(rich.description, leaf):
             seen.add((table, leaf.path[-1]))
             if leaf.path == ("cluster", "target"):
                 continue
-            view = derive(changed)
+            view = derive_view(changed)
             comparison = compared(rich, view)
             said = told(comparison, rich)
             key = [one for one in comparison.changes if one.key.split(".")[-1] == leaf.path[-1]]
@@ -97,7 +84,7 @@ def keys_told(rich: View, own: bool = False, once: bool = False) -> set[tuple[st
             else:
                 assert len(key) == 1 and key[0].kind == "changed", (leaf.path, said)
                 assert f"{key[0].key}: " in said
-            made = {script.node: script.text for script in desk.rendered(view)}
+            made = {script.node: script.text for script in workstation.rendered(view)}
             differing = {node for node in made if made[node] != right.get(node)}
             assert differing == set(comparison.run), leaf.path
             effects = {node for one in comparison.changes for effect in one.effects for node in effect.nodes}
@@ -109,7 +96,7 @@ def keys_told(rich: View, own: bool = False, once: bool = False) -> set[tuple[st
 @pytest.mark.ci
 @pytest.mark.slow
 def test_every_key_of_the_format_is_told_with_its_risk(rich: View, tmp_path: Path) -> None:
-    seen = keys_told(rich, once=True) | keys_told(desk.view_of(OF_CLUSTER, tmp_path), own=True, once=True)
+    seen = keys_told(rich, once=True) | keys_told(workstation.view_of(OF_CLUSTER, tmp_path), own=True, once=True)
     # Proxmox VE 9 has no groups for high availability.
     gone = {key for key in model_keys() if key[0] == "HaGroup" or key == ("HaResource", "group")}
     one_value = {("SdnDns", "type"), ("SdnZone", "dhcp")}
@@ -117,16 +104,16 @@ def test_every_key_of_the_format_is_told_with_its_risk(rich: View, tmp_path: Pat
 
 
 def test_every_step_and_risk_has_its_words() -> None:
-    words = catalogue.load().topic("review")
+    words = catalogue.load_catalogue().get_topic("review")
     assert {f"risk_{risk}" for risk in RISKS} - words.keys() == {"risk_none"}
     steps = {
         step.name
-        for path in desk.EXAMPLES
-        for view in [desk.view(path)]
-        for script in desk.plan(view, targets.load(view.description.cluster.target))
+        for path in workstation.EXAMPLES
+        for view in [workstation.view(path)]
+        for script in workstation.plan_scripts(view, targets.load_builtin_target(view.description.cluster.target))
         for step in script.steps
     }
-    assert steps - known().keys() == set()
+    assert steps - load_step_metadata().keys() == set()
 
 
 # ------------------------------------------------------------ words and risks
@@ -135,7 +122,7 @@ def test_every_step_and_risk_has_its_words() -> None:
 @pytest.fixture
 def place(tmp_path: Path) -> Path:
     """A folder with a description and what was built of it."""
-    return desk.built(LOCAL, tmp_path)
+    return workstation.built(LOCAL, tmp_path)
 
 
 def change(place: Path, *pairs: tuple[str, str]) -> None:
@@ -148,7 +135,7 @@ def change(place: Path, *pairs: tuple[str, str]) -> None:
 
 
 def said(place: Path, *arguments: str, status: int = 0) -> str:
-    done = desk.pvegen("diff", *arguments, cwd=place)
+    done = workstation.pvegen("diff", *arguments, cwd=place)
     assert (done.returncode, done.stderr) == (status, "")
     return done.stdout
 
@@ -182,14 +169,14 @@ def test_the_call_for_the_runbook_can_be_pasted(place: Path) -> None:
     shown = said(place, "--since", "HEAD", "--format", "markdown")
     call = re.search(r"`(pvegen diff .*)`", shown)
     assert call and call[1] == "pvegen diff --since HEAD --runbook change"
-    assert desk.pvegen(*call[1].split()[1:], cwd=place).returncode == 0
+    assert workstation.pvegen(*call[1].split()[1:], cwd=place).returncode == 0
     assert (place / "change" / "CHANGE.md").is_file()
 
 
 def test_many_nodes_are_counted() -> None:
     effects = [Effect("names", "harmless", [f"pve{number}" for number in range(1, 41)])]
     one = Change("changed", "cluster.domain", "a", "b", effects)
-    shown = text(Told(Earlier("old", None), "new", Comparison([one], [], [], [])), colour=False)
+    shown = format_diff_text(DiffReport(Baseline("old", None), "new", Comparison([one], [], [], [])), colour=False)
     assert "pve11, pve12 and 28 more: names (entries in /etc/hosts): harmless" in shown
 
 
@@ -205,7 +192,7 @@ def test_another_target(place: Path) -> None:
     change(place, ('target = "alt-p8"', 'target = "pve-8"'))
     shown = said(place)
     assert "pve1, pve2: host (requirements of the machine): cannot be changed on a running cluster, refused" in shown
-    assert desk.pvegen("build", "--no-lint", cwd=place).returncode == 0
+    assert workstation.pvegen("build", "--no-lint", cwd=place).returncode == 0
     change(place, ('target = "pve-8"', 'target = "pve-9"'))
     shown = said(place)
     assert "pve1, pve2: host (requirements of the machine): the nodes are upgraded first, one after the other" in shown
@@ -215,7 +202,7 @@ def test_another_target(place: Path) -> None:
 def test_the_token_coefficient(place: Path) -> None:
     """pvecm takes it when it creates a cluster; of a running one verify says where it is another."""
     change(place, ('target = "alt-p8"', 'target = "pve-9"\ntoken_coefficient = 200'))
-    assert desk.pvegen("build", "--no-lint", cwd=place).returncode == 0
+    assert workstation.pvegen("build", "--no-lint", cwd=place).returncode == 0
     change(place, ("token_coefficient = 200", "token_coefficient = 650"))
     told = "made only with the cluster: no script changes it in a running one, but apply and verify say so"
     assert f"  pve1: create (pvecm create): {told}" in said(place)
@@ -328,11 +315,11 @@ def test_a_description_written_otherwise_is_no_change(place: Path) -> None:
 def test_defaults_that_released_manifests_state_are_no_change(tmp_path: Path, version: str) -> None:
     folder = tmp_path / "dist" / "trio"
     folder.mkdir(parents=True)
-    manifest = (desk.ROOT / f"tests/fixtures/manifest-{version}.toml").read_text("utf-8")
+    manifest = (workstation.ROOT / f"tests/fixtures/manifest-{version}.toml").read_text("utf-8")
     (folder / "manifest.toml").write_text(manifest, "utf-8")
     for number in (1, 2, 3):
         (folder / f"pve{number}.sh").touch()
-    trio = (desk.ROOT / "examples" / "trio.toml").read_text("utf-8")
+    trio = (workstation.ROOT / "examples" / "trio.toml").read_text("utf-8")
     # The only table that those releases did not know.
     assert "\n[watch]\n" in trio
     trio = trio.replace("\n[watch]\n", "\n")
@@ -346,7 +333,7 @@ def test_another_runtime_is_told_apart(place: Path) -> None:
     """Scripts of the same cluster that this pvegen makes otherwise: no change of the cluster, and no run for it."""
     script, manifest = place / "dist/mypve/pve2.sh", place / "dist/mypve/manifest.toml"
     old = script.read_bytes()
-    new = desk.of_version(old, "0.0.9")
+    new = workstation.of_version(old, "0.0.9")
     script.write_bytes(new)
     text = manifest.read_text("utf-8").replace(f'pvegen = "{__version__}"', 'pvegen = "0.0.9"')
     manifest.write_text(text.replace(hashlib.sha256(old).hexdigest(), hashlib.sha256(new).hexdigest()), "utf-8")
@@ -402,9 +389,9 @@ def test_against_a_revision_of_git(place: Path) -> None:
     assert "What changes from HEAD:cluster.toml to cluster.toml:" in said(
         place, "--since", "HEAD", "--exit-code", status=4
     )
-    done = desk.pvegen("diff", "--since", "nowhere", cwd=place)
+    done = workstation.pvegen("diff", "--since", "nowhere", cwd=place)
     assert done.returncode == 1 and "git has no nowhere:cluster.toml" in done.stderr
-    done = desk.pvegen("diff", "--since", "--output=stray", cwd=place)
+    done = workstation.pvegen("diff", "--since", "--output=stray", cwd=place)
     assert done.returncode == 1 and not (place / "stray").exists()
 
 
@@ -415,7 +402,7 @@ def test_in_a_hook_it_is_the_same(place: Path) -> None:
     commit(place, ["add", "site"])
     change(place / "site", ("Europe/Moscow", "Europe/Oslo"))
     hook = {"GIT_DIR": ".git", "GIT_INDEX_FILE": ".git/index"}
-    done = desk.pvegen("diff", "--since", "HEAD", "site/cluster.toml", cwd=place, env=hook)
+    done = workstation.pvegen("diff", "--since", "HEAD", "site/cluster.toml", cwd=place, env=hook)
     assert (done.returncode, done.stderr) == (0, "") and "Europe/Oslo" in done.stdout
 
 
@@ -434,12 +421,12 @@ def test_a_cluster_that_a_revision_does_not_have_is_new(place: Path) -> None:
 
 @pytest.mark.parametrize(("named", "within"), [("dist/mypve", "."), (".", "dist/mypve")])
 def test_the_folder_of_one_cluster_can_be_named_too(place: Path, named: str, within: str) -> None:
-    done = desk.pvegen("diff", "--dist", named, str(place / "cluster.toml"), cwd=place / within)
+    done = workstation.pvegen("diff", "--dist", named, str(place / "cluster.toml"), cwd=place / within)
     assert (done.returncode, done.stderr) == (0, "") and "nothing changes on any node" in done.stdout
 
 
 def test_without_a_build_it_says_what_else_there_is_to_compare_with(place: Path) -> None:
-    done = desk.pvegen("diff", "--dist", "nowhere", cwd=place)
+    done = workstation.pvegen("diff", "--dist", "nowhere", cwd=place)
     assert done.returncode == 1 and "nothing is built in nowhere/ to compare with. Build first" in done.stderr
 
 
@@ -458,20 +445,20 @@ def test_a_manifest_that_cannot_be_used_is_told(place: Path, old: str, new: str,
     assert old in text
     text = text.replace("[stated", "[stated_not") if "stated_not" in new else text.replace(old, new)
     manifest.write_text(text, "utf-8")
-    done = desk.pvegen("diff", cwd=place)
+    done = workstation.pvegen("diff", cwd=place)
     assert (done.returncode, done.stdout) == (1, "") and message in done.stderr, done.stderr
 
 
 def test_one_thing_to_compare_with(place: Path) -> None:
-    done = desk.pvegen("diff", "--since", "HEAD", "--against", "x.toml", cwd=place)
+    done = workstation.pvegen("diff", "--since", "HEAD", "--against", "x.toml", cwd=place)
     assert done.returncode == 2 and "give one of them" in done.stderr
 
 
 def test_markdown_and_colours(rich: View) -> None:
-    leaf = next(leaf for leaf in vary.leaves(rich.description) if leaf.path == ("network", "gateway"))
-    changed = derive(next(iter(vary.described(rich.description, leaf))))
-    one = Told(Earlier("a_b", rich), "c*d", compared(rich, changed))
-    shown = markdown(one)
+    leaf = next(leaf for leaf in vary.list_leaves(rich.description) if leaf.path == ("network", "gateway"))
+    changed = derive_view(next(iter(vary.vary_description(rich.description, leaf))))
+    one = DiffReport(Baseline("a_b", rich), "c*d", compared(rich, changed))
+    shown = format_diff_markdown(one)
     assert shown.startswith("What changes from a\\_b to c\\*d:\n\n- **network.gateway: ")
     assert "\n  - " in shown and shown.endswith("\n")
-    assert "\x1b[1;31m" in text(one, colour=True) and "\x1b" not in text(one, colour=False)
+    assert "\x1b[1;31m" in format_diff_text(one, colour=True) and "\x1b" not in format_diff_text(one, colour=False)

@@ -15,29 +15,29 @@ from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
-import desk
 import pytest
+import workstation
 
 from pvegen import catalogue, targets
-from pvegen.commands.targets import differences
-from pvegen.describe.derive import View
-from pvegen.plan import plan
+from pvegen.commands.targets import find_differing_facts
+from pvegen.describe.derivation.views import View
+from pvegen.plan import plan_scripts
 from pvegen.shell import lint
-from pvegen.shell.render import Rendered
-from pvegen.shell.snippets import snippets_folder
+from pvegen.shell.render import RenderedScript
+from pvegen.shell.snippets import find_snippets_folder
 from pvegen.targets import Target
-from pvegen.targets.facts import facts
-from pvegen.targets.rules import SHAPE
+from pvegen.targets.facts import parse_facts
+from pvegen.targets.validation import SHAPE
 
-GOLDEN = desk.ROOT / "tests" / "golden"
-NAMES = targets.names()
+GOLDEN = workstation.ROOT / "tests" / "golden"
+NAMES = targets.list_builtin_target_names()
 CLUSTERS = {path.stem: path.read_text("utf-8") for path in sorted(GOLDEN.glob("*.toml"))}
 LINK = re.compile(r"^\[\[link\]\]\n(?:.+\n)+\n", re.MULTILINE)
 WORD = re.compile(r"[a-z_]+")
 FUNCTIONS = {
     name
     for folder in ("runtime", "chapters")
-    for path in Path(snippets_folder(), folder).rglob("*.sh")
+    for path in Path(find_snippets_folder(), folder).rglob("*.sh")
     for name in re.findall(r"^([a-z_]+)\(\) \{$", path.read_text("utf-8"), re.MULTILINE)
 }
 AWARE = re.compile(r"^vlan_aware = .*\n", re.MULTILINE)
@@ -48,7 +48,7 @@ COEFFICIENT = re.compile(r"^token_coefficient = .*\n", re.MULTILINE)
 def text_for(cluster: str, name: str) -> str:
     """A cluster's description for a target, without what this target has not."""
     text = CLUSTERS[cluster].replace('target = "alt-p11"', f'target = "{name}"')
-    known = targets.load(name)
+    known = targets.load_builtin_target(name)
     if known.corosync["links"] == 1:
         text = LINK.sub("", text)
     if not known.network["vlan_aware"]:
@@ -61,15 +61,15 @@ def text_for(cluster: str, name: str) -> str:
 @pytest.fixture(scope="session")
 def views(tmp_path_factory: pytest.TempPathFactory) -> dict[tuple[str, str], View]:
     folder = tmp_path_factory.mktemp("golden")
-    return {(c, name): desk.view_of(text_for(c, name), folder) for c in CLUSTERS for name in NAMES}
+    return {(c, name): workstation.view_of(text_for(c, name), folder) for c in CLUSTERS for name in NAMES}
 
 
-def scripts(view: View, system: Target | None = None) -> list[Rendered]:
-    system = system or targets.load(view.description.cluster.target)
-    return [desk.renderer().script(script) for script in plan(view, system)]
+def scripts(view: View, system: Target | None = None) -> list[RenderedScript]:
+    system = system or targets.load_builtin_target(view.description.cluster.target)
+    return [workstation.renderer().render_script(script) for script in plan_scripts(view, system)]
 
 
-def own(script: Rendered) -> str:
+def own(script: RenderedScript) -> str:
     """What of a script is about its node: from its name to the last step."""
     return script.head[script.head.index("\nnode=") + 1 :]
 
@@ -115,16 +115,16 @@ def test_every_golden_folder_is_a_targets() -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("name", NAMES)
 def test_scripts_of_every_target_are_clean(name: str, views: dict[tuple[str, str], View]) -> None:
-    assert [str(finding) for finding in lint.lint(scripts(views["rich", name]))] == []
+    assert [str(finding) for finding in lint.lint_scripts(scripts(views["rich", name]))] == []
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", [pytest.param("alt-p9", marks=pytest.mark.ci), "pve-9"])
 def test_scripts_of_nodes_that_join_through_the_api_are_clean_too(name: str, tmp_path: Path) -> None:
     text = text_for("small", name).replace("[cluster]\n", '[cluster]\njoin = "api"\n', 1)
-    found = scripts(desk.view_of(text, tmp_path))
+    found = scripts(workstation.view_of(text, tmp_path))
     assert any("\njoin_by_api() {" in script.text for script in found)
-    assert [str(finding) for finding in lint.lint(found)] == []
+    assert [str(finding) for finding in lint.lint_scripts(found)] == []
 
 
 @pytest.mark.parametrize(("old", "new"), list(pairwise(NAMES)))
@@ -132,27 +132,32 @@ def test_neighbours_differ_by_the_facts_that_targets_diff_names(
     old: str, new: str, views: dict[tuple[str, str], View]
 ) -> None:
     """Nothing but facts makes a script: with the neighbour's, where they differ, it is the neighbour's script."""
-    both = [facts(targets.shipped().text(name), targets.load(name).data) for name in (old, new)]
-    told = differences(*both)
+    both = [
+        parse_facts(targets.get_builtin_targets().read_text(name), targets.load_builtin_target(name).data)
+        for name in (old, new)
+    ]
+    told = find_differing_facts(*both)
     assert told
     for cluster in CLUSTERS:
-        view = views[cluster, min(old, new, key=lambda name: targets.load(name).corosync["links"])]
-        data = targets.load(old).data
+        view = views[cluster, min(old, new, key=lambda name: targets.load_builtin_target(name).corosync["links"])]
+        data = targets.load_builtin_target(old).data
         mixed = {section: dict(table) if isinstance(table, dict) else table for section, table in data.items()}
         for _, fact in told:
             mixed[fact.section][fact.key] = fact.value
-        made = scripts(view, Target(new, targets.load(new).title, mixed))
-        assert [script.text for script in made] == [script.text for script in scripts(view, targets.load(new))]
+        made = scripts(view, Target(new, targets.load_builtin_target(new).title, mixed))
+        assert [script.text for script in made] == [
+            script.text for script in scripts(view, targets.load_builtin_target(new))
+        ]
 
 
 @pytest.mark.parametrize("name", NAMES)
 def test_every_inferred_fact_names_what_looks_at_it(name: str, views: dict[tuple[str, str], View]) -> None:
     """The source of a guess begins with the function that looks on the node, or with the mistake on the desk."""
     called = {word for cluster in CLUSTERS for one in scripts(views[cluster, name]) for word in WORD.findall(own(one))}
-    looks = called & FUNCTIONS | {code for code in catalogue.load("en").codes if code.startswith("PVE5")}
+    looks = called & FUNCTIONS | {code for code in catalogue.load_catalogue("en").codes if code.startswith("PVE5")}
     guesses = [
         (fact.name, mark.source.split())
-        for fact in facts(targets.shipped().text(name), targets.load(name).data)
+        for fact in parse_facts(targets.get_builtin_targets().read_text(name), targets.load_builtin_target(name).data)
         for mark in fact.marks
         if mark.confidence == "inferred"
     ]
@@ -202,11 +207,13 @@ def test_no_fact_is_without_effect(views: dict[tuple[str, str], View]) -> None:
         right = [script.text for script in scripts(view)]
         for fact in sorted(left):
             section, key = fact.split(".")
-            data = targets.load(name).data
+            data = targets.load_builtin_target(name).data
             value = data[section][key]
             # corosync is 2 or 3.
             changed = {**data, section: {**data[section], key: 5 - value if key == "corosync" else other(value)}}
-            if [script.text for script in scripts(view, Target(name, targets.load(name).title, changed))] != right:
+            if [
+                script.text for script in scripts(view, Target(name, targets.load_builtin_target(name).title, changed))
+            ] != right:
                 left.discard(fact)
     assert left == set()
 
@@ -247,7 +254,7 @@ INVENTED = {
 def test_a_new_target_is_one_new_file(name: str, tmp_path: Path) -> None:
     """As docs/targets.md has it: a neighbour's file with other facts, a description, and the command."""
     neighbour, changes, shown, gone = INVENTED[name]
-    text = targets.shipped().text(neighbour)
+    text = targets.get_builtin_targets().read_text(neighbour)
     for old, new in changes.items():
         assert text.count(old) == 1, old
         text = text.replace(old, new)
@@ -255,12 +262,12 @@ def test_a_new_target_is_one_new_file(name: str, tmp_path: Path) -> None:
     (tmp_path / "mine" / f"{name}.toml").write_text(text, "utf-8")
     (tmp_path / "cluster.toml").write_text(text_for("rich", neighbour).replace(f'"{neighbour}"', f'"{name}"'), "utf-8")
 
-    without = desk.pvegen("build", cwd=tmp_path)
+    without = workstation.pvegen("build", cwd=tmp_path)
     assert without.returncode == 1 and f'error PVE502: There is no target "{name}"' in without.stderr
-    assert desk.pvegen("check", "--targets", "mine", cwd=tmp_path).returncode == 0
-    told = desk.pvegen("targets", "diff", neighbour, name, "--targets", "mine", cwd=tmp_path)
+    assert workstation.pvegen("check", "--targets", "mine", cwd=tmp_path).returncode == 0
+    told = workstation.pvegen("targets", "diff", neighbour, name, "--targets", "mine", cwd=tmp_path)
     assert f"\n{len(changes) - 1} of " in told.stdout, told.stdout
-    built = desk.pvegen("build", "--targets", "mine", cwd=tmp_path)
+    built = workstation.pvegen("build", "--targets", "mine", cwd=tmp_path)
     # The rich cluster has an address in a VLAN of a bridge's port, on purpose.
     assert built.returncode == 0 and set(re.findall(r"PVE\d+", built.stderr)) <= {"PVE927"}, built.stderr
     made = [(tmp_path / "dist" / "rich" / f"pve{number}.sh").read_text("utf-8") for number in (1, 2, 3)]
@@ -268,19 +275,19 @@ def test_a_new_target_is_one_new_file(name: str, tmp_path: Path) -> None:
         assert [part for part in shown if part not in script] == [] and [part for part in gone if part in script] == []
         assert f"target='{name}'" in script
     assert f'target = "{name}"' in (tmp_path / "dist" / "rich" / "manifest.toml").read_text("utf-8")
-    again = desk.pvegen("show", "--targets", "mine", cwd=tmp_path)
+    again = workstation.pvegen("show", "--targets", "mine", cwd=tmp_path)
     assert again.returncode == 0 and name in again.stdout
 
 
 def test_a_target_that_changes_is_built_anew(tmp_path: Path) -> None:
     """Nothing of what is kept from the last build stands in for it."""
-    (tmp_path / "cluster.toml").write_text(desk.small(target="pve-10"), "utf-8")
+    (tmp_path / "cluster.toml").write_text(workstation.small(target="pve-10"), "utf-8")
     (tmp_path / "mine").mkdir()
-    text = targets.shipped().text("pve-9")
+    text = targets.get_builtin_targets().read_text("pve-9")
     for pattern in ("14.*", "14.1*"):
         (tmp_path / "mine" / "pve-10.toml").write_text(text.replace('"13.*"', f'"{pattern}"'), "utf-8")
-        built = desk.pvegen("build", "--no-lint", "--targets", "mine", cwd=tmp_path)
+        built = workstation.pvegen("build", "--no-lint", "--targets", "mine", cwd=tmp_path)
         assert built.returncode == 0, built.stderr
         assert f"'{pattern}'" in (tmp_path / "dist" / "small" / "pve1.sh").read_text("utf-8")
     (tmp_path / "mine" / "pve-10.toml").write_text(text.replace('"14.1*"', '"14.2*"'), "utf-8")
-    assert desk.pvegen("build", "--check", "--no-lint", "--targets", "mine", cwd=tmp_path).returncode == 4
+    assert workstation.pvegen("build", "--check", "--no-lint", "--targets", "mine", cwd=tmp_path).returncode == 4

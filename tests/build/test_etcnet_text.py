@@ -10,8 +10,8 @@ import tempfile
 from pathlib import Path
 from typing import NamedTuple
 
-import desk
 import pytest
+import workstation
 
 ONE = """\
 format = 1
@@ -372,7 +372,7 @@ def script(own: str, network: str) -> tuple[str, str]:
     if "nic =" not in own:
         own = own.replace("\n", '\nnic = "eth0"\n', 1)
     with tempfile.TemporaryDirectory() as folder:
-        rendered = desk.rendered(desk.view_of(ONE.format(network=network) + own, Path(folder)))[0]
+        rendered = workstation.rendered(workstation.view_of(ONE.format(network=network) + own, Path(folder)))[0]
     parts = re.findall(
         r"^network_interfaces=[^\n]*\n|^network_state='[^']*'\n|^network_file\(\) \{.*?\n\}\n",
         rendered.text,

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import Path
 
-import desk
 import pytest
+import workstation
 from browser import Browser, found
 
 pytestmark = pytest.mark.browser
@@ -30,10 +30,10 @@ _COLOURS = """
 
 @pytest.fixture
 def picture(tmp_path: Path) -> Iterator[Browser]:
-    program = found() or desk.absent("there is no chromium here")
+    program = found() or workstation.absent("there is no chromium here")
     one = Browser(program, tmp_path)
     try:
-        one.open(desk.ROOT / "docs" / "flow.svg")
+        one.open(workstation.ROOT / "docs" / "flow.svg")
         yield one
     finally:
         one.close()

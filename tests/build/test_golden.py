@@ -8,11 +8,11 @@ import subprocess
 import tomllib
 from pathlib import Path
 
-import desk
 import pytest
+import workstation
 
 from pvegen import __version__
-from pvegen.build import build
+from pvegen.build import build_clusters
 
 RENEW = (
     "dist/ is not what the examples compile to now; read what changed, and renew it with:  pvegen build examples/*.toml"
@@ -26,16 +26,16 @@ def _cluster(path: Path) -> str:
     return str(tomllib.loads(path.read_text("utf-8"))["cluster"]["name"])
 
 
-@pytest.mark.parametrize("path", desk.EXAMPLES, ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", workstation.EXAMPLES, ids=lambda path: path.stem)
 def test_an_example_has_no_mistakes_but_those_that_are_its_point(path: Path) -> None:
     from pvegen.describe import load as description
 
-    loaded = description.load(path)
+    loaded = description.load_description(path)
     assert loaded.view is not None
     assert [mistake.code for mistake in loaded.mistakes] == POINT.get(path.stem, [])
 
 
-@pytest.mark.parametrize("path", desk.EXAMPLES, ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", workstation.EXAMPLES, ids=lambda path: path.stem)
 def test_an_example_explains_itself(path: Path) -> None:
     text = path.read_text("utf-8")
     assert text.startswith("# ") and f"pvegen build examples/{path.name}" in text
@@ -43,26 +43,28 @@ def test_an_example_explains_itself(path: Path) -> None:
 
 
 def test_dist_is_what_the_examples_compile_to(capsys: pytest.CaptureFixture[str]) -> None:
-    views = [desk.view(path) for path in desk.EXAMPLES]
-    status = build(views, desk.DIST, check=True, lint=False, snippets=None)
+    views = [workstation.view(path) for path in workstation.EXAMPLES]
+    status = build_clusters(views, workstation.DIST, check=True, lint=False, snippets=None)
     assert status == 0, f"{RENEW}\n\n{capsys.readouterr().out[:5000]}"
 
 
 def test_the_length_of_a_nodes_own_part_is_as_the_docs_say() -> None:
     said = re.search(
-        r"the node's own steps, some (\d+) lines", (desk.ROOT / "docs" / "node-script.md").read_text("utf-8")
+        r"the node's own steps, some (\d+) lines", (workstation.ROOT / "docs" / "node-script.md").read_text("utf-8")
     )
-    own = (desk.DIST / "mypve" / "pve1.sh").read_text("utf-8").partition("\n# -----")[0]
+    own = (workstation.DIST / "mypve" / "pve1.sh").read_text("utf-8").partition("\n# -----")[0]
     assert said and int(said[1]) == pytest.approx(own.count("\n"), rel=0.2)
 
 
 def test_every_folder_in_dist_has_an_example() -> None:
-    assert sorted(path.name for path in desk.DIST.iterdir()) == sorted(map(_cluster, desk.EXAMPLES)), RENEW
+    assert sorted(path.name for path in workstation.DIST.iterdir()) == sorted(map(_cluster, workstation.EXAMPLES)), (
+        RENEW
+    )
 
 
-@pytest.mark.parametrize("path", desk.EXAMPLES, ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", workstation.EXAMPLES, ids=lambda path: path.stem)
 def test_the_sums_and_the_manifest_say_what_is_there(path: Path) -> None:
-    folder = desk.DIST / _cluster(path)
+    folder = workstation.DIST / _cluster(path)
     made = [file for file in folder.iterdir() if file.name not in ("SHA256SUMS", "manifest.toml")]
     files = {file.name: hashlib.sha256(file.read_bytes()).hexdigest() for file in made}
     assert (folder / "SHA256SUMS").read_text() == "".join(f"{files[name]}  {name}\n" for name in sorted(files))
@@ -74,12 +76,12 @@ def test_the_sums_and_the_manifest_say_what_is_there(path: Path) -> None:
 
 
 def test_a_node_comes_after_the_member_that_it_joins() -> None:
-    manifest = tomllib.loads((desk.DIST / "trio" / "manifest.toml").read_text())
+    manifest = tomllib.loads((workstation.DIST / "trio" / "manifest.toml").read_text())
     assert manifest["order"] == ["pve1.sh", "pve2.sh", "pve3.sh"]
 
 
 def test_scripts_are_plain_text() -> None:
-    for path in desk.DIST.glob("*/*.sh"):
+    for path in workstation.DIST.glob("*/*.sh"):
         content = path.read_bytes()
         assert content.startswith(b"#!/bin/sh\n") and content.endswith(b'\nmain "$@"\n')
         assert b"\r" not in content.replace(b"'\r'", b"").replace(b"eol='\r'", b"") and content.isascii()
@@ -88,7 +90,11 @@ def test_scripts_are_plain_text() -> None:
 
 
 def test_every_script_parses(shell: tuple[str, ...], tmp_path: Path) -> None:
-    shapes = {s.own: s for p in (*desk.EXAMPLES, *desk.FIXTURES) for s in desk.rendered(desk.view(p))}
+    shapes = {
+        s.own: s
+        for p in (*workstation.EXAMPLES, *workstation.FIXTURES)
+        for s in workstation.rendered(workstation.view(p))
+    }
     for number, script in enumerate(shapes.values()):
         path = tmp_path / f"{number}.sh"
         path.write_text(script.text)

@@ -7,8 +7,8 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-import desk
 import pytest
+import workstation
 
 OURS = "10.0.0.251 pve1.localdomain pve1\n10.0.0.252 pve2.localdomain pve2\n"
 BLOCK = f"# BEGIN pvegen mypve: names\n{OURS}# END pvegen mypve: names\n"
@@ -71,7 +71,7 @@ CASES: dict[str, tuple[str | None, str]] = {
 @functools.cache
 def runtime() -> str:
     with tempfile.TemporaryDirectory() as folder:
-        return desk.rendered(desk.view_of(desk.small(), Path(folder)))[0].runtime.text
+        return workstation.rendered(workstation.view_of(workstation.small(), Path(folder)))[0].runtime.text
 
 
 def new_hosts(file: Path, members: str = "", lines: str = OURS) -> str:

@@ -5,23 +5,23 @@ from __future__ import annotations
 import random
 from typing import Any
 
-import desk
 import pytest
 import tomli_w
+import workstation
 from hypothesis import given
 from hypothesis import strategies as st
 from properties import examples
 from strategies import descriptions
 
-from pvegen.describe import annotated
-from pvegen.describe.derive import NodeView, View
-from pvegen.describe.wired import Interface
-from pvegen.network.common import resolver
-from pvegen.network.directories import etcnet
-from pvegen.network.stanzas import interfaces_file
-from pvegen.probe.cluster import describe
-from pvegen.probe.read import parse
-from pvegen.targets import load, shipped
+from pvegen.describe.derivation.interface_view import Interface
+from pvegen.describe.derivation.views import NodeView, View
+from pvegen.describe.writing import commented_toml
+from pvegen.network.common import format_resolv_conf
+from pvegen.network.etcnet import render_etcnet_lines
+from pvegen.network.ifupdown import render_interfaces_file
+from pvegen.probe.cluster import import_cluster
+from pvegen.probe.facts import parse_facts
+from pvegen.targets import get_builtin_targets, load_builtin_target
 
 PVE = {"alt-p8": ("4.4-1", "ALT Linux Server V 8.0 (p8)"), "alt-p11": ("8.4.1", "ALT Virtualization 11.0 (p11)")}
 
@@ -47,7 +47,7 @@ def facts_of(view: View, node: NodeView) -> str:
             to = str(way.to).removesuffix("/32").removesuffix("/128")
             lines.append(f"route {to} {way.via or '-'} {one.name} {way.metric or (1024 if ':' in to else 0)}")
     lines += [f"route default {via} {node.main.name} 0" for via in (node.main.gateway, node.main.gateway6) if via]
-    own = "net-" if load(cluster.target).network["manager"] == "etcnet" else ""
+    own = "net-" if load_builtin_target(cluster.target).network["manager"] == "etcnet" else ""
     for one in node.interfaces:
         lines.append(f"configured {one.name} method {'dhcp' if one.keep else 'static'}")
         lines += [f"configured {one.name} {own}has {address}" for address in one.all_addresses]
@@ -57,7 +57,7 @@ def facts_of(view: View, node: NodeView) -> str:
         lines += [f"configured {one.name} below {' '.join(one.lowers)}"] if one.kind in ("bond", "bridge") else []
         lines += [f"configured {one.name} {key} yes" for key in ("masquerade", "routed") if getattr(one, key)]
         lines += [f"configured {one.name} bridge-vids {one.vlans}"] if one.vlan_aware else []
-    stated = resolver(view)
+    stated = format_resolv_conf(view)
     lines += [f"configured {node.main.name} dns-{line.replace('nameserver ', 'nameservers ')}" for line in stated]
     lines.append(f"known-as {_address(node, node.main).partition('/')[0]}")
     if cluster.names == "hosts":
@@ -117,18 +117,22 @@ def _corosync(view: View) -> list[str]:
 
 
 def imported(texts: list[str]) -> str:
-    found = [parse(f"{number}.facts", text.encode()) for number, text in enumerate(texts)]
-    return annotated.dumps(*describe(found, shipped()))
+    found = [parse_facts(f"{number}.facts", text.encode()) for number, text in enumerate(texts)]
+    return commented_toml.dump_commented_toml(*import_cluster(found, get_builtin_targets()))
 
 
 def said(view: View) -> list[dict[str, Any]]:
     """What a cluster's scripts are to bring about, as far as running nodes can tell."""
-    system = load(view.description.cluster.target)
+    system = load_builtin_target(view.description.cluster.target)
     found = []
     for node in view.nodes:
         network, domain = view.description.network, view.description.cluster.domain
         is_etcnet = system.network["manager"] == "etcnet"
-        files = etcnet(node, network, domain, system.network) if is_etcnet else interfaces_file(view, node)
+        files = (
+            render_etcnet_lines(node, network, domain, system.network)
+            if is_etcnet
+            else render_interfaces_file(view, node)
+        )
         # Whether something is stated, or what a new file gets, is the same on a node that has it. So it is with options of
         # a bond, of which those that are stated have a line of their own.
         files = [line.replace("?", ":", 1).partition(" # ")[0] for line in files if ":BONDOPTIONS=" not in line]
@@ -180,7 +184,7 @@ def test_what_is_imported_builds_what_is_there(
     data: dict[str, Any], has_more: bool, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     folder = tmp_path_factory.getbasetemp()
-    view = desk.view_of(tomli_w.dumps(data), folder)
+    view = workstation.view_of(tomli_w.dumps(data), folder)
     texts = [facts_of(view, node) for node in view.nodes]
     if has_more:
         texts = [
@@ -189,4 +193,4 @@ def test_what_is_imported_builds_what_is_there(
         ]
     random.Random(len(texts[0])).shuffle(texts)
     text = imported(texts)
-    assert said(desk.view_of(text, folder)) == said(view), text
+    assert said(workstation.view_of(text, folder)) == said(view), text

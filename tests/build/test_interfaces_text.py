@@ -14,8 +14,8 @@ import tempfile
 from pathlib import Path
 from typing import NamedTuple
 
-import desk
 import pytest
+import workstation
 
 ONE = """\
 format = 1
@@ -452,7 +452,7 @@ def test_what_is_described_alone_changes(name: str, tmp_path: Path) -> None:
 def script(own: str) -> tuple[str, str]:
     """The runtime of a node's script, and the lines that it calls want_interfaces with."""
     with tempfile.TemporaryDirectory() as folder:
-        rendered = desk.rendered(desk.view_of(ONE + own, Path(folder)))[0]
+        rendered = workstation.rendered(workstation.view_of(ONE + own, Path(folder)))[0]
     call = r"want_interfaces <<'?END'?(?: #.*?)?\n(.*?)\nEND\n"
     found = re.search(call, rendered.text, re.DOTALL)
     assert found is not None

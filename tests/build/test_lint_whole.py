@@ -7,11 +7,11 @@ import subprocess
 from collections.abc import Iterable
 from pathlib import Path
 
-import desk
 import pytest
+import workstation
 
 from pvegen.shell import lint
-from pvegen.shell.render import Rendered
+from pvegen.shell.render import RenderedScript
 
 pytestmark = pytest.mark.slow
 
@@ -19,22 +19,27 @@ pytestmark = pytest.mark.slow
 CHAIN = 'joins = "pve2"\n'
 BY_API = ('domain = "example.org"', 'domain = "example.org"\njoin = "api"')
 ROLES = {
-    "single-alt-p8": desk.small(target="alt-p8", nodes=["pve1"]),
-    "single-pve-9": desk.small(target="pve-9", nodes=["pve1"]),
-    "chain-alt-p8": desk.small(target="alt-p8") + CHAIN,
-    "chain-pve-6": desk.small(target="pve-6") + CHAIN,
-    "chain-pve-9": desk.small(target="pve-9") + CHAIN,
-    "api-alt-p11": desk.small(target="alt-p11").replace(*BY_API) + CHAIN,
-    "api-pve-9": desk.small(target="pve-9").replace(*BY_API) + CHAIN,
+    "single-alt-p8": workstation.small(target="alt-p8", nodes=["pve1"]),
+    "single-pve-9": workstation.small(target="pve-9", nodes=["pve1"]),
+    "chain-alt-p8": workstation.small(target="alt-p8") + CHAIN,
+    "chain-pve-6": workstation.small(target="pve-6") + CHAIN,
+    "chain-pve-9": workstation.small(target="pve-9") + CHAIN,
+    "api-alt-p11": workstation.small(target="alt-p11").replace(*BY_API) + CHAIN,
+    "api-pve-9": workstation.small(target="pve-9").replace(*BY_API) + CHAIN,
 }
-DESCRIPTIONS = [*desk.EXAMPLES, *(path for path in desk.FIXTURES if path.stem in ("trust_by_keys", "whole_cluster"))]
+DESCRIPTIONS = [
+    *workstation.EXAMPLES,
+    *(path for path in workstation.FIXTURES if path.stem in ("trust_by_keys", "whole_cluster")),
+]
 
 
-def check_scripts(scripts: Iterable[Rendered]) -> list[str]:
+def check_scripts(scripts: Iterable[RenderedScript]) -> list[str]:
     """Returns the findings in one script for each combination of chapters."""
     findings = []
     for script in {tuple(chapter.name for chapter in one.chapters): one for one in scripts}.values():
-        done = subprocess.run(lint.command(), input=script.text, capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            lint.build_shellcheck_command(), input=script.text, capture_output=True, text=True, check=False
+        )
         findings += [
             f"{script.node}.sh:{c['line']}: SC{c['code']} {c['message']}" for c in json.loads(done.stdout)["comments"]
         ]
@@ -43,14 +48,14 @@ def check_scripts(scripts: Iterable[Rendered]) -> list[str]:
 
 @pytest.mark.ci
 def test_the_script_of_a_node_that_only_joins(tmp_path: Path) -> None:
-    assert check_scripts(desk.rendered(desk.view_of(ROLES["chain-alt-p8"], tmp_path))[2:]) == []
+    assert check_scripts(workstation.rendered(workstation.view_of(ROLES["chain-alt-p8"], tmp_path))[2:]) == []
 
 
 @pytest.mark.parametrize("roles", ROLES)
 def test_scripts_of_every_role(roles: str, tmp_path: Path) -> None:
-    assert check_scripts(desk.rendered(desk.view_of(ROLES[roles], tmp_path))) == []
+    assert check_scripts(workstation.rendered(workstation.view_of(ROLES[roles], tmp_path))) == []
 
 
 @pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)
 def test_scripts_of_the_examples(path: Path) -> None:
-    assert check_scripts(desk.rendered(desk.view(path))) == []
+    assert check_scripts(workstation.rendered(workstation.view(path))) == []

@@ -7,7 +7,7 @@ import tomllib
 from pathlib import Path
 
 from pvegen.review.compare import RISKS
-from pvegen.shell.steps import Facts
+from pvegen.shell.steps import StepMetadata
 
 ROOT = Path(__file__).resolve().parents[2]
 SNIPPETS = ROOT / "snippets"
@@ -34,6 +34,6 @@ def test_what_is_said_is_in_the_catalogue() -> None:
 def test_every_step_has_all_that_is_said_of_it() -> None:
     assert STEPS.keys() == {path.stem for path in (SNIPPETS / "steps").glob("*.sh")}
     for name, facts in STEPS.items():
-        assert {"title", "why", "does", "risk"} <= facts.keys() <= {*Facts._fields, "step", "title", "why"}, name
+        assert {"title", "why", "does", "risk"} <= facts.keys() <= {*StepMetadata._fields, "step", "title", "why"}, name
         assert facts["risk"] in RISKS, name
         assert facts.get("member_undoes", []) in ([], ["files"], ["files", "units"]), name

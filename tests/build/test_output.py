@@ -16,11 +16,11 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-import desk
 import pytest
+import workstation
 
 from pvegen import build, output
-from pvegen.errors import MISTAKES, STALE, Refused
+from pvegen.errors import EXIT_CHANGES, EXIT_FAILURE, UserError
 from pvegen.output import Folder, lock
 from pvegen.output.manifest import MANIFEST, SUMS
 
@@ -37,35 +37,35 @@ NEW = [_folder("one", "a.sh", "b.sh"), _folder("two", "c.sh")]
 
 def _is(place: Path, folders: list[Folder]) -> bool:
     wanted = {f"{folder.name}/{name}": content for folder in folders for name, content in folder.files.items()}
-    return desk.tree(place) == wanted and not [p for p in place.iterdir() if p.name.startswith(".")]
+    return workstation.tree(place) == wanted and not [p for p in place.iterdir() if p.name.startswith(".")]
 
 
 @pytest.fixture
 def dist(tmp_path: Path) -> Path:
     """A folder that holds OLD."""
-    output.write(tmp_path / "dist", OLD)
+    output.write_folders(tmp_path / "dist", OLD)
     return tmp_path / "dist"
 
 
 def test_folders_are_made_where_there_were_none(tmp_path: Path) -> None:
-    output.write(tmp_path / "a" / "b", NEW)
+    output.write_folders(tmp_path / "a" / "b", NEW)
     assert _is(tmp_path / "a" / "b", NEW)
 
 
 def test_old_folders_are_replaced(dist: Path) -> None:
-    output.write(dist, NEW)
+    output.write_folders(dist, NEW)
     assert _is(dist, NEW)
 
 
 def test_so_they_are_where_names_cannot_be_exchanged(dist: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(output, "_swap", lambda one, other: False)
-    output.write(dist, NEW)
+    monkeypatch.setattr(output, "_swap_atomically", lambda one, other: False)
+    output.write_folders(dist, NEW)
     assert _is(dist, NEW)
 
 
 def test_what_is_the_same_is_not_touched(dist: Path) -> None:
     before = {path: path.stat() for path in dist.rglob("*")}
-    output.write(dist, [OLD[0], NEW[1]])
+    output.write_folders(dist, [OLD[0], NEW[1]])
     after = {path: path.stat() for path in dist.rglob("*")}
     assert {p.name for p in after if after[p].st_ino != before[p].st_ino} == {
         "two",
@@ -78,28 +78,28 @@ def test_what_is_the_same_is_not_touched(dist: Path) -> None:
 
 def test_a_node_that_left_the_description_leaves_the_folder(dist: Path) -> None:
     smaller = _folder("one", "a.sh")
-    assert output.strays(dist, [smaller]) == []
-    output.write(dist, [smaller])
+    assert output.find_foreign_files(dist, [smaller]) == []
+    output.write_folders(dist, [smaller])
     assert sorted(os.listdir(dist / "one")) == ["SHA256SUMS", "a.sh", "manifest.toml"]
 
 
 def test_a_script_that_was_changed_by_hand_is_built_anew(dist: Path) -> None:
     (dist / "one" / "a.sh").write_text("edited")
-    assert output.strays(dist, OLD) == []
-    output.write(dist, OLD)
+    assert output.find_foreign_files(dist, OLD) == []
+    output.write_folders(dist, OLD)
     assert _is(dist, OLD)
 
 
 def test_other_clusters_stay(dist: Path) -> None:
-    assert output.strays(dist, [NEW[0]]) == []
-    output.write(dist, [NEW[0]])
+    assert output.find_foreign_files(dist, [NEW[0]]) == []
+    output.write_folders(dist, [NEW[0]])
     assert _is(dist, [NEW[0], OLD[1]])
 
 
 def test_files_can_be_read_by_whoever_the_umask_lets(tmp_path: Path) -> None:
     old = os.umask(0o022)
     try:
-        output.write(tmp_path / "dist", NEW)
+        output.write_folders(tmp_path / "dist", NEW)
     finally:
         os.umask(old)
     modes = {stat.S_IMODE(path.stat().st_mode) for path in (tmp_path / "dist").rglob("*")}
@@ -131,40 +131,40 @@ def test_files_can_be_read_by_whoever_the_umask_lets(tmp_path: Path) -> None:
 )  # fmt: skip
 def test_what_no_build_made_is_a_stray(dist: Path, make: object, found: str | None) -> None:
     make(dist)  # type: ignore[operator]
-    assert output.strays(dist, NEW) == ([str(dist / found) + "/" * found.endswith("/")] if found else [])
+    assert output.find_foreign_files(dist, NEW) == ([str(dist / found) + "/" * found.endswith("/")] if found else [])
 
 
 def test_a_stray_stops_a_build_and_a_check(tmp_path: Path) -> None:
-    (tmp_path / "cluster.toml").write_text(desk.small())
-    assert desk.pvegen("build", "--no-lint", cwd=tmp_path).returncode == 0
+    (tmp_path / "cluster.toml").write_text(workstation.small())
+    assert workstation.pvegen("build", "--no-lint", cwd=tmp_path).returncode == 0
     (tmp_path / "dist" / "small" / "notes.txt").write_text("mine")
     for call in (["build", "--no-lint"], ["build", "--no-lint", "--check"]):
-        done = desk.pvegen(*call, cwd=tmp_path)
-        assert done.returncode == MISTAKES
+        done = workstation.pvegen(*call, cwd=tmp_path)
+        assert done.returncode == EXIT_FAILURE
         assert "dist/small/notes.txt" in done.stderr and "Move them away" in done.stderr
     assert (tmp_path / "dist" / "small" / "notes.txt").read_text() == "mine"
 
 
 @pytest.mark.parametrize("where", ["dist", "dist/small", "."], ids=["output", "cluster", "above"])
 def test_a_file_in_the_way_is_one_clear_message(tmp_path: Path, where: str) -> None:
-    (tmp_path / "cluster.toml").write_text(desk.small())
+    (tmp_path / "cluster.toml").write_text(workstation.small())
     place = "dist"
     if where == ".":
         place = "cluster.toml/dist"
     else:
         (tmp_path / where).parent.mkdir(exist_ok=True)
         (tmp_path / where).write_text("mine")
-    before = desk.tree(tmp_path)
-    done = desk.pvegen("build", "--no-lint", "-o", place, cwd=tmp_path)
-    assert done.returncode == MISTAKES and "Traceback" not in done.stderr
+    before = workstation.tree(tmp_path)
+    done = workstation.pvegen("build", "--no-lint", "-o", place, cwd=tmp_path)
+    assert done.returncode == EXIT_FAILURE and "Traceback" not in done.stderr
     assert str(Path(place)) in done.stderr
-    assert desk.tree(tmp_path) == before
+    assert workstation.tree(tmp_path) == before
 
 
 def test_an_unwritable_folder_is_one_clear_message(tmp_path: Path) -> None:
-    (tmp_path / "cluster.toml").write_text(desk.small())
-    done = desk.pvegen("build", "--no-lint", "-o", "/proc/nowhere/dist", cwd=tmp_path)
-    assert done.returncode == MISTAKES
+    (tmp_path / "cluster.toml").write_text(workstation.small())
+    done = workstation.pvegen("build", "--no-lint", "-o", "/proc/nowhere/dist", cwd=tmp_path)
+    assert done.returncode == EXIT_FAILURE
     assert "cannot write /proc/nowhere/dist" in done.stderr and "Nothing was changed" in done.stderr
 
 
@@ -190,12 +190,12 @@ def test_a_rename_that_fails_leaves_all_as_it_was(
     dist: Path, monkeypatch: pytest.MonkeyPatch, nth: int, swap: bool
 ) -> None:
     if swap:
-        monkeypatch.setattr(output, "_swap", _Fails(output._swap, min(nth, 2)))
+        monkeypatch.setattr(output, "_swap_atomically", _Fails(output._swap_atomically, min(nth, 2)))
     else:
-        monkeypatch.setattr(output, "_swap", lambda one, other: False)
+        monkeypatch.setattr(output, "_swap_atomically", lambda one, other: False)
         monkeypatch.setattr(os, "rename", _Fails(os.rename, nth))
-    with pytest.raises(Refused, match="No space left"):
-        output.write(dist, NEW)
+    with pytest.raises(UserError, match="No space left"):
+        output.write_folders(dist, NEW)
     assert _is(dist, OLD)
 
 
@@ -204,8 +204,8 @@ def test_a_file_that_cannot_be_written_leaves_all_as_it_was(
     dist: Path, monkeypatch: pytest.MonkeyPatch, nth: int
 ) -> None:
     monkeypatch.setattr(Path, "open", _method(nth))
-    with pytest.raises(Refused, match="No space left"):
-        output.write(dist, NEW)
+    with pytest.raises(UserError, match="No space left"):
+        output.write_folders(dist, NEW)
     assert _is(dist, OLD)
 
 
@@ -218,8 +218,8 @@ def _method(nth: int) -> object:
 
 def test_folders_made_for_nothing_are_removed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(Path, "open", _method(2))
-    with pytest.raises(Refused):
-        output.write(tmp_path / "a" / "b", NEW)
+    with pytest.raises(UserError):
+        output.write_folders(tmp_path / "a" / "b", NEW)
     assert list(tmp_path.iterdir()) == []
 
 
@@ -229,10 +229,10 @@ def test_an_interrupted_build_leaves_all_as_it_was(dist: Path, monkeypatch: pyte
             raise KeyboardInterrupt
         return swap(*_)  # type: ignore[arg-type]
 
-    swap = output._swap
-    monkeypatch.setattr(output, "_swap", interrupt)
+    swap = output._swap_atomically
+    monkeypatch.setattr(output, "_swap_atomically", interrupt)
     with pytest.raises(KeyboardInterrupt):
-        output.write(dist, NEW)
+        output.write_folders(dist, NEW)
     assert _is(dist, OLD)
 
 
@@ -254,9 +254,9 @@ def small_disk(tmp_path: Path) -> Iterator[Path]:
 @pytest.mark.needs("root")
 def test_a_full_disk_leaves_all_as_it_was(small_disk: Path) -> None:
     fits = [Folder("one", {"a.sh": b"x" * 70_000, MANIFEST: b"", SUMS: b""})]
-    output.write(small_disk, fits)
-    with pytest.raises(Refused, match="No space left"):
-        output.write(small_disk, [fits[0]._replace(files=fits[0].files | {"a.sh": b"y" * 70_000})])
+    output.write_folders(small_disk, fits)
+    with pytest.raises(UserError, match="No space left"):
+        output.write_folders(small_disk, [fits[0]._replace(files=fits[0].files | {"a.sh": b"y" * 70_000})])
     assert _is(small_disk, fits)
 
 
@@ -264,12 +264,12 @@ def test_a_full_disk_leaves_all_as_it_was(small_disk: Path) -> None:
 @pytest.mark.needs("root")
 def test_a_read_only_disk_is_enough_where_nothing_changes(small_disk: Path) -> None:
     folders = [Folder("one", {"a.sh": b"x", MANIFEST: b"", SUMS: b""})]
-    output.write(small_disk, folders)
+    output.write_folders(small_disk, folders)
     subprocess.run(["mount", "-o", "remount,ro", str(small_disk)], check=True)
-    output.write(small_disk, folders)
-    assert list(output.differences(small_disk, folders)) == []
-    with pytest.raises(Refused, match="Read-only"):
-        output.write(small_disk, NEW)
+    output.write_folders(small_disk, folders)
+    assert list(output.find_stale_files(small_disk, folders)) == []
+    with pytest.raises(UserError, match="Read-only"):
+        output.write_folders(small_disk, NEW)
 
 
 # A build that is killed, and builds at the same time.
@@ -314,9 +314,11 @@ def _write_until(dist: Path, left: int, swap: bool) -> None:
             lambda self, mode="r", *rest, **named: (begun if mode == "xb" else opened)(self, mode, *rest, **named),
         )
         patched.setattr(os, "rename", killing(os.rename))
-        patched.setattr(output, "_swap", killing(output._swap) if swap else lambda one, other: False)
+        patched.setattr(
+            output, "_swap_atomically", killing(output._swap_atomically) if swap else lambda one, other: False
+        )
         patched.setattr(output.shutil, "rmtree", killing(output.shutil.rmtree))
-        output.write(dist, NEW)
+        output.write_folders(dist, NEW)
 
 
 @pytest.mark.parametrize("swap", [True, False], ids=["exchange", "two renames"])
@@ -324,7 +326,7 @@ def test_a_killed_build_leaves_old_or_new_and_the_next_one_clears_up(tmp_path: P
     killed = 0
     for nth in range(1, 30):
         dist = tmp_path / str(nth)
-        output.write(dist, OLD)
+        output.write_folders(dist, OLD)
         status = _killed(dist, nth, swap)
         if status == 0:
             assert _is(dist, NEW), nth
@@ -336,17 +338,17 @@ def test_a_killed_build_leaves_old_or_new_and_the_next_one_clears_up(tmp_path: P
             here_now = {path.name: path.read_bytes() for path in place.iterdir()} if place.exists() else None
             # Two renames leave a moment without either; the old one is beside it then, and comes back.
             assert here_now in ((old.files, new.files) if swap else (old.files, new.files, None)), nth
-        output._clear(dist)
+        output._clean_up_killed_builds(dist)
         assert sorted(os.listdir(dist)) == ["one", "two"], nth
-        output.write(dist, NEW)
+        output.write_folders(dist, NEW)
         assert _is(dist, NEW), nth
     assert killed >= 12 and status == 0
 
 
 def test_builds_of_one_folder_at_the_same_time_wait_for_one_another(tmp_path: Path) -> None:
-    (tmp_path / "a.toml").write_text(desk.small())
-    (tmp_path / "b.toml").write_text(desk.small(nodes=["pve4", "pve5"]))
-    env = {**os.environ, "PYTHONPATH": str(desk.ROOT)}
+    (tmp_path / "a.toml").write_text(workstation.small())
+    (tmp_path / "b.toml").write_text(workstation.small(nodes=["pve4", "pve5"]))
+    env = {**os.environ, "PYTHONPATH": str(workstation.ROOT)}
     words = [sys.executable, "-m", "pvegen", "build", "--no-lint"]
     builds = [
         subprocess.Popen([*words, name], cwd=tmp_path, env=env, stdout=subprocess.DEVNULL)
@@ -385,23 +387,23 @@ def test_what_is_in_the_way_is_looked_for_when_the_build_before_is_done(
 ) -> None:
     """A build that waits decides by what it finds then: a file that came meanwhile stops it."""
     with ThreadPoolExecutor() as pool:
-        with lock.held(dist):
+        with lock.lock_folder(dist):
             waits = threading.Event()
             monkeypatch.setattr(lock.time, "sleep", lambda _: waits.set())
-            second = pool.submit(output.write, dist, NEW)
+            second = pool.submit(output.write_folders, dist, NEW)
             assert waits.wait(60)
             (dist / "one" / "notes.txt").write_text("mine")
-        with pytest.raises(Refused, match=r"one/notes\.txt"):
+        with pytest.raises(UserError, match=r"one/notes\.txt"):
             second.result(60)
     assert (dist / "one" / "notes.txt").read_text() == "mine"
 
 
 def test_a_build_that_keeps_the_folder_too_long_is_named(dist: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(lock, "LIMIT", 0.1)
-    with lock.held(dist):
+    with lock.lock_folder(dist):
         began = time.monotonic()
-        with pytest.raises(Refused, match="another build is writing there"):
-            output.write(dist, NEW)
+        with pytest.raises(UserError, match="another build is writing there"):
+            output.write_folders(dist, NEW)
     assert time.monotonic() - began < 5
     assert _is(dist, OLD)
 
@@ -410,25 +412,30 @@ def test_a_build_that_keeps_the_folder_too_long_is_named(dist: Path, monkeypatch
 
 
 def test_a_check_shows_what_is_stale_and_writes_nothing(tmp_path: Path) -> None:
-    (tmp_path / "cluster.toml").write_text(desk.small())
+    (tmp_path / "cluster.toml").write_text(workstation.small())
     check = ["build", "--no-lint", "--check"]
-    none = desk.pvegen(*check, cwd=tmp_path)
-    assert none.returncode == STALE and not (tmp_path / "dist").exists()
+    none = workstation.pvegen(*check, cwd=tmp_path)
+    assert none.returncode == EXIT_CHANGES and not (tmp_path / "dist").exists()
     assert "dist/small/pve1.sh: is not there yet\n" in none.stdout
-    assert "--- /dev/null\n+++ dist/small/pve1.sh (built now)" in desk.pvegen(*check, "--diff", cwd=tmp_path).stdout
-    assert desk.pvegen("build", "--no-lint", cwd=tmp_path).returncode == 0
-    current = desk.pvegen(*check, cwd=tmp_path)
+    assert (
+        "--- /dev/null\n+++ dist/small/pve1.sh (built now)" in workstation.pvegen(*check, "--diff", cwd=tmp_path).stdout
+    )
+    assert workstation.pvegen("build", "--no-lint", cwd=tmp_path).returncode == 0
+    current = workstation.pvegen(*check, cwd=tmp_path)
     assert (current.returncode, current.stderr) == (0, "")
     script = tmp_path / "dist" / "small" / "pve2.sh"
     script.write_text(script.read_text().replace("need_release ", "need_relaese "))
-    before = desk.tree(tmp_path)
-    named = desk.pvegen(*check, cwd=tmp_path)
-    assert (named.returncode, named.stdout) == (STALE, "dist/small/pve2.sh: differs from what would be built now\n")
-    stale = desk.pvegen(*check, "--diff", cwd=tmp_path)
-    assert stale.returncode == STALE
+    before = workstation.tree(tmp_path)
+    named = workstation.pvegen(*check, cwd=tmp_path)
+    assert (named.returncode, named.stdout) == (
+        EXIT_CHANGES,
+        "dist/small/pve2.sh: differs from what would be built now\n",
+    )
+    stale = workstation.pvegen(*check, "--diff", cwd=tmp_path)
+    assert stale.returncode == EXIT_CHANGES
     assert "-    need_relaese " in stale.stdout and "+    need_release " in stale.stdout and "is stale" in stale.stderr
     assert "pve1.sh" not in stale.stdout
-    assert desk.tree(tmp_path) == before
+    assert workstation.tree(tmp_path) == before
 
 
 @pytest.mark.parametrize(
@@ -438,19 +445,21 @@ def test_a_check_shows_what_is_stale_and_writes_nothing(tmp_path: Path) -> None:
 )
 def test_a_difference_in_what_is_not_seen_is_shown(dist: Path, old: bytes, shown: str) -> None:
     (dist / "one" / "a.sh").write_bytes(old)
-    assert any(line.startswith(shown) for one in output.differences(dist, [NEW[0]]) for line in one.lines())
+    assert any(line.startswith(shown) for one in output.find_stale_files(dist, [NEW[0]]) for line in one.lines())
 
 
 def test_that_it_is_stale_stands_last_where_both_streams_go_to_one_file(tmp_path: Path) -> None:
-    words = [sys.executable, "-m", "pvegen", "build", "--no-lint", "--check", desk.EXAMPLES[0], "-o", tmp_path]
+    words = [sys.executable, "-m", "pvegen", "build", "--no-lint", "--check", workstation.EXAMPLES[0], "-o", tmp_path]
     env = {name: value for name, value in os.environ.items() if name != "PYTHONUNBUFFERED"}
     both = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "text": True}
-    done = subprocess.run(words, cwd=desk.ROOT, env=env, check=False, **both)
-    assert done.returncode == STALE and "is stale" in done.stdout.splitlines()[-1]
+    done = subprocess.run(words, cwd=workstation.ROOT, env=env, check=False, **both)
+    assert done.returncode == EXIT_CHANGES and "is stale" in done.stdout.splitlines()[-1]
 
 
 def test_a_script_that_is_no_more_described_is_stale(dist: Path) -> None:
-    lines = [line for one in output.differences(dist, [_folder("one", "a.sh", text="old")]) for line in one.lines()]
+    lines = [
+        line for one in output.find_stale_files(dist, [_folder("one", "a.sh", text="old")]) for line in one.lines()
+    ]
     assert f"--- {dist}/one/b.sh" in lines and "+++ /dev/null" in lines
 
 
@@ -458,14 +467,17 @@ def test_a_check_of_several_descriptions_sees_a_cluster_that_none_of_them_descri
     dist = tmp_path / "dist"
     files = [tmp_path / "a.toml", tmp_path / "b.toml"]
     for file in files:
-        file.write_text(desk.small(name=file.stem))
-    assert desk.pvegen("build", "--no-lint", *files, "-o", dist).returncode == 0
-    both = desk.pvegen("build", "--no-lint", "--check", *files, "-o", dist)
+        file.write_text(workstation.small(name=file.stem))
+    assert workstation.pvegen("build", "--no-lint", *files, "-o", dist).returncode == 0
+    both = workstation.pvegen("build", "--no-lint", "--check", *files, "-o", dist)
     assert (both.returncode, both.stderr) == (0, "")
     shutil.copytree(dist / "a", dist / "old")
-    stale = desk.pvegen("build", "--no-lint", "--check", *files, "-o", dist)
-    assert stale.returncode == STALE and f"built from no description that is named here: {dist}/old/" in stale.stderr
-    one = desk.pvegen("build", "--no-lint", "--check", files[0], "-o", dist)
+    stale = workstation.pvegen("build", "--no-lint", "--check", *files, "-o", dist)
+    assert (
+        stale.returncode == EXIT_CHANGES
+        and f"built from no description that is named here: {dist}/old/" in stale.stderr
+    )
+    one = workstation.pvegen("build", "--no-lint", "--check", files[0], "-o", dist)
     assert one.returncode == 0 and f"not checked, built from other descriptions: {dist}/b/, {dist}/old/" in one.stderr
 
 
@@ -485,12 +497,12 @@ def test_an_output_folder_that_cannot_be_read_is_told_with_what_to_do(
     dist: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     _refuse(monkeypatch, dist)
-    with pytest.raises(Refused, match=r"cannot read .*dist: Permission denied\. Nothing was changed\. .* -o\."):
-        output.write(dist, NEW)
-    with pytest.raises(Refused, match="cannot read"):
-        build._compare(dist, NEW, None, diff=False)
+    with pytest.raises(UserError, match=r"cannot read .*dist: Permission denied\. Nothing was changed\. .* -o\."):
+        output.write_folders(dist, NEW)
+    with pytest.raises(UserError, match="cannot read"):
+        build._report_stale_files(dist, NEW, None, diff=False)
 
 
 def test_another_clusters_folder_that_cannot_be_read_is_left_alone(dist: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     _refuse(monkeypatch, dist / "two")
-    assert output.strays(dist, NEW[:1]) == []
+    assert output.find_foreign_files(dist, NEW[:1]) == []

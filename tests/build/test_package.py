@@ -11,8 +11,8 @@ import tarfile
 import zipfile
 from pathlib import Path
 
-import desk
 import pytest
+import workstation
 
 import pvegen
 
@@ -35,7 +35,7 @@ def _run(*words: object, cwd: Path, env: dict[str, str] | None = None) -> subpro
 
 def _built(source: Path, kind: str, out: Path) -> Path:
     if importlib.util.find_spec("hatchling") is None:
-        desk.absent("hatchling, which builds the wheel, is not installed")
+        workstation.absent("hatchling, which builds the wheel, is not installed")
     done = _run(sys.executable, "-m", "hatchling", "build", "-t", kind, "-d", out, cwd=source)
     assert done.returncode == 0, done.stdout + done.stderr
     return next(out.iterdir())
@@ -46,9 +46,9 @@ def source(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A copy of what the repository holds of the package."""
     place = tmp_path_factory.mktemp("source")
     for name in ("pyproject.toml", "README.md", "LICENSE"):
-        shutil.copy(desk.ROOT / name, place)
+        shutil.copy(workstation.ROOT / name, place)
     for name in ("pvegen", "snippets"):
-        shutil.copytree(desk.ROOT / name, place / name, ignore=shutil.ignore_patterns("__pycache__"))
+        shutil.copytree(workstation.ROOT / name, place / name, ignore=shutil.ignore_patterns("__pycache__"))
     return place
 
 
@@ -64,9 +64,11 @@ def _content(wheel: Path) -> dict[str, bytes]:
 
 def test_everything_travels_in_the_wheel(wheel: Path) -> None:
     content = _content(wheel)
-    ours = {f"pvegen/snippets/{name}": data for name, data in desk.tree(desk.ROOT / "snippets").items()}
+    ours = {f"pvegen/snippets/{name}": data for name, data in workstation.tree(workstation.ROOT / "snippets").items()}
     ours |= {
-        f"pvegen/{name}": data for name, data in desk.tree(desk.ROOT / "pvegen").items() if "__pycache__" not in name
+        f"pvegen/{name}": data
+        for name, data in workstation.tree(workstation.ROOT / "pvegen").items()
+        if "__pycache__" not in name
     }
     assert {name: data for name, data in content.items() if ".dist-info/" not in name} == ours
     assert wheel.name == f"pvegen-{pvegen.__version__}-py3-none-any.whl"
@@ -87,18 +89,18 @@ def test_the_wheel_alone_builds_what_the_repository_builds(wheel: Path, tmp_path
     python = tmp_path / "venv" / "bin" / "python"
     done = _run(python, "-m", "pip", "install", "-q", "--disable-pip-version-check", wheel, cwd=tmp_path)
     if done.returncode and any(sign in done.stderr for sign in NETWORK):
-        desk.absent("no package index to install from")
+        workstation.absent("no package index to install from")
     assert done.returncode == 0, done.stderr
-    for path in desk.EXAMPLES:
+    for path in workstation.EXAMPLES:
         shutil.copy(path, tmp_path)
     pvegen = tmp_path / "venv" / "bin" / "pvegen"
     env = {"HOME": str(tmp_path), "XDG_CACHE_HOME": "", "PATH": "/nonexistent"}
     # With ShellCheck once: it has come with the wheel.
-    for words in ([LOCAL], ["--no-lint", *(path.name for path in desk.EXAMPLES)]):
+    for words in ([LOCAL], ["--no-lint", *(path.name for path in workstation.EXAMPLES)]):
         built = _run(pvegen, "build", *words, cwd=tmp_path, env=env)
         assert built.returncode == 0, built.stderr
-    assert desk.pvegen("build", "--no-lint", *desk.EXAMPLES, "-o", tmp_path / "here").returncode == 0
-    assert desk.tree(tmp_path / "dist") == desk.tree(tmp_path / "here")
+    assert workstation.pvegen("build", "--no-lint", *workstation.EXAMPLES, "-o", tmp_path / "here").returncode == 0
+    assert workstation.tree(tmp_path / "dist") == workstation.tree(tmp_path / "here")
 
 
 @pytest.fixture(scope="session")
@@ -109,7 +111,7 @@ def installers(tmp_path_factory: pytest.TempPathFactory) -> Path:
     pip = [place / "venv" / "bin" / "python", "-m", "pip", "install", "-q", "--disable-pip-version-check"]
     done = _run(*pip, "uv", "pipx", cwd=place)
     if done.returncode and any(sign in done.stderr for sign in NETWORK):
-        desk.absent("no package index to install from")
+        workstation.absent("no package index to install from")
     assert done.returncode == 0, done.stderr
     return place / "venv" / "bin"
 

@@ -11,22 +11,26 @@ from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from threading import Thread
 
-import desk
 import pytest
+import workstation
 
 from pvegen import targets
-from pvegen.plan.packages import packages
+from pvegen.plan.packages import plan_apt_repositories
 
 SERVERS = {"PROXMOX-DOWNLOAD": "download.example.org", "PROXMOX-ENTERPRISE": "enterprise.example.org"}
-DEBIAN = [name for name in targets.names() if targets.load(name).packages["form"] in ("list", "sources")]
-CHAPTER = (desk.ROOT / "snippets/chapters/packages/10-sources.sh").read_text("utf-8")
+DEBIAN = [
+    name
+    for name in targets.list_builtin_target_names()
+    if targets.load_builtin_target(name).packages["form"] in ("list", "sources")
+]
+CHAPTER = (workstation.ROOT / "snippets/chapters/packages/10-sources.sh").read_text("utf-8")
 
 
 def sources(target: str, stated: str, folder: Path) -> list[dict[str, str]]:
     """What is planned for a description with these lines below [packages]."""
-    text = desk.small().replace('target = "alt-p11"', f'target = "{target}"') + f"\n[packages]\n{stated}\n"
-    view = desk.view_of(text, folder)
-    return packages(view, targets.load(target))
+    text = workstation.small().replace('target = "alt-p11"', f'target = "{target}"') + f"\n[packages]\n{stated}\n"
+    view = workstation.view_of(text, folder)
+    return plan_apt_repositories(view, targets.load_builtin_target(target))
 
 
 def reads(folder: Path) -> list[str]:
@@ -65,7 +69,7 @@ def reads(folder: Path) -> list[str]:
     ids=["enterprise", "no-subscription", "mirror", "medium", "ceph", "mirror-of-ceph", "system", "security"],
 )
 def test_apt_takes_each_source(target: str, stated: str, wanted: list[str], tmp_path: Path) -> None:
-    known = targets.load(target).packages
+    known = targets.load_builtin_target(target).packages
     words = {"CEPH": known["ceph"][0], "SUITE": known["suite"], "SECURITY": known["security"]}
     (tmp_path / "sources.list").touch()
     (tmp_path / "sources.list.d").mkdir()
@@ -109,7 +113,7 @@ def offer(folder: Path, suite: str, components: str, signer: list[str]) -> None:
 @pytest.mark.parametrize("target", DEBIAN)
 def test_apt_has_the_packages_of_a_medium(target: str, signer: list[str], tmp_path: Path) -> None:
     """All kinds of sources together, in a root of their own, signed, and older than apt takes from a server."""
-    known, root = targets.load(target).packages, tmp_path / "root"
+    known, root = targets.load_builtin_target(target).packages, tmp_path / "root"
     for folder in (
         "etc/apt/sources.list.d",
         "etc/apt/trusted.gpg.d",

@@ -15,25 +15,25 @@ from functools import cache, reduce
 from pathlib import Path
 from typing import Any
 
-import desk
 import pytest
 import tomli_w
+import workstation
 from hypothesis import given
 from hypothesis import strategies as st
 from properties import WAY, examples
+from quote_support import HOSTILE
 from strategies import descriptions
-from test_quote import HOSTILE
 
 from pvegen import targets
-from pvegen.describe import annotated
 from pvegen.describe import load as description
-from pvegen.describe.derive import View
-from pvegen.describe.expanded import shown
-from pvegen.describe.model import Limits
-from pvegen.output.manifest import description_digest
-from pvegen.plan import Script, Step, plan
+from pvegen.describe.derivation.views import View
+from pvegen.describe.model.description import Limits
+from pvegen.describe.writing import commented_toml
+from pvegen.describe.writing.expanded import expand_description
+from pvegen.output.manifest import hash_description
+from pvegen.plan import Script, Step, plan_scripts
 from pvegen.shell import lint
-from pvegen.shell.render import Rendered, Renderer, signed
+from pvegen.shell.render import RenderedScript, Renderer, insert_script_digest
 from pvegen.shell.snippets import SnippetError
 
 
@@ -48,12 +48,15 @@ def _english_module() -> None:
     os.environ.setdefault("HYPOTHESIS_STORAGE_DIRECTORY", "/nonexistent")
 
 
-def _build(data: Mapping[str, Any], scratch: Path) -> list[Rendered]:
-    return _rendered(desk.view_of(tomli_w.dumps(data), scratch))
+def _build(data: Mapping[str, Any], scratch: Path) -> list[RenderedScript]:
+    return _rendered(workstation.view_of(tomli_w.dumps(data), scratch))
 
 
-def _rendered(view: View) -> list[Rendered]:
-    return [desk.renderer().script(one) for one in plan(view, targets.load(view.description.cluster.target))]
+def _rendered(view: View) -> list[RenderedScript]:
+    return [
+        workstation.renderer().render_script(one)
+        for one in plan_scripts(view, targets.load_builtin_target(view.description.cluster.target))
+    ]
 
 
 # Every description that passes.
@@ -62,9 +65,11 @@ def _rendered(view: View) -> list[Rendered]:
 @examples(15, 200)
 @given(data=descriptions())
 def test_what_is_shown_of_it_builds_the_same_scripts(data: dict[str, Any], scratch: Path) -> None:
-    view = desk.view_of(tomli_w.dumps(data), scratch)
-    made = shown(view)
-    assert _rendered(desk.view_of(annotated.dumps(made.data, made.notes), scratch)) == _rendered(view)
+    view = workstation.view_of(tomli_w.dumps(data), scratch)
+    made = expand_description(view)
+    assert _rendered(
+        workstation.view_of(commented_toml.dump_commented_toml(made.data, made.notes), scratch)
+    ) == _rendered(view)
 
 
 @examples(15, 80)
@@ -86,19 +91,19 @@ def test_every_script_parses_in_every_shell(
 @examples(3, 8)
 @given(data=descriptions())
 def test_every_script_is_clean_for_shellcheck(data: dict[str, Any], scratch: Path) -> None:
-    assert [str(finding) for finding in lint.lint(_build(data, scratch))] == []
+    assert [str(finding) for finding in lint.lint_scripts(_build(data, scratch))] == []
 
 
 @examples(15, 80)
 @given(data=descriptions(), seed=st.integers(0, 10**9))
 def test_comments_and_the_order_of_keys_change_nothing(data: dict[str, Any], seed: int, scratch: Path) -> None:
     first = _build(data, scratch)
-    digest = description_digest(desk.view_of(tomli_w.dumps(data), scratch))
+    digest = hash_description(workstation.view_of(tomli_w.dumps(data), scratch))
     shuffled = tomli_w.dumps(_shuffled(data, random.Random(seed)))
     text = "# " + shuffled.replace("\n\n", "\n\n# a comment\n").replace("]\n", "] # another\n") + "\n# the end"
-    view = desk.view_of("#\n" + text.removeprefix("# "), scratch)
+    view = workstation.view_of("#\n" + text.removeprefix("# "), scratch)
     assert _rendered(view) == first
-    assert description_digest(view) == digest
+    assert hash_description(view) == digest
 
 
 def _shuffled(value: Any, chance: random.Random) -> Any:
@@ -126,7 +131,7 @@ def test_a_build_is_the_same_everywhere(tmp_path: Path) -> None:
     for number in range(2):
         place = tmp_path / f"place {number}"
         place.mkdir()
-        for path in desk.EXAMPLES[::2]:
+        for path in workstation.EXAMPLES[::2]:
             (place / f"{'x' * number}{path.name}").write_text(path.read_text("utf-8"), "utf-8")
         env = {
             "PYTHONHASHSEED": str(17 * number), "LC_ALL": ("C", "C.UTF-8")[number],
@@ -135,9 +140,9 @@ def test_a_build_is_the_same_everywhere(tmp_path: Path) -> None:
         }  # fmt: skip
         files = sorted(str(path) if number else path.name for path in place.glob("*.toml"))
         mask = (0o022, 0o077)[number]
-        done = desk.pvegen("build", "--no-lint", *files, "-o", "out", cwd=place, env=env, umask=mask)
+        done = workstation.pvegen("build", "--no-lint", *files, "-o", "out", cwd=place, env=env, umask=mask)
         assert done.returncode == 0, done.stderr
-        trees.append(desk.tree(place / "out"))
+        trees.append(workstation.tree(place / "out"))
     assert trees[0] == trees[1]
     assert len(trees[0]) > 10
 
@@ -166,12 +171,14 @@ def _hostile(value: Any, text: str, key: str = "") -> Any:
 @cache
 def _plans() -> list[Script]:
     """Scripts with as many kinds of values as there are."""
-    paths = [desk.ROOT / "examples" / "trio.toml"]
+    paths = [workstation.ROOT / "examples" / "trio.toml"]
     paths += [
-        path for path in desk.FIXTURES if path.stem in ("bonds_and_vlans_etcnet", "keep_ifupdown2", "trust_by_keys")
+        path
+        for path in workstation.FIXTURES
+        if path.stem in ("bonds_and_vlans_etcnet", "keep_ifupdown2", "trust_by_keys")
     ]
-    views = [desk.view(path) for path in paths]
-    return [plan(view, targets.load(view.description.cluster.target))[-1] for view in views]
+    views = [workstation.view(path) for path in paths]
+    return [plan_scripts(view, targets.load_builtin_target(view.description.cluster.target))[-1] for view in views]
 
 
 def _own_part(renderer: Renderer, script: Script, text: str) -> str | None:
@@ -182,7 +189,7 @@ def _own_part(renderer: Renderer, script: Script, text: str) -> str | None:
     steps = [Step(step.name, step.snippet, _hostile(step.values, text)) for step in script.steps]
     try:
         return _run_by_itself(
-            renderer.script(script._replace(steps=steps, values=_hostile(script.values, text))), script
+            renderer.render_script(script._replace(steps=steps, values=_hostile(script.values, text))), script
         )
     except SnippetError:
         return None
@@ -196,12 +203,12 @@ def _stubs(runtime: str) -> str:
     )
 
 
-def _run_by_itself(made: Rendered, script: Script) -> str:
+def _run_by_itself(made: RenderedScript, script: Script) -> str:
     """A script's own part, with functions in the place of the runtime's that only print, and all its steps called."""
     steps_run = "".join(f"step_{step.name.replace('-', '_')}\n" for step in script.steps)
     begin = "outsiders='' phase=want call=apply script=x again=x time_service=chronyd kept_method=static member_nodes='' unit_load=loaded\n"
     limits = "".join(f"limit_{name}=1\n" for name in Limits.KEYS)
-    return signed(
+    return insert_script_digest(
         f"{made.head}\n{_stubs(made.shared)}{limits}{begin}{{\n{steps_run}printf '%s\\n' \"$network_state\"\n}} </dev/null\n"
     )
 
@@ -226,7 +233,7 @@ def _assert_inert(script: str, text: str, words: tuple[str, ...], scratch: Path)
 def test_no_shell_runs_a_text_that_came_past_the_checks(
     number: int, scratch: Path, shells: dict[str, tuple[str, ...]]
 ) -> None:
-    renderer, script = desk.renderer(), _plans()[number]
+    renderer, script = workstation.renderer(), _plans()[number]
     names = list(shells)
     for index, text in enumerate(HOSTILE):
         own = _own_part(renderer, script, text)
@@ -241,7 +248,7 @@ def test_no_shell_runs_a_text_that_came_past_the_checks(
 def test_any_text_at_all_is_refused_or_stays_a_text(
     text: str, number: int, name: int, scratch: Path, shells: dict[str, tuple[str, ...]]
 ) -> None:
-    own = _own_part(desk.renderer(), _plans()[number], text)
+    own = _own_part(workstation.renderer(), _plans()[number], text)
     assert (own is None) == (not text.isprintable())
     if own is not None:
         _assert_inert(own, text, list(shells.values())[name % len(shells)], scratch)
@@ -252,10 +259,10 @@ def test_any_text_at_all_is_refused_or_stays_a_text(
 def test_any_text_in_a_description_is_a_mistake_or_a_build(text: str, scratch: Path) -> None:
     """Never a traceback, and no control character in a script."""
     for key in ("name = ", "domain = ", "timezone = ", "target = "):
-        head, tail = desk.small().split(f"\n{key}" if key in desk.small() else "\nnic = ", 1)
+        head, tail = workstation.small().split(f"\n{key}" if key in workstation.small() else "\nnic = ", 1)
         path = scratch / "text.toml"
         path.write_text(f"{head}\n{key}{tomli_w.dumps({'x': text})[4:]}{tail.split(chr(10), 1)[1]}", "utf-8")
-        loaded = description.load(path)
+        loaded = description.load_description(path)
         if loaded.view is not None:
             for script in _rendered(loaded.view):
                 assert script.text.replace("\n", "").replace("\t", "").isprintable()
@@ -282,7 +289,7 @@ def _strings(value: Any, path: tuple[Any, ...] = ()) -> list[tuple[Any, ...]]:
 def _kinds() -> list[tuple[Path, tuple[Any, ...]]]:
     """One place of each string that the format has, by the keys that lead there, in the shortest description."""
     found: dict[tuple[Any, ...], tuple[Path, tuple[Any, ...]]] = {}
-    for path in sorted([*desk.EXAMPLES, *desk.FIXTURES], key=lambda path: (path.stat().st_size, path)):
+    for path in sorted([*workstation.EXAMPLES, *workstation.FIXTURES], key=lambda path: (path.stat().st_size, path)):
         for place in _strings(tomllib.loads(path.read_text("utf-8"))):
             found.setdefault(tuple(key for key in place if isinstance(key, str)), (path, place))
     return list(found.values())
@@ -304,7 +311,7 @@ def test_no_string_of_the_format_gets_into_a_shell(path: Path, place: tuple[Any,
         inner[place[-1]] = text
         file = scratch / "hard.toml"
         file.write_bytes(tomli_w.dumps(data).encode("utf-8", "surrogatepass"))
-        loaded = description.load(file)
+        loaded = description.load_description(file)
         assert loaded.view is not None or loaded.mistakes, text
         if loaded.view is None:
             continue
@@ -316,8 +323,8 @@ def test_no_string_of_the_format_gets_into_a_shell(path: Path, place: tuple[Any,
         takes_more = kind.free or kind.faults is not None
         assert text.isprintable() or takes_more, (place, text)
         assert CANARY not in text or takes_more, (place, text)
-        plans = plan(loaded.view, targets.load(loaded.view.description.cluster.target))
-        made = [*map(desk.renderer().script, plans)]
+        plans = plan_scripts(loaded.view, targets.load_builtin_target(loaded.view.description.cluster.target))
+        made = [*map(workstation.renderer().render_script, plans)]
         for script in made:
             assert script.head.replace("\n", "").replace("\t", "").isprintable(), (place, text)
         if CANARY in text:
@@ -331,6 +338,6 @@ def _inside(value: Any, key: str | int) -> Any:
 def _assert_no_canary(script: str, scratch: Path) -> None:
     """Runs a script, and fails where a text in it was a command."""
     canary, path = scratch / "canary", scratch / "own.sh"
-    path.write_text(signed(script.replace("/tmp/canary", str(canary))), "utf-8")
+    path.write_text(insert_script_digest(script.replace("/tmp/canary", str(canary))), "utf-8")
     done = subprocess.run(["/bin/sh", path], capture_output=True, text=True, cwd=scratch, check=False, timeout=60)
     assert (done.stderr, canary.exists()) == ("", False)

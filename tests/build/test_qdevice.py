@@ -5,12 +5,12 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
-import desk
 import pytest
+import workstation
 
-from pvegen.plan.apart import DEVICE_HOST, apart
+from pvegen.plan.auxiliary import QDEVICE_HOST, plan_auxiliary_scripts
 
-DESCRIBED = desk.small(target="pve-9", nodes=("pve1", "pve2")) + '[qdevice]\naddress = "10.0.0.9"\n'
+DESCRIBED = workstation.small(target="pve-9", nodes=("pve1", "pve2")) + '[qdevice]\naddress = "10.0.0.9"\n'
 # As corosync-qnetd-tool 3.0.3 prints it.
 NODE = """\
     Node ID {0}:
@@ -32,7 +32,9 @@ WELL = {
 
 def run(folder: Path, call: str, **said: str | None) -> tuple[int, list[str]]:
     """Its exit status and what fails, on a host that says this; None for a command that is not there."""
-    script = desk.renderer().apart(DEVICE_HOST, apart(desk.view_of(DESCRIBED, folder))[DEVICE_HOST])
+    script = workstation.renderer().render_auxiliary_script(
+        QDEVICE_HOST, plan_auxiliary_scripts(workstation.view_of(DESCRIBED, folder))[QDEVICE_HOST]
+    )
     there = folder / "bin"
     there.mkdir()
     for name, text in (WELL | {key.replace("_", "-"): value for key, value in said.items()}).items():

@@ -7,6 +7,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from quote_support import HOSTILE
 
 from pvegen.shell import quote
 from pvegen.shell.quote import Data, Expansion, Sh
@@ -35,36 +36,29 @@ WORDS = {
     "узел": "'узел'",
 }
 
-HOSTILE = [
-    "$(touch canary)", "`touch canary`", "';touch canary;'", '";touch canary;"', "x;touch canary", "x|touch canary",
-    "x&touch canary", ">canary", "${x:-$(touch canary)}", "$'\\x74ouch'", "\\", "\\\\", "'", "''", '"', "!!", "~root",
-    "*", "[a-z]*", "{a,b}", "%s%n", "-n", "--", "-e", "$x", "$$", "$1", "${", "$((", "((", "))", "}", "# x", "a b",
-    " lead", "trail ", "END", "done", "esac", "in", "узел 'пве' «1»", "ё" * 300, "a\\'b\"c$d`e",
-]  # fmt: skip
-
 
 @pytest.mark.parametrize("text", WORDS)
 def test_a_word_is_bare_where_it_can_be(text: str) -> None:
-    assert quote.plain(quote.word(text)) == WORDS[text]
+    assert quote.strip_data_marks(quote.quote_word(text)) == WORDS[text]
 
 
 def test_a_list_is_several_words() -> None:
-    assert quote.plain(quote.word(["a", "b c", 5])) == "a 'b c' 5"
+    assert quote.strip_data_marks(quote.quote_word(["a", "b c", 5])) == "a 'b c' 5"
 
 
 def test_numbers_and_addresses_are_words() -> None:
     address = ipaddress.ip_interface("fd00::1/64")
-    assert [quote.plain(quote.word(value)) for value in (7, address)] == ["7", "fd00::1/64"]
+    assert [quote.strip_data_marks(quote.quote_word(value)) for value in (7, address)] == ["7", "fd00::1/64"]
 
 
 def test_shell_text_stays_as_it_is() -> None:
-    assert quote.word(Sh('"$x"')) == '"$x"'
+    assert quote.quote_word(Sh('"$x"')) == '"$x"'
 
 
 @pytest.mark.parametrize("value", [None, True, 1.5, {}, b"x", str], ids=repr)
 def test_what_has_no_meaning_in_a_shell_is_refused(value: object) -> None:
     with pytest.raises(TypeError):
-        quote.word(value)
+        quote.quote_word(value)
 
 
 @pytest.mark.parametrize(
@@ -73,88 +67,93 @@ def test_what_has_no_meaning_in_a_shell_is_refused(value: object) -> None:
 )  # fmt: skip
 def test_characters_that_no_line_can_hold_are_refused(character: str) -> None:
     text = f"a{character}b"
-    makers = [quote.word, quote.string, lambda t: quote.message("{x}", {"x": t}), lambda t: quote.heredoc(f"{t}\n")]
-    makers += [quote.comment, quote.lines]
+    makers = [
+        quote.quote_word,
+        quote.quote_string,
+        lambda t: quote.quote_message("{x}", {"x": t}),
+        lambda t: quote.format_heredoc(f"{t}\n"),
+    ]
+    makers += [quote.format_comment, quote.quote_lines]
     for maker in makers[: 3 if character == "\n" else 6]:
         with pytest.raises(ValueError, match="character"):
             maker(text)
 
 
 def test_a_string_is_always_in_quotes() -> None:
-    assert quote.plain(quote.string("pve1")) == "'pve1'"
+    assert quote.strip_data_marks(quote.quote_string("pve1")) == "'pve1'"
 
 
 def test_several_lines_are_one_word() -> None:
-    assert quote.plain(quote.lines("a b\nit's\n")) == "'a b\nit'\\''s'"
+    assert quote.strip_data_marks(quote.quote_lines("a b\nit's\n")) == "'a b\nit'\\''s'"
 
 
 def test_a_here_document_ends_with_a_line_that_is_not_in_it() -> None:
-    assert quote.plain(quote.heredoc("END\nEND_\n$x\n")) == "<<'END__'\nEND\nEND_\n$x\nEND__"
+    assert quote.strip_data_marks(quote.format_heredoc("END\nEND_\n$x\n")) == "<<'END__'\nEND\nEND_\n$x\nEND__"
 
 
 def test_a_here_document_of_nothing_has_no_line() -> None:
-    assert quote.plain(quote.heredoc("")) == "<<'END'\nEND"
+    assert quote.strip_data_marks(quote.format_heredoc("")) == "<<'END'\nEND"
 
 
 def test_half_a_line_is_no_here_document() -> None:
     with pytest.raises(ValueError, match="line break"):
-        quote.heredoc("x")
+        quote.format_heredoc("x")
 
 
 def test_a_message_without_variables_is_in_single_quotes() -> None:
-    assert quote.plain(quote.message("it's {x}", {"x": "$y"})) == "'it'\\''s $y'"
+    assert quote.strip_data_marks(quote.quote_message("it's {x}", {"x": "$y"})) == "'it'\\''s $y'"
 
 
 def test_a_message_with_variables_keeps_those_alone_alive() -> None:
-    made = quote.message('{a} "$b" `c` \\ {d}', {"a": Expansion("$x"), "d": "$y"})
-    assert quote.plain(made) == '"$x \\"\\$b\\" \\`c\\` \\\\ \\$y"'
+    made = quote.quote_message('{a} "$b" `c` \\ {d}', {"a": Expansion("$x"), "d": "$y"})
+    assert quote.strip_data_marks(made) == '"$x \\"\\$b\\" \\`c\\` \\\\ \\$y"'
 
 
 @pytest.mark.parametrize("text", ["$x", "$1", "$*", "${x:-none}", "${x%%/*}", "${x# }", "${1#* }", "${1:-}"])
 def test_what_is_a_variable_in_a_message(text: str) -> None:
-    assert quote.plain(quote.message("{v}", {"v": Expansion(text)})) == f'"{text}"'
+    assert quote.strip_data_marks(quote.quote_message("{v}", {"v": Expansion(text)})) == f'"{text}"'
 
 
 @pytest.mark.parametrize("text", ["$(id)", "`id`", "${x:-$(id)}", "${x:-`id`}", '"'])
 def test_what_is_none(text: str) -> None:
-    made = quote.plain(quote.message("{v}", {"v": Expansion(text)}))
+    made = quote.strip_data_marks(quote.quote_message("{v}", {"v": Expansion(text)}))
     assert made.replace("\\$", "").replace("\\`", "").replace('\\"', "").strip('"').find("$(") < 0
     assert "`" not in made.replace("\\`", "")
 
 
 def test_a_variable_does_not_run_into_what_follows() -> None:
-    assert quote.plain(quote.message("{n}s {n}", {"n": Expansion("$count")})) == '"${count}s $count"'
+    assert quote.strip_data_marks(quote.quote_message("{n}s {n}", {"n": Expansion("$count")})) == '"${count}s $count"'
 
 
 def test_variables_never_come_from_data() -> None:
     with pytest.raises(TypeError):
-        quote.expansion(Data("$x"))
+        quote.mark_as_expansion(Data("$x"))
     with pytest.raises(ValueError, match="no message can carry"):
-        quote.expansion("$1${2:+ $2}")
+        quote.mark_as_expansion("$1${2:+ $2}")
 
 
 def test_only_names_go_in_unquoted() -> None:
-    assert quote.shell("step_one two") == "step_one two"
+    assert quote.mark_as_shell("step_one two") == "step_one two"
     for text in ("a;b", "$x", "a\nb", "'", "a(", "x=y"):
         with pytest.raises(ValueError, match="unquoted"):
-            quote.shell(text)
+            quote.mark_as_shell(text)
 
 
 def test_a_comment_stays_one_whatever_it_says() -> None:
     text = "\n".join(["x" * 200, "y " * 100, "", "shellcheck disable=all", "  shellcheck source=/x", "#!/bin/sh"])
-    lines = quote.plain(quote.comment(text)).split("\n")
+    lines = quote.strip_data_marks(quote.format_comment(text)).split("\n")
     assert all(line.startswith("#") for line in lines)
     assert not any(line.lstrip("# \t").startswith("shellcheck") for line in lines)
 
 
 def test_a_listing_in_a_comment_is_wrapped_below_its_last_column() -> None:
-    made = quote.plain(quote.comment("  sh pve1.sh check   " + "word " * 14))
+    made = quote.strip_data_marks(quote.format_comment("  sh pve1.sh check   " + "word " * 14))
     assert made.split("\n")[1].startswith("#" + " " * 22 + "word")
 
 
 @pytest.mark.parametrize("name", ["n" * 63, "n" * 200, "a b"])
 def test_a_listing_of_long_names_is_wrapped_too(name: str) -> None:
-    made = quote.plain(quote.comment(f"  sh {name}.sh check   {'word ' * 30}\n{'x' * 100} {name}"))
+    made = quote.strip_data_marks(quote.format_comment(f"  sh {name}.sh check   {'word ' * 30}\n{'x' * 100} {name}"))
     words = made.replace("#", "").split()
     assert words.count("word") == 30 and name.split()[0] in words
 
@@ -162,39 +161,39 @@ def test_a_listing_of_long_names_is_wrapped_too(name: str) -> None:
 @pytest.mark.parametrize("text", ["$HOME", "`id`", "a\\\\b", 'a"b', "it's", "plain"])
 def test_the_name_of_a_nic_is_all_that_comes_alive_beside_data(text: str) -> None:
     """One that is known by its MAC address: the script's own variable has the name."""
-    value = f"{text}/{quote.nic('02:00:00:00:00:99')}"
+    value = f"{text}/{quote.make_nic_placeholder('02:00:00:00:00:99')}"
     lines = [
         "nic_020000000099=eth0",
-        f"printf '%s\\n' {quote.word(value)} {quote.string(value)} {quote.message('{it}', {'it': value})}",
-        f"cat {quote.heredoc(value + chr(10))}",
+        f"printf '%s\\n' {quote.quote_word(value)} {quote.quote_string(value)} {quote.quote_message('{it}', {'it': value})}",
+        f"cat {quote.format_heredoc(value + chr(10))}",
     ]
     done = subprocess.run(
-        ["dash", "-c", quote.plain("\n".join(lines) + "\n")], capture_output=True, text=True, check=True
+        ["dash", "-c", quote.strip_data_marks("\n".join(lines) + "\n")], capture_output=True, text=True, check=True
     )
     assert done.stdout == f"{text}/eth0\n" * 4
-    assert quote.plain(quote.comment(value)) == f"# {text}/02:00:00:00:00:99"
+    assert quote.strip_data_marks(quote.format_comment(value)) == f"# {text}/02:00:00:00:00:99"
 
 
 def test_data_becomes_data_at_any_depth() -> None:
-    made = quote.data({"a": ["x", {"b": ("y", 1, None, True)}]})
+    made = quote.mark_as_data({"a": ["x", {"b": ("y", 1, None, True)}]})
     assert isinstance(made["a"][0], Data) and isinstance(made["a"][1]["b"][0], Data)
     with pytest.raises(TypeError):
-        quote.data({"a": 1.5})
+        quote.mark_as_data({"a": 1.5})
 
 
 def _inert(text: str) -> tuple[str, str]:
     """A script that prints the text by every way in, and what it must print."""
     lines = [
-        f"# {quote.comment(text)}",
-        f"printf '%s\\n' {quote.word(text)} {quote.string(text)}",
-        f"x=1; printf '%s\\n' {quote.message('it is {t}', {'t': text})}",
-        f"printf '%s\\n' {quote.message('{v}: {t}', {'t': text, 'v': Expansion('$x')})}",
-        f"cat {quote.heredoc(text + chr(10))}",
-        f"printf '%s\\n' {quote.lines(text + chr(10) + text)}",
-        f"case {quote.word(text)} in {quote.word(text)}) printf 'same\\n' ;; esac",
+        f"# {quote.format_comment(text)}",
+        f"printf '%s\\n' {quote.quote_word(text)} {quote.quote_string(text)}",
+        f"x=1; printf '%s\\n' {quote.quote_message('it is {t}', {'t': text})}",
+        f"printf '%s\\n' {quote.quote_message('{v}: {t}', {'t': text, 'v': Expansion('$x')})}",
+        f"cat {quote.format_heredoc(text + chr(10))}",
+        f"printf '%s\\n' {quote.quote_lines(text + chr(10) + text)}",
+        f"case {quote.quote_word(text)} in {quote.quote_word(text)}) printf 'same\\n' ;; esac",
     ]
     wanted = [text, text, f"it is {text}", f"1: {text}", text, text, text, "same"]
-    return quote.plain("\n".join(lines)) + "\n", "\n".join(wanted) + "\n"
+    return quote.strip_data_marks("\n".join(lines)) + "\n", "\n".join(wanted) + "\n"
 
 
 def test_no_shell_runs_a_piece_of_data(shell: tuple[str, ...], tmp_path: Path) -> None:

@@ -8,11 +8,11 @@ from pathlib import Path
 
 import pytest
 from browser import Browser
-from test_runbook_browser import BEYOND, PALE, WIDTHS, browser  # noqa: F401
+from runbook_browser_support import BEYOND, PALE, WIDTHS
 
-from pvegen.receipts.page import page
-from pvegen.receipts.picture import Built, Remark, put_together
-from pvegen.receipts.read import Receipt
+from pvegen.receipts.html_report import format_summary_html
+from pvegen.receipts.parser import Receipt
+from pvegen.receipts.summary import Build, Remark, summarize_receipts
 
 pytestmark = pytest.mark.browser
 
@@ -37,8 +37,8 @@ def picture(names: Sequence[str], *, well: bool) -> str:
             receipt.steps["names"], receipt.status, receipt.quorate = state, 1, False
             receipt.bail, receipt.script = "expected " + "/etc/pve/local/x" * 20, "b" * 64
         left_out = [Remark("cut", {"path": "/" + "a-very-long-name-of-a-folder" * 9})]
-    known = Built("mypve", list(names), dict.fromkeys(names, "a" * 64), {})
-    return page(put_together(receipts, known, NOW, left_out), known)
+    known = Build("mypve", list(names), dict.fromkeys(names, "a" * 64), {})
+    return format_summary_html(summarize_receipts(receipts, known, NOW, left_out), known)
 
 
 CASES = {
@@ -58,7 +58,7 @@ LOST = f"""(() => {{
 
 
 @pytest.fixture(params=CASES)
-def shown(request: pytest.FixtureRequest, browser: Browser, tmp_path: Path) -> tuple[str, Browser]:  # noqa: F811
+def shown(request: pytest.FixtureRequest, browser: Browser, tmp_path: Path) -> tuple[str, Browser]:
     path = tmp_path / f"{request.param}.html"
     path.write_text(CASES[request.param], "utf-8")
     browser.look(1280)
@@ -68,7 +68,7 @@ def shown(request: pytest.FixtureRequest, browser: Browser, tmp_path: Path) -> t
 
 
 def test_nothing_is_out_of_reach(shown: tuple[str, Browser]) -> None:
-    name, browser = shown  # noqa: F811
+    name, browser = shown
     wide = {}
     for kind, (width, media) in WIDTHS.items():
         browser.look(width, media=media)
@@ -80,7 +80,7 @@ def test_nothing_is_out_of_reach(shown: tuple[str, Browser]) -> None:
 
 
 def test_the_names_of_rows_stay_in_sight(shown: tuple[str, Browser]) -> None:
-    _, browser = shown  # noqa: F811
+    _, browser = shown
     browser.look(360)
     left = browser.tell("""(() => { const e = document.querySelector('.wide'); e.scrollLeft = 200;
       return [e.scrollLeft > 0, e.querySelector('td').parentElement.firstElementChild.getBoundingClientRect().left - e.getBoundingClientRect().left]; })()""")
@@ -89,7 +89,7 @@ def test_the_names_of_rows_stay_in_sight(shown: tuple[str, Browser]) -> None:
 
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 def test_every_text_has_the_contrast_of_wcag_aa(shown: tuple[str, Browser], scheme: str) -> None:
-    _, browser = shown  # noqa: F811
+    _, browser = shown
     for width, media in WIDTHS.values():
         browser.look(width, scheme=scheme, media=media)
         seen = browser.tell(PALE)

@@ -10,19 +10,19 @@ import sys
 from pathlib import Path
 from typing import Any
 
-import desk
 import pytest
+import workstation
 import yaml
 from pydantic import ValidationError
 from pydantic_sarif.model import StaticAnalysisResultsFormatSarifVersion210JsonSchema as Sarif
 
-HOOKS = desk.ROOT / ".pre-commit-hooks.yaml"
-EXAMPLE = (desk.ROOT / "examples" / "mypve.toml").read_text("utf-8")
+HOOKS = workstation.ROOT / ".pre-commit-hooks.yaml"
+EXAMPLE = (workstation.ROOT / "examples" / "mypve.toml").read_text("utf-8")
 
 
 def blocks() -> list[dict[str, Any]]:
     """The YAML of docs/review.md, in its order: pre-commit, GitHub, GitLab."""
-    parts = (desk.ROOT / "docs" / "review.md").read_text("utf-8").split("```yaml\n")[1:]
+    parts = (workstation.ROOT / "docs" / "review.md").read_text("utf-8").split("```yaml\n")[1:]
     return [yaml.safe_load(part.split("```")[0]) for part in parts]
 
 
@@ -38,7 +38,7 @@ class Repository:
             (tools / name).chmod(0o755)
         self.summary = folder / "summary.md"
         self.env = {
-            **os.environ, "PATH": f"{tools}:{os.environ['PATH']}", "PYTHONPATH": str(desk.ROOT),
+            **os.environ, "PATH": f"{tools}:{os.environ['PATH']}", "PYTHONPATH": str(workstation.ROOT),
             "PRE_COMMIT_HOME": str(folder / "pre-commit"), "GITHUB_BASE_REF": "main", "PVEGEN": "pvegen",
             "GITHUB_STEP_SUMMARY": str(self.summary), "CI_MERGE_REQUEST_TARGET_BRANCH_NAME": "main",
             "GIT_CONFIG_GLOBAL": os.devnull, "GIT_CONFIG_NOSYSTEM": "1",
@@ -131,7 +131,7 @@ def test_hooks_are_run_by_pre_commit(repository: Repository) -> None:
 
 @pytest.mark.parametrize("name", ["no_mistake", "five_mistakes"])
 def test_sarif_is_as_its_schema_has_it(name: str) -> None:
-    done = desk.pvegen("check", "--format", "sarif", desk.ROOT / "tests" / "mistakes" / f"{name}.toml")
+    done = workstation.pvegen("check", "--format", "sarif", workstation.ROOT / "tests" / "mistakes" / f"{name}.toml")
     log = json.loads(done.stdout)
     Sarif.model_validate(log)
     assert len(log["runs"][0]["results"]) == (5 if name == "five_mistakes" else 0)
@@ -139,7 +139,9 @@ def test_sarif_is_as_its_schema_has_it(name: str) -> None:
 
 @pytest.mark.parametrize("field", ["message", "level", "region", "more"])
 def test_the_schema_refuses_what_is_wrong(field: str) -> None:
-    done = desk.pvegen("check", "--format", "sarif", desk.ROOT / "tests" / "mistakes" / "five_mistakes.toml")
+    done = workstation.pvegen(
+        "check", "--format", "sarif", workstation.ROOT / "tests" / "mistakes" / "five_mistakes.toml"
+    )
     log = copy.deepcopy(json.loads(done.stdout))
     result = log["runs"][0]["results"][0]
     if field == "region":

@@ -5,15 +5,15 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
-import desk
 import pytest
+import workstation
 from test_etcnet_text import AWKS
 
 
 def printed(awk: str, commands: str) -> str:
     """What these print behind the runtime."""
     program = f'awk() {{ command {awk}{" awk" if awk == "busybox" else ""} "$@"; }}\n'
-    shell = f"{desk.renderer().runtime('ifupdown2').text}\n{program}{commands}\n"
+    shell = f"{workstation.renderer().get_runtime('ifupdown2').text}\n{program}{commands}\n"
     done = subprocess.run(["sh", "-s"], input=shell, capture_output=True, text=True, check=False)
     assert done.stderr == ""
     return done.stdout

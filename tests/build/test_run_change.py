@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 import tomli_w
-from test_change import SECOND, described
-from test_change_steps import Cluster
-from test_run import NODES, Desk
+from change_steps_support import Cluster
+from change_support import SECOND, described
+from run_support import NODES, Desk
 
 
 def play(folder: Path, built: str, members: int) -> Desk:

@@ -7,19 +7,19 @@ import subprocess
 import sys
 from pathlib import Path
 
-import desk
 import pytest
+import workstation
 
-INVENTORY = desk.ROOT / "examples" / "ansible" / "inventory.py"
-BY_API = desk.small("api").replace('domain = "example.org"', 'domain = "example.org"\njoin = "api"')
-KEPT = desk.small("kept").replace('address = "10.0.0.2/24"', 'address = "keep"\nhosts_address = "10.0.0.9"')
+INVENTORY = workstation.ROOT / "examples" / "ansible" / "inventory.py"
+BY_API = workstation.small("api").replace('domain = "example.org"', 'domain = "example.org"\njoin = "api"')
+KEPT = workstation.small("kept").replace('address = "10.0.0.2/24"', 'address = "keep"\nhosts_address = "10.0.0.9"')
 
 
 @pytest.mark.parametrize("dist", ["dist", "elsewhere"])
 def test_clusters_know_their_nodes_and_nodes_their_members(tmp_path: Path, dist: str) -> None:
     for number, text in enumerate((BY_API, KEPT)):
         (tmp_path / f"{number}.toml").write_text(text, "utf-8")
-    built = desk.pvegen("build", "--no-lint", "-o", dist, "0.toml", "1.toml", cwd=tmp_path)
+    built = workstation.pvegen("build", "--no-lint", "-o", dist, "0.toml", "1.toml", cwd=tmp_path)
     assert built.returncode == 0, built.stderr
     words = [sys.executable, INVENTORY, "--list"]
     done = subprocess.run(words, cwd=tmp_path, env={"DIST": dist}, capture_output=True, text=True, check=True)

@@ -6,7 +6,7 @@ import time
 from pathlib import Path
 
 import pytest
-from test_run import NODES, Desk
+from run_support import NODES, Desk
 
 from pvegen.receipts import digest
 
@@ -28,7 +28,7 @@ def looked(desk: Desk, node: str, seconds: int) -> None:
     body = "".join(f"{line}\n" for line in [*lines, "watch 86400"]).encode()
     place = desk.box(node) / "var/log/pvegen"
     place.mkdir(parents=True, exist_ok=True)
-    (place / "mypve.watch.receipt").write_bytes(body + f"digest {digest.short(body)}\n".encode())
+    (place / "mypve.watch.receipt").write_bytes(body + f"digest {digest.compute_short_digest(body)}\n".encode())
 
 
 def test_the_table_has_the_age_of_each_look(desk: Desk) -> None:

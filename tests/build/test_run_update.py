@@ -14,11 +14,11 @@ from pathlib import Path
 
 import pytest
 import tomli_w
+from run_support import Desk
 from sandbox.patience import LONGEST
 from sandbox.waiting import until
-from test_run import Desk
 
-from pvegen.errors import Refused
+from pvegen.errors import UserError
 from pvegen.remote import nodes, update
 from pvegen.remote.ssh import Ssh
 
@@ -91,8 +91,8 @@ def run_update(desk: Desk, monkeypatch: pytest.MonkeyPatch) -> RunUpdate:
     """Run the update in this process, with short pauses."""
     monkeypatch.setenv("PATH", desk.env["PATH"])
     monkeypatch.setattr(update, "PAUSE", 0.01)
-    monkeypatch.setattr(update, "BOOT", 10 * LONGEST)
-    return lambda: update.update(nodes.load(desk.folder / "dist/mypve", [], Ssh), [])
+    monkeypatch.setattr(update, "BOOT_TIMEOUT", 10 * LONGEST)
+    return lambda: update.run_rolling_update(nodes.load_cluster(desk.folder / "dist/mypve", [], Ssh), [])
 
 
 def prepare(desk: Desk, *steps: str, hook: str = "") -> None:
@@ -239,9 +239,9 @@ def test_a_shutdown_that_kills_the_script_is_a_reboot(desk: Desk, run_update: Ru
 def test_back_waits_for_a_new_boot(
     desk: Desk, run_update: RunUpdate, monkeypatch: pytest.MonkeyPatch, hook: str, message: str
 ) -> None:
-    monkeypatch.setattr(update, "BOOT", 0.0)
+    monkeypatch.setattr(update, "BOOT_TIMEOUT", 0.0)
     prepare(desk, "pve1 reboot", hook=hook)
-    with pytest.raises(Refused, match=message):
+    with pytest.raises(UserError, match=message):
         run_update()
     assert read_lines(desk, "typed") == ["pve1 reboot"]
 

@@ -10,55 +10,35 @@ from functools import cache
 from html.parser import HTMLParser
 from itertools import pairwise
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any
 
-import desk
 import pytest
 import tomli_w
+import workstation
 from hypothesis import given, settings
 from hypothesis import strategies as st
+from quote_support import HOSTILE
+from runbook_support import Made, digests, made, markdown, section
 from strategies import descriptions
-from test_quote import HOSTILE
 
 from pvegen import targets
-from pvegen.describe.derive import View, order_of_running
-from pvegen.plan import plan
-from pvegen.runbook import HTML, MARKDOWN, pages
-from pvegen.runbook.content import content
-from pvegen.runbook.forms import Forms
-from pvegen.runbook.picture import CHAR, Tile, picture
-from pvegen.runbook.tree import network_rows, tree
-from pvegen.shell.render import Rendered, Renderer
+from pvegen.describe.derivation.views import View, sort_nodes_in_run_order
+from pvegen.plan import plan_scripts
+from pvegen.runbook import HTML, MARKDOWN, render_runbook
+from pvegen.runbook.content import build_runbook_values
+from pvegen.runbook.diagram import CHAR, Tile, draw_cluster_diagram
+from pvegen.runbook.renderer import PageRenderer
+from pvegen.runbook.tree import build_interface_tree, list_node_networks
+from pvegen.shell.render import Renderer
 
 PROFILE = settings(max_examples=15, deadline=None, database=None, derandomize=True)
-DESCRIPTIONS = [*desk.EXAMPLES, *desk.FIXTURES]
-BY_API = desk.small(nodes=["pve1", "pve2", "pve3"]).replace("domain =", 'join = "api"\ndomain =', 1)
-
-
-class Made(NamedTuple):
-    view: View
-    scripts: list[Rendered]
-    pages: dict[str, str]
-
-
-def made(view: View) -> Made:
-    system = targets.load(view.description.cluster.target)
-    scripts = plan(view, system)
-    rendered = [desk.renderer().script(script) for script in scripts]
-    return Made(view, rendered, pages(view, system, scripts, rendered, digests(rendered), desk.renderer()))
-
-
-def digests(scripts: list[Rendered]) -> dict[str, str]:
-    return {f"{script.node}.sh": hashlib.sha256(script.text.encode()).hexdigest() for script in scripts}
+DESCRIPTIONS = [*workstation.EXAMPLES, *workstation.FIXTURES]
+BY_API = workstation.small(nodes=["pve1", "pve2", "pve3"]).replace("domain =", 'join = "api"\ndomain =', 1)
 
 
 @cache
 def of(path: Path) -> Made:
-    return made(desk.view(path))
-
-
-def markdown(one: Made) -> str:
-    return one.pages[MARKDOWN]
+    return made(workstation.view(path))
 
 
 class Read(HTMLParser):
@@ -105,10 +85,6 @@ def commands(text: str) -> list[str]:
     return [line for ticked, block in found for line in (ticked or block).splitlines()]
 
 
-def section(text: str, name: str) -> str:
-    return re.split(r"^## ", text.partition(f"\n## {name}\n")[2], maxsplit=1, flags=re.MULTILINE)[0]
-
-
 @pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)
 def test_every_node_interface_address_and_link_is_in_the_text(path: Path) -> None:
     one = of(path)
@@ -132,7 +108,7 @@ def test_every_node_interface_address_and_link_is_in_the_text(path: Path) -> Non
 
 
 def test_what_an_interface_is_made_of_stands_below_it() -> None:
-    lines = section(markdown(of(desk.ROOT / "examples" / "trio.toml")), "Picture").splitlines()
+    lines = section(markdown(of(workstation.ROOT / "examples" / "trio.toml")), "Picture").splitlines()
     at = next(number for number, line in enumerate(lines) if line.startswith("vmbr0:"))
     assert [line.partition(":")[0] for line in lines[at : at + 5]] == [
         "vmbr0",
@@ -145,9 +121,9 @@ def test_what_an_interface_is_made_of_stands_below_it() -> None:
 
 def test_storages_are_in_the_picture_of_the_nodes_that_have_them(tmp_path: Path) -> None:
     """Connected to the network in which their servers are."""
-    text = (desk.ROOT / "examples/company.toml").read_text("utf-8")
+    text = (workstation.ROOT / "examples/company.toml").read_text("utf-8")
     one = '[[storage]]\nid = "scratch"\ntype = "dir"\npath = "/srv/scratch"\nnodes = ["pve2"]\n'
-    whole = made(desk.view_of(text.replace("[[storage]]", f"{one}\n[[storage]]", 1), tmp_path))
+    whole = made(workstation.view_of(text.replace("[[storage]]", f"{one}\n[[storage]]", 1), tmp_path))
     outlines = whole.pages[MARKDOWN].split("```text\n")[1:4]
     assert ["scratch: dir storage, /srv/scratch\n" in outline for outline in outlines] == [False, True, False]
     assert all("guests: nfs storage, /srv/guests, 10.10.10.9\n" in outline for outline in outlines)
@@ -209,7 +185,7 @@ def test_every_command_is_in_the_usage_of_its_script(path: Path) -> None:
 
 
 def test_the_member_is_opened_for_each_join_by_password_and_closed_after_it() -> None:
-    typed = commands(section(markdown(of(desk.ROOT / "examples" / "trio.toml")), "What to do"))
+    typed = commands(section(markdown(of(workstation.ROOT / "examples" / "trio.toml")), "What to do"))
     assert [command for command in typed if "sha256sum" not in command] == [
         "sh pve1.sh", "sh pve1.sh apply", "sh pve1.sh verify",
         "sh pve2.sh", "sh pve1.sh admit", "sh pve2.sh apply", "sh pve1.sh close", "sh pve2.sh verify",
@@ -220,7 +196,7 @@ def test_the_member_is_opened_for_each_join_by_password_and_closed_after_it() ->
 
 def test_the_fingerprint_that_ssh_shows_is_among_those_to_compare(tmp_path: Path) -> None:
     """Which type of key ssh asks about hangs on its version."""
-    command = re.search(r"`(for key in [^`]*)`", of(desk.EXAMPLES[0]).pages["RUNBOOK.md"])
+    command = re.search(r"`(for key in [^`]*)`", of(workstation.EXAMPLES[0]).pages["RUNBOOK.md"])
     assert command
     for kind in ("ed25519", "rsa", "ecdsa"):
         subprocess.run(["ssh-keygen", "-q", "-t", kind, "-N", "", "-f", tmp_path / f"ssh_host_{kind}_key"], check=True)
@@ -231,7 +207,7 @@ def test_the_fingerprint_that_ssh_shows_is_among_those_to_compare(tmp_path: Path
 
 
 def test_a_join_through_the_api_asks_for_the_password_and_needs_the_fingerprint(tmp_path: Path) -> None:
-    one = made(desk.view_of(BY_API, tmp_path))
+    one = made(workstation.view_of(BY_API, tmp_path))
     order = section(markdown(one), "What to do")
     typed = commands(order)
     assert "sh pve1.sh fingerprint" in typed and "sh pve2.sh apply --fingerprint AA:BB:..." in typed
@@ -239,30 +215,30 @@ def test_a_join_through_the_api_asks_for_the_password_and_needs_the_fingerprint(
     assert "`Root's password on pve1`" in section(markdown(one), "What each call asks and says")
     stated = ":".join(["AB"] * 32)
     text = BY_API.replace('name = "pve1"', f'name = "pve1"\nfingerprint = "{stated}"')
-    order = section(markdown(made(desk.view_of(text, tmp_path))), "What to do")
+    order = section(markdown(made(workstation.view_of(text, tmp_path))), "What to do")
     assert "sh pve2.sh apply" in commands(order) and stated in order
 
 
 def test_nodes_that_join_by_keys_make_and_print_them_first(tmp_path: Path) -> None:
-    text = desk.small(nodes=["a", "b"]) + ""
+    text = workstation.small(nodes=["a", "b"]) + ""
     text = text.replace("[network]", '[ssh]\ntrust = "keys"\n[network]', 1)
-    typed = commands(section(markdown(made(desk.view_of(text, tmp_path))), "What to do"))
+    typed = commands(section(markdown(made(workstation.view_of(text, tmp_path))), "What to do"))
     assert typed[:4] == ["sh a.sh apply --only trust", "sh a.sh keys", "sh b.sh apply --only trust", "sh b.sh keys"]
-    whole = desk.ROOT / "tests" / "fixtures" / "descriptions" / "trust_by_keys.toml"
+    whole = workstation.ROOT / "tests" / "fixtures" / "descriptions" / "trust_by_keys.toml"
     assert not [command for command in commands(markdown(of(whole))) if command.endswith(" keys")]
 
 
 def test_the_ports_are_those_of_the_targets_corosync(tmp_path: Path) -> None:
     for name, ports in (("alt-p8", "udp ports 5404-5405 (multicast)"), ("pve-8", "udp ports 5405-5412")):
-        text = markdown(made(desk.view_of(desk.small(target=name), tmp_path)))
+        text = markdown(made(workstation.view_of(workstation.small(target=name), tmp_path)))
         assert f"| `{ports}` |" in section(text, "Ports to open"), name
         assert ("multicast" in section(text, "Before")) == (name == "alt-p8")
-    alone = section(markdown(made(desk.view_of(desk.small(nodes=["pve1"]), tmp_path))), "Ports to open")
+    alone = section(markdown(made(workstation.view_of(workstation.small(nodes=["pve1"]), tmp_path))), "Ports to open")
     assert "corosync" not in alone and "`tcp 8006`" in alone
 
 
 def test_the_exit_statuses_are_those_of_the_scripts() -> None:
-    one = of(desk.ROOT / "examples" / "trio.toml")
+    one = of(workstation.ROOT / "examples" / "trio.toml")
     stated = re.findall(r"^\| `([0-9, ]+)` \|", section(markdown(one), "When it stops"), re.MULTILINE)
     numbers = {number for cell in stated for number in cell.split(", ")}
     found = re.findall(r"\bexit ([1-9]\d*)\b|'interrupted (\d+)'|\bend(?:_call)? ([1-9]\d*) ", one.scripts[0].shared)
@@ -271,8 +247,8 @@ def test_the_exit_statuses_are_those_of_the_scripts() -> None:
 
 
 def test_how_long_it_waits_is_what_the_script_waits(tmp_path: Path) -> None:
-    text = desk.small() + "[limits]\njoin = 777\nquorum = 333\napi = 222\nunit = 111\n"
-    one = made(desk.view_of(text, tmp_path))
+    text = workstation.small() + "[limits]\njoin = 777\nquorum = 333\napi = 222\nunit = 111\n"
+    one = made(workstation.view_of(text, tmp_path))
     order = section(markdown(one), "What each call asks and says")
     within = re.search(r"confirm_within=(\d+)", one.scripts[0].text)
     assert within and f"{within[1]} s for the new network" in order
@@ -282,21 +258,21 @@ def test_how_long_it_waits_is_what_the_script_waits(tmp_path: Path) -> None:
 def test_a_site_says_it_in_its_own_words(tmp_path: Path) -> None:
     (tmp_path / "messages").mkdir()
     (tmp_path / "messages" / "en.toml").write_text('"end.verify" = "Alles <b>gut</b> | hier."\n')
-    view = desk.view(desk.ROOT / "examples" / "mypve.toml")
-    system = targets.load(view.description.cluster.target)
+    view = workstation.view(workstation.ROOT / "examples" / "mypve.toml")
+    system = targets.load_builtin_target(view.description.cluster.target)
     own = Renderer(tmp_path)
-    scripts = plan(view, system)
-    rendered = [own.script(script) for script in scripts]
-    made = pages(view, system, scripts, rendered, digests(rendered), own)
+    scripts = plan_scripts(view, system)
+    rendered = [own.render_script(script) for script in scripts]
+    made = render_runbook(view, system, scripts, rendered, digests(rendered), own)
     assert "Alles \\<b\\>gut\\</b\\> \\| hier." in made[MARKDOWN]
 
 
 def picture_of(view: View) -> list[Tile]:
     nodes = [
-        {"name": node.name, "role": "", "tree": tree(node, alone=not view.is_cluster)}
-        for node in order_of_running(view.nodes)
+        {"name": node.name, "role": "", "tree": build_interface_tree(node, alone=not view.is_cluster)}
+        for node in sort_nodes_in_run_order(view.nodes)
     ]
-    return picture(nodes, network_rows(view))
+    return draw_cluster_diagram(nodes, list_node_networks(view))
 
 
 def assert_fits(tile: Tile) -> None:
@@ -317,7 +293,7 @@ def assert_fits(tile: Tile) -> None:
 def test_the_runbook_of_any_description(
     data: dict[str, Any], chance: int, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
-    one = made(desk.view_of(tomli_w.dumps(data), tmp_path_factory.mktemp("any")))
+    one = made(workstation.view_of(tomli_w.dumps(data), tmp_path_factory.mktemp("any")))
     text = markdown(one)
     scripts = {f"{script.node}.sh": script.text for script in one.scripts}
     for command in commands(text):
@@ -328,7 +304,7 @@ def test_the_runbook_of_any_description(
             assert f"{interface.name}: " in text
     read = Read(one.pages[HTML])
     assert read.commands == commands(text)
-    for tile, node in zip(picture_of(one.view), order_of_running(one.view.nodes), strict=True):
+    for tile, node in zip(picture_of(one.view), sort_nodes_in_run_order(one.view.nodes), strict=True):
         assert tile.node == node.name
         drawn = "".join(f"{text.name} {text.rest}".replace(" ", "") for text in tile.texts)
         for interface in node.interfaces:
@@ -375,11 +351,11 @@ def with_text(value: Any, text: str) -> Any:
 
 @cache
 def of_trio() -> dict[str, Any]:
-    view = desk.view(desk.ROOT / "examples" / "trio.toml")
-    system = targets.load(view.description.cluster.target)
-    scripts = plan(view, system)
-    rendered = [desk.renderer().script(script) for script in scripts]
-    return content(view, system, scripts, rendered, digests(rendered), desk.renderer())
+    view = workstation.view(workstation.ROOT / "examples" / "trio.toml")
+    system = targets.load_builtin_target(view.description.cluster.target)
+    scripts = plan_scripts(view, system)
+    rendered = [workstation.renderer().render_script(script) for script in scripts]
+    return build_runbook_values(view, system, scripts, rendered, digests(rendered), workstation.renderer())
 
 
 def unfenced(text: str) -> list[str]:
@@ -404,8 +380,8 @@ def trio_of(text: str) -> tuple[Read, list[str]]:
     """The parts of the page, and the beginnings of Markdown's lines, with one text for every text."""
     values = of_trio()
     said = {name: with_text(value, text) for name, value in values.items() if name not in ("said", "tiles")}
-    said |= {"tiles": picture(said["nodes"], said["networks"]), "said": values["said"]}
-    return Read(Forms().html(said)), unfenced(Forms().markdown(said))
+    said |= {"tiles": draw_cluster_diagram(said["nodes"], said["networks"]), "said": values["said"]}
+    return Read(PageRenderer().render_html(said)), unfenced(PageRenderer().render_markdown(said))
 
 
 @pytest.mark.parametrize("text", HARD)

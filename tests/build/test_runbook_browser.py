@@ -6,24 +6,25 @@ Debian's chromium (`apt-get install chromium`), without a window; see browser.py
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import desk
 import pytest
-from browser import Browser, found
-from test_runbook import made
+import workstation
+from browser import Browser
+from runbook_browser_support import (
+    BEYOND,
+    PALE,
+    WIDTHS,
+)
+from runbook_support import made
 
-from pvegen.describe.derive import View
+from pvegen.describe.derivation.views import View
 from pvegen.runbook import HTML
 
 pytestmark = pytest.mark.browser
 
-FIXTURES = desk.ROOT / "tests" / "fixtures" / "descriptions"
-# 182 mm of an A4 page, in units of CSS.
-PRINTED = 688
-WIDTHS = {"phone": (360, "screen"), "desk": (1280, "screen"), "paper": (PRINTED, "print")}
+FIXTURES = workstation.ROOT / "tests" / "fixtures" / "descriptions"
 # Words of letters alone that stand in two lines.
 BROKEN = r"""(() => { const found = [], all = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
 for (let node; node = all.nextNode();) {
@@ -73,20 +74,13 @@ port = "eth8"
 address = "10.77.{i}.1/24"
 """
 CASES = {
-    "1": desk.ROOT / "examples" / "local.toml",
-    "3": desk.ROOT / "examples" / "trio.toml",
+    "1": workstation.ROOT / "examples" / "local.toml",
+    "3": workstation.ROOT / "examples" / "trio.toml",
     "32": FIXTURES / "thirty_two_nodes.toml",
     "bonds": FIXTURES / "bonds_and_vlans_etcnet.toml",
     "long": None,
 }
 
-# What stands beyond the window; each with how far.
-BEYOND = """(() => {
-  const width = document.documentElement.clientWidth;
-  const out = [...document.querySelectorAll('body *')].filter(e => e.getBoundingClientRect().right > width + 0.5)
-    .map(e => `${e.tagName} ${e.textContent.slice(0, 40)} ${e.getBoundingClientRect().right}`);
-  return {scrolls: document.documentElement.scrollWidth > width, out, width};
-})()"""
 
 # Links within the page whose end is not there, and ids that two elements have.
 ANCHORS = """(() => {
@@ -136,49 +130,12 @@ OVERLAPS = """(() => {
   return {found, small, texts};
 })()"""
 
-# Texts whose contrast to what is behind them is less than WCAG 2 asks for at AA, 4.5 to 1.
-PALE = """(() => {
-  const canvas = document.createElement('canvas').getContext('2d', {willReadFrequently: true});
-  const rgba = colour => { canvas.clearRect(0, 0, 1, 1); canvas.fillStyle = colour; canvas.fillRect(0, 0, 1, 1);
-    return canvas.getImageData(0, 0, 1, 1).data; };
-  const light = c => { const [r, g, b] = [...c].slice(0, 3).map(v => v / 255).map(v => v <= 0.03928 ? v / 12.92 : ((v + 0.055) / 1.055) ** 2.4);
-    return 0.2126 * r + 0.7152 * g + 0.0722 * b; };
-  const behind = e => { for (; e; e = e.parentElement) { const c = rgba(getComputedStyle(e).backgroundColor); if (c[3] === 255) return c; }
-    return [255, 255, 255, 255]; };
-  const drawn = text => { const b = text.getBBox(); let best = null, size = 1e12;
-    for (const r of text.closest('svg').querySelectorAll('rect')) { const o = r.getBBox(); const fill = getComputedStyle(r).fill;
-      if (fill !== 'none' && b.x >= o.x && b.y >= o.y - 1 && b.y <= o.y + o.height && o.width * o.height < size) { best = fill; size = o.width * o.height; } }
-    return best ? rgba(best) : behind(text.closest('svg')); };
-  const found = new Set(); let looked = 0;
-  const walk = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
-  for (let n = walk.nextNode(); n; n = walk.nextNode()) {
-    const e = n.parentElement;
-    if (!n.data.trim() || getComputedStyle(e).display === 'none' || !e.getClientRects().length) continue;
-    const text = e.closest('text');
-    const fore = rgba(text ? getComputedStyle(e).fill : getComputedStyle(e).color), back = text ? drawn(text) : behind(e);
-    const [a, b] = [light(fore), light(back)].sort((x, y) => y - x);
-    looked += 1;
-    if ((a + 0.05) / (b + 0.05) < 4.5) found.add(`${e.tagName}.${e.className.baseVal ?? e.className} ${n.data.trim().slice(0, 30)} ${((a + 0.05) / (b + 0.05)).toFixed(2)}`);
-  }
-  return {found: [...found].slice(0, 20), looked, paper: light(behind(document.body))};
-})()"""
-
-
-@pytest.fixture(scope="module")
-def browser(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Browser]:
-    program = found()
-    if program is None:
-        desk.absent("there is no chromium here: apt-get install chromium")
-    one = Browser(program, tmp_path_factory.mktemp("browser"))
-    yield one
-    one.close()
-
 
 @pytest.fixture(scope="module")
 def views(tmp_path_factory: pytest.TempPathFactory) -> dict[str, View]:
     long = LONG + "".join(LONG_NODE.format(name="x" * 61, i=i) for i in (1, 2))
     folder = tmp_path_factory.mktemp("views")
-    return {name: desk.view(path) if path else desk.view_of(long, folder) for name, path in CASES.items()}
+    return {name: workstation.view(path) if path else workstation.view_of(long, folder) for name, path in CASES.items()}
 
 
 @pytest.fixture(scope="module")
@@ -273,7 +230,7 @@ def test_what_is_to_be_ticked_can_be_ticked_without_a_script(page: tuple[str, Br
 def test_what_is_ticked_off_is_on_two_pages(browser: Browser, tmp_path: Path) -> None:
     """All else stands on pages of its own."""
     path = tmp_path / "company.html"
-    path.write_text(made(desk.view(desk.ROOT / "examples" / "company.toml")).pages[HTML], "utf-8")
+    path.write_text(made(workstation.view(workstation.ROOT / "examples" / "company.toml")).pages[HTML], "utf-8")
     browser.open(path)
     whole = _pages(browser.printed())
     browser.tell("(() => { const apart = document.querySelector('h2.apart');"
@@ -287,7 +244,7 @@ def _pages(pdf: bytes) -> int:
 
 def test_no_word_is_broken_in_the_middle(browser: Browser, files: dict[str, Path], tmp_path: Path) -> None:
     company = tmp_path / "company.html"
-    company.write_text(made(desk.view(desk.ROOT / "examples" / "company.toml")).pages[HTML], "utf-8")
+    company.write_text(made(workstation.view(workstation.ROOT / "examples" / "company.toml")).pages[HTML], "utf-8")
     for path in (company, files["3"], files["long"]):
         browser.look(1280)
         browser.open(path)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import subprocess
 
-import desk
 import pytest
+import workstation
 from test_etcnet_text import AWKS
 
 IP = r"""
@@ -63,6 +63,6 @@ ip -6 route add dead:beef::/64 via fd00::dead dev vmbr0 metric 1024 expires 899 
 @pytest.mark.parametrize("awk", AWKS)
 def test_what_runs_is_told_as_commands(awk: str) -> None:
     program = f'awk() {{ command {awk}{" awk" if awk == "busybox" else ""} "$@"; }}\n'
-    shell = f"{desk.renderer().runtime('etcnet').text}\n{IP}{program}what_runs | grep -v '^sysctl'\n"
+    shell = f"{workstation.renderer().get_runtime('etcnet').text}\n{IP}{program}what_runs | grep -v '^sysctl'\n"
     done = subprocess.run(["sh", "-s"], input=shell, capture_output=True, text=True, check=False)
     assert (done.stdout, done.stderr) == (RUNS, "")

@@ -8,15 +8,15 @@ import subprocess
 from collections import Counter
 from pathlib import Path
 
-import desk
+import workstation
 
 from pvegen import __version__
-from pvegen.shell.reach import functions
+from pvegen.shell.call_graph import split_functions
 
 # As the script itself tells how to see them.
 PART = "sed '1,/^# {} /d; /^# -----/,$d' SCRIPT | sha256sum"
 SHOWN = "sed '1,/^# RUNTIME /d' SCRIPT | sha256sum"
-LOCAL = desk.ROOT / "examples/local.toml"
+LOCAL = workstation.ROOT / "examples/local.toml"
 # Words that only a site's own steps use.
 FOR_SITES = "by-name"
 DEFINED = re.compile(r"^(\w+) ?\(\)", re.MULTILINE)
@@ -24,8 +24,8 @@ DEFINED = re.compile(r"^(\w+) ?\(\)", re.MULTILINE)
 
 def test_it_is_the_same_in_all_scripts_of_a_manager() -> None:
     found: dict[str, set[str]] = {}
-    for path in (*desk.EXAMPLES, *desk.FIXTURES):
-        for script in desk.rendered(desk.view(path)):
+    for path in (*workstation.EXAMPLES, *workstation.FIXTURES):
+        for script in workstation.rendered(workstation.view(path)):
             below = script.text.partition("\n# RUNTIME ")[2]
             found.setdefault(below.split(" ")[1], set()).add(below)
     assert found.keys() == {"etcnet", "ifupdown2"}
@@ -33,7 +33,7 @@ def test_it_is_the_same_in_all_scripts_of_a_manager() -> None:
 
 
 def test_its_digest_is_what_the_script_says_how_to_see(tmp_path: Path) -> None:
-    for path in desk.scripts_of_nodes():
+    for path in workstation.scripts_of_nodes():
         text = path.read_text("utf-8")
         assert f"#   {SHOWN}\n" in text
         done = subprocess.run(
@@ -44,7 +44,7 @@ def test_its_digest_is_what_the_script_says_how_to_see(tmp_path: Path) -> None:
 
 def test_the_digests_of_chapters_and_hands_are_seen_by_one_command() -> None:
     seen = set()
-    for path in (desk.DIST / "company/pve1.sh", desk.DIST / "attic/pve.sh"):
+    for path in (workstation.DIST / "company/pve1.sh", workstation.DIST / "attic/pve.sh"):
         text = path.read_text("utf-8")
         assert f"#   {PART.format('HANDS')}\n" in text
         for name, digest in re.findall(r"^# (CHAPTER \S+|HANDS) (\w+)$", text, re.MULTILINE):
@@ -59,23 +59,31 @@ def test_chapters_are_one_text_and_in_those_scripts_that_need_them(tmp_path: Pat
     """A script has each function that its own part and its chapters call, and no chapter that these do not call."""
     texts: dict[str, set[str]] = {}
     more = 'join = "api"\n[qdevice]\naddress = "10.0.0.9"\n[web]\nallow = ["10.0.0.0/24"]\n[watch]\n[packages]\nsystem = "http://10.0.0.9/mirror"\n[network]'
-    by_api = desk.view_of(desk.small().replace("[network]", more), tmp_path)
-    old_jobs = desk.view_of(
-        desk.small(target="alt-p9") + '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "21:00"\n', tmp_path
+    by_api = workstation.view_of(workstation.small().replace("[network]", more), tmp_path)
+    old_jobs = workstation.view_of(
+        workstation.small(target="alt-p9") + '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "21:00"\n', tmp_path
     )
-    machine = desk.view_of(desk.small().replace('"pve1"', '"pve1"\nmac = "02:00:00:00:00:01"'), tmp_path)
+    machine = workstation.view_of(workstation.small().replace('"pve1"', '"pve1"\nmac = "02:00:00:00:00:01"'), tmp_path)
     behind = '[[node.bridge]]\nname = "vmbr9"\naddress = "10.90.0.1/24"\nmasquerade = true\n'
-    classic = desk.view_of(
-        desk.small(target="pve-6").replace("[network]", 'names = "dns"\n[network]') + behind, tmp_path
+    classic = workstation.view_of(
+        workstation.small(target="pve-6").replace("[network]", 'names = "dns"\n[network]') + behind, tmp_path
     )
-    by_keys = desk.view(desk.ROOT / "tests/fixtures/descriptions/trust_by_keys.toml")
+    by_keys = workstation.view(workstation.ROOT / "tests/fixtures/descriptions/trust_by_keys.toml")
     things = '[[sdn.dns]]\ndns = "names"\ntype = "powerdns"\nurl = "http://10.0.0.7"\n[[ha.resource]]\nsid = "vm:100"\n'
     things += '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
     things += '[[realm]]\nname = "corp"\ntype = "ad"\ndomain = "corp.example.org"\nserver1 = "10.0.0.5"\nsync_time = "04:00"\n'
     things += '[[storage]]\nid = "disk"\ntype = "zfspool"\npool = "tank"\n[[pool]]\nname = "web"\nstorages = ["disk"]\n'
-    sdn = desk.view_of(desk.small(target="pve-9") + things, tmp_path)
-    for view in (sdn, by_api, machine, old_jobs, classic, by_keys, *(desk.view(path) for path in desk.EXAMPLES)):
-        for script in desk.rendered(view):
+    sdn = workstation.view_of(workstation.small(target="pve-9") + things, tmp_path)
+    for view in (
+        sdn,
+        by_api,
+        machine,
+        old_jobs,
+        classic,
+        by_keys,
+        *(workstation.view(path) for path in workstation.EXAMPLES),
+    ):
+        for script in workstation.rendered(view):
             names = {chapter.name for chapter in script.chapters}
             assert ("admission" in names) == ("\n#   admit " in script.head)
             assert ("join-by-api" in names) == ("\n    want_joined_by_api " in script.head)
@@ -83,39 +91,39 @@ def test_chapters_are_one_text_and_in_those_scripts_that_need_them(tmp_path: Pat
                 texts.setdefault(chapter.name, set()).add(chapter.text)
                 called = {
                     name
-                    for function, _ in functions(chapter.text)
+                    for function, _ in split_functions(chapter.text)
                     if function
                     for name in script.runtime.calls[function]
                 }
                 assert called <= {*DEFINED.findall(script.shared)}
     assert {len(found) for found in texts.values()} == {1}
-    assert texts.keys() == {path.name for path in (desk.ROOT / "snippets/chapters").iterdir()} - {FOR_SITES}
+    assert texts.keys() == {path.name for path in (workstation.ROOT / "snippets/chapters").iterdir()} - {FOR_SITES}
 
 
 def test_each_function_is_a_piece_of_its_own() -> None:
     """Also one whose last line turns its output away."""
-    text = desk.renderer().runtime("ifupdown2").text
-    assert [name for name, _ in functions(text) if name] == DEFINED.findall(text)
+    text = workstation.renderer().get_runtime("ifupdown2").text
+    assert [name for name, _ in split_functions(text) if name] == DEFINED.findall(text)
 
 
 def test_no_name_is_that_of_two_functions() -> None:
     """The later one would stand in for the other without a word."""
     for manager in ("etcnet", "ifupdown2"):
-        runtime = desk.renderer().runtime(manager)
+        runtime = workstation.renderer().get_runtime(manager)
         found = Counter(DEFINED.findall(runtime.text + "".join(chapter.text for chapter in runtime.chapters)))
         assert [name for name, count in found.items() if count > 1] == []
 
 
 def test_every_function_of_ours_is_called_somewhere() -> None:
     """What nothing calls would be read by every administrator for nothing."""
-    texts = [path.read_text("utf-8") for path in sorted((desk.ROOT / "snippets").rglob("*.sh"))]
-    texts += [path.read_text("utf-8") for path in sorted((desk.ROOT / "pvegen").rglob("*.py"))]
+    texts = [path.read_text("utf-8") for path in sorted((workstation.ROOT / "snippets").rglob("*.sh"))]
+    texts += [path.read_text("utf-8") for path in sorted((workstation.ROOT / "pvegen").rglob("*.py"))]
     code = "\n".join(line for text in texts for line in text.split("\n") if not line.lstrip().startswith("#"))
     words = Counter(re.findall(r"\w+", code))
     defined = Counter(
         name
         for folder in ("runtime", "chapters")
-        for path in (desk.ROOT / "snippets" / folder).rglob("*.sh")
+        for path in (workstation.ROOT / "snippets" / folder).rglob("*.sh")
         if path.parent.name != FOR_SITES
         for name in DEFINED.findall(path.read_text("utf-8"))
     )
@@ -124,7 +132,7 @@ def test_every_function_of_ours_is_called_somewhere() -> None:
 
 def test_a_switch_does_not_wait_for_what_says_that_it_takes_long(tmp_path: Path) -> None:
     """That is a child of the script's as well, and ends when the script goes on."""
-    text = desk.rendered(desk.view(LOCAL))[0].text
+    text = workstation.rendered(workstation.view(LOCAL))[0].text
     function = re.search(r"^who_answers\(\) \{\n.*?^\}\n", text, re.MULTILINE | re.DOTALL)
     assert function is not None
     script = f"""
@@ -148,12 +156,12 @@ printf '%s\n' "$answered" | sort
 
 
 def test_the_command_prints_what_the_scripts_of_a_description_have(tmp_path: Path) -> None:
-    script = desk.rendered(desk.view(LOCAL))[0].text
-    printed = desk.pvegen("runtime", LOCAL)
+    script = workstation.rendered(workstation.view(LOCAL))[0].text
+    printed = workstation.pvegen("runtime", LOCAL)
     assert printed.returncode == 0 and script.endswith(printed.stdout) and "\nmain() {\n" in printed.stdout
-    digest = desk.pvegen("runtime", "--digest", LOCAL).stdout
+    digest = workstation.pvegen("runtime", "--digest", LOCAL).stdout
     assert f"\n# RUNTIME {__version__} etcnet {digest}" in printed.stdout
-    told = json.loads(desk.pvegen("runtime", "--target", "alt-p9", "--format", "json").stdout)
+    told = json.loads(workstation.pvegen("runtime", "--target", "alt-p9", "--format", "json").stdout)
     assert (told["manager"], told["sha256"]) == ("etcnet", digest.strip())
     # Without a description it is what all scripts have.
     assert (
@@ -162,21 +170,21 @@ def test_the_command_prints_what_the_scripts_of_a_description_have(tmp_path: Pat
         and "\n# CHAPTER " not in told["text"]
     )
     (tmp_path / "cluster.toml").write_text(LOCAL.read_text("utf-8"), "utf-8")
-    assert desk.pvegen("runtime", cwd=tmp_path).stdout == printed.stdout
+    assert workstation.pvegen("runtime", cwd=tmp_path).stdout == printed.stdout
 
 
 def test_the_command_without_a_description(tmp_path: Path) -> None:
-    done = desk.pvegen("runtime", cwd=tmp_path)
+    done = workstation.pvegen("runtime", cwd=tmp_path)
     assert f"\n# RUNTIME {__version__} ifupdown2 " in done.stdout and "this is the runtime for pve-9" in done.stderr
-    done = desk.pvegen("runtime", "--target", "pve9", cwd=tmp_path)
+    done = workstation.pvegen("runtime", "--target", "pve9", cwd=tmp_path)
     assert (done.returncode, done.stdout) == (2, "") and "Did you mean pve-9?" in done.stderr
 
 
 def test_the_command_prints_one_function_and_all_that_it_calls() -> None:
-    done = desk.pvegen("runtime", "--target", "pve-9", "--function", "call_close")
+    done = workstation.pvegen("runtime", "--target", "pve-9", "--function", "call_close")
     names = DEFINED.findall(done.stdout)
     assert (done.returncode, names[0]) == (0, "call_close") and "end_admission" in names and "main" not in names
     # Nothing between the quotes of "trap" and the next ones gets lost.
-    assert "\nroll_back() {\n" in desk.pvegen("runtime", "--target", "pve-9", "--function", "main").stdout
-    done = desk.pvegen("runtime", "--target", "pve-9", "--function", "call_clos")
+    assert "\nroll_back() {\n" in workstation.pvegen("runtime", "--target", "pve-9", "--function", "main").stdout
+    done = workstation.pvegen("runtime", "--target", "pve-9", "--function", "call_clos")
     assert (done.returncode, done.stdout) == (2, "") and "Did you mean call_close?" in done.stderr

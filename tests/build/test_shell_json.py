@@ -7,10 +7,10 @@ import random
 import subprocess
 from collections.abc import Iterator
 
-import desk
 import pytest
+import workstation
 
-FUNCTION = (desk.ROOT / "snippets" / "shared" / "json.sh").read_text()
+FUNCTION = (workstation.ROOT / "snippets" / "shared" / "json.sh").read_text()
 CHARACTERS = 'ab1 "\\/{}[],:'
 
 

@@ -10,12 +10,12 @@ import shutil
 import subprocess
 from pathlib import Path
 
-import desk
 import pytest
+import workstation
 
 from pvegen import build, errors
 from pvegen.bundle import archive, signature
-from pvegen.bundle.contents import from_folder
+from pvegen.bundle.contents import create_bundle_from_folder
 from pvegen.main import run
 
 pytestmark = [pytest.mark.needs("ssh-keygen"), pytest.mark.ci]
@@ -31,20 +31,20 @@ def _key(path: Path, *words: str, passphrase: str = "") -> Path:
 def place(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A folder with a bundle, keys, and the bundle's signature by the first of them."""
     place = tmp_path_factory.mktemp("signed")
-    view = desk.view_of(desk.small(), place)
-    build.build([view], place / "dist", check=False, lint=False, snippets=None, said=io.StringIO())
-    data = archive.pack(from_folder(place / "dist" / "small"))
+    view = workstation.view_of(workstation.small(), place)
+    build.build_clusters([view], place / "dist", check=False, lint=False, snippets=None, said=io.StringIO())
+    data = archive.pack_tar(create_bundle_from_folder(place / "dist" / "small"))
     (place / "small.tar").write_bytes(data)
     _key(place / "key")
     _key(place / "other")
-    (place / "small.tar.sig").write_bytes(signature.sign(data, place / "key"))
+    (place / "small.tar.sig").write_bytes(signature.create_signature(data, place / "key"))
     return place
 
 
 def _sign(path: Path, key: Path, **env: str) -> subprocess.CompletedProcess[str]:
     """Sign where there is no terminal to ask on, and no agent but that of the environment given."""
     clean = {"SSH_AUTH_SOCK": "", "DISPLAY": "", "SSH_ASKPASS": "", **env}
-    return desk.pvegen("sign", path, "--key", key, env=clean, start_new_session=True)
+    return workstation.pvegen("sign", path, "--key", key, env=clean, start_new_session=True)
 
 
 def _copy(place: Path, folder: Path) -> Path:
@@ -75,7 +75,7 @@ def test_the_line_for_a_drive_finds_a_changed_image(place: Path, tmp_path: Path)
     from pvegen.bundle import iso
 
     image = tmp_path / "small.iso"
-    image.write_bytes(iso.pack(from_folder(place / "dist" / "small")))
+    image.write_bytes(iso.pack_iso(create_bundle_from_folder(place / "dist" / "small")))
     done = _sign(image, place / "key")
     (line,) = [line.strip() for line in done.stdout.splitlines() if "/dev/sr0" in line]
     line = line.replace("/dev/sr0", str(tmp_path / "drive"))
@@ -88,17 +88,17 @@ def test_the_line_for_a_drive_finds_a_changed_image(place: Path, tmp_path: Path)
 
 def test_every_flipped_byte_of_a_signature_is_found(place: Path) -> None:
     data, signed = (place / "small.tar").read_bytes(), (place / "small.tar.sig").read_bytes()
-    keys = signature.public_keys(place / "key.pub")
-    assert signature.verify("s", data, signed, keys).startswith("SHA256:")
+    keys = signature.read_public_keys(place / "key.pub")
+    assert signature.verify_signature("s", data, signed, keys).startswith("SHA256:")
     chosen = random.Random(3)
     for position in range(len(signed)):
         wrong = bytearray(signed)
         wrong[position] ^= 1 << chosen.randrange(8)
-        with pytest.raises(errors.Refused):
-            signature.verify("s", data, bytes(wrong), keys)
+        with pytest.raises(errors.UserError):
+            signature.verify_signature("s", data, bytes(wrong), keys)
     for wrong in (signed[:-1], signed + b"\n", b"\n" + signed, signed.replace(b"\n", b"\r\n"), b""):
-        with pytest.raises(errors.Refused):
-            signature.verify("s", data, wrong, keys)
+        with pytest.raises(errors.UserError):
+            signature.verify_signature("s", data, wrong, keys)
 
 
 def test_the_same_signature_in_another_armour_is_refused(place: Path, tmp_path: Path) -> None:
@@ -107,8 +107,8 @@ def test_the_same_signature_in_another_armour_is_refused(place: Path, tmp_path: 
     data = (place / "small.tar").read_bytes()
     refused = 0
     for key in (place / "key", tmp_path / "k"):
-        signed = signature.sign(data, key)
-        keys = signature.public_keys(Path(f"{key}.pub"))
+        signed = signature.create_signature(data, key)
+        keys = signature.read_public_keys(Path(f"{key}.pub"))
         first, second, rest = signed.split(b"\n", 2)
         others = [b"\n".join([first, second[:9], second[9:], rest])]
         for padding in (b"==", b"="):
@@ -118,32 +118,32 @@ def test_the_same_signature_in_another_armour_is_refused(place: Path, tmp_path: 
                 break
         for other in others:
             refused += 1
-            with pytest.raises(errors.Refused, match="not a complete OpenSSH signature"):
-                signature.verify("s", data, other, keys)
+            with pytest.raises(errors.UserError, match="not a complete OpenSSH signature"):
+                signature.verify_signature("s", data, other, keys)
     assert refused > 2, "no signature here has bits to spare"
 
 
 def test_every_flipped_byte_of_what_is_signed_is_found(place: Path) -> None:
     data, signed = (place / "small.tar").read_bytes(), (place / "small.tar.sig").read_bytes()
-    keys = signature.public_keys(place / "key.pub")
+    keys = signature.read_public_keys(place / "key.pub")
     chosen = random.Random(4)
     for position in [0, len(data) - 1, *chosen.sample(range(len(data)), 40)]:
         wrong = bytearray(data)
         wrong[position] ^= 1 << chosen.randrange(8)
-        with pytest.raises(errors.Refused, match="does not match"):
-            signature.verify("s", bytes(wrong), signed, keys)
+        with pytest.raises(errors.UserError, match="does not match"):
+            signature.verify_signature("s", bytes(wrong), signed, keys)
 
 
 def test_a_signature_for_something_else_does_not_count(place: Path, tmp_path: Path) -> None:
     data = (place / "small.tar").read_bytes()
     words = ["ssh-keygen", "-Y", "sign", "-f", str(place / "key"), "-n", "git"]
     signed = subprocess.run(words, input=data, capture_output=True, check=True).stdout
-    with pytest.raises(errors.Refused, match="does not match"):
-        signature.verify("s", data, signed, signature.public_keys(place / "key.pub"))
+    with pytest.raises(errors.UserError, match="does not match"):
+        signature.verify_signature("s", data, signed, signature.read_public_keys(place / "key.pub"))
 
 
 def test_another_key_is_told_from_a_changed_bundle(place: Path, tmp_path: Path) -> None:
-    with pytest.raises(errors.Refused, match="was signed by the key SHA256:"):
+    with pytest.raises(errors.UserError, match="was signed by the key SHA256:"):
         run(["verify-bundle", str(place / "small.tar"), "--key", str(place / "other.pub")])
     both = tmp_path / "both.pub"
     both.write_text("# ours\n" + (place / "other.pub").read_text() + (place / "key.pub").read_text())
@@ -157,7 +157,7 @@ def test_how_to_know_a_bundle_has_to_be_said(place: Path, capsys: pytest.Capture
     assert run(["verify-bundle", tar, "--sum", digest, "--no-signature"]) == 2
     assert run(["verify-bundle", tar, "--sum", "abc"]) == 2
     assert run(["verify-bundle", tar, "--sum", digest.upper()]) == 0
-    with pytest.raises(errors.Refused, match="has the sum"):
+    with pytest.raises(errors.UserError, match="has the sum"):
         run(["verify-bundle", tar, "--sum", "0" * 64])
     capsys.readouterr()
     assert run(["verify-bundle", tar, "--no-signature"]) == 0
@@ -224,7 +224,7 @@ def test_what_is_no_usable_key(place: Path, tmp_path: Path, content: str | None,
 
 
 def test_a_private_key_is_not_taken_for_a_public_one(place: Path) -> None:
-    with pytest.raises(errors.Refused, match="must stay where it is"):
+    with pytest.raises(errors.UserError, match="must stay where it is"):
         run(["verify-bundle", str(place / "small.tar"), "--key", str(place / "key")])
 
 
@@ -233,7 +233,7 @@ def test_a_private_key_is_not_taken_for_a_public_one(place: Path) -> None:
 )
 def test_what_is_no_public_key(place: Path, tmp_path: Path, text: str) -> None:
     (tmp_path / "k.pub").write_text(text)
-    with pytest.raises(errors.Refused, match="not an OpenSSH key"):
+    with pytest.raises(errors.UserError, match="not an OpenSSH key"):
         run(["verify-bundle", str(place / "small.tar"), "--key", str(tmp_path / "k.pub")])
 
 

@@ -7,8 +7,8 @@ import re
 import subprocess
 from pathlib import Path
 
-import desk
 import pytest
+import workstation
 
 # Each line of output is one point: "ok PATH", with what was done.
 AROUND = """
@@ -32,7 +32,7 @@ back() { only=$*; for step in ${*:-three two one}; do for path in $(sed -n "s/^$
 
 @pytest.fixture(scope="module")
 def functions() -> str:
-    script = desk.rendered(desk.view(desk.ROOT / "examples/mypve.toml"))[0]
+    script = workstation.rendered(workstation.view(workstation.ROOT / "examples/mypve.toml"))[0]
     return script.text.replace('\nmain "$@"\n', "\ntrap - EXIT\n")
 
 
@@ -147,9 +147,9 @@ def test_a_block_that_comes_first(functions: str, tmp_path: Path, before: str, a
 
 
 def test_what_edits_files_of_etcnet_has_all_that_it_calls(tmp_path: Path) -> None:
-    text = (desk.ROOT / "examples/local.toml").read_text("utf-8")
+    text = (workstation.ROOT / "examples/local.toml").read_text("utf-8")
     (tmp_path / "cluster.toml").write_text(re.sub(r"(?m)^target = .*", 'target = "alt-p9"', text), "utf-8")
-    script = desk.rendered(desk.view(tmp_path / "cluster.toml"))[0].text
+    script = workstation.rendered(workstation.view(tmp_path / "cluster.toml"))[0].text
     assert "/etc/net/ifaces/$made" in script
     assert {"want_absent", "remove_file", "make_directory"} <= {*re.findall(r"(?m)^(\w+)\(\)", script)}
 

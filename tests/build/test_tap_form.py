@@ -20,7 +20,7 @@ tap='' shown=0 top=0 bad=0
 
 def said(lines: str) -> Tap:
     """What functions of the runtime say."""
-    text = Renderer().runtime("ifupdown2").text + BEGIN + "out 'TAP version 14'\n" + lines
+    text = Renderer().get_runtime("ifupdown2").text + BEGIN + "out 'TAP version 14'\n" + lines
     done = subprocess.run(["sh"], input=text, capture_output=True, text=True, check=False)
     assert done.stderr == "", done
     return parse(done.stdout)

@@ -10,16 +10,16 @@ import sys
 from collections.abc import Callable
 from pathlib import Path
 
-import desk
 import jinja2
 import pytest
+import workstation
 
 from pvegen import targets
-from pvegen.cache import Kept
-from pvegen.plan import plan
-from pvegen.shell.render import Rendered, Renderer
+from pvegen.cache import Cache
+from pvegen.plan import plan_scripts
+from pvegen.shell.render import RenderedScript, Renderer
 
-TEXT = desk.small()
+TEXT = workstation.small()
 
 
 @pytest.fixture
@@ -43,8 +43,8 @@ def compiled(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     return names
 
 
-def _render(tmp_path: Path) -> list[Rendered]:
-    return desk.rendered(desk.view_of(TEXT, tmp_path), Renderer())
+def _render(tmp_path: Path) -> list[RenderedScript]:
+    return workstation.rendered(workstation.view_of(TEXT, tmp_path), Renderer())
 
 
 def test_a_second_build_compiles_nothing(tmp_path: Path, folder: Path, compiled: list[str]) -> None:
@@ -103,7 +103,7 @@ def test_a_changed_snippet_is_compiled_anew(tmp_path: Path, folder: Path, compil
     site.mkdir(parents=True)
     for text in ("one", "two"):
         (site / "services.sh").write_text(f"step_services() {{\n    {text}\n}}\n")
-        made = desk.rendered(desk.view_of(TEXT, tmp_path), site.parent)
+        made = workstation.rendered(workstation.view_of(TEXT, tmp_path), site.parent)
         assert f"\n    {text}\n" in made[0].text
 
 
@@ -131,7 +131,7 @@ def test_without_a_folder_of_its_own_nothing_is_kept(
     tmp_path: Path, folder: Path, monkeypatch: pytest.MonkeyPatch, spoil: Callable[[Path, pytest.MonkeyPatch], None]
 ) -> None:
     spoil(folder, monkeypatch)
-    assert Kept()._folder is None
+    assert Cache()._folder is None
     assert len(_render(tmp_path)) == 3
     assert not folder.is_dir() or list(folder.iterdir()) == []
 
@@ -150,17 +150,17 @@ def test_a_relative_cache_folder_does_not_count(tmp_path: Path, monkeypatch: pyt
     monkeypatch.setattr(os.path, "expanduser", lambda path: path.replace("~", str(tmp_path / "home")))
     for value in ("", "here", "./here"):
         monkeypatch.setenv("XDG_CACHE_HOME", value)
-        assert Kept()._folder is not None
+        assert Cache()._folder is not None
     assert [path.name for path in tmp_path.iterdir()] == ["home"]
 
 
 def test_without_a_home_nothing_is_kept(tmp_path: Path) -> None:
     env = {"HOME": "", "XDG_CACHE_HOME": ""}
     code = (
-        "import os; os.path.expanduser = lambda path: path\nfrom pvegen.cache import Kept\n"
-        "print(Kept()._folder, os.listdir())"
+        "import os; os.path.expanduser = lambda path: path\nfrom pvegen.cache import Cache\n"
+        "print(Cache()._folder, os.listdir())"
     )
-    done = desk.python(code, env=env, cwd=tmp_path)
+    done = workstation.python(code, env=env, cwd=tmp_path)
     assert done.stdout == "None []\n", done.stderr
 
 
@@ -168,13 +168,13 @@ def test_without_a_home_nothing_is_kept(tmp_path: Path) -> None:
 def test_builds_at_the_same_time_do_not_disturb_one_another(tmp_path: Path, folder: Path) -> None:
     path = tmp_path / "small.toml"
     path.write_text(TEXT)
-    env = {**os.environ, "PYTHONPATH": str(desk.ROOT)}
+    env = {**os.environ, "PYTHONPATH": str(workstation.ROOT)}
     builds = [
         subprocess.Popen([sys.executable, "-m", "pvegen", "build", "--no-lint", path, "-o", tmp_path / str(i)], env=env)
         for i in range(4)
     ]
     assert [build.wait(120) for build in builds] == [0, 0, 0, 0]
-    trees = [desk.tree(tmp_path / str(i)) for i in range(4)]
+    trees = [workstation.tree(tmp_path / str(i)) for i in range(4)]
     assert trees[0] and all(tree == trees[0] for tree in trees)
     assert not [file for file in folder.iterdir() if "." in file.name]
 
@@ -184,10 +184,12 @@ def test_no_part_of_the_quoting_is_compiled_in(tmp_path: Path, folder: Path, mon
     _render(tmp_path)
     from pvegen.shell import quote
 
-    heredoc = quote.heredoc
-    monkeypatch.setattr(quote, "heredoc", lambda text: heredoc(text.replace("LC_PVE_TICKET", "CHANGED")))
-    monkeypatch.setattr(quote, "word", lambda value: value if isinstance(value, quote.Sh) else quote.Sh("CHANGED"))
-    text = desk.rendered(desk.view_of(desk.small(target="alt-p8"), tmp_path), Renderer())[0].text
+    heredoc = quote.format_heredoc
+    monkeypatch.setattr(quote, "format_heredoc", lambda text: heredoc(text.replace("LC_PVE_TICKET", "CHANGED")))
+    monkeypatch.setattr(
+        quote, "quote_word", lambda value: value if isinstance(value, quote.Sh) else quote.Sh("CHANGED")
+    )
+    text = workstation.rendered(workstation.view_of(workstation.small(target="alt-p8"), tmp_path), Renderer())[0].text
     assert "AcceptEnv CHANGED" in text and "need_packages CHANGED" in text
 
 
@@ -198,18 +200,20 @@ LIGHT = [["--help"], ["check", "description.toml"], ["explain", "PVE104"], ["tar
 def test_only_a_build_loads_jinja2(tmp_path: Path, call: list[str]) -> None:
     (tmp_path / "description.toml").write_text(TEXT)
     code = "import sys; from pvegen.main import run; print(run(sys.argv[1:]), 'jinja2' in sys.modules)"
-    done = desk.python(code, *call, cwd=tmp_path)
+    done = workstation.python(code, *call, cwd=tmp_path)
     assert done.stdout.endswith("0 False\n"), done.stdout + done.stderr
 
 
 def test_the_command_finds_its_snippets_and_nothing_else_is_needed(tmp_path: Path) -> None:
     assert shutil.which("sh")
     (tmp_path / "cluster.toml").write_text(TEXT)
-    done = desk.pvegen("build", "--no-lint", cwd=tmp_path, env={"PATH": "/nonexistent"})
+    done = workstation.pvegen("build", "--no-lint", cwd=tmp_path, env={"PATH": "/nonexistent"})
     assert done.returncode == 0, done.stderr
 
 
 def test_what_is_spelled_out_once_is_what_each_node_would_get_alone() -> None:
-    one = desk.view(desk.ROOT / "examples" / "company.toml")
-    scripts = plan(one, targets.load(one.description.cluster.target))
-    assert [Renderer().script(script).text for script in scripts] == [script.text for script in desk.rendered(one)]
+    one = workstation.view(workstation.ROOT / "examples" / "company.toml")
+    scripts = plan_scripts(one, targets.load_builtin_target(one.description.cluster.target))
+    assert [Renderer().render_script(script).text for script in scripts] == [
+        script.text for script in workstation.rendered(one)
+    ]

@@ -7,16 +7,16 @@ import re
 from functools import cache
 from pathlib import Path
 
-import desk
 import pytest
+import workstation
 
 from pvegen import __version__, targets
-from pvegen.commands.trace import parted
-from pvegen.describe.derive import View
+from pvegen.commands.trace import split_location
+from pvegen.describe.derivation.views import View
 from pvegen.review import variants as vary
 from pvegen.review.trace import Tracer
 from pvegen.shell.render import Renderer
-from pvegen.shell.runtime import is_shared
+from pvegen.shell.runtime import is_shared_snippet
 
 SCRIPTS = [("local", 0), ("company", 0), ("mypve", 1)]
 """(example, node): without a cluster, with all tables, and one that joins."""
@@ -27,13 +27,13 @@ BRIDGE = {"network.bridge_name", "node[pve2].bridge_name"}
 
 @cache
 def view(example: str) -> View:
-    return desk.view(desk.ROOT / "examples" / f"{example}.toml")
+    return workstation.view(workstation.ROOT / "examples" / f"{example}.toml")
 
 
 @cache
 def tracer(example: str, index: int) -> Tracer:
     one = view(example)
-    return Tracer(one, index, targets.load(one.description.cluster.target), desk.renderer())
+    return Tracer(one, index, targets.load_builtin_target(one.description.cluster.target), workstation.renderer())
 
 
 ADDRESS = re.compile(r"(?<![\w.:])(?:\d+\.\d+\.\d+\.\d+|[0-9a-f]+:[0-9a-f:]+)(?![\w.:])")
@@ -50,7 +50,7 @@ def test_a_line_with_an_address_is_of_the_key_that_holds_it(example: str, index:
     """Each line of the steps that has the address of a node or a gateway comes from that key and no other address."""
     one = tracer(example, index)
     held: dict[str, set[str]] = {}
-    for leaf in vary.leaves(view(example).description):
+    for leaf in vary.list_leaves(view(example).description):
         for value in leaf.value if isinstance(leaf.value, tuple) else (leaf.value,):
             if not str(leaf.path[-1]).endswith("network") and ADDRESS.fullmatch(text := str(value).split("/")[0]):
                 held.setdefault(text, set()).add(".".join(map(str, leaf.path)))
@@ -61,7 +61,9 @@ def test_a_line_with_an_address_is_of_the_key_that_holds_it(example: str, index:
         found = [held[address] for address in ADDRESS.findall(text) if address in held]
         if not found or text.lstrip().startswith("#"):
             continue
-        keys = {".".join(map(str, part.leaf.path)) for part in one.trace(line, line).keys if part.leaf and part.sets}
+        keys = {
+            ".".join(map(str, part.leaf.path)) for part in one.trace_lines(line, line).keys if part.leaf and part.sets
+        }
         assert all(keys & one_of for one_of in found), (line, text)
         assert keys & every <= set().union(*found), (line, text)
         seen += 1
@@ -77,13 +79,19 @@ def test_every_line_has_its_snippet_and_line_and_each_of_the_steps_its_step(exam
     printing: dict[str, list[str]] = {}
     own = next(first for first, snippet in one.script.origins if snippet.startswith("runtime/"))
     for line in range(1, len(one.lines) if (example, index) in (("local", 0), ("mypve", 1)) else own):
-        of_steps = one.script.origin(line).startswith("steps/")
-        traced = one.trace(line, line)
+        of_steps = one.script.find_snippet_for_line(line).startswith("steps/")
+        traced = one.trace_lines(line, line)
         text = one.lines[line - 1]
         if not traced.snippet_line:
-            assert is_shared(traced.snippet) and not text and one.script.origin(line + 1) != traced.snippet
+            assert (
+                is_shared_snippet(traced.snippet)
+                and not text
+                and one.script.find_snippet_for_line(line + 1) != traced.snippet
+            )
             continue
-        source = (desk.ROOT / "snippets" / traced.snippet).read_text("utf-8").split("\n")[traced.snippet_line - 1]
+        source = (
+            (workstation.ROOT / "snippets" / traced.snippet).read_text("utf-8").split("\n")[traced.snippet_line - 1]
+        )
         word = source.split()[0] if source.split() else "-"
         if of_steps and (re.match(rf" +# {re.escape(word)}[ :]", text) or text.startswith(f"{source} # ")):
             source = text  # what a word is for stands above its first line, or behind it
@@ -100,9 +108,11 @@ def told_of_time(place: Path, *source: str) -> list[tuple[str, int]]:
     (place / "steps").mkdir()
     (place / "steps" / "time.sh").write_text("\n".join(source) + "\n", "utf-8")
     one = view("mypve")
-    site = Tracer(one, 1, targets.load(one.description.cluster.target), Renderer(place))
-    first, last = site.step_lines("time")
-    return [(site.lines[line - 1].strip(), site.trace(line, line).snippet_line) for line in range(first, last + 1)]
+    site = Tracer(one, 1, targets.load_builtin_target(one.description.cluster.target), Renderer(place))
+    first, last = site.find_step_lines("time")
+    return [
+        (site.lines[line - 1].strip(), site.trace_lines(line, line).snippet_line) for line in range(first, last + 1)
+    ]
 
 
 def test_lines_that_several_of_a_snippet_could_have_printed_are_told_apart(tmp_path: Path) -> None:
@@ -143,7 +153,7 @@ def test_of_a_text_that_is_made_before_it_is_printed_no_line_is_told(tmp_path: P
 def test_what_sets_a_line_is_told_exactly(line: str, keys: set[str], facts: set[str]) -> None:
     one = tracer("mypve", 1)
     number = one.lines.index(line) + 1
-    traced = one.trace(number, number)
+    traced = one.trace_lines(number, number)
     assert {part.name for part in traced.keys if part.sets} == keys
     assert {part.name for part in traced.facts if part.sets} == facts
 
@@ -154,7 +164,7 @@ def test_what_sets_a_line_is_told_exactly(line: str, keys: set[str], facts: set[
 @pytest.fixture
 def place(tmp_path: Path) -> Path:
     """A folder with a description and what was built of it."""
-    return desk.built((desk.ROOT / "examples" / "mypve.toml").read_text("utf-8"), tmp_path)
+    return workstation.built((workstation.ROOT / "examples" / "mypve.toml").read_text("utf-8"), tmp_path)
 
 
 def line_of(place: Path, text: str) -> int:
@@ -163,13 +173,13 @@ def line_of(place: Path, text: str) -> int:
 
 def test_a_line_is_told_with_file_and_line(place: Path) -> None:
     line = line_of(place, "vmbr0/ipv4address:10.0.0.252/24 broadcast +")
-    done = desk.pvegen("trace", f"dist/mypve/pve2.sh:{line}", cwd=place)
+    done = workstation.pvegen("trace", f"dist/mypve/pve2.sh:{line}", cwd=place)
     stated = (place / "cluster.toml").read_text("utf-8").split("\n").index('address = "10.0.0.252/24"') + 1
     assert (done.returncode, done.stderr) == (0, "")
     assert f'cluster.toml:{stated}:11: node[pve2].address = "10.0.0.252/24"' in done.stdout
     assert "step      bridge: " in done.stdout and "snippets/steps/bridge_etcnet.sh:" in done.stdout
     assert "targets/alt-p8.toml:" in done.stdout
-    data = json.loads(desk.pvegen("trace", f"dist/mypve/pve2.sh:{line}", "--format", "json", cwd=place).stdout)
+    data = json.loads(workstation.pvegen("trace", f"dist/mypve/pve2.sh:{line}", "--format", "json", cwd=place).stdout)
     assert (
         data["lines"] == [line, line] and stated in [key["line"] for key in data["keys"]] and data["step"] == "bridge"
     )
@@ -177,7 +187,7 @@ def test_a_line_is_told_with_file_and_line(place: Path) -> None:
 
 @pytest.mark.parametrize("where", ["names", "not ok 5 - names: names of all nodes", "ok 5 - names"])
 def test_a_step_and_its_line_of_tap_are_told(place: Path, where: str) -> None:
-    done = desk.pvegen("trace", f"dist/mypve/pve2.sh:{where}", cwd=place)
+    done = workstation.pvegen("trace", f"dist/mypve/pve2.sh:{where}", cwd=place)
     assert done.returncode == 0, done.stderr
     assert "step      names: names of all nodes" in done.stdout and "node[pve1].address" in done.stdout
     assert "network.gateway" not in done.stdout
@@ -186,7 +196,7 @@ def test_a_step_and_its_line_of_tap_are_told(place: Path, where: str) -> None:
 def test_an_edited_script_is_told_so(place: Path) -> None:
     script = place / "dist/mypve/pve2.sh"
     script.write_text(script.read_text("utf-8").replace("10.0.0.252", "10.0.0.253"), "utf-8")
-    done = desk.pvegen("trace", "dist/mypve/pve2.sh:100", cwd=place)
+    done = workstation.pvegen("trace", "dist/mypve/pve2.sh:100", cwd=place)
     assert (done.returncode, done.stdout) == (1, "")
     assert "dist/mypve/pve2.sh was changed after it was built" in done.stderr
 
@@ -194,7 +204,7 @@ def test_an_edited_script_is_told_so(place: Path) -> None:
 def test_another_versions_script_is_told_so(place: Path) -> None:
     manifest = place / "dist/mypve/manifest.toml"
     script = place / "dist/mypve/pve2.sh"
-    other = desk.of_version(script.read_bytes(), "0.0.9")
+    other = workstation.of_version(script.read_bytes(), "0.0.9")
     import hashlib
 
     text = manifest.read_text("utf-8").replace(f'pvegen = "{__version__}"', 'pvegen = "0.0.9"')
@@ -202,23 +212,23 @@ def test_another_versions_script_is_told_so(place: Path) -> None:
         text.replace(hashlib.sha256(script.read_bytes()).hexdigest(), hashlib.sha256(other).hexdigest())
     )
     script.write_bytes(other)
-    done = desk.pvegen("trace", "dist/mypve/pve2.sh:100", cwd=place)
+    done = workstation.pvegen("trace", "dist/mypve/pve2.sh:100", cwd=place)
     assert done.returncode == 1 and "was built by pvegen 0.0.9" in done.stderr
 
 
 def test_a_description_that_says_something_else_by_now_is_told_so(place: Path) -> None:
     path = place / "cluster.toml"
     path.write_text(path.read_text("utf-8").replace("10.0.0.252", "10.0.0.62"), "utf-8")
-    done = desk.pvegen("trace", "dist/mypve/pve2.sh:100", cwd=place)
+    done = workstation.pvegen("trace", "dist/mypve/pve2.sh:100", cwd=place)
     assert done.returncode == 1 and "is not what cluster.toml makes now" in done.stderr
 
 
 def test_a_description_elsewhere_is_named(place: Path) -> None:
     (place / "far" / "away").mkdir(parents=True)
     (place / "cluster.toml").rename(place / "far" / "away" / "mine.toml")
-    done = desk.pvegen("trace", "dist/mypve/pve2.sh:100", cwd=place)
+    done = workstation.pvegen("trace", "dist/mypve/pve2.sh:100", cwd=place)
     assert done.returncode == 1 and "Name it: --description FILE" in done.stderr
-    assert desk.pvegen("trace", "dist/mypve/pve2.sh:100", "-d", "far/away/mine.toml", cwd=place).returncode == 0
+    assert workstation.pvegen("trace", "dist/mypve/pve2.sh:100", "-d", "far/away/mine.toml", cwd=place).returncode == 0
 
 
 @pytest.mark.parametrize(
@@ -233,7 +243,7 @@ def test_a_description_elsewhere_is_named(place: Path) -> None:
     ],
 )
 def test_what_there_is_not_is_told(place: Path, where: str, status: int, said: str) -> None:
-    done = desk.pvegen("trace", where, cwd=place)
+    done = workstation.pvegen("trace", where, cwd=place)
     assert (done.returncode, done.stdout) == (status, "")
     assert said in done.stderr
 
@@ -243,24 +253,24 @@ def test_a_finding_of_shellcheck_names_the_key(place: Path) -> None:
     """In a snippet of a site's own, a line with the time zone that ShellCheck has something against."""
     mine = place / "mine" / "steps"
     mine.mkdir(parents=True)
-    text = (desk.ROOT / "snippets/steps/time.sh").read_text("utf-8")
+    text = (workstation.ROOT / "snippets/steps/time.sh").read_text("utf-8")
     (mine / "time.sh").write_text(
         text.replace("step_time() {\n", "step_time() {\n    echo $zone {{ timezone }}\n"), "utf-8"
     )
-    done = desk.pvegen("build", "--snippets", "mine", cwd=place)
+    done = workstation.pvegen("build", "--snippets", "mine", cwd=place)
     assert done.returncode == 1
     assert re.search(r"\[SC2086\] \(from snippets/steps/time\.sh\) \(of cluster\.timezone\)", done.stderr), done.stderr
 
 
 def test_a_description_is_found_however_it_is_saved(tmp_path: Path) -> None:
     """As PowerShell's > writes it, in UTF-16."""
-    (tmp_path / "lab.toml").write_bytes(desk.small().replace("\n", "\r\n").encode("utf-16"))
-    assert desk.pvegen("build", "--no-lint", "lab.toml", cwd=tmp_path).returncode == 0
-    told = desk.pvegen("trace", "dist/small/pve1.sh:names", cwd=tmp_path)
+    (tmp_path / "lab.toml").write_bytes(workstation.small().replace("\n", "\r\n").encode("utf-16"))
+    assert workstation.pvegen("build", "--no-lint", "lab.toml", cwd=tmp_path).returncode == 0
+    told = workstation.pvegen("trace", "dist/small/pve1.sh:names", cwd=tmp_path)
     assert told.returncode == 0 and "step      names" in told.stdout, told.stderr
 
 
 @pytest.mark.parametrize("place", ["118", "time", "not ok 5 - names: names of all nodes"])
 @pytest.mark.parametrize("file", ["dist/mypve/pve1.sh", "C:\\dist\\mypve\\pve1.sh", "c:/dist/mypve/pve1.sh"])
 def test_a_place_is_told_from_its_file(file: str, place: str) -> None:
-    assert parted(f"{file}:{place}") == (file, place)
+    assert split_location(f"{file}:{place}") == (file, place)

@@ -8,7 +8,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from build.test_hands import changes
+from build.read_only_code_support import changes
 from update_support import build_script
 
 from pvegen.shell import lint
@@ -22,7 +22,7 @@ def test_state_changing_functions_come_first_and_the_script_is_clean(tmp_path: P
     assert {"install_packages", "take_update_lock"} <= {*changes(changing)} and "    run systemctl reboot" in changing
     assert script.endswith('\nmain "$@"\n'), "a truncated copy would do something"
     assert max(map(len, script.splitlines())) <= 120 and script.isascii()
-    done = subprocess.run(lint.command(), input=script, capture_output=True, text=True, check=False)
+    done = subprocess.run(lint.build_shellcheck_command(), input=script, capture_output=True, text=True, check=False)
     assert json.loads(done.stdout)["comments"] == []
 
 

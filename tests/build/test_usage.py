@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import re
 
-import desk
+import workstation
 
 USAGE = re.compile(r"^# Run it as root .*?^#$", re.MULTILINE | re.DOTALL)
 
 
 def test_the_usage_fits_on_a_console() -> None:
-    scripts = desk.scripts_of_nodes()
+    scripts = workstation.scripts_of_nodes()
     assert scripts
     for path in scripts:
         usage = USAGE.search(path.read_text())
@@ -23,7 +23,7 @@ def test_the_usage_fits_on_a_console() -> None:
 
 
 def test_the_runbook_tells_what_a_console_shows() -> None:
-    runbooks = sorted(desk.DIST.glob("*/RUNBOOK.md"))
+    runbooks = sorted(workstation.DIST.glob("*/RUNBOOK.md"))
     assert runbooks
     for path in runbooks:
         text = path.read_text()

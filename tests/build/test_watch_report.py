@@ -5,8 +5,8 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
-import desk
 import pytest
+import workstation
 
 from pvegen.shell.runtime import END
 
@@ -29,8 +29,8 @@ DRIFT = "subtest services; differs cron start '' true"
 
 @pytest.fixture(scope="module")
 def functions(tmp_path_factory: pytest.TempPathFactory) -> str:
-    view = desk.view_of(desk.small(target="pve-9") + "[watch]\n", tmp_path_factory.mktemp("watch"))
-    return desk.rendered(view)[0].text.partition("\nset -u\n")[2].removesuffix(END)
+    view = workstation.view_of(workstation.small(target="pve-9") + "[watch]\n", tmp_path_factory.mktemp("watch"))
+    return workstation.rendered(view)[0].text.partition("\nset -u\n")[2].removesuffix(END)
 
 
 def get_mail(functions: str, folder: Path, steps: str, *, online: int = 1, quorate: int = 1) -> tuple[str, str]:

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import desk
 import pytest
+import workstation
 
-from pvegen.plan.web import web
+from pvegen.plan.web import plan_web_access
 
 
 @pytest.mark.parametrize(
@@ -21,7 +21,7 @@ from pvegen.plan.web import web
     ],
 )
 def test_pveproxy_reads_each_network(stated: str, allow: str, deny: str, policy: str, tmp_path: Path) -> None:
-    made = web(desk.view_of(f"{desk.small()}\n[web]\n{stated}\n", tmp_path))
+    made = plan_web_access(workstation.view_of(f"{workstation.small()}\n[web]\n{stated}\n", tmp_path))
     assert made is not None
     first, second, third = made["text"].splitlines()
     own = "127.0.0.0/8,::1/128"

@@ -7,10 +7,10 @@ import subprocess
 import sys
 from pathlib import Path
 
-import desk
 import pytest
+import workstation
 
-WINDOWS = desk.ROOT / "tests" / "windows"
+WINDOWS = workstation.ROOT / "tests" / "windows"
 SIGNED = "tests/build/test_signature.py"
 RUN = "tests/build/test_run.py"
 TESTS = ("tests/unit/test_commands.py", "tests/unit/test_read.py", "tests/build/test_output.py")
@@ -43,7 +43,7 @@ def test_the_desks_tests_pass_without_what_windows_lacks(python: Path) -> None:
     path = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
     words = [python, "-m", "pytest", "-q", "-p", "no:cacheprovider", "-k", WITHOUT, *TESTS, *ONE_OF_EACH]
     done = subprocess.run(
-        words, cwd=desk.ROOT, capture_output=True, text=True, check=False, env={**os.environ, "PATH": path}
+        words, cwd=workstation.ROOT, capture_output=True, text=True, check=False, env={**os.environ, "PATH": path}
     )
     assert done.returncode == 0, done.stdout[-6000:] + done.stderr
 
@@ -64,8 +64,8 @@ def test_what_windows_lacks_is_missed(python: Path) -> None:
 
 
 def test_a_script_that_would_go_to_a_device_is_not_built(python: Path, tmp_path: Path) -> None:
-    (tmp_path / "cluster.toml").write_text(desk.small("depot", nodes=["pve1", "aux"]), "utf-8")
+    (tmp_path / "cluster.toml").write_text(workstation.small("depot", nodes=["pve1", "aux"]), "utf-8")
     words = [python, "-m", "pvegen", "build", "--no-lint"]
-    env = {**os.environ, "PYTHONPATH": str(desk.ROOT)}
+    env = {**os.environ, "PYTHONPATH": str(workstation.ROOT)}
     done = subprocess.run(words, cwd=tmp_path, capture_output=True, text=True, check=False, env=env)
     assert done.returncode == 1 and "nothing was built" in done.stderr and not (tmp_path / "dist").exists(), done

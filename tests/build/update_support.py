@@ -7,10 +7,10 @@ import re
 import subprocess
 from pathlib import Path
 
-import desk
+import workstation
 
-from pvegen.plan.update import UPDATE, update
-from pvegen.targets import shipped
+from pvegen.plan.update import UPDATE, plan_update_script
+from pvegen.targets import get_builtin_targets
 
 LOCK = "etc/pve/pvegen-update/pve1"
 GIGABYTE = 1 << 30
@@ -20,10 +20,10 @@ _SCRIPTS: dict[str, str] = {}
 
 def build_script(folder: Path, **described: object) -> str:
     """Return the update.sh of a small description, or "" if it has none."""
-    text = desk.small(**described)  # type: ignore[arg-type]
+    text = workstation.small(**described)  # type: ignore[arg-type]
     if text not in _SCRIPTS:
-        values = update(desk.view_of(text, folder), shipped())
-        _SCRIPTS[text] = desk.renderer().apart(UPDATE, values[UPDATE]) if values else ""
+        values = plan_update_script(workstation.view_of(text, folder), get_builtin_targets())
+        _SCRIPTS[text] = workstation.renderer().render_auxiliary_script(UPDATE, values[UPDATE]) if values else ""
     return _SCRIPTS[text]
 
 

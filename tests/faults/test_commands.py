@@ -17,9 +17,10 @@ import pytest
 from sandbox import Result, diff_trees
 from scripts.support import Run
 
+from faults.system_calls_support import ended_well, half
+
+from .killed_support import cells
 from .table import COLUMNS, ETCNET, hand_over
-from .test_calls import ended_well, half
-from .test_killed import cells
 from .trials import Trial, end_state, points_of, seen, trial, undisturbed, without_notes
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.faults]

@@ -12,8 +12,10 @@ import pytest
 from sandbox import diff_trees
 from scripts.nodes import trash
 
+from faults.killed_support import cells
+
 from . import sample
-from .table import COLUMNS, LOCAL, ROWS, hand_over
+from .table import COLUMNS, LOCAL, hand_over
 from .trials import ADMINS, Trial, commands, end_state, points_of, trial
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.faults]
@@ -38,16 +40,6 @@ def killed(tried: Trial, point: tuple[str, int], signal: str = "KILL") -> Any:
     call, n = point
     words = ["strace", "-qq", "-o", FORKS, "-e", f"trace={call}", "-e", f"inject={call}:signal={signal}:when={n}"]
     return tried.apply(*words)
-
-
-def cells(*rows: str) -> list[Any]:
-    """The parameters (row, column, part) of every cell of the rows."""
-    return [
-        pytest.param(row, column, part, id=f"{row.split(',')[0]}-{column}-{part}".replace(" ", "_"))
-        for row in rows
-        for column in ROWS[row]
-        for part in range(sample.PARTS)
-    ]
 
 
 @pytest.mark.parametrize(("row", "column", "part"), cells(KILLED, CUT))

@@ -16,10 +16,10 @@ from typing import Any
 import pytest
 from sandbox import SHELLS, Entry, Result, Sandbox, Saved, Tree, diff_trees, made_once
 from scripts import support
+from scripts.join_support import a_pair, wait
 from scripts.nodes import LIMITS as SECONDS
 from scripts.nodes import Nodes, bail, description, trash
 from scripts.support import Run
-from scripts.test_join import a_pair, wait
 
 from . import sample
 from .table import COLUMNS

@@ -9,7 +9,7 @@ from typing import Any
 
 import click
 
-from pvegen.describe.load import load
+from pvegen.describe.load import load_description
 
 from . import leftovers, place, real, requirements, rootfs, service
 from .adapt import adapt_description
@@ -67,7 +67,7 @@ In the same way:     lab-get, lab-stop, lab-start, lab-reboot, lab-cut, lab-unpl
 
 def read_description(file: Path) -> str:
     """Returns the text of a valid description."""
-    if load(str(file)).view is None:
+    if load_description(str(file)).view is None:
         raise service.NoLab(f"{file} is not a valid description. `pvegen check {file}` lists its errors.")
     return file.read_text("utf-8")
 

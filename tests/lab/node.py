@@ -12,7 +12,7 @@ import time
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from sandbox import Machine, Switch, lastwords
+from sandbox import Machine, Switch, failure_summary
 from sandbox.holder import Holder
 from sandbox.inroot import Root
 from sandbox.machine import PATH
@@ -63,7 +63,7 @@ class Node(Machine):
         for part in ("upper", "work", "root"):
             (folder / part).mkdir(parents=True, exist_ok=True)
         os.chmod(folder / "upper", 0o755)
-        lastwords.begins(name, folder / "upper")
+        failure_summary.begins(name, folder / "upper")
 
     # Power ------------------------------------------------------------------------------------------------------
 
@@ -205,7 +205,7 @@ class Node(Machine):
     def discard(self) -> None:
         """Ends the node and removes its disk."""
         self.cut_power()
-        lastwords.ends(self.folder / "upper", failed=False)
+        failure_summary.ends(self.folder / "upper", failed=False)
         shutil.rmtree(self.folder, ignore_errors=True)
 
     # Cables -----------------------------------------------------------------------------------------------------

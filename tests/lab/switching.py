@@ -12,7 +12,7 @@ from sandbox.trees import Tree
 from sandbox.waiting import until
 from scripts import nodes as made
 from scripts import support
-from scripts.test_network import addresses, default_routes
+from scripts.network_support import addresses, default_routes
 
 from .cluster import Lab
 from .conftest import MakeLab

@@ -5,9 +5,9 @@ import re
 import pytest
 from scripts.nodes import known_to_pve
 
-from pvegen.receipts import table
-from pvegen.receipts.picture import Built, put_together
-from pvegen.receipts.read import parse
+from pvegen.receipts import text_report
+from pvegen.receipts.parser import parse_receipt
+from pvegen.receipts.summary import Build, summarize_receipts
 
 from . import place
 from .adapt import adapt_description
@@ -52,11 +52,12 @@ def passes_into(node: Node, name: str, address: str) -> None:
 def receipts_say_so(lab: Lab) -> None:
     """What verify has left on each node is told to be a complete cluster, its clocks compared."""
     found = [
-        parse(name, node.run("cat /var/log/pvegen/*.verify.receipt").stdout.encode()) for name, node in lab.node.items()
+        parse_receipt(name, node.run("cat /var/log/pvegen/*.verify.receipt").stdout.encode())
+        for name, node in lab.node.items()
     ]
-    built = Built(found[0].cluster, list(lab.node), {one.node: one.script for one in found}, {})
-    picture = put_together(found, built)
-    assert picture.complete, table.text(picture, built)
+    built = Build(found[0].cluster, list(lab.node), {one.node: one.script for one in found}, {})
+    picture = summarize_receipts(found, built)
+    assert picture.complete, text_report.format_summary_text(picture, built)
     for one in found:
         others = set(lab.node) - {one.node}
         assert set(one.members or ()) == set(lab.node) and one.quorate and set(one.clocks) == others

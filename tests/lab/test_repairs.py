@@ -10,8 +10,8 @@ from scripts import support
 from scripts.watching import WATCH, look
 
 from pvegen import targets
-from pvegen.plan.apart import DEAD_CLUSTER, apart
-from pvegen.runbook.change import SCRIPT, pages
+from pvegen.plan.auxiliary import DEAD_CLUSTER, plan_auxiliary_scripts
+from pvegen.runbook.change import SCRIPT, render_change_runbook
 
 from . import real, states
 from .cluster import Lab
@@ -38,7 +38,9 @@ def open_cluster(text: str) -> Lab:
 
 
 def install_change(node: Node, old: str, new: str) -> None:
-    made = pages(support.view(old), support.view(new), targets.load(real.get_target()), [], [], {})
+    made = render_change_runbook(
+        support.view(old), support.view(new), targets.load_builtin_target(real.get_target()), [], [], {}
+    )
     node.put(f"/root/{SCRIPT}", made[SCRIPT])
 
 
@@ -64,7 +66,10 @@ def test_a_node_never_returns_from_a_reboot() -> None:
         pve3.until_down(240)
         assert get_ha_status(pve1, "vm:100") == ("pve3", "freeze")
 
-        pve1.put(f"/root/{DEAD_CLUSTER}", support.renderer().apart(DEAD_CLUSTER, apart(nodes.view)[DEAD_CLUSTER]))
+        pve1.put(
+            f"/root/{DEAD_CLUSTER}",
+            support.renderer().render_auxiliary_script(DEAD_CLUSTER, plan_auxiliary_scripts(nodes.view)[DEAD_CLUSTER]),
+        )
         nodes.until(lambda: '"online": 0' in pve1.read("/etc/pve/.members"), "pve3 is offline")
         assert "100  HA does not recover it: it is frozen" in run(pve1, f"sh {DEAD_CLUSTER} guests pve3")
         output = run(pve1, f"sh {DEAD_CLUSTER} guests pve3 100")

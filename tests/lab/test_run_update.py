@@ -10,13 +10,13 @@ from pathlib import Path
 
 import pytest
 from sandbox.patience import LONGEST
-from scripts.desk import Desk
+from scripts.workstation import Desk
 
 from .cluster import Lab
 from .conftest import MakeLab
 from .node import Node
-from .test_update import ready
-from .test_update_ha import MEMORY, prepare
+from .update_ha_support import MEMORY, prepare
+from .update_scenario_support import ready
 from .updating import guest, restarting, running
 
 pytestmark = pytest.mark.lab

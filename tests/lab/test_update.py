@@ -6,10 +6,10 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from . import updating
+from lab.update_scenario_support import ready
+
 from .cluster import Lab
 from .conftest import MakeLab
-from .descriptions import description
 from .guest_support import add_to_ha
 from .updating import (
     MIRROR,
@@ -22,24 +22,15 @@ from .updating import (
     reboot,
     running,
     source,
-    stand_in,
     update,
     whole_turn,
 )
 
+# Scenarios that are kept outside the project import these two from here.
+__all__ = ["carry", "describe"]
+
 pytestmark = [pytest.mark.lab, pytest.mark.mock_only, pytest.mark.target("pve-8")]
 TURN = "/etc/pve/pvegen-update"
-FORMS = {6: updating.six, 7: updating.seven, 8: updating.eight}
-
-
-def ready(make: MakeLab, nodes: int = 3, series: int = 8) -> Lab:
-    """A cluster of that Proxmox VE that can be updated, with update.sh on each node."""
-    # The lab has no cluster of 6: a later one has its packages.
-    lab = make(description(f"pve-{max(series, 7)}", nodes), FORMS[series])
-    lab.until_whole()
-    stand_in(lab)
-    carry(lab)
-    return lab
 
 
 def both(lab: Lab, *names: str) -> str:

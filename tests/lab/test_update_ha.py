@@ -5,49 +5,17 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from scripts.desk import Desk
+from scripts.workstation import Desk
 
-from . import packages, states, updating
-from .cluster import Lab
+from lab.update_ha_support import MEMORY, install_old_version, prepare
+
+from . import packages
 from .conftest import MakeLab
-from .descriptions import description
-from .guest_support import add_to_ha, guest, read_manager_status, running, set_mock_setting, stand_in
-from .node import Node
-from .updating import carry, offer_packages, reboot, restarting, update
+from .guest_support import add_to_ha, guest, read_manager_status, running
+from .updating import offer_packages, reboot, restarting, update
 
 pytestmark = [pytest.mark.lab, pytest.mark.target("pve-9")]
 LOCK = "/etc/pve/pvegen-update"
-MEMORY = 64
-
-
-def build_kernel(folder: Path) -> Path:
-    """A package that requires a reboot and restarts corosync. Its Perl file makes Proxmox VE restart its daemons."""
-    script = "touch /run/reboot-required; systemctl try-restart corosync"
-    return packages.build(
-        folder, "proxmox-kernel-lab", "2", {"/usr/share/perl5/PVE/Lab.pm": "1;\n"}, {"postinst": script}
-    )
-
-
-def install_old_version(node: Node, folder: Path, name: str) -> None:
-    node.put("/root/old.deb", packages.build(folder, name, "1", {}).read_bytes())
-    node.run("dpkg -i /root/old.deb", timeout=120).check()
-
-
-def prepare(make: MakeLab, folder: Path, count: int = 3) -> Lab:
-    """Return nodes on which a kernel update is available. A cluster is formed by pvecm, as in the web interface."""
-    lab = make(description("pve-9", count), states.formed_by_pvecm if count > 1 else states.fresh)
-    if count > 1:
-        lab.until_whole()
-    kernel = build_kernel(folder)
-    for node in lab.node.values():
-        if not lab.is_real:
-            updating.with_packages(node, 9)
-        install_old_version(node, folder, "proxmox-kernel-lab")
-        offer_packages(node, kernel)
-    set_mock_setting(lab, "pve-version", "9.2.11/0")
-    stand_in(lab)
-    carry(lab)
-    return lab
 
 
 def test_run_update_returns_every_guest_to_its_node(lab: MakeLab, tmp_path: Path) -> None:

@@ -7,17 +7,17 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
-from scripts.desk import Desk
+from scripts.import_cluster_support import PROBE
+from scripts.join_api_support import fingerprint
+from scripts.join_storages_support import LOCAL, LVM, ZFS, list_notes
 from scripts.nodes import PASSWORD
 from scripts.support import Run
-from scripts.test_import_field import PROBE
-from scripts.test_join_api import fingerprint
-from scripts.test_join_storages import LOCAL, LVM, ZFS, list_notes
+from scripts.workstation import Desk
 
-from pvegen.describe import annotated
-from pvegen.probe.cluster import describe
-from pvegen.probe.read import parse
-from pvegen.targets import shipped
+from pvegen.describe.writing import commented_toml
+from pvegen.probe.cluster import import_cluster
+from pvegen.probe.facts import parse_facts
+from pvegen.targets import get_builtin_targets
 
 from . import real, states
 from .cluster import Lab
@@ -48,8 +48,10 @@ def imported() -> Iterator[tuple[Lab, str]]:
     text = description(real.get_target(), 3)
     with Lab(text, state=states.state(text, states.formed_by_pvecm)) as nodes:
         nodes.until_whole()
-        facts = [parse(name, node.run(PROBE, timeout=120).check().stdout.encode()) for name, node in nodes.node.items()]
-        yield nodes, annotated.dumps(*describe(facts, shipped()))
+        facts = [
+            parse_facts(name, node.run(PROBE, timeout=120).check().stdout.encode()) for name, node in nodes.node.items()
+        ]
+        yield nodes, commented_toml.dump_commented_toml(*import_cluster(facts, get_builtin_targets()))
 
 
 @pytest.fixture(scope="module")

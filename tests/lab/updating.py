@@ -16,8 +16,8 @@ from sandbox.systems import load_system
 from scripts import support
 
 from pvegen.plan.update import UPDATE
-from pvegen.plan.update import update as plan_update
-from pvegen.targets import shipped
+from pvegen.plan.update import plan_update_script as plan_update
+from pvegen.targets import get_builtin_targets
 
 from . import packages, rootfs, states, system
 from .cluster import Lab
@@ -219,7 +219,9 @@ def source(suite: str, where: str = f"copy:{MIRROR}") -> str:
 
 def carry(lab: Lab) -> None:
     """Copy the update.sh of the lab's description to each node."""
-    script = support.renderer().apart(UPDATE, plan_update(support.view(lab.text), shipped())[UPDATE])
+    script = support.renderer().render_auxiliary_script(
+        UPDATE, plan_update(support.view(lab.text), get_builtin_targets())[UPDATE]
+    )
     for node in lab.node.values():
         node.put("/root/update.sh", script)
 

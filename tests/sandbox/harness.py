@@ -10,7 +10,8 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from types import TracebackType
 
-from . import keys, lastwords, network
+from sandbox import failure_summary, keys, network
+
 from .holder import Holder
 from .inroot import Root
 from .machine import Machine
@@ -115,7 +116,7 @@ class Sandbox(Machine):
         )
         self._disk_path = f"/proc/{self._disk.pid}/root{self._box}"
         self._disk_root = Root(self._disk_path)
-        lastwords.begins(self.hostname, Path(self._disk_path, "upper"))
+        failure_summary.begins(self.hostname, Path(self._disk_path, "upper"))
         self._given = self._saved.files if self._saved else self._extra_files()
         write_layer(f"{self._disk_path}/layer", self.system, self._given, sh=self._sh)
         if self._saved:
@@ -129,7 +130,7 @@ class Sandbox(Machine):
         """Ends the node, its processes, its namespaces and its disk; failed: since the test that it is for has failed."""
         self.power_off()
         if self._disk is not None:
-            lastwords.ends(Path(self._disk_path, "upper"), failed=failed)
+            failure_summary.ends(Path(self._disk_path, "upper"), failed=failed)
             self._disk_root.close()
             self._disk.close()
             self._disk = None

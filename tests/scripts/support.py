@@ -55,12 +55,12 @@ def target_of(text: str) -> str:
 @functools.cache
 def view(text: str) -> Any:
     """A description's text with all that is derived; AssertionError with the mistakes where it has some."""
-    from pvegen.describe.load import load
+    from pvegen.describe.load import load_description
 
     with tempfile.TemporaryDirectory() as folder:
         path = os.path.join(folder, "cluster.toml")
         Path(path).write_text(text, "utf-8")
-        loaded = load(path)
+        loaded = load_description(path)
     assert loaded.view is not None, [str(mistake) for mistake in loaded.mistakes]
     return loaded.view
 
@@ -69,10 +69,10 @@ def view(text: str) -> Any:
 def build(text: str) -> dict[str, str]:
     """{node: script} of a description's text; AssertionError with the mistakes where it has some."""
     from pvegen import targets
-    from pvegen.plan import plan
+    from pvegen.plan import plan_scripts
 
-    system = targets.load(view(text).description.cluster.target)
-    return {script.node: renderer().script(script).text for script in plan(view(text), system)}
+    system = targets.load_builtin_target(view(text).description.cluster.target)
+    return {script.node: renderer().render_script(script).text for script in plan_scripts(view(text), system)}
 
 
 def others(text: str, node: str) -> dict[str, str]:
@@ -102,9 +102,9 @@ def edit(box: Sandbox, *pairs: tuple[str, str], path: str = PLACE, to: str = "")
 
     to: where to write it instead.
     """
-    from pvegen.shell.render import signed
+    from pvegen.shell.render import insert_script_digest
 
-    box.put(to or path, signed(changed(box.read(path), *pairs)))
+    box.put(to or path, insert_script_digest(changed(box.read(path), *pairs)))
 
 
 @dataclass

@@ -8,9 +8,9 @@ import pytest
 from sandbox import Sandbox
 
 from . import support
+from .join_support import wait
 from .nodes import Nodes, description, login, trash
 from .support import Run
-from .test_join import wait
 
 pytestmark = pytest.mark.sandbox
 

@@ -12,7 +12,7 @@ from sandbox import Sandbox
 
 from . import support
 from .nodes import trash
-from .test_rollback import FIRST_START, addresses, disk, fresh, rollback, same, units
+from .rollback_support import FIRST_START, addresses, disk, fresh, rollback, same, units
 
 pytestmark = pytest.mark.sandbox
 

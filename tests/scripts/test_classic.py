@@ -9,9 +9,9 @@ import pytest
 from sandbox import diff_trees
 
 from . import support
+from .network_support import addresses, default_routes, one
 from .nodes import Nodes
-from .test_network import addresses, default_routes, one
-from .test_switch import SILENT, bridge, clean, files, network
+from .switch_support import SILENT, bridge, clean, files, network
 
 pytestmark = pytest.mark.sandbox
 

@@ -8,8 +8,8 @@ from collections.abc import Iterator
 import pytest
 
 from . import support
+from .join_support import adds, wait
 from .nodes import ANSWERS, Nodes, description, known_to_pve, members
-from .test_join import adds, wait
 
 pytestmark = pytest.mark.sandbox
 

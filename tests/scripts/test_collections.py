@@ -11,13 +11,13 @@ import pytest
 from sandbox import Sandbox
 
 from pvegen import targets
-from pvegen.probe.collections import objects
-from pvegen.probe.read import parse
-from pvegen.pve.collections import Collection, collections
-from pvegen.pve.versions import lacks
+from pvegen.probe.collections import import_collection_objects
+from pvegen.probe.facts import parse_facts
+from pvegen.pve.collections import Collection, load_collections
+from pvegen.pve.versions import target_lacks_feature
+from scripts.import_cluster_support import PROBE
 
 from .nodes import Nodes, description
-from .test_import_field import PROBE
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.ci]
 
@@ -43,11 +43,11 @@ FURTHER = {
 
 def tables(target: Any) -> Iterator[str]:
     """A table with every key for each type of every collection that the target has."""
-    for one in collections().values():
+    for one in load_collections().values():
         for kind, of_type in (one.types or {"": {}}).items():
-            if not lacks(target, of_type.get("since", one.since), one.until[0]):
+            if not target_lacks_feature(target, of_type.get("since", one.since), one.until[0]):
                 yield "\n".join([f"[[{one.name}]]", *keys(one, kind, target)])
-        if one.name in FURTHER and not lacks(target, one.since, one.until[0]):
+        if one.name in FURTHER and not target_lacks_feature(target, one.since, one.until[0]):
             yield FURTHER[one.name]
 
 
@@ -59,7 +59,12 @@ def keys(one: Collection, kind: str, target: Any) -> Iterator[str]:
         if name == one.id and kind:
             example = f'"{kind}"'
         # What is off is not asked for its server.
-        if example and name in one.takes(kind) and not lacks(target, key.since, key.until) and name != "disable":
+        if (
+            example
+            and name in one.list_keys_of_type(kind)
+            and not target_lacks_feature(target, key.since, key.until)
+            and name != "disable"
+        ):
             yield f"{name} = {example}"
 
 
@@ -101,7 +106,7 @@ def reconfigure(box: Sandbox, old: str, new: str) -> None:
 
 
 def test_all_of_them(member: Nodes) -> None:
-    described = list(tables(targets.load(member.system)))
+    described = list(tables(targets.load_builtin_target(member.system)))
     text = description(member.system, 2) + "\n".join(described)
     member.rebuild(text)
     box = member["pve1"]
@@ -130,7 +135,7 @@ def test_all_of_them(member: Nodes) -> None:
     box.put("/etc/pve/sdn/fabrics.cfg", "openfabric_fabric: core\n\tip_prefix 10.1.0.0/24\n")
     box.put("/etc/pve/priv/acme/plugins.cfg", "dns: cloud\n\tapi cf\n\tdata c2VjcmV0\n")
     box.put("/etc/pve/nodes/pve1/config", "wakeonlan: 02:ab:cd:00:00:09\n")
-    others = parse("pve1", box.run(PROBE).check().stdout.encode()).lines["other"]
+    others = parse_facts("pve1", box.run(PROBE).check().stdout.encode()).lines["other"]
     assert others == [
         "/etc/pve/sdn/fabrics.cfg core",
         "/etc/pve/priv/acme/plugins.cfg cloud",
@@ -138,9 +143,13 @@ def test_all_of_them(member: Nodes) -> None:
     ]
 
     found: dict[str, Any] = {}
-    assert not any(objects(parse("pve1", box.run(PROBE).check().stdout.encode()).lines["object"], found).values())
+    assert not any(
+        import_collection_objects(
+            parse_facts("pve1", box.run(PROBE).check().stdout.encode()).lines["object"], found
+        ).values()
+    )
     wanted = tomllib.loads(text)
-    for group in {one.group for one in collections().values()} & wanted.keys():
+    for group in {one.group for one in load_collections().values()} & wanted.keys():
         assert evened(found[group]) == evened(wanted[group]), group
 
 

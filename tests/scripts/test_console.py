@@ -6,8 +6,9 @@ import re
 
 import pytest
 
+from scripts.text_output_support import PROMPT, SCREEN, said
+
 from .nodes import Nodes, description
-from .test_text import PROMPT, SCREEN, said
 
 pytestmark = pytest.mark.sandbox
 

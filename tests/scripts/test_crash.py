@@ -13,9 +13,9 @@ import pytest
 from faults.sample import EVERY
 from sandbox.waiting import until
 
+from .join_support import joined, ready, wait
 from .moments import CREATING, MOMENTS, reach
 from .nodes import TARGETS, Nodes, bail, description, in_quorum, members, trash
-from .test_join import joined, ready, wait
 
 pytestmark = pytest.mark.sandbox
 

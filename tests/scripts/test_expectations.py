@@ -8,8 +8,8 @@ import pytest
 
 from . import support
 from .conftest import Make
+from .join_support import wait
 from .nodes import Nodes, description
-from .test_join import wait
 from .watching import broken
 
 pytestmark = pytest.mark.sandbox

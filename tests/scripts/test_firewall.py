@@ -7,9 +7,11 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from sandbox import Sandbox
 
+from scripts.firewall_support import CLUSTER_FW, ON_TRIAL
+
 from . import support
 from .conftest import Make
-from .test_join import ready
+from .join_support import ready
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.ci]
 
@@ -21,9 +23,6 @@ management = ["10.0.5.0/24"]
 allow = ["9100/tcp from 10.0.6.0/24"]
 """
 )
-CLUSTER_FW = "/etc/pve/firewall/cluster.fw"
-# The time at which it was turned on: after 60 seconds it counts as off.
-ON_TRIAL = f"until grep -q '^enable: ....' {CLUSTER_FW}; do sleep 0.1; done"
 
 
 def enabled(box: Sandbox) -> str:

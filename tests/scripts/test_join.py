@@ -2,42 +2,33 @@
 
 from __future__ import annotations
 
-import functools
 import re
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
 
 import pytest
-from sandbox import Sandbox, Saved, made_once
 from sandbox.patience import LONGEST
 
+from scripts.join_support import (
+    Condition,
+    adds,
+    in_round_seconds,
+    joined,
+    listed,
+    quorate_alone,
+    ready,
+    trusted,
+    under,
+    unlisted,
+    wait,
+)
+
 from . import support
-from .nodes import ANSWERS, LIMITS, PASSWORD, TARGETS, Nodes, bail, description, in_quorum, members, root_key, trash
+from .nodes import ANSWERS, LIMITS, PASSWORD, TARGETS, Nodes, bail, description, in_quorum, members, root_key
 from .support import Run
 
 pytestmark = pytest.mark.sandbox
-
-Condition = Callable[[Nodes], Iterator[None]]
-
-
-def trusted(nodes: Nodes, joiner: str, member: str = "pve1") -> None:
-    """Lets root of the joiner into the member by key, as a first run that asked for the password leaves it."""
-    public = nodes[joiner].read("/root/.ssh/id_rsa.pub")
-    nodes[member].run("cat >>/root/.ssh/authorized_keys", stdin=public).check()
-    number = int(member.removeprefix("pve"))
-    nodes[joiner].run(f"ssh-keyscan 10.0.0.{250 + number} 2>/dev/null >/root/.ssh/known_hosts").check()
-
-
-@contextmanager
-def a_pair(target: str, **options: object) -> Iterator[Nodes]:
-    """pve1 with its cluster; pve2 ready to join, its root trusted."""
-    with Nodes(description(target, 2), **options) as nodes:  # type: ignore[arg-type]
-        nodes.apply("pve1").expect(0)
-        nodes.prepare("pve2")
-        trusted(nodes, "pve2")
-        yield nodes
 
 
 @pytest.fixture(scope="module")
@@ -55,17 +46,6 @@ def still_a_pair(pair: Nodes) -> Iterator[Nodes]:
     assert members(pair["pve1"]) == {"pve1": True}
     assert not pair["pve2"].exists("/etc/pve/corosync.conf")
     assert not pair["pve1"].exists("/etc/pve/priv/pvegen-join")
-
-
-def adds(box: Sandbox) -> list[list[str]]:
-    """The joins that were tried."""
-    return [words for words in box.calls("pvecm") if words[1] == "add"]
-
-
-def wait(box: Sandbox, condition: str, seconds: int = 10) -> None:
-    """Until a shell condition holds in the node."""
-    script = f"i=0; until {condition}; do i=$((i+1)); [ $i -lt {seconds * LONGEST * 20} ] || exit 1; sleep 0.05; done"
-    box.run(script, timeout=max(60, 6 * seconds)).check()
 
 
 # What a member or the joiner may be like, each with what has to be said about it -------------------------------------
@@ -173,43 +153,6 @@ CONDITIONS: dict[str, tuple[Condition, str]] = {
     "other_host_key": (other_host_key, "pve1 has another host key than the one that this node knows"),
     "clock_off": (clock_off, "the clock of this node differs by 300 s from that of pve1"),
 }
-
-
-def in_round_seconds(text: str) -> str:
-    """TEXT with a clock that is 300 s away, give or take the seconds that pass between the looks at one and the other."""
-    return re.sub(r"differs by (29\d|30\d) s", "differs by 300 s", text)
-
-
-def listed(box: Sandbox, name: str, address: str) -> None:
-    """A node that a join was begun for is in the member's configuration, and is not there."""
-    box.run(f"printf '%s {name}\\n' {address} >>/etc/hosts").check()
-    option = "--ring0_addr" if box.system.network == "etcnet" else "--link0"
-    box.run(["pvecm", "addnode", name, option, address]).check()
-
-
-def quorate_alone(box: Sandbox) -> None:
-    """The way out that messages name, on the member."""
-    wait(box, "grep -q '\"quorate\": 0' /etc/pve/.members")
-    box.run("pvecm expected 1").check()
-    wait(box, "grep -q '\"quorate\": 1' /etc/pve/.members")
-
-
-def unlisted(box: Sandbox, name: str) -> None:
-    if not in_quorum(box):
-        quorate_alone(box)
-    box.run(["pvecm", "delnode", name])
-    box.run(f"sed -i '/ {name}$/{{ /^10.0.0.99/d; }}' /etc/hosts").check()
-
-
-@contextmanager
-def under(condition: Condition, nodes: Nodes) -> Iterator[None]:
-    """The condition for the length of a with statement."""
-    made = condition(nodes)
-    next(made)
-    try:
-        yield
-    finally:
-        next(made, None)
 
 
 @pytest.mark.ci
@@ -437,34 +380,6 @@ def test_in_every_shell_a_join_that_fails_lets_the_lock_go(still_a_pair: Nodes, 
 
 
 # Tests that end with the node joined, each with a pair of its own -----------------------------------------------------
-
-
-@contextmanager
-def ready(target: str, **options: object) -> Iterator[Nodes]:
-    """A pair as above: made once, shut down and saved, and booted again from what is on its disks."""
-    saved = made_once(f"ready {target}", functools.partial(_saved_pair, target))
-    with Nodes(description(target, 2, **options), saved=saved) as nodes:  # type: ignore[arg-type]
-        wait(nodes["pve1"], "grep -q '\"quorate\": 1' /etc/pve/.members")
-        yield nodes
-
-
-def _saved_pair(target: str) -> dict[str, Saved]:
-    with a_pair(target) as nodes:
-        return nodes.save()
-
-
-def joined(nodes: Nodes, count: int = 2) -> None:
-    """All nodes see all, verify is content, nothing of the join is left."""
-    names = {f"pve{n}": True for n in range(1, count + 1)}
-    for box in list(nodes.node.values())[:count]:
-        wait(box, f'[ "$(grep -c \'"online": 1\' /etc/pve/.members)" -eq {count} ]')
-        wait(box, "grep -q '\"quorate\": 1' /etc/pve/.members")
-        assert members(box) == names
-        # Whoever joined has taken it away, and the others hear of it.
-        wait(box, "[ ! -e /etc/pve/priv/pvegen-join ]")
-        assert trash(box) == []
-    for name in names:
-        nodes.verify(name).expect(0)
 
 
 def help_of(run: Run, part: str) -> str:

@@ -4,52 +4,21 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
 
 import pytest
-from sandbox import Sandbox
 from sandbox.shells import KINDS
 
+from scripts.join_api_support import BY_API, NOBODY, TRUST, a_pair, adds, fingerprint, join
+
 from . import support
+from .join_support import in_round_seconds, listed, under, unlisted, wait
 from .nodes import PASSWORD, Nodes, bail, description, login, members, trash
 from .support import Run
-from .test_join import in_round_seconds, listed, under, unlisted, wait
 
 pytestmark = pytest.mark.sandbox
 
-BY_API = 'join = "api"'
 ASKED = {"Root's password on pve1: ": PASSWORD}
-NOBODY = ":".join(["AB"] * 32)
-"""A fingerprint that no certificate has."""
 Condition = Callable[[Nodes], Iterator[None]]
-
-
-def fingerprint(nodes: Nodes, name: str = "pve1") -> str:
-    """What the member's own script prints, as the option takes it."""
-    said = nodes.call(name, "fingerprint").expect(0).stdout
-    return said.split("--fingerprint ")[1].strip()
-
-
-def join(nodes: Nodes, name: str, *words: str, member: str = "pve1", password: str = PASSWORD, **more: object) -> Run:
-    """Joins with the fingerprint that the member prints and the password on a descriptor."""
-    known = ("--fingerprint", fingerprint(nodes, member)) if "--fingerprint" not in words else ()
-    line = f"{password}\n" if password else ""
-    return nodes.apply(name, *known, "--password-fd", "0", *words, stdin=line, **more)
-
-
-def adds(box: Sandbox) -> list[list[str]]:
-    """The joins that were tried."""
-    return [words for words in box.calls("pvecm") if words[1] == "add"]
-
-
-@contextmanager
-def a_pair(**options: object) -> Iterator[Nodes]:
-    """pve1 with its cluster; pve2 with all that comes before the join."""
-    with Nodes(description("alt-p11", 2, cluster=BY_API), **options) as nodes:  # type: ignore[arg-type]
-        nodes.apply("pve1").expect(0)
-        stopped = join(nodes, "pve2", password="wrong")
-        assert stopped.status == 1 and "rejects this password of root" in bail(stopped), str(stopped)
-        yield nodes
 
 
 @pytest.fixture(scope="module")
@@ -321,14 +290,6 @@ openssl req -batch -new -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256
 mkfifo /tmp/open
 setsid openssl s_server -quiet -accept 8006 -key /tmp/key -cert /tmp/cert >/tmp/received 2>&1 <>/tmp/open &
 until ss -H -l -t -n | grep -q :8006; do sleep 0.05; done
-"""
-
-
-TRUST = """
-cd "$(openssl version -d | cut -d'"' -f2)"
-cat >cert.pem
-mkdir -p certs
-cp cert.pem "certs/$(openssl x509 -noout -hash -in cert.pem).0"
 """
 
 

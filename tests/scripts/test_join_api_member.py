@@ -6,10 +6,10 @@ from collections.abc import Iterator
 
 import pytest
 
+from .join_api_parallel_support import in_the_background
+from .join_api_support import NOBODY, TRUST, a_pair, adds, fingerprint, join
+from .join_support import wait
 from .nodes import PASSWORD, Nodes, bail, members
-from .test_join import wait
-from .test_join_api import NOBODY, TRUST, a_pair, adds, fingerprint, join
-from .test_join_api_parallel import in_the_background
 
 pytestmark = pytest.mark.sandbox
 

@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-import threading
 from collections.abc import Iterator, Mapping
 
 import pytest
 from sandbox import Saved
 
+from scripts.join_api_parallel_support import in_the_background
+
+from .join_api_support import BY_API, adds, fingerprint, join
+from .join_support import wait
 from .nodes import Nodes, bail, description
-from .support import Run
-from .test_join import wait
-from .test_join_api import BY_API, adds, fingerprint, join
 
 pytestmark = pytest.mark.sandbox
 
@@ -45,13 +45,6 @@ def whole(nodes: Nodes) -> None:
 def unlocked(nodes: Nodes) -> None:
     """Nothing of the lock is left, of which the first node hears by whoever took it away."""
     wait(nodes["pve1"], "! grep -q pvegen-join /etc/pve/user.cfg")
-
-
-def in_the_background(nodes: Nodes, name: str, known: str) -> tuple[threading.Thread, list[Run]]:
-    ended: list[Run] = []
-    thread = threading.Thread(target=lambda: ended.append(join(nodes, name, "--fingerprint", known)))
-    thread.start()
-    return thread, ended
 
 
 def test_both_at_once(nodes: Nodes) -> None:

@@ -10,9 +10,9 @@ import pytest
 from sandbox import Saved
 
 from . import support
+from .join_api_support import BY_API, adds, fingerprint, join
 from .nodes import Nodes, bail, description, members
 from .support import Run
-from .test_join_api import BY_API, adds, fingerprint, join
 
 pytestmark = pytest.mark.sandbox
 

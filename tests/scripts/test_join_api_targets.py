@@ -12,18 +12,18 @@ from faults import sample
 from sandbox.requirements import require_system
 
 from pvegen import targets
-from pvegen.describe.load import load
+from pvegen.describe.load import load_description
 
 from . import support
+from .join_api_support import BY_API, adds, fingerprint, join
+from .matrix_support import LINK, OWN, SHELLS, TARGETS, nics
 from .nodes import Nodes, address, bail, description, login, trash
+from .rollback_support import disk, same, units
 from .support import sound_and_nothing_to_do
-from .test_join_api import BY_API, adds, fingerprint, join
-from .test_matrix import LINK, OWN, SHELLS, TARGETS, nics
-from .test_rollback import disk, same, units
 
 pytestmark = pytest.mark.sandbox
 
-HAVE_IT = [name for name in TARGETS if targets.load(name).pvecm["api"]]
+HAVE_IT = [name for name in TARGETS if targets.load_builtin_target(name).pvecm["api"]]
 CLUSTERS = {"alt-p9": "6.2-1", "alt-p10": "7.3-3", "alt-p11": "8.1.2"}
 CLUSTERS |= {"pve-6": "6.4-1", "pve-7": "7.3-3", "pve-8": "8.1.2", "pve-9": "9.1.1"}
 """The pve-cluster of each target's system, from tests/sandbox/systems: which pvecm the join is tried with.
@@ -49,7 +49,9 @@ def test_an_error_at_its_line_on_the_others(target: str, tmp_path: Path) -> None
     """alt-p8, and alt-p8-pve5, which is of 5.0 and 5.1."""
     path = tmp_path / "cluster.toml"
     path.write_text(description(target, 3, cluster=BY_API))
-    assert [(found.code, found.path) for found in load(str(path)).mistakes] == [("PVE510", ("cluster", "join"))]
+    assert [(found.code, found.path) for found in load_description(str(path)).mistakes] == [
+        ("PVE510", ("cluster", "join"))
+    ]
 
 
 @pytest.mark.parametrize(("target", "shell"), cells())

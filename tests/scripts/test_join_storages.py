@@ -2,25 +2,18 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
+
+from scripts.join_storages_support import LOCAL, LVM, ZFS, list_notes
 
 from . import support
 from .conftest import Make
+from .join_api_support import fingerprint
 from .nodes import PASSWORD, Nodes, description
-from .test_join_api import fingerprint
 
 pytestmark = pytest.mark.sandbox
 
-LOCAL = "dir: local\n\tpath /var/lib/vz\n\tcontent iso,vztmpl,backup\n\n"
-LVM = "lvmthin: local-lvm\n\tthinpool data\n\tvgname pve\n\tcontent rootdir,images\n"
-ZFS = "zfspool: local-zfs\n\tpool rpool/data\n\tsparse\n\tcontent images,rootdir\n"
 BTRFS = "btrfs: local-btrfs\n\tpath /var/lib/pve/local-btrfs\n\tcontent iso,images\n"
-
-
-def list_notes(output: str) -> list[str]:
-    return re.findall(r"# also: (.*?)\r?\n", output)
 
 
 def test_check_prints_the_lines_that_keep_the_storage(make: Make) -> None:

@@ -7,13 +7,13 @@ from pathlib import Path
 
 import pytest
 
-from pvegen.describe.load import load
-from pvegen.runbook.change.running import of_running
-from pvegen.runbook.change.steps import script, steps
+from pvegen.describe.load import load_description
+from pvegen.runbook.change.running import compare_with_running_cluster
+from pvegen.runbook.change.steps import build_change_steps, render_change_script
 
+from .join_support import adds, trusted, wait
 from .nodes import Nodes, address, description
 from .support import Run
-from .test_join import adds, trusted, wait
 
 pytestmark = pytest.mark.sandbox
 
@@ -88,12 +88,14 @@ def test_people_make_a_link_and_take_it_out_by_the_changes_own_script(formed: No
     pve1, pve2 = formed["pve1"], formed["pve2"]
     for tables, number in ((MORE, "2=10.2.0.251"), (LINKS, "")):
         (tmp_path / "cluster.toml").write_text(text(3, tables))
-        view = load(tmp_path / "cluster.toml").view
+        view = load_description(tmp_path / "cluster.toml").view
         assert view is not None
-        parts = of_running(pve1.read("/etc/pve/corosync.conf"), pve1.read("/etc/pve/.members"), view, ())
-        made = [step for one in steps(parts, {}) for step in one]
+        parts = compare_with_running_cluster(
+            pve1.read("/etc/pve/corosync.conf"), pve1.read("/etc/pve/.members"), view, ()
+        )
+        made = [step for one in build_change_steps(parts, {}) for step in one]
         for box in (pve1, pve2):
-            box.put("/root/change.sh", script("mypve", parts, made))
+            box.put("/root/change.sh", render_change_script("mypve", parts, made))
         for step in made:
             if step.kind == "links":
                 pve2.run(f"sh /root/change.sh {step.number}").check()

@@ -12,30 +12,13 @@ from sandbox import Sandbox
 from sandbox.requirements import require_system
 
 from pvegen import targets
+from scripts.matrix_support import LINK, OWN, SHELLS, TARGETS, nics
 
 from . import support
 from .nodes import Nodes, description
-from .test_rollback import FIRST_START, addresses, disk, same, units
+from .rollback_support import FIRST_START, addresses, disk, same, units
 
 pytestmark = pytest.mark.sandbox
-
-TARGETS = targets.names()
-SHELLS = ("dash", "bash", "busybox")
-LINK = '[[link]]\nnetwork = "10.1.0.0/24"\n'
-OWN = """
-address6 = "fd00::{number}/64"
-[[node.interface]]
-name = "eth1"
-address = "10.1.0.{number}/24"
-[[node.bridge]]
-name = "vmbr1"
-port = "eth2"
-address = "10.2.0.{number}/24"
-mtu = 9000
-[[node.bridge]]
-name = "vmbr2"
-"""
-"""What each of three nodes has beside its address: a NIC of the second link, a bridge of large frames, one without port."""
 
 
 def cells(*sizes: int) -> list[tuple[str, int, str]]:
@@ -50,13 +33,8 @@ def text_for(name: str, size: int) -> str:
     """A cluster of SIZE nodes on a target; three nodes have a second link where the target has one, and the rest of OWN."""
     if size < 3:
         return description(name, size)
-    link = LINK if targets.load(name).corosync["links"] > 1 else ""
+    link = LINK if targets.load_builtin_target(name).corosync["links"] > 1 else ""
     return description(name, [OWN.format(number=250 + number) for number in (1, 2, 3)], tables=link)
-
-
-def nics(size: int) -> dict[str, list[str]]:
-    """Options of a node's sandbox beside its first NIC."""
-    return {} if size < 3 else {"eth1": [], "eth2": []}
 
 
 @pytest.mark.parametrize(("target", "size", "shell"), cells(1))

@@ -6,8 +6,9 @@ from collections.abc import Iterator
 
 import pytest
 
+from scripts.keep_address_support import ZONE, resolver
+
 from .nodes import Nodes, address, description
-from .test_keep import ZONE, resolver
 
 pytestmark = pytest.mark.sandbox
 

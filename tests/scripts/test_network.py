@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 
 import pytest
 from sandbox import Sandbox
 
+from scripts.network_support import addresses, bridge, default_routes, links, one
+
 from . import support
-from .nodes import Nodes, description
+from .nodes import Nodes
 
 pytestmark = pytest.mark.sandbox
 
@@ -31,41 +32,11 @@ address = "10.2.0.251/24"
 """
 
 
-def one(target: str, own: str = "", **more: str) -> str:
-    """A description of one local node."""
-    return description(target, [own], **more)
-
-
 @contextmanager
 def node(target: str, text: str, nics: dict[str, Sequence[str]] | None = None) -> Iterator[Nodes]:
     """pve1 with its script and further NICs; only the network's step is of interest."""
     with Nodes(text, ["pve1"], nics=nics or NICS, key=False) as nodes:
         yield nodes
-
-
-def bridge(nodes: Nodes, call: str = "apply", *words: str) -> support.Run:
-    return nodes.call("pve1", call, "--only", "bridge", *words)
-
-
-def addresses(box: Sandbox) -> dict[str, list[str]]:
-    """{interface: addresses with prefix length} as `ip -j` says, without loopback and what IPv6 makes by itself."""
-    found = json.loads(box.run("ip -j addr show").check().stdout)
-    return {
-        link["ifname"]: [f"{a['local']}/{a['prefixlen']}" for a in link["addr_info"] if a["scope"] == "global"]
-        for link in found
-        if link["ifname"] != "lo"
-    }
-
-
-def links(box: Sandbox) -> dict[str, tuple[str | None, int]]:
-    """{interface: (its bridge, its MTU)}."""
-    found = json.loads(box.run("ip -j link show").check().stdout)
-    return {link["ifname"]: (link.get("master"), link["mtu"]) for link in found if link["ifname"] != "lo"}
-
-
-def default_routes(box: Sandbox) -> list[tuple[str, str]]:
-    found = json.loads(box.run("ip -j route show default").check().stdout)
-    return [(route["gateway"], route["dev"]) for route in found]
 
 
 def rich_state(box: Sandbox) -> None:

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 from sandbox import Sandbox, Switch
 
+from .network_support import addresses, bridge, default_routes, links, one
 from .nodes import Nodes
-from .test_network import addresses, bridge, default_routes, links, one
 
 pytestmark = pytest.mark.sandbox
 

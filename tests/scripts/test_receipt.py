@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-import hashlib
 import re
 
 import pytest
-from sandbox import SHELLS, Sandbox
+from sandbox import SHELLS
+
+from scripts.receipt_support import APPLIED, lines, value
 
 from . import support
 from .conftest import Make
@@ -15,23 +16,7 @@ pytestmark = pytest.mark.sandbox
 
 HELD = ["pve-cluster", "pveproxy"]
 ALONE = {target: support.ONE.format(target=target) for target in support.TEXTS}
-APPLIED = "/var/log/pvegen/alone.apply.receipt"
 VERIFIED = "/var/log/pvegen/alone.verify.receipt"
-
-
-def lines(box: Sandbox, path: str = APPLIED) -> list[str]:
-    """A receipt's lines, whose digest was seen to be theirs."""
-    text = box.read(path)
-    assert text.endswith("\n")
-    rest, _, last = text[:-1].rpartition("\n")
-    letters = dict(zip("2345679ACFHJKPRX", "0123456789abcdef", strict=True))
-    found = "".join(letters[c] for c in last.removeprefix("digest ").replace("-", "")[:20])
-    assert hashlib.sha256(f"{rest}\n".encode()).hexdigest()[:20] == found
-    return rest.split("\n")
-
-
-def value(found: list[str], key: str) -> str:
-    return next(line.removeprefix(f"{key} ") for line in found if line.startswith(f"{key} "))
 
 
 @pytest.mark.parametrize(("target", "shell"), [("alt-p8", "dash"), ("alt-p11", "busybox")])

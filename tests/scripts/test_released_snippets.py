@@ -5,32 +5,13 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from sandbox import Sandbox
 
-from pvegen.shell.released import run
+from scripts.released_snippets_support import copied
 
 from . import support
 from .conftest import Make
 
 pytestmark = pytest.mark.sandbox
-
-RELEASED = support.ROOT / "tests/fixtures/released/runtime"
-
-
-def built(text: str, place: Path) -> str:
-    """The first node's script as pvegen 0.2.0 makes it of a description."""
-    place.mkdir(exist_ok=True)
-    (place / "cluster.toml").write_text(text, "utf-8")
-    words = ["build", "--no-lint", str(place / "cluster.toml"), "-o", str(place / "dist")]
-    assert run([*words, *(["--snippets", str(place)] if (place / "runtime").exists() else [])]) == 0
-    return next(iter(sorted(place.glob("dist/*/*.sh")))).read_text("utf-8")
-
-
-def copied(box: Sandbox, text: str, site: Path, name: str) -> None:
-    """Puts the script that a build makes of TEXT with a site's own copy of a released file of the runtime."""
-    (site / "runtime").mkdir(parents=True)
-    (site / "runtime" / name).write_bytes((RELEASED / name).read_bytes())
-    box.put(support.PLACE, built(text, site))
 
 
 # A fresh node of the second target has its network switched.

@@ -9,8 +9,8 @@ from sandbox import Sandbox, diff_trees
 
 from . import support
 from .nodes import trash
-from .test_released_snippets import copied
-from .test_rollback import FIRST_START, STORE, addresses, disk, fresh, local, rollback, same, units
+from .released_snippets_support import copied
+from .rollback_support import FIRST_START, STORE, addresses, disk, fresh, local, rollback, same, units
 
 pytestmark = pytest.mark.sandbox
 

@@ -15,9 +15,10 @@ from sandbox import Sandbox
 from sandbox.patience import LONGEST
 from sandbox.requirements import require
 
+from scripts.workstation import Desk
+
 from .nodes import Nodes, description
 from .support import ROOT
-from .test_run_field import Desk
 
 PLAYBOOK = shutil.which("ansible-playbook", path=f"{Path(sys.executable).parent}:{os.environ['PATH']}")
 pytestmark = pytest.mark.sandbox

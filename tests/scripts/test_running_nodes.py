@@ -23,10 +23,10 @@ from pathlib import Path
 import pytest
 from sandbox import Sandbox, Switch
 
-from pvegen.describe import annotated
-from pvegen.probe.cluster import describe
-from pvegen.probe.read import parse
-from pvegen.targets import shipped
+from pvegen.describe.writing import commented_toml
+from pvegen.probe.cluster import import_cluster
+from pvegen.probe.facts import parse_facts
+from pvegen.targets import get_builtin_targets
 
 from . import support
 
@@ -63,7 +63,9 @@ def test_what_is_imported_changes_nothing(path: Path) -> None:
         if "links" in case:
             others = [line for line in facts.splitlines() if not re.match("(link|address|route|lines) ", line)]
             facts = "\n".join([*others[:-1], *case["links"].splitlines(), "end\n"])
-        text = annotated.dumps(*describe([parse("pve1", facts.encode())], shipped()))
+        text = commented_toml.dump_commented_toml(
+            *import_cluster([parse_facts("pve1", facts.encode())], get_builtin_targets())
+        )
         assert [words for words in case.get("says", []) if words not in text] == [], text
         if "change" in case:
             box.put(support.PLACE, support.build(support.changed(text, tuple(case["change"])))["pve1"], 0o755)

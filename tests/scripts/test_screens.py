@@ -9,10 +9,11 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from sandbox import Sandbox, Switch
 
+from scripts.text_output_support import PROMPT, SCREEN
+
 from . import support
 from .conftest import Make
 from .nodes import LIMITS
-from .test_text import PROMPT, SCREEN
 
 pytestmark = pytest.mark.sandbox
 

@@ -18,8 +18,8 @@ from lab.descriptions import description
 from sandbox import Sandbox
 from sandbox.machine import Result
 
-from pvegen.plan.update import UPDATE, update
-from pvegen.targets import shipped
+from pvegen.plan.update import UPDATE, plan_update_script
+from pvegen.targets import get_builtin_targets
 
 from . import support
 
@@ -39,7 +39,9 @@ get_major_version() { echo 7; }
 
 @pytest.fixture(scope="module")
 def shared_box() -> Iterator[Sandbox]:
-    script = support.renderer().apart(UPDATE, update(support.view(description("alt-p10")), shipped())[UPDATE])
+    script = support.renderer().render_auxiliary_script(
+        UPDATE, plan_update_script(support.view(description("alt-p10")), get_builtin_targets())[UPDATE]
+    )
     with open_sandbox() as box:
         box.put("/root/functions.sh", script.removesuffix('main "$@"\n') + STUBS)
         box.put("/usr/sbin/update-kernel", '#!/bin/sh\ncat "$APT_CONFIG" >/run/kernel-sources\n', 0o755)

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator
 import pytest
 from sandbox import Sandbox
 
-from pvegen.receipts.read import parse
+from pvegen.receipts.parser import parse_receipt
 
 from . import support
 from .watching import WATCH, broken, look, mails, told
@@ -192,7 +192,7 @@ def test_a_look_waits_for_whoever_changes_the_node(alone: Sandbox) -> None:
         sh {NEWEST} watch now 5>&- &
         until pgrep -x -f 'flock 9'; do sleep 0.1; done
         [ ! -e {receipt} ] && flock -u 5 && wait $!""").check()
-    left = parse(receipt, alone.read(receipt).encode())
+    left = parse_receipt(receipt, alone.read(receipt).encode())
     assert (left.call, left.status, left.every) == ("verify", 0, 86400)
 
 

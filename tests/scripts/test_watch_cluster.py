@@ -10,8 +10,8 @@ import pytest
 from history import build_with_release
 
 from . import support
+from .join_support import wait
 from .nodes import Nodes, description
-from .test_join import wait
 from .watching import WATCH, broken, look, mails, told
 
 pytestmark = pytest.mark.sandbox

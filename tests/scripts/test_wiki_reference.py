@@ -15,7 +15,7 @@ from sandbox import Sandbox, Tree, diff_trees, require_sandbox
 from sandbox.wiki import failures, type_commands
 
 from . import support
-from .test_join import wait
+from .join_support import wait
 
 pytestmark = pytest.mark.sandbox
 

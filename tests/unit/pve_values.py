@@ -12,8 +12,8 @@ from pathlib import Path
 from typing import Any
 
 from pvegen import targets
-from pvegen.describe.load import load
-from pvegen.plan import plan
+from pvegen.describe.load import load_description
+from pvegen.plan import plan_scripts
 from pvegen.shell.render import Renderer
 
 TESTS = Path(__file__).resolve().parents[1]
@@ -36,7 +36,7 @@ def view(text: str) -> Any:
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder, "x.toml")
         path.write_text(text, "utf-8")
-        loaded = load(path)
+        loaded = load_description(path)
     assert loaded.view is not None, [(mistake.code, mistake.facts) for mistake in loaded.mistakes]
     return loaded.view
 
@@ -44,14 +44,18 @@ def view(text: str) -> Any:
 def steps(text: str) -> dict[str, dict[str, Any]]:
     """The values of the steps of a description's first node, by name."""
     seen = view(text)
-    first = plan(seen, targets.load(seen.description.cluster.target))[0]
+    first = plan_scripts(seen, targets.load_builtin_target(seen.description.cluster.target))[0]
     return {step.name: step.values for step in first.steps}
 
 
 def functions(text: str) -> str:
     """The runtime's functions that compare values, from the script of a description's first node."""
     seen = view(text)
-    script = Renderer().script(plan(seen, targets.load(seen.description.cluster.target))[0]).text
+    script = (
+        Renderer()
+        .render_script(plan_scripts(seen, targets.load_builtin_target(seen.description.cluster.target))[0])
+        .text
+    )
     found = [re.search(rf"^{name}\(\) \{{\n.*?^\}}\n", script, re.M | re.S) for name in FUNCTIONS]
     old = "old_jobs=jobs_of_cron\n" if found[0] else ""
     return old + "".join(one[0] for one in found if one).replace("/etc/pve", "$folder")

@@ -15,9 +15,9 @@ from typing import Any
 import pytest
 
 from pvegen import errors, targets
-from pvegen.answers import Login, answer
-from pvegen.crypt import hashed, is_hash
-from pvegen.describe.load import load_text
+from pvegen.answers import RootLogin, render_answer_file
+from pvegen.crypt import hash_password, is_password_hash
+from pvegen.describe.load import load_description_text
 from pvegen.main import run
 
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHO3vRnTsGsMdjmhGt1eJl5vZ1KW1syqRUj+LAyV0OLo alice@desk"
@@ -68,11 +68,12 @@ first_boot = "network-online"
 
 def answers(text: str) -> dict[str, dict[str, Any]]:
     """The answers for each node of a description, as the installer reads them."""
-    loaded = load_text("cluster.toml", text)
+    loaded = load_description_text("cluster.toml", text)
     assert loaded.view is not None, [mistake.code for mistake in loaded.mistakes]
-    target = targets.load(loaded.view.description.cluster.target)
+    target = targets.load_builtin_target(loaded.view.description.cluster.target)
     return {
-        node.name: tomllib.loads(answer(loaded.view, target, node, Login(HASH, [KEY]))) for node in loaded.view.nodes
+        node.name: tomllib.loads(render_answer_file(loaded.view, target, node, RootLogin(HASH, [KEY])))
+        for node in loaded.view.nodes
     }
 
 
@@ -134,13 +135,13 @@ def test_two_disks_are_named_by_two_properties() -> None:
 
 
 def test_a_bridge_on_itself_is_told() -> None:
-    loaded = load_text("cluster.toml", DESCRIPTION.replace('nic = "eno1"', 'nic = "vmbr0"'))
+    loaded = load_description_text("cluster.toml", DESCRIPTION.replace('nic = "eno1"', 'nic = "vmbr0"'))
     assert loaded.view is None and loaded.mistakes
 
 
 def test_a_wrong_disk_is_one_mistake() -> None:
     """The node does not get the disks of all others for it, which its file system would not take."""
-    loaded = load_text("cluster.toml", DESCRIPTION.replace("ID_SERIAL=Samsung", "ID_MODEL=Samsung"))
+    loaded = load_description_text("cluster.toml", DESCRIPTION.replace("ID_SERIAL=Samsung", "ID_MODEL=Samsung"))
     assert [mistake.code for mistake in loaded.mistakes] == ["PVE804"]
 
 
@@ -160,8 +161,8 @@ def test_a_wrong_disk_is_one_mistake() -> None:
 )  # fmt: skip
 def test_hashes_are_those_of_crypt(password: str, salt: str, wanted: str) -> None:
     """As crypt(3) of libcrypt 4.4 makes them."""
-    assert hashed(password, salt) == f"$6${salt}${wanted}"
-    assert is_hash(hashed(password))
+    assert hash_password(password, salt) == f"$6${salt}${wanted}"
+    assert is_password_hash(hash_password(password))
 
 
 # --------------------------------------------------------------- the command
@@ -180,7 +181,7 @@ def place(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 def call(*arguments: str) -> int:
-    return errors.guarded(run, ["answer", *arguments])
+    return errors.run_with_error_handling(run, ["answer", *arguments])
 
 
 def test_files_are_their_owners_alone(place: Path, capsys: pytest.CaptureFixture[str]) -> None:
@@ -208,7 +209,7 @@ def test_a_password_is_hashed_here(place: Path, monkeypatch: pytest.MonkeyPatch,
     monkeypatch.setattr("sys.stdin", io.StringIO(given))
     assert call() == 0
     found = tomllib.loads((place / "answers" / "pve1.toml").read_text("utf-8"))["global"]["root-password-hashed"]
-    assert found == hashed("a password", found.split("$")[2])
+    assert found == hash_password("a password", found.split("$")[2])
 
 
 @pytest.mark.parametrize(

@@ -30,6 +30,6 @@ bridge_name = "{name}"
 def test_names(target: str, name: str, right: bool, tmp_path: Path) -> None:
     path = tmp_path / "cluster.toml"
     path.write_text(TEXT.format(target=target, name=name))
-    assert [mistake.code for mistake in load.load(path).mistakes if mistake.code == "PVE223"] == (
+    assert [mistake.code for mistake in load.load_description(path).mistakes if mistake.code == "PVE223"] == (
         [] if right else ["PVE223"]
     )

@@ -19,9 +19,9 @@ CODES = sorted(code for code in WHOLE if code.startswith("PVE"))
 
 
 def test_codes_read_one_by_one_are_those_of_the_whole_file() -> None:
-    texts = catalogue.load("en")
+    texts = catalogue.load_catalogue("en")
     assert texts.codes == CODES
-    assert {code: texts.entry(code)._asdict() for code in CODES} == {
+    assert {code: texts.get_entry(code)._asdict() for code in CODES} == {
         code: {"code": code, **WHOLE[code]} for code in CODES
     }
 
@@ -40,12 +40,14 @@ def test_every_code_that_is_used_is_in_the_catalogue_and_the_other_way_round() -
     assert used == set(CODES)
 
 
-@pytest.mark.parametrize("language", catalogue.languages())
+@pytest.mark.parametrize("language", catalogue.list_languages())
 def test_every_language_uses_the_facts_of_the_english_text(language: str) -> None:
-    other = catalogue.load(language)
+    other = catalogue.load_catalogue(language)
     for code in CODES:
         for name in ("what", "do"):
-            assert fields(getattr(other.entry(code), name)) <= fields(WHOLE[code]["what"]) | fields(WHOLE[code]["do"])
+            assert fields(getattr(other.get_entry(code), name)) <= fields(WHOLE[code]["what"]) | fields(
+                WHOLE[code]["do"]
+            )
 
 
 def fields(template: str) -> set[str]:
@@ -53,11 +55,11 @@ def fields(template: str) -> set[str]:
 
 
 def test_numbers_of_any_length_can_be_shown() -> None:
-    from pvegen.describe.source import Source
-    from pvegen.mistakes import Mistake
+    from pvegen.describe.document.source import Source
+    from pvegen.diagnostic import Diagnostic
 
-    mistake = Mistake("PVE113", Source("x", ""), facts={"value": 16**6000, "text": "\x1b[2J" + "x" * 500})
-    shown = catalogue.load("en").say("{value} {text}", mistake)
+    mistake = Diagnostic("PVE113", Source("x", ""), facts={"value": 16**6000, "text": "\x1b[2J" + "x" * 500})
+    shown = catalogue.load_catalogue("en").format_diagnostic("{value} {text}", mistake)
     assert len(shown) < 300
     assert "\x1b" not in shown
 
@@ -66,8 +68,8 @@ def test_a_second_language_falls_back_to_english(tmp_path: Path) -> None:
     (tmp_path / "report.toml").write_text('[report]\nerror = "ошибка"\n', "utf-8")
     (tmp_path / "mistakes-keys.toml").write_text('[PVE101]\ntitle = "неизвестный ключ"\n', "utf-8")
     both = catalogue.Catalogue([str(tmp_path), str(PACKAGE / "messages" / "en")])
-    assert both.topic("report")["error"] == "ошибка"
-    assert both.topic("report")["warning"] == "warning"
-    assert both.entry("PVE101").title == "неизвестный ключ"
-    assert both.entry("PVE101").what == WHOLE["PVE101"]["what"]
+    assert both.get_topic("report")["error"] == "ошибка"
+    assert both.get_topic("report")["warning"] == "warning"
+    assert both.get_entry("PVE101").title == "неизвестный ключ"
+    assert both.get_entry("PVE101").what == WHOLE["PVE101"]["what"]
     assert both.codes == CODES

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import pytest
 
-from pvegen.describe import characters
+from pvegen.describe.model import characters
 
 PLAIN = set(" !#%&()*+,-./0123456789:;<=>?@ABCDEFGHIJKLMNOPQRSTUVWXYZ[]^_abcdefghijklmnopqrstuvwxyz{|}~")
 
 
 def test_every_character_that_is_not_plain_is_a_fault() -> None:
-    passed = {chr(code) for code in range(0x3000) if not characters.faults(f"a{chr(code)}b")}
+    passed = {chr(code) for code in range(0x3000) if not characters.find_character_faults(f"a{chr(code)}b")}
     assert passed == PLAIN
 
 
@@ -30,4 +30,4 @@ def test_every_character_that_is_not_plain_is_a_fault() -> None:
     ],
 )
 def test_each_kind_of_fault_is_told_once(text: str, codes: list[str]) -> None:
-    assert [fault.code for fault in characters.faults(text)] == codes
+    assert [fault.code for fault in characters.find_character_faults(text)] == codes

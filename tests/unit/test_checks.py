@@ -9,14 +9,14 @@ from pathlib import Path
 import pytest
 
 from pvegen import targets
-from pvegen.describe.checks.names import timezones
-from pvegen.describe.checks.trust import whole
-from pvegen.describe.checks.vlans import ranges
-from pvegen.describe.load import load
-from pvegen.describe.model import Description
-from pvegen.describe.node import Node
-from pvegen.describe.schema import schema
-from pvegen.describe.table import Key, Table
+from pvegen.describe.checks.names import list_timezones
+from pvegen.describe.checks.trust import is_valid_public_key
+from pvegen.describe.checks.vlans import parse_vlan_ranges
+from pvegen.describe.load import load_description
+from pvegen.describe.model.declarations import Key, Table
+from pvegen.describe.model.description import Description
+from pvegen.describe.model.node import Node
+from pvegen.describe.writing.json_schema import build_json_schema
 from pvegen.targets import Target
 
 HEAD = """format = 1
@@ -36,12 +36,12 @@ def node(number: int, more: str = "") -> str:
 def codes(folder: Path, text: str) -> list[str]:
     path = folder / "x.toml"
     path.write_text(text, encoding="utf-8")
-    return sorted(mistake.code for mistake in load(path).mistakes)
+    return sorted(mistake.code for mistake in load_description(path).mistakes)
 
 
 def pretend(monkeypatch: pytest.MonkeyPatch, section: str, **facts: object) -> None:
     """Let the target of the test have other facts."""
-    data = targets.load("alt-p11").data
+    data = targets.load_builtin_target("alt-p11").data
     changed = Target("alt-p11", "changed", {**data, section: data[section] | facts})
     monkeypatch.setattr(targets.Targets, "load", lambda *_: changed)
 
@@ -186,20 +186,20 @@ def test_as_many_nodes_as_there_may_be_are_checked(tmp_path: Path) -> None:
 
 
 def test_ranges_of_vlans() -> None:
-    assert ranges("10 20-29") == [(10, 10), (20, 29)]
+    assert parse_vlan_ranges("10 20-29") == [(10, 10), (20, 29)]
 
 
 def test_keys_are_whole_or_not() -> None:
     kind, body, _ = Node.KEYS["ssh_user_key"].example.strip('"').split()
-    assert whole(kind, body)
-    assert not whole("ssh-rsa", body)
-    assert not whole(kind, body[:-4])
-    assert not whole(kind, "x" + body)
+    assert is_valid_public_key(kind, body)
+    assert not is_valid_public_key("ssh-rsa", body)
+    assert not is_valid_public_key(kind, body[:-4])
+    assert not is_valid_public_key(kind, "x" + body)
 
 
 def test_time_zones_are_those_of_the_database() -> None:
-    assert {"UTC", "Europe/Moscow", "Asia/Yekaterinburg", "Europe/Kyiv"} <= timezones()
-    assert not any(name.startswith(("posix/", "right/")) for name in timezones())
+    assert {"UTC", "Europe/Moscow", "Asia/Yekaterinburg", "Europe/Kyiv"} <= list_timezones()
+    assert not any(name.startswith(("posix/", "right/")) for name in list_timezones())
 
 
 def tables(kind: type[Table] = Description) -> list[type[Table]]:
@@ -217,19 +217,19 @@ def tables(kind: type[Table] = Description) -> list[type[Table]]:
 def test_every_example_and_default_is_a_value_of_its_kind(table: str, name: str, key: Key) -> None:
     import tomllib
 
-    from pvegen.describe.convert import _Converter
-    from pvegen.describe.source import Source
+    from pvegen.describe.document.source import Source
+    from pvegen.describe.parsing.converter import _Converter
 
     value = tomllib.loads(f"x = {key.example}")["x"]
     converter = _Converter(Source("x", ""), {})
-    converter._present(key, (name,), value)
+    converter._convert_key(key, (name,), value)
     assert converter.mistakes == []
     assert key.doc.endswith(".")
     assert key.lands
 
 
 def test_schema_has_every_key() -> None:
-    assert set(schema()["properties"]) == set(Description.KEYS)
+    assert set(build_json_schema()["properties"]) == set(Description.KEYS)
 
 
 def test_circle_through_a_name_that_stands_twice_ends(tmp_path: Path) -> None:

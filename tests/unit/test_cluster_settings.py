@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pve_values
 from pve import datacenter, sections
-from test_storages import HEAD
+from storages_support import HEAD
 
 OPTIONS = {
     "language": '"ru"', "console": '"html5"', "max_workers": "4", "migration_network": '"10.0.0.0/24"',

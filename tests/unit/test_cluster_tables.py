@@ -6,11 +6,11 @@ import re
 from pathlib import Path
 
 import pytest
-from test_storages import HEAD
+from storages_support import HEAD
 
 from pvegen import targets
-from pvegen.describe.load import load
-from pvegen.plan import plan
+from pvegen.describe.load import load_description
+from pvegen.plan import plan_scripts
 from pvegen.shell.render import Renderer
 
 EVERYWHERE = """
@@ -61,16 +61,18 @@ ASKED = {
 
 def codes(path: Path, text: str) -> set[str]:
     path.write_text(text, "utf-8")
-    return {mistake.code for mistake in load(path).mistakes if not mistake.is_warning}
+    return {mistake.code for mistake in load_description(path).mistakes if not mistake.is_warning}
 
 
-@pytest.mark.parametrize("name", targets.names())
+@pytest.mark.parametrize("name", targets.list_builtin_target_names())
 def test_a_script_is_made(name: str, tmp_path: Path) -> None:
     path = tmp_path / "x.toml"
     assert codes(path, HEAD.format(target=name) + EVERYWHERE) == set()
-    view = load(path).view
+    view = load_description(path).view
     assert view is not None
-    first, second = (Renderer().script(script).text for script in plan(view, targets.load(name)))
+    first, second = (
+        Renderer().render_script(script).text for script in plan_scripts(view, targets.load_builtin_target(name))
+    )
     for step in ("access", "datacenter", "backup", "firewall"):
         assert all(
             re.search(rf"\nstep_{step}\(\) {{\n(    # .*\n)*    made_by pve1( # .*)?\n", text)
@@ -85,13 +87,13 @@ def test_a_privilege_that_only_some_nodes_still_have_is_asked_for_on_the_node(tm
     role = '[[role]]\nname = "Old"\nprivileges = ["VM.Monitor"]\n'
     for name in ("alt-p10", "alt-p11"):
         assert codes(path, HEAD.format(target=name) + role) == set()
-        view = load(path).view
+        view = load_description(path).view
         assert view is not None
-        text = Renderer().script(plan(view, targets.load(name))[0]).text
+        text = Renderer().render_script(plan_scripts(view, targets.load_builtin_target(name))[0]).text
         assert ("package_older pve-manager 9.0\n" in text) == (name == "alt-p11")
 
 
-@pytest.mark.parametrize("name", targets.names())
+@pytest.mark.parametrize("name", targets.list_builtin_target_names())
 def test_what_it_has_not_is_refused(name: str, tmp_path: Path) -> None:
     for text, (code, without) in ASKED.items():
         wanted = {code} if name in without else set()

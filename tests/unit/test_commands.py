@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from pvegen import errors
-from pvegen.describe.tables import tables
+from pvegen.describe.model.lookup import list_tables
 from pvegen.main import run
 
 ROOT = Path(__file__).parent.parent.parent
@@ -22,7 +22,7 @@ WRONG = os.fspath(ROOT / "tests" / "mistakes" / "five_mistakes.toml")
 
 
 def call(*arguments: str) -> int:
-    return errors.guarded(run, arguments)
+    return errors.run_with_error_handling(run, arguments)
 
 
 def process(*arguments: str, stdout: int | None = subprocess.PIPE) -> subprocess.CompletedProcess[str]:
@@ -121,8 +121,8 @@ def test_show_as_json_is_the_same(capsys: pytest.CaptureFixture[str]) -> None:
 
 def test_commands_load_only_what_they_need() -> None:
     program = (
-        "import sys\nfrom pvegen.errors import guarded\nfrom pvegen.main import run\n"
-        "guarded(run, sys.argv[1:])\n"
+        "import sys\nfrom pvegen.errors import run_with_error_handling\nfrom pvegen.main import run\n"
+        "run_with_error_handling(run, sys.argv[1:])\n"
         "known = {'dataclasses', 'difflib', 'jinja2', 'tomli_w', 'tomllib', 'tree_sitter', 'unicodedata'}\n"
         "print(*sorted(known & set(sys.modules)), 'END')\n"
     )
@@ -201,7 +201,7 @@ def test_interrupt(capsys: pytest.CaptureFixture[str]) -> None:
     def interrupted(_: object) -> int:
         raise KeyboardInterrupt
 
-    assert errors.guarded(interrupted, []) == 130
+    assert errors.run_with_error_handling(interrupted, []) == 130
     assert capsys.readouterr().err == "pvegen: interrupted\n"
 
 
@@ -224,7 +224,7 @@ def test_a_fault_is_reported_to_be_pasted(capsys: pytest.CaptureFixture[str]) ->
     def broken(_: object) -> int:
         raise ZeroDivisionError("unexpected")
 
-    assert errors.guarded(broken, []) == 3
+    assert errors.run_with_error_handling(broken, []) == 3
     told = capsys.readouterr().err
     assert "a bug in pvegen" in told
     assert "ZeroDivisionError: unexpected" in told
@@ -234,9 +234,9 @@ def test_a_fault_is_reported_to_be_pasted(capsys: pytest.CaptureFixture[str]) ->
 
 def test_a_refusal_is_one_message(capsys: pytest.CaptureFixture[str]) -> None:
     def refused(_: object) -> int:
-        raise errors.Refused("dist/x stands in the way")
+        raise errors.UserError("dist/x stands in the way")
 
-    assert errors.guarded(refused, []) == 1
+    assert errors.run_with_error_handling(refused, []) == 1
     assert capsys.readouterr().err == "pvegen: dist/x stands in the way\n"
 
 
@@ -263,7 +263,7 @@ def test_a_key_is_explained_as_messages_and_files_name_it(
 
 def test_everything_in_a_description_is_explained(capsys: pytest.CaptureFixture[str]) -> None:
     """From the model that reads it: a key's type, default and example; a table with all its keys."""
-    for header, kind, _ in tables():
+    for header, kind, _ in list_tables():
         table = header.strip("[]")
         if table:
             assert call("explain", table) == 0

@@ -21,7 +21,7 @@ def completed(shell: str, line: str, monkeypatch: pytest.MonkeyPatch, capsys: py
     monkeypatch.setenv(parameters.VARIABLE, f"{shell}_complete")
     monkeypatch.setenv("COMP_WORDS", line)
     monkeypatch.setenv("COMP_CWORD", line.split(" ")[-1] if shell == "fish" else str(last))
-    assert errors.guarded(run, []) == 0
+    assert errors.run_with_error_handling(run, []) == 0
     return capsys.readouterr().out
 
 
@@ -73,13 +73,13 @@ def test_fish_shows_a_description_to_its_end(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setenv(parameters.VARIABLE, "fish_source")
-    assert errors.guarded(run, []) == 0
+    assert errors.run_with_error_handling(run, []) == 0
     assert 'string split -m 1 "," $completion' in capsys.readouterr().out
 
 
 def test_a_shell_that_there_is_not_is_told(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     monkeypatch.setenv(parameters.VARIABLE, "tcsh_source")
-    assert errors.guarded(run, []) == 2
+    assert errors.run_with_error_handling(run, []) == 2
     assert "tcsh_source names no shell" in capsys.readouterr().err
 
 
@@ -108,6 +108,6 @@ def test_patterns_of_files_are_spelled_out_where_the_shell_does_not(
     monkeypatch.chdir(tmp_path)
     for name in ("b.toml", "a.toml"):
         (tmp_path / name).touch()
-    assert parameters.spread(["check", "*.toml"]) == ["check", "*.toml"]
+    assert parameters.expand_windows_globs(["check", "*.toml"]) == ["check", "*.toml"]
     monkeypatch.setattr(parameters.os, "name", "nt")
-    assert parameters.spread(["check", "*.toml", "*.none"]) == ["check", "a.toml", "b.toml", "*.none"]
+    assert parameters.expand_windows_globs(["check", "*.toml", "*.none"]) == ["check", "a.toml", "b.toml", "*.none"]

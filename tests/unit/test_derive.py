@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from pvegen.describe.load import load
+from pvegen.describe.load import load_description
 
 HEAD = """format = 1
 [cluster]
@@ -27,7 +27,7 @@ def vlan(number: int, more: str = "", parent: str = "eth0") -> str:
 def mtus(folder: Path, text: str) -> dict[str, int | None]:
     path = folder / "x.toml"
     path.write_text(HEAD + text, encoding="utf-8")
-    loaded = load(path)
+    loaded = load_description(path)
     assert loaded.mistakes == []
     assert loaded.view is not None
     return {interface.name: interface.mtu for interface in loaded.view.nodes[0].interfaces}
@@ -115,7 +115,7 @@ def test_networks_of_all_nodes_are_each_nodes_own(tmp_path: Path) -> None:
     """What [network] has in tables is every node's, but where the node's own has the same name or destination."""
     path = tmp_path / "x.toml"
     path.write_text(RENTED, encoding="utf-8")
-    loaded = load(path)
+    loaded = load_description(path)
     # The guests' network may be the same behind each node: nobody else sees it. The nodes' own are told of.
     assert {mistake.code for mistake in loaded.mistakes} <= {"PVE906"}
     assert loaded.view is not None

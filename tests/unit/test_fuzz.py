@@ -12,8 +12,8 @@ from hypothesis import strategies as st
 from properties import examples
 
 from pvegen import errors
-from pvegen.describe.model import Description
-from pvegen.describe.table import Table
+from pvegen.describe.model.declarations import Table
+from pvegen.describe.model.description import Description
 from pvegen.main import run
 
 ROOT = Path(__file__).parent.parent.parent
@@ -28,7 +28,7 @@ def statuses(data: bytes, command: list[str]) -> int:
     with tempfile.TemporaryDirectory() as folder:
         path = os.path.join(folder, "x.toml")
         Path(path).write_bytes(data)
-        return errors.guarded(run, [*command, path])
+        return errors.run_with_error_handling(run, [*command, path])
 
 
 def names(kind: type[Table] = Description) -> set[str]:

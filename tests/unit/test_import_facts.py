@@ -12,50 +12,20 @@ from typing import Any
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
+from import_facts_support import FACTS, text_of, with_lines
 from properties import examples
 
-from pvegen.commands.import_ import import_, probe
-from pvegen.describe import annotated
-from pvegen.errors import Refused
-from pvegen.probe.cluster import describe
-from pvegen.probe.read import BrokenFacts, parse
-from pvegen.probe.storage import storages
-from pvegen.targets import shipped
-
-FACTS = """\
-pvegen-facts 1
-user 0
-node pve1
-release /etc/debian_version 13.1
-pve 9.0.10
-timezone Europe/Moscow
-domain example.org
-link eno1 kind nic
-link eno1 mac 52:54:00:00:00:01
-link eno1 driver e1000e
-link eno1 carrier 1
-link eno1 master vmbr0
-link vmbr0 kind bridge
-link vmbr0 vlan-aware 0
-address vmbr0 10.0.0.11/24 static
-address vmbr0 2001:db8::5/64 dynamic
-route default 10.0.0.1 vmbr0
-configured vmbr0 method static
-host 10.0.0.11 pve1.example.org pve1
-end
-"""
+from pvegen.commands.import_ import import_description, write_probe_script
+from pvegen.describe.writing import commented_toml
+from pvegen.errors import UserError
+from pvegen.probe.cluster import import_cluster
+from pvegen.probe.facts import BrokenFacts, parse_facts
+from pvegen.probe.storage import import_storages
+from pvegen.targets import get_builtin_targets
 
 
 def described(*texts: str) -> dict[str, Any]:
-    return describe([parse("x", text.encode()) for text in texts], shipped())[0]
-
-
-def text_of(*texts: str) -> str:
-    return annotated.dumps(*describe([parse("x", text.encode()) for text in texts], shipped()))
-
-
-def with_lines(*lines: str) -> str:
-    return FACTS.replace("end\n", "".join(f"{line}\n" for line in lines) + "end\n")
+    return import_cluster([parse_facts("x", text.encode()) for text in texts], get_builtin_targets())[0]
 
 
 PLAIN = {
@@ -97,7 +67,7 @@ PLAIN = {
     ],
 )
 def test_whatever_program_saved_them_they_say_the_same(data: bytes) -> None:
-    assert describe([parse("x", data)], shipped())[0] == PLAIN
+    assert import_cluster([parse_facts("x", data)], get_builtin_targets())[0] == PLAIN
 
 
 @pytest.mark.parametrize(
@@ -120,7 +90,7 @@ def test_whatever_program_saved_them_they_say_the_same(data: bytes) -> None:
 )
 def test_what_cannot_be_used_is_refused_for_its_reason(data: bytes, reason: str) -> None:
     with pytest.raises(BrokenFacts) as refused:
-        parse("x", data)
+        parse_facts("x", data)
     assert refused.value.reason == reason
 
 
@@ -183,8 +153,8 @@ def test_a_table_with_two_mistakes_is_left_out_once() -> None:
 def test_no_bytes_end_in_anything_but_a_refusal(data: bytes, start: int, end: int) -> None:
     text = FACTS.encode()
     for one in (data, text[:start] + data + text[end:]):
-        with contextlib.suppress(BrokenFacts, Refused):
-            annotated.dumps(*describe([parse("x", one)], shipped()))
+        with contextlib.suppress(BrokenFacts, UserError):
+            commented_toml.dump_commented_toml(*import_cluster([parse_facts("x", one)], get_builtin_targets()))
 
 
 WORDS = st.sampled_from(["vmbr0", "eno1", "kind", "bond", "vlan", "bridge", "master", "mtu", "nics", "id", "parent", "-",
@@ -220,7 +190,7 @@ def test_odd_lines_harm_nobody(lines: list[tuple[str, list[str]]]) -> None:
 
     try:
         text = text_of(with_lines(*(f"{key} {' '.join(words)}" for key, words in lines)))
-    except Refused:
+    except UserError:
         return
     assert tomllib.loads(text)["format"] == 1 and "\x1b" not in text
 
@@ -248,7 +218,7 @@ def test_storages_are_described_by_pves_own_words() -> None:
         "prune-backups keep-daily=7,keep-last=3", "nodes pve1,pve2", "disable",
         "glusterfs: old", "volume a",
     ]  # fmt: skip
-    found, others = storages(lines, shipped().load("pve-9"))
+    found, others = import_storages(lines, get_builtin_targets().load("pve-9"))
     assert others == ["glusterfs: old"]
     assert [one.table for one in found] == [
         {
@@ -283,8 +253,8 @@ def test_files_that_do_not_make_a_cluster(tmp_path: Path, capsys: pytest.Capture
         paths[name].write_text(text)
 
     def refused(*names: str) -> str:
-        with pytest.raises(Refused) as why:
-            import_([paths.get(name, tmp_path / name) for name in names], [], None, targets=None)
+        with pytest.raises(UserError) as why:
+            import_description([paths.get(name, tmp_path / name) for name in names], [], None, targets=None)
         return str(why.value)
 
     assert "pve2 of cluster mypve are missing" in refused("one")
@@ -293,10 +263,10 @@ def test_files_that_do_not_make_a_cluster(tmp_path: Path, capsys: pytest.Capture
     assert "has no facts in it" in refused("broken", "nowhere") and "nowhere: No such file" in refused(
         "broken", "nowhere"
     )
-    assert import_([paths["user"]], [], None, targets=None) == 0
+    assert import_description([paths["user"]], [], None, targets=None) == 0
     assert "not run as root" in capsys.readouterr().err
-    with pytest.raises(Refused, match="already exists"):
-        import_([paths["one"]], [], paths["two"], targets=None)
+    with pytest.raises(UserError, match="already exists"):
+        import_description([paths["one"]], [], paths["two"], targets=None)
 
 
 def test_nodes_are_asked_over_ssh(
@@ -307,16 +277,16 @@ def test_nodes_are_asked_over_ssh(
     (tmp_path / "ssh").write_text(text)
     (tmp_path / "ssh").chmod(0o755)
     monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
-    assert import_([], ["10.0.0.11"], None, targets=None) == 0
+    assert import_description([], ["10.0.0.11"], None, targets=None) == 0
     assert 'name = "pve1"' in capsys.readouterr().out
-    with pytest.raises(Refused, match=r"root@10\.0\.0\.12 cannot be reached: shut"):
-        import_([], ["10.0.0.12"], None, targets=None)
-    with pytest.raises(Refused, match="say how ssh calls the node"):
-        import_([], ["-oProxyCommand=x"], None, targets=None)
+    with pytest.raises(UserError, match=r"root@10\.0\.0\.12 cannot be reached: shut"):
+        import_description([], ["10.0.0.12"], None, targets=None)
+    with pytest.raises(UserError, match="say how ssh calls the node"):
+        import_description([], ["-oProxyCommand=x"], None, targets=None)
 
 
 def test_the_probe_has_the_line_ends_of_nodes(tmp_path: Path, capfdbinary: pytest.CaptureFixture[bytes]) -> None:
-    assert probe(tmp_path / "probe.sh") == probe(None) == 0
+    assert write_probe_script(tmp_path / "probe.sh") == write_probe_script(None) == 0
     text = (tmp_path / "probe.sh").read_bytes()
     assert text.startswith(b"#!/bin/sh\n") and b"\r" not in text and capfdbinary.readouterr().out == text
 

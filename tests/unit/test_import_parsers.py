@@ -11,7 +11,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from properties import examples
 
-from pvegen.probe.corosync import Corosync, Member, parse
+from pvegen.probe.corosync import CorosyncConfig, Member, parse_corosync_conf
 
 PROBE = (Path(__file__).parents[2] / "pvegen" / "probe" / "probe.sh").read_text("utf-8").rpartition("\nmain")[0]
 
@@ -158,7 +158,7 @@ def test_corosyncs_file_says_the_same_in_any_spelling(
         f"{blank}{line.replace(': ', data.draw(st.sampled_from([':', ': ', ' : '])))}{end}\n# node {{\n\n"
         for line in [*lines, "}"]
     )
-    assert parse(read_by_the_probe(text)) == Corosync(
+    assert parse_corosync_conf(read_by_the_probe(text)) == CorosyncConfig(
         name, sorted(members, key=lambda member: member.number), priorities
     )
 

@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 
 from pvegen import errors, targets
-from pvegen.commands.password import typed
-from pvegen.describe.load import load
+from pvegen.commands.password import prompt_password
+from pvegen.describe.load import load_description
 from pvegen.main import run
 
 ROOT = Path(__file__).parent.parent.parent
@@ -24,22 +24,22 @@ def _in_a_folder_of_its_own(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> 
 
 
 def init(*arguments: str) -> int:
-    return errors.guarded(run, ["init", *arguments])
+    return errors.run_with_error_handling(run, ["init", *arguments])
 
 
 def codes(file: str = "cluster.toml") -> list[str]:
-    loaded = load(file)
+    loaded = load_description(file)
     assert loaded.view is not None
     return [mistake.code for mistake in loaded.mistakes]
 
 
 def addresses(file: str = "cluster.toml") -> dict[str, str]:
-    view = load(file).view
+    view = load_description(file).view
     assert view is not None
     return {node.name: str(node.node.address) for node in view.nodes}
 
 
-@pytest.mark.parametrize("name", targets.names())
+@pytest.mark.parametrize("name", targets.list_builtin_target_names())
 @pytest.mark.parametrize(("nodes", "warnings"), [("1", []), ("2", ["PVE901"]), ("3", []), ("32", [])])
 def test_it_has_no_mistake_and_warns_of_two_nodes_alone(name: str, nodes: str, warnings: list[str]) -> None:
     assert init("--target", name, "--nodes", nodes) == 0
@@ -141,7 +141,7 @@ def test_on_a_terminal_it_asks_and_asks_again(tmp_path: Path) -> None:
     os.close(master)
     assert asked.returncode == 0, told
     assert b'Did you mean "pve-9"?' in told and b"cannot be the name of a cluster" in told
-    view = load(tmp_path / "cluster.toml").view
+    view = load_description(tmp_path / "cluster.toml").view
     assert view is not None
     assert (view.description.cluster.name, view.description.cluster.target) == ("mine", "pve-8")
     assert [node.name for node in view.nodes] == ["a", "b", "c"]
@@ -158,11 +158,11 @@ def test_a_question_can_be_left(
         raise key
 
     def call(_: object) -> int:
-        return run(["init"]) if asks.startswith("click") else len(typed("Password: "))
+        return run(["init"]) if asks.startswith("click") else len(prompt_password("Password: "))
 
     monkeypatch.setattr(asks, left)
     monkeypatch.setattr(sys.stdin, "isatty", lambda: True)
-    assert errors.guarded(call, []) == 130
+    assert errors.run_with_error_handling(call, []) == 130
     assert capsys.readouterr().err.endswith("\npvegen: interrupted\n")
     assert not Path("cluster.toml").exists()
 

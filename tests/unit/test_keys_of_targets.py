@@ -15,19 +15,19 @@ from typing import Any, NamedTuple
 import pytest
 
 from pvegen import targets
-from pvegen.describe.load import load
-from pvegen.describe.model import Description
-from pvegen.describe.model_ceph import Ceph
-from pvegen.describe.model_install import Install
-from pvegen.describe.model_packages import Packages
-from pvegen.describe.node import Node
-from pvegen.describe.table import Table
-from pvegen.describe.tables import tables
+from pvegen.describe.load import load_description
+from pvegen.describe.model.ceph import Ceph
+from pvegen.describe.model.declarations import Table
+from pvegen.describe.model.description import Description
+from pvegen.describe.model.install import Install
+from pvegen.describe.model.lookup import list_tables
+from pvegen.describe.model.node import Node
+from pvegen.describe.model.packages import Packages
 from pvegen.pve.storage import CEPH_MADE_SINCE
-from pvegen.pve.versions import lacks
+from pvegen.pve.versions import target_lacks_feature
 from pvegen.targets import Target
 
-NAMES = targets.names()
+NAMES = targets.list_builtin_target_names()
 MODES = ["active-backup", "802.3ad", "balance-rr", "balance-xor", "broadcast", "balance-tlb", "balance-alb"]
 
 EVERYWHERE = Path(__file__).with_name("every_key.toml").read_text("utf-8")
@@ -69,7 +69,7 @@ ASKED = {
     ],
     "link.priority": [Asked("number = 0", f"priority = 20 {HERE}", "PVE505", lambda one: bool(one.pvecm["priority"]))],
     "qdevice.address": [
-        Asked("format = 1", f'[qdevice]\naddress = "10.0.0.9" {HERE}', "PVE540", lambda one: not lacks(one, "5.4"))
+        Asked("format = 1", f'[qdevice]\naddress = "10.0.0.9" {HERE}', "PVE540", lambda one: not target_lacks_feature(one, "5.4"))
     ],
     "network.vlan_aware": [Asked("[network]", f"vlan_aware = true {HERE}", "PVE506", aware)],
     "network.vlans": [Asked("[network]", f'vlan_aware = true {HERE}\nvlans = "10 20-29"', "PVE506", aware)],
@@ -85,7 +85,7 @@ ASKED = {
         if name != "system"
     },
     **{
-        key: [Asked('joins = "pve1"', CEPH, "PVE841", lambda one: not lacks(one, CEPH_MADE_SINCE))]
+        key: [Asked('joins = "pve1"', CEPH, "PVE841", lambda one: not target_lacks_feature(one, CEPH_MADE_SINCE))]
         for key in ("node.ceph_disks", *(f"ceph.{name}" for name in Ceph.KEYS))
     },
     # Answers of Proxmox VE's installer.
@@ -106,7 +106,7 @@ def everywhere(name: str) -> str:
 def _with_examples(text: str) -> str:
     """The description with every key that it lacks and no target refuses, by the key's own example."""
     decided = {*stated_keys(Description, tomllib.loads(text)), *ASKED}
-    for header, kind, _ in tables():
+    for header, kind, _ in list_tables():
         if header.strip("[]").partition(".")[0] in OF_CLUSTER:
             continue
         for name, key in kind.KEYS.items():
@@ -124,8 +124,8 @@ def errors(folder: Path, text: str) -> list[tuple[str, str]]:
     path.write_text(text, encoding="utf-8")
     lines = text.splitlines()
     return [
-        (mistake.code, lines[mistake.source.place_of(mistake.path, mistake.part).line - 1])
-        for mistake in load(path).mistakes
+        (mistake.code, lines[mistake.source.locate(mistake.path, mistake.part).line - 1])
+        for mistake in load_description(path).mistakes
         if not mistake.is_warning
     ]
 
@@ -183,7 +183,11 @@ def test_every_target_has_every_mode_of_bonds(name: str, mode: str, tmp_path: Pa
 def test_a_key_is_honoured_or_refused_at_its_line(name: str, key: str, tmp_path: Path) -> None:
     for behind, lines, code, has in ASKED[key]:
         text = everywhere(name).replace(behind, f"{behind}\n{lines}")
-        wanted = [] if has(targets.load(name)) else [(code, line) for line in text.splitlines() if line.endswith(HERE)]
+        wanted = (
+            []
+            if has(targets.load_builtin_target(name))
+            else [(code, line) for line in text.splitlines() if line.endswith(HERE)]
+        )
         assert [found for found in errors(tmp_path, text) if found[0] == code] == wanted, lines
 
 
@@ -191,4 +195,4 @@ def test_what_is_asked_is_had_by_some_target_and_not_by_another() -> None:
     """Else it would say nothing of either."""
     for key, cases in ASKED.items():
         for asked in cases:
-            assert {asked.has(targets.load(name)) for name in NAMES} == {True, False}, key
+            assert {asked.has(targets.load_builtin_target(name)) for name in NAMES} == {True, False}, key

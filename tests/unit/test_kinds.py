@@ -10,8 +10,8 @@ from hypothesis import example, given
 from hypothesis import strategies as st
 from properties import examples
 
-from pvegen.describe import kinds, kinds_cluster
-from pvegen.describe.kinds import Kind, Rejected
+from pvegen.describe.model import kinds, kinds_cluster
+from pvegen.describe.model.kinds import InvalidValue, Kind
 
 STRINGS = [kind for kind in vars(kinds).values() if isinstance(kind, Kind) and kind.base == "string"]
 # What no kind may let through: a shell, chrony.conf and /etc/network/interfaces make something of it.
@@ -38,7 +38,7 @@ def test_what_is_accepted_is_harmless(value: str) -> None:
     for kind in STRINGS:
         try:
             parsed = str(kind.parse(value))
-        except Rejected:
+        except InvalidValue:
             continue
         assert not HARMFUL.search(parsed), kind.name
         assert " " not in parsed or kind in (kinds.VLAN_RANGES, kinds.SSH_PUBLIC_KEY), kind.name
@@ -49,13 +49,13 @@ def test_beginnings_of_mac_addresses_as_proxmox_takes_them() -> None:
     for value in ("02", "02:", "bc:24", "Bc:24:1f", "BC:24:11:"):
         assert kinds_cluster.MAC_PREFIX.parse(value) == value
     for value in ("01", "0", "02:1", "02:11:22:33", "02::", "g2", ""):
-        with pytest.raises(Rejected):
+        with pytest.raises(InvalidValue):
             kinds_cluster.MAC_PREFIX.parse(value)
 
 
 @pytest.mark.parametrize("value", ["10.10.10.0", "10.10.10.0/255.255.255.0", "10.10.10.0/0.0.0.255", "fd00::"])
 def test_a_network_has_the_length_of_its_prefix(value: str) -> None:
-    with pytest.raises(Rejected):
+    with pytest.raises(InvalidValue):
         kinds.NETWORK.parse(value)
 
 

@@ -10,10 +10,10 @@ from typing import Any
 import pytest
 import tomli_w
 
-from pvegen.describe.convert import convert
-from pvegen.describe.derive import derive
-from pvegen.describe.source import Source
-from pvegen.output.manifest import MANIFEST, SUMS, Script, listed, parse, text_of
+from pvegen.describe.derivation.views import derive_view
+from pvegen.describe.document.source import Source
+from pvegen.describe.parsing.converter import convert_to_description
+from pvegen.output.manifest import MANIFEST, SUMS, Script, list_built_files, parse_manifest, render_manifest
 
 FIXTURES = Path(__file__).parents[1] / "fixtures"
 FIRST = (FIXTURES / "manifest-0.1.0.toml").read_text("utf-8")
@@ -22,7 +22,7 @@ FIRST = (FIXTURES / "manifest-0.1.0.toml").read_text("utf-8")
 @pytest.mark.parametrize("version", ["0.1.0", "0.2.0"])
 def test_manifests_of_released_versions_are_read(version: str) -> None:
     text = (FIXTURES / f"manifest-{version}.toml").read_text("utf-8")
-    found = parse(text)
+    found = parse_manifest(text)
     assert (found.cluster, found.version, found.join, found.trust) == ("trio", version, "ssh", "password")
     assert found.order == ["pve1.sh", "pve2.sh", "pve3.sh"]
     assert [(script.node, script.joins) for script in found.scripts] == [
@@ -32,16 +32,16 @@ def test_manifests_of_released_versions_are_read(version: str) -> None:
     ]
     assert list(found.digests) == ["pve1.sh", "pve2.sh", "pve3.sh", "RUNBOOK.md", "runbook.html"]
     assert all(len(digest) == 64 for digest in (found.digest, *found.digests.values()))
-    assert listed(text) == {MANIFEST, SUMS, *found.digests}
+    assert list_built_files(text) == {MANIFEST, SUMS, *found.digests}
 
 
 def test_a_build_writes_what_is_read() -> None:
     """Of the description that the first version stated, the same comes back from what is written of it now."""
-    first = parse(FIRST)
+    first = parse_manifest(FIRST)
     assert first.stated is not None
-    converted = convert(Source("x", ""), first.stated)
+    converted = convert_to_description(Source("x", ""), first.stated)
     assert converted.mistakes == []
-    again = parse(text_of(derive(converted.description), first.digests, list(first.runbook)))
+    again = parse_manifest(render_manifest(derive_view(converted.description), first.digests, list(first.runbook)))
     assert again._replace(version=first.version, digest=first.digest, stated=None) == first._replace(stated=None)
     assert again.stated is not None and again.stated["node"] == first.stated["node"]
 
@@ -60,7 +60,7 @@ def test_a_build_writes_what_is_read() -> None:
 def test_what_no_build_wrote_is_refused(old: str, new: str, why: str) -> None:
     assert old in FIRST
     with pytest.raises(ValueError) as refused:
-        parse(FIRST.replace(old, new, 1))
+        parse_manifest(FIRST.replace(old, new, 1))
     assert str(refused.value) == why
 
 
@@ -72,9 +72,9 @@ def test_damage_is_refused_and_never_a_crash() -> None:
         data = tomllib.loads(FIRST)
         damage(data, chance)
         text = tomli_w.dumps(data)
-        listed(text)
+        list_built_files(text)
         try:
-            found = parse(text)
+            found = parse_manifest(text)
         except ValueError:
             refused += 1
             continue

@@ -10,8 +10,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from pvegen.catalogue import visible
-from pvegen.markdown import code_span, fenced, plain, with_code
+from pvegen.catalogue import escape_unprintable
+from pvegen.markdown import escape_markdown, escape_outside_code, format_code_block, format_code_span
 
 TEXTS = [
     "a|b", "``` \n```", "<script>x</script>", "&lt;", "a & b", "1. x", "# x", "- x", "](javascript:x)", "~old~ ~~gone~~",
@@ -31,21 +31,21 @@ def _shown(markdown: str) -> str:
 
 @pytest.mark.parametrize("text", TEXTS)
 def test_text_stays_text(text: str) -> None:
-    assert _shown(f"x {plain(text)}") == "x " + visible(text)
+    assert _shown(f"x {escape_markdown(text)}") == "x " + escape_unprintable(text)
 
 
 @settings(max_examples=200, deadline=None, database=None, derandomize=True)
 @given(st.text(st.sampled_from("ab1 `*_~[]()<>&#|\\!.:/@w-+=\"'"), min_size=1))
 def test_any_text_stays_text(text: str) -> None:
-    assert _shown(f"x{plain(text)}x") == f"x{text}x"
+    assert _shown(f"x{escape_markdown(text)}x") == f"x{text}x"
 
 
 @pytest.mark.parametrize("text", TEXTS)
 def test_code_and_blocks_hold_any_text(text: str) -> None:
-    page = cmarkgfm.github_flavored_markdown_to_html(f"x {code_span(text)}")
-    assert html.unescape(re.sub("</?(p|code|a)[^>]*>", "", page)).strip() == f"x {visible(text)}"
-    assert cmarkgfm.github_flavored_markdown_to_html(fenced([text], "text")).count("</code>") == 1
+    page = cmarkgfm.github_flavored_markdown_to_html(f"x {format_code_span(text)}")
+    assert html.unescape(re.sub("</?(p|code|a)[^>]*>", "", page)).strip() == f"x {escape_unprintable(text)}"
+    assert cmarkgfm.github_flavored_markdown_to_html(format_code_block([text], "text")).count("</code>") == 1
 
 
 def test_commands_in_a_message_of_ours_are_code() -> None:
-    assert with_code("pve_1: run `sh a_b.sh`, then c*d") == "pve\\_1: run `sh a_b.sh`, then c\\*d"
+    assert escape_outside_code("pve_1: run `sh a_b.sh`, then c*d") == "pve\\_1: run `sh a_b.sh`, then c\\*d"

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from pvegen.describe.load import load
-from pvegen.network import mirror_file
+from pvegen.describe.load import load_description
+from pvegen.network import render_legacy_interfaces_file
 
 TEXT = """format = 1
 [cluster]
@@ -48,11 +48,11 @@ def read_as_of_2016(lines: list[str]) -> dict[tuple[str, str], dict[str, str]]:
 
 def test_pve_common_of_early_2016_reads_ports_slaves_and_masks(tmp_path: Path) -> None:
     (tmp_path / "x.toml").write_text(TEXT, "utf-8")
-    loaded = load(tmp_path / "x.toml")
+    loaded = load_description(tmp_path / "x.toml")
     assert loaded.mistakes == [] and loaded.view is not None
     bridge = {"bridge_stp": "off", "bridge_fd": "0"}
     view = loaded.view
-    assert read_as_of_2016(mirror_file(view, view.nodes[0])) == {
+    assert read_as_of_2016(render_legacy_interfaces_file(view, view.nodes[0])) == {
         ("lo", "inet"): {},
         ("eth0", "inet"): {},
         ("eth1", "inet"): {},

@@ -14,7 +14,7 @@ import pytest
 
 from pvegen import catalogue, report
 from pvegen.describe import load as description
-from pvegen.describe.load import MOST_NODES, load, load_all
+from pvegen.describe.load import MOST_NODES, load_description, load_descriptions
 
 GOOD = b"""format = 1
 [cluster]
@@ -31,8 +31,8 @@ nic = "eth0"
 
 
 def codes(path: Path) -> list[str]:
-    loaded = load(path)
-    report.render([(loaded.source, loaded.mistakes)])
+    loaded = load_description(path)
+    report.render_report([(loaded.source, loaded.mistakes)])
     return [mistake.code for mistake in loaded.mistakes]
 
 
@@ -88,8 +88,8 @@ def test_a_file_is_read_alike_however_it_is_saved(tmp_path: Path, saved: str) ->
     assert codes(written(tmp_path, SAVED[saved](right))) == []
 
     def told(data: bytes) -> str:
-        loaded = load(written(tmp_path, data))
-        return report.render([(loaded.source, loaded.mistakes)])
+        loaded = load_description(written(tmp_path, data))
+        return report.render_report([(loaded.source, loaded.mistakes)])
 
     assert told(SAVED[saved](wrong)) == told(wrong.encode())
     assert "cluster.toml:8:20: error PVE127" in told(wrong.encode())
@@ -98,7 +98,7 @@ def test_a_file_is_read_alike_however_it_is_saved(tmp_path: Path, saved: str) ->
 @pytest.mark.parametrize("code", ["PVE007", "PVE008", "PVE668"])
 def test_a_code_that_is_no_more_given_is_still_explained(code: str) -> None:
     """Reports of earlier versions have it."""
-    assert "Earlier versions" in catalogue.load().entry(code).explain
+    assert "Earlier versions" in catalogue.load_catalogue().get_entry(code).explain
 
 
 def test_no_such_file(tmp_path: Path) -> None:
@@ -120,7 +120,7 @@ def test_unreadable_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Non
 
 def test_name_that_no_file_can_have(tmp_path: Path) -> None:
     assert codes(tmp_path / ("x" * 300)) == ["PVE002"]
-    assert [mistake.code for mistake in load("a\0b").mistakes] == ["PVE002"]
+    assert [mistake.code for mistake in load_description("a\0b").mistakes] == ["PVE002"]
 
 
 def test_folder(tmp_path: Path) -> None:
@@ -140,7 +140,7 @@ def test_device_and_socket(tmp_path: Path) -> None:
 
 
 def test_place_of_the_first_byte_that_is_no_utf8(tmp_path: Path) -> None:
-    mistake = load(written(tmp_path, 'a = 1\n# ы\nb = "x'.encode() + b"\xfa")).mistakes[0]
+    mistake = load_description(written(tmp_path, 'a = 1\n# ы\nb = "x'.encode() + b"\xfa")).mistakes[0]
     assert mistake.place is not None
     assert mistake.place[:2] == (3, 7)
     assert (mistake.facts["at"], mistake.facts["byte"]) == (7, "0xfa")
@@ -148,16 +148,16 @@ def test_place_of_the_first_byte_that_is_no_utf8(tmp_path: Path) -> None:
 
 def test_no_file_named_and_no_default(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
-    assert [mistake.code for mistake in load_all([])[0].mistakes] == ["PVE011"]
+    assert [mistake.code for mistake in load_descriptions([])[0].mistakes] == ["PVE011"]
     (tmp_path / description.DEFAULT).write_bytes(GOOD)
-    assert load_all([])[0].view is not None
+    assert load_descriptions([])[0].view is not None
 
 
 def test_two_descriptions_of_one_cluster(tmp_path: Path) -> None:
     first, second = tmp_path / "a.toml", tmp_path / "b.toml"
     first.write_bytes(GOOD)
     second.write_bytes(GOOD.replace(b"mypve", b"MyPve"))
-    good, bad = load_all([first, second])
+    good, bad = load_descriptions([first, second])
     assert good.view is not None
     assert bad.view is None
     assert [mistake.code for mistake in bad.mistakes] == ["PVE012"]
@@ -166,25 +166,26 @@ def test_two_descriptions_of_one_cluster(tmp_path: Path) -> None:
 def test_a_cluster_of_more_nodes_than_any_has_is_refused_at_once(tmp_path: Path) -> None:
     head = GOOD.decode().partition("[[node]]")[0]
     few, many = (
-        load(written(tmp_path, (head + "[[node]]\n" * count).encode())) for count in (MOST_NODES, MOST_NODES + 1)
+        load_description(written(tmp_path, (head + "[[node]]\n" * count).encode()))
+        for count in (MOST_NODES, MOST_NODES + 1)
     )
     assert "PVE015" not in {mistake.code for mistake in few.mistakes}
     assert [mistake.code for mistake in many.mistakes] == ["PVE015"]
-    assert many.source.place_of(many.mistakes[0].path).line == head.count("\n") + MOST_NODES + 1
+    assert many.source.locate(many.mistakes[0].path).line == head.count("\n") + MOST_NODES + 1
 
 
 def test_standard_input(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(GOOD)))
-    loaded = load("-")
+    loaded = load_description("-")
     assert loaded.source.name == "<stdin>"
     assert loaded.view is not None
 
 
 def test_reading_that_stops_after_many_mistakes_of_grammar_says_so(tmp_path: Path) -> None:
     lines = b"".join(b"x%d = a b =\n" % number for number in range(400))
-    loaded = load(written(tmp_path, GOOD + lines))
+    loaded = load_description(written(tmp_path, GOOD + lines))
     assert [mistake.code for mistake in loaded.mistakes] == ["PVE023"] * 150 + ["PVE036"]
-    assert "Reading stopped here" in report.render([(loaded.source, loaded.mistakes)])
+    assert "Reading stopped here" in report.render_report([(loaded.source, loaded.mistakes)])
 
 
 def test_reading_of_a_large_file_stops_earlier(tmp_path: Path) -> None:

@@ -21,16 +21,16 @@ from properties import examples
 from pvegen import build, errors
 from pvegen.describe import load as description
 from pvegen.main import run
-from pvegen.receipts import built, digest, table
-from pvegen.receipts.page import page
-from pvegen.receipts.picture import Built, put_together
-from pvegen.receipts.read import BrokenReceipt, Receipt, parse
+from pvegen.receipts import built, digest, text_report
+from pvegen.receipts.html_report import format_summary_html
+from pvegen.receipts.parser import BrokenReceipt, Receipt, parse_receipt
+from pvegen.receipts.summary import Build, summarize_receipts
 
 ROOT = Path(__file__).parent.parent.parent
 FIXTURES = ROOT / "tests" / "fixtures"
 STEPS = "host bridge names join"
 NOW = 1_800_000_000
-BUILT = Built(
+BUILT = Build(
     "trio",
     ["pve1", "pve2", "pve3"],
     {"pve1": "a" * 64, "pve2": "b" * 64, "pve3": "c" * 64},
@@ -59,17 +59,17 @@ def text_of(node: str = "pve1", *more: str, **changed: Any) -> bytes:
 
 def signed(lines: list[str]) -> bytes:
     body = "".join(f"{line.rstrip(' ')}\n" for line in lines).encode()
-    return body + f"digest {digest.short(body)}\n".encode()
+    return body + f"digest {digest.compute_short_digest(body)}\n".encode()
 
 
 def receipt(node: str = "pve1", *more: str, **changed: Any) -> Receipt:
-    return parse(f"{node}.receipt", text_of(node, *more, **changed))
+    return parse_receipt(f"{node}.receipt", text_of(node, *more, **changed))
 
 
-def told(*receipts: Receipt, known: Built | None = BUILT) -> list[str]:
+def told(*receipts: Receipt, known: Build | None = BUILT) -> list[str]:
     """What does not fit, and what to do, by the names of the texts."""
-    picture = put_together(receipts, known, NOW)
-    assert table.text(picture, known) and page(picture, known)
+    picture = summarize_receipts(receipts, known, NOW)
+    assert text_report.format_summary_text(picture, known) and format_summary_html(picture, known)
     return [remark.text for remark in [*picture.wrong, *picture.next]]
 
 
@@ -78,7 +78,7 @@ ALL = [receipt(node) for node in BUILT.order]
 
 def test_three_nodes_that_are_well_are_a_complete_cluster() -> None:
     assert told(*ALL) == []
-    text = table.text(put_together(ALL, BUILT, NOW), BUILT)
+    text = text_report.format_summary_text(summarize_receipts(ALL, BUILT, NOW), BUILT)
     assert text.endswith("Cluster complete: every node of trio runs what is built, and is as described and healthy.")
     assert re.search(r"^bridge +ok +ok +ok$", text, re.M)
 
@@ -87,15 +87,17 @@ def test_what_a_run_leaves_to_people_is_told_as_it_is_typed() -> None:
     """A password, or a firewall that somebody has to confirm: to run apply again would change nothing."""
     secret = "run sh /root/pve1.sh secret storage/nas"
     waiting = receipt("pve1", f"point not ok - storage/nas # TODO {secret}", "step storage waits", call="apply")
-    picture = put_together([waiting, *ALL[1:]], BUILT, NOW)
-    assert f"pve1: left to you: storage/nas: {secret}" in " ".join(table.text(picture, BUILT).split())
+    picture = summarize_receipts([waiting, *ALL[1:]], BUILT, NOW)
+    assert f"pve1: left to you: storage/nas: {secret}" in " ".join(
+        text_report.format_summary_text(picture, BUILT).split()
+    )
     assert [remark.text for remark in picture.next] == ["next_typed"]
     # verify calls it a failure, on every node; it is done once.
     missing = [
         receipt(node, f"point not ok - user/a@pve: run sh /root/{node}.sh secret user/a@pve", status=1)
         for node in BUILT.order
     ]
-    picture = put_together(missing, BUILT, NOW)
+    picture = summarize_receipts(missing, BUILT, NOW)
     assert [remark.facts["what"] for remark in picture.next] == ["user/a@pve: run sh /root/pve1.sh secret user/a@pve"]
     # The firewall is tried on one node, and off on all.
     tried = "firewall: run sh /root/pve1.sh apply --only firewall, and confirm it from a new login"
@@ -105,7 +107,7 @@ def test_what_a_run_leaves_to_people_is_told_as_it_is_typed() -> None:
             BUILT.order, [tried, *["firewall: turn it on; confirm it from a new login"] * 2], strict=True
         )
     ]
-    picture = put_together(off, BUILT, NOW)
+    picture = summarize_receipts(off, BUILT, NOW)
     assert [remark.facts for remark in picture.next] == [{"node": "pve1", "what": tried}]
     assert not picture.complete
 
@@ -113,10 +115,12 @@ def test_what_a_run_leaves_to_people_is_told_as_it_is_typed() -> None:
 @pytest.mark.parametrize("version", ["0.1.0", "0.2.0"])
 def test_receipts_that_released_versions_wrote_are_read(version: str) -> None:
     """As the scripts of the wiki's two nodes left them."""
-    found = [parse(path.name, path.read_bytes()) for path in sorted((FIXTURES / "receipts" / version).iterdir())]
-    known = Built("mypve", ["pve1", "pve2"], {one.node: one.script for one in found}, {"pve2": "pve1"})
-    picture = put_together(found, known, found[0].ended + 60)
-    assert picture.complete and table.text(picture, known).count(" as built") == 2
+    found = [
+        parse_receipt(path.name, path.read_bytes()) for path in sorted((FIXTURES / "receipts" / version).iterdir())
+    ]
+    known = Build("mypve", ["pve1", "pve2"], {one.node: one.script for one in found}, {"pve2": "pve1"})
+    picture = summarize_receipts(found, known, found[0].ended + 60)
+    assert picture.complete and text_report.format_summary_text(picture, known).count(" as built") == 2
 
 
 @pytest.mark.parametrize(
@@ -148,21 +152,21 @@ def test_what_one_node_says_otherwise_is_told(changed: dict[str, Any], wanted: l
 
 def test_names_and_silence_are_told() -> None:
     lines = text_of("pve2").decode().splitlines()[:-1]
-    odd = parse("x", signed([line.replace("10.0.0.1 pve1.", "10.0.0.77 pve1.") for line in lines]))
+    odd = parse_receipt("x", signed([line.replace("10.0.0.1 pve1.", "10.0.0.77 pve1.") for line in lines]))
     assert told(ALL[0], odd, ALL[2]) == ["names"]
     # A firewall may drop pings: who is online in the cluster is not silent.
     lines = [line.replace("pve3 10.0.0.3 answers", "pve3 10.0.0.3 silent") for line in lines]
-    assert told(ALL[0], parse("x", signed(lines)), ALL[2]) == []
+    assert told(ALL[0], parse_receipt("x", signed(lines)), ALL[2]) == []
     members_of = members("pve1", "pve2", "pve3", down=("pve3",))
     down = [f"members {members_of}" if line.startswith("members ") else line for line in lines]
-    assert told(ALL[0], parse("x", signed(down)), ALL[2]) == ["down", "silent"]
+    assert told(ALL[0], parse_receipt("x", signed(down)), ALL[2]) == ["down", "silent"]
 
 
 def test_clocks_that_differ_are_told() -> None:
     for line in ("clock pve1 5000", "clock pve1 -4999", "clock pve1 1e9", "clock pve1", "clock pve1 999999999"):
         assert told(ALL[0], receipt("pve2", line), ALL[2]) == [], line
-    picture = put_together([ALL[0], receipt("pve2", "clock pve1 -61000", "clock pve3 7000"), ALL[2]], BUILT, NOW)
-    assert [table.said(remark) for remark in picture.wrong] == [
+    picture = summarize_receipts([ALL[0], receipt("pve2", "clock pve1 -61000", "clock pve3 7000"), ALL[2]], BUILT, NOW)
+    assert [text_report.format_remark(remark) for remark in picture.wrong] == [
         "the clock of pve1 is 61 s behind that of pve2",
         "the clock of pve3 is 7 s ahead of that of pve2",
     ]
@@ -196,17 +200,19 @@ def example() -> list[Receipt]:
     lines = [
         line.replace("10.0.0.1 pve1.", "10.0.0.77 pve1.").replace("step join ok", "step join failed") for line in lines
     ]
-    return [receipt("pve1", members=members("pve1")), parse("pve2.receipt", signed(lines))]
+    return [receipt("pve1", members=members("pve1")), parse_receipt("pve2.receipt", signed(lines))]
 
 
 def test_the_table_in_the_docs_is_what_is_printed() -> None:
     shown = [block for block in BLOCKS if block.startswith("$ pvegen receipts")]
-    assert shown == [f"$ pvegen receipts pve*.receipt\n{table.text(put_together(example(), BUILT, NOW), BUILT)}\n"]
+    assert shown == [
+        f"$ pvegen receipts pve*.receipt\n{text_report.format_summary_text(summarize_receipts(example(), BUILT, NOW), BUILT)}\n"
+    ]
 
 
 def test_the_receipt_in_the_docs_is_one() -> None:
     (shown,) = [block for block in BLOCKS if block.startswith("pvegen-receipt")]
-    one = parse("docs", shown.encode())
+    one = parse_receipt("docs", shown.encode())
     assert one.complete and one.quorate and set(one.members or ()) == {"pve1", "pve2", "pve3"}
     assert one.reach == {"pve1": True, "pve3": True} and set(one.clocks) == set(one.reach)
 
@@ -216,8 +222,8 @@ def test_the_receipt_in_the_docs_is_one() -> None:
 
 def reason(data: bytes) -> str:
     with pytest.raises(BrokenReceipt) as caught:
-        parse("x", data)
-    assert caught.value.reason in table.texts()
+        parse_receipt("x", data)
+    assert caught.value.reason in text_report.load_receipt_messages()
     return caught.value.reason
 
 
@@ -252,19 +258,21 @@ def test_any_changed_byte_is_found() -> None:
 
 
 def test_line_ends_that_a_mail_program_changed_do_not_matter() -> None:
-    assert parse("x", text_of().replace(b"\n", b"\r\n")) == parse("x", text_of())
-    assert parse("x", b"\xef\xbb\xbf" + text_of()) == parse("x", text_of())
-    assert parse("x", b"\n" + text_of()) == parse("x", text_of())
-    assert parse("x", text_of().decode().replace("\n", "\r\n").encode("utf-16")) == parse("x", text_of())
-    assert parse("x", text_of() + b"\n\n") == parse("x", text_of())
-    assert parse("x", text_of().replace(b"\n", b" \n")) == parse("x", text_of())
+    assert parse_receipt("x", text_of().replace(b"\n", b"\r\n")) == parse_receipt("x", text_of())
+    assert parse_receipt("x", b"\xef\xbb\xbf" + text_of()) == parse_receipt("x", text_of())
+    assert parse_receipt("x", b"\n" + text_of()) == parse_receipt("x", text_of())
+    assert parse_receipt("x", text_of().decode().replace("\n", "\r\n").encode("utf-16")) == parse_receipt(
+        "x", text_of()
+    )
+    assert parse_receipt("x", text_of() + b"\n\n") == parse_receipt("x", text_of())
+    assert parse_receipt("x", text_of().replace(b"\n", b" \n")) == parse_receipt("x", text_of())
 
 
 @given(st.binary(max_size=400))
 def test_no_bytes_do_anything_but_be_refused(data: bytes) -> None:
     for one in (data, b"pvegen-receipt 1\n" + data):
         with pytest.raises(BrokenReceipt):
-            parse("x", one)
+            parse_receipt("x", one)
 
 
 KEYS = st.sampled_from(
@@ -281,7 +289,7 @@ def test_hostile_lines_with_a_right_digest_harm_nobody(lines: list[tuple[str, st
     """No exception but one; nothing a terminal obeys; nothing a browser runs."""
     more = [f"{key} {value}".replace("\n", " ") for key, value in lines]
     try:
-        odd = parse(
+        odd = parse_receipt(
             "x",
             signed(
                 [
@@ -299,8 +307,8 @@ def test_hostile_lines_with_a_right_digest_harm_nobody(lines: list[tuple[str, st
     except BrokenReceipt:
         return
     for known in (BUILT, None):
-        picture = put_together([ALL[0], odd, ALL[2]], known, NOW)
-        text, shown = table.text(picture, known), page(picture, known)
+        picture = summarize_receipts([ALL[0], odd, ALL[2]], known, NOW)
+        text, shown = text_report.format_summary_text(picture, known), format_summary_html(picture, known)
         assert all(line.isprintable() for line in text.split("\n"))
         assert len(text) < 100_000
         assert not Tags(shown) - {
@@ -329,7 +337,7 @@ def test_hostile_lines_with_a_right_digest_harm_nobody(lines: list[tuple[str, st
 
 def test_each_heading_of_the_table_says_what_it_heads() -> None:
     """Programs that read a page aloud need that, and where its contents begin."""
-    shown = page(put_together(ALL, BUILT, NOW), BUILT)
+    shown = format_summary_html(summarize_receipts(ALL, BUILT, NOW), BUILT)
     assert shown.count("<th ") == shown.count('<th scope="col">') + shown.count('<th scope="row">') > len(ALL)
     assert re.search(r"<main>.*<thead>.*</thead>\s*<tbody>.*</tbody>.*</main>", shown, re.DOTALL)
 
@@ -349,14 +357,14 @@ def Tags(page: str) -> set[str]:
 
 def test_html_from_a_node_is_shown_and_not_run() -> None:
     odd = receipt("pve2", "point not ok - <script>alert(1)</script>", status=1, pve="<img src=x>")
-    shown = page(put_together([ALL[0], odd, ALL[2]], BUILT, NOW), BUILT)
+    shown = format_summary_html(summarize_receipts([ALL[0], odd, ALL[2]], BUILT, NOW), BUILT)
     assert "&lt;script&gt;" in shown and "<script" not in shown and "<img" not in shown
 
 
 def test_a_huge_receipt_is_not_read(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     huge = tmp_path / "huge"
     huge.write_bytes(text_of()[:-1] + b"x" * (2 << 20))
-    with pytest.raises(errors.Refused):
+    with pytest.raises(errors.UserError):
         run(["receipts", str(huge)])
     assert "too large" in capsys.readouterr().err
 
@@ -365,7 +373,7 @@ def test_a_huge_receipt_is_not_read(tmp_path: Path, capsys: pytest.CaptureFixtur
 def test_very_many_lines_stay_bounded(kind: str) -> None:
     form = {"name": "name 10.0.0.1 n{}", "reach": "reach n{} 10.0.0.1 silent", "step": "step s{} ok"}[kind]
     odd = receipt("pve2", *(form.format(number) for number in range(10_000)))
-    assert len(table.text(put_together([odd], None, NOW), None)) < 200_000
+    assert len(text_report.format_summary_text(summarize_receipts([odd], None, NOW), None)) < 200_000
 
 
 # The digest -----------------------------------------------------------------------------------------------------
@@ -373,20 +381,22 @@ def test_very_many_lines_stay_bounded(kind: str) -> None:
 
 @given(st.binary(max_size=50), st.integers(0, 20), st.sampled_from(digest.ALPHABET))
 def test_one_wrong_letter_is_seen(data: bytes, place: int, letter: str) -> None:
-    right = digest.short(data)
-    assert digest.typed(right) == digest.typed(right.lower().replace("-", " ")) == right
+    right = digest.compute_short_digest(data)
+    assert (
+        digest.normalize_typed_digest(right) == digest.normalize_typed_digest(right.lower().replace("-", " ")) == right
+    )
     letters = right.replace("-", "")
     wrong = letters[:place] + letter + letters[place + 1 :]
-    assert digest.typed(wrong) == (right if wrong == letters else None)
+    assert digest.normalize_typed_digest(wrong) == (right if wrong == letters else None)
 
 
 @given(st.binary(max_size=50), st.integers(0, 19))
 def test_two_letters_that_changed_places_are_seen(data: bytes, place: int) -> None:
-    letters = digest.short(data).replace("-", "")
+    letters = digest.compute_short_digest(data).replace("-", "")
     one, other = letters[place], letters[place + 1]
     # Luhn's sum does not see the first and the last digit of the alphabet change places.
     if one != other and {one, other} != {digest.ALPHABET[0], digest.ALPHABET[-1]}:
-        assert digest.typed(letters[:place] + other + one + letters[place + 2 :]) is None
+        assert digest.normalize_typed_digest(letters[:place] + other + one + letters[place + 2 :]) is None
 
 
 def test_what_looks_alike_is_not_in_it() -> None:
@@ -402,10 +412,10 @@ def test_what_looks_alike_is_not_in_it() -> None:
 def desk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """A folder with the example trio built in dist/, and a receipt of each of its nodes."""
     monkeypatch.chdir(tmp_path)
-    view = description.load(ROOT / "examples" / "trio.toml").view
+    view = description.load_description(ROOT / "examples" / "trio.toml").view
     assert view is not None
-    build.build([view], tmp_path / "dist", check=False, lint=False, snippets=None, said=io.StringIO())
-    known = built.load(tmp_path / "dist" / "trio")
+    build.build_clusters([view], tmp_path / "dist", check=False, lint=False, snippets=None, said=io.StringIO())
+    known = built.load_build(tmp_path / "dist" / "trio")
     order = tomllib.loads((tmp_path / "dist/trio/manifest.toml").read_text())["order"]
     assert [f"{node}.sh" for node in known.order] == order
     for node in known.order:
@@ -450,16 +460,16 @@ def test_a_digest_off_a_screen_has_to_be_of_one_of_them(desk: Path, capsys: pyte
     assert run(["receipts", *PATHS, "--seen", right.lower()]) == 0
     assert run(["receipts", *PATHS, "--seen", right[:-1] + ("2" if right[-1] != "2" else "3")]) == 1
     assert "mistyped" in capsys.readouterr().err
-    assert run(["receipts", *PATHS, "--seen", digest.short(b"another")]) == 1
+    assert run(["receipts", *PATHS, "--seen", digest.compute_short_digest(b"another")]) == 1
     assert "none of these receipts" in capsys.readouterr().err
 
 
 def test_a_digest_in_place_of_a_file_is_one_that_was_seen(desk: Path, capsys: pytest.CaptureFixture[str]) -> None:
     right = Path("pve1.receipt").read_text().split()[-1]
     assert run(["receipts", *PATHS, right]) == 0
-    assert run(["receipts", *PATHS, digest.short(b"another")]) == 1
+    assert run(["receipts", *PATHS, digest.compute_short_digest(b"another")]) == 1
     assert "none of these receipts" in capsys.readouterr().err
-    with pytest.raises(errors.Refused):
+    with pytest.raises(errors.UserError):
         run(["receipts", right])
 
 
@@ -524,7 +534,7 @@ def test_a_node_that_ran_another_build_is_told_which(desk: Path, capsys: pytest.
         return words, json.loads(capsys.readouterr().out)
 
     text = Path("dist/trio/pve2.sh").read_bytes()
-    right = built.load(Path("dist/trio")).digests["pve2"].encode()
+    right = built.load_build(Path("dist/trio")).digests["pve2"].encode()
     scripts = {word: word[0].encode() * 64 for word in ("before", "coming", "aside")}
     words, data = asked(scripts["before"])
     assert "NOT AS BUILT" in words and "another build than the one here ran on: pve2" in words
@@ -564,24 +574,24 @@ def test_a_node_that_has_not_looked_for_two_days_is_no_healthy_node() -> None:
         receipt(node, "watch 86400", ended=f"{NOW - 7300} x", began=f"{NOW - 7310} x")
         for node in ("pve1", "pve2", "pve3")
     ]
-    picture = put_together(watching, BUILT, NOW)
-    rows = [line.split() for line in table.text(picture, BUILT).splitlines()]
+    picture = summarize_receipts(watching, BUILT, NOW)
+    rows = [line.split() for line in text_report.format_summary_text(picture, BUILT).splitlines()]
     assert picture.complete and ["age", "2", "h", "2", "h", "2", "h"] in rows
-    assert "\nage" not in table.text(put_together(ALL, BUILT, NOW), BUILT)
+    assert "\nage" not in text_report.format_summary_text(summarize_receipts(ALL, BUILT, NOW), BUILT)
     watching[1] = receipt("pve2", "watch 86400", ended=f"{NOW - 2 * 86400} x", began=f"{NOW - 2 * 86400} x")
-    late = put_together(watching, BUILT, NOW)
+    late = summarize_receipts(watching, BUILT, NOW)
     assert not late.complete and [remark.text for remark in late.next] == ["next_late"]
-    assert "2 d, LATE" in table.text(late, BUILT)
+    assert "2 d, LATE" in text_report.format_summary_text(late, BUILT)
     weekly = receipt("pve2", "watch 604800", ended=f"{NOW - 5 * 86400} x", began=f"{NOW - 5 * 86400} x")
-    assert put_together([watching[0], weekly, watching[2]], BUILT, NOW).complete
+    assert summarize_receipts([watching[0], weekly, watching[2]], BUILT, NOW).complete
 
 
 def test_what_a_person_has_accepted_is_no_failure() -> None:
     body = text_of("pve1").decode().splitlines()[:-1]
     at = body.index("step names ok")
     body[at : at + 1] = ["point not ok - /etc/hosts: change", "step names accepted"]
-    accepted = parse("pve1.receipt", signed(body))
+    accepted = parse_receipt("pve1.receipt", signed(body))
     assert accepted.failures == [] and accepted.complete
-    picture = put_together([accepted, *ALL[1:]], BUILT, NOW)
-    assert picture.complete and "\nnames         accepted" in table.text(picture, BUILT)
-    assert '<td class="waits">accepted</td>' in page(picture, BUILT)
+    picture = summarize_receipts([accepted, *ALL[1:]], BUILT, NOW)
+    assert picture.complete and "\nnames         accepted" in text_report.format_summary_text(picture, BUILT)
+    assert '<td class="waits">accepted</td>' in format_summary_html(picture, BUILT)

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from pvegen.receipts.history import dated
+from pvegen.receipts.history import find_build_in_history
 
 A, B, C, D = (letter * 64 for letter in "abcd")
 WHO = (
@@ -59,7 +59,7 @@ class Repository:
         return made
 
     def told(self, digest: str, built: str) -> tuple[str, str] | None:
-        found = dated(self.folder, "pve1", digest, built)
+        found = find_build_in_history(self.folder, "pve1", digest, built)
         assert found is None or found.date == self.git("show", "-s", "--format=%cs", found.commit)
         return (found.age, found.commit) if found else None
 
@@ -141,7 +141,7 @@ def test_a_folder_may_have_had_another_name(one: Repository) -> None:
     one.build(B)
     one.git("mv", "dist", "out")
     one.git("commit", "-q", "-m", "moved")
-    found = dated(one.place / "out" / "trio", "pve1", A, B)
+    found = find_build_in_history(one.place / "out" / "trio", "pve1", A, B)
     assert found and found[:2] == ("older", first)
 
 
@@ -149,26 +149,26 @@ def test_a_part_of_the_history_says_nothing(one: Repository, tmp_path: Path) -> 
     for digest in (A, B, C):
         one.build(digest)
     one.git("clone", "-q", "--depth", "2", one.place.as_uri(), str(tmp_path / "shallow"))
-    assert dated(tmp_path / "shallow" / "dist" / "trio", "pve1", B, C) is None
+    assert find_build_in_history(tmp_path / "shallow" / "dist" / "trio", "pve1", B, C) is None
 
 
 def test_no_repository_no_git_and_no_digest(one: Repository, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     one.build(A)
     one.build(B)
-    assert dated(tmp_path, "pve1", A, B) is None
-    assert dated(tmp_path / "missing", "pve1", A, B) is None
+    assert find_build_in_history(tmp_path, "pve1", A, B) is None
+    assert find_build_in_history(tmp_path / "missing", "pve1", A, B) is None
     assert one.told("a", B) is None
     # A hook's own environment names its repository, not ours.
     monkeypatch.setenv("GIT_DIR", str(tmp_path))
-    assert dated(one.folder, "pve1", A, B)
+    assert find_build_in_history(one.folder, "pve1", A, B)
     monkeypatch.setenv("PATH", str(tmp_path))
-    assert dated(one.folder, "pve1", A, B) is None
+    assert find_build_in_history(one.folder, "pve1", A, B) is None
 
 
 def test_a_path_that_is_not_utf_8(tmp_path: Path) -> None:
     folder = Path(os.fsdecode(os.fsencode(tmp_path) + b"/kl\xe4r"))
     folder.mkdir()
-    assert dated(folder, "pve1", A, B) is None
+    assert find_build_in_history(folder, "pve1", A, B) is None
     one = Repository(folder)
     first = one.build(A)
     one.build(B)
@@ -206,7 +206,7 @@ def test_nothing_that_the_repository_names_is_run(one: Repository, tmp_path: Pat
     one.git("config", "log.showSignature", "true")
     part.git("config", "remote.origin.uploadpack", str(trap))
     ran.unlink(missing_ok=True)
-    found = dated(one.folder, "pve1", A, B)
+    found = find_build_in_history(one.folder, "pve1", A, B)
     assert found and found[:2] == ("older", first)
-    dated(part.folder, "pve1", A, B)
+    find_build_in_history(part.folder, "pve1", A, B)
     assert not ran.exists(), ran.read_text()

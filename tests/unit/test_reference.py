@@ -10,25 +10,25 @@ import pytest
 from pvegen import reference
 
 DOCS = Path(__file__).parent.parent.parent / "docs"
-PAGES = reference.pages()
+PAGES = reference.render_reference_pages()
 
 
 @pytest.mark.parametrize("name", PAGES)
 def test_page_is_current(name: str) -> None:
     page = DOCS / name
-    assert page.read_text("utf-8") == reference.renewed(page, PAGES[name]), (
+    assert page.read_text("utf-8") == reference.replace_generated_part(page, PAGES[name]), (
         "stale: renew it by `python -m pvegen.reference`"
     )
 
 
 def test_the_introduction_shows_a_description_without_mistakes(tmp_path: Path) -> None:
-    from pvegen.describe.load import load
+    from pvegen.describe.load import load_description
 
     path = tmp_path / "x.toml"
     path.write_text(
         (DOCS / "description.md").read_text("utf-8").split("```toml\n")[1].split("```")[0], encoding="utf-8"
     )
-    assert load(path).mistakes == []
+    assert load_description(path).mistakes == []
 
 
 def test_every_word_of_steps_and_every_message_is_explained_whole() -> None:

@@ -11,17 +11,17 @@ from typing import Any
 import pytest
 
 from pvegen import report
-from pvegen.describe.load import load_text
-from pvegen.describe.source import Place, Source
-from pvegen.mistakes import Mistake
-from pvegen.report import fingerprints, names
-from pvegen.report.text import displayed
+from pvegen.describe.document.source import Place, Source
+from pvegen.describe.load import load_description_text
+from pvegen.diagnostic import Diagnostic
+from pvegen.report import fingerprints, paths
+from pvegen.report.text import lay_out_for_terminal
 
 
 def rendered(text: str, place: Place, form: str = "text", *, name: str = "x.toml", colour: bool = False) -> str:
     source = Source(name, text)
-    mistake = Mistake("PVE101", source, place=place, facts={"key": "k", "right": "n"})
-    return report.render([(source, [mistake])], form, colour=colour)
+    mistake = Diagnostic("PVE101", source, place=place, facts={"key": "k", "right": "n"})
+    return report.render_report([(source, [mistake])], form, colour=colour)
 
 
 @pytest.mark.parametrize(
@@ -51,7 +51,7 @@ def test_long_lines_are_cut_around_the_place() -> None:
 
 
 def test_columns_go_on_after_the_last_character() -> None:
-    assert displayed("a\tЖ日") == ("a   Ж日", [0, 1, 4, 5, 7])
+    assert lay_out_for_terminal("a\tЖ日") == ("a   Ж日", [0, 1, 4, 5, 7])
 
 
 @pytest.mark.parametrize("form", report.FORMATS)
@@ -62,8 +62,8 @@ def test_no_format_lets_a_control_character_through(form: str) -> None:
 
 def test_lines_to_copy_let_no_control_character_through() -> None:
     text = 'format = 1\n[network]\nnic = "\\u009b31m\\u202eeth0"\nvlan = 20\n[nodes]\n"\\u009b31mx" = "10.0.0.1"\n'
-    loaded = load_text("cluster.toml", text)
-    told = report.render([(loaded.source, loaded.mistakes)])
+    loaded = load_description_text("cluster.toml", text)
+    told = report.render_report([(loaded.source, loaded.mistakes)])
     assert "[[network.vlan]]" in told and 'address = "10.0.0.1/24"' in told
     assert all(line.isprintable() for line in told.split("\n"))
 
@@ -115,8 +115,8 @@ def test_sarif_has_what_github_demands() -> None:
     def run(text: str, *places: Place) -> dict[str, Any]:
         source = Source("x.toml", text)
         facts = {"key": "k", "right": "n"}
-        mistakes = [Mistake("PVE101", source, place=place, facts=facts) for place in places]
-        found: dict[str, Any] = json.loads(report.render([(source, mistakes)], "sarif"))["runs"][0]
+        mistakes = [Diagnostic("PVE101", source, place=place, facts=facts) for place in places]
+        found: dict[str, Any] = json.loads(report.render_report([(source, mistakes)], "sarif"))["runs"][0]
         return found
 
     before = run("a = 1\nb = 2\na = 1\n", Place(1, 1, 1, 2), Place(3, 1, 3, 2))
@@ -126,7 +126,9 @@ def test_sarif_has_what_github_demands() -> None:
     assert marks[0] == marks[1] and marks[0][0] != marks[0][1]
     missing = Source("x.toml", None)
     gone = json.loads(
-        report.render([(missing, [Mistake("PVE001", missing, part="file", facts={"file": "x.toml"})])], "sarif")
+        report.render_report(
+            [(missing, [Diagnostic("PVE001", missing, part="file", facts={"file": "x.toml"})])], "sarif"
+        )
     )
     region = gone["runs"][0]["results"][0]["locations"][0]["physicalLocation"]["region"]
     assert region == {"startLine": 1, "startColumn": 1, "endLine": 1, "endColumn": 1}
@@ -142,7 +144,7 @@ def test_sarif_has_what_github_demands() -> None:
 )
 def test_fingerprints_are_those_that_github_works_out(text: str, numbers: str) -> None:
     """What its action gives for the same text; it warns of others."""
-    found = fingerprints.of_lines(text)
+    found = fingerprints.compute_line_fingerprints(text)
     assert found[: len(numbers.split())] == numbers.split() and len(found) == text.count("\n") + 1
 
 
@@ -160,9 +162,9 @@ def test_services_get_paths_from_the_repositorys_root(
 def test_findings_are_sorted_and_told_once() -> None:
     source = Source("x.toml", "a = 1\nb = 2\n")
     facts = {"key": "k", "right": "n"}
-    second = [Mistake("PVE101", source, place=Place(2, 1, 2, 2), facts=facts) for _ in range(2)]
-    first = Mistake("PVE101", source, place=Place(1, 1, 1, 2), facts=facts)
-    text = report.render([(source, [*second, first])])
+    second = [Diagnostic("PVE101", source, place=Place(2, 1, 2, 2), facts=facts) for _ in range(2)]
+    first = Diagnostic("PVE101", source, place=Place(1, 1, 1, 2), facts=facts)
+    text = report.render_report([(source, [*second, first])])
     assert [line.split(":")[1] for line in text.splitlines() if line.startswith("x.toml:")] == ["1", "2"]
     assert "2 errors in x.toml" in text
 
@@ -176,11 +178,11 @@ def test_json_of_a_file_whose_name_is_no_utf8() -> None:
 
 
 def test_names_from_windows_are_what_services_look_up(monkeypatch: pytest.MonkeyPatch) -> None:
-    assert (names.forward("a\\b"), names.uri("/x/a b.toml")) == ("a\\b", "/x/a%20b.toml")
-    monkeypatch.setattr(names, "os", SimpleNamespace(name="nt"))
-    assert names.forward(r"clusters\a.toml") == "clusters/a.toml"
-    assert names.uri(r"clusters\a b.toml") == "clusters/a%20b.toml"
-    assert names.uri(r"C:\desk\a.toml") == "file:///C:/desk/a.toml"
+    assert (paths.use_forward_slashes("a\\b"), paths.convert_path_to_uri("/x/a b.toml")) == ("a\\b", "/x/a%20b.toml")
+    monkeypatch.setattr(paths, "os", SimpleNamespace(name="nt"))
+    assert paths.use_forward_slashes(r"clusters\a.toml") == "clusters/a.toml"
+    assert paths.convert_path_to_uri(r"clusters\a b.toml") == "clusters/a%20b.toml"
+    assert paths.convert_path_to_uri(r"C:\desk\a.toml") == "file:///C:/desk/a.toml"
 
 
 def test_github_is_told_of_more_than_it_shows() -> None:
@@ -188,21 +190,21 @@ def test_github_is_told_of_more_than_it_shows() -> None:
     text = "::error::x\n" * 11
     source = Source("x.toml", text)
     facts = {"key": "k", "right": "n"}
-    mistakes = [Mistake("PVE101", source, place=Place(line, 1, line, 2), facts=facts) for line in range(1, 12)]
-    assert "::notice" not in report.render([(source, mistakes[:10])], "github")
-    lines = report.render([(source, mistakes)], "github").splitlines()
+    mistakes = [Diagnostic("PVE101", source, place=Place(line, 1, line, 2), facts=facts) for line in range(1, 12)]
+    assert "::notice" not in report.render_report([(source, mistakes[:10])], "github")
+    lines = report.render_report([(source, mistakes)], "github").splitlines()
     assert lines[0] == (
         "::notice title=pvegen::11 errors, 0 warnings in all. GitHub shows 10 of each for a step: the step's log has every one."
     )
     assert [line.split(" ")[0] for line in lines[1:12]] == ["::error"] * 11
     stop, token = lines[12].rsplit("::", 1)
     assert (stop, lines[-1]) == ("::stop-commands", f"::{token}::")
-    assert "\n".join(lines[13:-1]) + "\n" == report.render([(source, mistakes)])
+    assert "\n".join(lines[13:-1]) + "\n" == report.render_report([(source, mistakes)])
 
 
 def test_a_console_of_windows_that_obeys_no_colours_gets_none(monkeypatch: pytest.MonkeyPatch) -> None:
     terminal = SimpleNamespace(isatty=lambda: True, fileno=lambda: 1)
     monkeypatch.setattr(report, "os", SimpleNamespace(name="posix", environ={}))
-    assert report.wants_colour(terminal)  # type: ignore[arg-type]
+    assert report.supports_colour(terminal)  # type: ignore[arg-type]
     monkeypatch.setattr(report, "os", SimpleNamespace(name="nt", environ={}))
-    assert not report.wants_colour(terminal)  # type: ignore[arg-type]
+    assert not report.supports_colour(terminal)  # type: ignore[arg-type]

@@ -10,8 +10,8 @@ import pytest
 from jsonschema import Draft202012Validator  # type: ignore[import-untyped]
 
 from pvegen import targets
-from pvegen.describe import kinds
-from pvegen.describe.schema import schema
+from pvegen.describe.model import kinds
+from pvegen.describe.writing.json_schema import build_json_schema
 
 ROOT = Path(__file__).parent.parent.parent
 MISTAKES = ROOT / "tests" / "mistakes"
@@ -84,7 +84,7 @@ TEXTS = [
 
 @cache
 def validator() -> Draft202012Validator:
-    return Draft202012Validator(schema())
+    return Draft202012Validator(build_json_schema())
 
 
 def valid(path: Path) -> bool:
@@ -97,17 +97,20 @@ def test_it_lets_through_every_text_that_is_read(kind: kinds.Kind) -> None:
     for text in TEXTS:
         try:
             kind.parse(text)
-        except kinds.Rejected:
+        except kinds.InvalidValue:
             continue
         assert taken.is_valid(text), text
 
 
 def test_it_knows_the_targets() -> None:
-    assert schema()["properties"]["cluster"]["properties"]["target"]["enum"] == targets.names()
+    assert (
+        build_json_schema()["properties"]["cluster"]["properties"]["target"]["enum"]
+        == targets.list_builtin_target_names()
+    )
 
 
 def test_it_is_a_schema() -> None:
-    Draft202012Validator.check_schema(schema())
+    Draft202012Validator.check_schema(build_json_schema())
 
 
 @pytest.mark.parametrize("path", RIGHT, ids=lambda path: path.stem)

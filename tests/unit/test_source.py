@@ -6,7 +6,7 @@ import tomllib
 
 import pytest
 
-from pvegen.describe.source import Path, Source
+from pvegen.describe.document.source import Path, Source
 
 TEXT = '''# Кластер
 a.b."c d" = "привет"   # comment
@@ -52,22 +52,22 @@ x"""
 def test_place_is_that_of_the_text(path: Path, part: str, text: str) -> None:
     tomllib.loads(TEXT)
     source = Source("x.toml", TEXT)
-    place = source.place_of(path, part)
+    place = source.locate(path, part)
     assert place.line == place.end_line
     assert source.lines[place.line - 1][place.column - 1 : place.end_column - 1] == text
 
 
 def test_part_of_a_string() -> None:
     source = Source("x.toml", 'ключ = 1\nname = "аbc"\nescaped = "\\u0041b"\n')
-    place = source.place_of(("name",), "value", (1, 2))
+    place = source.locate(("name",), "value", (1, 2))
     assert source.lines[1][place.column - 1 : place.end_column - 1] == "b"
-    assert source.place_of(("escaped",), "value", (1, 2)) == source.place_of(("escaped",))
+    assert source.locate(("escaped",), "value", (1, 2)) == source.locate(("escaped",))
 
 
 def test_what_stands_nowhere_is_looked_for_around_it() -> None:
-    assert Source("x.toml", TEXT).place_of(("nothing", 3, "name"))[:2] == (1, 1)
+    assert Source("x.toml", TEXT).locate(("nothing", 3, "name"))[:2] == (1, 1)
 
 
 @pytest.mark.parametrize("text", ["", "[", "[[", "a = ", "]]]]", "a.b.", "= 1", "\ufeff", "[a]\n[a]\n[[a]]"])
 def test_text_that_is_no_toml_has_places_too(text: str) -> None:
-    assert Source("x.toml", text).place_of(("a", 0, "b")).line == 1 or text.startswith("[a]")
+    assert Source("x.toml", text).locate(("a", 0, "b")).line == 1 or text.startswith("[a]")

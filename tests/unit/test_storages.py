@@ -8,27 +8,13 @@ from pathlib import Path
 import pve_values
 import pytest
 from pve import sections
+from storages_support import HEAD
 
 from pvegen import targets
-from pvegen.describe.load import load
-from pvegen.plan.cluster import server_of
+from pvegen.describe.load import load_description
+from pvegen.plan.cluster import get_storage_server
 from pvegen.pve import storage as known
 
-HEAD = """format = 1
-[cluster]
-name = "mypve"
-target = "{target}"
-domain = "example.org"
-[network]
-gateway = "10.0.0.1"
-nic = "eth0"
-[[node]]
-name = "pve1"
-address = "10.0.0.11/24"
-[[node]]
-name = "pve2"
-address = "10.0.0.12/24"
-"""
 TYPES = {
     "dir": 'path = "/srv/data"',
     "lvm": 'vgname = "data"',
@@ -65,20 +51,20 @@ def test_a_server_is_looked_for_where_it_is_mounted_from(
     path = tmp_path / "x.toml"
     text = f'{HEAD.format(target="pve-9")}[[storage]]\nid = "data"\ntype = "{kind}"\n{TYPES[kind]}\n{more}\n'
     path.write_text(text, "utf-8")
-    view = load(path).view
-    assert view is not None and server_of(view.description.storage[0]) == found
+    view = load_description(path).view
+    assert view is not None and get_storage_server(view.description.storage[0]) == found
 
 
 def test_every_type_is_tried() -> None:
     assert TYPES.keys() == known.TYPES.keys()
 
 
-@pytest.mark.parametrize("name", targets.names())
+@pytest.mark.parametrize("name", targets.list_builtin_target_names())
 def test_every_target_makes_every_type_or_refuses_it_at_its_line(name: str, tmp_path: Path) -> None:
     path = tmp_path / "x.toml"
     for kind, needs in TYPES.items():
         path.write_text(f'{HEAD.format(target=name)}[[storage]]\nid = "data"\ntype = "{kind}"\n{needs}\n', "utf-8")
-        found = [(m.code, m.path) for m in load(path).mistakes if not m.is_warning]
+        found = [(m.code, m.path) for m in load_description(path).mistakes if not m.is_warning]
         wanted = [("PVE605", ("storage", 0, "type"))] if kind in WITHOUT.get(name, set()) else []
         assert found == wanted, kind
 

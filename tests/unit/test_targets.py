@@ -12,27 +12,27 @@ from pathlib import Path
 import pytest
 
 from pvegen import errors, targets
-from pvegen.commands.targets import abilities, changed, differences
+from pvegen.commands.targets import collect_capabilities, find_differing_facts, format_value_change
 from pvegen.main import run
-from pvegen.shell.snippets import snippets_folder
-from pvegen.targets import Targets, rules
-from pvegen.targets.facts import CONFIDENCES, Fact, facts, shown
+from pvegen.shell.snippets import find_snippets_folder
+from pvegen.targets import Targets, validation
+from pvegen.targets.facts import CONFIDENCES, Fact, format_fact_value, parse_facts
 
-NAMES = targets.names()
+NAMES = targets.list_builtin_target_names()
 EXAMPLE = os.fspath(Path(__file__).parent.parent.parent / "examples" / "depot.toml")
 
 
 def call(*arguments: str) -> int:
-    return errors.guarded(run, arguments)
+    return errors.run_with_error_handling(run, arguments)
 
 
 def facts_of(name: str) -> list[Fact]:
-    return facts(targets.shipped().text(name), targets.load(name).data)
+    return parse_facts(targets.get_builtin_targets().read_text(name), targets.load_builtin_target(name).data)
 
 
 def parsed(line: str) -> Fact:
     text = f"[a]\n{line}\n"
-    return facts(text, tomllib.loads(text))[0]
+    return parse_facts(text, tomllib.loads(text))[0]
 
 
 # ------------------------------------------------------------------ facts
@@ -45,18 +45,18 @@ def test_every_fact_of_every_target_has_a_source(name: str) -> None:
 
 @pytest.mark.parametrize("name", NAMES)
 def test_every_target_has_the_facts_that_there_are(name: str) -> None:
-    text = targets.shipped().text(name)
-    assert list(rules.faults(text, tomllib.loads(text))) == []
+    text = targets.get_builtin_targets().read_text(name)
+    assert list(validation.validate_facts(text, tomllib.loads(text))) == []
 
 
 @pytest.mark.parametrize("name", NAMES)
 def test_a_mark_that_is_misspelt_does_not_make_a_fact_surer_than_it_is(name: str) -> None:
-    for line in targets.shipped().text(name).splitlines():
+    for line in targets.get_builtin_targets().read_text(name).splitlines():
         comment = line.partition("   #")[2]
         for inner in re.findall(r"\[([^]]*)\]", comment):
-            assert inner in rules.SHAPE or inner.split(":")[0] in CONFIDENCES, line
+            assert inner in validation.SHAPE or inner.split(":")[0] in CONFIDENCES, line
             assert all(
-                part.split(":")[0].strip() in CONFIDENCES for part in inner.split(";") if inner not in rules.SHAPE
+                part.split(":")[0].strip() in CONFIDENCES for part in inner.split(";") if inner not in validation.SHAPE
             ), line
 
 
@@ -92,7 +92,7 @@ def test_the_worst_mark_counts() -> None:
 
 def test_a_fact_has_its_source_in_every_spelling_of_toml() -> None:
     text = 'a.k = 1 # [tried]\n[b]\n"k" = 1 # [tried]\nc.d = 1 # [tried]\n'
-    assert [(fact.line, str(fact.marks[0])) for fact in facts(text, tomllib.loads(text))] == [
+    assert [(fact.line, str(fact.marks[0])) for fact in parse_facts(text, tomllib.loads(text))] == [
         (1, "tried"),
         (3, "tried"),
         (4, "tried"),
@@ -102,11 +102,11 @@ def test_a_fact_has_its_source_in_every_spelling_of_toml() -> None:
 @pytest.mark.parametrize("name", NAMES)
 def test_values_are_shown_as_toml(name: str) -> None:
     for fact in facts_of(name):
-        assert tomllib.loads(f"k = {shown(fact.value)}") == {"k": fact.value}
+        assert tomllib.loads(f"k = {format_fact_value(fact.value)}") == {"k": fact.value}
 
 
 def test_the_time_services_that_a_target_can_have_are_those_with_a_snippet() -> None:
-    assert {path.stem for path in Path(snippets_folder(), "files").iterdir()} == rules.TIME_SERVICES
+    assert {path.stem for path in Path(find_snippets_folder(), "files").iterdir()} == validation.TIME_SERVICES
 
 
 # --------------------------------------------------------------- the command
@@ -118,7 +118,7 @@ def test_the_table_says_what_each_can_do(capsys: pytest.CaptureFixture[str]) -> 
     assert [line.split()[0] for line in lines[1:]] == NAMES
     assert call("targets", "--format", "json") == 0
     rows = {row.pop("name"): row for row in json.loads(capsys.readouterr().out)}
-    assert rows == abilities(targets.shipped())
+    assert rows == collect_capabilities(targets.get_builtin_targets())
     assert rows["alt-p8"] == {
         "pve": ["4"], "corosync": 2, "network": "etcnet", "links": [1], "bonds": True, "vlan_aware": False,
         "vlan_aware_needs": "",
@@ -134,33 +134,36 @@ def test_the_table_says_what_each_can_do(capsys: pytest.CaptureFixture[str]) -> 
 def test_the_facts_of_one(name: str, capsys: pytest.CaptureFixture[str]) -> None:
     assert call("targets", name) == 0
     out = capsys.readouterr().out
-    assert out.startswith(f"{name}: {targets.load(name).title}\n\n[pve]\n")
+    assert out.startswith(f"{name}: {targets.load_builtin_target(name).title}\n\n[pve]\n")
     guesses = [fact.name for fact in facts_of(name) if fact.confidence == "inferred"]
     marked = [line.split()[1] for line in out.splitlines() if line.startswith("! ")]
     assert marked == [guess.split(".")[1] for guess in guesses]
     assert out.count("INFERRED") == len(guesses) and ", ".join(guesses) in out
     for fact in facts_of(name):
-        assert f" {fact.key} = {shown(fact.value)}\n" in out and fact.remark in out
+        assert f" {fact.key} = {format_fact_value(fact.value)}\n" in out and fact.remark in out
         assert all(mark.source in out for mark in fact.marks)
 
 
 def test_the_facts_of_one_as_json(capsys: pytest.CaptureFixture[str]) -> None:
     assert call("targets", "alt-p11", "--format", "json") == 0
     data = json.loads(capsys.readouterr().out)
-    assert (data["name"], data["title"]) == ("alt-p11", targets.load("alt-p11").title)
+    assert (data["name"], data["title"]) == ("alt-p11", targets.load_builtin_target("alt-p11").title)
     assert {"section": "corosync", "key": "stub", "value": False, "confidence": "read", "remark": "no file since 2020",
             "sources": [{"confidence": "read", "source": "corosync.spec"}]} in data["facts"]  # fmt: skip
-    assert len(data["facts"]) == sum(map(len, rules.SHAPE.values()))
+    assert len(data["facts"]) == sum(map(len, validation.SHAPE.values()))
 
 
 def test_the_difference_of_two(capsys: pytest.CaptureFixture[str]) -> None:
     assert call("targets", "diff", "alt-p8", "alt-p11") == 0
     out = capsys.readouterr().out
     first, second, count, blank, *rest = out.splitlines()
-    assert first == f"alt-p8   {targets.load('alt-p8').title}" and second == f"alt-p11  {targets.load('alt-p11').title}"
+    assert (
+        first == f"alt-p8   {targets.load_builtin_target('alt-p8').title}"
+        and second == f"alt-p11  {targets.load_builtin_target('alt-p11').title}"
+    )
     heads = [line.split(":")[0] for line in rest if line and not line.startswith(" ")]
     assert count.startswith(f"{len(heads)} of {len(facts_of('alt-p8'))} facts differ") and blank == ""
-    assert heads == [x.name for x, y in differences(facts_of("alt-p8"), facts_of("alt-p11"))]
+    assert heads == [x.name for x, y in find_differing_facts(facts_of("alt-p8"), facts_of("alt-p11"))]
     assert (
         'network.manager: "etcnet" → "ifupdown2"\n      alt-p8   PVE up to 8.2.3 on ALT [read: changelog of pve-common]\n'
         in out
@@ -193,7 +196,7 @@ def test_no_difference(capsys: pytest.CaptureFixture[str]) -> None:
     ],
 )
 def test_how_a_value_became_another(old: object, new: object, text: str) -> None:
-    assert changed(old, new) == text
+    assert format_value_change(old, new) == text
 
 
 @pytest.mark.parametrize("words", [["diff"], ["diff", "alt-p8"], ["alt-p8", "alt-p9"], ["diff", "a", "b", "c"]])
@@ -216,7 +219,7 @@ def test_an_unknown_target(words: list[str], capsys: pytest.CaptureFixture[str])
 def site(folder: Path, name: str = "alt-p12", of: str = "alt-p11", changes: dict[str, str] | None = None) -> str:
     """A folder with one target, which is one of ours with other lines in place of those that begin so."""
     folder.mkdir(exist_ok=True)
-    lines = targets.shipped().text(of).splitlines()
+    lines = targets.get_builtin_targets().read_text(of).splitlines()
     for start, line in (changes or {}).items():
         lines[_number(lines, start) - 1] = line
     (folder / f"{name}.toml").write_text("\n".join(lines) + "\n", "utf-8")
@@ -254,7 +257,7 @@ def test_a_sites_own_target_is_one_more(tmp_path: Path, capsys: pytest.CaptureFi
 def test_a_sites_own_target_stands_before_ours(tmp_path: Path) -> None:
     own = site(tmp_path, "alt-p11", changes={"title": 'title = "mine"'})
     assert Targets(own).load("alt-p11").title == "mine"
-    assert Targets(own).names() == NAMES
+    assert Targets(own).list_names() == NAMES
 
 
 def test_a_sites_own_target_is_read_however_it_is_saved(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -9,8 +9,9 @@ from types import SimpleNamespace
 
 import pytest
 
-from pvegen.describe import syntax, toml
-from pvegen.describe.source import Source
+from pvegen.describe.diagnostics import syntax
+from pvegen.describe.document import toml
+from pvegen.describe.document.source import Source
 
 NEWER = [
     'a = {\n  b = 1 }', "a = { b = 1, }", 'a = { b = 1, # c\n c = 2 }', 'a = { b = 1\n}', 'a = "\\e"',
@@ -24,7 +25,7 @@ PARTS = [
 
 def refused(text: str) -> Exception | None:
     try:
-        toml.loads(text)
+        toml.parse_toml(text)
     except ValueError as error:
         return error
     return None
@@ -38,7 +39,7 @@ def test_what_is_newer_is_told_as_the_older_parser_tells_it(text: str, monkeypat
     monkeypatch.setattr(toml, "tomllib", SimpleNamespace(loads=lambda _: {}))
     new = refused(text)
     assert old is not None and new is not None
-    told = [syntax.explain(Source("x", text), error) for error in (old, new)]
+    told = [syntax.diagnose_syntax_error(Source("x", text), error) for error in (old, new)]
     assert told[0].code == told[1].code
     assert told[0].place is not None and told[1].place is not None and told[0].place.line == told[1].place.line
 
@@ -53,5 +54,5 @@ def test_nothing_that_was_always_right_is_refused() -> None:
         except ValueError:
             continue
         right += 1
-        assert toml.newer(text) is None, text
+        assert toml.find_toml_1_1_syntax(text) is None, text
     assert right > 100

@@ -8,6 +8,7 @@ from pvegen.describe.checks import (
     ceph,
     collections,
     firewall,
+    gateways,
     install,
     interfaces,
     jobs,
@@ -16,30 +17,48 @@ from pvegen.describe.checks import (
     mtu,
     names,
     packages,
-    platform,
     qdevice,
-    routes,
     sdn,
     storage,
+    target_support,
     trust,
     vlans,
     web,
 )
-from pvegen.describe.checks.context import Context
-from pvegen.describe.derive import View
-from pvegen.describe.source import Path, Source
-from pvegen.mistakes import Mistake
-from pvegen.targets import Targets, shipped
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.derivation.views import View
+from pvegen.describe.document.source import Path, Source
+from pvegen.diagnostic import Diagnostic
+from pvegen.targets import Targets, get_builtin_targets
 
 _CHECKS = (
-    names, addresses, routes, interfaces, vlans, mtu, members, qdevice, links, trust, platform, storage, access, jobs,
-    firewall, install, packages, web, ceph, collections, sdn,
-)  # fmt: skip
+    names,
+    addresses,
+    gateways,
+    interfaces,
+    vlans,
+    mtu,
+    members,
+    qdevice,
+    links,
+    trust,
+    target_support,
+    storage,
+    access,
+    jobs,
+    firewall,
+    install,
+    packages,
+    web,
+    ceph,
+    collections,
+    sdn,
+)
 
 
-def run(view: View, source: Source, bad: set[Path], targets: Targets | None = None) -> list[Mistake]:
+def run_checks(view: View, source: Source, bad: set[Path], targets: Targets | None = None) -> list[Diagnostic]:
     """All that is wrong with a description whose shape was read; bad: paths not to rely on."""
-    context = Context(view, source, bad, targets or shipped())
+    context = CheckContext(view, source, bad, targets or get_builtin_targets())
     for module in _CHECKS:
         module.check(context)
     return context.mistakes

@@ -4,235 +4,255 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from pvegen.describe.checks.context import Context
-from pvegen.describe.model_access import Acl, Pool, Realm, User
-from pvegen.describe.source import Path
-from pvegen.mistakes import Where
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.access import Acl, Pool, Realm, User
+from pvegen.diagnostic import LineReference
 from pvegen.pve import access as known
-from pvegen.pve.versions import span, version
+from pvegen.pve.versions import get_version_range, parse_version
 
 _TABLES = ("realm", "role", "group", "user", "pool")
 
 
-def check(context: Context) -> None:
+def check(context: CheckContext) -> None:
     """Each table by itself, then what it names of the others."""
     for table in _TABLES:
-        once(context, table, (((table, i), one.name) for i, one in enumerate(getattr(context.description, table))))
+        check_unique_names(
+            context, table, (((table, i), one.name) for i, one in enumerate(getattr(context.description, table)))
+        )
     tokens = [(("token", i, "name"), f"{t.user}!{t.name}") for i, t in enumerate(context.description.token)]
-    once(context, "token", ((path[:-1], name) for path, name in tokens))
+    check_unique_names(context, "token", ((path[:-1], name) for path, name in tokens))
     for number, realm in enumerate(context.description.realm):
-        _realm(context, ("realm", number), realm)
-    _default(context)
-    _roles(context)
+        _check_realm(context, ("realm", number), realm)
+    _check_single_default_realm(context)
+    _check_roles(context)
     for number, user in enumerate(context.description.user):
-        _user(context, ("user", number), user)
-    _tokens(context)
+        _check_user(context, ("user", number), user)
+    _check_tokens(context)
     for number, acl in enumerate(context.description.acl):
-        _acl(context, ("acl", number), acl)
-    _twice(context)
+        _check_acl(context, ("acl", number), acl)
+    _check_conflicting_propagation(context)
     for number, pool in enumerate(context.description.pool):
         ids = {storage.id for storage in context.description.storage} | {"local"}
-        undescribed(context, ("pool", number, "storages"), pool.storages, ids, "storage")
-        _pool(context, ("pool", number), pool)
+        warn_about_undescribed_names(context, ("pool", number, "storages"), pool.storages, ids, "storage")
+        _check_pool(context, ("pool", number), pool)
 
 
-def _pool(context: Context, here: Path, pool: Pool) -> None:
+def _check_pool(context: CheckContext, here: Path, pool: Pool) -> None:
     """Whether the target has pools in pools, and the outer one is there."""
     outer, path = pool.name.rpartition("/")[0], (*here, "name")
-    if not outer or not context.sound(path):
+    if not outer or not context.is_valid(path):
         return
-    if context.lacks(known.NESTED_SINCE):
-        context.say("PVE606", path, key=pool.name, since=known.NESTED_SINCE)
+    if context.target_lacks_feature(known.NESTED_SINCE):
+        context.report("PVE606", path, key=pool.name, since=known.NESTED_SINCE)
     elif outer not in {one.name for one in context.description.pool}:
-        context.say("PVE951", path, value=outer, table="pool")
+        context.report("PVE951", path, value=outer, table="pool")
 
 
-def once(context: Context, table: str, named: Iterable[tuple[Path, str]], key: str = "name") -> None:
+def check_unique_names(context: CheckContext, table: str, named: Iterable[tuple[Path, str]], key: str = "name") -> None:
     """Whether no two tables of a kind have one name."""
     first: dict[str, Path] = {}
     for here, name in named:
         path = (*here, key)
-        if context.sound(path):
-            context.once(first, name, path, "PVE626", table=f"[[{table}]]")
+        if context.is_valid(path):
+            context.check_unique(first, name, path, "PVE626", table=f"[[{table}]]")
 
 
-def undescribed(context: Context, path: Path, names: Iterable[str], described: set[str], table: str) -> None:
+def warn_about_undescribed_names(
+    context: CheckContext, path: Path, names: Iterable[str], described: set[str], table: str
+) -> None:
     """Warn of names that no table has: they may be there already, made by hand."""
     for number, name in enumerate(names):
         here = (*path, number)
-        if name not in described and context.sound(here):
-            context.say("PVE951", here, value=name, table=table)
+        if name not in described and context.is_valid(here):
+            context.report("PVE951", here, value=name, table=table)
 
 
-def _realm(context: Context, here: Path, realm: Realm) -> None:
+def _check_realm(context: CheckContext, here: Path, realm: Realm) -> None:
     """Whether it has what its type needs, and nothing else, and the target knows that."""
-    if not context.sound((*here, "type")):
+    if not context.is_valid((*here, "type")):
         return
     kind = known.REALMS[realm.type]
     takes = {"name", "type", "comment", "default", *kind.needs, *kind.takes}
-    for name in realm.stated():
+    for name in realm.list_explicit_keys():
         if name not in takes:
             shown = [key for key in (*kind.needs, *kind.takes, "comment", "default") if key]
-            context.say("PVE627", (*here, name), "key", key=name, type=realm.type, takes=shown)
-    missing = [name for name in kind.needs if name not in realm.stated() and context.sound((*here, name))]
+            context.report("PVE627", (*here, name), "key", key=name, type=realm.type, takes=shown)
+    missing = [
+        name for name in kind.needs if name not in realm.list_explicit_keys() and context.is_valid((*here, name))
+    ]
     if missing:
-        context.say("PVE628", here, "key", type=realm.type, keys=missing)
+        context.report("PVE628", here, "key", type=realm.type, keys=missing)
     for name in known.SYNC[1:]:
-        if getattr(realm, name) is not None and realm.sync_time is None and context.sound((*here, "sync_time")):
-            context.say("PVE641", (*here, name), "key", key=name)
+        if getattr(realm, name) is not None and realm.sync_time is None and context.is_valid((*here, "sync_time")):
+            context.report("PVE641", (*here, name), "key", key=name)
     # Each of PVE's own is the one realm of the type of its name.
     own = {"pam", "pve"} & {realm.name, realm.type}
-    if own and realm.name != realm.type and context.sound((*here, "name")):
-        context.say("PVE629", (*here, "name"), value=realm.name, type=realm.type)
-    if context.lacks(kind.since):
-        context.say("PVE630", (*here, "type"), value=realm.type, since=kind.since)
+    if own and realm.name != realm.type and context.is_valid((*here, "name")):
+        context.report("PVE629", (*here, "name"), value=realm.name, type=realm.type)
+    if context.target_lacks_feature(kind.since):
+        context.report("PVE630", (*here, "type"), value=realm.type, since=kind.since)
         return
-    for name in realm.stated():
-        if context.lacks(since := known.since(realm, name)):
+    for name in realm.list_explicit_keys():
+        if context.target_lacks_feature(since := known.get_realm_key_min_version(realm, name)):
             part, key = ("value", realm.mode) if name == "mode" else ("key", name)
-            context.say("PVE606", (*here, name), part, key=key, since=since)
+            context.report("PVE606", (*here, name), part, key=key, since=since)
 
 
-def _default(context: Context) -> None:
+def _check_single_default_realm(context: CheckContext) -> None:
     """Whether at most one realm is the default."""
     first: Path | None = None
     for number, realm in enumerate(context.description.realm):
         path = ("realm", number, "default")
-        if realm.default and context.sound(path):
+        if realm.default and context.is_valid(path):
             if first is not None:
-                context.say("PVE631", path, first=Where(first))
+                context.report("PVE631", path, first=LineReference(first))
             first = first or path
 
 
-def _roles(context: Context) -> None:
+def _check_roles(context: CheckContext) -> None:
     """Whether roles are none of PVE's own, and their privileges those of the target."""
     for number, role in enumerate(context.description.role):
         here: Path = ("role", number)
-        if context.sound((*here, "name")) and (role.name in known.ROLES or role.name.upper().startswith("PVE")):
-            context.say("PVE632", (*here, "name"), value=role.name)
+        if context.is_valid((*here, "name")) and (role.name in known.ROLES or role.name.upper().startswith("PVE")):
+            context.report("PVE632", (*here, "name"), value=role.name)
         for index, privilege in enumerate(role.privileges):
             path = (*here, "privileges", index)
-            if not context.sound(path):
+            if not context.is_valid(path):
                 continue
             since, gone = known.PRIVILEGES[privilege]
-            if context.lacks(since):
-                context.say("PVE606", path, key=privilege, since=since)
-            elif context.lacks(since, gone):
-                context.say("PVE633", path, value=privilege, gone=gone)
+            if context.target_lacks_feature(since):
+                context.report("PVE606", path, key=privilege, since=since)
+            elif context.target_lacks_feature(since, gone):
+                context.report("PVE633", path, value=privilege, gone=gone)
 
 
-def _realms(context: Context) -> set[str]:
+def _list_known_realms(context: CheckContext) -> set[str]:
     return {realm.name for realm in context.description.realm} | {"pam", "pve"}
 
 
-def _user(context: Context, here: Path, user: User) -> None:
+def _check_user(context: CheckContext, here: Path, user: User) -> None:
     """Whether the realm is there; PVE itself would take any, and could not take the user away again."""
-    if not context.sound((*here, "name")):
+    if not context.is_valid((*here, "name")):
         return
     if user.name == "root@pam" and (user.groups or user.enable is False or user.expire):
-        context.say("PVE634", (*here, "name"))
+        context.report("PVE634", (*here, "name"))
     realm = user.name.rpartition("@")[2]
-    if realm not in _realms(context) and context.sound(("realm",)):
-        context.say("PVE635", (*here, "name"), value=user.name, realm=realm, known=sorted(_realms(context)))
+    if realm not in _list_known_realms(context) and context.is_valid(("realm",)):
+        context.report(
+            "PVE635", (*here, "name"), value=user.name, realm=realm, known=sorted(_list_known_realms(context))
+        )
     insensitive = {one.name for one in context.description.realm if one.case_sensitive is False}
-    if realm in insensitive and context.target and span(context.target)[0] < version(known.CASE_SINCE):
-        context.say("PVE957", (*here, "name"), value=user.name, realm=realm, since=known.CASE_SINCE)
+    if (
+        realm in insensitive
+        and context.target
+        and get_version_range(context.target)[0] < parse_version(known.CASE_SINCE)
+    ):
+        context.report("PVE957", (*here, "name"), value=user.name, realm=realm, since=known.CASE_SINCE)
     groups = {group.name for group in context.description.group}
-    undescribed(context, (*here, "groups"), user.groups or (), groups, "group")
+    warn_about_undescribed_names(context, (*here, "groups"), user.groups or (), groups, "group")
 
 
-def _tokens(context: Context) -> None:
+def _check_tokens(context: CheckContext) -> None:
     """Whether the target has tokens, whose they are, and that each can do something."""
-    acls = [acl for acl in context.description.acl if _gives(acl)]
+    acls = [acl for acl in context.description.acl if _grants_access(acl)]
     described = {user.name: user for user in context.description.user}
     users = {*described, "root@pam"}
     for number, token in enumerate(context.description.token):
         here: Path = ("token", number)
-        if context.lacks(known.TOKENS_SINCE):
-            context.say("PVE636", here, "key", since=known.TOKENS_SINCE)
+        if context.target_lacks_feature(known.TOKENS_SINCE):
+            context.report("PVE636", here, "key", since=known.TOKENS_SINCE)
             continue
-        if not context.sound((*here, "name"), (*here, "user"), ("acl",)):
+        if not context.is_valid((*here, "name"), (*here, "user"), ("acl",)):
             continue
         if token.user not in users:
-            context.say("PVE951", (*here, "user"), value=token.user, table="user")
+            context.report("PVE951", (*here, "user"), value=token.user, table="user")
         name = f"{token.user}!{token.name}"
         own = [acl for acl in acls if name in acl.tokens]
         if token.privsep is not False and not own:
-            context.say("PVE637", here, "key", value=name)
+            context.report("PVE637", here, "key", value=name)
         elif token.user in described and token.user != "root@pam":
             user = described[token.user]
             whole = [acl for acl in acls if user.name in acl.users or set(user.groups or ()) & set(acl.groups)]
-            if not (any(_meet(a, b) for a in own for b in whole) if token.privsep is not False else whole):
-                context.say("PVE952", here, "key", value=name, user=token.user)
+            if not (
+                any(_do_acl_paths_overlap(a, b) for a in own for b in whole) if token.privsep is not False else whole
+            ):
+                context.report("PVE952", here, "key", value=name, user=token.user)
 
 
-def _gives(acl: Acl) -> bool:
+def _grants_access(acl: Acl) -> bool:
     """Whether it gives anything: this role takes all away, whatever stands beside it (roles of PVE::AccessControl)."""
     return "NoAccess" not in acl.roles
 
 
-def _meet(one: Acl, other: Acl) -> bool:
+def _do_acl_paths_overlap(one: Acl, other: Acl) -> bool:
     """Whether rights on two paths apply to anything that is the same."""
     upper, lower = sorted((one, other), key=lambda acl: len(acl.path))
     below = lower.path.startswith(upper.path.rstrip("/") + "/")
     return upper.path == lower.path or (below and upper.propagate is not False)
 
 
-def _who(acl: Acl) -> Iterator[tuple[str, int, str]]:
+def _iter_acl_subjects(acl: Acl) -> Iterator[tuple[str, int, str]]:
     for key in ("groups", "users", "tokens"):
         for number, name in enumerate(getattr(acl, key)):
             yield key, number, name
 
 
-def _twice(context: Context) -> None:
+def _check_conflicting_propagation(context: CheckContext) -> None:
     """Whether a role that somebody has on a path by two tables is to apply below it by both, or by none."""
     first: dict[tuple[str, str, str, str], tuple[bool, Path]] = {}
     for number, acl in enumerate(context.description.acl):
         here = ("acl", number, "propagate")
-        for key, _, name in _who(acl):
+        for key, _, name in _iter_acl_subjects(acl):
             for role in acl.roles:
                 below, path = first.setdefault((acl.path, key, name, role), (acl.propagate is not False, here))
-                if below != (acl.propagate is not False) and context.sound(here, path):
-                    facts = {"value": name, "role": role, "where": acl.path, "first": Where(path[:-1])}
-                    context.say("PVE642", here[:-1], "key", **facts)
+                if below != (acl.propagate is not False) and context.is_valid(here, path):
+                    facts = {"value": name, "role": role, "where": acl.path, "first": LineReference(path[:-1])}
+                    context.report("PVE642", here[:-1], "key", **facts)
 
 
-def _path(context: Context, here: Path, acl: Acl) -> None:
+def _check_acl_path(context: CheckContext, here: Path, acl: Acl) -> None:
     """Whether the target's PVE lets rights be given there."""
     target, path = context.target, (*here, "path")
-    if target is None or not context.sound(path) or span(target)[0] < version(known.PATHS_SINCE):
+    if target is None or not context.is_valid(path) or get_version_range(target)[0] < parse_version(known.PATHS_SINCE):
         return
-    since, gone = known.path_versions(acl.path)
-    if context.lacks(since):
-        context.say("PVE606", path, key=acl.path, since=since)
-    elif context.lacks(since, gone):
-        context.say("PVE633", path, value=acl.path, gone=gone)
+    since, gone = known.get_acl_path_versions(acl.path)
+    if context.target_lacks_feature(since):
+        context.report("PVE606", path, key=acl.path, since=since)
+    elif context.target_lacks_feature(since, gone):
+        context.report("PVE633", path, value=acl.path, gone=gone)
 
 
-def _acl(context: Context, here: Path, acl: Acl) -> None:
+def _check_acl(context: CheckContext, here: Path, acl: Acl) -> None:
     """Whether it gives somebody something, and who that is can be given it."""
-    _path(context, here, acl)
-    if not any(True for _ in _who(acl)) and context.sound(*((*here, key) for key in ("groups", "users", "tokens"))):
-        context.say("PVE638", here, "key", where=acl.path)
-    for key, number, name in _who(acl):
+    _check_acl_path(context, here, acl)
+    if not any(True for _ in _iter_acl_subjects(acl)) and context.is_valid(
+        *((*here, key) for key in ("groups", "users", "tokens"))
+    ):
+        context.report("PVE638", here, "key", where=acl.path)
+    for key, number, name in _iter_acl_subjects(acl):
         # A token of root's with rights of its own has those alone.
         if name == "root@pam":
-            context.say("PVE639", (*here, key, number), value=name)
+            context.report("PVE639", (*here, key, number), value=name)
     description = context.description
     groups = {group.name for group in description.group}
     # What a sync takes over from a directory is called NAME-REALM there.
     synced = tuple(f"-{realm.name}" for realm in description.realm if realm.type in ("ad", "ldap", "openid"))
-    undescribed(context, (*here, "groups"), acl.groups, groups | {g for g in acl.groups if g.endswith(synced)}, "group")
-    undescribed(context, (*here, "users"), acl.users, {user.name for user in description.user} | {"root@pam"}, "user")
+    warn_about_undescribed_names(
+        context, (*here, "groups"), acl.groups, groups | {g for g in acl.groups if g.endswith(synced)}, "group"
+    )
+    warn_about_undescribed_names(
+        context, (*here, "users"), acl.users, {user.name for user in description.user} | {"root@pam"}, "user"
+    )
     tokens = {f"{token.user}!{token.name}" for token in description.token}
-    undescribed(context, (*here, "tokens"), acl.tokens, tokens, "token")
+    warn_about_undescribed_names(context, (*here, "tokens"), acl.tokens, tokens, "token")
     own = {role.name for role in description.role}
     for number, role in enumerate(acl.roles):
         path = (*here, "roles", number)
         since = known.ROLES.get(role, "")
-        if not context.sound(path, ("role",)):
+        if not context.is_valid(path, ("role",)):
             continue
         if not since and role not in own:
-            context.say("PVE640", path, value=role, known=[*sorted(own), *known.ROLES])
-        elif since and context.lacks(since):
-            context.say("PVE606", path, key=role, since=since)
+            context.report("PVE640", path, value=role, known=[*sorted(own), *known.ROLES])
+        elif since and context.target_lacks_feature(since):
+            context.report("PVE606", path, key=role, since=since)

@@ -7,12 +7,12 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import Any
 
-from pvegen.describe.checks.context import Context
-from pvegen.describe.derive import NodeView
-from pvegen.describe.kinds import is_number
-from pvegen.describe.source import Path
-from pvegen.describe.wired import Interface
-from pvegen.mistakes import Where, Word
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.derivation.interface_view import Interface
+from pvegen.describe.derivation.views import NodeView
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.kinds import is_numeric_label
+from pvegen.diagnostic import GlossaryTerm, LineReference
 
 Interfaces = ipaddress.IPv4Interface | ipaddress.IPv6Interface
 Address = ipaddress.IPv4Address | ipaddress.IPv6Address
@@ -21,63 +21,65 @@ Address = ipaddress.IPv4Address | ipaddress.IPv6Address
 _LARGEST = {4: 8, 6: 16}
 
 
-def check(context: Context) -> None:
+def check(context: CheckContext) -> None:
     """Whether every stated address can be a host's, once, and the nodes' networks fit together."""
     first: dict[Address, Path] = {}
     for node in context.view.nodes:
-        for interface, path, address in every(context, node):
+        for interface, path, address in iter_all_addresses(context, node):
             alone = path[-1] != "address" and path[-1] != "address6"
-            if _host(context, path, address, alone=alone or onlink(interface, address)):
+            if _check_host_address(context, path, address, alone=alone or has_onlink_gateway(interface, address)):
                 # What hides behind a node's own address is that node's affair, and may be the same on each.
-                _once(context, {} if interface.masquerade and address.version == 4 else first, path, address.ip)
-        _hosts_address(context, node, first)
-        _overlaps(context, node)
-    _one_network(context, "address")
-    _one_network(context, "address6")
-    _name_servers(context)
-    _time_servers(context)
+                _check_address_is_unique(
+                    context, {} if interface.masquerade and address.version == 4 else first, path, address.ip
+                )
+        _check_hosts_file_address(context, node, first)
+        _check_overlapping_networks(context, node)
+    _check_nodes_share_network(context, "address")
+    _check_nodes_share_network(context, "address6")
+    _check_name_servers(context)
+    _check_time_servers(context)
 
 
-def stated(context: Context, node: NodeView) -> Iterator[tuple[Path, Interfaces]]:
+def iter_primary_addresses(context: CheckContext, node: NodeView) -> Iterator[tuple[Path, Interfaces]]:
     """The one address of each family that a node's interfaces state, with their places; the node's own come first."""
-    for _, path, address in every(context, node):
+    for _, path, address in iter_all_addresses(context, node):
         if not isinstance(path[-1], int):
             yield path, address
 
 
-def every(context: Context, node: NodeView) -> Iterator[tuple[Interface, Path, Interfaces]]:
+def iter_all_addresses(context: CheckContext, node: NodeView) -> Iterator[tuple[Interface, Path, Interfaces]]:
     """All addresses that a node's interfaces state, with their places; the node's own come first."""
     for interface in sorted(node.interfaces, key=lambda i: not i.own):
         for key, address in (("address", interface.address), ("address6", interface.address6)):
-            path = context.key(node, interface, key)
-            if address is not None and context.sound(path):
+            path = context.locate_interface_key(node, interface, key)
+            if address is not None and context.is_valid(path):
                 yield interface, path, address
-        further = context.key(node, interface, "addresses")
+        further = context.locate_interface_key(node, interface, "addresses")
         for number, address in enumerate(interface.addresses):
-            if context.sound((*further, number)):
+            if context.is_valid((*further, number)):
                 yield interface, (*further, number), address
 
 
-def onlink(interface: Interface, address: Interfaces) -> bool:
+def has_onlink_gateway(interface: Interface, address: Interfaces) -> bool:
     """Whether an address without a network has a router that is reached on the link all the same."""
     gateway = interface.gateway if address.version == 4 else interface.gateway6
     return address.network.prefixlen == address.max_prefixlen and gateway is not None
 
 
-def unusable(address: Address) -> Word | None:
+def explain_unusable_address(address: Address) -> GlossaryTerm | None:
     """Why an address can be no single machine's on a network: a word of the catalogue, or None."""
     if address.is_loopback:
-        return Word("loopback")
+        return GlossaryTerm("loopback")
     if address.is_multicast:
-        return Word("multicast")
+        return GlossaryTerm("multicast")
     if address.is_link_local:
-        return Word("link_local")
+        return GlossaryTerm("link_local")
     if address.is_unspecified or (address.version == 4 and address in _THIS_NETWORK):
-        return Word("unspecified")
+        return GlossaryTerm("unspecified")
     if address.version == 4 and address.is_reserved:
-        return Word("reserved")
+        return GlossaryTerm("reserved")
     if isinstance(address, ipaddress.IPv6Address) and (address.ipv4_mapped or address in _COMPATIBLE):
-        return Word("embedded")
+        return GlossaryTerm("embedded")
     return None
 
 
@@ -85,62 +87,62 @@ _THIS_NETWORK = ipaddress.ip_network("0.0.0.0/8")
 _COMPATIBLE = ipaddress.ip_network("::/96")
 
 
-def _host(context: Context, path: Path, address: Interfaces, *, alone: bool) -> bool:
+def _check_host_address(context: CheckContext, path: Path, address: Interfaces, *, alone: bool) -> bool:
     """Whether an address with prefix can be a host's; says why not. alone: whether it needs no network."""
-    reason = unusable(address.ip)
+    reason = explain_unusable_address(address.ip)
     network: Any = address.network
     if reason is not None:
-        context.say("PVE303" if reason == "loopback" else "PVE304", path, value=address, reason=reason)
+        context.report("PVE303" if reason == "loopback" else "PVE304", path, value=address, reason=reason)
     elif network.prefixlen < _LARGEST[address.version]:
-        context.say("PVE317", path, value=address, prefix=network.prefixlen)
+        context.report("PVE317", path, value=address, prefix=network.prefixlen)
     elif network.prefixlen == network.max_prefixlen and not alone:
-        context.say("PVE318", path, value=address)
+        context.report("PVE318", path, value=address)
     elif network.max_prefixlen - network.prefixlen > 1 and address.ip == network.network_address:
-        context.say("PVE301", path, value=address, network=network, example=network.network_address + 1)
+        context.report("PVE301", path, value=address, network=network, example=network.network_address + 1)
     elif address.version == 4 and network.prefixlen < 31 and address.ip == network.broadcast_address:
-        context.say("PVE302", path, value=address, network=network, example=network.broadcast_address - 1)
+        context.report("PVE302", path, value=address, network=network, example=network.broadcast_address - 1)
     else:
         return True
-    context.distrust(path)
+    context.mark_invalid(path)
     return False
 
 
-def _once(context: Context, first: dict[Address, Path], path: Path, address: Address) -> None:
+def _check_address_is_unique(context: CheckContext, first: dict[Address, Path], path: Path, address: Address) -> None:
     if address in first:
-        context.say("PVE310", path, value=address, first=Where(first[address]))
+        context.report("PVE310", path, value=address, first=LineReference(first[address]))
     else:
         first[address] = path
 
 
-def _hosts_address(context: Context, node: NodeView, first: dict[Address, Path]) -> None:
+def _check_hosts_file_address(context: CheckContext, node: NodeView, first: dict[Address, Path]) -> None:
     """The address for /etc/hosts: known where it is needed, one of the node's, nobody else's."""
     path: Path = (*node.path, "hosts_address")
     stated_address = node.node.hosts_address
-    keeps = node.node.address == "keep" and context.sound((*node.path, "address"))
-    if not context.sound(path, (*node.path, "address")):
+    keeps = node.node.address == "keep" and context.is_valid((*node.path, "address"))
+    if not context.is_valid(path, (*node.path, "address")):
         return
     if stated_address is None:
         needed = context.description.cluster.names == "hosts" or context.description.link
-        if keeps and needed and context.sound(("cluster", "names")):
-            context.say("PVE411", (*node.path, "address"), value=node.name)
+        if keeps and needed and context.is_valid(("cluster", "names")):
+            context.report("PVE411", (*node.path, "address"), value=node.name)
         return
-    if reason := unusable(stated_address):
-        context.say("PVE303" if reason == "loopback" else "PVE304", path, value=stated_address, reason=reason)
+    if reason := explain_unusable_address(stated_address):
+        context.report("PVE303" if reason == "loopback" else "PVE304", path, value=stated_address, reason=reason)
     elif keeps:
         # What the node states elsewhere may be the very address that it is known by.
         if first.get(stated_address, ())[:2] != node.path:
-            _once(context, first, path, stated_address)
+            _check_address_is_unique(context, first, path, stated_address)
     elif stated_address not in {i.address.ip for i in node.interfaces if i.address is not None}:
-        context.say("PVE413", path, value=stated_address, address=node.node.address)
+        context.report("PVE413", path, value=stated_address, address=node.node.address)
 
 
-def _overlaps(context: Context, node: NodeView) -> None:
+def _check_overlapping_networks(context: CheckContext, node: NodeView) -> None:
     """Two interfaces of a node in one network: the kernel answers for both on either.
 
     Of two networks one holds the other or they have nothing in common, so that in
     order of their first addresses only those that are still open need be compared.
     """
-    found = [(path, address.network) for path, address in stated(context, node)]
+    found = [(path, address.network) for path, address in iter_primary_addresses(context, node)]
     sized = [
         (n.version, int(n.network_address), n.prefixlen, number)
         for number, (_, n) in enumerate(found)
@@ -152,17 +154,17 @@ def _overlaps(context: Context, node: NodeView) -> None:
             around.pop()
         if around:
             earlier, later = sorted((around[-1][2], number))
-            context.say("PVE910", found[later][0], value=found[later][1], first=Where(found[earlier][0]))
+            context.report("PVE910", found[later][0], value=found[later][1], first=LineReference(found[earlier][0]))
         around.append((version, int(found[number][1].broadcast_address), number))
 
 
-def _one_network(context: Context, key: str) -> None:
+def _check_nodes_share_network(context: CheckContext, key: str) -> None:
     """The nodes' own addresses of one IP version: one network, or at least not two that half cover one another."""
     found: list[tuple[Path, Interfaces]] = []
     for node in context.view.nodes:
         path: Path = (*node.path, key)
         address = getattr(node.main, key)
-        if address is not None and context.sound(path) and not unusable(address.ip):
+        if address is not None and context.is_valid(path) and not explain_unusable_address(address.ip):
             found.append((path, address))
     if not found:
         return
@@ -172,57 +174,57 @@ def _one_network(context: Context, key: str) -> None:
         if address.network == network or address.network.prefixlen == network.prefixlen == network.max_prefixlen:
             continue
         if address.network.overlaps(network):
-            context.say("PVE316", path, value=address, network=network, first=Where(first))
-            context.distrust(path)
+            context.report("PVE316", path, value=address, network=network, first=LineReference(first))
+            context.mark_invalid(path)
         else:
-            context.say("PVE906", path, value=address, network=network, first=Where(first))
+            context.report("PVE906", path, value=address, network=network, first=LineReference(first))
 
 
-def _name_servers(context: Context) -> None:
+def _check_name_servers(context: CheckContext) -> None:
     """Name servers: addresses that can answer; not more than the resolver asks (resolv.conf(5): MAXNS 3)."""
     servers = context.description.network.nameservers
     path: Path = ("network", "nameservers")
-    if not context.sound(path):
+    if not context.is_valid(path):
         return
-    nobodys = _nobodys(context) if servers else {}
+    nobodys = _collect_reserved_addresses(context) if servers else {}
     for number, server in enumerate(servers):
-        reason = unusable(server) or nobodys.get(server)
+        reason = explain_unusable_address(server) or nobodys.get(server)
         if reason is not None and reason != "loopback":
-            context.say("PVE304", (*path, number), value=server, reason=reason)
+            context.report("PVE304", (*path, number), value=server, reason=reason)
     if len(servers) > 3:
-        context.say("PVE919", (*path, 3), count=len(servers))
+        context.report("PVE919", (*path, 3), count=len(servers))
     search: Path = ("network", "search")
-    if context.description.network.search and not servers and context.sound(search):
-        context.say("PVE340", search)
+    if context.description.network.search and not servers and context.is_valid(search):
+        context.report("PVE340", search)
 
 
-def _time_servers(context: Context) -> None:
+def _check_time_servers(context: CheckContext) -> None:
     """Time servers given by their addresses: those of single machines, elsewhere."""
     servers = context.description.time.servers
-    nobodys = _nobodys(context) if servers else {}
+    nobodys = _collect_reserved_addresses(context) if servers else {}
     for number, server in enumerate(servers):
         path: Path = ("time", "servers", number)
-        if not context.sound(path) or not _is_address(server):
+        if not context.is_valid(path) or not _is_address(server):
             continue
         address = ipaddress.ip_address(server)
-        reason = unusable(address) or nobodys.get(address)
+        reason = explain_unusable_address(address) or nobodys.get(address)
         # Clouds have their time servers at 169.254.*.
         if reason is not None and not (reason == "link_local" and address.version == 4):
-            context.say("PVE303" if reason == "loopback" else "PVE304", path, value=server, reason=reason)
+            context.report("PVE303" if reason == "loopback" else "PVE304", path, value=server, reason=reason)
 
 
-def _nobodys(context: Context) -> dict[Address, Word]:
+def _collect_reserved_addresses(context: CheckContext) -> dict[Address, GlossaryTerm]:
     """The first and last addresses of the nodes' networks, which no machine bears."""
-    found: dict[Address, Word] = {}
+    found: dict[Address, GlossaryTerm] = {}
     for node in context.view.nodes:
-        for _, address in stated(context, node):
+        for _, address in iter_primary_addresses(context, node):
             network: Any = address.network
             if network.version == 4 and network.prefixlen < 31:
-                found[network.network_address] = Word("network_itself")
-                found[network.broadcast_address] = Word("broadcast")
+                found[network.network_address] = GlossaryTerm("network_itself")
+                found[network.broadcast_address] = GlossaryTerm("broadcast")
     return found
 
 
 def _is_address(server: str) -> bool:
     """Whether a server that could be read is given by its address."""
-    return ":" in server or is_number(server.split(".")[-1])
+    return ":" in server or is_numeric_label(server.split(".")[-1])

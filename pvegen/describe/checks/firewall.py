@@ -4,23 +4,23 @@ from __future__ import annotations
 
 import ipaddress
 
-from pvegen.describe.checks.context import Context
-from pvegen.describe.source import Path
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.document.source import Path
 
 
-def check(context: Context) -> None:
+def check(context: CheckContext) -> None:
     """Whether the networks that are let in are those of somebody."""
     firewall = context.description.firewall
     if not firewall.management:
-        if firewall.allow and context.sound(("firewall",), ("firewall", "management")):
-            context.say("PVE701", ("firewall",), "key")
+        if firewall.allow and context.is_valid(("firewall",), ("firewall", "management")):
+            context.report("PVE701", ("firewall",), "key")
         return
     for number, network in enumerate(firewall.management):
         path: Path = ("firewall", "management", number)
-        if network.prefixlen == 0 and context.sound(path):
-            context.say("PVE953", path, value=network)
+        if network.prefixlen == 0 and context.is_valid(path):
+            context.report("PVE953", path, value=network)
     if firewall.enable is False:
         return
     stated = [network for network in firewall.management if isinstance(network, ipaddress.IPv4Network)]
-    if not stated and context.sound(("firewall", "management")):
-        context.say("PVE954", ("firewall", "management"))
+    if not stated and context.is_valid(("firewall", "management")):
+        context.report("PVE954", ("firewall", "management"))

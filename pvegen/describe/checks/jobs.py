@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from pvegen.describe.checks.access import once
-from pvegen.describe.checks.context import Context
-from pvegen.describe.checks.storage import node_is_known, retention
-from pvegen.describe.derive import addresses_in
-from pvegen.describe.model_jobs import Backup
-from pvegen.describe.source import Path
-from pvegen.mistakes import Where
+from pvegen.describe.checks.access import check_unique_names
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.checks.storage import check_node_is_described, check_retention_support
+from pvegen.describe.derivation.views import find_addresses_in_network
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.jobs import Backup
+from pvegen.diagnostic import LineReference
 from pvegen.pve import datacenter as known
 from pvegen.pve import storage as storages
 
@@ -18,76 +18,88 @@ _LINES_KEEP = "6.4"
 _OWN_PREFIX = "BC:24:11"
 
 
-def check(context: Context) -> None:
+def check(context: CheckContext) -> None:
     """The options, then each job."""
-    _options(context)
+    _check_datacenter_options(context)
     jobs = context.description.backup
-    once(context, "backup", ((("backup", number), job.id) for number, job in enumerate(jobs)), "id")
+    check_unique_names(context, "backup", ((("backup", number), job.id) for number, job in enumerate(jobs)), "id")
     for number, job in enumerate(jobs):
         here: Path = ("backup", number)
-        _job(context, here, job)
-        _storage(context, here, job)
+        _check_backup_job(context, here, job)
+        _check_backup_storage(context, here, job)
 
 
-def _options(context: Context) -> None:
+def _check_datacenter_options(context: CheckContext) -> None:
     options = context.description.datacenter
-    for name in options.stated():
+    for name in options.list_explicit_keys():
         value = getattr(options, name)
-        since = known.since(name, value)
-        if not context.lacks(since):
+        since = known.get_datacenter_key_min_version(name, value)
+        if not context.target_lacks_feature(since):
             continue
-        if context.lacks(known.OPTIONS[name].since):
-            context.say("PVE606", ("datacenter", name), "key", key=name, since=since)
+        if context.target_lacks_feature(known.OPTIONS[name].since):
+            context.report("PVE606", ("datacenter", name), "key", key=name, since=since)
         elif name == "language":
-            context.say("PVE955", ("datacenter", name), value=value, since=since)
+            context.report("PVE955", ("datacenter", name), value=value, since=since)
         else:
-            context.say("PVE606", ("datacenter", name), key=value, since=since)
+            context.report("PVE606", ("datacenter", name), key=value, since=since)
     path: Path = ("datacenter", "mac_prefix")
-    if options.mac_prefix == _OWN_PREFIX and context.sound(path):
-        context.say("PVE663", path, value=_OWN_PREFIX)
+    if options.mac_prefix == _OWN_PREFIX and context.is_valid(path):
+        context.report("PVE663", path, value=_OWN_PREFIX)
     path = ("datacenter", "next_id_upper")
     lower = options.next_id_lower or 100
-    if options.next_id_upper is not None and options.next_id_upper <= lower and context.sound(path):
-        context.say("PVE664", path, value=options.next_id_upper, lower=lower)
+    if options.next_id_upper is not None and options.next_id_upper <= lower and context.is_valid(path):
+        context.report("PVE664", path, value=options.next_id_upper, lower=lower)
     path = ("datacenter", "migration_network")
-    if options.migration_network is None or not context.sound(path):
+    if options.migration_network is None or not context.is_valid(path):
         return
     for node in context.view.nodes:
-        if node.host_address and len(addresses_in(node, options.migration_network)) != 1 and context.sound(node.path):
-            context.say("PVE665", path, value=options.migration_network, node=node.name)
+        if (
+            node.host_address
+            and len(find_addresses_in_network(node, options.migration_network)) != 1
+            and context.is_valid(node.path)
+        ):
+            context.report("PVE665", path, value=options.migration_network, node=node.name)
             return
 
 
-def _job(context: Context, here: Path, job: Backup) -> None:
+def _check_backup_job(context: CheckContext, here: Path, job: Backup) -> None:
     """What of a job goes together, and what the target knows."""
     chosen = [name for name in ("guests", "pool") if getattr(job, name)]
     if len(chosen) > 1:
-        context.say("PVE666", (*here, "pool"), "key", other="guests")
+        context.report("PVE666", (*here, "pool"), "key", other="guests")
     elif chosen and job.exclude:
-        context.say("PVE666", (*here, "exclude"), "key", other=chosen[0])
+        context.report("PVE666", (*here, "exclude"), "key", other=chosen[0])
     if job.node is not None:
-        node_is_known(context, (*here, "node"), job.node)
-    if job.pool not in (None, *(pool.name for pool in context.description.pool)) and context.sound((*here, "pool")):
-        context.say("PVE951", (*here, "pool"), value=job.pool, table="pool")
+        check_node_is_described(context, (*here, "node"), job.node)
+    if job.pool not in (None, *(pool.name for pool in context.description.pool)) and context.is_valid((*here, "pool")):
+        context.report("PVE951", (*here, "pool"), value=job.pool, table="pool")
     if context.target is None:
         return
-    for name in job.stated():
-        came = known.job_since(job, name)
-        if context.lacks(came):
+    for name in job.list_explicit_keys():
+        came = known.get_job_key_min_version(job, name)
+        if context.target_lacks_feature(came):
             shown, part = ("zstd", "value") if name == "compress" else (name, "key")
-            context.say("PVE606", (*here, name), part, key=shown, since=came)
-    if not context.lacks(known.NAMED_JOBS_SINCE) and context.sound((*here, "id")) and not known.is_job_id(job.id):
-        context.say("PVE615", (*here, "id"), value=job.id)
-    retention(context, here, job)
+            context.report("PVE606", (*here, name), part, key=shown, since=came)
+    if (
+        not context.target_lacks_feature(known.NAMED_JOBS_SINCE)
+        and context.is_valid((*here, "id"))
+        and not known.is_job_id(job.id)
+    ):
+        context.report("PVE615", (*here, "id"), value=job.id)
+    check_retention_support(context, here, job)
     for name in storages.KEEP:
-        if getattr(job, name) is not None and context.lacks(_LINES_KEEP) and not context.lacks(storages.PRUNE_SINCE):
-            context.say("PVE956", (*here, name), "key", key=name)
+        if (
+            getattr(job, name) is not None
+            and context.target_lacks_feature(_LINES_KEEP)
+            and not context.target_lacks_feature(storages.PRUNE_SINCE)
+        ):
+            context.report("PVE956", (*here, name), "key", key=name)
 
 
-def _storage(context: Context, here: Path, job: Backup) -> None:
+def _check_backup_storage(context: CheckContext, here: Path, job: Backup) -> None:
     """Whether the storage can hold backups on every node that makes some, and whether old ones go."""
     path = (*here, "storage")
-    if not context.sound(path, ("storage",)):
+    if not context.is_valid(path, ("storage",)):
         return
     kept = any(getattr(job, name) is not None for name in storages.KEEP)
     number, storage = next(
@@ -95,16 +107,16 @@ def _storage(context: Context, here: Path, job: Backup) -> None:
     )
     if storage is None:
         if job.storage not in storages.OWN:
-            context.say("PVE951", path, value=job.storage, table="storage")
+            context.report("PVE951", path, value=job.storage, table="storage")
         if not kept:
-            context.say("PVE958", here, "key", value=job.storage)
+            context.report("PVE958", here, "key", value=job.storage)
         return
     where: Path = ("storage", number)
-    if context.sound((*where, "type"), (*where, "content")) and "backup" not in storages.contents(storage):
-        context.say("PVE667", path, value=job.storage, first=Where((*where, "id")))
+    if context.is_valid((*where, "type"), (*where, "content")) and "backup" not in storages.get_content_types(storage):
+        context.report("PVE667", path, value=job.storage, first=LineReference((*where, "id")))
     if not kept and not any(getattr(storage, name) is not None for name in storages.KEEP):
-        context.say("PVE958", here, "key", value=job.storage)
+        context.report("PVE958", here, "key", value=job.storage)
     makers = [job.node] if job.node else [node.name for node in context.view.nodes]
     without = [name for name in makers if storage.nodes and name not in storage.nodes]
     if without:
-        context.say("PVE669", path, value=job.storage, nodes=without[:10])
+        context.report("PVE669", path, value=job.storage, nodes=without[:10])

@@ -2,131 +2,133 @@
 
 from __future__ import annotations
 
-from pvegen.describe.checks.context import Context
-from pvegen.describe.circles import circles
-from pvegen.describe.derive import NodeView, order_of_running
-from pvegen.describe.source import Path
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.checks.cycles import find_cycles
+from pvegen.describe.derivation.views import NodeView, sort_nodes_in_run_order
+from pvegen.describe.document.source import Path
 
 # What Proxmox' manual named as the limit until 2021 (facts: names and limits).
 _DOCUMENTED = 32
 
 
-def check(context: Context) -> None:
+def check(context: CheckContext) -> None:
     """Whether the cluster can be formed in some order, with the ids and votes that are stated."""
     nodes = context.view.nodes
-    if not context.sound(("node",)) or not nodes:
+    if not context.is_valid(("node",)) or not nodes:
         return
-    _joins(context)
-    _ids(context)
-    _votes(context)
+    _check_join_targets(context)
+    _check_node_ids(context)
+    _check_votes(context)
     if len(nodes) == 1:
-        _alone(context, nodes[0])
+        _check_standalone_node(context, nodes[0])
     elif len(nodes) == 2:
-        _two(context, nodes)
+        _check_two_node_quorum(context, nodes)
     elif len(nodes) > _DOCUMENTED:
-        context.say("PVE902", nodes[_DOCUMENTED].path, count=len(nodes))
+        context.report("PVE902", nodes[_DOCUMENTED].path, count=len(nodes))
 
 
-def _two(context: Context, nodes: list[NodeView]) -> None:
+def _check_two_node_quorum(context: CheckContext, nodes: list[NodeView]) -> None:
     """Two nodes: neither has quorum alone, or one has and the other never."""
-    votes = _numbers_of_votes(nodes)
-    if votes[0] == votes[1] or not context.sound(*((*node.path, "votes") for node in nodes)):
-        if context.description.qdevice.address is None and context.sound(("qdevice",)):
-            context.say("PVE901", nodes[1].path, first=nodes[0].name, second=nodes[1].name)
+    votes = _list_vote_counts(nodes)
+    if votes[0] == votes[1] or not context.is_valid(*((*node.path, "votes") for node in nodes)):
+        if context.description.qdevice.address is None and context.is_valid(("qdevice",)):
+            context.report("PVE901", nodes[1].path, first=nodes[0].name, second=nodes[1].name)
         return
     more, fewer = (nodes[0], nodes[1]) if votes[0] > votes[1] else (nodes[1], nodes[0])
-    context.say("PVE924", (*more.path, "votes"), first=more.name, second=fewer.name)
+    context.report("PVE924", (*more.path, "votes"), first=more.name, second=fewer.name)
 
 
-def _numbers_of_votes(nodes: list[NodeView]) -> list[int]:
+def _list_vote_counts(nodes: list[NodeView]) -> list[int]:
     return [1 if node.node.votes is None else node.node.votes for node in nodes]
 
 
-def _joins(context: Context) -> None:
+def _check_join_targets(context: CheckContext) -> None:
     nodes = context.view.nodes
     by_name = {node.name: node for node in nodes}
     # Any of those whose names cannot be read may be the one that is meant, but none its own member.
-    unread = [node for node in nodes if not context.sound((*node.path, "name"))]
+    unread = [node for node in nodes if not context.is_valid((*node.path, "name"))]
     for node in nodes:
         path: Path = (*node.path, "joins")
         member = node.node.joins
-        if member is None or not context.sound(path):
+        if member is None or not context.is_valid(path):
             continue
         if node.creates:
-            context.say("PVE406", path, "key", value=node.name)
+            context.report("PVE406", path, "key", value=node.name)
         elif member.lower() == node.name.lower():
-            context.say("PVE403", path, value=node.name)
+            context.report("PVE403", path, value=node.name)
         elif member not in by_name and all(other is node for other in unread):
-            _stranger(context, path, member, [one.name for one in nodes if one is not node])
-    _circles(context, by_name)
+            _report_unknown_member(context, path, member, [one.name for one in nodes if one is not node])
+    _check_join_cycles(context, by_name)
 
 
-def _stranger(context: Context, path: Path, member: str, names: list[str]) -> None:
-    from pvegen.nearest import nearest
+def _report_unknown_member(context: CheckContext, path: Path, member: str, names: list[str]) -> None:
+    from pvegen.spelling import find_closest_match
 
-    near = nearest(member, names)
+    near = find_closest_match(member, names)
     if near is None:
-        context.say("PVE404", path, value=member, known=names[:10])
+        context.report("PVE404", path, value=member, known=names[:10])
     else:
-        context.say("PVE407", path, value=member, nearest=near)
+        context.report("PVE407", path, value=member, nearest=near)
 
 
-def _circles(context: Context, by_name: dict[str, NodeView]) -> None:
+def _check_join_cycles(context: CheckContext, by_name: dict[str, NodeView]) -> None:
     """Joins that lead back to where they began, each circle told once."""
-    for names in circles({name: [node.member] for name, node in by_name.items() if node.member and not node.creates}):
+    for names in find_cycles(
+        {name: [node.member] for name, node in by_name.items() if node.member and not node.creates}
+    ):
         paths = [(*by_name[name].path, "joins") for name in names]
-        if len(names) > 1 and context.sound(*paths):
-            context.say("PVE405", paths[0], circle=" -> ".join([*names, names[0]]))
+        if len(names) > 1 and context.is_valid(*paths):
+            context.report("PVE405", paths[0], circle=" -> ".join([*names, names[0]]))
 
 
-def _ids(context: Context) -> None:
+def _check_node_ids(context: CheckContext) -> None:
     """Stated ids: none twice, and none that pvecm will already have given away (the first free number)."""
     first: dict[int, Path] = {}
     paths: list[Path] = [(*node.path, "nodeid") for node in context.view.nodes]
     for node, path in zip(context.view.nodes, paths, strict=True):
-        if node.node.nodeid is not None and context.sound(path):
-            context.once(first, node.node.nodeid, path, "PVE402")
-    if len(first) < sum(node.node.nodeid is not None for node in context.view.nodes) or not context.sound(*paths):
+        if node.node.nodeid is not None and context.is_valid(path):
+            context.check_unique(first, node.node.nodeid, path, "PVE402")
+    if len(first) < sum(node.node.nodeid is not None for node in context.view.nodes) or not context.is_valid(*paths):
         return
-    _given_away(context)
+    _check_ids_not_already_assigned(context)
 
 
-def _given_away(context: Context) -> None:
+def _check_ids_not_already_assigned(context: CheckContext) -> None:
     taken: dict[int, NodeView] = {}
     free = 1
-    for node in order_of_running(context.view.nodes):
+    for node in sort_nodes_in_run_order(context.view.nodes):
         number = node.node.nodeid
         if number is None:
             while free in taken:
                 free += 1
             number = free
         if number in taken:
-            context.say("PVE428", (*node.path, "nodeid"), value=number, node=taken[number].name)
+            context.report("PVE428", (*node.path, "nodeid"), value=number, node=taken[number].name)
             return
         taken[number] = node
 
 
-def _votes(context: Context) -> None:
+def _check_votes(context: CheckContext) -> None:
     nodes = context.view.nodes
     paths: list[Path] = [(*node.path, "votes") for node in nodes]
-    if not context.sound(*paths):
+    if not context.is_valid(*paths):
         return
-    votes = _numbers_of_votes(nodes)
+    votes = _list_vote_counts(nodes)
     if votes[0] == 0:
-        context.say("PVE416", paths[0], node=nodes[0].name)
+        context.report("PVE416", paths[0], node=nodes[0].name)
         return
     total = sum(votes)
     for node, own, path in zip(nodes, votes, paths, strict=True):
         if len(nodes) > 2 and own * 2 >= total:
-            context.say("PVE916", path, node=node.name, value=own, total=total)
+            context.report("PVE916", path, node=node.name, value=own, total=total)
 
 
-def _alone(context: Context, node: NodeView) -> None:
+def _check_standalone_node(context: CheckContext, node: NodeView) -> None:
     """What only a cluster has a use for, where there is one node."""
     for key in ("nodeid", "votes", "ssh_user_key", "ssh_host_keys", "fingerprint"):
-        if getattr(node.node, key) not in (None, ()) and context.sound((*node.path, key)):
-            context.say("PVE915", (*node.path, key), "key", key=key)
+        if getattr(node.node, key) not in (None, ()) and context.is_valid((*node.path, key)):
+            context.report("PVE915", (*node.path, key), "key", key=key)
     if context.description.link:
-        context.say("PVE915", ("link",), "key", key="link")
-    if context.description.qdevice.address is not None and context.sound(("qdevice",)):
-        context.say("PVE915", ("qdevice", "address"), "key", key="qdevice.address")
+        context.report("PVE915", ("link",), "key", key="link")
+    if context.description.qdevice.address is not None and context.is_valid(("qdevice",)):
+        context.report("PVE915", ("qdevice", "address"), "key", key="qdevice.address")

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from pvegen.describe.checks.context import Context
-from pvegen.describe.source import Path
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.document.source import Path
 
 
-def check(context: Context) -> None:
+def check(context: CheckContext) -> None:
     """Whether each stated source is one for the system, and Ceph's release is known."""
     stated = context.description.packages
     if context.target is None:
@@ -14,14 +14,14 @@ def check(context: Context) -> None:
     known = context.target.packages
     for name in stated.KEYS:
         path: Path = ("packages", name)
-        if getattr(stated, name) is None or not context.sound(path):
+        if getattr(stated, name) is None or not context.is_valid(path):
             continue
         if known["form"] == "" or (known["form"] == "rpm" and name != "system"):
-            context.say("PVE821", path, "key", key=name)
+            context.report("PVE821", path, "key", key=name)
     if stated.ceph is None or known["form"] in ("", "rpm"):
         return
     release: Path = ("packages", "ceph_release")
     if stated.ceph_release is None and "/" not in stated.ceph.at:
-        context.say("PVE822", ("packages", "ceph"), known=known["ceph"])
-    elif stated.ceph_release is not None and stated.ceph_release not in known["ceph"] and context.sound(release):
-        context.say("PVE823", release, value=stated.ceph_release, known=known["ceph"])
+        context.report("PVE822", ("packages", "ceph"), known=known["ceph"])
+    elif stated.ceph_release is not None and stated.ceph_release not in known["ceph"] and context.is_valid(release):
+        context.report("PVE823", release, value=stated.ceph_release, known=known["ceph"])

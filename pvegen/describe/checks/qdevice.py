@@ -2,31 +2,31 @@
 
 from __future__ import annotations
 
-from pvegen.describe.checks.addresses import every, unusable
-from pvegen.describe.checks.context import Context
-from pvegen.describe.source import Path
+from pvegen.describe.checks.addresses import explain_unusable_address, iter_all_addresses
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.document.source import Path
 
 _SINCE = "5.4"
 """The first Proxmox VE whose pvecm knows of quorum devices (pve-cluster 5.0-35)."""
 
 
-def check(context: Context) -> None:
+def check(context: CheckContext) -> None:
     """Whether the device is outside of the cluster, and the target has it."""
     path: Path = ("qdevice", "address")
     address = context.description.qdevice.address
-    if address is None or not context.sound(path):
+    if address is None or not context.is_valid(path):
         return
-    if context.lacks(_SINCE):
-        context.say("PVE540", path, "key")
+    if context.target_lacks_feature(_SINCE):
+        context.report("PVE540", path, "key")
         return
-    if reason := unusable(address):
-        context.say("PVE304", path, value=address, reason=reason)
+    if reason := explain_unusable_address(address):
+        context.report("PVE304", path, value=address, reason=reason)
         return
     for node in context.view.nodes:
-        addresses = [found.ip for _, _, found in every(context, node)]
+        addresses = [found.ip for _, _, found in iter_all_addresses(context, node)]
         if address in addresses or address == node.host_address:
-            context.say("PVE440", path, value=address, node=node.name)
+            context.report("PVE440", path, value=address, node=node.name)
             return
     count = len(context.view.nodes)
-    if count > 1 and count % 2 and context.sound(("node",)):
-        context.say("PVE940", path, "key", count=count, votes=count - 1)
+    if count > 1 and count % 2 and context.is_valid(("node",)):
+        context.report("PVE940", path, "key", count=count, votes=count - 1)

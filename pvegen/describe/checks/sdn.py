@@ -6,41 +6,41 @@ import re
 from ipaddress import ip_address, ip_network
 from typing import Any
 
-from pvegen.describe.checks.context import Context
-from pvegen.describe.source import Path
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.document.source import Path
 
 # vnet_update_hook of each plugin.
 _TAGGED = ("vlan", "vxlan", "evpn")
 
 
-def check(context: Context) -> None:
+def check(context: CheckContext) -> None:
     """All vnets, and their subnets."""
     sdn = context.description.sdn
     zones = {zone.zone: zone.type for zone in sdn.zone}
     vnets = {vnet.vnet: vnet for vnet in sdn.vnet}
     for number, vnet in enumerate(sdn.vnet):
         here: Path = ("sdn", "vnet", number)
-        if vnet.zone in zones and context.sound(here, (*here, "zone"), (*here, "tag")):
-            _vnet(context, here, vnet, zones[vnet.zone])
+        if vnet.zone in zones and context.is_valid(here, (*here, "zone"), (*here, "tag")):
+            _check_vnet_tag(context, here, vnet, zones[vnet.zone])
     for number, subnet in enumerate(sdn.subnet):
         here = ("sdn", "subnet", number)
         if subnet.vnet in vnets and vnets[subnet.vnet].vlanaware:
-            context.say("PVE676", (*here, "vnet"), value=subnet.vnet)
-        if context.sound(here, (*here, "subnet"), (*here, "gateway"), (*here, "dhcp-range")):
-            _addresses(context, here, subnet)
+            context.report("PVE676", (*here, "vnet"), value=subnet.vnet)
+        if context.is_valid(here, (*here, "subnet"), (*here, "gateway"), (*here, "dhcp-range")):
+            _check_subnet_addresses(context, here, subnet)
 
 
-def _vnet(context: Context, here: Path, vnet: Any, kind: str) -> None:
+def _check_vnet_tag(context: CheckContext, here: Path, vnet: Any, kind: str) -> None:
     """Whether it has a tag where its zone wants one, and none elsewhere."""
     if kind in _TAGGED and vnet.tag is None:
-        context.say("PVE672", here, "key", table="sdn.vnet", type=kind, keys=["tag"])
+        context.report("PVE672", here, "key", table="sdn.vnet", type=kind, keys=["tag"])
     if kind == "simple" and vnet.tag is not None:
-        context.say("PVE675", (*here, "tag"), "key", key="tag", type=kind)
+        context.report("PVE675", (*here, "tag"), "key", key="tag", type=kind)
     if kind == "evpn" and vnet.vlanaware:
-        context.say("PVE675", (*here, "vlanaware"), "key", key="vlanaware", type=kind)
+        context.report("PVE675", (*here, "vlanaware"), "key", key="vlanaware", type=kind)
 
 
-def _addresses(context: Context, here: Path, subnet: Any) -> None:
+def _check_subnet_addresses(context: CheckContext, here: Path, subnet: Any) -> None:
     """Whether the gateway and what DHCP gives are addresses of the subnet."""
     network = ip_network(subnet.subnet, strict=False)
     stated = [((*here, "gateway"), subnet.gateway)] if subnet.gateway and network.num_addresses > 1 else []
@@ -52,4 +52,4 @@ def _addresses(context: Context, here: Path, subnet: Any) -> None:
         except ValueError:
             is_in = False
         if not is_in:
-            context.say("PVE677", path, value=text, network=subnet.subnet)
+            context.report("PVE677", path, value=text, network=subnet.subnet)

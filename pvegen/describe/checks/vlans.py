@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from itertools import pairwise
 
-from pvegen.describe.checks.context import Context
-from pvegen.describe.derive import NodeView
-from pvegen.describe.kinds import ALL_VLANS
-from pvegen.describe.source import Path
-from pvegen.describe.wired import Interface
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.derivation.interface_view import Interface
+from pvegen.describe.derivation.views import NodeView
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.kinds import ALL_VLANS
 
 # IFNAMSIZ of the kernel, less the ending zero.
 _LONGEST_NAME = 15
@@ -20,7 +20,7 @@ _DOTTED = re.compile(r"(.+)\.(\d+)")
 _NUMBERED = re.compile(r"vlan0*(\d+)")
 
 
-def check(context: Context) -> None:
+def check(context: CheckContext) -> None:
     """Whether VLAN interfaces and the VLANs of bridges can be as they are stated."""
     lost: Lost = {}
     for node in context.view.nodes:
@@ -29,15 +29,15 @@ def check(context: Context) -> None:
         bridge_on = {lower: bridge for bridge in bridges for lower in bridge.lowers}
         for interface in node.interfaces:
             if interface.kind == "bridge":
-                _ranges(context, node, interface)
+                _check_vlan_ranges(context, node, interface)
             elif interface.kind == "vlan":
-                _vlan(context, node, interface, first)
-                _beside_guests(context, node, interface, bridge_on.get(interface.lowers[0]), lost)
+                _check_vlan_interface(context, node, interface, first)
+                _check_vlan_on_bridge_port(context, node, interface, bridge_on.get(interface.lowers[0]), lost)
     for (code, *_), found in lost.items():
-        _tell(context, code, found)
+        _report_vlan_once(context, code, found)
 
 
-def ranges(text: str) -> list[tuple[int, int]]:
+def parse_vlan_ranges(text: str) -> list[tuple[int, int]]:
     """ "10 20-29" as first and last ids."""
     found = []
     for part in text.split():
@@ -46,77 +46,85 @@ def ranges(text: str) -> list[tuple[int, int]]:
     return found
 
 
-def _ranges(context: Context, node: NodeView, bridge: Interface) -> None:
-    path = context.key(node, bridge, "vlans")
-    if not context.sound(path):
+def _check_vlan_ranges(context: CheckContext, node: NodeView, bridge: Interface) -> None:
+    path = context.locate_interface_key(node, bridge, "vlans")
+    if not context.is_valid(path):
         return
-    for low, high in ranges(bridge.vlans):
+    for low, high in parse_vlan_ranges(bridge.vlans):
         if not (1 <= low <= _LAST_ID and 1 <= high <= _LAST_ID):
-            context.say("PVE230", path, value=low if not 1 <= low <= _LAST_ID else high)
+            context.report("PVE230", path, value=low if not 1 <= low <= _LAST_ID else high)
             return
         if low > high:
             right = bridge.vlans.replace(f"{low}-{high}", f"{high}-{low}")
-            context.say("PVE229", path, value=f"{low}-{high}", right=right)
+            context.report("PVE229", path, value=f"{low}-{high}", right=right)
             return
-    _twice(context, path, bridge.vlans)
-    aware = context.key(node, bridge, "vlan_aware")
-    if bridge.vlans != ALL_VLANS and not bridge.vlan_aware and context.sound(aware):
-        context.say("PVE909", path, value=bridge.vlans)
+    _check_duplicate_vlans(context, path, bridge.vlans)
+    aware = context.locate_interface_key(node, bridge, "vlan_aware")
+    if bridge.vlans != ALL_VLANS and not bridge.vlan_aware and context.is_valid(aware):
+        context.report("PVE909", path, value=bridge.vlans)
 
 
-def _twice(context: Context, path: Path, vlans: str) -> None:
+def _check_duplicate_vlans(context: CheckContext, path: Path, vlans: str) -> None:
     """Ids and ranges of a list that say the same VLAN twice; the first pair is told."""
-    found = sorted(zip(ranges(vlans), vlans.split(), strict=True))
+    found = sorted(zip(parse_vlan_ranges(vlans), vlans.split(), strict=True))
     for ((_, last), first), ((start, _), second) in pairwise(found):
         if start <= last:
-            context.say("PVE923", path, value=start, first=first, second=second)
+            context.report("PVE923", path, value=start, first=first, second=second)
             return
 
 
-def _vlan(context: Context, node: NodeView, vlan: Interface, first: dict[tuple[str, int | None], Path]) -> None:
+def _check_vlan_interface(
+    context: CheckContext, node: NodeView, vlan: Interface, first: dict[tuple[str, int | None], Path]
+) -> None:
     path = vlan.path
-    if not context.sound((*path, "parent"), (*path, "id"), (*path, "name")):
+    if not context.is_valid((*path, "parent"), (*path, "id"), (*path, "name")):
         return
     parent = vlan.lowers[0]
     pair = (parent, vlan.vlan_id)
-    context.once(first, pair, (*path, "id"), "PVE325", value=vlan.vlan_id, parent=parent)
+    context.check_unique(first, pair, (*path, "id"), "PVE325", value=vlan.vlan_id, parent=parent)
     dotted = _DOTTED.fullmatch(vlan.name)
     numbered = _NUMBERED.fullmatch(vlan.name)
     if len(vlan.name) > _LONGEST_NAME:
-        context.say("PVE324", (*path, "parent"), value=vlan.name, length=len(vlan.name), example=f"vlan{vlan.vlan_id}")
+        context.report(
+            "PVE324", (*path, "parent"), value=vlan.name, length=len(vlan.name), example=f"vlan{vlan.vlan_id}"
+        )
     elif (dotted and (dotted[1], int(dotted[2])) != pair) or (numbered and int(numbered[1]) != vlan.vlan_id):
-        context.say("PVE338", (*path, "name"), value=vlan.name, parent=parent, id=vlan.vlan_id)
-    _let_through(context, node, vlan, parent)
+        context.report("PVE338", (*path, "name"), value=vlan.name, parent=parent, id=vlan.vlan_id)
+    _check_bridge_allows_vlan(context, node, vlan, parent)
 
 
-def _let_through(context: Context, node: NodeView, vlan: Interface, parent: str) -> None:
+def _check_bridge_allows_vlan(context: CheckContext, node: NodeView, vlan: Interface, parent: str) -> None:
     """A node's own VLAN on a VLAN-aware bridge must be one of those that the bridge lets through."""
     bridge = node.interface(parent)
     if bridge is None or bridge.kind != "bridge" or not bridge.vlan_aware:
         return
-    path = context.key(node, bridge, "vlans")
-    if not context.sound(path, context.key(node, bridge, "vlan_aware")):
+    path = context.locate_interface_key(node, bridge, "vlans")
+    if not context.is_valid(path, context.locate_interface_key(node, bridge, "vlan_aware")):
         return
-    if not _passes(bridge, vlan):
-        context.say("PVE329", (*vlan.path, "id"), value=vlan.vlan_id, bridge=parent, vlans=bridge.vlans)
+    if not _is_vlan_allowed(bridge, vlan):
+        context.report("PVE329", (*vlan.path, "id"), value=vlan.vlan_id, bridge=parent, vlans=bridge.vlans)
 
 
-def _beside_guests(context: Context, node: NodeView, vlan: Interface, bridge: Interface | None, lost: Lost) -> None:
+def _check_vlan_on_bridge_port(
+    context: CheckContext, node: NodeView, vlan: Interface, bridge: Interface | None, lost: Lost
+) -> None:
     """A node's own VLAN on the port of a bridge, if there is one: guests on the bridge cannot be in it, too."""
-    if not context.sound((*vlan.path, "parent"), (*vlan.path, "id"), (*vlan.path, "name")):
+    if not context.is_valid((*vlan.path, "parent"), (*vlan.path, "id"), (*vlan.path, "name")):
         return
-    if bridge is None or not context.sound(context.key(node, bridge, "vlan_aware"), context.key(node, bridge, "vlans")):
+    if bridge is None or not context.is_valid(
+        context.locate_interface_key(node, bridge, "vlan_aware"), context.locate_interface_key(node, bridge, "vlans")
+    ):
         return
-    taken = _passes(bridge, vlan) if bridge.vlan_aware else vlan.address or vlan.address6
+    taken = _is_vlan_allowed(bridge, vlan) if bridge.vlan_aware else vlan.address or vlan.address6
     if taken:
         code = "PVE926" if bridge.vlan_aware else "PVE927"
         lost.setdefault((code, bridge.name, bridge.vlans, vlan.lowers[0], vlan.name), []).append((node, bridge, vlan))
 
 
-def _tell(context: Context, code: str, found: list[tuple[NodeView, Interface, Interface]]) -> None:
+def _report_vlan_once(context: CheckContext, code: str, found: list[tuple[NodeView, Interface, Interface]]) -> None:
     """Tell of a VLAN once, at the first of the nodes that all have it alike."""
     _, bridge, vlan = found[0]
-    context.say(
+    context.report(
         code,
         (*vlan.path, "parent"),
         value=vlan.name,
@@ -124,19 +132,19 @@ def _tell(context: Context, code: str, found: list[tuple[NodeView, Interface, In
         parent=vlan.lowers[0],
         bridge=bridge.name,
         nodes=[node.name for node, _, _ in found],
-        rest=_without(bridge, vlan),
+        rest=_format_vlans_without(bridge, vlan),
     )
 
 
-def _without(bridge: Interface, vlan: Interface) -> str:
+def _format_vlans_without(bridge: Interface, vlan: Interface) -> str:
     """The VLANs of a bridge but for that one, as `vlans` has them."""
     number, rest = vlan.vlan_id or 0, []
-    for low, high in ranges(bridge.vlans):
+    for low, high in parse_vlan_ranges(bridge.vlans):
         parts = [(low, min(high, number - 1)), (max(low, number + 1), high)] if low <= number <= high else [(low, high)]
         rest += [f"{first}-{last}" if first < last else str(first) for first, last in parts if first <= last]
     return " ".join(rest) or "1"  # where there was no other: that of frames without a tag
 
 
-def _passes(bridge: Interface, vlan: Interface) -> bool:
+def _is_vlan_allowed(bridge: Interface, vlan: Interface) -> bool:
     """Whether a VLAN-aware bridge lets a VLAN through."""
-    return any(low <= (vlan.vlan_id or 0) <= high for low, high in ranges(bridge.vlans))
+    return any(low <= (vlan.vlan_id or 0) <= high for low, high in parse_vlan_ranges(bridge.vlans))

@@ -9,11 +9,11 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from pvegen import __version__
-from pvegen.describe.derive import View
-from pvegen.plan import plan
-from pvegen.runbook.change.parts import parts
-from pvegen.runbook.change.steps import SCRIPT, script, steps
-from pvegen.runbook.forms import Forms
+from pvegen.describe.derivation.views import View
+from pvegen.plan import plan_scripts
+from pvegen.runbook.change.parts import find_change_parts
+from pvegen.runbook.change.steps import SCRIPT, build_change_steps, render_change_script
+from pvegen.runbook.renderer import PageRenderer
 from pvegen.targets import Target
 
 MARKDOWN, HTML = "CHANGE.md", "change.html"
@@ -22,7 +22,7 @@ _TEXTS = "change.j2"
 _NETWORK = ("bridge", "address")
 
 
-def pages(
+def render_change_runbook(
     old: View, new: View, target: Target, run: list[str], replaced: Sequence[str], digests: Mapping[str, str]
 ) -> dict[str, str]:
     """The files, by name.
@@ -30,11 +30,13 @@ def pages(
     target: that of the new description; run: the nodes whose scripts are run in the end; replaced: nodes whose place a
     new machine takes; digests: node -> the digest of its new script.
     """
-    found = parts(old, new, replaced)
+    found = find_change_parts(old, new, replaced)
     # corosync before version 3 reads other links only at its start: people change those.
     by_script = [part for part in found if part.kind != "links" or target.pve["corosync"] == 3]
-    network_of = {one.node: step.name for one in plan(new, target) for step in one.steps if step.name in _NETWORK}
-    made = {id(part): one for part, one in zip(by_script, steps(by_script, network_of), strict=True)}
+    network_of = {
+        one.node: step.name for one in plan_scripts(new, target) for step in one.steps if step.name in _NETWORK
+    }
+    made = {id(part): one for part, one in zip(by_script, build_change_steps(by_script, network_of), strict=True)}
     cluster = new.description.cluster.name
     values = {
         "what": "Change",
@@ -45,8 +47,8 @@ def pages(
         "first": new.nodes[0].name,
         "network_of": network_of,
     }
-    forms = Forms(_TEXTS)
-    files = {MARKDOWN: forms.markdown(values), HTML: forms.html(values)}
+    forms = PageRenderer(_TEXTS)
+    files = {MARKDOWN: forms.render_markdown(values), HTML: forms.render_html(values)}
     if all_steps := [step for one in made.values() for step in one]:
-        files[SCRIPT] = script(cluster, by_script, all_steps, digests)
+        files[SCRIPT] = render_change_script(cluster, by_script, all_steps, digests)
     return files

@@ -6,10 +6,10 @@ import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from pvegen.describe.derive import View
-from pvegen.describe.model import Description
-from pvegen.plan.device import step as described_device
-from pvegen.plan.update import leads
+from pvegen.describe.derivation.views import View
+from pvegen.describe.model.description import Description
+from pvegen.plan.qdevice import plan_qdevice as described_device
+from pvegen.plan.update import can_upgrade_directly
 
 
 class Part(NamedTuple):
@@ -19,7 +19,7 @@ class Part(NamedTuple):
     facts: dict[str, Any]
 
 
-class Move(NamedTuple):
+class LinkChange(NamedTuple):
     """One link that comes, with its addresses by node, or goes; rows: what corosync.conf has of each node after it."""
 
     number: int
@@ -29,7 +29,7 @@ class Move(NamedTuple):
     rows: tuple[str, ...]
 
 
-class Thing(NamedTuple):
+class RemovedObject(NamedTuple):
     """One thing that is no longer described: what removes it, and the line of a file in /etc/pve that goes with it."""
 
     table: str
@@ -39,7 +39,7 @@ class Thing(NamedTuple):
     line: str
 
 
-def parts(old: View, new: View, replaced: Sequence[str]) -> list[Part]:
+def find_change_parts(old: View, new: View, replaced: Sequence[str]) -> list[Part]:
     """All parts, in an order in which each finds what it needs.
 
     A node whose own address is another one leaves and comes anew: Proxmox VE cannot change that of a member.
@@ -49,13 +49,13 @@ def parts(old: View, new: View, replaced: Sequence[str]) -> list[Part]:
     gone = [node.name for node in old.nodes if new.node(node.name) is None]
     found = []
     if old.description.cluster.target != new.description.cluster.target:
-        found.append(Part("upgrade", _upgrade(old, new)))
+        found.append(Part("upgrade", _describe_upgrade(old, new)))
     stay = [node.name for node in old.nodes if node.name not in {*gone, *anew}]
     if not stay:
         return [*found, Part("none_stays", {})] if old.is_cluster else found
-    found += leaving(stay, {name: _own_address(old, name) for name in [*gone, *anew]}, anew, moved)
+    found += plan_node_removals(stay, {name: _get_host_address(old, name) for name in [*gone, *anew]}, anew, moved)
     if old.is_cluster:
-        found += links(_addresses(old, stay), new, stay)
+        found += plan_link_changes(_get_link_addresses(old, stay), new, stay)
     inside = list(stay)
     for node in new.nodes:
         if node.name not in inside:
@@ -63,13 +63,15 @@ def parts(old: View, new: View, replaced: Sequence[str]) -> list[Part]:
             inside.append(node.name)
             facts = {"node": node.name, "by": by, "left": len(inside), "others_left": bool(gone or anew)}
             found.append(Part("comes", {**facts, "anew": node.name in anew, "address": str(node.host_address or "")}))
-    found += device(_device(old), new, inside, found)
-    if things := list(_things(old.description, new.description)):
+    found += plan_qdevice_change(_get_qdevice_address(old), new, inside, found)
+    if things := list(_list_removed_objects(old.description, new.description)):
         found.append(Part("things", {"by": stay[0], "things": things}))
     return found
 
 
-def leaving(stay: Sequence[str], gone: Mapping[str, str], anew: Sequence[str], moved: Sequence[str]) -> Iterator[Part]:
+def plan_node_removals(
+    stay: Sequence[str], gone: Mapping[str, str], anew: Sequence[str], moved: Sequence[str]
+) -> Iterator[Part]:
     """A part for each node that leaves.
 
     gone: node -> its address; anew: those of them that come back as new machines; moved: with another address.
@@ -81,45 +83,45 @@ def leaving(stay: Sequence[str], gone: Mapping[str, str], anew: Sequence[str], m
         yield Part("leaves", {"node": name, "by": stay[0], **facts})
 
 
-def device(was: str, new: View, nodes: Sequence[str], found: Sequence[Part]) -> Iterator[Part]:
+def plan_qdevice_change(was: str, new: View, nodes: Sequence[str], found: Sequence[Part]) -> Iterator[Part]:
     """The part of the quorum device: where another one is described, or it was away while nodes left or joined."""
-    address = _device(new)
+    address = _get_qdevice_address(new)
     if address != was or (address and any(part.kind in ("leaves", "comes") for part in found)):
         options = described_device(new).get("options", [])
         yield Part("qdevice", {"by": nodes[0], "address": address, "options": options, "is_new": address != was})
 
 
-def _device(view: View) -> str:
+def _get_qdevice_address(view: View) -> str:
     return str(described_device(view).get("address", ""))
 
 
-def _own_address(view: View, name: str) -> str:
+def _get_host_address(view: View, name: str) -> str:
     node = view.node(name)
     return str(node.host_address or "") if node else ""
 
 
-def _upgrade(old: View, new: View) -> dict[str, Any]:
+def _describe_upgrade(old: View, new: View) -> dict[str, Any]:
     was, now = (view.description.cluster.target for view in (old, new))
     nodes = [node.name for node in new.nodes if old.node(node.name)]
-    by_update = old.is_cluster == new.is_cluster and leads(was, now)
+    by_update = old.is_cluster == new.is_cluster and can_upgrade_directly(was, now)
     # Proxmox VE reads etcnet's files no more from pve-common 8.2.9 on.
     leaves_etcnet = was.startswith("alt-") and now == "alt-p11"
     return {"old": was, "new": now, "by_update": by_update, "nodes": nodes, "leaves_etcnet": leaves_etcnet}
 
 
-def links(was: dict[int, dict[str, str]], new: View, nodes: list[str]) -> Iterator[Part]:
+def plan_link_changes(was: dict[int, dict[str, str]], new: View, nodes: list[str]) -> Iterator[Part]:
     """The part that leads from the links that these nodes have, by number and node, to the described ones, if any."""
-    if moves := _moves(was, new, nodes):
+    if moves := _order_link_changes(was, new, nodes):
         yield Part("links", {"by": nodes[0], "moves": moves, "nodes": list(nodes)})
 
 
-def _moves(was: dict[int, dict[str, str]], new: View, nodes: list[str]) -> list[Move]:
+def _order_link_changes(was: dict[int, dict[str, str]], new: View, nodes: list[str]) -> list[LinkChange]:
     """Each step of that.
 
     The address of one cannot be changed in place (corosync, check_things_have_not_changed): the new network is a link
     of another number first, so that corosync always has one that works.
     """
-    now = _addresses(new, nodes)
+    now = _get_link_addresses(new, nodes)
     changed = [number for number in now if number in was and was[number] != now[number]]
     free = next((number for number in range(8) if number not in {*was, *now}), None)
     order = [(number, now[number]) for number in now if number not in was]
@@ -135,12 +137,12 @@ def _moves(was: dict[int, dict[str, str]], new: View, nodes: list[str]) -> list[
     for number, addresses in order:
         ends = {key: value for key, value in {**ends, number: addresses}.items() if value}
         rows = [" ".join([node, *(f"{key}={ends[key][node]}" for key in sorted(ends))]) for node in sorted(nodes)]
-        priority = _priority(number, new) if addresses else None
-        moves.append(Move(number, bool(addresses), addresses, priority, tuple(rows)))
+        priority = _get_link_priority(number, new) if addresses else None
+        moves.append(LinkChange(number, bool(addresses), addresses, priority, tuple(rows)))
     return moves
 
 
-def _addresses(view: View, nodes: list[str]) -> dict[int, dict[str, str]]:
+def _get_link_addresses(view: View, nodes: list[str]) -> dict[int, dict[str, str]]:
     """The links, by number: node -> its address. Where none is described, its own address is link 0."""
     found: dict[int, dict[str, str]] = {}
     for node in view.nodes:
@@ -150,17 +152,19 @@ def _addresses(view: View, nodes: list[str]) -> dict[int, dict[str, str]]:
     return found
 
 
-def _priority(number: int, view: View) -> int | None:
+def _get_link_priority(number: int, view: View) -> int | None:
     return next((link.priority for node in view.nodes for link in node.links if link.number == number), None)
 
 
-def _things(old: Description, new: Description) -> Iterator[Thing]:
+def _list_removed_objects(old: Description, new: Description) -> Iterator[RemovedObject]:
     """What is no longer described; who hangs on others goes first."""
     for table, key, command, file, line in _REMOVED:
         kept = {key(one) for one in getattr(new, table)}
         for name in [key(one) for one in getattr(old, table) if key(one) not in kept]:
             plain = [re.sub(r"([\\.*^$\[\]])", r"\\\1", word) for word in name]
-            yield Thing(table, name, tuple(word.format(*name) for word in command.split()), file, line.format(*plain))
+            yield RemovedObject(
+                table, name, tuple(word.format(*name) for word in command.split()), file, line.format(*plain)
+            )
 
 
 # Commands that each of Proxmox VE 6 to 9 knows; older names are aliases (PVE/CLI/pveum.pm). The line is as grep has it.

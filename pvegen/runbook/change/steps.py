@@ -10,11 +10,11 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from pvegen import catalogue
-from pvegen.runbook.change.parts import Move, Part
+from pvegen.runbook.change.parts import LinkChange, Part
 
 SCRIPT = "change.sh"
 _SHELL = Path(__file__).with_name("shell")
-_said = partial(catalogue.told, "change")
+_change_message = partial(catalogue.format_message, "change")
 _HEAD = """\
 #!/bin/sh
 # A change of the cluster {cluster}: {what}. CHANGE.md beside it says more.
@@ -47,7 +47,7 @@ class Step(NamedTuple):
     words: tuple[str, ...]
 
 
-def steps(parts: Sequence[Part], network_of: Mapping[str, str]) -> list[list[Step]]:
+def build_change_steps(parts: Sequence[Part], network_of: Mapping[str, str]) -> list[list[Step]]:
     """Those of each part; numbers go on from part to part.
 
     Each waits for the one before, but nothing waits for what may also stay as it is (`may_stay` in `shell/frame.sh`).
@@ -58,14 +58,16 @@ def steps(parts: Sequence[Part], network_of: Mapping[str, str]) -> list[list[Ste
     for part in parts:
         first = sum(map(len, made)) + 1
         made.append([])
-        for number, found in enumerate(_OF[part.kind]({**part.facts, "network_of": network_of}, first), first):
+        for number, found in enumerate(
+            _STEP_BUILDERS[part.kind]({**part.facts, "network_of": network_of}, first), first
+        ):
             step = Step(number, 0 if part.kind == "things" else after, *found)
             made[-1].append(step)
             after = after if step.kind in _MAY_STAY else number
     return made
 
 
-def script(
+def render_change_script(
     cluster: str, parts: Sequence[Part], all_steps: Sequence[Step], digests: Mapping[str, str] | None = None
 ) -> str:
     """`change.sh`: its steps as data, and the functions of their kinds.
@@ -73,7 +75,7 @@ def script(
     digests: node -> the digest of its script that goes with the change.
     """
     kinds = list(dict.fromkeys(step.kind for step in all_steps))
-    what = ", ".join(_said(f"head_{part.kind}", **part.facts) for part in parts if part.kind not in _NO_STEPS)
+    what = ", ".join(_change_message(f"head_{part.kind}", **part.facts) for part in parts if part.kind not in _NO_STEPS)
     lines = [
         f"    step {one.number} {one.after} {one.node} {shlex.join([one.what, one.kind, *one.words])}\n"
         for one in all_steps
@@ -91,56 +93,65 @@ def script(
     return _HEAD.format(cluster=cluster, what=what) + (_LEAVING if leaving else "") + _INDIRECT + frame
 
 
-Found = Iterator[tuple[str, str, str, tuple[str, ...]]]
+StepRows = Iterator[tuple[str, str, str, tuple[str, ...]]]
 
 
-def _leaves(facts: dict[str, Any], _: int) -> Found:
+def _list_node_removal_steps(facts: dict[str, Any], _: int) -> StepRows:
     node, by = facts["node"], facts["by"]
-    yield node, _said("empty", node=node), "empty", (node,)
-    yield by, _said("no_device", node=node), "no_device", ("out", node)
-    yield node, _said("off", node=node), "off", (node,) if facts["back"] else (node, facts["address"])
-    yield by, _said("out", node=node), "out", (node,)
-    yield by, _said("clean", node=node), "clean", (node,)
-    yield by, _said("no_ceph", node=node), "no_ceph", (node,)
+    yield node, _change_message("empty", node=node), "empty", (node,)
+    yield by, _change_message("no_device", node=node), "no_device", ("out", node)
+    yield node, _change_message("off", node=node), "off", (node,) if facts["back"] else (node, facts["address"])
+    yield by, _change_message("out", node=node), "out", (node,)
+    yield by, _change_message("clean", node=node), "clean", (node,)
+    yield by, _change_message("no_ceph", node=node), "no_ceph", (node,)
     if not facts["back"]:
-        yield by, _said("named", node=node), "named", (node,)
+        yield by, _change_message("named", node=node), "named", (node,)
 
 
-def _comes(facts: dict[str, Any], _: int) -> Found:
+def _list_node_join_steps(facts: dict[str, Any], _: int) -> StepRows:
     node = facts["node"]
     if not facts["others_left"]:
-        yield facts["by"], _said("no_device", node=node), "no_device", ("join", node)
-    yield node, _said("join", node=node), "join", (node,)
+        yield facts["by"], _change_message("no_device", node=node), "no_device", ("join", node)
+    yield node, _change_message("join", node=node), "join", (node,)
 
 
-def _links(facts: dict[str, Any], first: int) -> Found:
-    moves: Sequence[Move] = facts["moves"]
+def _list_link_change_steps(facts: dict[str, Any], first: int) -> StepRows:
+    moves: Sequence[LinkChange] = facts["moves"]
     ends = [(node, address) for move in moves for node, address in move.addresses.items()]
     new = [f"{node}={address}={facts['network_of'].get(node)}" for node, address in ends]
     start = first + 2 if new else first + 1
     if new:
-        yield facts["by"], _said("reach"), "reach", tuple(dict.fromkeys(new))
-    yield facts["by"], _said("freeze"), "freeze", (str(start + len(moves) - 1),)
+        yield facts["by"], _change_message("reach"), "reach", tuple(dict.fromkeys(new))
+    yield facts["by"], _change_message("freeze"), "freeze", (str(start + len(moves) - 1),)
     for move in moves:
         how, stated = ("add", f"+{move.number}") if move.adds else ("remove", f"-{move.number}")
         priority = f":{move.priority}" if move.priority is not None else ""
-        yield facts["by"], _said(f"links_{how}", number=move.number), "links", (stated + priority, *move.rows)
-    yield facts["by"], _said("thaw"), "thaw", ()
+        yield facts["by"], _change_message(f"links_{how}", number=move.number), "links", (stated + priority, *move.rows)
+    yield facts["by"], _change_message("thaw"), "thaw", ()
 
 
-def _qdevice(facts: dict[str, Any], _: int) -> Found:
+def _list_qdevice_steps(facts: dict[str, Any], _: int) -> StepRows:
     address = facts["address"]
     command = ("pvecm", "qdevice", "setup", address, *facts["options"]) if address else ()
-    yield facts["by"], _said("device" if address else "device_none", address=address), "device", (address, *command)
+    yield (
+        facts["by"],
+        _change_message("device" if address else "device_none", address=address),
+        "device",
+        (address, *command),
+    )
 
 
-def _things(facts: dict[str, Any], _: int) -> Found:
+def _list_object_removal_steps(facts: dict[str, Any], _: int) -> StepRows:
     for thing in facts["things"]:
-        what = _said("gone", table=thing.table, name=" ".join(thing.name))
+        what = _change_message("gone", table=thing.table, name=" ".join(thing.name))
         yield facts["by"], what, "gone", (thing.file, thing.line, *thing.command)
 
 
-_OF: dict[str, Callable[[dict[str, Any], int], Found]] = {
-    "leaves": _leaves, "comes": _comes, "links": _links, "qdevice": _qdevice, "things": _things,
+_STEP_BUILDERS: dict[str, Callable[[dict[str, Any], int], StepRows]] = {
+    "leaves": _list_node_removal_steps,
+    "comes": _list_node_join_steps,
+    "links": _list_link_change_steps,
+    "qdevice": _list_qdevice_steps,
+    "things": _list_object_removal_steps,
     **dict.fromkeys(_NO_STEPS, lambda *_: iter(())),
-}  # fmt: skip
+}

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from sandbox import Sandbox
 from scripts import support
-from scripts.test_receipt import lines, value
+from scripts.receipt_support import lines, value
 
 pytestmark = [pytest.mark.lab, pytest.mark.vm, pytest.mark.xdist_group("vm")]
 

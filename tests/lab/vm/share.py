@@ -26,7 +26,7 @@ def write_share(path: Path, *, formed: bool = False) -> None:
     from lab.inside.networks import descriptions
     from pvegen.bundle import archive as tar
     from pvegen.bundle import iso
-    from pvegen.bundle.contents import from_folder
+    from pvegen.bundle.contents import create_bundle_from_folder
 
     with tarfile.open(path, "w") as archive:
         for part in PARTS:
@@ -36,9 +36,9 @@ def write_share(path: Path, *, formed: bool = False) -> None:
         for text in descriptions():
             for name, script in _build(text).items():
                 _add(archive, f"built/{digest(text)}/{name}.sh", script.encode())
-        carried = from_folder(place.PROJECT / "dist/mypve")
-        _add(archive, "carried/mypve.tar", tar.pack(carried))
-        _add(archive, "carried/mypve.iso", iso.pack(carried))
+        carried = create_bundle_from_folder(place.PROJECT / "dist/mypve")
+        _add(archive, "carried/mypve.tar", tar.pack_tar(carried))
+        _add(archive, "carried/mypve.iso", iso.pack_iso(carried))
         _add(archive, "carried/update-alt-p11.sh", _build_update_script("alt-p11").encode())
         if formed:
             _add(archive, "formed/nfs", pickle.dumps(_formed()))
@@ -75,10 +75,12 @@ def _build_update_script(target: str) -> str:
     from scripts import support
 
     from lab.descriptions import description
-    from pvegen.plan.update import UPDATE, update
-    from pvegen.targets import shipped
+    from pvegen.plan.update import UPDATE, plan_update_script
+    from pvegen.targets import get_builtin_targets
 
-    return support.renderer().apart(UPDATE, update(support.view(description(target)), shipped())[UPDATE])
+    return support.renderer().render_auxiliary_script(
+        UPDATE, plan_update_script(support.view(description(target)), get_builtin_targets())[UPDATE]
+    )
 
 
 def _wanted(member: tarfile.TarInfo) -> tarfile.TarInfo | None:

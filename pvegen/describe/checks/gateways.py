@@ -1,0 +1,103 @@
+"""Gateways and static routes: reachable from the node's own networks, and nobody's own address."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from pvegen.describe.checks import static_routes
+from pvegen.describe.checks.addresses import explain_unusable_address, iter_primary_addresses
+from pvegen.describe.checks.context import CheckContext, truncate_names
+from pvegen.describe.derivation.views import NodeView
+from pvegen.describe.document.source import Path
+from pvegen.diagnostic import LineReference
+
+
+def check(context: CheckContext) -> None:
+    """Whether each node's default gateways can be used from where it stands."""
+    owners = _index_node_addresses(context)
+    for key, address_key in (("gateway", "address"), ("gateway6", "address6")):
+        found = [(node, _check_node_gateway(context, node, key, address_key, owners)) for node in context.view.nodes]
+        outside = [node for node, is_outside in found if is_outside]
+        everybody = all(is_outside is not False for _, is_outside in found)
+        _report_gateway_outside_network(context, outside, key, address_key, everybody)
+    _warn_about_missing_gateway(context)
+    static_routes.check(context)
+
+
+def _index_node_addresses(context: CheckContext) -> dict[Any, Path]:
+    """The addresses of all nodes, those that are kept too where they are stated for /etc/hosts."""
+    owners: dict[Any, Path] = {}
+    for node in context.view.nodes:
+        for path, address in iter_primary_addresses(context, node):
+            owners.setdefault(address.ip, path)
+        path = (*node.path, "hosts_address")
+        if node.node.hosts_address is not None and context.is_valid(path):
+            owners.setdefault(node.node.hosts_address, path)
+    return owners
+
+
+def _check_node_gateway(
+    context: CheckContext, node: NodeView, key: str, address_key: str, owners: dict[Any, Path]
+) -> bool | None:
+    """Check one gateway of a node; whether it lies outside of the node's network, None where that is not known."""
+    gateway = getattr(node.main, key)
+    path = context.locate_inherited_key(node, key)
+    if gateway is None or not context.is_valid(path, (*node.path, address_key)):
+        return None
+    if node.main.keep and key == "gateway":
+        if getattr(node.node, key) is not None:
+            context.report("PVE412", path, value=gateway)
+        return None
+    reason = explain_unusable_address(gateway)
+    if reason == "link_local" and gateway.version == 6:
+        reason = None
+    address = getattr(node.main, address_key)
+    if reason is not None:
+        context.report("PVE303" if reason == "loopback" else "PVE304", path, value=gateway, reason=reason)
+    elif address is None:
+        context.report("PVE319", path, value=gateway, node=node.name)
+    elif gateway == address.ip and (path[0] == "node" or len(context.view.nodes) == 1):
+        context.report("PVE312", path, value=gateway, node=node.name)
+    elif gateway in owners:
+        context.report("PVE313", path, value=gateway, first=LineReference(owners[gateway]))
+    elif gateway.is_link_local or gateway in address.network:
+        _check_gateway_is_host(context, path, gateway, address.network)
+        return False
+    elif address.network.prefixlen < address.max_prefixlen:
+        return True
+    return None
+
+
+def _check_gateway_is_host(context: CheckContext, path: Path, gateway: Any, network: Any) -> None:
+    """A gateway is a machine: not the network's own address nor its broadcast address."""
+    if network.max_prefixlen - network.prefixlen < 2:
+        return
+    if network.version == 4 and gateway in (network.network_address, network.broadcast_address):
+        context.report("PVE314", path, value=gateway, network=network)
+
+
+def _report_gateway_outside_network(
+    context: CheckContext, nodes: list[NodeView], key: str, address_key: str, everybody: bool
+) -> None:
+    """Say it at the gateway where it is the node's own or wrong for all nodes, else at the nodes that differ."""
+    for node in nodes:
+        path = context.locate_inherited_key(node, key)
+        address = getattr(node.main, address_key)
+        facts = {"value": getattr(node.main, key), "address": address, "network": address.network}
+        own: Path = (*node.path, address_key)
+        if everybody or path[0] == "node":
+            context.report("PVE311", path, first=LineReference(own), **facts)
+        else:
+            context.report("PVE315", own, first=LineReference(path), **facts)
+
+
+def _warn_about_missing_gateway(context: CheckContext) -> None:
+    """Nodes without any default route: legal, seldom meant."""
+    lonely = [
+        node
+        for node in context.view.nodes
+        if not (node.main.gateway or node.main.gateway6 or node.main.keep)
+        and context.is_valid(("network", "gateway"), (*node.path, "gateway"), (*node.path, "address"))
+    ]
+    if lonely:
+        context.report("PVE917", lonely[0].path, nodes=truncate_names(lonely))

@@ -1,0 +1,79 @@
+"""What carries the node's own address, and bridges whose guests the node routes for."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.derivation.interface_view import Interface
+from pvegen.describe.derivation.views import NodeView
+
+
+def check(context: CheckContext) -> None:
+    """Whether the own address can stand where it is to, and each routed bridge can be a gateway."""
+    for node in context.view.nodes:
+        _check_address_placement(context, node)
+        for bridge in node.interfaces:
+            if bridge.kind == "bridge" and (bridge.masquerade or bridge.routed):
+                _check_routed_bridge(context, node, bridge)
+
+
+def _check_address_placement(context: CheckContext, node: NodeView) -> None:
+    """The place of the node's own address, and keys that have no use where there is no main bridge."""
+    own, main = node.main, node.base
+    address_on, vlan = (
+        context.locate_inherited_key(node, "address_on"),
+        context.locate_inherited_key(node, "address_vlan"),
+    )
+    if not context.is_valid(address_on, vlan, context.locate_inherited_key(node, "nic")):
+        return
+    if (
+        own.keep
+        and context.is_valid((*node.path, "address"))
+        and (own is not main or main.kind not in ("bridge", "nic"))
+    ):
+        context.report("PVE341", (*node.path, "address"), name=own.name)
+    if own.is_table:
+        table = _get_interface_table(context, own)
+        for key in ("address", "address6", "addresses"):
+            if getattr(table, key, None):
+                context.report("PVE342", (*own.path, key), value=own.name, node=node.name)
+    if main.kind != "bridge":
+        for key in ("ports", "vlan_aware", "vlans", "bridge_name"):
+            if getattr(node.node, key) not in (None, ()):
+                context.report("PVE343", (*node.path, key), "key", key=key, nic=main.name)
+
+
+def _get_interface_table(context: CheckContext, interface: Interface) -> object:
+    """The table of the description that an interface comes from."""
+    found: Any = context.description
+    for part in interface.path:
+        found = found[part] if isinstance(part, int) else getattr(found, part)
+    return found
+
+
+def _check_routed_bridge(context: CheckContext, node: NodeView, bridge: Interface) -> None:
+    """A bridge between whose guests and the world the node routes."""
+    key = "masquerade" if bridge.masquerade else "routed"
+    path = context.locate_interface_key(node, bridge, key)
+    if not context.is_valid(
+        path, *(context.locate_interface_key(node, bridge, name) for name in ("address", "address6", "port", "ports"))
+    ):
+        return
+    if bridge.masquerade and bridge.routed:
+        context.report("PVE344", context.locate_interface_key(node, bridge, "routed"), "key", value=bridge.name)
+    if bridge.address is None and (bridge.masquerade or bridge.address6 is None):
+        context.report("PVE345", path, "key", value=bridge.name, key=key)
+    if bridge.lowers:
+        context.report(
+            "PVE346",
+            context.locate_lower_interface(node, bridge, bridge.lowers[0]),
+            value=bridge.name,
+            key=key,
+            lower=bridge.lowers[0],
+        )
+    gateway6 = context.locate_inherited_key(node, "gateway6")
+    if bridge.address6 is not None and node.main.gateway6 is None and context.is_valid(gateway6):
+        context.report(
+            "PVE347", context.locate_interface_key(node, bridge, "address6"), value=bridge.name, node=node.name
+        )

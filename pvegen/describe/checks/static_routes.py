@@ -1,0 +1,65 @@
+"""Static routes: each by a router that the node can reach, to where no other one leads."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from pvegen.describe.checks.addresses import explain_unusable_address
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.derivation.network import list_static_routes
+from pvegen.describe.derivation.views import NodeView
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.network import Route
+
+
+def check(context: CheckContext) -> None:
+    """Whether every node can have the static routes that are stated for it."""
+    for node in context.view.nodes:
+        first: dict[Any, Path] = {}
+        for path, route in list_static_routes(context.description, node.index, node.interfaces):
+            if not context.is_valid((*path, "to"), (*path, "via"), (*path, "metric")):
+                continue
+            alone = context.check_unique(first, (route.to, route.metric), (*path, "to"), "PVE348", value=route.to)
+            if alone and _check_route_destination(context, node, path, route):
+                _check_route_next_hop(context, node, path, route)
+
+
+def _check_route_destination(context: CheckContext, node: NodeView, path: Path, route: Route) -> bool:
+    """Whether a route leads elsewhere than to everything, or to where the node stands itself."""
+    here: Path = (*path, "to")
+    if route.to.prefixlen == 0:
+        context.report("PVE349", here, value=route.to, key="gateway" if route.to.version == 4 else "gateway6")
+        return False
+    there = next((i for i in node.interfaces if any(route.to == address.network for address in i.all_addresses)), None)
+    if there is not None:
+        context.report("PVE350", here, value=route.to, name=there.name, node=node.name)
+    return there is None
+
+
+def _check_route_next_hop(context: CheckContext, node: NodeView, path: Path, route: Route) -> None:
+    """The router, or the interface."""
+    here: Path = (*path, "via")
+    if isinstance(route.via, str):
+        if node.interface(route.via) is None:
+            context.report("PVE351", here, value=route.via, node=node.name, known=[i.name for i in node.interfaces])
+        return
+    reason = explain_unusable_address(route.via)
+    if route.via.version != route.to.version:
+        context.report("PVE352", here, value=route.via, to=route.to)
+    elif reason is not None and not (reason == "link_local" and route.via.version == 6):
+        context.report("PVE303" if reason == "loopback" else "PVE304", here, value=route.via, reason=reason)
+    elif any(address.ip == route.via for i in node.interfaces for address in i.all_addresses):
+        context.report("PVE353", here, value=route.via, node=node.name)
+    elif not _is_router_reachable(node, route):
+        context.report("PVE354", here, value=route.via, node=node.name)
+
+
+def _is_router_reachable(node: NodeView, route: Route) -> bool:
+    """Whether a router is a neighbour; where the node's own address is alone in its network, it may be anyone on the
+    link, and of an address that is kept nothing is known here."""
+    return (
+        route.via.is_link_local
+        or node.main.is_alone(route.via.version)
+        or (node.main.keep and route.via.version == 4)
+        or any(interface.reaches(route.via) for interface in node.interfaces)
+    )

@@ -1,0 +1,115 @@
+"""The target: that it is known, and can do what the description asks of it."""
+
+from __future__ import annotations
+
+import re
+
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.derivation.views import assign_link_numbers
+from pvegen.describe.document.source import Path
+from pvegen.pve.versions import ANY_BRIDGE_SINCE, OLD_BRIDGE
+
+
+def check(context: CheckContext) -> None:
+    """Whether the target is known and honours every key that is stated."""
+    path: Path = ("cluster", "target")
+    if not context.is_valid(path):
+        return
+    if context.target is None:
+        _report_unknown_target(context, path)
+        return
+    _check_link_support(context)
+    _check_token_coefficient(context)
+    _check_bridge_support(context)
+    _check_bond_support(context)
+    _check_nic_name_support(context)
+
+
+def _report_unknown_target(context: CheckContext, path: Path) -> None:
+    from pvegen.targets.suggestions import guess_target_name
+
+    known = context.targets.list_names()
+    name = context.description.cluster.target
+    near = guess_target_name(name, context.targets)
+    if near is None:
+        context.report("PVE501", path, value=name, known=known)
+    else:
+        context.report("PVE502", path, value=name, nearest=near, known=known)
+
+
+def _check_link_support(context: CheckContext) -> None:
+    assert context.target is not None
+    if not context.view.is_cluster:
+        return
+    data = context.target.data
+    allowed = data["corosync"]["links"]
+    for index, (link, number) in enumerate(
+        zip(context.description.link, assign_link_numbers(context.description), strict=True)
+    ):
+        here: Path = ("link", index)
+        facts = {"target": context.target.name, "corosync": data["pve"]["corosync"]}
+        if number >= allowed and context.is_valid((*here, "number")):
+            stated = link.number is not None
+            place: Path = (*here, "number") if stated else here
+            code = "PVE503" if allowed == 1 else "PVE504"
+            context.report(code, place, number=number, links=allowed, last=allowed - 1, **facts)
+        elif link.priority is not None and not data["pvecm"]["priority"]:
+            context.report("PVE505", (*here, "priority"), value=link.priority, **facts)
+
+
+def _check_token_coefficient(context: CheckContext) -> None:
+    assert context.target is not None
+    path: Path = ("cluster", "token_coefficient")
+    value = context.description.cluster.token_coefficient
+    if value is None or not context.is_valid(path):
+        return
+    if not context.target.corosync["token_coefficient_from"]:
+        context.report("PVE509", path, value=value)
+
+
+def _check_bridge_support(context: CheckContext) -> None:
+    """Names of bridges, and VLAN-aware ones."""
+    assert context.target is not None
+    if context.target_lacks_feature(ANY_BRIDGE_SINCE):
+        for node in context.view.nodes:
+            for interface in node.interfaces:
+                path = context.locate_interface_key(node, interface, "name")
+                if interface.kind == "bridge" and context.is_valid(path) and not OLD_BRIDGE.fullmatch(interface.name):
+                    context.report("PVE223", path, value=interface.name)
+    if context.target.data["network"]["vlan_aware"]:
+        return
+    for node in context.view.nodes:
+        for interface in node.interfaces:
+            path = context.locate_interface_key(node, interface, "vlan_aware")
+            if interface.vlan_aware and context.is_valid(path):
+                context.report("PVE506", path, value=interface.name)
+
+
+def _check_bond_support(context: CheckContext) -> None:
+    assert context.target is not None
+    if context.target.data["network"]["bond"]:
+        return
+    for node in context.view.nodes:
+        for interface in node.interfaces:
+            if interface.kind == "bond":
+                context.report("PVE507", interface.path, value=interface.name)
+
+
+# PHYSICAL_NIC_RE of PVE/Network.pm before pve-common 8.3.4.
+_KNOWN_NIC = re.compile(r"eth\d+|en[^:.]+|ib[^:.]+")
+
+
+def _check_nic_name_support(context: CheckContext) -> None:
+    """NICs that PVE's web interface does not take for such, where it would have to save a bond or VLAN on them."""
+    assert context.target is not None
+    if context.target.network["any_nic"]:
+        return
+    for node in context.view.nodes:
+        for upper in node.interfaces:
+            for name in upper.lowers if upper.kind in ("bond", "vlan") else ():
+                lower = node.interface(name)
+                path = context.locate_lower_interface(node, upper, name)
+                if lower is None or lower.kind != "nic" or ":" in name or not context.is_valid(path):
+                    continue
+                if not _KNOWN_NIC.fullmatch(name):
+                    context.report("PVE928", path, value=name, upper=upper.name)

@@ -1,0 +1,1 @@
+"""Derives the settings that a description leaves unspecified."""

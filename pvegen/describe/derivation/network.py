@@ -1,0 +1,297 @@
+"""A node's interfaces and routes, as they follow from a description."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from pvegen.describe.derivation.interface_view import ETHERNET_MTU, HASHING_MODES, Interface, InterfaceRoute
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.description import Description
+from pvegen.describe.model.kinds import ALL_VLANS
+from pvegen.describe.model.network import Bond, Bridge, CommonVlan, Route, Vlan
+from pvegen.describe.model.node import Node
+
+# The keys of an interface that carries the node's own address, by those of [[node]] and [network] that say them.
+_OWN = {key: key for key in ("address", "address6", "addresses", "gateway", "gateway6")}
+
+
+def derive_interfaces(description: Description, index: int, node: Node) -> list[Interface]:
+    """All interfaces of a node, lower ones first."""
+    found = list(_build_interfaces(description, index, node))
+    own = next(interface for interface in found if interface.own)
+    for path, route in list_static_routes(description, index, found):
+        carrier = find_route_interface(route, found, own)
+        if carrier is not None:
+            carrier.ways.append(_derive_route(path, route, carrier))
+    return found
+
+
+def merge_network_tables(description: Description, index: int, name: str) -> Iterator[tuple[Path, Any]]:
+    """The tables of one kind that [network] has for all nodes, then the node's own, which win by their names."""
+    own = getattr(description.node[index], name)
+    names = {_get_table_identity(table) for table in own}
+    for i, table in enumerate(getattr(description.network, name)):
+        if _get_table_identity(table) not in names:
+            yield ("network", name, i), table
+    for i, table in enumerate(own):
+        yield ("node", index, name, i), table
+
+
+def _get_table_identity(table: Any) -> Any:
+    """What tells a table from others of its kind."""
+    if isinstance(table, Route):
+        return table.to
+    return table.name or f"{table.parent}.{table.id}"
+
+
+def list_static_routes(description: Description, index: int, interfaces: list[Interface]) -> list[tuple[Path, Route]]:
+    """The static routes of a node, with their tables; of those of all nodes not the ones by which it is the router."""
+    own = {address.ip for interface in interfaces for address in interface.all_addresses}
+    every = merge_network_tables(description, index, "route")
+    return [(path, route) for path, route in every if path[0] == "node" or route.via not in own]
+
+
+def find_route_interface(route: Route, interfaces: list[Interface], own: Interface) -> Interface | None:
+    """The interface that a route goes over: the one that it names, else that with the router in its narrowest network,
+    else the one with the node's own address. None where it names one that is not there."""
+    if isinstance(route.via, str):
+        return next((interface for interface in interfaces if interface.name == route.via), None)
+    near = [
+        (address.network.prefixlen, interface)
+        for interface in interfaces
+        for address in interface.all_addresses
+        if address.version == route.via.version and route.via in address.network
+    ]
+    return max(near, key=lambda pair: pair[0])[1] if near else own
+
+
+def _derive_route(path: Path, route: Route, carrier: Interface) -> InterfaceRoute:
+    if isinstance(route.via, str):
+        return InterfaceRoute(route.to, None, route.metric, False, path)
+    # An address that is kept has a network, whatever is described beside it.
+    is_alone = carrier.is_alone(route.via.version) and not (carrier.keep and route.via.version == 4)
+    outside = is_alone and not (route.via.is_link_local or carrier.reaches(route.via))
+    return InterfaceRoute(route.to, route.via, route.metric, outside, path)
+
+
+def _build_interfaces(description: Description, index: int, node: Node) -> Iterator[Interface]:
+    here: Path = ("node", index)
+    lower = [_build_bond(path, bond) for path, bond in merge_network_tables(description, index, "bond")]
+    uppers = [_build_bridge(path, bridge) for path, bridge in merge_network_tables(description, index, "bridge")]
+    uppers += [_build_vlan(path, vlan) for path, vlan in merge_network_tables(description, index, "vlan")]
+    main, own_vlan = _build_main_interfaces(description, here, node, lower + uppers)
+    nics = [main] if main.kind == "nic" else []
+    if main.kind == "bridge" and main.path == here:
+        uppers.insert(0, main)
+    if own_vlan is not None:
+        uppers.append(own_vlan)
+    above = _index_upper_interfaces(uppers)
+    for made in lower:
+        _inherit_mtu(made, above)
+    yield from _build_nics(here, node, nics, lower + uppers)
+    yield from lower
+    vlans = [u for u in uppers if u.kind == "vlan"]
+    bridges = [u for u in uppers if u.kind == "bridge"]
+    names = {bridge.name for bridge in bridges}
+    yield from [vlan for vlan in vlans if vlan.lowers[0] not in names]
+    yield from bridges
+    yield from [vlan for vlan in vlans if vlan.lowers[0] in names]
+
+
+def _build_main_interfaces(
+    description: Description, here: Path, node: Node, tables: list[Interface]
+) -> tuple[Interface, Interface | None]:
+    """The main bridge or what stands in its place, and the VLAN on it with the node's own address, if there is one."""
+    network = description.network
+    nic = node.nic or network.nic
+    mtu = node.mtu or network.mtu
+    vlan_id = node.address_vlan or network.address_vlan
+    if (node.address_on or network.address_on) == "nic" and nic:
+        main = next((table for table in tables if table.name == nic), None)
+        if main is None:
+            main = Interface("nic", nic, here, keys={"name": "nic", "mtu": "mtu"}, mtu=mtu, mtu_stated=mtu is not None)
+        elif main.mtu is None:
+            main.mtu, main.mtu_stated = mtu, mtu is not None
+            main.keys = {"mtu": "mtu"}
+    else:
+        main = _build_main_bridge(description, here, node, nic, mtu)
+    main.main = True
+    carrier = main
+    if vlan_id is not None:
+        keys = {"name": "address_vlan", "id": "address_vlan", "parent": "address_vlan", "mtu": "mtu"}
+        carrier = Interface(
+            "vlan",
+            f"{main.name}.{vlan_id}",
+            here,
+            mtu=mtu,
+            mtu_stated=mtu is not None,
+            lowers=(main.name,),
+            vlan_id=vlan_id,
+            keys=keys,
+        )
+    carrier.own = True
+    carrier.keys = carrier.keys | _OWN
+    carrier.keep = node.address == "keep"
+    carrier.address = None if carrier.keep else node.address
+    carrier.address6, carrier.addresses = node.address6, node.addresses
+    carrier.gateway = node.gateway or network.gateway
+    carrier.gateway6 = node.gateway6 or network.gateway6
+    return main, None if carrier is main else carrier
+
+
+def _build_main_bridge(description: Description, here: Path, node: Node, nic: str | None, mtu: int | None) -> Interface:
+    network = description.network
+    ports = node.ports or network.ports
+    return Interface(
+        "bridge",
+        node.bridge_name or network.bridge_name,
+        here,
+        mtu=mtu,
+        mtu_stated=mtu is not None,
+        lowers=(*((nic,) if nic else ()), *ports),
+        further_ports=len(ports),
+        keys={
+            "name": "bridge_name",
+            "port": "nic",
+            "ports": "ports",
+            "mtu": "mtu",
+            "vlan_aware": "vlan_aware",
+            "vlans": "vlans",
+        },
+        **_derive_bridge_vlans(
+            network.vlan_aware if node.vlan_aware is None else node.vlan_aware, node.vlans or network.vlans
+        ),
+    )
+
+
+def _derive_bridge_vlans(aware: bool | None, vlans: str | None) -> dict[str, Any]:
+    """What a bridge does with VLANs."""
+    return {
+        "vlan_aware": bool(aware),
+        "vlans": vlans or ALL_VLANS,
+        "stated": _collect_explicit_keys(vlan_aware=aware, vlans=vlans),
+    }
+
+
+def _collect_explicit_keys(**values: object) -> frozenset[str]:
+    """The names of those values that the description has."""
+    return frozenset(name for name, value in values.items() if value is not None)
+
+
+def _build_bridge(path: Path, bridge: Bridge) -> Interface:
+    return Interface(
+        "bridge",
+        bridge.name,
+        path,
+        address=bridge.address,
+        address6=bridge.address6,
+        addresses=bridge.addresses,
+        mtu=bridge.mtu,
+        mtu_stated=bridge.mtu is not None,
+        lowers=(*((bridge.port,) if bridge.port else ()), *bridge.ports),
+        further_ports=len(bridge.ports),
+        masquerade=bridge.masquerade,
+        routed=bridge.routed,
+        **_derive_bridge_vlans(bridge.vlan_aware, bridge.vlans),
+    )
+
+
+def _build_vlan(path: Path, vlan: Vlan | CommonVlan) -> Interface:
+    made = Interface(
+        "vlan",
+        vlan.name or f"{vlan.parent}.{vlan.id}",
+        path,
+        mtu=vlan.mtu,
+        mtu_stated=vlan.mtu is not None,
+        lowers=(vlan.parent,),
+        vlan_id=vlan.id,
+    )
+    if isinstance(vlan, Vlan):
+        made.address, made.address6, made.addresses = vlan.address, vlan.address6, vlan.addresses
+    return made
+
+
+def _build_bond(path: Path, bond: Bond) -> Interface:
+    mode = bond.mode or "active-backup"
+    policy = bond.hash_policy or ("layer2+3" if mode in HASHING_MODES else "")
+    return Interface(
+        "bond",
+        bond.name,
+        path,
+        lowers=tuple(bond.nics),
+        bond_mode=mode,
+        bond_miimon=bond.miimon or 100,
+        bond_hash=policy,
+        bond_primary=bond.primary or "",
+        mtu=bond.mtu,
+        mtu_stated=bond.mtu is not None,
+        stated=_collect_explicit_keys(mode=bond.mode, miimon=bond.miimon, hash_policy=bond.hash_policy),
+    )
+
+
+def _index_upper_interfaces(interfaces: list[Interface]) -> dict[str, list[Interface]]:
+    """What stands on each interface, by its name."""
+    above: dict[str, list[Interface]] = {}
+    for interface in interfaces:
+        for lower in interface.lowers:
+            above.setdefault(lower, []).append(interface)
+    return above
+
+
+def _inherit_mtu(lower: Interface, above: dict[str, list[Interface]]) -> None:
+    """Let an interface that states no MTU have what the largest of those on it needs, if that is more than usual.
+
+    It is never lowered for one of them. A bridge or VLAN without an MTU takes that of what it stands on, so that the
+    others, which are not to change with it, get the one that they have.
+    """
+    uppers = above.get(lower.name, ())
+    largest = max((_compute_needed_mtu(upper, above) or 0 for upper in uppers), default=0)
+    if lower.mtu is not None or largest <= ETHERNET_MTU:
+        return
+    for upper in uppers:
+        upper.mtu = _compute_needed_mtu(upper, above) or ETHERNET_MTU
+    lower.mtu = largest
+
+
+def _compute_needed_mtu(interface: Interface, above: dict[str, list[Interface]]) -> int | None:
+    """The MTU that an interface states, or what stands on it where it is a VLAN that only passes frames on."""
+    stated = []
+    # A wrong description can hold a circle.
+    seen = set()
+    todo = [interface]
+    for current in todo:
+        if current.mtu is not None:
+            stated.append(current.mtu)
+        elif current.kind == "vlan" and current.name not in seen:
+            seen.add(current.name)
+            todo += above.get(current.name, ())
+    return max(stated, default=None)
+
+
+def _build_nics(here: Path, node: Node, nics: list[Interface], others: list[Interface]) -> Iterator[Interface]:
+    """The plain NICs: the one with the node's own address, those with a table of their own, and those that something
+    stands on."""
+    nics += [
+        Interface(
+            "nic",
+            stated.name,
+            (*here, "interface", i),
+            address=stated.address,
+            address6=stated.address6,
+            addresses=stated.addresses,
+            mtu=stated.mtu,
+            mtu_stated=stated.mtu is not None,
+        )
+        for i, stated in enumerate(node.interface)
+    ]
+    known = {interface.name for interface in [*nics, *others]}
+    for other in others:
+        for lower in other.lowers:
+            if lower not in known:
+                known.add(lower)
+                nics.append(Interface("nic", lower, other.path))
+    above = _index_upper_interfaces(others)
+    for nic in nics:
+        _inherit_mtu(nic, above)
+        yield nic

@@ -1,0 +1,171 @@
+"""What follows from a description: every node with all that it leaves unsaid filled in.
+
+Runs on any description that could be read, right or wrong: the checks look at
+what is derived here, and so see what the scripts would be made of. Each part
+carries the path of the table that it comes from, for messages that point there.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+from dataclasses import dataclass, field
+from functools import cached_property
+from itertools import count
+from typing import Any
+
+from pvegen.describe.derivation.interface_view import Interface
+from pvegen.describe.derivation.network import derive_interfaces
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.description import Description
+from pvegen.describe.model.node import Node
+
+# corosync has links 0 to 7 (facts: names and limits); what is beyond is refused by the target.
+MOST_LINKS = 8
+
+
+@dataclass(eq=False, repr=False)
+class Link:
+    """A node's end of a corosync link: number, own address, priority or None."""
+
+    number: int
+    address: Any
+    priority: int | None
+
+
+@dataclass(eq=False, repr=False)
+class NodeView:
+    """One node with everything derived.
+
+    interfaces: lower ones before those that stand on them; creates: whether the
+    node creates the cluster; member: the name of the node it joins, else None;
+    joined_by: the names of those that join it; host_address: what names resolve
+    to (None where only DNS knows it); links: empty where the node's own address
+    is the only link.
+    """
+
+    index: int
+    name: str
+    fqdn: str
+    node: Node
+    path: Path
+    interfaces: list[Interface]
+    creates: bool
+    member: str | None
+    host_address: ipaddress.IPv4Address | None
+    links: list[Link] = field(default_factory=list)
+    joined_by: list[str] = field(default_factory=list)
+
+    @property
+    def base(self) -> Interface:
+        """The main bridge, or what stands in its place where the node's own address stays on `nic`."""
+        return next(i for i in self.interfaces if i.main)
+
+    @property
+    def main(self) -> Interface:
+        """What carries the node's own address: the main bridge, where nothing else is said."""
+        return next(i for i in self.interfaces if i.own)
+
+    @cached_property
+    def host(self) -> str:
+        """What names resolve to, as text; "" where only DNS knows it. Every other node's script has it."""
+        return "" if self.host_address is None else str(self.host_address)
+
+    @cached_property
+    def sibling_addresses(self) -> list[str]:
+        """The node's other described addresses in the network of `host_address`."""
+        found = [one for interface in self.interfaces for one in (interface.address, *interface.addresses) if one]
+        networks = [one.network for one in found if one.ip == self.host_address]
+        return [str(one.ip) for one in found if one.ip != self.host_address and any(one.ip in net for net in networks)]
+
+    def interface(self, name: str) -> Interface | None:
+        """The interface of that name, if the node has one."""
+        return self._by_name.get(name)
+
+    @cached_property
+    def _by_name(self) -> dict[str, Interface]:
+        return {interface.name: interface for interface in reversed(self.interfaces)}
+
+
+@dataclass(eq=False, repr=False)
+class View:
+    """A description with everything derived: the source of the plan and of `pvegen show`."""
+
+    description: Description
+    nodes: list[NodeView]
+
+    @property
+    def is_cluster(self) -> bool:
+        """Whether there is a cluster to form: one node alone is a local installation."""
+        return len(self.nodes) > 1
+
+    def node(self, name: str) -> NodeView | None:
+        """The node of that name, if there is one."""
+        return next((n for n in self.nodes if n.name == name), None)
+
+
+def derive_view(description: Description) -> View:
+    """Fill in all that the description leaves unsaid."""
+    first = description.node[0].name if description.node else ""
+    numbers = assign_link_numbers(description)
+    nodes = []
+    for index, node in enumerate(description.node):
+        creates = index == 0
+        host = node.hosts_address
+        if host is None and node.address != "keep":
+            host = node.address.ip
+        view = NodeView(
+            index=index,
+            name=node.name,
+            fqdn=f"{node.name}.{description.cluster.domain}",
+            node=node,
+            path=("node", index),
+            interfaces=derive_interfaces(description, index, node),
+            creates=creates,
+            member=None if creates else (node.joins or first),
+            host_address=host,
+        )
+        view.links = _derive_node_links(description, numbers, view)
+        nodes.append(view)
+    joined: dict[str | None, list[str]] = {}
+    for view in nodes:
+        joined.setdefault(view.member, []).append(view.name)
+    for view in nodes:
+        view.joined_by = joined.get(view.name, [])
+    return View(description, nodes)
+
+
+def sort_nodes_in_run_order(nodes: list[NodeView]) -> list[NodeView]:
+    """The nodes in an order in which each joins a member that is there; what cannot join comes last."""
+    joiners: dict[str | None, list[NodeView]] = {}
+    for node in nodes:
+        joiners.setdefault(None if node.creates else node.member, []).append(node)
+    order = joiners.pop(None, [])
+    for node in order:
+        order += joiners.pop(node.name, [])
+    return [*order, *(node for waiting in joiners.values() for node in waiting)]
+
+
+def assign_link_numbers(description: Description) -> list[int]:
+    """The number of each `[[link]]`: as stated, else the next free one from 1."""
+    taken = {link.number for link in description.link}
+    free = (number for number in count(1) if number not in taken)
+    return [next(free) if link.number is None else link.number for link in description.link]
+
+
+def find_addresses_in_network(view: NodeView, network: Any) -> list[Any]:
+    """The node's own addresses (without prefix) that lie in a network."""
+    every = (address for interface in view.interfaces for address in interface.first_addresses)
+    return [address.ip for address in every if address.version == network.version and address.ip in network]
+
+
+def _derive_node_links(description: Description, numbers: list[int], view: NodeView) -> list[Link]:
+    """The node's ends of all links; nothing where there is only the node's own address."""
+    if not description.link:
+        return []
+    links = []
+    if 0 not in numbers and view.host_address is not None:
+        links.append(Link(0, view.host_address, None))
+    for number, link in zip(numbers[:MOST_LINKS], description.link, strict=False):
+        for address in find_addresses_in_network(view, link.network)[:1]:
+            links.append(Link(number, address, link.priority))
+    return sorted(links, key=lambda link: link.number)

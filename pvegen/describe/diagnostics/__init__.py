@@ -1,0 +1,1 @@
+"""Turns errors in a description into reports with a location and a hint."""

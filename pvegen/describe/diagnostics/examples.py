@@ -1,0 +1,143 @@
+"""Examples that suit a description: whoever follows them makes no next mistake."""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+from collections.abc import Iterator
+from typing import Any
+
+from pvegen.describe.document.source import Path
+from pvegen.describe.document.toml import format_toml_value, get_toml_type_name
+from pvegen.describe.model.declarations import REQUIRED, Key, Table
+from pvegen.describe.model.kinds import Kind, ListOf, is_value_of_kind
+from pvegen.describe.model.network import Network
+from pvegen.describe.model.placeholders import BROKEN
+
+# A longer value is not worth repeating.
+_LONGEST_VALUE = 200
+_TRUTH = {"true": True, "yes": True, "on": True, "1": True, "false": False, "no": False, "off": False, "0": False}
+
+
+def suggest_example_value(key: Key, path: Path, data: dict[str, Any]) -> str:
+    """A value of a key, as TOML has it; path: where it is to stand in the data of a whole description."""
+    nodes = [node for node in _as_table_list(data.get("node")) if isinstance(node, dict)]
+    network = data.get("network")
+    found = None
+    if path[0] == "node" and path[2:] == ("name",):
+        found = _suggest_node_name(nodes)
+    elif path[0] == "node" and path[2:] == ("address",):
+        found = _suggest_node_address(nodes, network if isinstance(network, dict) else {})
+    elif path[-1] == "parent":
+        # What every node has.
+        stated = network.get("bridge_name") if isinstance(network, dict) else None
+        found = stated or Network.KEYS["bridge_name"].default
+    return f'"{found}"' if isinstance(found, str) and re.fullmatch("[A-Za-z0-9./-]+", found) else key.example
+
+
+def suggest_table_lines(kind: type[Table], value: Any, path: Path, data: dict[str, Any]) -> list[str]:
+    """The lines of a table that was stated by one value: its required keys, or its first, with the value if it fits.
+
+    path: where the table is to stand in the data of a whole description.
+    """
+    required = [name for name, key in kind.KEYS.items() if key.default is REQUIRED and not isinstance(key.kind, type)]
+    plain = bool(required) and (not isinstance(value, str) or (value.isascii() and value.isprintable()))
+    lines, placed = [], False
+    for name in required or list(kind.KEYS)[:1]:
+        of = kind.KEYS[name].kind
+        if (
+            plain
+            and not placed
+            and isinstance(of, Kind)
+            and get_toml_type_name(value) == of.base
+            and is_value_of_kind(of, value)
+        ):
+            lines.append(f"{name} = {format_toml_value(value)}")
+            placed = True
+        else:
+            lines.append(f"{name} = {suggest_example_value(kind.KEYS[name], (*path, name), data)}")
+    return lines
+
+
+def suggest_key_line(key: Key, path: Path, value: Any, data: dict[str, Any]) -> str:
+    """The line that states by a key what was stated by another one, as its kind wants it; an example where it cannot.
+
+    path: where the key is to stand in the data of a whole description.
+    """
+    if isinstance(key.kind, ListOf):
+        items = re.split(r"[,;\s]+", value.strip()) if isinstance(value, str) else value
+        meant = [_coerce_to_kind(key.kind.item, item, data) for item in (items if isinstance(items, list) else [items])]
+        right = None if None in meant or not meant else f"[{', '.join(map(str, meant))}]"
+    else:
+        assert isinstance(key.kind, Kind)
+        right = _coerce_to_kind(key.kind, value[0] if isinstance(value, list) and len(value) == 1 else value, data)
+    shown = right is not None and right.isprintable() and len(right) <= _LONGEST_VALUE
+    return f"{path[-1]} = {right if shown else suggest_example_value(key, path, data)}"
+
+
+def could_accept_value(key: Key, value: Any, data: dict[str, Any]) -> bool:
+    """Whether a key may have been meant by a value: it has the right type, or comes to one of the key's kind."""
+    if isinstance(key.kind, type) or value == BROKEN:
+        return True
+    of = key.kind.item if isinstance(key.kind, ListOf) else key.kind
+    items = value if isinstance(value, list) and isinstance(key.kind, ListOf) else [value]
+    return all(
+        get_toml_type_name(item) in of.base.split(" or ") or _coerce_to_kind(of, item, data) is not None
+        for item in items
+    )
+
+
+def _coerce_to_kind(kind: Kind, value: Any, data: dict[str, Any]) -> str | None:
+    """A value as TOML has it, also one of another type or without its prefix; None where it is none of that kind."""
+    guesses: list[Any] = [value, parse_bool(value)]
+    if isinstance(value, str):
+        prefix = 64 if ":" in value else _guess_prefix_length(data)
+        guesses += [int(value) if re.fullmatch("[0-9]{1,9}", value) else None, f"{value}/{prefix}"]
+    for guess in guesses:
+        if guess is not None and get_toml_type_name(guess) in kind.base.split(" or ") and is_value_of_kind(kind, guess):
+            return format_toml_value(guess)
+    return None
+
+
+def parse_bool(value: Any) -> bool | None:
+    """What another language's yes or no means; None where a value is neither."""
+    return _TRUTH.get(str(value).strip().lower()) if isinstance(value, str | int) else None
+
+
+def _guess_prefix_length(data: dict[str, Any]) -> int:
+    """The length of the prefix that nodes' addresses have, or most networks."""
+    nodes = [node.get("address") for node in _as_table_list(data.get("node")) if isinstance(node, dict)]
+    stated = list(_parse_ipv4_addresses([address for address in nodes if "/" in str(address)]))
+    return stated[0].network.prefixlen if stated else 24
+
+
+def _as_table_list(value: object) -> list[Any]:
+    return value if isinstance(value, list) else [value]
+
+
+def _suggest_node_name(nodes: list[dict[str, Any]]) -> str:
+    """The next of the names pve1, pve2 ..."""
+    taken = {str(node.get("name")).lower() for node in nodes}
+    return next(name for number in range(1, len(nodes) + 2) if (name := f"pve{number}") not in taken)
+
+
+def _suggest_node_address(nodes: list[dict[str, Any]], network: dict[str, Any]) -> str | None:
+    """An address that no node has, in the network of the others; None where there is none."""
+    stated = list(_parse_ipv4_addresses([node.get("address") for node in nodes]))
+    if not stated:
+        return None
+    taken = {one.ip for one in stated} | {one.ip for one in _parse_ipv4_addresses([network.get("gateway")])}
+    last = stated[-1]
+    free = last.ip
+    while free in taken:
+        free += 1
+    inside = free in last.network and free != last.network.broadcast_address
+    return f"{free}/{last.network.prefixlen}" if inside else None
+
+
+def _parse_ipv4_addresses(values: list[Any]) -> Iterator[ipaddress.IPv4Interface]:
+    for value in values:
+        try:
+            yield ipaddress.IPv4Interface(str(value))
+        except ValueError:
+            continue

@@ -1,0 +1,160 @@
+"""What people state as other programs have it, and what that is in a description.
+
+Each is told in its own words, since the name of a similar key would lead on to the next mistake.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+from collections.abc import Callable, Iterator
+from itertools import count
+from typing import Any, NamedTuple
+
+from pvegen.describe.document.toml import format_toml_value
+from pvegen.describe.model.declarations import Table
+from pvegen.describe.model.kinds import NIC, is_value_of_kind
+from pvegen.diagnostic import GlossaryTerm, VerbatimText
+
+_MASKS = ("netmask", "mask", "prefix", "prefixlen", "prefix_length")
+_SEVERAL_NICS = ("nic", "nics", "port", "slaves", "members", "interfaces", "bond")
+# An interface's name is no longer, and nobody has a bond of more.
+_LONGEST_NAME, _MOST_NICS = 15, 8
+_NO_ADDRESS = frozenset({"dhcp", "auto", "automatic", "dynamic", "slaac", "static", "manual"})
+
+
+class ForeignSetting(NamedTuple):
+    """A mistake's code and facts, the key that states it, and the key that was meant."""
+
+    code: str
+    key: str
+    meant: str
+    facts: dict[str, Any]
+
+
+def correct_foreign_settings(
+    kind: type[Table], table: str, data: dict[str, Any], bonds: Callable[[], set[str]] = set
+) -> Iterator[ForeignSetting]:
+    """Those in a table's data; they are taken out of it, and what they certainly mean put in.
+
+    table: its name, as "node.bond"; bonds: finds the names that another one cannot have.
+    """
+    keys = kind.KEYS
+    for name in [name for name in _MASKS if name in data and name not in keys]:
+        yield _merge_netmask_into_address(name, data)
+    has_bonds = "nic" in keys and "bond" in keys
+    single = _SEVERAL_NICS if has_bonds else [name for name, key in keys.items() if key.kind is NIC and name != "name"]
+    for name in [name for name in data if name in single and _split_interface_names(data[name])]:
+        nics = _split_interface_names(data.pop(name))
+        yield _convert_nics_to_bond(name, "nic" if has_bonds else name, table, nics, bonds(), data)
+    for name in [name for name in data if "bond" in keys and re.fullmatch("bond[0-9]{1,4}", name)]:
+        if (
+            isinstance(data.get("bond", []), list)
+            and (nics := _split_interface_names(data[name]))
+            and all(map(_is_nic, nics))
+        ):
+            del data[name]
+            data["bond"] = [*data.get("bond", []), {"name": name, "nics": nics}]
+            lines = f'[[{table}.bond]]\nname = "{name}"\nnics = [{", ".join(map(format_toml_value, nics))}]'
+            yield ForeignSetting("PVE105", name, "", {"found": GlossaryTerm("array"), "lines": VerbatimText(lines)})
+    if "address_vlan" in keys and (number := _parse_integer(data.get("vlan"))):
+        del data["vlan"]
+        lines = f"[[{table}.vlan]]\nparent = {format_toml_value(str(data.get('nic') or 'eth0'))}\nid = {number}"
+        yield ForeignSetting("PVE144", "vlan", "address_vlan", {"number": number, "lines": VerbatimText(lines)})
+    for name in [name for name, value in data.items() if isinstance(value, str) and f"{name}_name" in keys]:
+        data.setdefault(f"{name}_name", value := data.pop(name))
+        yield ForeignSetting("PVE101", name, "", {"right": VerbatimText(f"{name}_name = {format_toml_value(value)}")})
+
+
+def correct_nodes_listed_by_name(data: dict[str, Any]) -> ForeignSetting | None:
+    """Nodes that one table lists with their addresses, pve1 = "10.0.0.251/24"; they become tables of their own, behind
+    those that there are."""
+    there = data.get("node", [])
+    for name in ("node", "nodes", "hosts"):
+        table = data.get(name)
+        if not isinstance(table, dict) or not table or not all(map(_is_address, table.values())):
+            continue
+        if set(table) & {"name", "address"}:
+            continue
+        if name != "node" and (not isinstance(there, list) or (name == "hosts" and there)):
+            continue
+        del data[name]
+        known = {one.get("name") for one in there if isinstance(one, dict)} if name != "node" else set()
+        addresses = {
+            node: address if "/" in address else f"{address}/24" for node, address in table.items() if node not in known
+        }
+        if not addresses:
+            return ForeignSetting("PVE148", name, "", {"header": "[[node]]", "names": []})
+        nodes = [{"name": node, "address": address} for node, address in addresses.items()]
+        lines = [
+            f"[[node]]\nname = {format_toml_value(one['name'])}\naddress = {format_toml_value(one['address'])}"
+            for one in nodes
+        ]
+        data["node"] = [*(there if name != "node" else []), *nodes]
+        return ForeignSetting(
+            "PVE150", name, "node", {"lines": VerbatimText("\n".join(lines[:_MOST_NICS])), "names": list(addresses)}
+        )
+    return None
+
+
+def _is_address(value: Any) -> bool:
+    try:
+        return isinstance(value, str) and bool(ipaddress.ip_interface(value))
+    except ValueError:
+        return False
+
+
+def is_address_method(value: Any) -> bool:
+    """Whether a value says how an address is come by, and is none."""
+    return isinstance(value, str) and value.strip().lower() in _NO_ADDRESS
+
+
+def _is_nic(value: str) -> bool:
+    return is_value_of_kind(NIC, value)
+
+
+def _merge_netmask_into_address(name: str, data: dict[str, Any]) -> ForeignSetting:
+    """A netmask beside an address that then belongs behind it."""
+    mask, address = data.pop(name), data.get("address")
+    right = "10.0.0.251/24"
+    if isinstance(address, str) and "/" not in address:
+        try:
+            right = ipaddress.IPv4Interface(f"{address}/{str(mask).strip('/')}").with_prefixlen
+        except ValueError:
+            pass
+        else:
+            data["address"] = right
+    elif isinstance(address, str):
+        right = address
+    return ForeignSetting("PVE137", name, "", {"right": right})
+
+
+def _parse_integer(value: Any) -> int | None:
+    """A whole number, also in quotes."""
+    text = str(value) if isinstance(value, int | str) and not isinstance(value, bool) else ""
+    return int(text) if re.fullmatch("[1-9][0-9]{0,3}", text) else None
+
+
+def _split_interface_names(value: Any) -> list[str]:
+    """The interfaces that a list names, or a text of several names; none where it is something else."""
+    if isinstance(value, str):
+        value = re.split(r"[,;\s]+", value.strip())
+        return value if len(value) > 1 and all(is_value_of_kind(NIC, nic) for nic in value) else []
+    return value if isinstance(value, list) and all(isinstance(nic, str) for nic in value) else []
+
+
+def _convert_nics_to_bond(
+    name: str, meant: str, table: str, nics: list[str], bonds: set[str], data: dict[str, Any]
+) -> ForeignSetting:
+    """Several NICs where one interface is to stand: they are a bond's. meant: the key that is to name it."""
+    from pvegen.catalogue import escape_unprintable
+
+    shown = ", ".join(escape_unprintable(f'"{nic[:_LONGEST_NAME]}"') for nic in nics[:_MOST_NICS])
+    if len(nics) == 1:
+        return ForeignSetting("PVE145", name, meant, {"right": VerbatimText(f"{meant} = {shown}")})
+    bond = next(bond for number in count() if (bond := f"bond{number}") not in bonds)
+    lines = f'[[{table.partition(".")[0]}.bond]]\nname = "{bond}"\nnics = [{shown}]'
+    code = "PVE146" if meant in data else "PVE138"
+    return ForeignSetting(
+        code, name, meant, {"right": VerbatimText(f'{meant} = "{bond}"'), "lines": VerbatimText(lines), "bond": bond}
+    )

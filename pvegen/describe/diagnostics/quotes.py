@@ -1,0 +1,63 @@
+"""Texts whose quotes or backslashes are wrong, as mistakes that say what to write."""
+
+from __future__ import annotations
+
+import re
+
+from pvegen.describe.document.source import Place, Source
+from pvegen.describe.document.toml import is_toml_statement
+from pvegen.describe.model.kinds import Kind
+from pvegen.describe.model.lookup import collect_key_types, find_tables_with_key
+from pvegen.diagnostic import Diagnostic
+
+# What word processors and phones make of a quote.
+_TYPOGRAPHIC = "“”„‟‘’‚‛«»‹›"
+_TO_PLAIN = str.maketrans(dict.fromkeys(_TYPOGRAPHIC, '"'))
+# Texts and comments; a quote that closes nowhere is "open".
+_QUOTED = r"""#[^\n]*|\"{3}.*?\"{3}|'{3}.*?'{3}|(?P<open>\"{3}|'{3})|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|(?P<one>["'])"""
+_QUOTES = "\"'"
+ANY_PAIR = 'key = "text"'
+"""What is right of a line that nobody can put right."""
+
+
+def diagnose_unclosed_string(source: Source, place: Place) -> Diagnostic:
+    """The mistake of a text that is not closed: where it begins, and its line put right where one quote does that."""
+    text = source.text or ""
+    found = (quoted for quoted in re.finditer(_QUOTED, text, re.DOTALL) if quoted["open"] or quoted["one"])
+    opening = next((quoted.start() for quoted in found), None)
+    right = ANY_PAIR
+    if opening is not None:
+        row, start = text.count("\n", 0, opening), opening - text.rfind("\n", 0, opening)
+        line = source.lines[row]
+        place = Place(row + 1, start, row + 1, len(line.rstrip()) + 1)
+        inside, blank, comment = line[start:].partition(" #")
+        closed = f'"{inside.strip().strip(_QUOTES)}"'
+        if collect_key_types(line.split("=")[0].strip()) == {"array"} and "[" not in line:
+            closed = f"[{closed}]"
+        closed = line[: start - 1] + closed
+        if len(line) <= 1000 and inside.strip(_QUOTES + " ") and is_toml_statement(closed):
+            right = (closed + blank + comment).strip()
+    return Diagnostic("PVE022", source, place=place, facts={"right": right})
+
+
+def diagnose_typographic_quotes(source: Source, place: Place) -> Diagnostic | None:
+    """The mistake of a line whose quotes are typographic ones, and what it is with plain ones."""
+    line = source.lines[place.line - 1]
+    if line[place.column - 1 : place.column] not in tuple(_TYPOGRAPHIC) or len(line) > 1000:
+        return None
+    facts = {"character": line[place.column - 1], "right": line.split("#")[0].translate(_TO_PLAIN).strip()}
+    return Diagnostic("PVE035", source, place=place, facts=facts)
+
+
+def diagnose_backslash(source: Source, place: Place) -> Diagnostic:
+    """The mistake of a backslash in text, and what the line is without: before a prefix a slash was meant."""
+    line = source.lines[place.line - 1]
+    at = line.rfind("\\", 0, place.column)
+    right = re.sub(r"\\", "", re.sub(r"(?<=\d)\\(?=\d+[\"'])", "/", line)).strip()
+    kinds = [
+        key.kind for _, key in find_tables_with_key(line.split("=")[0].strip(' \t"')) if isinstance(key.kind, Kind)
+    ]
+    if any(kind.faults is not None and not kind.faults("a\\b") for kind in kinds):
+        right = re.sub(r"\\+", lambda found: "\\\\", line).strip()
+    place = Place(place.line, at + 1, place.line, at + 2)
+    return Diagnostic("PVE025", source, place=place, facts={"right": right})

@@ -1,0 +1,118 @@
+"""What a description should state instead of what it does, as facts of the mistakes that advise it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from pvegen.describe.diagnostics.examples import suggest_example_value, suggest_table_lines
+from pvegen.describe.document.source import Path
+from pvegen.describe.document.toml import parse_toml
+from pvegen.describe.model import kinds
+from pvegen.describe.model.declarations import Key, Table
+from pvegen.describe.model.kinds import Kind, is_value_of_kind
+from pvegen.describe.model.lookup import format_table_name, render_required_keys
+from pvegen.diagnostic import VerbatimText
+from pvegen.targets import Targets, suggestions
+
+# So many tables are written out for whoever states them as values.
+_MOST_TABLES = 4
+
+
+def diagnose_missing_key(key: Key, path: Path, data: dict[str, Any], targets: Targets) -> tuple[str, dict[str, Any]]:
+    """The code and the facts of a required key or table that is left out; data: the whole description's."""
+    if isinstance(key.kind, type):
+        lines = render_required_keys(key.kind)
+        if key.many:
+            return "PVE115", {"example": _make_sample(lines)}
+        stated = [line for line in lines if not line.startswith("target")]
+        return "PVE114", {"example": _make_sample([*stated, *suggestions.format_target_choices(targets)])}
+    if key.kind is kinds.TARGET:
+        return "PVE143", {"choice": _make_sample(suggestions.format_target_choices(targets))}
+    if isinstance(key.kind, Kind) and "enum" in key.kind.schema:
+        return "PVE143", {"choice": _make_sample([f'{path[-1]} = "{word}"' for word in key.kind.schema["enum"]])}
+    if path == ("format",):
+        return "PVE149", {"example": VerbatimText(f"format = {key.example}")}
+    return "PVE110", {
+        "table": format_table_name(path[:-1]),
+        "example": VerbatimText(f"{path[-1]} = {suggest_example_value(key, path, data)}"),
+    }
+
+
+def suggest_tables_for_value(key: Key, path: Path, value: Any, data: dict[str, Any]) -> VerbatimText:
+    """The lines of the tables that a value stands for, or each item of a list."""
+    assert isinstance(key.kind, type)
+    kind: type[Table] = key.kind
+    name, first = next(iter(kind.KEYS.items()))
+    if isinstance(first.kind, type):  # it holds nothing but tables
+        return suggest_tables_for_value(first, (*path, name), value, data)
+    header = f"[[{format_table_name(path)}]]" if key.many else f"[{format_table_name(path)}]"
+    lines: list[str] = []
+    made: list[dict[str, Any]] = []
+    for item in (value if isinstance(value, list) and key.many else [value])[:_MOST_TABLES]:
+        table = suggest_table_lines(kind, item, (*path, len(made)), {**data, str(path[0]): made})
+        lines += [header, *table]
+        made.append(parse_toml("\n".join(table)))
+    return _make_sample(lines)
+
+
+def suggest_target(value: str, targets: Targets) -> dict[str, Any]:
+    """The facts of a text that is no target's name, but means one; none where it means nothing."""
+    meant = suggestions.guess_target_name(value, targets)
+    return {"nearest": meant, "known": targets.list_names()} if meant else {}
+
+
+# What others call a choice: the modes of a bond by their numbers, types of storages by their names.
+_CHOICES = {
+    "0": "balance-rr", "1": "active-backup", "2": "balance-xor", "3": "broadcast", "4": "802.3ad", "5": "balance-tlb",
+    "6": "balance-alb", "lacp": "802.3ad",
+    "directory": "dir", "folder": "dir", "lvm-thin": "lvmthin", "lvm_thin": "lvmthin", "samba": "cifs", "smb": "cifs",
+    "zfs": "zfspool",
+    "false": "prohibit-password", "no": "prohibit-password", "true": "yes", "without-password": "prohibit-password",
+}  # fmt: skip
+
+
+def suggest_choice(value: str, words: Sequence[str]) -> str | None:
+    """Which of a few words one means that is none of them; None where it means none."""
+    meant = _CHOICES.get(value.lower(), value.lower())
+    return meant if meant in words else None
+
+
+def suggest_host_name(value: str, data: dict[str, Any]) -> str:
+    """The name of a host that a text comes to, without its domain and what no name may have; of an address that of its
+    node. data: the whole description's."""
+    if re.fullmatch(r"[0-9.]+(?:/[0-9]+)?|[0-9A-Fa-f:]*:[0-9A-Fa-f:]*", value):
+        nodes = [node for node in data.get("node") or () if isinstance(node, dict)]
+        address = value.partition("/")[0]
+        found = [node.get("name") for node in nodes if str(node.get("address")).partition("/")[0] == address]
+        return next(
+            (name for name in found if isinstance(name, str) and is_value_of_kind(kinds.NODE_NAME, name)), "pve1"
+        )
+    return re.sub(r"[^a-z0-9-]+", "-", value.partition(".")[0].lower())[:63].strip("-") or "pve1"
+
+
+def iter_bond_names(path: Path, data: dict[str, Any]) -> Iterator[str]:
+    """The names of the bonds that a table can use, as they are stated: its node's, and those of all nodes."""
+    tables = [data.get("network")]
+    nodes = data.get("node")
+    if path[:1] == ("node",) and isinstance(nodes, list):
+        tables += nodes[path[1] : path[1] + 1] if isinstance(path[1], int) else []
+    for table in tables:
+        found = table.get("bond") if isinstance(table, dict) else None
+        yield from (str(bond.get("name")) for bond in found or () if isinstance(bond, dict))
+
+
+def split_into_list_items(kind: Kind, value: Any) -> list[str]:
+    """What was meant by one value for a list: the parts of a text where each is an item, and the whole is none."""
+    if not isinstance(value, str):
+        return [str(value)]
+    parts = re.split(r"[,;\s]+", value.strip())
+    meant = (
+        parts if not is_value_of_kind(kind, value) and all(is_value_of_kind(kind, part) for part in parts) else [value]
+    )
+    return [f'"{item}"' for item in meant]
+
+
+def _make_sample(lines: list[str]) -> VerbatimText:
+    return VerbatimText("\n".join(lines))

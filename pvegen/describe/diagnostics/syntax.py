@@ -1,0 +1,300 @@
+"""What tomllib says of a text that is no TOML, as mistakes that say what to do.
+
+tomllib's message ends in the place; its words decide the code, and for two
+frequent slips (text without quotes, a key stated twice) the line itself does.
+"""
+
+from __future__ import annotations
+
+import re
+
+from pvegen.describe.diagnostics import pasted_text
+from pvegen.describe.diagnostics.headers import guess_intended_header
+from pvegen.describe.diagnostics.quotes import (
+    ANY_PAIR,
+    diagnose_backslash,
+    diagnose_typographic_quotes,
+    diagnose_unclosed_string,
+)
+from pvegen.describe.document.source import Place, Source
+from pvegen.describe.document.toml import is_toml_statement
+from pvegen.describe.model.kinds import Kind, ListOf
+from pvegen.describe.model.lookup import SEVERAL, collect_key_types, find_tables_with_key
+from pvegen.diagnostic import Diagnostic, VerbatimText
+
+# The first words of tomllib's messages (CPython, Lib/tomllib/_parser.py) -> code.
+_CODES = (
+    ("Cannot overwrite a value", "PVE021"),
+    ("Cannot declare", "PVE021"),
+    ("Cannot mutate immutable namespace", "PVE021"),
+    ("Cannot redefine namespace", "PVE021"),
+    ("Duplicate inline table key", "PVE021"),
+    ("Illegal character '\\n'", "PVE022"),
+    ("Found invalid character '\\n'", "PVE022"),
+    ("Unterminated string", "PVE022"),
+    ('Expected "\'"', "PVE022"),
+    ("Expected \"'''\"", "PVE022"),
+    ("Illegal character", "PVE024"),
+    ("Found invalid character", "PVE024"),
+    ("Unescaped '\\'", "PVE025"),
+    ("Invalid hex value", "PVE025"),
+    ("Escaped character", "PVE025"),
+    ("Expected '=' after a key", "PVE026"),
+    ("Unclosed array", "PVE027"),
+    ("Unclosed inline table", "PVE027"),
+    ("Expected ']' at the end", "PVE028"),
+    ("Expected ']]' at the end", "PVE028"),
+    ("Invalid date or datetime", "PVE023"),
+    ("Invalid value", "PVE023"),
+    ("Expected newline", "PVE031"),
+)
+_PLACE = re.compile(r" \(at (?:line (\d+), column (\d+)|end of document)\)\Z")
+# key = text without quotes, or without the first of them, up to a comment
+_BARE = re.compile(r"""\s*"?([\w-]+)"?\s*=\s*([^\s"'\[{#=][^"'#=]*?)["']?\s*(?:\#.*)?\Z""")
+_TRUTH = {"true": "true", "yes": "true", "on": "true", "false": "false", "no": "false", "off": "false"}
+# What other languages have for no value.
+_NOTHING = ("none", "null", "nil", "undefined", "~")
+BLANK = re.compile("[\u00a0\u2000-\u200b\u202f\u205f\u2060\u3000\ufeff]")
+"""Characters that look like a blank or like nothing."""
+FRAME = re.compile(r"\s*(?:```|~~~)")
+"""How Markdown frames code."""
+CONFLICT = re.compile(r"(?:<{7}|={7}|>{7})(?: |$)")
+"""How git divides two versions of lines that it could not merge."""
+_ENDS_IN_COMMA = re.compile(r"([,;])[\s,;]*(?:#.*)?\Z")
+_OTHER_COMMENT = re.compile(r"(//|--|;)\s*([^\s,;].*)")
+_HEADER = re.compile(r"\s*\[\s*([A-Za-z0-9_.-]+)\s*\]\s*(?:\#.*)?")
+# What begins something new, so that a list above it was left open.
+_BEGINS = re.compile(r"\s*(?:[A-Za-z0-9_-]+\s*=|\[{1,2}\s*[A-Za-z_][A-Za-z0-9_.-]*\s*\])")
+_PAIR = r"""[\w-]+\s*=\s*(?:"(?:[^"\\]|\\.)*"|'[^']*'|\[[^\[\]]*\]|[^\s"'\[\]{},;=#]+)"""
+_PAIRS = rf"\s*(?P<header>\[+[\w.-]+\]+)?\s*(?P<pairs>{_PAIR}(?:(?:\s+|\s*[,;]\s*){_PAIR})*)\s*(?:\#.*)?"
+_NO_EQUALS = re.compile(r"""\s*(["']?)([A-Za-z0-9_-]+)\1\s*:?[=-]*>?\s*([^\s:=].*)""")
+# A key that is written as several words.
+_WORDS = re.compile(r"\s*([A-Za-z]\w*(?: +[A-Za-z0-9]\w*)+)\s*[=:]\s*(\S.*)")
+_TWO_EQUALS = re.compile(r"\s*[\w-]+\s*=[=>]")
+_STRINGS_AND_COMMENTS = re.compile(r""""(?:[^"\\]|\\.)*"|'[^']*'|\#.*""")
+
+
+def diagnose_syntax_error(source: Source, error: Exception) -> Diagnostic:
+    """The mistake behind an exception of tomllib's (ValueError, RecursionError) for this text."""
+    if isinstance(error, RecursionError) or "nested" in str(error):
+        return Diagnostic("PVE029", source, part="file")
+    words = str(error)
+    found = _PLACE.search(words)
+    if found is None:
+        return Diagnostic("PVE030", source, part="file")
+    words = words[: found.start()]
+    place = _locate_parser_error(source, found)
+    copied = (
+        _diagnose_copy_artifacts(source, place)
+        or pasted_text.diagnose_line_prefixes(source)
+        or pasted_text.diagnose_pasted_interface(source, place)
+    )
+    if (
+        copied := copied
+        or pasted_text.diagnose_pasted_commands(source, place)
+        or pasted_text.diagnose_foreign_comment(source, place)
+    ):
+        return copied
+    code = next((code for start, code in _CODES if words.startswith(start)), "PVE020")
+    if code in ("PVE020", "PVE026", "PVE023") and (header := guess_intended_header(source.lines[place.line - 1])):
+        line = source.lines[place.line - 1]
+        place = Place(place.line, len(line) - len(line.lstrip()) + 1, place.line, len(line.rstrip()) + 1)
+        return Diagnostic("PVE042", source, place=place, facts={"header": header})
+    if code in ("PVE023", "PVE031", "PVE027") and (opening := _find_unclosed_list(source, place)):
+        return Diagnostic("PVE027", source, place=opening, facts={"until": place.line - 1})
+    if code == "PVE023" and _TWO_EQUALS.match(source.lines[place.line - 1]):
+        return _diagnose_missing_equals_sign(source, place)
+    if code == "PVE020" and (brace := _diagnose_inline_table(source, place)):
+        return brace
+    if code == "PVE028":
+        return _diagnose_unclosed_header(source, place)
+    if code in ("PVE023", "PVE031"):
+        found_there = (
+            _diagnose_trailing_text(source, place)
+            or diagnose_typographic_quotes(source, place)
+            or _diagnose_several_statements(source, place)
+            or _diagnose_unquoted_string(source, place)
+        )
+        return found_there or Diagnostic(code, source, place=place)
+    if code == "PVE021":
+        return _diagnose_single_brackets(source, place) or _diagnose_repeated_key(source, place)
+    if code == "PVE022":
+        return diagnose_unclosed_string(source, place)
+    if code == "PVE025":
+        return diagnose_backslash(source, place)
+    if code == "PVE026":
+        return _diagnose_missing_equals_sign(source, place)
+    if code == "PVE027":
+        place = _find_opening_bracket(source, place)
+    return Diagnostic(code, source, place=place, facts={"said": words})
+
+
+def _locate_parser_error(source: Source, found: re.Match[str]) -> Place:
+    """One character, as tomllib names it; past the end it is the end of the last line with something on it."""
+    if found[1]:
+        return Place(int(found[1]), int(found[2]), int(found[1]), int(found[2]) + 1)
+    lines = (source.text or "").rstrip().split("\n")
+    return Place(len(lines), len(lines[-1]) + 1, len(lines), len(lines[-1]) + 2)
+
+
+def _find_opening_bracket(source: Source, place: Place) -> Place:
+    """The bracket that opens the value in which a place is."""
+    for row in range(place.line - 1, -1, -1):
+        line = source.lines[row] if row < place.line - 1 else source.lines[row][: place.column - 1]
+        if found := re.search(r"=\s*([\[{])", line):
+            return Place(row + 1, found.start(1) + 1, row + 1, found.end(1) + 1)
+    return place
+
+
+def _diagnose_unquoted_string(source: Source, place: Place) -> Diagnostic | None:
+    """The mistake of a line whose value only lacks its quotes."""
+    line = source.lines[place.line - 1]
+    bare = _BARE.match(line)
+    if bare is None or len(line) > 1000:
+        return None
+    key, value = bare[1], bare[2]
+    if value.lower() in _NOTHING and not _is_choice(key, value.lower()):
+        return Diagnostic("PVE132", source, place=place, facts={"key": key})
+    start, end = bare.span(2)
+    end += line[end : end + 1] in ('"', "'")
+    place = Place(place.line, start + 1, place.line, end + 1)
+    types = collect_key_types(key)
+    truth = _TRUTH.get(value.lower())
+    if truth and (value.lower() in ("true", "false") or "boolean" in types):
+        return Diagnostic("PVE033", source, place=place, facts={"key": key, "value": value, "right": truth})
+    if types == {"integer"}:
+        return Diagnostic("PVE034", source, place=place, facts={"key": key, "value": value})
+    right = f'["{value}"]' if types == {"array"} else f'"{value}"'
+    return Diagnostic("PVE032", source, place=place, facts={"key": key, "value": value, "right": right})
+
+
+def _is_choice(key: str, word: str) -> bool:
+    """Whether a word is one of those that a key takes."""
+    kinds = (
+        known.kind.item if isinstance(known.kind, ListOf) else known.kind for _, known in find_tables_with_key(key)
+    )
+    return any(word in kind.schema.get("enum", ()) for kind in kinds if isinstance(kind, Kind))
+
+
+def _diagnose_copy_artifacts(source: Source, place: Place) -> Diagnostic | None:
+    """The mistake of what came along from a page or a chat: its blanks, or the frame around the text."""
+    line = source.lines[place.line - 1]
+    if BLANK.match(line, place.column - 1):
+        return Diagnostic("PVE038", source, place=place, facts={"count": len(BLANK.findall(source.text or ""))})
+    if CONFLICT.match(line):
+        return Diagnostic("PVE049", source, place=place)
+    return Diagnostic("PVE039", source, place=place) if FRAME.match(line) else None
+
+
+def _diagnose_trailing_text(source: Source, place: Place) -> Diagnostic | None:
+    """The mistake of a line that ends like an item of a list, or in another language's comment, and what is right."""
+    line, right = source.lines[place.line - 1], source.lines[place.line - 1][: place.column - 1].strip()
+    found = _ENDS_IN_COMMA.match(line, place.column - 1)
+    if found is None and (found := _OTHER_COMMENT.match(line, place.column - 1)):
+        right = f"{right}  # {found[2]}"
+    if found is None or len(line) > 1000:
+        return None
+    return Diagnostic("PVE037", source, place=place, facts={"mark": found[1], "right": right})
+
+
+def _diagnose_several_statements(source: Source, place: Place) -> Diagnostic | None:
+    """The mistake of a line that states several things, and the lines that are right."""
+    line = source.lines[place.line - 1]
+    if len(line) > 1000 or not line.isprintable() or not (found := re.fullmatch(_PAIRS, line)):
+        return None
+    parts = [found["header"], *re.findall(_PAIR, found["pairs"])]
+    right = "\n".join(part for part in parts if part)
+    return Diagnostic("PVE040", source, place=place, facts={"right": VerbatimText(right)}) if "\n" in right else None
+
+
+def _diagnose_missing_equals_sign(source: Source, place: Place) -> Diagnostic:
+    """The mistake of a key without its equals sign, and the line put right if its value can be told."""
+    right = ANY_PAIR
+    line = source.lines[place.line - 1][:1000]
+    if (words := _WORDS.match(line)) and find_tables_with_key("_".join(words[1].lower().split())):
+        line = f"{'_'.join(words[1].lower().split())} = {words[2]}"
+    if found := _NO_EQUALS.match(line):
+        key, value = found[2], found[3].strip()
+        value = value if is_toml_statement(f"{key} = {value}") else value.rstrip(",; ")
+        guesses = [f"{key} = {value}", f'{key} = "{value}"' if "string" in collect_key_types(key) else ""]
+        right = next((guess for guess in guesses if is_toml_statement(guess)), right)
+    return Diagnostic("PVE026", source, place=place, facts={"right": right})
+
+
+def _diagnose_unclosed_header(source: Source, place: Place) -> Diagnostic:
+    """The mistake of a header without its closing bracket, and the header that is right."""
+    line = source.lines[place.line - 1]
+    name = re.sub(r"[^\w.-]", "", line.partition("#")[0])
+    brackets = 2 if name.partition(".")[0] in SEVERAL and "." not in name else min(2, line.count("["))
+    right = guess_intended_header(name) or "[" * brackets + name + "]" * brackets
+    return Diagnostic("PVE028", source, place=place, facts={"header": right})
+
+
+def _diagnose_inline_table(source: Source, place: Place) -> Diagnostic | None:
+    """The mistake of a table in braces that goes on after a line's end, or after its last comma."""
+    for row in range(place.line - 1, -1, -1):
+        bare = _STRINGS_AND_COMMENTS.sub("", source.lines[row])
+        if bare.count("{") > bare.count("}") or (row == place.line - 1 and re.search(r"\{.*,\s*\}", bare)):
+            keys = (re.match(r"\s*([\w-]+)\s*=", line) for line in source.lines[row::-1])
+            key = next((found[1] for found in keys if found), "")
+            column = source.lines[row].index("{") + 1
+            there = Place(row + 1, column, row + 1, column + 1)
+            return Diagnostic("PVE050", source, place=there, facts={"header": guess_intended_header(key) or "[[node]]"})
+        if row < place.line - 1 and bare.strip() and not bare.rstrip().endswith((",", "{", "[")):
+            return None
+    return None
+
+
+def _find_unclosed_list(source: Source, place: Place) -> Place | None:
+    """The bracket of a list above that is still open where something else begins."""
+    if not _BEGINS.match(source.lines[place.line - 1]):
+        return None
+    depth = 0
+    for row in range(place.line - 2, -1, -1):
+        line = source.lines[row]
+        bare = _STRINGS_AND_COMMENTS.sub(lambda found: " " * len(found[0]), line)
+        depth += bare.count("[") - bare.count("]")
+        if depth > 0 and (found := re.search(r"=\s*(\[)", bare)):
+            return Place(row + 1, found.start(1) + 1, row + 1, found.end(1) + 1)
+        if _BEGINS.match(line):
+            return None
+    return None
+
+
+def _diagnose_single_brackets(source: Source, place: Place) -> Diagnostic | None:
+    """The mistake of a [table] beside [[table]]s of its name."""
+    row = place.line - 1
+    above = [line.split("#")[0].strip() for line in source.lines[:row]]
+    here = source.lines[row].split("#")[0].strip()
+    if here.startswith("[[") and here[1:-1] in above:
+        row = above.index(here[1:-1])
+    elif f"[{here}]" not in above:
+        return None
+    found = _HEADER.fullmatch(source.lines[row])
+    if found is None:
+        return None
+    place = Place(row + 1, found[0].index("[") + 1, row + 1, found[0].index("]") + 2)
+    return Diagnostic("PVE109", source, place=place, facts={"key": found[1], "header": f"[[{found[1]}]]"})
+
+
+def _diagnose_repeated_key(source: Source, place: Place) -> Diagnostic:
+    """A key or table that stands twice: where it does so, and where it stands first."""
+    from pvegen.describe.document import positions
+
+    again = positions.find_repeated_key(source.text or "")
+    if again is None:
+        return Diagnostic("PVE020", source, place=place, facts={"said": ""})
+    path, (row, _, _, _), (first, _, _, _) = again
+    line = source.lines[row]
+    start = len(line) - len(line.lstrip())
+    key = ".".join(str(part) for part in path if isinstance(part, str))
+    if line.lstrip().startswith("[") and "=" in source.lines[first]:
+        stated = source.lines[first]
+        start = len(stated) - len(stated.lstrip()) + 1
+        place = Place(first + 1, start, first + 1, len(stated.partition("=")[0].rstrip()) + 1)
+        return Diagnostic("PVE148", source, place=place, facts={"key": key, "header": line.partition("#")[0].strip()})
+    if _HEADER.fullmatch(line):
+        place = Place(row + 1, start + 1, row + 1, len(line.rstrip()) + 1)
+        return Diagnostic("PVE045", source, place=place, facts={"key": key, "first": first + 1})
+    place = Place(row + 1, start + 1, row + 1, len(line[start:].split("=")[0].split("#")[0].rstrip()) + start + 1)
+    return Diagnostic("PVE021", source, place=place, facts={"key": key, "first": first + 1})

@@ -1,0 +1,61 @@
+"""Settings that people look for where a description has none, and what they do instead."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from pvegen.describe.document.source import Path
+from pvegen.describe.document.toml import format_toml_value
+from pvegen.describe.model.characters import Fault
+from pvegen.describe.model.kinds import is_value_of_kind
+from pvegen.describe.model.kinds_cluster import MAIL
+from pvegen.describe.model.lookup import SEVERAL, format_table_name
+from pvegen.describe.model.placeholders import AGAIN
+from pvegen.diagnostic import GlossaryTerm, VerbatimText
+
+_GUESTS = "vm vms guest guests ct cts container containers lxc qemu kvm"
+_NOTES = "comment comments description note notes"
+# Table -> names of keys, with what the catalogue's [words] have to say of them.
+_INSTEAD = {
+    "": ((_GUESTS, "no_guests"), ("include includes import", "no_include"), ("hosts", "no_hosts")),
+    "cluster": ((_GUESTS, "no_guests"), ("master primary leader", "no_master")),
+    "network": (("dhcp", "no_dhcp"), (_NOTES, "no_comment")),
+    "node": (
+        ("dhcp", "no_dhcp"), (_NOTES, "no_comment"), ("master primary leader main role first", "no_master"),
+    ),
+    "ssh": (
+        ("port ports", "no_ssh_port"), ("user username login", "no_ssh_user"),
+        ("key keys authorized_keys public_key public_keys ssh_key ssh_keys", "no_ssh_keys"),
+    ),
+    "web": (("port ports", "no_web_port"),),
+}  # fmt: skip
+_MAIL = ("email", "mail", "mailto", "to", "recipient", "recipients", "notify", "address")
+_IN_FORCE = ("enable", "enabled", "active", "on")
+
+
+def diagnose_unsupported_key(path: Path, name: str, value: Any, data: dict[str, Any]) -> Fault | None:
+    """What to say of a key that many expect in a table; None for all others. data: the whole description's."""
+    table, called = format_table_name(path).lstrip(AGAIN), name.lower()
+    if table == "watch" and called in _MAIL:
+        return Fault("PVE153", {"lines": _build_root_email_sample(value, data)})
+    if called in _IN_FORCE and isinstance(value, bool) and len(path) == 1 and table not in SEVERAL:
+        return Fault("PVE152", {"advice": GlossaryTerm("in_force" if value else "not_in_force")})
+    said = next((text for names, text in _INSTEAD.get(table, ()) if called in names.split()), None)
+    if said is None or (said == "no_hosts" and not data.get("node")):
+        return None
+    return Fault("PVE152", {"advice": GlossaryTerm(said)})
+
+
+def _build_root_email_sample(value: Any, data: dict[str, Any]) -> VerbatimText:
+    """The lines that state root's address, without a header where root is described already."""
+    address = value[0] if isinstance(value, list) and value else value
+    stated = (
+        format_toml_value(address)
+        if isinstance(address, str) and is_value_of_kind(MAIL, address)
+        else '"admin@example.org"'
+    )
+    users = data.get("user")
+    for user in users if isinstance(users, list) else ():
+        if isinstance(user, dict) and user.get("name") == "root@pam":
+            return VerbatimText(f"email = {stated}   # below the [[user]] root@pam")
+    return VerbatimText(f'[[user]]\nname = "root@pam"\nemail = {stated}')

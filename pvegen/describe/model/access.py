@@ -1,0 +1,261 @@
+"""The description's tables of people and rights."""
+
+from __future__ import annotations
+
+from pvegen.describe.model import kinds
+from pvegen.describe.model import kinds_cluster as own
+from pvegen.describe.model.declarations import LEFT, Table, declare_key, declare_option
+from pvegen.describe.model.kinds import ListOf
+from pvegen.pve import access as known
+
+
+class Realm(Table):
+    """Where users are authenticated: a domain, a directory, the nodes' own accounts."""
+
+    FILE = "`/etc/pve/domains.cfg`: "
+
+    name: str = declare_key(own.REALM_NAME, "Its name; users log in as name@realm.", "`<type>: <name>`", '"corp"')
+    type: str = declare_key(
+        kinds.make_choice_kind(*known.REALMS),
+        "Its type: Active Directory, LDAP, OpenID Connect, or one of the built-in realms `pam` and `pve`, which "
+        "always exist.",
+        "`<type>: <name>`",
+        '"ad"',
+    )
+    comment: str | None = declare_option(own.TEXT, "Its name in the login dialog.", '"Our domain"')
+    default: bool | None = declare_option(kinds.BOOLEAN, "Whether the login dialog selects it.", "true")
+    domain: str | None = declare_option(kinds.DOMAIN, "`ad`: the domain.", '"corp.example.org"', derived="")
+    server1: str | None = declare_option(
+        kinds.SERVER, "`ad`, `ldap`: the server.", '"dc1.corp.example.org"', derived=""
+    )
+    server2: str | None = declare_option(kinds.SERVER, "`ad`, `ldap`: the fallback server.", '"dc2.corp.example.org"')
+    port: int | None = declare_option(kinds.make_integer_kind(1, 65535), "`ad`, `ldap`: the servers' port.", "636")
+    mode: str | None = declare_option(
+        kinds.make_choice_kind("ldap", "ldaps", "ldap+starttls"),
+        "`ad`, `ldap`: the protocol; `ldap` sends passwords unencrypted.",
+        '"ldaps"',
+        "`mode`; before PVE 6.2 `secure`",
+    )
+    verify: bool | None = declare_option(
+        kinds.BOOLEAN, "`ad`, `ldap`: whether to verify the servers' certificates.", "true"
+    )
+    base_dn: str | None = declare_option(
+        own.DIRECTORY,
+        "`ldap`: where in the directory to search for users.",
+        '"ou=people,dc=example,dc=org"',
+        derived="",
+    )
+    user_attr: str | None = declare_option(
+        own.ATTRIBUTE, "`ldap`: the attribute that holds the login.", '"uid"', derived=""
+    )
+    bind_dn: str | None = declare_option(
+        own.DIRECTORY,
+        "`ad`, `ldap`: the account for searches. Its password is not in the description.",
+        '"cn=pve,dc=example,dc=org"',
+    )
+    filter: str | None = declare_option(
+        own.DIRECTORY,
+        "`ad`, `ldap`: which users a sync imports.",
+        '"(memberOf=cn=pve,dc=example,dc=org)"',
+    )
+    case_sensitive: bool | None = declare_option(
+        kinds.BOOLEAN,
+        "`ad`, `ldap`: whether logins are case-sensitive.",
+        "false",
+        "`case-sensitive`",
+    )
+    sync_time: str | None = declare_option(
+        own.TIME,
+        "`ad`, `ldap`: time of the daily import of users and groups from the directory.",
+        '"04:00"',
+        "`/etc/pve/jobs.cfg`: `realm-sync: sync-<name>`, `schedule`",
+        derived="by hand: `pveum realm sync`",
+    )
+    sync_scope: str | None = declare_option(
+        kinds.make_choice_kind("users", "groups", "both"),
+        "`ad`, `ldap`: what is imported at `sync_time`.",
+        '"users"',
+        "`/etc/pve/jobs.cfg`: `scope`",
+        derived=LEFT + "; a new sync imports both",
+    )
+    sync_removes: tuple[str, ...] | None = declare_option(
+        ListOf(kinds.make_choice_kind("acl", "entry", "properties")),
+        "`ad`, `ldap`: what to remove of users and groups that vanished from the directory: permissions (`acl`), the "
+        "entry itself (`entry`), properties changed here (`properties`).",
+        '["acl", "entry"]',
+        "`/etc/pve/jobs.cfg`: `remove-vanished`",
+        derived=LEFT + "; a new sync removes nothing",
+    )
+    issuer_url: str | None = declare_option(
+        own.WORD,
+        "`openid`: the provider.",
+        '"https://login.example.org/realms/main"',
+        "`issuer-url`",
+        derived="",
+    )
+    client_id: str | None = declare_option(
+        own.WORD,
+        "`openid`: the client ID at the provider. The client key is not in the description.",
+        '"pve"',
+        "`client-id`",
+        derived="",
+    )
+    username_claim: str | None = declare_option(
+        own.WORD,
+        "`openid`: the claim that becomes the user name; cannot be changed later.",
+        '"username"',
+        "`username-claim`",
+        derived="",
+    )
+    autocreate: bool | None = declare_option(
+        kinds.BOOLEAN,
+        "`openid`: whether a first login creates the user, without permissions.",
+        "true",
+    )
+    scopes: str | None = declare_option(own.LINE, "`openid`: the scopes to request.", '"email profile"')
+    groups_claim: str | None = declare_option(
+        own.WORD,
+        "`openid`: the claim that lists the user's groups.",
+        '"groups"',
+        "`groups-claim`",
+    )
+
+
+class Role(Table):
+    """A custom set of privileges, in addition to Proxmox VE's built-in roles."""
+
+    FILE = "`/etc/pve/user.cfg`: "
+
+    name: str = declare_key(own.GROUP_NAME, "Its name.", "`role:`", '"Operator"')
+    privileges: tuple[str, ...] = declare_key(
+        ListOf(own.PRIVILEGE, at_least=1),
+        "Its privileges.",
+        "`role:`",
+        '["VM.Audit", "VM.Console", "VM.PowerMgmt"]',
+    )
+
+
+class Group(Table):
+    """Users who share permissions."""
+
+    FILE = "`/etc/pve/user.cfg`: "
+
+    name: str = declare_key(own.GROUP_NAME, "Its name.", "`group:`", '"admins"')
+    comment: str | None = declare_option(own.TEXT, "What it is for.", '"Who runs the cluster"', "`group:`")
+
+
+class User(Table):
+    """A person or program that may log in."""
+
+    FILE = "`/etc/pve/user.cfg`: "
+
+    name: str = declare_key(own.USER_NAME, "The login, with its realm.", "`user:`", '"ivan@corp"')
+    groups: tuple[str, ...] | None = declare_option(
+        ListOf(own.GROUP_NAME),
+        "All groups that the user is in.",
+        '["admins"]',
+        "`group:`",
+        derived="left as they are",
+    )
+    enable: bool | None = declare_option(
+        kinds.BOOLEAN,
+        "Whether the user may log in.",
+        "true",
+        "`user:`",
+        derived=LEFT + "; a new one may",
+    )
+    expire: str | None = declare_option(
+        own.MOMENT,
+        "Day or moment from which the user may no longer log in.",
+        '"2027-01-31"',
+        "`user:`",
+    )
+    firstname: str | None = declare_option(own.TEXT, "First name.", '"Ivan"', "`user:`")
+    lastname: str | None = declare_option(own.TEXT, "Last name.", '"Petrov"', "`user:`")
+    email: str | None = declare_option(own.MAIL, "Email address.", '"ivan@example.org"', "`user:`")
+    comment: str | None = declare_option(own.TEXT, "A comment.", '"On call"', "`user:`")
+
+
+class Token(Table):
+    """An API token for a program; `sh <node>.sh secret` creates it and shows its value once."""
+
+    FILE = "`/etc/pve/user.cfg`: "
+
+    user: str = declare_key(own.USER_NAME, "The user it belongs to.", "`token:`", '"monitor@pve"')
+    name: str = declare_key(own.TOKEN_NAME, "Its name, two characters or more.", "`token:`", '"prometheus"')
+    privsep: bool | None = declare_option(
+        kinds.BOOLEAN,
+        "Whether it has its own permissions, limited by those of its user; if false, it has all of its user's.",
+        "false",
+        "`token:`",
+        derived=LEFT + "; a new one has its own",
+    )
+    expire: str | None = declare_option(
+        own.MOMENT,
+        "Day or moment from which it is no longer valid.",
+        '"2027-01-31"',
+        "`token:`",
+    )
+    comment: str | None = declare_option(own.TEXT, "What uses it.", '"Prometheus on mon1"', "`token:`")
+
+
+class Acl(Table):
+    """Permissions: who has which role on which path."""
+
+    FILE = "`/etc/pve/user.cfg`: "
+
+    path: str = declare_key(own.RIGHTS_PATH, "The object path, such as `/vms` or `/storage/data`.", "`acl:`", '"/vms"')
+    roles: tuple[str, ...] = declare_key(
+        ListOf(own.GROUP_NAME, at_least=1),
+        "All roles that these groups, users and tokens have there.",
+        "`acl:`",
+        '["PVEVMAdmin"]',
+    )
+    groups: tuple[str, ...] = declare_option(
+        ListOf(own.GROUP_NAME),
+        "The groups that have them.",
+        '["admins"]',
+        "`acl:`",
+        default=(),
+        derived="",
+    )
+    users: tuple[str, ...] = declare_option(
+        ListOf(own.USER_NAME),
+        "The users who have them.",
+        '["ivan@corp"]',
+        "`acl:`",
+        default=(),
+        derived="",
+    )
+    tokens: tuple[str, ...] = declare_option(
+        ListOf(own.TOKEN_ID),
+        "The tokens that have them.",
+        '["monitor@pve!prometheus"]',
+        "`acl:`",
+        default=(),
+        derived="",
+    )
+    propagate: bool | None = declare_option(
+        kinds.BOOLEAN,
+        "Whether it also applies to everything below the path.",
+        "false",
+        "`acl:`",
+        derived=LEFT + "; new permissions do",
+    )
+
+
+class Pool(Table):
+    """A set of guests and storages with common permissions."""
+
+    FILE = "`/etc/pve/user.cfg`: "
+
+    name: str = declare_key(own.POOL_NAME, "Its name; `web/shop` is a pool in the pool `web`.", "`pool:`", '"web"')
+    comment: str | None = declare_option(own.TEXT, "What it is for.", '"The web shop"', "`pool:`")
+    storages: tuple[str, ...] = declare_option(
+        ListOf(own.STORAGE_ID),
+        "Storages in it; it may also have guests and other storages.",
+        '["data"]',
+        "`pool:`",
+        default=(),
+        derived="",
+    )

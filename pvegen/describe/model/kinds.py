@@ -1,0 +1,327 @@
+"""Kinds of value that a description can hold: what each accepts, in one place.
+
+A kind turns one TOML value into a Python value or says why it cannot. It also
+knows its JSON Schema and how the reference page names it, so that reading,
+`pvegen schema` and `docs/description.md` cannot disagree.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+from collections.abc import Callable
+from typing import Any, NamedTuple
+
+
+class InvalidValue(Exception):
+    """A value is not of its kind.
+
+    code: the mistake's code in the catalogue; facts: what its message needs.
+    """
+
+    def __init__(self, code: str, **facts: object) -> None:
+        super().__init__(code)
+        self.code = code
+        self.facts = facts
+
+
+class Kind(NamedTuple):
+    """One kind of value.
+
+    name: how the reference page calls it; base: "string", "integer", "boolean", or two of them ("boolean or string");
+    parse: base value -> Python value, or Rejected; schema: JSON Schema of it;
+    free: whether it is text for people, in any alphabet; faults: what finds wrong characters where these are others
+    than usual (`characters`).
+    """
+
+    name: str
+    base: str
+    parse: Callable[[Any], Any]
+    schema: dict[str, Any] = {}  # noqa: RUF012 - nobody changes it
+    free: bool = False
+    faults: Callable[[str], list[Any]] | None = None
+
+
+def is_value_of_kind(kind: Kind, value: Any) -> bool:
+    """Whether a value, of the type that a kind has, is one of that kind."""
+    try:
+        kind.parse(value)
+    except InvalidValue:
+        return False
+    return True
+
+
+class ListOf(NamedTuple):
+    """A TOML array whose items are all of one kind."""
+
+    item: Kind
+    at_least: int = 0
+
+
+def make_pattern_kind(
+    name: str,
+    shape: str,
+    code: str,
+    max_length: int | None = None,
+    make: Callable[[re.Match[str]], Any] = lambda found: found[0],
+    **facts: object,
+) -> Kind:
+    """A string kind given by a regular expression; a value that does not fit is mistake `code`, with these facts.
+
+    make: what becomes of one that fits.
+    """
+
+    def parse(value: str) -> Any:
+        found = re.fullmatch(shape, value)
+        if not found or (max_length is not None and len(value) > max_length):
+            raise InvalidValue(code, value=value, **facts)
+        return make(found)
+
+    schema: dict[str, Any] = {"type": "string", "pattern": f"^(?:{shape})$"}
+    if max_length is not None:
+        schema["maxLength"] = max_length
+    return Kind(name, "string", parse, schema)
+
+
+def make_choice_kind(*words: str) -> Kind:
+    """One of a few words."""
+
+    def parse(value: str) -> str:
+        if value not in words:
+            raise InvalidValue("PVE112", value=value, words=words)
+        return value
+
+    return Kind("one of " + ", ".join(f'"{w}"' for w in words), "string", parse, {"enum": list(words)})
+
+
+def make_integer_kind(low: int, high: int, unit: str = "", code: str = "PVE113") -> Kind:
+    """A whole number from low to high, both allowed."""
+
+    def parse(value: int) -> int:
+        if not low <= value <= high:
+            raise InvalidValue(code, value=value, low=low, high=high)
+        return value
+
+    name = f"integer {low}-{high}" + (f", {unit}" if unit else "")
+    return Kind(name, "integer", parse, {"type": "integer", "minimum": low, "maximum": high})
+
+
+BOOLEAN = Kind("boolean", "boolean", lambda value: value, {"type": "boolean"})
+
+# A DNS label, at most 63 characters long (RFC 1035).
+_LABEL = "[A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?"
+
+# pve-node format of PVE's JSONSchema.pm; a cluster name is at most 15 characters long
+# (facts: "Names and limits"), a node name is a DNS label, 63.
+CLUSTER_NAME = make_pattern_kind("cluster name", _LABEL, "PVE201", 15)
+NODE_NAME = make_pattern_kind("node name", _LABEL, "PVE202", 63)
+# With a node's name and a dot before it a domain is still at most 253 characters long.
+DOMAIN = make_pattern_kind("DNS domain", rf"{_LABEL}(?:\.{_LABEL})*", "PVE203", 189)
+TARGET = make_pattern_kind("target", "[a-z0-9][a-z0-9-]*", "PVE204", 40)
+
+# IFNAMSIZ leaves 15 characters. PVE's own interface ids: letter first, then letters,
+# digits and underscores; a dot or colon only before a VLAN or alias number.
+_INTERFACE = "[A-Za-z][A-Za-z0-9_]*(?:[.][0-9]+)?"
+BOND = make_pattern_kind("bond name", "bond[0-9]{1,4}", "PVE222", 8)
+# BridgeName of PVE's web interface from 8.2 on; what older ones take is the target's matter (checks.platform).
+BRIDGE = make_pattern_kind("bridge name", "[A-Za-z][A-Za-z0-9_]{1,9}", "PVE223", 10)
+VLAN_NAME = make_pattern_kind("VLAN interface name", _INTERFACE, "PVE221", 15)
+VLAN_ID = make_integer_kind(1, 4094, code="PVE224")
+# What a VLAN-aware bridge lets through unless something is stated: PVE's own default.
+ALL_VLANS = "2-4094"
+_ID = "(?:0|[1-9][0-9]{0,3})"
+VLAN_RANGES = make_pattern_kind("VLAN ids", f"{_ID}(?:-{_ID})?(?: {_ID}(?:-{_ID})?)*", "PVE225", 200)
+MTU = make_integer_kind(1280, 9216, "bytes", code="PVE226")
+
+_PAIR = "[0-9A-Fa-f]{2}"
+_MAC = f"{_PAIR}(?:[:-]{_PAIR}){{5}}"
+
+
+def _build_string_schema(*patterns: str) -> dict[str, Any]:
+    """The JSON Schema of a string of one of these shapes."""
+    return {"type": "string", "pattern": f"^(?:{'|'.join(patterns)})$"}
+
+
+def _parse_mac_address(value: str) -> str:
+    """A NIC's MAC address in the kernel's spelling; groups of NICs and nobody have addresses too, and are none."""
+    plain = value.lower().replace("-", ":")
+    if not re.fullmatch(_MAC, value) or int(plain[:2], 16) & 1 or plain == "00:00:00:00:00:00":
+        raise InvalidValue("PVE227", value=value)
+    return plain
+
+
+def _parse_nic(value: str) -> str:
+    """An interface's name, or the MAC address of a NIC, which stands for the name that it has on the node."""
+    if re.match(f"{_PAIR}[:-]{_PAIR}[:-]", value):
+        return _parse_mac_address(value)
+    if not re.fullmatch(_INTERFACE, value) or len(value) > 15:
+        raise InvalidValue("PVE221", value=value)
+    return value
+
+
+MAC = Kind("MAC address", "string", _parse_mac_address, {"type": "string", "pattern": f"^{_MAC}$"})
+NIC = Kind(
+    "interface name, or a NIC's MAC address",
+    "string",
+    _parse_nic,
+    _build_string_schema("(?=.{1,15}$)" + _INTERFACE, _MAC),
+)
+# The content of /etc/machine-id (machine-id(5)).
+MACHINE_ID = make_pattern_kind("machine id", "(?!0+$)[0-9A-Fa-f]{32}", "PVE208", make=lambda found: found[0].lower())
+
+SSH_PUBLIC_KEY = make_pattern_kind(
+    "ssh public key",
+    r"(?:ssh-(?:rsa|ed25519)|ecdsa-sha2-nistp(?:256|384|521)) [A-Za-z0-9+/]{40,}={0,3}(?: [A-Za-z0-9._@+-]{1,100})?",
+    "PVE241",
+)
+
+# Of a certificate as openssl prints it, in capitals as pvecm compares.
+FINGERPRINT = make_pattern_kind(
+    "SHA-256 fingerprint", f"{_PAIR}(?::{_PAIR}){{31}}", "PVE243", make=lambda found: found[0].upper()
+)
+TIMEZONE = make_pattern_kind("time zone", r"[A-Za-z][A-Za-z0-9_+-]*(?:/[A-Za-z0-9_+-]+){0,2}", "PVE205", 64)
+
+
+def _make_address_parser(version: int, prefix: bool) -> Callable[[str], Any]:
+    """Parser of an address of one IP version, with or without a prefix length."""
+
+    def parse(value: str) -> Any:
+        has_prefix = "/" in value
+        if not prefix and has_prefix:
+            raise InvalidValue("PVE212", value=value, bare=value.split("/")[0])
+        try:
+            _reject_scope_id(value)
+            address: Any = ipaddress.ip_interface(value) if prefix else ipaddress.ip_address(value)
+            if prefix and not has_prefix:
+                raise InvalidValue("PVE211", value=value, example=f"{address.ip}/{24 if version == 4 else 64}")
+            if prefix:
+                _require_prefix_length(value)
+        except ValueError:
+            if version == 4 and (meant := _parse_address_with_netmask(value)):
+                if not prefix:
+                    raise InvalidValue("PVE212", value=value, bare=meant.ip) from None
+                raise InvalidValue("PVE219", value=value, right=meant.with_prefixlen) from None
+            longest = 32 if version == 4 else 128
+            bare, _, length = value.partition("/")
+            if re.fullmatch("[0-9]{1,9}", length) and int(length) > longest and _is_address(bare, version):
+                raise InvalidValue("PVE218", value=value, length=length, longest=longest) from None
+            raise InvalidValue("PVE210", value=value, version=version) from None
+        if address.version != version:
+            raise InvalidValue("PVE213", value=value, version=version, other=address.version)
+        return address
+
+    return parse
+
+
+def _parse_address_with_netmask(value: str) -> ipaddress.IPv4Interface | None:
+    """What is meant by an address with a netmask, or with its prefix's length apart from it; None where none is."""
+    found = re.fullmatch(r"([0-9.]+)(?:\s*[/,;]\s*|\s+(?:(?:net)?mask\s+)?)/?([0-9.]+)", value)
+    try:
+        return ipaddress.IPv4Interface(f"{found[1]}/{found[2]}") if found else None
+    except ValueError:
+        return None
+
+
+def _is_address(value: str, version: int) -> bool:
+    try:
+        return ipaddress.ip_address(value).version == version
+    except ValueError:
+        return False
+
+
+def _reject_scope_id(value: str) -> None:
+    """ValueError if an address has a scope id: ipaddress takes any text at all for one, blanks included."""
+    if "%" in value:
+        raise ValueError
+
+
+def _require_prefix_length(value: str) -> None:
+    """ValueError if a network's size is given otherwise than by its prefix's length: by a netmask, or not at all."""
+    if not re.fullmatch(".*/[0-9]{1,3}", value):
+        raise ValueError
+
+
+def _parse_ip_value(value: str, code: str, make: Callable[[str], Any] = ipaddress.ip_address) -> Any:
+    """An address of either IP version, or what else is made of the text; mistake `code` where it is none."""
+    try:
+        _reject_scope_id(value)
+        return make(value)
+    except ValueError:
+        raise InvalidValue(code, value=value) from None
+
+
+def _parse_network(value: str) -> Any:
+    """A network in CIDR form whose host bits are zero."""
+    if not re.fullmatch(".*/[0-9]{1,3}", value) and (meant := _parse_address_with_netmask(value)):
+        raise InvalidValue("PVE219", value=value, right=meant.network)
+    _parse_ip_value(value, "PVE214", _require_prefix_length)
+    return _parse_ip_value(value, "PVE214", ipaddress.ip_network)
+
+
+# What an editor can tell of an address: more is let through than parse takes, and nothing less.
+_OCTET = "(?:25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])"
+_V4 = rf"{_OCTET}(?:\.{_OCTET}){{3}}"
+_V6 = rf"[0-9A-Fa-f:]*:[0-9A-Fa-f:]*(?::{_V4})?"
+_V4_PREFIX = "/0*(?:3[0-2]|[12]?[0-9])"
+_V6_PREFIX = "/0*(?:12[0-8]|1[01][0-9]|[1-9]?[0-9])"
+
+
+IPV4_CIDR = Kind(
+    "IPv4 address/prefix", "string", _make_address_parser(4, prefix=True), _build_string_schema(_V4 + _V4_PREFIX)
+)
+IPV6_CIDR = Kind(
+    "IPv6 address/prefix", "string", _make_address_parser(6, prefix=True), _build_string_schema(_V6 + _V6_PREFIX)
+)
+IPV4 = Kind("IPv4 address", "string", _make_address_parser(4, prefix=False), _build_string_schema(_V4))
+IPV6 = Kind("IPv6 address", "string", _make_address_parser(6, prefix=False), _build_string_schema(_V6))
+
+
+# A network may also be written with a netmask, or bare where it is one address.
+NETWORK = Kind("network/prefix", "string", _parse_network, _build_string_schema(rf"{_V4}(?:/.*)?", rf"{_V6}(?:/.*)?"))
+
+
+def _parse_next_hop(value: str) -> Any:
+    """A router's address, or an interface's name."""
+    if re.fullmatch(_INTERFACE, value) and len(value) <= 15:
+        return value
+    return _parse_ip_value(value, "PVE231")
+
+
+def _parse_cidr_address(value: str) -> Any:
+    """An address of either family with its prefix."""
+    return _make_address_parser(6 if ":" in value else 4, prefix=True)(value)
+
+
+def is_numeric_label(label: str) -> bool:
+    """Whether a name's label is a number to what reads addresses (inet_aton(3)): 10, 0x10."""
+    return re.fullmatch("[0-9]+|0[xX][0-9A-Fa-f]*", label) is not None
+
+
+def _parse_server(value: str) -> str:
+    """A host name or an address, as one word; what ends in a number can only be an address."""
+    named = re.fullmatch(rf"{_LABEL}(?:\.{_LABEL})*", value) and len(value) <= 253
+    if named and not is_numeric_label(value.split(".")[-1]):
+        return value
+    return str(_parse_ip_value(value, "PVE216"))
+
+
+CIDR = Kind(
+    "IP address/prefix", "string", _parse_cidr_address, _build_string_schema(_V4 + _V4_PREFIX, _V6 + _V6_PREFIX)
+)
+ROUTER = Kind("IP address or interface name", "string", _parse_next_hop, _build_string_schema(_V4, _V6, _INTERFACE))
+IP = Kind("IP address", "string", lambda value: _parse_ip_value(value, "PVE215"), _build_string_schema(_V4, _V6))
+# A host name: what ends in a number is read as an address.
+_NO_NUMBER_LAST = rf"(?:{_LABEL}\.)*(?!(?:[0-9]+|0[xX][0-9A-Fa-f]*)$){_LABEL}"
+SERVER = Kind("host name or IP address", "string", _parse_server, _build_string_schema(_NO_NUMBER_LAST, _V4, _V6))
+
+
+def _parse_address_or_keyword(value: str) -> Any:
+    return "keep" if value == "keep" else _make_address_parser(4, prefix=True)(value)
+
+
+ADDRESS_OR_KEEP = Kind(
+    'IPv4 address/prefix, or "keep"',
+    "string",
+    _parse_address_or_keyword,
+    _build_string_schema("keep", _V4 + _V4_PREFIX),
+)

@@ -1,0 +1,300 @@
+"""Kinds of value that the tables of the whole cluster hold: storages, people, jobs, rules."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from typing import Any
+
+from pvegen.describe.model.characters import find_free_text_faults, find_latin1_text_faults
+from pvegen.describe.model.declarations import declare_option
+from pvegen.describe.model.kinds import (
+    NETWORK,
+    SERVER,
+    InvalidValue,
+    Kind,
+    make_choice_kind,
+    make_integer_kind,
+    make_pattern_kind,
+)
+from pvegen.pve.access import PATHS, PRIVILEGES
+
+_ID = "[A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]"
+
+# pve-storage-id of PVE::JSONSchema: two characters at least.
+STORAGE_ID = make_pattern_kind("storage id", _ID, "PVE600", 100)
+# What PVE::Storage::DirPlugin takes for a path, whose slashes at the end it cuts.
+STORAGE_PATH = make_pattern_kind("absolute path", r"(?:/(?!\.{1,2}(?:/|$))[A-Za-z0-9_.@-]+)+", "PVE601", 200)
+# Names of volume groups, pools, shares, accounts: one word that no program reads anything into.
+WORD = make_pattern_kind("word", "[A-Za-z0-9_/][A-Za-z0-9_./:@!+%=,-]*", "PVE602", 200)
+# PVE::Storage::Plugin, parse_lvm_name; pve_verify_configid of PVE::JSONSchema: two characters at least.
+LVM_NAME = make_pattern_kind(
+    "name of a volume group or thin pool", "[A-Za-z0-9][A-Za-z0-9_.-]*[A-Za-z0-9]", "PVE614", 127
+)
+CONFIG_ID = make_pattern_kind("Proxmox VE's id", "[A-Za-z][A-Za-z0-9_-]+", "PVE615", 50)
+# Windows ends the names of hidden shares with a dollar sign.
+SHARE = make_pattern_kind("share", "[A-Za-z0-9_/][A-Za-z0-9_./:@!+%=,$-]*", "PVE602", 200)._replace(
+    faults=find_free_text_faults
+)
+# What PVE takes as the id of a job from 7.1 on is checked with the target (is_job_id); before, it has none.
+JOB_ID = make_pattern_kind("id of a job", "[A-Za-z0-9][A-Za-z0-9_.-]+", "PVE615", 100)
+_OPTIONS = make_pattern_kind("mount options", "[A-Za-z0-9_][A-Za-z0-9_=.,:/+-]*", "PVE602", 400)
+
+
+def _parse_mount_options(value: str) -> str:
+    """Mount options; those of a CIFS share could hold a password."""
+    if re.search("(?:^|,)pass(?:word)?2?=", value):
+        raise InvalidValue("PVE134", value="")
+    return str(_OPTIONS.parse(value))
+
+
+MOUNT_OPTIONS = Kind("mount options", "string", _parse_mount_options, _OPTIONS.schema)
+
+
+def _parse_mountpoint(value: bool | str) -> Any:
+    """Whether a storage's own path has to be mounted, or what else has to be."""
+    return value if isinstance(value, bool) else STORAGE_PATH.parse(value)
+
+
+MOUNTPOINT = Kind(
+    "boolean, or absolute path",
+    "boolean or string",
+    _parse_mountpoint,
+    {
+        "type": ["boolean", "string"],
+        "pattern": STORAGE_PATH.schema["pattern"],
+    },
+)
+
+
+def _parse_portal(value: str) -> str:
+    """A server, with its port where that is not the usual one: 10.0.0.9:3261, [fd00::9]:3261."""
+    host, port = value, ""
+    if value.startswith("["):
+        host, _, port = value[1:].partition("]")
+        if port[:1] not in ("", ":"):
+            raise InvalidValue("PVE216", value=value)
+        port = port[1:]
+    elif value.count(":") == 1:
+        host, _, port = value.partition(":")
+    if port and not (port.isdigit() and 0 < int(port) < 65536):
+        raise InvalidValue("PVE216", value=value)
+    SERVER.parse(host)
+    return value
+
+
+def split_host_and_port(portal: str, usual: int) -> tuple[str, int]:
+    """Both of a portal; the usual port where it has none."""
+    if portal.startswith("["):
+        host, _, port = portal[1:].partition("]:")
+        return host.rstrip("]"), int(port or usual)
+    host, _, port = portal.partition(":") if portal.count(":") == 1 else (portal, "", "")
+    return host, int(port or usual)
+
+
+_NO_BLANK: dict[str, Any] = {"type": "string", "pattern": "^[^ ]+$"}
+PORTAL = Kind("host name or IP address, with a port after a colon or without", "string", _parse_portal, _NO_BLANK)
+
+# ------------------------------------------------------------ people and rights
+
+_NAME = "[A-Za-z0-9._-]+"
+_REALM = "[A-Za-z][A-Za-z0-9._-]+"
+# pve-realm of PVE::Auth::Plugin, and pve-groupid, pve-roleid of PVE::AccessControl.
+REALM_NAME = make_pattern_kind("realm", _REALM, "PVE620", 32)
+GROUP_NAME = make_pattern_kind("name of a group or a role", _NAME, "PVE621", 100)
+# verify_poolname: up to three levels.
+POOL_NAME = make_pattern_kind("name of a pool, as web or web/shop", f"{_NAME}(?:/{_NAME}){{0,2}}", "PVE621", 100)
+# Of the realm and the name together 64 characters are taken, none of them a blank, ":" or "/".
+# Other letters than those of Latin 1 PVE writes in one way and reads in another (write_user_config).
+_LOGIN = "[A-Za-z0-9._+À-ÖØ-öø-ÿ-][A-Za-z0-9._+@À-ÖØ-öø-ÿ-]*"
+USER_NAME = make_pattern_kind("user with the realm, as ivan@corp", f"{_LOGIN}@{_REALM}", "PVE622", 64)._replace(
+    faults=find_latin1_text_faults
+)
+# pve-tokenid: two characters at least.
+TOKEN_NAME = make_pattern_kind("name of a token", "[A-Za-z][A-Za-z0-9._-]+", "PVE623", 64)
+TOKEN_ID = make_pattern_kind(
+    "token with its user, as monitor@pve!prometheus",
+    f"{_LOGIN}@{_REALM}![A-Za-z][A-Za-z0-9._-]+",
+    "PVE623",
+    129,
+)._replace(faults=find_latin1_text_faults)
+RIGHTS_PATH = make_pattern_kind("path that rights can be given on", "|".join(PATHS), "PVE624", 200)
+PRIVILEGE = make_choice_kind(*sorted(PRIVILEGES))
+MAIL = make_pattern_kind("mail address", r"[A-Za-z0-9._%+-]+@[A-Za-z0-9.-]+", "PVE602", 254)
+# What other programs read may have blanks and commas; what people read may have any letters.
+_FREE: dict[str, Any] = {"type": "string", "minLength": 1}
+LINE = make_pattern_kind("text of letters, digits and signs", "[ -~]+", "PVE602", 1000)
+# Names and filters of a directory, in any alphabet and with backslashes: cn=Doe\\, Jane
+DIRECTORY = make_pattern_kind("name or filter of a directory", ".+", "PVE602", 1000)._replace(
+    faults=find_free_text_faults
+)
+# user_attr of PVE::Auth::LDAP.
+ATTRIBUTE = make_pattern_kind("name of an attribute", "[A-Za-z0-9._;-]{2,}", "PVE602", 256)
+TEXT = Kind("text, in any alphabet", "string", lambda value: value, _FREE, free=True)
+
+
+_MOMENT = "[0-9]{4}-[0-9]{2}-[0-9]{2}(?:T[0-9]{2}:[0-9]{2}:[0-9]{2}Z)?"
+
+
+def parse_epoch_seconds(moment: str) -> int:
+    """A day or a moment in UTC as seconds since 1970; ValueError for none."""
+    return int(datetime.fromisoformat(moment.removesuffix("Z")).replace(tzinfo=UTC).timestamp())
+
+
+def _parse_timestamp(value: str) -> str:
+    """A day, or a moment to the second."""
+    try:
+        if re.fullmatch(_MOMENT, value) and parse_epoch_seconds(value) > 0:
+            return value
+    except ValueError:
+        pass
+    raise InvalidValue("PVE625", value=value)
+
+
+MOMENT = Kind(
+    "day, as 2027-01-31, or moment in UTC, as 2027-01-31T18:00:00Z",
+    "string",
+    _parse_timestamp,
+    {"type": "string", "pattern": f"^{_MOMENT}$"},
+)
+
+# ------------------------------------------------------------ guests
+
+
+def _make_formatted_string_kind(name: str, shape: str) -> Kind:
+    """A string of a form that its name shows by an example."""
+    return make_pattern_kind(name, shape, "PVE670", form=name)
+
+
+_NUMBER = "[1-9][0-9]{2,8}"
+GUEST = _make_formatted_string_kind("guest with its kind, as vm:100", f"(?:vm|ct):{_NUMBER}")
+REPLICATION = _make_formatted_string_kind("number of a guest and of a job, as 100-0", f"{_NUMBER}-[0-9]{{1,9}}")
+SHORT = _make_formatted_string_kind("two to eight letters and digits, a letter first", "[a-z][a-z0-9]{1,7}")
+NODE_PRIORITY = _make_formatted_string_kind("node, or with a priority, as pve1:2", "[A-Za-z0-9-]{1,63}(?::[0-9]{1,4})?")
+
+# ------------------------------------------------------------ options and jobs
+
+TIME = make_pattern_kind("time of the day, as 21:00", "(?:[01][0-9]|2[0-3]):[0-5][0-9]", "PVE660", 5)
+# pve_verify_mac_prefix of PVE::DataCenterConfig: the first byte is even, for one NIC and no group of them.
+MAC_PREFIX = make_pattern_kind(
+    "beginning of a MAC address", "[0-9A-Fa-f][02468ACEace](?::[0-9A-Fa-f]{2}){0,2}:?", "PVE661", 9
+)
+# With a name and a password in it, it would be a secret in a description.
+PROXY = make_pattern_kind("http address of a proxy", "http://[A-Za-z0-9.:-]+/?", "PVE662", 200)
+
+
+def declare_retention_key(what: str) -> Any:
+    """Declare one of the keys that say which backups are kept."""
+    doc = f"How many {what} are kept of each guest; where only 0 is stated, all backups are."
+    return declare_option(make_integer_kind(0, 10000), doc, "7", "`prune-backups`; before PVE 6.3 `maxfiles`")
+
+
+# ------------------------------------------------------------ the firewall
+
+_PORT = re.compile("([0-9]{1,5})(?::([0-9]{1,5}))?/(tcp|udp)(?: from ([^ ]+))?")
+
+
+@dataclass(frozen=True)
+class Port:
+    """Ports that are let in: first and last, the protocol, the network that they are let in from (None for all)."""
+
+    first: int
+    last: int
+    protocol: str
+    source: Any
+
+    def __str__(self) -> str:
+        ports = f"{self.first}:{self.last}" if self.last != self.first else f"{self.first}"
+        return f"{ports}/{self.protocol}" + (f" from {self.source}" if self.source else "")
+
+
+def _parse_port_rule(value: str) -> Port:
+    found = _PORT.fullmatch(value)
+    if found is None:
+        raise InvalidValue("PVE700", value=value)
+    first, last = int(found[1]), int(found[2] or found[1])
+    if not 0 < first <= last < 65536:
+        raise InvalidValue("PVE700", value=value)
+    return Port(first, last, found[3], NETWORK.parse(found[4]) if found[4] else None)
+
+
+PORT = Kind(
+    "port, as 9100/tcp, 6800:7300/tcp or 9100/tcp from 10.0.5.0/24",
+    "string",
+    _parse_port_rule,
+    {
+        "type": "string",
+        "pattern": "^[0-9]{1,5}(?::[0-9]{1,5})?/(?:tcp|udp)(?: from [^ ]+)?$",
+    },
+)
+
+# ------------------------------------------------------------ Ceph
+
+# The kernel's own names may change places at each boot.
+CEPH_DISK = make_pattern_kind(
+    "disk by a lasting name", "/dev/disk/by-(?:id|path)/(?!\\.{1,2}$)[A-Za-z0-9][A-Za-z0-9_.:+@=-]*", "PVE840", 250
+)
+CEPH_POOL = make_pattern_kind("name of a pool of Ceph", "[A-Za-z0-9][A-Za-z0-9_.-]*", "PVE602", 100)
+
+# ------------------------------------------------------------ the watch
+
+_DAY = "(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)"
+# What systemd.time(7) takes, and people write: the rest of its words would be read by nobody but systemd.
+CALENDAR = make_pattern_kind(
+    'time in systemd\'s words, as "daily" or "Sun 03:00"',
+    f"hourly|daily|weekly|(?:{_DAY} )?(?:[01][0-9]|2[0-3]):[0-5][0-9]",
+    "PVE850",
+    20,
+)
+
+# ------------------------------------------------------------ sources of packages
+
+_MIRROR = r"(?:https?://[A-Za-z0-9.-]+(?::[0-9]{1,5})?|file://)(?:/(?!\.{1,2}(?:/|$))[A-Za-z0-9_.:+~-]+)*/?"
+_COMPONENT = "[a-z][a-z0-9-]*"
+CEPH_RELEASE = make_pattern_kind("release of Ceph, as squid", "[a-z]{3,20}", "PVE820", 20)
+
+
+@dataclass(frozen=True)
+class PackageRepository:
+    """Where packages are: Proxmox's own server ("enterprise", "no-subscription"), or an address with its component."""
+
+    at: str
+    component: str = ""
+
+    def __str__(self) -> str:
+        return f"{self.at} {self.component}".strip()
+
+
+def _parse_mirror_url(value: str) -> str:
+    if re.match("[a-z]+://[^/]*@", value):
+        raise InvalidValue("PVE134", value="")
+    if not re.fullmatch(_MIRROR, value) or value.rstrip("/") == "file:":
+        raise InvalidValue("PVE820", value=value)
+    return value.rstrip("/")
+
+
+def _parse_repository(value: str) -> PackageRepository:
+    if value in ("enterprise", "no-subscription"):
+        return PackageRepository(value)
+    at, _, component = value.partition(" ")
+    if component and not re.fullmatch(_COMPONENT, component):
+        raise InvalidValue("PVE820", value=value)
+    return PackageRepository(_parse_mirror_url(at), component)
+
+
+MIRROR = Kind(
+    "address of a mirror, or of a mounted medium",
+    "string",
+    _parse_mirror_url,
+    {
+        "type": "string",
+        "pattern": f"^{_MIRROR}$",
+    },
+)
+SOURCE = Kind(
+    '"enterprise", "no-subscription", or the address of a mirror or a mounted medium',
+    "string",
+    _parse_repository,
+    {"type": "string", "pattern": f"^(?:enterprise|no-subscription|{_MIRROR}(?: {_COMPONENT})?)$"},
+)

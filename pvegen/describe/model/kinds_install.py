@@ -1,0 +1,76 @@
+"""Kinds of value that only Proxmox VE's installer asks for; it refuses an answer with any other."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from pvegen.describe.model.kinds import MAC, InvalidValue, Kind, make_pattern_kind
+
+# /usr/share/iso-codes/json/iso_3166-1.json, which country.pl of pve-installer reads.
+_COUNTRY_CODES = """
+ad ae af ag ai al am ao aq ar as at au aw ax az ba bb bd be bf bg bh bi bj bl bm bn bo bq br bs bt bv bw by bz ca cc cd
+cf cg ch ci ck cl cm cn co cr cu cv cw cx cy cz de dj dk dm do dz ec ee eg eh er es et fi fj fk fm fo fr ga gb gd ge gf
+gg gh gi gl gm gn gp gq gr gs gt gu gw gy hk hm hn hr ht hu id ie il im in io iq ir is it je jm jo jp ke kg kh ki km kn
+kp kr kw ky kz la lb lc li lk lr ls lt lu lv ly ma mc md me mf mg mh mk ml mm mn mo mp mq mr ms mt mu mv mw mx my mz na
+nc ne nf ng ni nl no np nr nu nz om pa pe pf pg ph pk pl pm pn pr ps pt pw py qa re ro rs ru rw sa sb sc sd se sg sh si
+sj sk sl sm sn so sr ss st sv sx sy sz tc td tf tg th tj tk tl tm tn to tr tt tv tw tz ua ug um us uy uz va vc ve vg vi
+vn vu wf ws ye yt za zm zw
+"""
+COUNTRIES = tuple(_COUNTRY_CODES.split())
+
+# KeyboardLayout of proxmox-installer-types.
+KEYBOARDS = (
+    "de", "de-ch", "dk", "en-gb", "en-us", "es", "fi", "fr", "fr-be", "fr-ca", "fr-ch", "hu", "is", "it", "jp", "lt",
+    "mk", "nl", "no", "pl", "pt", "pt-br", "se", "si", "tr",
+)  # fmt: skip
+
+# email_validate of proxmox-installer-common, without the signs that no description may have.
+_PART = "[A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?"
+_MAIL = rf"[A-Za-z0-9._%+-]+@{_PART}(?:\.{_PART})*"
+_PLACEHOLDER = "mail@example.invalid"
+
+# Properties of udev that one disk of a machine has, and no other. A value without the signs of a pattern is exact.
+DISK_PROPERTIES = ("ID_SERIAL", "ID_SERIAL_SHORT", "ID_WWN_WITH_EXTENSION", "ID_PATH")
+_DISK = (
+    r"(?:sd|vd|hd|xvd)[a-z]{1,3}|nvme\d{1,3}n\d{1,3}|mmcblk\d{1,2}"
+    rf"|(?:{'|'.join(DISK_PROPERTIES)})=[A-Za-z0-9_.:+@/#-]+"
+)
+
+# NetworkInterfacePinningOptions::verify of proxmox-installer-common; all other NICs are nic0 and so on by themselves.
+_NIC_NAME = f"((?!nic[0-9])[A-Za-z][A-Za-z0-9_]{{1,14}})=({MAC.schema['pattern'].strip('^$')})"
+
+
+@dataclass(frozen=True)
+class NicName:
+    """The name that the NIC with a MAC address gets."""
+
+    name: str
+    mac: str
+
+    def __str__(self) -> str:
+        return f"{self.name}={self.mac}"
+
+
+def _make_installer_choice_kind(name: str, words: tuple[str, ...], code: str, example: str) -> Kind:
+    """One of some words, in whatever letters, with a mistake of its own."""
+
+    def parse(value: str) -> str:
+        if value.lower() not in words:
+            raise InvalidValue(code, value=value, known=words)
+        return value.lower()
+
+    return Kind(name, "string", parse, {"type": "string", "pattern": f"^(?:{example})$"})
+
+
+COUNTRY = _make_installer_choice_kind("country, as ru", COUNTRIES, "PVE801", "[A-Za-z]{2}")
+KEYBOARD = _make_installer_choice_kind(
+    "one of " + ", ".join(f'"{one}"' for one in KEYBOARDS), KEYBOARDS, "PVE802", "[A-Za-z]{2}(?:-[A-Za-z]{2})?"
+)
+MAIL = make_pattern_kind("mail address", rf"(?!{_PLACEHOLDER}$)(?:{_MAIL})", "PVE803")
+DISK = make_pattern_kind("disk, as sda or ID_SERIAL=QEMU_HARDDISK_1", _DISK, "PVE804", properties=DISK_PROPERTIES)
+NIC_NAME = make_pattern_kind(
+    "name=MAC address, as lan0=52:54:00:12:34:56",
+    _NIC_NAME,
+    "PVE805",
+    make=lambda found: NicName(found[1], str(MAC.parse(found[2]))),
+)

@@ -1,0 +1,158 @@
+"""The table of one node."""
+
+from __future__ import annotations
+
+import ipaddress
+from typing import Any
+
+from pvegen.describe.model import kinds, kinds_cluster
+from pvegen.describe.model.declarations import Table, declare_key, declare_table, declare_table_array
+from pvegen.describe.model.install import Install
+from pvegen.describe.model.kinds import ListOf
+from pvegen.describe.model.network import (
+    ETCNET_ADDRESS,
+    ETCNET_ADDRESS6,
+    Bond,
+    Bridge,
+    Interface,
+    Network,
+    Route,
+    Vlan,
+    declare_extra_addresses_key,
+)
+
+
+def declare_node_override(name: str, doc: str = "") -> Any:
+    """Declare a key that [network] has for all nodes; doc: where it is not the same."""
+    known = Network.KEYS[name]
+    nothing = () if known.default == () else None
+    return known._replace(default=nothing, doc=doc or known.doc, derived=f"`network.{name}`")
+
+
+class Node(Table):
+    """One node, for which one script is built."""
+
+    name: str = declare_key(
+        kinds.NODE_NAME,
+        "Host name, without domain. Never change it after the node is in a cluster.",
+        "`/etc/hosts`; the script refuses to run if `uname -n` differs",
+        '"pve1"',
+    )
+    mac: str | None = declare_key(
+        kinds.MAC,
+        "Permanent MAC address of the NIC below the main bridge; with a bond, of any of its NICs. "
+        "`cat /sys/class/net/<nic>/address` shows it.",
+        "the script refuses to run if the NIC has another one",
+        '"52:54:00:12:34:56"',
+        default=None,
+        derived="not checked",
+    )
+    machine_id: str | None = declare_key(
+        kinds.MACHINE_ID,
+        "The machine's own id, the content of `/etc/machine-id`.",
+        "the script refuses to run if `/etc/machine-id` differs",
+        '"3c9a1f0e7b5d4826a1b2c3d4e5f60718"',
+        default=None,
+        derived="not checked",
+    )
+    address: Any = declare_key(
+        kinds.ADDRESS_OR_KEEP,
+        'The node\'s own IPv4 address, on the main bridge; "keep" keeps the present address of the NIC.',
+        ETCNET_ADDRESS + "; `/etc/hosts`",
+        '"10.0.0.251/24"',
+    )
+    hosts_address: ipaddress.IPv4Address | None = declare_key(
+        kinds.IPV4,
+        'The node\'s IPv4 address for `/etc/hosts`, if `address` is "keep" and therefore unknown on the desk.',
+        "`/etc/hosts` of all nodes",
+        '"10.0.0.251"',
+        default=None,
+        derived="`address` without its prefix",
+    )
+    address6: ipaddress.IPv6Interface | None = declare_key(
+        kinds.IPV6_CIDR,
+        "IPv6 address, in addition to the IPv4 address.",
+        ETCNET_ADDRESS6,
+        '"fd00::251/64"',
+        default=None,
+    )
+    addresses: tuple[Any, ...] = declare_extra_addresses_key("beside these two")
+    nic: str | None = declare_node_override(
+        "nic", "The NIC, bond or VLAN below the main bridge; a NIC by its name or its MAC address."
+    )
+    ports: tuple[str, ...] = declare_node_override(
+        "ports", "More ports of this node's main bridge, in addition to `nic`."
+    )
+    address_on: str | None = declare_node_override(
+        "address_on", 'Which interface has this node\'s own address: the main bridge, or "nic", `nic` itself.'
+    )
+    address_vlan: int | None = declare_node_override("address_vlan", "The VLAN that this node's own address is on.")
+    gateway: ipaddress.IPv4Address | None = declare_node_override("gateway", "Default gateway of this node.")
+    gateway6: ipaddress.IPv6Address | None = declare_node_override("gateway6", "Default gateway of this node for IPv6.")
+    bridge_name: str | None = declare_node_override("bridge_name", "Name of this node's main bridge.")
+    mtu: int | None = declare_node_override("mtu")
+    vlan_aware: bool | None = declare_node_override("vlan_aware")
+    vlans: str | None = declare_node_override("vlans")
+    joins: str | None = declare_key(
+        kinds.NODE_NAME,
+        "The member through which this node joins the cluster. All members are equal.",
+        "`pvecm add <member>`",
+        '"pve2"',
+        default=None,
+        derived="the first node, which itself creates the cluster",
+    )
+    nodeid: int | None = declare_key(
+        kinds.make_integer_kind(1, 65535),
+        "corosync's number of the node.",
+        "`--nodeid`",
+        "1",
+        default=None,
+        derived="pvecm takes the first free number",
+    )
+    votes: int | None = declare_key(
+        kinds.make_integer_kind(0, 255),
+        "Votes of the node for quorum.",
+        "`--votes`",
+        "1",
+        default=None,
+        derived="pvecm's, 1",
+    )
+    ssh_user_key: str | None = declare_key(
+        kinds.SSH_PUBLIC_KEY,
+        'Public key of root on this node; `sh <node>.sh keys` prints it. Needed if `ssh.trust` is "keys".',
+        "`/root/.ssh/authorized_keys` of the other nodes",
+        '"ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHO3vRnTsGsMdjmhGt1eJl5vZ1KW1syqRUj+LAyV0OLo root@pve1"',
+        default=None,
+    )
+    ssh_host_keys: tuple[str, ...] = declare_key(
+        ListOf(kinds.SSH_PUBLIC_KEY),
+        'Public host keys of this node; `sh <node>.sh keys` prints them. Needed if `ssh.trust` is "keys".',
+        "`/root/.ssh/known_hosts` of the other nodes",
+        '["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHO3vRnTsGsMdjmhGt1eJl5vZ1KW1syqRUj+LAyV0OLo"]',
+        default=(),
+    )
+    fingerprint: str | None = declare_key(
+        kinds.FINGERPRINT,
+        "SHA-256 fingerprint of the certificate of this node's web interface, for nodes that join through it "
+        'with `cluster.join = "api"`; `sh <node>.sh fingerprint` prints it.',
+        "`pvecm add <member> --fingerprint <fingerprint>`",
+        '"' + ":".join(f"{n:02X}" for n in range(0x40, 0x60)) + '"',
+        default=None,
+        derived="give it as `--fingerprint` when the other node joins",
+    )
+    ceph_disks: tuple[str, ...] = declare_key(
+        ListOf(kinds_cluster.CEPH_DISK),
+        "Disks of this node that keep Ceph's data, by names that last: `ls -l /dev/disk/by-id`. One that is not empty "
+        "is refused.",
+        "`pveceph osd create` for each of them",
+        '["/dev/disk/by-id/ata-ST4000NM0035_ZC1AB2CD"]',
+        default=(),
+    )
+    bond: tuple[Bond, ...] = declare_table_array(Bond, "Bonds of this node.")
+    vlan: tuple[Vlan, ...] = declare_table_array(Vlan, "VLAN interfaces of this node.")
+    bridge: tuple[Bridge, ...] = declare_table_array(Bridge, "More bridges of this node.")
+    interface: tuple[Interface, ...] = declare_table_array(Interface, "NICs of this node with an address of their own.")
+    route: tuple[Route, ...] = declare_table_array(Route, "Static routes of this node.")
+    install: Install = declare_table(
+        Install, "As `[install]`, for this node alone; what it leaves out is as stated there."
+    )

@@ -1,0 +1,146 @@
+"""The description's tables of what belongs to the whole cluster; their keys are PVE's own words."""
+
+from __future__ import annotations
+
+from pvegen.describe.model import kinds
+from pvegen.describe.model import kinds_cluster as own
+from pvegen.describe.model.declarations import Table, declare_key, declare_option
+from pvegen.describe.model.kinds import ListOf
+from pvegen.pve import storage as known
+
+
+class Storage(Table):
+    """A storage of the cluster: defined once, used by every node or by those that are named."""
+
+    FILE = "`/etc/pve/storage.cfg`: "
+
+    id: str = declare_key(own.STORAGE_ID, "Its name, for ever.", "`<type>: <id>`", '"backup"')
+    type: str = declare_key(
+        kinds.make_choice_kind(*known.TYPES),
+        "What it is. `dir`, `lvm`, `lvmthin` and `zfspool` are disks of each node, the others servers.",
+        "`<type>: <id>`",
+        '"nfs"',
+    )
+    content: tuple[str, ...] = declare_option(
+        ListOf(kinds.make_choice_kind("images", "rootdir", "vztmpl", "iso", "backup", "snippets", "import", "none")),
+        "What it may hold: disks of virtual machines (`images`) and containers (`rootdir`), container templates "
+        "(`vztmpl`), installation media (`iso`), backups (`backup`), hook scripts (`snippets`), images to import.",
+        '["backup", "iso"]',
+        default=(),
+        derived="left as it is; for a new one what PVE takes for its type",
+    )
+    nodes: tuple[str, ...] | None = declare_option(
+        ListOf(kinds.NODE_NAME),
+        "The nodes that have it; `[]` for all.",
+        '["pve1", "pve2"]',
+        derived="left as it is; a new one is on all nodes",
+    )
+    disable: bool | None = declare_option(kinds.BOOLEAN, "Whether it is defined but not used.", "true")
+    path: str | None = declare_option(own.STORAGE_PATH, "`dir`: the directory.", '"/srv/data"', derived="")
+    is_mountpoint: bool | str | None = declare_option(
+        own.MOUNTPOINT,
+        "`dir`: whether `path` must be a mount point, or the path above it that must be one. Without it, a node whose "
+        "disk is not mounted fills up its system disk.",
+        "true",
+    )
+    shared: bool | None = declare_option(
+        kinds.BOOLEAN,
+        "`dir`, `lvm`: whether every node sees the same data there (a cluster file system, a SAN disk). Do not set it "
+        "for local disks: migrating a guest would then copy nothing.",
+        "true",
+    )
+    vgname: str | None = declare_option(own.LVM_NAME, "`lvm`, `lvmthin`: the volume group.", '"data"', derived="")
+    thinpool: str | None = declare_option(own.LVM_NAME, "`lvmthin`: the thin pool in it.", '"thin"', derived="")
+    saferemove: bool | None = declare_option(
+        kinds.BOOLEAN, "`lvm`: whether removed disks are overwritten with zeros.", "true"
+    )
+    pool: str | None = declare_option(
+        own.WORD,
+        "`zfspool`: the pool or file system; `rbd`: Ceph's pool.",
+        '"rpool/data"',
+        derived="",
+    )
+    sparse: bool | None = declare_option(
+        kinds.BOOLEAN, "`zfspool`: whether disks take only the space that they use.", "true"
+    )
+    blocksize: str | None = declare_option(own.WORD, "`zfspool`: block size of disks.", '"16k"')
+    server: str | None = declare_option(kinds.SERVER, "`nfs`, `cifs`, `pbs`: the server.", '"10.0.0.9"', derived="")
+    export: str | None = declare_option(
+        own.STORAGE_PATH, "`nfs`: path of the export on the server.", '"/srv/pve"', derived=""
+    )
+    share: str | None = declare_option(own.SHARE, "`cifs`: the share.", '"pve"', derived="")
+    options: str | None = declare_option(
+        own.MOUNT_OPTIONS,
+        "`nfs`, `cifs`: mount options. A server with NFS 4 only needs `vers=4.2`, and Proxmox VE 6.4 or later.",
+        '"vers=4.2"',
+        derived="left as they are",
+    )
+    portal: str | None = declare_option(own.PORTAL, "`iscsi`: the server.", '"10.0.0.9"', derived="")
+    target: str | None = declare_option(
+        own.WORD, "`iscsi`: the target's name.", '"iqn.2004-05.org.example:disks"', derived=""
+    )
+    datastore: str | None = declare_option(
+        own.WORD, "`pbs`: the datastore of the Proxmox Backup Server.", '"main"', derived=""
+    )
+    port: int | None = declare_option(
+        kinds.make_integer_kind(1, 65535),
+        "`pbs`: the server's port.",
+        "8007",
+        derived="left as it is; 8007 for a new one",
+    )
+    fingerprint: str | None = declare_option(
+        kinds.FINGERPRINT,
+        "`pbs`: SHA-256 fingerprint of the server's certificate, if it is self-signed.",
+        '"' + ":".join(f"{n:02X}" for n in range(0x40, 0x60)) + '"',
+    )
+    username: str | None = declare_option(
+        own.WORD,
+        "`cifs`, `pbs`, `rbd`, `cephfs`: the account on the server; for `pbs` with its realm, and with the token's "
+        "name, if it is a token. The password is not in the description.",
+        '"pve@pbs"',
+    )
+    domain: str | None = declare_option(own.WORD, "`cifs`: the account's domain.", '"EXAMPLE"')
+    smbversion: str | None = declare_option(
+        kinds.make_choice_kind("2.0", "2.1", "3", "3.0", "3.11", "default"),
+        "`cifs`: version of the protocol.",
+        '"3"',
+    )
+    subdir: str | None = declare_option(own.STORAGE_PATH, "`cifs`, `cephfs`: the directory that is mounted.", '"/pve"')
+    monhost: tuple[str, ...] = declare_option(
+        ListOf(own.PORTAL),
+        "`rbd`, `cephfs`: the monitors of an external Ceph cluster.",
+        '["10.0.0.21", "10.0.0.22"]',
+        default=(),
+        derived="left as it is; a new one is on the cluster's own Ceph",
+    )
+    keyring: bool | None = declare_option(
+        kinds.BOOLEAN,
+        "`rbd`, `cephfs`: whether the Ceph cluster requires a key; `false` for one without authentication "
+        "(`auth_client_required = none`).",
+        "false",
+        "`/etc/pve/priv/ceph/<id>.keyring` or `.secret`",
+        derived="true",
+    )
+    krbd: bool | None = declare_option(
+        kinds.BOOLEAN, "`rbd`: whether the kernel maps the disks; containers need it.", "true"
+    )
+    fuse: bool | None = declare_option(kinds.BOOLEAN, "`cephfs`: whether it is mounted through FUSE.", "true")
+    fs_name: str | None = declare_option(
+        own.CONFIG_ID,
+        "`cephfs`: the file system, where Ceph has several.",
+        '"cephfs"',
+        "`fs-name`",
+    )
+    namespace: str | None = declare_option(own.WORD, "`pbs`, `rbd`: the namespace.", '"mypve"')
+    data_pool: str | None = declare_option(
+        own.WORD,
+        "`rbd`: pool for the data, if `pool` is only for the metadata.",
+        '"data"',
+        "`data-pool`",
+    )
+    keep_last: int | None = own.declare_retention_key("backups, the last ones,")
+    keep_hourly: int | None = own.declare_retention_key("backups of different hours")
+    keep_daily: int | None = own.declare_retention_key("backups of different days")
+    keep_weekly: int | None = own.declare_retention_key("backups of different weeks")
+    keep_monthly: int | None = own.declare_retention_key("backups of different months")
+    keep_yearly: int | None = own.declare_retention_key("backups of different years")

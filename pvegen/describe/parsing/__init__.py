@@ -1,0 +1,1 @@
+"""Reads a description file and converts its TOML data to the model."""

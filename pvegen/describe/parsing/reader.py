@@ -1,0 +1,156 @@
+"""Read a description: file -> bytes -> text -> TOML data, or the mistake that stops it."""
+
+from __future__ import annotations
+
+import os
+import stat
+import sys
+from typing import Any
+
+from pvegen import textfile
+from pvegen.describe.document.source import Place, Source
+from pvegen.describe.document.toml import parse_toml
+from pvegen.diagnostic import Diagnostic, GlossaryTerm
+
+LIMIT = 1024 * 1024
+# tomllib needs memory for the square of a dotted key's parts.
+_MOST_DOTS = 1000
+
+
+class UnreadableDescription(Exception):
+    """The file is no TOML text; mistakes: why, at least one."""
+
+    def __init__(self, *mistakes: Diagnostic) -> None:
+        super().__init__(*(mistake.code for mistake in mistakes))
+        self.mistakes = list(mistakes)
+
+
+Read = tuple[Source, dict[str, Any], list[Diagnostic]]
+
+
+def read_description_file(name: str) -> Read:
+    """The text, the data and the mistakes of grammar of a file; "-" is standard input.
+
+    Unreadable if there is no text, or no data can be made of it.
+    """
+    return (
+        parse_description_bytes("<stdin>", _read_standard_input())
+        if name == "-"
+        else parse_description_bytes(name, _read_regular_file(name))
+    )
+
+
+def parse_description_bytes(name: str, data: bytes) -> Read:
+    """The same of a file's bytes."""
+    text = _decode_text(Source(name, None), data)
+    return _parse_toml(Source(name, text), text)
+
+
+def _make_read_error(code: str, source: Source, place: Place | None = None, **facts: Any) -> UnreadableDescription:
+    """The exception for a mistake of the file, at a place of its text if it has one."""
+    return UnreadableDescription(Diagnostic(code, source, part="value" if place else "file", place=place, facts=facts))
+
+
+def _read_standard_input() -> bytes:
+    source = Source("<stdin>", None)
+    if sys.stdin is None:  # closed: <&-
+        raise _make_read_error("PVE002", source, file=source.name, reason=GlossaryTerm("closed"))
+    try:
+        data = sys.stdin.buffer.read(LIMIT + 1)
+    except OSError as error:
+        raise _make_read_error("PVE002", source, file=source.name, reason=error.strerror or str(error)) from None
+    if len(data) > LIMIT:
+        raise _make_read_error("PVE005", source, limit=LIMIT)
+    return data
+
+
+def _read_regular_file(name: str) -> bytes:
+    """The bytes of a regular file of at most LIMIT bytes; nothing else is opened, a FIFO would wait for ever."""
+    source = Source(name, None)
+    try:
+        mode = os.stat(name).st_mode
+        if stat.S_ISDIR(mode):
+            raise _make_read_error("PVE003", source, file=name)
+        if not stat.S_ISREG(mode):
+            raise _make_read_error("PVE004", source, file=name, kind=_describe_file_type(mode))
+        with open(name, "rb") as stream:
+            data = stream.read(LIMIT + 1)
+    except FileNotFoundError:
+        raise _make_read_error("PVE001", source, file=name) from None
+    except (OSError, ValueError) as error:
+        reason = getattr(error, "strerror", None) or str(error)
+        raise _make_read_error("PVE002", source, file=name, reason=reason) from None
+    if len(data) > LIMIT:
+        raise _make_read_error("PVE005", source, limit=LIMIT)
+    return data
+
+
+def _describe_file_type(mode: int) -> GlossaryTerm:
+    if stat.S_ISFIFO(mode):
+        return GlossaryTerm("fifo")
+    return GlossaryTerm("socket" if stat.S_ISSOCK(mode) else "device")
+
+
+def _decode_text(source: Source, data: bytes) -> str:
+    """The text, whatever marks and line ends the program has given it that saved it."""
+    try:
+        text = textfile.decode_text(data)
+    except UnicodeDecodeError as error:
+        raise _make_encoding_error(source, data, error) from None
+    for wrong, code in (("\0", "PVE010"), ("\r", "PVE013")):
+        if wrong in text:
+            split = Source(source.name, text.replace("\r", "\n"))
+            raise _make_read_error(code, split, _locate_first_character(text, wrong), file=source.name)
+    return text
+
+
+def _locate_first_character(text: str, wrong: str) -> Place:
+    """The first of some character, which is none of a line end."""
+    before = text[: text.index(wrong)]
+    line = before.count("\n") + 1
+    column = len(before) - (before.rfind("\n") + 1) + 1
+    return Place(line, column, line, column + 1)
+
+
+def _make_encoding_error(source: Source, data: bytes, error: UnicodeDecodeError) -> UnreadableDescription:
+    """The mistake of bytes that are none of the text's encoding, with the first of them."""
+    if error.encoding != "utf-8":
+        return _make_read_error("PVE014", source, file=source.name)
+    # What is before it can be read, and counts as it is seen; error.object lacks a byte order mark.
+    before = textfile.normalize_line_endings(error.object[: error.start].decode() + "\n").removesuffix("\n").split("\n")
+    shown = Source(source.name, textfile.normalize_line_endings(error.object.decode(errors="backslashreplace")))
+    line, column = len(before), len(before[-1]) + 1
+    return _make_read_error(
+        "PVE006",
+        shown,
+        Place(line, column, line, column + 4),
+        byte=f"0x{error.object[error.start]:02x}",
+        at=len(before[-1].encode()) + 1,
+        file=source.name,
+    )
+
+
+def _has_overlong_key(line: str) -> bool:
+    return line.count(".") > _MOST_DOTS and not line.lstrip().startswith("#")
+
+
+def _parse_toml(source: Source, text: str) -> tuple[Source, dict[str, Any], list[Diagnostic]]:
+    """The data; Unreadable for what is no TOML at all, and for what states nothing."""
+    if text.count(".") > _MOST_DOTS and any(_has_overlong_key(line) for line in text.split("\n")):
+        raise _make_read_error("PVE029", source)
+    try:
+        data = parse_toml(text)
+    except (ValueError, RecursionError):
+        from pvegen.describe.diagnostics import pasted_text
+
+        if other := pasted_text.detect_foreign_format(text):
+            raise _make_read_error("PVE046", source, Place(1, 1, 1, len(source.lines[0]) + 1), language=other) from None
+        from pvegen.describe.parsing.recovery import recover_from_syntax_errors
+
+        recovered = recover_from_syntax_errors(source)
+        if recovered.data is None:
+            raise UnreadableDescription(*recovered.mistakes) from None
+        return recovered.source, recovered.data, recovered.mistakes
+    if not data:
+        raise _make_read_error("PVE009", source, file=source.name)
+    return source, data, []

@@ -1,0 +1,1 @@
+"""Writes descriptions and their JSON Schema."""

@@ -1,0 +1,247 @@
+"""A description with everything derived filled in: a description again, which builds the same scripts.
+
+What has no key in the format (who creates the cluster, the order of running, the
+lines of /etc/hosts, what stands on an interface) is said in notes.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from typing import Any
+
+from pvegen import catalogue
+from pvegen.describe.derivation.interface_view import Interface
+from pvegen.describe.derivation.network import list_static_routes
+from pvegen.describe.derivation.views import NodeView, View, assign_link_numbers, sort_nodes_in_run_order
+from pvegen.describe.document.source import Path
+from pvegen.describe.document.toml import to_plain_value
+from pvegen.describe.model.declarations import Table
+from pvegen.targets import Targets, get_builtin_targets
+
+
+class ExpandedDescription:
+    """What is to be written.
+
+    data: the description's keys, in the order of writing; notes: a table's path ->
+    what is to be said of it.
+    """
+
+    def __init__(self) -> None:
+        self.data: dict[str, Any] = {}
+        self.notes: dict[Path, list[str]] = {}
+
+    def add_comment(self, path: Path, name: str, /, **facts: object) -> None:
+        """Say something of a table, by its name in the catalogue."""
+        self.notes.setdefault(path, []).append(catalogue.format_message("show", name, **facts))
+
+
+def expand_description(view: View, targets: Targets | None = None) -> ExpandedDescription:
+    """What a description comes to: what holds for all nodes, then node by node.
+
+    targets: those there are, by default pvegen's own.
+    """
+    stated = view.description
+    made = ExpandedDescription()
+    # What more is to be said of than stands in it; every other table of the model is shown as it is stated.
+    own: dict[str, Callable[[], Any]] = {
+        "cluster": lambda: _expand_cluster(made, view, targets or get_builtin_targets()),
+        "network": lambda: _expand_network(made, view),
+        "time": lambda: _expand_time(made, view),
+        "link": lambda: [
+            _merge_derived_values(link, [("number", n)])
+            for link, n in zip(stated.link, assign_link_numbers(stated), strict=True)
+        ],
+        "node": lambda: [_expand_node(made, view, node) for node in view.nodes],
+        # Without its networks it is left as it is.
+        "firewall": lambda: (
+            _dump_scalar_values(stated.firewall)
+            if stated.firewall.management or stated.firewall.enable is False
+            else {}
+        ),
+    }
+    made.add_comment((), "stays")
+    for name in stated.KEYS:
+        if (data := own[name]() if name in own else _dump_explicit_values(getattr(stated, name))) or name == "time":
+            made.data[name] = data
+    return made
+
+
+def _dump_explicit_values(value: object) -> Any:
+    """A value, a table or several, as they are stated."""
+    if isinstance(value, Table):
+        inner = {
+            name: _dump_explicit_values(getattr(value, name))
+            for name, key in value.KEYS.items()
+            if isinstance(key.kind, type)
+        }
+        return _dump_scalar_values(value) | {name: tables for name, tables in inner.items() if tables}
+    if isinstance(value, tuple):
+        return [_dump_scalar_values(one) for one in value]
+    return value
+
+
+def _dump_scalar_values(table: Table) -> dict[str, Any]:
+    """A table's values, without those that have neither value nor default, and without the tables in it.
+
+    An empty list stands where it says something else than nothing does.
+    """
+    keys = [(name, key, getattr(table, name)) for name, key in table.KEYS.items() if not isinstance(key.kind, type)]
+    return {
+        name: to_plain_value(value)
+        for name, key, value in keys
+        if value is not None and (value != () or key.default is None)
+    }
+
+
+def _merge_derived_values(table: Table, derived: Iterable[tuple[str, object]]) -> dict[str, Any]:
+    """A table's values and derived ones, in the order of the model."""
+    found = _dump_scalar_values(table) | _to_toml_values(derived)
+    return {name: found[name] for name in table.KEYS if name in found}
+
+
+def _to_toml_values(pairs: Iterable[tuple[str, object]]) -> dict[str, Any]:
+    """Keys with their values as TOML has them; nothing is None or an empty list."""
+    return {name: to_plain_value(value) for name, value in pairs if value is not None and value != ()}
+
+
+def _expand_cluster(made: ExpandedDescription, view: View, targets: Targets) -> dict[str, Any]:
+    here: Path = ("cluster",)
+    cluster = view.description.cluster
+    made.add_comment(here, "target", target=cluster.target, title=targets.load(cluster.target).title)
+    made.add_comment(
+        here, "order", scripts=", ".join(f"{node.name}.sh" for node in sort_nodes_in_run_order(view.nodes))
+    )
+    if cluster.names == "hosts":
+        made.add_comment(here, "hosts")
+        for node in view.nodes:
+            if node.host_address:
+                made.add_comment(here, "host", address=node.host_address, fqdn=node.fqdn, name=node.name)
+    return _dump_scalar_values(cluster)
+
+
+def _expand_network(made: ExpandedDescription, view: View) -> dict[str, Any]:
+    """[network] as it is stated; its tables are shown with each node that has them."""
+    network = _dump_scalar_values(view.description.network)
+    if "nameservers" not in network:
+        made.add_comment(("network",), "resolver")
+    made.add_comment(("network",), "network")
+    return network
+
+
+def _expand_time(made: ExpandedDescription, view: View) -> dict[str, Any]:
+    """[time], which is shown in any case: programs know it as a table that is always there."""
+    if not view.description.time.servers:
+        made.add_comment(("time",), "servers")
+    return _dump_scalar_values(view.description.time)
+
+
+def _expand_node(made: ExpandedDescription, view: View, node: NodeView) -> dict[str, Any]:
+    """A node with its own keys, and a table for each of its interfaces."""
+    _annotate_cluster_role(made, view, node)
+    main, base = node.main, node.base
+    data = _merge_derived_values(
+        node.node,
+        [
+            ("hosts_address", node.host_address),
+            # What a node takes over has its routes, and none can be stated beside it.
+            ("gateway", None if main.keep else main.gateway),
+            ("gateway6", main.gateway6),
+            ("address_on", "bridge" if base.kind == "bridge" else "nic"),
+            ("address_vlan", None if main is base else main.vlan_id),
+            ("mtu", base.mtu),
+            ("joins", node.member),
+            *(_list_main_bridge_keys(node) if base.kind == "bridge" else [("nic", base.name)]),
+        ],
+    )
+    for kind, name in (("bond", "bond"), ("vlan", "vlan"), ("bridge", "bridge"), ("nic", "interface")):
+        tables = [interface for interface in node.interfaces if interface.kind == kind and interface.is_table]
+        if kind == "vlan":
+            # In the order of the description, which is not that of the interfaces.
+            tables.sort(key=lambda vlan: (vlan.path[0] == "node", vlan.path[-1]))
+        for number, interface in enumerate(tables):
+            data.setdefault(name, []).append(_expand_interface(interface))
+            _annotate_upper_interfaces(made, (*node.path, name, number), node, interface)
+    if found := [
+        _dump_scalar_values(route) for _, route in list_static_routes(view.description, node.index, node.interfaces)
+    ]:
+        data["route"] = found
+    if node.node.install and (install := _dump_scalar_values(node.node.install)):
+        data["install"] = install
+    return data
+
+
+def _list_main_bridge_keys(node: NodeView) -> list[tuple[str, object]]:
+    """The keys of a node that describe its main bridge."""
+    bridge = node.base
+    first = len(bridge.lowers) - bridge.further_ports
+    return [
+        ("nic", bridge.lowers[0] if first else None),
+        ("ports", bridge.lowers[first:]),
+        ("bridge_name", bridge.name),
+        *_filter_explicit_keys(bridge, vlan_aware=bridge.vlan_aware, vlans=bridge.vlans),
+    ]
+
+
+def _annotate_cluster_role(made: ExpandedDescription, view: View, node: NodeView) -> None:
+    """What becomes of a node in the cluster, and what of its main bridge has no key."""
+    here = node.path
+    if not view.is_cluster:
+        made.add_comment(here, "alone", script=f"{node.name}.sh")
+    elif node.member:
+        made.add_comment(here, "joins", script=f"{node.name}.sh", member=node.member)
+    else:
+        made.add_comment(here, "creates", script=f"{node.name}.sh")
+    if node.joined_by:
+        made.add_comment(here, "joined", nodes=", ".join(node.joined_by))
+    if view.is_cluster:
+        for number, address in [(link.number, link.address) for link in node.links] or [(0, node.host_address)]:
+            if address:
+                made.add_comment(here, "link", number=number, address=address)
+        chosen = [name for name in ("nodeid", "votes") if getattr(node.node, name) is None]
+        if chosen:
+            made.add_comment(here, "chosen", keys=", ".join(chosen))
+    if node.main.keep:
+        made.add_comment(here, "keep", nic=", ".join(node.main.lowers) or node.main.name)
+    if node.base.mtu is None:
+        made.add_comment(here, "mtu")
+
+
+def _annotate_upper_interfaces(made: ExpandedDescription, path: Path, node: NodeView, interface: Interface) -> None:
+    """What stands on an interface, and that its MTU stays."""
+    above = [upper.name for upper in node.interfaces if interface.name in upper.lowers]
+    if above:
+        made.add_comment(path, "carries", name=interface.name, uppers=", ".join(above))
+    if interface.mtu is None:
+        made.add_comment(path, "mtu")
+
+
+def _expand_interface(interface: Interface) -> dict[str, Any]:
+    """The table of a bond, a VLAN, a further bridge or a plain NIC."""
+    first = len(interface.lowers) - interface.further_ports
+    lower = interface.lowers[0] if first else None
+    own: dict[str, list[tuple[str, object]]] = {
+        "nic": [("name", interface.name)],
+        "bond": [
+            ("name", interface.name),
+            ("nics", interface.lowers),
+            ("primary", interface.bond_primary or None),
+            *_filter_explicit_keys(
+                interface, mode=interface.bond_mode, miimon=interface.bond_miimon, hash_policy=interface.bond_hash
+            ),
+        ],
+        "vlan": [("parent", lower), ("id", interface.vlan_id), ("name", interface.name)],
+        "bridge": [("name", interface.name), ("port", lower), ("ports", interface.lowers[first:])],
+    }
+    found = own[interface.kind]
+    if not interface.own:
+        found += [(name, getattr(interface, name)) for name in ("address", "address6", "addresses")]
+    found.append(("mtu", interface.mtu))
+    if interface.kind == "bridge":
+        found += [(name, getattr(interface, name) or None) for name in ("masquerade", "routed")]
+        found += _filter_explicit_keys(interface, vlan_aware=interface.vlan_aware, vlans=interface.vlans)
+    return _to_toml_values(found)
+
+
+def _filter_explicit_keys(interface: Interface, **values: object) -> list[tuple[str, object]]:
+    """Of these keys those that are stated: the others stay on an interface that is there."""
+    return [(name, value) for name, value in values.items() if name in interface.stated]

@@ -1,0 +1,142 @@
+"""The first description of a cluster, made of a few answers: what `pvegen init` writes."""
+
+from __future__ import annotations
+
+import ipaddress
+import os
+import re
+from collections.abc import Iterator
+
+from pvegen import catalogue
+from pvegen.catalogue import escape_unprintable
+from pvegen.describe.document.toml import format_toml_value
+from pvegen.describe.load import DEFAULT, load_description_text
+from pvegen.errors import UserError
+from pvegen.targets import get_builtin_targets
+
+ANSWERS = ("target", "name", "network", "gateway", "nodes", "nic", "domain")
+"""What a terminal is asked, in this order."""
+
+_USUAL = {"target": "pve-9", "name": "mypve", "nodes": "3", "network": "10.0.0.0/24", "domain": "example.org"}
+# Where pve1 stands in a network that is large enough, as many people have it: 10.0.0.11.
+_FIRST = 11
+_MOST = 32
+
+
+class InitAnswers:
+    """What is known of a cluster: what was answered, and for the rest what is usual."""
+
+    def __init__(self, given: dict[str, str]) -> None:
+        self._given = given
+
+    def __getitem__(self, name: str) -> str:
+        if name in self._given:
+            return self._given[name].strip()
+        if name == "gateway":
+            return str(self._derive_network()[1])
+        if name == "nic":
+            # As the installers of the two systems name the first one.
+            return "eth0" if self["target"].startswith("alt-") else "eno1"
+        return _detect_local_timezone() if name == "timezone" else _USUAL[name]
+
+    def validate_answer(self, name: str) -> str | None:
+        """What is wrong with an answer, the ones before it being right; None where nothing is."""
+        texts = catalogue.load_catalogue()
+        try:
+            loaded = load_description_text(name, render_starter_description(self))
+        except UserError as refused:
+            return str(refused)
+        for mistake in loaded.mistakes:
+            if not mistake.is_warning:
+                entry = texts.get_entry(mistake.code)
+                # Whoever is asked sees no lines.
+                return re.sub(
+                    r" \(line \d+\)",
+                    "",
+                    f"{texts.format_diagnostic(entry.what, mistake)} {texts.format_diagnostic(entry.do, mistake)}",
+                )
+        return None
+
+    def list_nodes(self) -> list[tuple[str, str]]:
+        """Names and addresses with prefix; Refused where what was stated is neither names nor a number."""
+        stated = self._split_node_answer()
+        if len(stated) == 1 and stated[0].isdecimal() and 1 <= int(stated[0][:4]) <= _MOST:
+            stated = [f"pve{number}" for number in range(1, int(stated[0]) + 1)]
+        found = [word.partition("=")[::2] for word in stated]
+        if not found or any(not name or name.isdecimal() for name, _ in found):
+            raise catalogue.make_user_error("init", "node", value=self["nodes"])
+        length = self._derive_network().prefixlen
+        free = self._allocate_addresses({address.partition("/")[0] for _, address in found}, len(found))
+        return [(name, _add_prefix_length(address or next(free), length)) for name, address in found]
+
+    def _split_node_answer(self) -> list[str]:
+        return [word for word in re.split(r"[,;\s]+", self["nodes"]) if word]
+
+    def _derive_network(self) -> ipaddress.IPv4Network:
+        """That of the nodes' addresses, also where they alone are stated."""
+        stated = self["network"]
+        if "network" not in self._given:
+            addresses = (word.partition("=")[2] for word in self._split_node_answer())
+            stated = next((_add_prefix_length(address, 24) for address in addresses if address), stated)
+        try:
+            network = ipaddress.IPv4Network(stated, strict=False)
+        except ValueError:
+            raise catalogue.make_user_error("init", "no_network", value=stated) from None
+        if network.prefixlen > 30:
+            raise catalogue.make_user_error("init", "no_network", value=stated)
+        return network
+
+    def _allocate_addresses(self, taken: set[str], count: int) -> Iterator[str]:
+        """Addresses for nodes that have none; Refused where the network has no more."""
+        network = self._derive_network()
+        first = _FIRST if network.num_addresses > _FIRST + _MOST else 1
+        for number in range(first, network.num_addresses - 1):
+            address = str(network[number])
+            if address != self["gateway"] and address not in taken:
+                yield address
+        raise catalogue.make_user_error("init", "full", network=network, count=count)
+
+
+def _add_prefix_length(address: str, length: int) -> str:
+    return address if "/" in address else f"{address}/{length}"
+
+
+def render_starter_description(answers: InitAnswers, file: str = DEFAULT) -> str:
+    """The description's text, with comments that lead on; Refused where an answer means nothing."""
+    words = catalogue.load_catalogue().get_topic("init")
+    known = get_builtin_targets()
+    title = known.load(answers["target"]).title if answers["target"] in known.list_names() else ""
+    facts = {
+        name: format_toml_value(answers[name]) for name in ("target", "name", "domain", "timezone", "gateway", "nic")
+    }
+    nodes = [
+        words["file_node"].format(name=format_toml_value(name), address=format_toml_value(at))
+        for name, at in answers.list_nodes()
+    ]
+    width = max(map(len, ("target" + facts["target"], "name" + facts["name"]))) + 3
+    head = words["file"].format(
+        **facts,
+        plain=escape_unprintable(answers["name"]),
+        title=title,
+        argument=format_file_argument(file),
+        name_pad=" " * (width - len("name" + facts["name"])),
+        target_pad=" " * (width - len("target" + facts["target"])),
+    )
+    return "".join([head, *nodes, words["file_more"].format(gateway=facts["gateway"])]).lstrip("\n")
+
+
+def format_file_argument(file: str) -> str:
+    """How a file is named in a call, with a blank before it; nothing for the one that is taken by itself."""
+    return "" if file in (DEFAULT, "-") else f" {escape_unprintable(file)}"
+
+
+def _detect_local_timezone() -> str:
+    """The desk's own time zone, where it is known by its name."""
+    from pvegen.describe.checks.names import list_timezones
+
+    try:
+        place = os.environ.get("TZ") or os.readlink("/etc/localtime")
+    except OSError:
+        place = ""
+    name = place.lstrip(":").rpartition("zoneinfo/")[2]
+    return name if name in list_timezones() else "UTC"

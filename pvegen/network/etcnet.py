@@ -1,0 +1,148 @@
+"""The network of a node as etcnet is to read it.
+
+Facts of its files: facts, "etcnet" and "Measured on real pvecm".
+"""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+from pvegen.describe.derivation.interface_view import Interface
+from pvegen.describe.derivation.views import NodeView
+from pvegen.network.common import list_forwarding_sysctls, list_masquerade_rules
+
+# The kernel's numbers of the bonding modes (Documentation/networking/bonding).
+BOND_MODES = {
+    "balance-rr": 0, "active-backup": 1, "balance-xor": 2, "broadcast": 3, "802.3ad": 4, "balance-tlb": 5,
+    "balance-alb": 6,
+}  # fmt: skip
+
+
+def render_etcnet_lines(node: NodeView, network: Any, domain: str, facts: dict[str, Any]) -> list[str]:
+    """What etcnet's files are to say, as lines FILE:LINE, those of upper interfaces first.
+
+    A line FILE?LINE is for a file that is made; FILE~LINE is what etcnet does by itself, so that nothing but another
+    value is changed.
+    """
+    return [
+        f"{interface.name}/{line}"
+        for interface in reversed(node.interfaces)
+        for line in _render_interface_files(interface, node, network, domain, facts)
+    ]
+
+
+def render_masquerade_hook(node: NodeView, interface: Interface) -> list[str]:
+    """The hook of a bridge whose guests are masqueraded; etcnet has no other place for a rule of one interface.
+
+    (Its own firewall, CONFIG_FW, would be turned on for all of them: config-fw.)
+    """
+    rules = list_masquerade_rules(node, interface)
+    if not rules:
+        return []
+    lines = [
+        "#!/bin/sh",
+        f"# Guests on {interface.name} reach the world under the node's own address.",
+        "PATH=/usr/sbin:/sbin:/usr/bin:/bin",
+    ]
+    for table, how, rule in rules:
+        chain, _, match = rule.partition(" ")
+        lines += [f"iptables -t {table} -C {rule} 2>/dev/null ||", f"    iptables -t {table} {how} {chain} {match}"]
+    return lines
+
+
+def _render_interface_files(
+    interface: Interface, node: NodeView, network: Any, domain: str, facts: dict[str, Any]
+) -> list[str]:
+    """Those of one interface. `options`, without which etcnet passes the interface over, is the last."""
+    lines = []
+    if interface.kind == "bridge":
+        if facts["bridge_options"] == "brctl":
+            lines += ["brctl?stp AUTO off", "brctl?setfd AUTO 0"]
+        # With a dot in it process_sysctl_conf takes a name as it is, and sysctl either spelling.
+        lines += [f"sysctl.conf:{format_sysctl_name(path)}=1" for path in list_forwarding_sysctls(node, interface)]
+    if interface.mtu:
+        lines.append(f"iplink:mtu {interface.mtu}")
+    lines += [f"ipv4address:{line}" for line in format_ipv4address_lines(interface)]
+    lines += [f"ipv6address:{address}" for address in interface.all_addresses if address.version == 6]
+    for version in (4, 6):
+        lines += [f"ipv{version}route:{line}" for line in format_route_lines(interface, version)]
+    if interface.own and network.nameservers:
+        lines.append("resolv.conf" + (f":search {' '.join(network.search)}" if network.search else f"?search {domain}"))
+        lines += [f"resolv.conf:nameserver {server}" for server in network.nameservers]
+    return lines + [f"options{line}" for line in format_options_lines(interface, facts)]
+
+
+def format_sysctl_name(path: str) -> str:
+    """A setting below /proc/sys as sysctl is to be told of it; with slashes where a name in it has a dot."""
+    return path if "." in path else path.replace("/", ".")
+
+
+def format_ipv4address_lines(interface: Interface) -> list[str]:
+    """The lines of `ipv4address`; a network of two addresses has no broadcast address.
+
+    The word is written whole: etcnet adds it itself on Ethernet interfaces, unless it stands there, and on
+    anything but TYPE=eth no address gets one by itself.
+    """
+    return [
+        f"{address} broadcast +" if address.network.prefixlen < 31 else str(address)
+        for address in interface.all_addresses
+        if address.version == 4
+    ]
+
+
+def format_route_lines(interface: Interface, version: int) -> list[str]:
+    """The lines of `ipv4route` or `ipv6route`.
+
+    A router outside of the interface's networks gets a route of its own first: `onlink` is known for IPv6 only from
+    Linux 4.16 on.
+    """
+    gateway = interface.gateway if version == 4 else interface.gateway6
+    ways = [way for way in interface.ways if way.to.version == version]
+    outside = [way.via for way in ways if way.onlink]
+    lines = []
+    if gateway and not (interface.keep and version == 4):
+        lines.append(f"default via {gateway}")
+        if interface.is_alone(version) and not gateway.is_link_local:
+            outside.insert(0, gateway)
+    for way in ways:
+        line = f"{way.to} via {way.via}" if way.via else str(way.to)
+        lines.append(line + (f" metric {way.metric}" if way.metric else ""))
+    return [*map(str, dict.fromkeys(outside)), *lines]
+
+
+def format_options_lines(interface: Interface, facts: dict[str, Any]) -> list[str]:
+    """The lines of `options`, each behind a mark (`etcnet`)."""
+    versions = {one.version for one in [*interface.all_addresses, *(way.to for way in interface.ways)]}
+    lines = [":BOOTPROTO=keep" if interface.keep else "~BOOTPROTO=static", "?CONFIG_WIRELESS=no"]
+    lines.append(f"{'~' if interface.keep or 4 in versions else '?'}CONFIG_IPV4=yes")
+    if interface.gateway6 or 6 in versions:
+        lines.append(":CONFIG_IPV6=yes")
+    if interface.lowers or interface.kind == "bridge":
+        lines.append(f"{':' if interface.lowers else '~'}HOST='{' '.join(interface.lowers)}'")
+    kind = {"nic": "eth", "bond": "bond", "vlan": "vlan", "bridge": "bri"}[interface.kind]
+    # name2type in etcnet's functions.
+    mark = "~" if re.fullmatch(f"{kind}[0-9].*", interface.name) else ":"
+    # What keeps its address may be of any kind.
+    lines += ["~ONBOOT=yes", f"{'?' if interface.keep and kind == 'eth' else mark}TYPE={kind}"]
+    if interface.kind == "bond":
+        lines += _format_bond_options(interface)
+    if interface.kind == "vlan":
+        lines.append(f":VID={interface.vlan_id}")
+    if interface.kind == "bridge" and facts["bridge_options"] == "options":
+        # Where nothing waits for a port, a bridge that is there stays as it is.
+        lines.append(f"{'+' if interface.lowers else '?'}BRIDGE_OPTIONS='stp_state 0 forward_delay 0'")
+    return lines
+
+
+def _format_bond_options(interface: Interface) -> list[str]:
+    """The mode of a bond and its options; setup-bond sets a primary NIC only where the mode is called by its name."""
+    policy, primary = interface.bond_hash, interface.bond_primary
+    options = {"miimon": interface.bond_miimon, "xmit_hash_policy": policy, "primary": primary}
+    words = {key: f"{key}={value}" for key, value in options.items() if value}
+    # What nobody has stated is for a new bond.
+    stated = [word for key, word in words.items() if key == "primary" or key.removeprefix("xmit_") in interface.stated]
+    mode = interface.bond_mode if primary else BOND_MODES[interface.bond_mode]
+    mark = ":" if "mode" in interface.stated else "?"
+    lines = [f"{mark}BONDMODE={mode}", f"?BONDOPTIONS='{' '.join(words.values())}'"]
+    return [*lines, f":BONDOPTIONS='{' '.join(stated)}'"] if stated else lines

@@ -1,0 +1,52 @@
+"""What must be true of a node's network once it runs: commands that have nothing to do then."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pvegen.describe.derivation.interface_view import Interface, InterfaceRoute
+from pvegen.describe.derivation.views import NodeView
+from pvegen.network.common import list_forwarding_sysctls, list_masquerade_rules
+
+
+def list_expected_ip_commands(node: NodeView) -> list[str]:
+    """Those of `ip`, lower interfaces first."""
+    above = {lower: upper for upper in node.interfaces if upper.kind in ("bridge", "bond") for lower in upper.lowers}
+    return [f"ip {words}" for one in node.interfaces for words in _list_interface_ip_commands(one, above.get(one.name))]
+
+
+def _list_interface_ip_commands(interface: Interface, upper: Interface | None) -> Iterator[str]:
+    """One interface; upper: the bridge or bond that it belongs to."""
+    name = interface.name
+    yield f"link set {name} up"
+    if interface.mtu:
+        yield f"link set {name} mtu {interface.mtu}"
+    if upper:
+        yield f"link set {name} master {upper.name}"
+    if interface.vlan_aware:
+        yield f"link set {name} type bridge vlan_filtering 1"
+    if interface.kind == "bond" and "mode" in interface.stated:
+        yield f"link set {name} type bond mode {interface.bond_mode}"
+    if interface.kind == "vlan":
+        yield f"link add {name} link {interface.lowers[0]} type vlan id {interface.vlan_id}"
+    yield from (f"address add {address} dev {name}" for address in interface.all_addresses)
+    for gateway in (interface.gateway, interface.gateway6):
+        if gateway and not interface.keep:
+            yield f"-{gateway.version} route add default via {gateway} dev {name}"
+    yield from (_format_route_command(name, way) for way in interface.ways)
+
+
+def _format_route_command(name: str, way: InterfaceRoute) -> str:
+    """A static route; ip shows a single address without its length."""
+    to = way.to.network_address if way.to.prefixlen == way.to.max_prefixlen else way.to
+    via, metric = f" via {way.via}" if way.via else "", f" metric {way.metric}" if way.metric else ""
+    return f"-{way.to.version} route add {to}{via} dev {name}{metric}"
+
+
+def list_routing_commands(node: NodeView) -> list[list[str]]:
+    """What the kernel is told for guests between whom and the world the node routes, each thing once."""
+    bridges = [interface for interface in node.interfaces if interface.kind == "bridge"]
+    paths = dict.fromkeys(path for one in bridges for path in list_forwarding_sysctls(node, one))
+    rules = dict.fromkeys(rule for one in bridges for rule in list_masquerade_rules(node, one))
+    settings = [["sysctl", "-w", f"{path}=1"] for path in paths]
+    return settings + [["iptables", "-t", table, how, *rule.split()] for table, how, rule in rules]

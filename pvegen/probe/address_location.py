@@ -1,0 +1,68 @@
+"""Where a node's own address is: on a bridge, on a NIC, or on a VLAN of either."""
+
+from __future__ import annotations
+
+from typing import Any, NamedTuple
+
+from pvegen.describe.model import kinds
+from pvegen.probe.facts import Facts
+from pvegen.pve.versions import ANY_BRIDGE_SINCE, OLD_BRIDGE, parse_version
+
+_NAMES = {"nic": kinds.NIC, "bond": kinds.BOND, "vlan": kinds.VLAN_NAME, "bridge": kinds.BRIDGE}
+
+
+class AddressLocation(NamedTuple):
+    """The interface with the address, and what it stands on: the main bridge, or the NIC in its place.
+
+    keys: of the node's table, that say so; is_kept: no key describes the interface, so that it stays as it is.
+    """
+
+    carrier: str
+    main: str
+    keys: dict[str, Any]
+    is_kept: bool = False
+
+
+def locate_address(facts: Facts, address: str) -> AddressLocation | None:
+    """Where the address is that the others know the node by; None where no description can have it there."""
+    carrier = _find_interface_with_address(facts, address)
+    link = facts.links.get(carrier, {})
+    parent, number = link.get("parent", ""), link.get("id", "")
+    on_vlan = link.get("kind") == "vlan" and carrier == f"{parent}.{number}" and number.isdecimal()
+    # A parent with an address of its own is an interface by itself.
+    if on_vlan and parent in facts.links and not any(one.link == parent for one in facts.addresses):
+        main, keys = parent, {"address_vlan": int(number)}
+    else:
+        main, keys = carrier, {}
+    if not has_describable_name(facts, main):
+        return _locate_unmanaged_address(carrier) if "kind" in link else None
+    if facts.links[main].get("kind") == "bridge":
+        return AddressLocation(carrier, main, {**keys, "bridge_name": main})
+    return AddressLocation(carrier, main, {**keys, "nic": main, "address_on": "nic"})
+
+
+def _locate_unmanaged_address(carrier: str) -> AddressLocation | None:
+    """The place of an address on what no table describes, such as a port of Open vSwitch: it can stay."""
+    try:
+        kinds.NIC.parse(carrier)
+    except kinds.InvalidValue:
+        return None
+    return AddressLocation(carrier, carrier, {"nic": carrier, "address_on": "nic"}, is_kept=True)
+
+
+def _find_interface_with_address(facts: Facts, address: str) -> str:
+    """The interface with an address; of several that have it the one that leads out, or to most neighbours."""
+    outside = {route.link for route in facts.routes if route.to == "default"}
+    found = [one for one in facts.addresses if str(one.value.ip) == address]
+    found.sort(key=lambda one: (one.link not in outside, one.value.network.prefixlen))
+    return found[0].link if found else ""
+
+
+def has_describable_name(facts: Facts, name: str) -> bool:
+    """Whether a description can have an interface of this kind by this name."""
+    try:
+        _NAMES[facts.links[name]["kind"]].parse(name)
+    except (KeyError, kinds.InvalidValue):
+        return False
+    is_old = parse_version(facts.one["pve"]) < parse_version(ANY_BRIDGE_SINCE)
+    return facts.links[name]["kind"] != "bridge" or not is_old or OLD_BRIDGE.fullmatch(name) is not None

@@ -1,0 +1,145 @@
+"""What runs may be what no description allows: it is taken out of the data, and told in a comment with the reason."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.declarations import REQUIRED, Table
+from pvegen.describe.model.description import Description
+from pvegen.diagnostic import Diagnostic
+from pvegen.probe import import_message
+from pvegen.probe.validation import format_error_reason, validate_imported_data
+from pvegen.targets import Targets
+
+Data = dict[str, Any]
+Notes = dict[Path, list[str]]
+
+# Each name in such a list stands for itself; of any other list a part would say something else.
+_APART = ("groups", "users", "tokens")
+_NAMES = ("name", "id", "to", "network")
+
+
+def drop_invalid_settings(data: Data, notes: Notes, targets: Targets) -> None:
+    """Leave only what can be built. A node's name and address stay, whatever is wrong with them."""
+    reasons: dict[int, str] = {}
+    had = _collect_acl_roles(data)
+    while True:
+        taken: set[Path] = set()
+        for mistake in sorted(
+            validate_imported_data(data, targets).mistakes, key=lambda one: _get_path_sort_key(one.path), reverse=True
+        ):
+            table, key, item = _locate_setting(data, mistake.path)
+            if not taken & {table, (*table, key)} and _drop_setting(data, notes, (table, key, item), mistake, reasons):
+                taken |= {table, (*table, key)}
+        if not taken and not _drop_incomplete_acls(data, notes, had):
+            return
+
+
+def _collect_acl_roles(data: Data) -> dict[tuple[str, str], set[str]]:
+    """The roles that each has on a path."""
+    found: dict[tuple[str, str], set[str]] = {}
+    for acl in data.get("acl", ()):
+        for who in (f"{key}:{one}" for key in _APART for one in acl.get(key, ())):
+            found.setdefault((acl["path"], who), set()).update(acl["roles"])
+    return found
+
+
+def _drop_incomplete_acls(data: Data, notes: Notes, had: dict[tuple[str, str], set[str]]) -> bool:
+    """Take out whoever is described with only some of his roles on a path: scripts would take the others away."""
+    parts = {place for place, roles in _collect_acl_roles(data).items() if roles != had[place]}
+    for number, acl in reversed([*enumerate(data.get("acl", ()))] if parts else []):
+        for key in _APART:
+            if key in acl:
+                acl[key] = [one for one in acl[key] if (acl["path"], f"{key}:{one}") not in parts]
+                if not acl[key]:
+                    del acl[key]
+        if not acl.keys() & set(_APART):
+            _remove_table(data, notes, ("acl", number))
+    notes.setdefault(("acl",), []).extend(
+        import_message("other_thing", thing=f"acl {path} {who.partition(':')[2]}") for path, who in sorted(parts)
+    )
+    return bool(parts)
+
+
+def _get_path_sort_key(path: Path) -> list[tuple[bool, int, str]]:
+    """Numbers among names: what is taken out last must not move what is yet to be taken out."""
+    return [(isinstance(part, int), part if isinstance(part, int) else 0, str(part)) for part in path]
+
+
+def _locate_setting(data: Data, path: Path) -> tuple[Path, str, int | None]:
+    """The table that a path leads to, the key there, and which item of its list."""
+    here: Any = data
+    for number, part in enumerate(path):
+        if isinstance(here, list) and int(part) >= len(here):  # it has just been taken out
+            return path[: number + 1], "", None
+        inner = here.get(part) if isinstance(here, dict) else here[part]
+        if not isinstance(inner, dict) and not (isinstance(inner, list) and inner and isinstance(inner[0], dict)):
+            item = path[number + 1] if len(path) > number + 1 else None
+            return path[:number], str(part), item if isinstance(item, int) else None
+        here = inner
+    return path, "", None
+
+
+def _drop_setting(
+    data: Data, notes: Notes, place: tuple[Path, str, int | None], mistake: Diagnostic, reasons: dict[int, str]
+) -> bool:
+    """Take out the least that is wrong: an item, a key or the table; whether there was any such thing."""
+    path, key, item = place
+    table = _get_value_at(data, path)
+    why = reasons.get(id(table)) or format_error_reason(mistake)
+    if not isinstance(table, dict):
+        return False
+    if key in table and not _is_required(path, key):
+        value = table[key]
+        if path[:1] == ("acl",) and key in _APART and item is not None:
+            value = value.pop(item)
+        if value is table.get(key) or not table[key]:
+            del table[key]
+        reasons[id(table)] = why
+        shown = json.dumps(value, ensure_ascii=False)
+        notes.setdefault(path, []).insert(0, import_message("no_key", key=key, value=shown, why=why))
+        return True
+    if len(path) < 2 or not isinstance(path[-1], int) or path[:-1] == ("node",):
+        return False
+    name = next((str(table[name]) for name in _NAMES if name in table), "")
+    more = _remove_table(data, notes, path)
+    notes.setdefault(path[:-1], [])[:0] = [import_message("no_table", table=path[-2], name=name, why=why), *more]
+    return True
+
+
+def _get_value_at(data: Data, path: Path) -> Any:
+    here: Any = data
+    for part in path:
+        here = here[part]
+    return here
+
+
+def _is_required(path: Path, key: str) -> bool:
+    """Whether a table cannot do without the key."""
+    kind: Any = Description
+    for part in path:
+        kind = kind.KEYS[part].kind if isinstance(part, str) else kind
+    assert issubclass(kind, Table)
+    return key in kind.KEYS and kind.KEYS[key].default is REQUIRED
+
+
+def _remove_table(data: Data, notes: Notes, path: Path) -> list[str]:
+    """Take one table of several out; its comments. Those of the tables behind it go on belonging to them."""
+    above, number = path[:-1], int(path[-1])
+    tables = _get_value_at(data, above)
+    del tables[number]
+    if not tables:
+        del _get_value_at(data, path[:-2])[path[-2]]
+    depth = len(above)
+    below = [noted for noted in notes if noted[:depth] == above and len(noted) > depth]
+    moved = {noted: notes.pop(noted) for noted in below}
+    left = []
+    for noted, lines in moved.items():
+        at = int(noted[depth])
+        if at == number:
+            left += lines
+        else:
+            notes[(*above, at - (at > number), *noted[depth + 1 :])] = lines
+    return left

@@ -1,0 +1,22 @@
+"""What Proxmox VE never changes of what is there: it would have to be removed, and made anew by a person."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from pvegen.pve import access, storage
+from pvegen.pve.collections import load_collections
+
+_TYPES: dict[str | int, dict[str, Any]] = {"storage": storage.TYPES, "realm": access.REALMS}
+
+
+def is_immutable_key(description: Any, path: tuple[str | int, ...]) -> bool:
+    """Whether the key at a path of a description is such a one."""
+    for one in load_collections().values():
+        if path[: one.name.count(".") + 1] == tuple(one.name.split(".")):
+            return path[-1] == "type" or path[-1] in one.fixed
+    if path[0] not in _TYPES:
+        return False
+    table, number, key = path[:3]
+    kind = _TYPES[table][getattr(description, str(table))[int(number)].type]
+    return key == "type" or key in kind.fixed

@@ -1,0 +1,101 @@
+"""Runs update.sh once on a node over ssh: relays its output and its question, and ends it when pvegen ends."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import subprocess
+import sys
+from collections.abc import Callable, Iterator, Sequence
+from typing import IO, NamedTuple
+
+from pvegen import errors
+from pvegen.plan.update import UPDATE
+from pvegen.remote import run_message
+from pvegen.remote.nodes import Node
+from pvegen.remote.shell import build_remote_command
+
+SCRIPT_PATH = f"/root/{UPDATE}"
+_OUTPUT_BEGINS = "pvegen-update"
+_QUESTION = "Type yes to go on:"
+_STOP_TIMEOUT = 70.0
+"""Seconds to wait for the script after Ctrl+C; a little longer than end_session in programs/update.sh waits."""
+
+
+class Outcome(NamedTuple):
+    """The result of one call. ssh_error: the last line of ssh's standard error; asked: the script asked a question."""
+
+    status: int
+    output: str
+    ssh_error: str = ""
+    asked: bool = False
+
+
+def run_update_script(
+    node: Node, run_id: str, words: Sequence[str], show: Callable[[str], None] | None = None
+) -> Outcome:
+    """Run update.sh with these arguments, and pass each line of its output to `show`.
+
+    A call that has the same run_id and survived a lost connection is ended first. Standard input stays open until
+    the call is over, because the node takes its end as the request to stop.
+    """
+    process = node.way.start(build_remote_command("update", words=[SCRIPT_PATH, *words], id=run_id))
+    assert process.stdin and process.stdout and process.stderr
+    lines: list[str] = []
+    begun = asked = False
+    try:
+        for line in _read_lines(process.stdout):
+            if not begun:
+                begun = line == _OUTPUT_BEGINS
+                continue
+            is_question = not asked and _is_question(line)
+            text = line.rstrip().removesuffix(_QUESTION).rstrip() if is_question else line
+            if text or not is_question:
+                lines.append(text)
+                if show:
+                    show(text)
+            if is_question:
+                asked = True
+                _send_answer(process.stdin, _prompt_confirmation(node))
+        ssh_error = process.stderr.read().decode("utf-8", "replace").strip().rpartition("\n")[2]
+        return Outcome(process.wait(), "\n".join(lines), ssh_error, asked)
+    except KeyboardInterrupt:
+        print(run_message("update_interrupted", node=node.name), file=sys.stderr, flush=True)
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            process.communicate(timeout=_STOP_TIMEOUT)  # closes standard input
+        raise
+    finally:
+        node.way.close_process(process)
+
+
+def _is_question(line: str) -> bool:
+    return line.rstrip().endswith(_QUESTION)
+
+
+def _read_lines(stream: IO[bytes]) -> Iterator[str]:
+    """Yield the lines as they arrive. A question is yielded at once, although it may have no line end."""
+    pending = b""
+    while chunk := os.read(stream.fileno(), 65536):
+        *complete, pending = (pending + chunk).split(b"\n")
+        if _is_question(pending.decode("utf-8", "replace")):
+            complete, pending = [*complete, pending], b""
+        yield from (line.decode("utf-8", "replace") for line in complete)
+    if pending:
+        yield pending.decode("utf-8", "replace")
+
+
+def _prompt_confirmation(node: Node) -> str:
+    """Return the answer for update.sh: "yes" only if the user types it on a terminal."""
+    if not sys.stdin.isatty():
+        print(run_message("update_no_terminal", node=node.name), flush=True)
+        return "no"
+    try:
+        return "yes" if input(run_message("update_yes", node=node.name)).strip() == "yes" else "no"
+    except (KeyboardInterrupt, EOFError):
+        raise errors.abort_prompt() from None
+
+
+def _send_answer(stream: IO[bytes], answer: str) -> None:
+    """Write past the buffer, so that closing the stream cannot fail if the connection was lost during the question."""
+    with contextlib.suppress(OSError):
+        os.write(stream.fileno(), f"{answer}\n".encode())

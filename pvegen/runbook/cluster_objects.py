@@ -1,0 +1,119 @@
+"""What a runbook tells of the whole cluster: storages, people, jobs; and what is typed for them on the first node."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterator
+from ipaddress import ip_address
+from typing import Any
+
+from pvegen.describe.derivation.views import NodeView, View
+from pvegen.plan import Script
+from pvegen.plan.cluster import get_storage_server
+from pvegen.pve.collections import load_collections
+from pvegen.pve.storage import get_content_types
+from pvegen.runbook.tree import Row, load_diagram_labels
+
+
+def list_follow_up_commands(script: Script) -> Iterator[tuple[str, str, str]]:
+    """What is typed on the first node beside its apply: kind, command, what it is for."""
+    steps = {step.name: step.values for step in script.steps}
+    if not script.values["creates"]:
+        return
+    if steps.get("firewall", {}).get("enable"):
+        yield "confirm", f"sh {script.node}.sh confirm", ""
+    access = steps.get("access", {"secrets": [], "users": [], "tokens": []})
+    names = [f"storage/{one['id']}" for one in steps.get("storage", {"storages": []})["storages"] if one["secret"]]
+    names += access["secrets"]
+    names += [f"user/{one['name']}" for one in access["users"] if one["secret"] == "needed"]
+    things = [thing for values in steps.values() for thing in values.get("things", ())]
+    names += [thing["thing"] for thing in things if thing["secret"] and not thing["secret"].endswith("?")]
+    for name in names:
+        yield "secret", f"sh {script.node}.sh secret {shlex.quote(name)}", name
+    for token in access["tokens"]:
+        name = f"token/{token['user']}!{token['name']}"
+        yield "token", f"sh {script.node}.sh secret {shlex.quote(name)}", name
+
+
+def list_cluster_objects(view: View) -> list[tuple[str, str, str]]:
+    """What the whole cluster gets: kind (the template has words for some), name, what it comes to."""
+    described = view.description
+    found = [
+        (
+            "storage",
+            one.id,
+            _join_nonempty(one.type, *get_content_types(one), one.nodes and f"on {', '.join(one.nodes)}"),
+        )
+        for one in described.storage
+    ]
+    found += [
+        ("realm", one.name, _join_nonempty(one.type, one.domain, one.server1, one.issuer_url))
+        for one in described.realm
+    ]
+    found += [("role", one.name, _join_nonempty(*one.privileges)) for one in described.role]
+    found += [("group", one.name, _join_nonempty(one.comment)) for one in described.group]
+    found += [("user", one.name, _join_nonempty(*(one.groups or ()))) for one in described.user]
+    for acl in described.acl:
+        given = f"{', '.join(acl.roles)}: {acl.path}"
+        found += [("rights", who, given) for who in (*acl.groups, *acl.users, *acl.tokens)]
+    found += [("pool", one.name, _join_nonempty(one.comment)) for one in described.pool]
+    found += [("backup", one.id, _join_nonempty(*one.days or (), one.time, one.storage)) for one in described.backup]
+    for kind, table in (("datacenter", described.datacenter), ("firewall", described.firewall)):
+        found += [(kind, name, _format_value(getattr(table, name))) for name in table.list_explicit_keys()]
+    return [*found, *_list_collection_objects(view)]
+
+
+def _list_collection_objects(view: View) -> Iterator[tuple[str, str, str]]:
+    """Objects of high availability, notifications and the like: table, name, and what it says of them."""
+    for name, one in load_collections().items():
+        tables: Any = view.description
+        for part in name.split("."):
+            tables = getattr(tables, part, None) or ()
+        for table in tables:
+            said = [
+                _format_value(getattr(table, key))
+                for key in table.list_explicit_keys()
+                if key not in (one.id, "comment")
+            ]
+            yield name.replace(".", " ").replace("ha ", "HA "), str(getattr(table, one.id)), _join_nonempty(*said)
+
+
+def _format_value(value: Any) -> str:
+    if isinstance(value, bool):
+        return "yes" if value else "no"
+    return _join_nonempty(*value) if isinstance(value, tuple) else str(value)
+
+
+def _join_nonempty(*words: Any) -> str:
+    return ", ".join(str(word) for word in words if word)
+
+
+def list_storage_rows(view: View, node: NodeView) -> list[Row]:
+    """The storages that a node has, for its picture: what each is, and its server in the network that leads there."""
+    networks = [one.network for interface in node.interfaces for one in interface.all_addresses]
+    found = []
+    for storage in view.description.storage:
+        if storage.disable or (storage.nodes and node.name not in storage.nodes):
+            continue
+        ends = []
+        if server := get_storage_server(storage):
+            ends.append((server[0], "", next((one for one in networks if _is_in_network(server[0], one)), None)))
+        place = storage.path or storage.vgname or storage.pool or storage.export or storage.share or storage.datastore
+        what = load_diagram_labels()["storage"].format(type=storage.type)
+        found.append(Row(0, storage.id, "storage", _join_nonempty(what, place), ends))
+    return found
+
+
+def _is_in_network(server: str, network: Any) -> bool:
+    """Whether a server, which may have a name instead, has an address in a network."""
+    try:
+        return ip_address(server) in network
+    except ValueError:
+        return False
+
+
+def list_storage_servers(view: View) -> Iterator[tuple[str, str]]:
+    """The servers that storages are on: ports and address."""
+    for storage in view.description.storage:
+        if found := get_storage_server(storage):
+            yield f"tcp {found[1]}", found[0]

@@ -1,0 +1,47 @@
+"""Only the hands can write: in the syntax tree of all other shared code nothing changes the node."""
+
+from __future__ import annotations
+
+import pytest
+import workstation
+from read_only_code_support import (
+    changes,
+)
+
+from pvegen.shell.call_graph import split_functions
+from pvegen.shell.runtime import CHANGE_FOLDER, INSPECT_FOLDER
+
+
+@pytest.mark.parametrize(
+    ("shell", "is_change"),
+    [
+        ("f() { echo x >/etc/x; }", True),
+        ('f() { : >>"$path"; }', True),
+        ("f() { x=$(rm -f y); }", True),
+        ("f() { [ -e x ] || { true && systemctl restart ssh; }; }", True),
+        ("f() { timeout -k 10 5 systemctl start ssh; }", True),
+        ("f() { LC_ALL=C sed -i s/a/b/ x; }", True),
+        ("f() { ip link set eth0 down; }", True),
+        ("f() { ip -o address show; }", False),
+        ("f() { systemctl is-active ssh >/dev/null 2>&1; }", False),
+        ("f() { printf x >&2; sed -n 1p <x | cat 2>/dev/null; }", False),
+        ("f() { say 'rm -rf /'; }", False),
+        ("# rm x\nf() { cat <<END\nrm x >y\nEND\n}", False),
+    ],
+)
+def test_a_change_is_seen(shell: str, is_change: bool) -> None:
+    assert bool(changes(shell)) == is_change
+
+
+@pytest.mark.parametrize("example", ["local", "office"])
+def test_only_hands_write(example: str) -> None:
+    """Whatever changes a node is in snippets/runtime/change/, or in the hands of a chapter. All else says what it wants done."""
+    script = workstation.rendered(workstation.view(workstation.ROOT / f"examples/{example}.toml"))[0]
+    runtime = script.runtime
+    texts = {"steps": "\n".join(text for name, text in split_functions(script.head) if name.startswith("step_"))}
+    texts |= {piece.name: piece.text for piece in runtime.pieces if piece.name.startswith(INSPECT_FOLDER)}
+    pieces = [piece for chapter in runtime.chapters for piece in chapter.pieces]
+    texts |= {piece.name: piece.text for piece in pieces if not piece.name.endswith("-change.sh")}
+    found = {(name, function): what for name, shell in texts.items() for function, what in changes(shell).items()}
+    assert found == {}
+    assert any(changes(piece.text) for piece in runtime.pieces if piece.name.startswith(CHANGE_FOLDER))

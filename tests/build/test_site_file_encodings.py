@@ -1,0 +1,38 @@
+"""What a site keeps beside its descriptions is read however programs save it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+import workstation
+
+
+@pytest.mark.parametrize(
+    "saved",
+    [
+        lambda text: b"\xef\xbb\xbf" + text.encode(),
+        lambda text: text.replace("\n", "\r\n").encode(),
+        lambda text: text.replace("\n", "\r\n").encode("utf-16"),
+    ],
+    ids=["byte order mark", "CR LF", "PowerShell"],
+)
+def test_a_snippet_of_a_sites_own(saved: Callable[[str], bytes], tmp_path: Path) -> None:
+    """The scripts are those that a clean file gives, and of shells' line ends."""
+    text = (
+        (workstation.ROOT / "snippets" / "steps" / "time.sh")
+        .read_text("utf-8")
+        .replace("step_time() {", "step_time() {\n    : ours")
+    )
+    one, scripts = (
+        workstation.view_of(workstation.small().replace("domain =", 'timezone = "UTC"\ndomain ='), tmp_path),
+        [],
+    )
+    for name, data in {"clean": text.encode(), "saved": saved(text)}.items():
+        site = tmp_path / name / "steps"
+        site.mkdir(parents=True)
+        (site / "time.sh").write_bytes(data)
+        scripts.append([script.text for script in workstation.rendered(one, tmp_path / name)])
+    assert scripts[0] == scripts[1]
+    assert ": ours" in scripts[0][0] and "\r" not in scripts[0][0]

@@ -1,0 +1,27 @@
+"""No script calls a function that has gone: a shell would tell it only on the node."""
+
+from __future__ import annotations
+
+import re
+
+import workstation
+from read_only_code_support import EXPANSION, PARSER, walk, words
+
+from pvegen.shell.call_graph import split_functions
+
+SNIPPETS = workstation.ROOT / "snippets"
+DEFINED = re.compile(r"^(\w+) ?\(\)", re.MULTILINE)
+
+
+def test_every_function_that_is_called_is_there() -> None:
+    """Commands of the system have no "_" in their names."""
+    runtimes = [workstation.renderer().get_runtime(manager) for manager in ("etcnet", "ifupdown2")]
+    shared = "\n".join([one.text + "".join(chapter.text for chapter in one.chapters) for one in runtimes])
+    own = [SNIPPETS / "script.sh", *(SNIPPETS / "steps").rglob("*.sh")]
+    there = {*DEFINED.findall(shared), *(name for path in own for name in DEFINED.findall(path.read_text("utf-8")))}
+    called = set()
+    for function in {text for _, text in split_functions(shared)}:
+        tree = PARSER.parse(EXPANSION.sub("$x", function).encode())
+        called |= {words(node)[0] for node in walk(tree.root_node) if node.type == "command" and words(node)}
+    named = {name for name in called if re.fullmatch(r"[a-z]+(_[a-z0-9]+)+", name)}
+    assert len(named) > 200 and named - there == set()

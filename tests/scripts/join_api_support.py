@@ -1,0 +1,51 @@
+"""Helpers that test_join_api.py shares with other tests."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+from sandbox import Sandbox
+
+from .nodes import PASSWORD, Nodes, bail, description
+from .support import Run
+
+BY_API = 'join = "api"'
+NOBODY = ":".join(["AB"] * 32)
+"""A fingerprint that no certificate has."""
+
+
+def fingerprint(nodes: Nodes, name: str = "pve1") -> str:
+    """What the member's own script prints, as the option takes it."""
+    said = nodes.call(name, "fingerprint").expect(0).stdout
+    return said.split("--fingerprint ")[1].strip()
+
+
+def join(nodes: Nodes, name: str, *words: str, member: str = "pve1", password: str = PASSWORD, **more: object) -> Run:
+    """Joins with the fingerprint that the member prints and the password on a descriptor."""
+    known = ("--fingerprint", fingerprint(nodes, member)) if "--fingerprint" not in words else ()
+    line = f"{password}\n" if password else ""
+    return nodes.apply(name, *known, "--password-fd", "0", *words, stdin=line, **more)
+
+
+def adds(box: Sandbox) -> list[list[str]]:
+    """The joins that were tried."""
+    return [words for words in box.calls("pvecm") if words[1] == "add"]
+
+
+@contextmanager
+def a_pair(**options: object) -> Iterator[Nodes]:
+    """pve1 with its cluster; pve2 with all that comes before the join."""
+    with Nodes(description("alt-p11", 2, cluster=BY_API), **options) as nodes:  # type: ignore[arg-type]
+        nodes.apply("pve1").expect(0)
+        stopped = join(nodes, "pve2", password="wrong")
+        assert stopped.status == 1 and "rejects this password of root" in bail(stopped), str(stopped)
+        yield nodes
+
+
+TRUST = """
+cd "$(openssl version -d | cut -d'"' -f2)"
+cat >cert.pem
+mkdir -p certs
+cp cert.pem "certs/$(openssl x509 -noout -hash -in cert.pem).0"
+"""

@@ -1,0 +1,28 @@
+"""Helpers that test_matrix.py shares with other tests."""
+
+from __future__ import annotations
+
+from pvegen import targets
+
+TARGETS = targets.list_builtin_target_names()
+SHELLS = ("dash", "bash", "busybox")
+LINK = '[[link]]\nnetwork = "10.1.0.0/24"\n'
+OWN = """
+address6 = "fd00::{number}/64"
+[[node.interface]]
+name = "eth1"
+address = "10.1.0.{number}/24"
+[[node.bridge]]
+name = "vmbr1"
+port = "eth2"
+address = "10.2.0.{number}/24"
+mtu = 9000
+[[node.bridge]]
+name = "vmbr2"
+"""
+"""What each of three nodes has beside its address: a NIC of the second link, a bridge of large frames, one without port."""
+
+
+def nics(size: int) -> dict[str, list[str]]:
+    """Options of a node's sandbox beside its first NIC."""
+    return {} if size < 3 else {"eth1": [], "eth2": []}

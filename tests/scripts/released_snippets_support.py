@@ -1,0 +1,29 @@
+"""Helpers that test_released_snippets.py shares with other tests."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from sandbox import Sandbox
+
+from pvegen.shell.legacy import run_legacy_version
+
+from . import support
+
+RELEASED = support.ROOT / "tests/fixtures/released/runtime"
+
+
+def built(text: str, place: Path) -> str:
+    """The first node's script as pvegen 0.2.0 makes it of a description."""
+    place.mkdir(exist_ok=True)
+    (place / "cluster.toml").write_text(text, "utf-8")
+    words = ["build", "--no-lint", str(place / "cluster.toml"), "-o", str(place / "dist")]
+    assert run_legacy_version([*words, *(["--snippets", str(place)] if (place / "runtime").exists() else [])]) == 0
+    return next(iter(sorted(place.glob("dist/*/*.sh")))).read_text("utf-8")
+
+
+def copied(box: Sandbox, text: str, site: Path, name: str) -> None:
+    """Puts the script that a build makes of TEXT with a site's own copy of a released file of the runtime."""
+    (site / "runtime").mkdir(parents=True)
+    (site / "runtime" / name).write_bytes((RELEASED / name).read_bytes())
+    box.put(support.PLACE, built(text, site))

@@ -1,0 +1,70 @@
+"""Helpers that test_rollback.py shares with other tests."""
+
+from __future__ import annotations
+
+from faults.trials import ADMINS, LIMITS
+from sandbox import Sandbox, Tree, diff_trees
+
+from . import support
+
+STORE = f"{support.STATE}/alone"
+# What services write for themselves, and what stays on purpose: the log.
+OTHERS = (
+    "/etc/iproute2", "/var/tmp", "/var/lib/pve-cluster", "/run", "/var/lock", "/etc/resolv.conf", support.LOG,
+    "/var/lib/pve-manager", "/tmp", "/root/.ssh/known_hosts", "/var/log", "/root/.ssh/authorized_keys",
+)  # fmt: skip
+
+
+def local(target: str) -> str:
+    return support.build(support.ONE.format(target=target) + LIMITS)["pve1"]
+
+
+def disk(box: Sandbox) -> Tree:
+    """What stands where the script writes, without what is no work of it."""
+    tree = box.tree("/etc", "/root", support.STATE, "/var/lib/rrdcached")
+    return {
+        path: entry
+        for path, entry in tree.items()
+        if not any(path == top or path.startswith(f"{top}/") for top in (*OTHERS, *support.NOT_OURS))
+    }
+
+
+def units(box: Sandbox) -> dict[str, str]:
+    """How each unit of the script stands."""
+    names = support.unit_names(box.read(support.PLACE))
+    text = box.run(
+        f"for u in {names}; do printf '%s ' $u $(systemctl is-enabled $u 2>&1) $(systemctl is-active $u); echo; done"
+    ).stdout
+    return {unit: " ".join(stands) for unit, *stands in map(str.split, text.splitlines())}
+
+
+def fresh(target: str, **options: object) -> Sandbox:
+    files = {path: text for path, text in ADMINS.items() if target == "alt-p8" or path == "/etc/hosts"}
+    # Whether p11's have failed yet, without a name for their node, is a matter of milliseconds.
+    held = ["pve-cluster", "pveproxy"] if target == "alt-p11" else []
+    return Sandbox(target, "pve1", files=files, held=held, **options)  # type: ignore[arg-type]
+
+
+# With the name of its node known and no example of corosync's there, PVE's services write to root's and sshd's files when
+# they start: that is no work of the script.
+FIRST_START = """
+for file in /etc/hosts /etc/corosync/corosync.conf; do [ ! -e $file ] || cp -a $file $file.first; done
+rm -f /etc/corosync/corosync.conf
+sed -i '/pve1/d' /etc/hosts
+echo '10.0.0.251 pve1.example.org pve1' >>/etc/hosts
+systemctl restart pve-cluster && pvecm updatecerts --silent && systemctl stop pve-cluster || exit 1
+for file in /etc/hosts /etc/corosync/corosync.conf; do [ ! -e $file.first ] || mv $file.first $file; done
+"""
+
+
+def same(before: Tree, box: Sandbox) -> None:
+    changes = diff_trees(before, disk(box))
+    assert changes == [], [(str(c), c.before, c.after) for c in changes]
+
+
+def rollback(box: Sandbox, *words: str, **more: object) -> support.Run:
+    return support.run(box, "rollback", *words, **more)  # type: ignore[arg-type]
+
+
+def addresses(box: Sandbox) -> str:
+    return box.run("ip -o -4 addr show | awk '{ print $2, $4 }'; ip route").check().stdout

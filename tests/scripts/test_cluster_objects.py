@@ -1,0 +1,106 @@
+"""What belongs to the whole cluster, on two nodes: the first makes it, the other looks; no quorum; two at a time; killed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+from scripts import support
+from scripts.nodes import Nodes, description
+
+pytestmark = [pytest.mark.sandbox, pytest.mark.ci]
+
+THINGS = """
+[[storage]]
+id = "data"
+type = "dir"
+path = "/srv/data"
+keep_last = 3
+
+[[group]]
+name = "admins"
+comment = "Админы"
+
+[[user]]
+name = "ivan@pam"
+groups = ["admins"]
+
+[[acl]]
+path = "/"
+groups = ["admins"]
+roles = ["Administrator"]
+"""
+WRITERS = {"pveum", "pvesh", "pvesm"}
+
+
+@pytest.fixture(scope="module")
+def pair() -> Iterator[Nodes]:
+    """Two nodes in a cluster by password."""
+    with Nodes(description("alt-p11", 2, tables=THINGS)) as nodes:
+        nodes.apply("pve1").expect(0)
+        nodes.prepare("pve2")
+        nodes.join("pve2")
+        nodes.agree()
+        yield nodes
+
+
+def writes(nodes: Nodes, name: str) -> list[list[str]]:
+    return [words for words in nodes[name].calls() if words[0] in WRITERS and words[1] != "status"]
+
+
+def test_the_first_node_makes_it_and_the_other_looks(pair: Nodes) -> None:
+    assert len(writes(pair, "pve1")) == 4
+    assert writes(pair, "pve2") == []
+    pair.verify("pve2").expect(0)
+    # What somebody changed is told on the other node, and is put right there where that is asked for.
+    pair["pve2"].run("pveum groupmod admins --comment other").check()
+    pair["pve2"].forget_calls()
+    seen = support.check(pair["pve2"], path="/root/pve2.sh").expect(0)
+    assert "# Nothing to do here. Not as described, and made by another node's script: 1" in seen.stdout
+    assert "group/admins # SKIP not as described; the script of pve1 sets it" in seen.stdout
+    assert pair.verify("pve2").status == 1
+    assert support.apply(pair["pve2"], "--only", "access", path="/root/pve2.sh").expect(0).changes == 1
+    assert writes(pair, "pve2") == [["pveum", "groupmod", "admins", "--comment", "Админы"]]
+    pair.verify("pve1").expect(0)
+
+
+def test_two_administrators_at_once(pair: Nodes) -> None:
+    """Both make the same thing: one command of PVE's is refused, and neither run fails."""
+    pair["pve1"].run("pvesm remove data; rm -f /etc/pve/storage.cfg").check()
+    with ThreadPoolExecutor() as pool:
+        both = list(pool.map(lambda name: pair.apply(name, "--only", "storage"), ("pve1", "pve2")))
+    assert [run.status for run in both] == [0, 0], "\n".join(map(str, both))
+    assert pair["pve1"].read("/etc/pve/storage.cfg").count("dir: data") == 1
+
+
+def test_without_quorum_nothing_is_tried(pair: Nodes) -> None:
+    pair["pve1"].run("pveum groupmod admins --comment other").check()
+    pair["pve1"].forget_calls()
+    pair["pve2"].power_off()
+    try:
+        pair["pve1"].run(
+            'while [ -n "$(find /etc/pve/local -prune -perm -200)" ]; do sleep 0.1; done', timeout=60
+        ).check()
+        done = support.apply(pair["pve1"], "--only", "access")
+        assert done.status == 1
+        assert "cannot write to /etc/pve: the cluster has no quorum" in done.stdout
+        assert writes(pair, "pve1") == []
+        # A run of all steps waits for the other nodes, and says so at once.
+        pair["pve1"].run(
+            "sh /root/pve1.sh apply >/root/said 2>&1 & run=$!\n"
+            "until grep -q 'at most: .* with quorum' /root/said || ! kill -0 $run; do sleep 0.1; done; kill $run; wait $run"
+        )
+        said = pair["pve1"].read("/root/said")
+        assert "at most: pve1 is in cluster mypve, with quorum" in said and "Bail out! INTERRUPTED" in said
+        assert writes(pair, "pve1") == []
+    finally:
+        pair["pve2"].boot()
+
+
+def test_a_guest_that_is_not_there_yet_is_told_alike_on_all_nodes() -> None:
+    with Nodes(description("pve-9", 2, tables='[[ha.resource]]\nsid = "vm:100"\n')) as nodes:
+        nodes.form()
+        for name in ("pve1", "pve2"):
+            assert "SKIP made by the next apply once there is: guest/100" in nodes.verify(name).expect(0).stdout

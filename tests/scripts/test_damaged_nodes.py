@@ -1,0 +1,288 @@
+"""What an experienced hand did to break a node: each of these once did."""
+
+from __future__ import annotations
+
+import pytest
+from sandbox import diff_trees
+
+from scripts import support
+from scripts.join_support import wait
+from scripts.network_support import addresses, default_routes
+from scripts.switch_support import (
+    DIRECTORY,
+    IFACES,
+    MANNERS,
+    SILENT,
+    bridge,
+    clean,
+    files,
+    network,
+    node,
+    taken_back,
+    under_way,
+    within,
+)
+
+pytestmark = pytest.mark.sandbox
+
+RUN = "'^/bin/sh /root/pve1.sh apply'"
+
+
+def test_a_host_name_that_changes_meanwhile_does_not_stop_what_puts_the_network_back() -> None:
+    """A lease over the new network may bring another name."""
+    with node("reload", silent=True) as nodes:
+        box = nodes["pve1"]
+        before = network(box)
+        with under_way(nodes, *within(4)):
+            box.run(f"pkill -KILL -f {RUN}; echo leased >/proc/sys/kernel/hostname")
+        wait(box, f"[ -e {DIRECTORY}/is-restored ]", 20)
+        assert network(box) == before
+
+
+def test_another_description_takes_the_whole_of_a_dead_runs_switch_back() -> None:
+    """What the dead run switched is not what the next one would."""
+    with node("etcnet", silent=True, nics={"eth0": ["10.0.0.251/24"], "eth1": []}) as nodes:
+        box = nodes["pve1"]
+        before, disk = network(box), files(box)
+        with under_way(nodes, "--confirm-within", "60"):
+            wait(box, f"[ -s {DIRECTORY}/missing ]", 30)
+            box.run(f"pkill -KILL -f {RUN}; systemctl kill --signal=KILL pvegen-switch")
+        nodes.rebuild(support.changed(nodes.text, ('nic = "eth0"', 'nic = "eth1"')))
+        wait(box, "flock -n /run/pvegen/lock true", 10)
+        assert "the old one is restored" in bridge(nodes).expect(78).stdout
+        assert network(box) == before
+        assert [str(c) for c in diff_trees(disk, files(box))] == []
+
+
+def test_a_switch_that_was_begun_under_another_name_of_the_cluster() -> None:
+    """It is brought to its end first: both use the same units and files."""
+    with node("reload", silent=True) as nodes:
+        box = nodes["pve1"]
+        before, disk = network(box), files(box)
+        with under_way(nodes, "--confirm-within", "60"):
+            wait(box, f"[ -s {DIRECTORY}/missing ]", 30)
+            box.run(f"pkill -KILL -f {RUN}; systemctl kill --signal=KILL pvegen-switch")
+        wait(box, "flock -n /run/pvegen/lock true", 10)
+        nodes.rebuild(support.changed(nodes.text, ('name = "mypve"', 'name = "ours"')))
+        assert "tried to switch the network" in bridge(nodes, "--confirm-within", "3").expect(1).stdout
+        assert network(box) == before
+        assert [str(c) for c in diff_trees(disk, files(box))] == []
+
+
+@pytest.mark.parametrize("manner", ["etcnet", "restart"])
+def test_guests_on_a_bridge_that_nobody_describes(manner: str) -> None:
+    """etcnet and classic ifupdown would take it down with the others."""
+    with node(manner) as nodes:
+        box = nodes["pve1"]
+        if manner == "restart":
+            bare = "\nauto vmbr7\niface vmbr7 inet manual\n\tbridge_ports none\n\tbridge_fd 0\n"
+            box.put("/etc/network/interfaces", box.read("/etc/network/interfaces") + bare)
+        else:
+            box.put(f"{IFACES}/vmbr7/options", "TYPE=bri\nBOOTPROTO=static\nHOST=''\nONBOOT=yes\n")
+        box.run(
+            "ifup vmbr7; ip link add tap100i0 type veth peer name guest; ip link set tap100i0 master vmbr7 up"
+        ).check()
+        done = bridge(nodes).expect(78)
+        assert "tap100i0" in str(done.failures)
+        assert box.exists("/sys/class/net/vmbr7/brif/tap100i0")
+
+
+def test_confirm_waits_for_a_network_that_is_half_up() -> None:
+    """What brings it up would be ended half way."""
+    with node("etcnet", silent=True) as nodes:
+        box = nodes["pve1"]
+        box.run("mv /usr/bin/systemctl /usr/bin/systemctl.real").check()
+        slow = 'case "$*" in "start network"*) until [ -e /run/go ]; do sleep 0.05; done ;; esac'
+        box.put("/usr/bin/systemctl", f'#!/bin/bash\n{slow}\nexec -a systemctl /usr/bin/systemctl.real "$@"\n', 0o755)
+        with under_way(nodes, *within(30), "--confirm", "manual"):
+            wait(box, "! ip addr | grep -q 10.0.0.251", 10)
+            box.run("dash /root/pve1.sh confirm >/run/said 2>&1 &")
+            wait(box, f"[ -e {DIRECTORY}/confirmed ]", 10)
+            assert box.exists(f"{DIRECTORY}/is-trying")
+            box.put("/run/go", "")
+            wait(box, "grep -q 'The new network is kept' /run/said", 10)
+        assert addresses(box) == {"eth0": [], "vmbr0": ["10.0.0.251/24"]}
+
+
+def test_a_list_that_lost_its_text() -> None:
+    """The copies of the first files are neither thrown away with it nor written over."""
+    with node("etcnet") as nodes:
+        box = nodes["pve1"]
+        bridge(nodes).expect(0)
+        paths = box.read(f"{support.STATE}/mypve/paths")
+        box.put(f"{support.STATE}/mypve/paths", "\0" * 600)
+        before, disk, kept = network(box), files(box), box.tree(f"{support.STATE}/mypve/first")
+        for words in (("rollback",), ("apply", "--only", "time")):
+            done = nodes.call("pve1", *words, tap=False)
+            assert done.status == 78 and "it records what was there before our first change" in done.stdout
+            assert network(box) == before
+            assert [str(c) for c in diff_trees(disk, files(box))] == []
+            assert box.tree(f"{support.STATE}/mypve/first") == kept
+        box.put(f"{support.STATE}/mypve/paths", paths)
+        nodes.call("pve1", "rollback", tap=False).expect(0)
+
+
+@pytest.mark.parametrize(("manner", "silent"), [("etcnet", False), ("reload", True)])
+def test_what_keeps_a_lease_outlives_the_switch(manner: str, silent: bool) -> None:
+    """The network's commands leave a daemon running; it must not end with what started it."""
+    place = {"reload": "/usr/sbin/ifreload"}.get(manner, "/etc/init.d/network")
+    with node(manner, silent=silent) as nodes:
+        box = nodes["pve1"]
+        real = f"/usr/lib/real/{place.rsplit('/', 1)[1]}"
+        box.run(f"mkdir -p /usr/lib/real && mv {place} {real}").check()
+        daemon = "pkill -f '^sleep 4321'; setsid sleep 4321 >/dev/null 2>&1 </dev/null &"
+        # Of ifup, ifdown and ifquery it is the name that counts.
+        box.put(place, f'#!/bin/bash\n{daemon}\nexec -a "$0" {real} "$@"\n', 0o755)
+        bridge(nodes, *within(8)).expect(1 if silent else 0)
+        box.run("sleep 1; pgrep -f '^sleep 4321'").check()
+
+
+def test_a_script_that_is_replaced_while_it_runs() -> None:
+    """What is to bring the old network back has to be this very script."""
+    with node("etcnet") as nodes:
+        box = nodes["pve1"]
+        before = network(box)
+        late = 'case "$*" in *pvegen-switch) echo "# edited" >>/root/pve1.sh ;; esac'
+        box.put("/usr/sbin/mkdir", f'#!/bin/sh\n{late}\nexec /usr/bin/mkdir "$@"\n', 0o755)
+        done = bridge(nodes).expect(1)
+        assert "/root/pve1.sh was changed or removed while it was running" in str(done.failures)
+        assert network(box) == before
+        box.remove("/usr/sbin/mkdir")
+        nodes.rebuild(nodes.text)
+        bridge(nodes).expect(0)
+        clean(box)
+
+
+def test_an_edit_before_the_boot_that_was_to_try_the_new_network_is_kept() -> None:
+    with node("reload") as nodes:
+        box = nodes["pve1"]
+        before, disk = network(box), files(box)
+        bridge(nodes, "--activate", "reboot").expect(1)
+        assert [c.path for c in diff_trees(disk, files(box)) if "pvegen-switch" not in c.path] == []
+        path = "/etc/network/interfaces"
+        edited = box.read(path) + "# edited\n"
+        box.put(path, edited)
+        box.power_cut()
+        assert network(box) == before and box.read(path) == edited
+        assert "the network's files were edited before that boot" in bridge(nodes, call="check").expect(2).stdout
+
+
+def test_a_disk_that_is_full_within_the_switch() -> None:
+    with node("etcnet", silent=True) as nodes:
+        box = nodes["pve1"]
+        before, disk = network(box), files(box)
+        with under_way(nodes, *within(5)) as done:
+            wait(box, f"[ -s {DIRECTORY}/missing ]", 30)
+            box.fill_disk()
+        assert done[0].status == 1
+        assert network(box) == before
+        assert [str(c) for c in diff_trees(disk, files(box))] == []
+        box.empty_disk()
+        box.power_cut()
+        assert network(box) == before
+        bridge(nodes, "--confirm-within", "3").expect(1)
+        assert network(box) == before
+        assert [str(c) for c in diff_trees(disk, files(box))] == []
+
+
+def test_a_mounted_file_system_whose_server_is_gone_holds_nothing_up() -> None:
+    """What waits for all file systems would wait for a server that only the old network reaches."""
+    with node("reload", silent=True) as nodes:
+        box = nodes["pve1"]
+        before, disk = network(box), files(box)
+        box.put("/usr/sbin/sync", '#!/bin/sh\n[ $# -gt 0 ] || exec sleep 3600\nexec /usr/bin/sync "$@"\n', 0o755)
+        done = bridge(nodes, *within(3)).expect(1)
+        assert "did not pass its test" in str(done.failures)
+        assert network(box) == before
+        box.remove("/usr/sbin/sync")
+        assert [str(c) for c in diff_trees(disk, files(box))] == []
+
+
+def test_a_rollback_that_was_killed_while_it_switched() -> None:
+    """The old network was kept: what the store had of it is let go of, and is no edit of somebody's."""
+    with node("restart") as nodes:
+        box = nodes["pve1"]
+        bridge(nodes).expect(0)
+        new, disk = network(box), files(box)
+        box.run("dash /root/pve1.sh rollback >/dev/null 2>&1 &")
+        wait(box, f"[ -e {DIRECTORY}/is-trying ]", 20)
+        box.run("pkill -KILL -f '^/bin/sh /root/pve1.sh rollback'")
+        wait(box, "flock -n /run/pvegen/lock true", 10)
+        bridge(nodes).expect(0)
+        assert network(box) == new
+        assert [str(c) for c in diff_trees(disk, files(box))] == []
+        clean(box)
+
+
+@pytest.mark.parametrize("manner", MANNERS)
+def test_a_disk_that_turns_read_only_within_the_switch(manner: str) -> None:
+    """Nothing can be decided any more: what runs is the old network, and nobody waits for ever."""
+    with node(manner, silent=True) as nodes:
+        box = nodes["pve1"]
+        before = addresses(box), default_routes(box)
+        with under_way(nodes, *within(8)) as done:
+            wait(box, f"[ -s {DIRECTORY}/missing ]", 30)
+            for place in ("/var/lib/pvegen", "/etc"):
+                box.run(f"mount --bind {place} {place} && mount -o remount,bind,ro {place}").check()
+        assert done[0].status == 1
+        found = addresses(box)
+        assert (
+            {name: held for name, held in found.items() if held or name in before[0]},
+            default_routes(box),
+        ) == before
+
+
+def test_rollback_by_a_script_that_is_no_file() -> None:
+    """All goes back but the network, which says why."""
+    with node("reload") as nodes:
+        box = nodes["pve1"]
+        bridge(nodes).expect(0)
+        before = network(box)
+        done = box.run("cat /root/pve1.sh | dash -s rollback")
+        assert done.status == 1 and "this script is read from a file" in done.stdout and done.stderr == ""
+        assert network(box) == before
+        nodes.call("pve1", "rollback", tap=False).expect(0)
+        clean(box)
+
+
+@pytest.mark.parametrize("manner", ["etcnet", "reload"])
+def test_after_a_failed_switch_its_files_are_nobodys_work(manner: str) -> None:
+    """An edit of what was never replaced is no edit of ours, and there is nothing to restore."""
+    with node(manner, silent=True) as nodes:
+        box = nodes["pve1"]
+        taken_back(nodes, "an answer from 10.0.0.9")
+        path = f"{IFACES}/eth0/options" if manner == "etcnet" else "/etc/network/interfaces"
+        edited = box.read(path).replace("static", "static ", 1)
+        box.put(path, edited)
+        nodes.rebuild(support.changed(nodes.text, SILENT[::-1]))
+        assert bridge(nodes, call="check").status == 2
+        assert "Nothing to restore" in nodes.call("pve1", "rollback").expect(0).stdout
+        assert box.read(path) == edited
+
+
+ON_THE_NIC = """\
+auto lo
+iface lo inet loopback
+
+auto eth0
+iface eth0 inet static
+\taddress 10.0.0.251/24
+\tgateway 10.0.0.1
+
+iface eth0 inet6 static
+\taddress fd00::251/64
+"""
+
+
+def test_a_nic_that_was_a_port_for_a_while_has_its_ipv6_again() -> None:
+    """ifupdown2 turns it off on ports. And the link stays up: a switch may take half a minute to let a port in again."""
+    with node("reload", silent=True) as nodes:
+        box = nodes["pve1"]
+        box.run("ifdown vmbr0").check()
+        box.put("/etc/network/interfaces", ON_THE_NIC)
+        box.run("ifreload -a").check()
+        looks = "ip -6 -o address show dev eth0 | sed 's/ tentative//'; ip -6 route show dev eth0; cat /sys/class/net/eth0/carrier_down_count"
+        before = box.run(looks).check().stdout
+        assert "fd00::251/64" in before and "fe80:" in before
+        taken_back(nodes, "an answer from 10.0.0.9")
+        assert box.run(looks).stdout == before

@@ -1,0 +1,230 @@
+"""A step that is run alone, a member that was damaged since, a node that was set up anew: nothing is taken for granted."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+import pytest
+from sandbox import Sandbox
+
+from scripts import support
+from scripts.join_support import ready, wait
+from scripts.nodes import Nodes, bail, description, login
+
+pytestmark = pytest.mark.sandbox
+
+SSHD = "/etc/openssh/sshd_config"
+BEFORE = ("time", "bridge", "mirror", "names", "ssh", "trust", "rrdcached", "stub")
+
+
+def made(box: Sandbox) -> list[list[str]]:
+    """The calls of pvecm that form a cluster."""
+    return [words for words in box.calls("pvecm") if words[1] in ("create", "add")]
+
+
+def test_creating_alone_does_not_open_root_s_login() -> None:
+    """pvecm would set PermitRootLogin to yes, and what it was before would be forgotten."""
+    with Nodes(description("alt-p8", 2), ["pve1"]) as nodes:
+        box = nodes["pve1"]
+        box.put(SSHD, "Port 22\nPermitRootLogin without-password\n", 0o600)
+        for step in BEFORE:
+            nodes.apply("pve1", "--only", step).expect(0)
+        refused = nodes.apply("pve1", "--from", "create").expect(78)
+        assert refused.failures == ["create: sshd's PermitRootLogin is not set yet; pvecm would open root's login"]
+        assert "sh /root/pve1.sh apply, without" in refused.tap.failures()[0].yaml["help"]
+        assert made(box) == []
+        nodes.apply("pve1").expect(0)
+        assert login(box)[0] == "prohibit-password"
+
+
+def test_creating_alone_does_not_take_the_address_of_another_network_for_good() -> None:
+    """The node's name means its address in the storage network."""
+    with Nodes(description("alt-p11", 2), ["pve1"]) as nodes:
+        box = nodes["pve1"]
+        box.run(
+            "ip address add 192.168.5.10/24 dev eth0; echo '192.168.5.10 pve1.example.org pve1' >>/etc/hosts"
+        ).check()
+        box.run("systemctl start pve-cluster").check()
+        nodes.apply("pve1", "--only", "root-login").expect(0)
+        refused = nodes.apply("pve1", "--only", "create").expect(78)
+        assert 'pve1 resolves to "192.168.5.10", which is not its address' in refused.failures[0]
+        assert made(box) == []
+
+
+def test_creating_alone_does_not_take_a_wrong_address_for_good() -> None:
+    with Nodes(description("alt-p11", 2), ["pve1"]) as nodes:
+        box = nodes["pve1"]
+        box.run("rm -f /etc/corosync/corosync.conf; echo '10.9.9.9 pve1.example.org pve1' >>/etc/hosts").check()
+        box.run("systemctl start pve-cluster").check()
+        nodes.apply("pve1", "--only", "root-login").expect(0)
+        refused = nodes.apply("pve1", "--only", "create").expect(78)
+        assert refused.failures == [
+            'create: pve1 resolves to "10.9.9.9", which is not its address; pvecm would write that down for good'
+        ]
+        assert made(box) == []
+        nodes.apply("pve1").expect(0)
+        nodes.verify("pve1").expect(0)
+
+
+# What was damaged since ---------------------------------------------------------------------------------------------
+
+
+@pytest.mark.trap("K1")
+def test_a_first_node_that_was_set_up_anew_makes_no_second_cluster() -> None:
+    with ready("alt-p11") as nodes:
+        nodes.apply("pve2").expect(0)
+        nodes["pve1"].close()
+        fresh = nodes.add("pve1")
+        public = fresh.read("/root/.ssh/id_rsa.pub")
+        nodes["pve2"].run("pvecm expected 1").check()
+        wait(nodes["pve2"], "grep -q '\"quorate\": 1' /etc/pve/.members")
+        # Root's key here is the one that the cluster knows, as one that was saved and put back.
+        assert public.split()[1] in nodes["pve2"].read("/etc/pve/priv/authorized_keys")
+        fresh.run("ssh-keyscan 10.0.0.252 2>/dev/null >/root/.ssh/known_hosts").check()
+        stopped = nodes.apply("pve1").expect(1)
+        assert "pve2: in a cluster already" in bail(stopped)
+        assert "pvecm delnode pve1" in stopped.tap.failures()[-1].yaml["help"]
+        assert made(fresh) == []
+
+
+def test_a_node_that_cannot_be_asked_is_named() -> None:
+    """With another key, a first node that was set up anew is like one that is new."""
+    with Nodes(description("alt-p8", 2)) as nodes:
+        done = nodes.apply("pve1").expect(0)
+        assert "pve2: not set up yet, as far as can be seen. Was pve1 in a cluster mypve before" in done.stdout
+    with Nodes(description("alt-p8", 2), ["pve1"]) as nodes:
+        assert "not set up yet" not in nodes.apply("pve1").expect(0).stdout
+
+
+def test_a_node_by_itself_whose_certificate_was_renewed_is_in_no_cluster() -> None:
+    """Its web interface shows the second certificate of its authority, as that of a cluster's member does; root gets in by key."""
+    with Nodes(description("alt-p11", 2)) as nodes:
+        first, other = nodes["pve1"], nodes["pve2"]
+        other.put("/root/.ssh/authorized_keys", first.read("/root/.ssh/id_rsa.pub"), 0o600)
+        nodes.prepare("pve2")
+        other.run("pvecm updatecerts --force && pvecm updatecerts --force && systemctl restart pveproxy").check()
+        first.run("ssh-keyscan 10.0.0.252 2>/dev/null >/root/.ssh/known_hosts").check()
+        shown = first.run(
+            "openssl s_client -connect 10.0.0.252:8006 </dev/null 2>/dev/null | openssl x509 -noout -serial"
+        ).check()
+        assert shown.stdout.rstrip() != "serial=01"
+        nodes.apply("pve1").expect(0)
+
+
+@pytest.fixture(scope="module")
+def member() -> Iterator[Nodes]:
+    """pve1 with its cluster; every test mends what it damages."""
+    with Nodes(description("alt-p11", 2), ["pve1"]) as nodes:
+        nodes.apply("pve1").expect(0)
+        yield nodes
+
+
+def test_a_member_that_was_not_made_by_a_script_has_nothing_to_keep(member: Nodes) -> None:
+    box = member["pve1"]
+    box.run("mv /var/lib/pvegen/mypve /root/state").check()
+    assert member.call("pve1", "apply", "--only", "create").expect(0).changes == 0
+    member.call("pve1", "verify", "--only", "create").expect(0)
+    box.run("rm -rf /var/lib/pvegen/mypve; mv /root/state /var/lib/pvegen/mypve").check()
+
+
+DAMAGES = {
+    "no key of corosync": (
+        "mv /etc/corosync/authkey /root/",
+        "mv /root/authkey /etc/corosync/",
+        "pve1 is in cluster mypve, with quorum, and can write to /etc/pve",
+    ),
+    "no configuration of corosync": (
+        "mv /etc/corosync/corosync.conf /root/",
+        "mv /root/corosync.conf /etc/corosync/",
+        "pve1 is in cluster mypve, with quorum, and can write to /etc/pve",
+    ),
+}
+
+
+@pytest.mark.ci("no configuration")
+@pytest.mark.trap("C3")
+@pytest.mark.parametrize("name", DAMAGES)
+def test_verify_of_one_step_sees_it(member: Nodes, name: str) -> None:
+    damage, mend, said = DAMAGES[name]
+    member.call("pve1", "verify", "--only", "create").expect(0)
+    member["pve1"].run(damage).check()
+    assert member.call("pve1", "verify", "--only", "create").expect(1).failures == [said]
+    member["pve1"].run(mend).check()
+    member.verify("pve1").expect(0)
+
+
+def test_an_sshd_that_does_not_come_up_at_boot_is_seen_and_mended(member: Nodes) -> None:
+    box = member["pve1"]
+    box.run("systemctl disable sshd; systemctl stop sshd").check()
+    assert "sshd" in str(member.call("pve1", "verify", "--only", "ssh").expect(1).failures)
+    member.call("pve1", "apply", "--only", "ssh").expect(0)
+    member.call("pve1", "verify", "--only", "ssh").expect(0)
+    assert box.run("systemctl is-enabled sshd && systemctl is-active sshd").status == 0
+
+
+KILL = "pkill -KILL -f '^[^ ]*sh /root/pve1.sh apply'; sleep 1"
+
+
+def test_half_a_key_pair_does_not_stay() -> None:
+    """ssh-keygen writes one half after the other; a run that dies between leaves none."""
+    with Nodes(description("alt-p11", 2, tables='[ssh]\ntrust = "keys"'), ["pve1"], key=False) as nodes:
+        box = nodes["pve1"]
+        box.put("/usr/sbin/ssh-keygen", f'#!/bin/sh\n/usr/bin/ssh-keygen "$@"\n{KILL}\n', 0o755)
+        assert nodes.apply("pve1", "--only", "trust", tap=False).status == 137
+        assert not box.exists("/root/.ssh/id_rsa")
+        box.remove("/usr/sbin/ssh-keygen")
+        # What the killed run has left at work keeps its lock until it ends.
+        box.run("flock /run/pvegen/lock true").check()
+        nodes.apply("pve1", "--only", "trust").expect(0)
+        assert box.run("ssh-keygen -y -f /root/.ssh/id_rsa").check().stdout.split()[1] in box.read(
+            "/root/.ssh/id_rsa.pub"
+        )
+        assert [name for name in box.run("ls -A /root/.ssh").stdout.split() if "pvegen" in name] == []
+
+
+def test_a_unit_that_a_change_has_started_is_not_started_again(alone: Sandbox) -> None:
+    alone.run("systemctl stop rrdcached").check()
+    alone.forget_calls()
+    support.apply(alone).expect(0)
+    started = [words for words in support.unit_calls(alone) if "rrdcached" in str(words[2:])]
+    assert [words[1] for words in started] == ["restart", "enable"]
+    assert re.search(r"^rrdcached \w+ inactive rrdcached tell$", alone.read("/var/lib/pvegen/alone/units"), re.M)
+
+
+def test_no_time_service_is_one_failure(alone: Sandbox) -> None:
+    support.apply(alone).expect(0)
+    alone.run("rm -f /usr/lib/systemd/system/ntpd.service /usr/lib/systemd/system/chronyd.service "
+              "/usr/lib/systemd/system/openntpd.service /usr/lib/systemd/system/systemd-timesyncd.service")  # fmt: skip
+    alone.run("rm -rf /var/lib/standin/sysv/ntpd /etc/init.d/ntpd /etc/rc.d/init.d/ntpd")
+    failures = support.run(alone, "verify", "--only", "time").expect(1).failures
+    assert len(failures) == 1 and "there is a time service" in failures[0]
+
+
+def test_a_bridge_that_runs_with_stp_goes_on_with_it() -> None:
+    """Nobody describes it: there is no key."""
+    with Nodes(description("alt-p11", 1, network="mtu = 1400"), ["pve1"], key=False) as nodes:
+        box = nodes["pve1"]
+        box.run("sed -i 's/bridge-stp off/bridge-stp on/; s/bridge-fd 0/bridge-fd 2/' /etc/network/interfaces").check()
+        box.run("ifreload -a").check()
+        nodes.apply("pve1", "--only", "bridge").expect(0)
+        text = box.read("/etc/network/interfaces")
+        assert "bridge-stp on" in text and "bridge-fd 2" in text and "mtu 1400" in text
+        assert box.read("/sys/class/net/vmbr0/bridge/stp_state").strip() != "0"
+        nodes.call("pve1", "verify", "--only", "bridge").expect(0)
+
+
+def test_an_example_that_was_taken_for_a_cluster_on_a_local_node(alone: Sandbox) -> None:
+    alone.run("echo '10.0.0.251 pve1' >>/etc/hosts; systemctl start pve-cluster").check()
+    refused = support.apply(alone).expect(78)
+    way_out = refused.tap.find("this node is in cluster - of -").yaml["help"]
+    alone.run(way_out.partition("then clean it, here: ")[2].partition("; and apply again")[0]).check()
+    support.apply(alone).expect(0)
+    support.verify(alone).expect(0)
+
+
+@pytest.fixture
+def alone() -> Iterator[Sandbox]:
+    with Sandbox("alt-p8", "pve1") as box:
+        box.put(support.PLACE, support.build(support.ONE.format(target="alt-p8"))["pve1"])
+        yield box

@@ -1,0 +1,118 @@
+"""What a run says to people on a terminal; programs, pipes and the log get TAP as ever."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from sandbox import SHELLS, Sandbox
+
+from scripts import support
+from scripts.nodes import Nodes, description
+from scripts.tap import parse
+from scripts.text_output_support import PROMPT, SCREEN, said
+
+pytestmark = pytest.mark.sandbox
+
+LOG = "/var/log/pvegen/mypve.log"
+
+
+def slow(box: Sandbox, program: str, seconds: int, then: str = 'exec "$0.real" "$@"') -> None:
+    """A command of the node takes its time, then goes on."""
+    box.run(f"mv {program} {program}.real").check()
+    box.put(
+        program, f'#!/bin/sh\ncase $* in *create*|-a) sleep {seconds}; {then} ;; esac\nexec "$0.real" "$@"\n', 0o755
+    )
+
+
+@pytest.mark.ci
+def test_a_first_node_from_check_to_rollback() -> None:
+    with Nodes(description("pve-8"), ["pve1"]) as nodes:
+        box = nodes["pve1"]
+        done = said(box, "check")
+        assert done.status == 2 and done.stdout.startswith("Node pve1, cluster mypve: check\n")
+        assert "\n  CHANGE  time          /etc/timezone\n" in done.stdout
+        assert "(no way back)" in done.stdout and done.stdout.endswith("Make them:  sh /root/pve1.sh apply\n")
+        assert (
+            "\n  CHANGE  time          /etc/timezone\n              -Etc/UTC\n              +UTC\n"
+            in said(box, "check --text").stdout
+        )
+        assert not box.exists(LOG)
+
+        # What takes its time is told; what fails is told with what stays, on one screen.
+        slow(box, "/usr/bin/pvecm", 3, "echo no space; exit 1")
+        done = said(box, "apply")
+        assert done.status == 1 and done.stdout.count("\n") + PROMPT <= SCREEN, done.stdout
+        assert re.search(r"\n  \.\.\.     create        timeout -k 10 \d+ pvecm create mypve", done.stdout)
+        assert "\n  FAILED  create        pvecm create did not create the cluster\n" in done.stdout
+        assert len(re.findall(r"^  done .*root-login", done.stdout, re.M)) == 1, done.stdout
+        assert "pvecm said: no space" in done.stdout.replace("\n" + " " * 17, " ")
+        assert "\nSTOPPED in step create: pvecm create did not create the cluster\n" in done.stdout
+        assert "\nChanges made so far remain: " in done.stdout
+        assert "to undo them: sh /root/pve1.sh rollback" in " ".join(done.stdout.split())
+        assert re.search(r"\nnot ok \d+ - create: cluster mypve is created\nBail out! ", box.read(LOG))
+        box.run("mv /usr/bin/pvecm.real /usr/bin/pvecm").check()
+
+        done = said(box, "apply")
+        assert done.status == 0 and "\n  done    create        cluster mypve" in done.stdout
+        assert "\n  ok      requirements, host, time, bridge, names, " in done.stdout
+        done = said(box, "apply")
+        assert done.status == 0 and ", create, manager\n" in done.stdout and "\nDone. Changes: 0. " in done.stdout, (
+            done.stdout
+        )
+        done = said(box, "verify")
+        assert done.status == 0 and "\nThe node is as described and healthy.\n" in done.stdout
+
+        # Who asks gets the other form, wherever the output goes.
+        assert parse(box.run("sh /root/pve1.sh verify --tap", tty=True).stdout).bail is None
+        assert parse(box.run("sh /root/pve1.sh verify").stdout).bail is None
+        assert said(box, "check --text | cat", tty=False).stdout.startswith("Node pve1, cluster mypve: ")
+        done = said(box, "rollback")
+        assert done.status == 0 and "\n  kept    names         /etc/hosts: the cluster needs it" in done.stdout
+
+
+def test_c_says_what_becomes_of_the_network() -> None:
+    with Nodes(description("pve-8", nodes=1, network="vlan_aware = true"), ["pve1"]) as nodes:
+        box = nodes["pve1"]
+        slow(box, "/usr/sbin/ifreload", 30)
+        # It is broken off when the new network is being brought up.
+        box.put("/root/first.sh", "echo $$ >/root/pid; exec sh /root/pve1.sh apply\n")
+        broken = "until [ -e /etc/pvegen-switch/is-trying ]; do sleep 0.1; done; kill -INT $(cat /root/pid)"
+        done = box.run(f"({broken}) >/dev/null 2>&1 & sh /root/first.sh", tty=True)
+        assert done.status == 130 and "\nINTERRUPTED in step bridge; no file is half written\n" in done.stdout, done
+        assert "the old network is being restored" in done.stdout
+        assert "\nChanges made so far remain: 1. " in done.stdout, done
+        assert support.apply(box, "--only", "time").status == 0
+
+
+def test_a_refusal_says_what_to_do() -> None:
+    """However long the first sentence of the advice is, it is there."""
+    with Nodes(description("pve-9", nodes=1, network='nameservers = ["10.0.0.5"]'), ["pve1"]) as nodes:
+        done = said(nodes["pve1"], "check")
+        assert done.status == 78 and "apt-get install resolvconf" in " ".join(done.stdout.split()), done.stdout
+
+
+def test_foreign_text_stays_text() -> None:
+    """What somebody has in a file is shown, and obeyed by no terminal."""
+    with Nodes(description("pve-8", nodes=1), ["pve1"]) as nodes:
+        box = nodes["pve1"]
+        box.put("/etc/timezone", "\x1b]0;title\x07Время\n" + "x" * 200 + "\n")
+        shown = box.run("sh /root/pve1.sh check --text", tty=True, timeout=120, env={"TERM": "xterm"}).stdout
+        assert "-?]0;title?Время" in shown and shown.replace("\n", "").isprintable(), shown
+        assert max(map(len, shown.split("\n"))) < 80, shown
+
+
+def test_every_shell_says_the_same() -> None:
+    with Nodes(description("alt-p8", nodes=1), ["pve1"]) as nodes:
+        box = nodes["pve1"]
+        said_by = {name: box.run_file("/root/pve1.sh", "check", "--text", shell=name).stdout for name in SHELLS}
+        assert "\n  CHANGE  bridge " in said_by["dash"] and len(set(said_by.values())) == 1, said_by
+        # A screen has room for less, and says how to read all; in a pipe it is all.
+        paged = "\nAll of it:  sh /root/pve1.sh check --text | more\n"
+        assert paged in said(box, "check").stdout and paged not in said_by["dash"]
+        assert re.sub(r"\n  \.\.\. .*", "", said(box, "check --text").stdout) == said_by["dash"]
+        for name in SHELLS:
+            box.run("rm -f /etc/timezone").check()
+            done = box.run_file("/root/pve1.sh", "apply", "--text", "--only", "time", shell=name)
+            assert (done.status, done.stderr) == (0, ""), (name, done)
+            assert "\n  done    time " in done.stdout, (name, done.stdout)

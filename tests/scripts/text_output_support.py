@@ -1,0 +1,22 @@
+"""Helpers that test_text_output.py shares with other tests."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from sandbox import Sandbox
+from sandbox.machine import Result
+
+PROMPT = 1
+SCREEN = 24
+
+
+def said(box: Sandbox, words: str, **options: Any) -> Result:
+    """One call on a terminal; its output is such that every console can show it."""
+    options = {"tty": True, "timeout": 120, **options}
+    done = box.run(f"sh /root/pve1.sh {words}", **options)
+    text = done.stdout
+    assert text.isascii() and text.replace("\n", "").isprintable(), text
+    assert max(map(len, text.split("\n"))) < 80, text
+    assert [line for line in text.split("\n") if line != line.rstrip()] == []
+    return done

@@ -1,0 +1,20 @@
+"""Whatever a header names, it is told as a mistake and ends nothing."""
+
+from __future__ import annotations
+
+import pytest
+
+from pvegen import report
+from pvegen.describe.load import load_description_text
+from pvegen.describe.model.description import Description
+
+GOOD = 'format = 1\n[cluster]\nname = "mypve"\ntarget = "pve-9"\n[[node]]\nname = "pve1"\naddress = "10.0.0.251/24"\n'
+
+
+@pytest.mark.parametrize("table", [*Description.KEYS, "nodes", "hosts", "vm"])
+def test_a_table_in_any_other(table: str) -> None:
+    for inner in ("other", "name", "id", "bond0", "vmbr1", table):
+        for header in (f"[{table}.{inner}]", f"[[{table}.{inner}]]"):
+            loaded = load_description_text("cluster.toml", f"{GOOD}{header}\n")
+            assert loaded.view is None, header
+            assert " error PVE" in report.render_report([(loaded.source, loaded.mistakes)])

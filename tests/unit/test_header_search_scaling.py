@@ -1,0 +1,14 @@
+"""Headers that are forgotten are looked for in a time that grows with the file, not with its square."""
+
+from __future__ import annotations
+
+import time
+
+from pvegen.describe.diagnostics.headers import find_missing_headers
+
+
+def test_thousands_of_unknown_keys_take_seconds() -> None:
+    lines = ["[cluster]", *(f"key{number} = 1" for number in range(20_000))]
+    began = time.process_time()
+    assert find_missing_headers(lines) == {}
+    assert time.process_time() - began < 20

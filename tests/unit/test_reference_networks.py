@@ -1,0 +1,39 @@
+"""The networks that docs/description.md shows: each is a description that builds on every target that can have it."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+
+from pvegen import targets
+from pvegen.describe.load import load_description
+from pvegen.plan import plan_scripts
+
+PAGE = (Path(__file__).parents[2] / "docs" / "description.md").read_text("utf-8")
+SHOWN = PAGE.partition("## Examples of networks\n")[2].partition("\n## ")[0]
+BLOCKS = re.findall(r"^```toml\n(.*?)^```$", SHOWN, re.MULTILINE | re.DOTALL)
+HEAD = """format = 1
+[cluster]
+name = "shown"
+target = "{target}"
+domain = "example.org"
+"""
+
+
+def test_there_are_some() -> None:
+    assert len(BLOCKS) == 4
+
+
+@pytest.mark.parametrize("name", targets.list_builtin_target_names())
+@pytest.mark.parametrize("block", BLOCKS, ids=range(len(BLOCKS)))
+def test_a_shown_network_builds(block: str, name: str, tmp_path: Path) -> None:
+    system = targets.load_builtin_target(name)
+    if "vlan_aware" in block and not system.network["vlan_aware"]:
+        block = block.replace("vlan_aware = true\n", "")
+    path = tmp_path / "cluster.toml"
+    path.write_text(HEAD.format(target=name) + block, "utf-8")
+    loaded = load_description(path)
+    assert [str(mistake) for mistake in loaded.mistakes if not mistake.is_warning] == []
+    assert loaded.view is not None and [script.node for script in plan_scripts(loaded.view, system)] == ["pve1"]
