@@ -18,7 +18,7 @@ from pvegen import __version__
 from pvegen.bytecode import TemplateCache
 from pvegen.describe.model.description import Limits
 from pvegen.plan import Script, Step
-from pvegen.shell import quote, steps
+from pvegen.shell import awk, quote, steps
 from pvegen.shell.call_comments import annotate_first_calls
 from pvegen.shell.runtime import END, NO_DIGEST, Chapter, Piece, Runtime, RuntimeBuilder
 from pvegen.shell.snippets import Messages, SnippetError, SnippetLoader, find_snippets_folder, make_snippet_error
@@ -136,6 +136,7 @@ class Renderer:
             "m": self.messages.format_quoted,
             "t": self.messages.format_plain,
             "v": quote.mark_as_expansion,
+            "awk": awk.quote_program,
         }
         environment.filters |= {
             "string": quote.quote_string,

@@ -13,6 +13,7 @@ from typing import Any, NamedTuple
 
 from pvegen import __version__
 from pvegen.cache import Cache
+from pvegen.shell.awk import list_awk_files
 from pvegen.shell.call_comments import parse_function_comment
 from pvegen.shell.call_graph import build_call_graph, find_reachable_functions, split_functions
 from pvegen.shell.snippets import Messages, list_folder, make_cache_key, read_normalized_bytes
@@ -20,7 +21,7 @@ from pvegen.shell.snippets import Messages, list_folder, make_cache_key, read_no
 # What makes the text, beside the snippets and the messages.
 _MAKERS = (
     "quote.py", "call_graph.py", "render.py", "runtime.py", "snippets.py", "steps.py",
-    "call_comments.py", "../describe/model/description.py",
+    "awk.py", "call_comments.py", "../describe/model/description.py",
 )  # fmt: skip
 # Where its files are, in the order of the text: first what can change a node ("hands"), then what cannot ("eyes").
 # Those in a folder of its name are for one manager of networks.
@@ -119,7 +120,7 @@ class RuntimeBuilder:
         package = os.path.dirname(os.path.abspath(__file__))
         yield from (read_normalized_bytes(os.path.join(package, name)) for name in _MAKERS)
         included = (f"shared/{name}" for name in sorted(list_folder(os.path.join(self._folders[-1], "shared"))))
-        for name in (*self._list_runtime_files(manager), *self._list_chapter_files(), *included):
+        for name in (*self._list_runtime_files(manager), *self._list_chapter_files(), *included, *list_awk_files()):
             yield name.encode() + b"\0" + read_normalized_bytes(os.path.join(self._folders[-1], name))
 
     def _build_runtime(self, manager: str) -> dict[str, Any]:

@@ -1,0 +1,43 @@
+"""Runs the programs of snippets/awk with each awk that is installed."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+from collections.abc import Iterable, Mapping, Sequence
+
+from pvegen.shell.awk import read_program
+
+# PVEGEN_AWKS adds further programs, such as mawk 1.3.3 of Proxmox VE 6, separated by colons.
+_CANDIDATES = ["mawk", "gawk", "original-awk", "busybox", *os.environ.get("PVEGEN_AWKS", "").split(":")]
+AWKS = [name for name in _CANDIDATES if name and shutil.which(name)] or ["awk"]
+COMMON = ("common/words", "common/addresses", "common/commands", "common/ip_commands")
+
+
+def get_awk_command(awk: str) -> list[str]:
+    """Return the words that start one of AWKS."""
+    return [awk, "awk"] if awk == "busybox" else [awk]
+
+
+def run_awk(
+    files: Iterable[str],
+    main: str = "",
+    stdin: str = "",
+    *,
+    awk: str = AWKS[0],
+    variables: Mapping[str, str] | None = None,
+    operands: Sequence[str] = (),
+) -> str:
+    """Run the files of snippets/awk, followed by the awk text `main`, and return the output. Any error fails the test."""
+    options = [word for name, value in (variables or {}).items() for word in ("-v", f"{name}={value}")]
+    done = subprocess.run(
+        [*get_awk_command(awk), *options, read_program(*files) + main, *operands],
+        input=stdin.encode(errors="surrogateescape"),
+        capture_output=True,
+        env={**os.environ, "LC_ALL": "C"},
+        timeout=120,
+        check=False,
+    )
+    assert (done.returncode, done.stderr) == (0, b"")
+    return done.stdout.decode(errors="surrogateescape")
