@@ -23,7 +23,7 @@ from pvegen.shell.call_comments import parse_function_comment
 from pvegen.shell.call_graph import split_functions
 from pvegen.shell.legacy import find_command_words
 from pvegen.shell.render import Renderer
-from pvegen.shell.snippets import DO, find_snippets_folder, list_snippet_files, read_normalized_bytes
+from pvegen.shell.snippets import DO, FAILED, find_snippets_folder, list_snippet_files, read_normalized_bytes
 
 # What is above this line of a page is written by hand, what is below it made here.
 _MADE = "<!-- Made by `python -m pvegen.reference`. -->\n"
@@ -110,14 +110,19 @@ def render_errors_page(texts: Catalogue) -> str:
     return "\n".join(lines)
 
 
+# These messages have advice, but only name a feature in the failure text of `need_version`.
+_NOT_FAULTS = {"access.version", "backup.version", "cluster.coefficient", "cluster.many_links", "storage.version"}
+
+
 def render_messages_page() -> str:
     """docs/messages.md."""
     renderer = Renderer()
     said, known = ScriptMessages(renderer, {}), renderer.messages.fields
     rows = [
-        f"| {escape_markdown(said(message))} | {escape_markdown(said(name))} |"
+        f"| {escape_markdown(said(message + FAILED if message + FAILED in known else message))} "
+        f"| {escape_markdown(said(name))} |"
         for name in known
-        if name.endswith(DO) and (message := name.removesuffix(DO)) in known
+        if name.endswith(DO) and (message := name.removesuffix(DO)) in known and message not in _NOT_FAULTS
     ]
     return "\n".join(["| Message | What to do |", "|---|---|", *rows, ""])
 

@@ -1345,19 +1345,24 @@ has_noout_flag() {
     query_ceph osd dump | select_value /flags | grep -q -w noout
 }
 
-# list_verify_failures: runs the node's own script, if it is beside this one. Prints "STEP: TEXT" for each failure.
-# The value that a check has found is left out, because the update may change it.
+# list_verify_failures: runs the node's own script, if it is beside this one. Prints "STEP: TEXT" for each failure,
+# followed by a tab and "STEP: ID" if it has an ID. The value that a check has found is no part of the last field,
+# because the update may change it.
 list_verify_failures() {
     [ -r "$node_script" ] || return 0
     say "Running: sh $node_script verify" >&2
     report=$(sh "$node_script" verify </dev/null 2>&1) && return 0
     say "$report" | awk '
         /^# Subtest: / { step = $3 }
+        sub(/^    # id: /, "") { id = $0; sub(/([|]found=|; found: ).*/, "", id); next }
         /^    not ok / && !/ # TODO/ && sub(/^    not ok [0-9]+ - /, "") {
             sub(/; found: .*/, "")
-            print step ": " $0
+            # The text of a requirement begins with the name of its step.
+            prefix = step ": " (step == "requirements" ? substr($0, 1, index($0, ": ") + 1) : "")
+            print step ": " $0 (id == "" ? "" : "\t" prefix id)
             count++
         }
+        { id = "" }
         END { if (!count) print "verify: " $0 }'
 }
 
@@ -1375,7 +1380,7 @@ list_earlier_failures() {
 
 # list_failure_warnings FAILURES: prints a warning for each one.
 list_failure_warnings() {
-    say "$1" | drop_expected_failures | sed 's/^/Warning: this check already fails before the update: /'
+    say "$1" | drop_expected_failures | cut -f 1 | sed 's/^/Warning: this check already fails before the update: /'
 }
 
 # drop_expected_failures: until the upgrade, a node lacks the described release and its repositories.
@@ -1383,14 +1388,19 @@ drop_expected_failures() {
     awk -v is_older="$(($(get_major_version) < oldest_major))" 'NF && !(is_older && /^(requirements|packages): /)'
 }
 
+# drop_noted_failures <FAILURES: prints those that the update lock does not list as failing before the update.
+drop_noted_failures() {
+    noted=$(list_notes failure | sed 's/.*\t//') awk -F '\t' '!index("\n" ENVIRON["noted"] "\n", "\n" $NF "\n")'
+}
+
 # require_no_new_failures: fails on what the update broke. A node that is offline is not the fault of the update.
 require_no_new_failures() {
-    failures=$(list_verify_failures | drop_expected_failures | grep -v -x -F -e "$(list_notes failure)")
+    failures=$(list_verify_failures | drop_expected_failures | drop_noted_failures)
     for offline in $(list_offline_nodes); do
         failures=$(say "$failures" | grep -v -w -e "$offline" -e '^ceph')
     done
     [ -z "$failures" ] || fail "These checks passed before the update of $here, and fail now:" \
-        "$(say "$failures" | sed 's/^/  /')" "For details and fixes: sh $node_script verify" \
+        "$(say "$failures" | cut -f 1 | sed 's/^/  /')" "For details and fixes: sh $node_script verify" \
         "Then run: $(format_command back)" \
         "To finish the update of this node anyway: $(format_command 'back force')"
 }

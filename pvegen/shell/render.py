@@ -134,6 +134,8 @@ class Renderer:
         )
         environment.globals |= {
             "m": self.messages.format_quoted,
+            "check": self.messages.format_check,
+            "fault": self.messages.format_fault,
             "t": self.messages.format_plain,
             "v": quote.mark_as_expansion,
             "awk": awk.quote_program,

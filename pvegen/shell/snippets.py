@@ -27,6 +27,8 @@ _EARLIER = frozenset({"seen"})
 
 # How the names of messages end that say what to do.
 DO = "_do"
+# The suffix of the message that states the fault when the condition in another message does not hold.
+FAILED = "_failed"
 # What a field of a message takes of its value: {name.part}, {name[0]}.
 _INNER = re.compile(r"[.\[].*")
 # How a message fails that cannot be filled in.
@@ -157,6 +159,29 @@ class Messages:
             return quote.quote_message(self._texts[name], self._fill_missing_values(name, values))
         except _UNFILLED as error:
             raise self._attribute_format_error(name, error) from error
+
+    def format_fault(self, name: str, /, *, not_in_id: str = "", **values: object) -> quote.Sh:
+        """Returns the shell words `--fault ID TEXT` for a failure.
+
+        The ID consists of the message key and the values, so it does not depend on wording. not_in_id names a value to
+        leave out of it, such as one that is itself a message.
+        """
+        id_template = "|".join([name, *(f"{key}={{{key}}}" for key in values if key != not_in_id)])
+        if name + FAILED not in self._texts:
+            text = self.format_quoted(name, **values)
+        elif name in self._of_site and name + FAILED not in self._of_site:
+            # The site has reworded or translated only the condition, so its text is kept.
+            text = quote.Sh(self.format_quoted("expect.not_true", what="") + self.format_quoted(name, **values))
+        else:
+            text = self.format_quoted(name + FAILED, **values)
+        return quote.Sh(f"--fault {quote.quote_message(id_template, values)} {text}")
+
+    def format_check(self, name: str, /, *, not_in_id: str = "", **values: object) -> quote.Sh:
+        """Returns the first arguments of `need`, `expect` or `leave_to_people`: the fault, then the condition."""
+        if name + FAILED not in self._texts:
+            raise KeyError(name + FAILED)
+        fault = self.format_fault(name, not_in_id=not_in_id, **values)
+        return quote.Sh(f"{fault} \\\n        {self.format_quoted(name, **values)}")
 
     def format_plain(self, name: str, /, **values: object) -> quote.Data:
         """A message as plain text."""

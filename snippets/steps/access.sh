@@ -4,7 +4,7 @@ step_access() {
     need_version pve-manager {{ need.since }} {{ m("access.version", what=need.what) }} {{ m("access.version_do") }}
 {% endfor %}
 {% for one in lost %}
-    need {{ m("access.lost", role=one.role, privilege=one.privilege) }} {{ m("access.lost_do", gone=one.gone) }} package_older pve-manager {{ one.gone }}
+    need {{ check("access.lost", role=one.role, privilege=one.privilege) }} {{ m("access.lost_do", gone=one.gone) }} package_older pve-manager {{ one.gone }}
 {% endfor %}
 {% for realm in realms %}
     other_do={{ m("realm.other_do", name=realm.name) }}

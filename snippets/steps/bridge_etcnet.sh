@@ -1,12 +1,12 @@
 step_bridge() {
-    need {{ m("net.etcnet") }} {{ m("net.etcnet_do") }} test -d /etc/net/ifaces
+    need {{ check("net.etcnet") }} {{ m("net.etcnet_do") }} test -d /etc/net/ifaces
     need_not_disabled
 {% if bridge_options %}
-    need {{ m("net.bridge_options") }} {{ m("net.bridge_options_do") }} \
+    need {{ check("net.bridge_options") }} {{ m("net.bridge_options_do") }} \
         grep -r -q -s -F -w -e BRIDGE_OPTIONS /etc/net/scripts
 {% endif %}
     # Scripts up to 0.2.0 try a network in the profile "pvegen"; apply waits for the end of that.
-    need {{ m("net.no_profile") }} {{ m("net.no_profile_do") }} \
+    need {{ check("net.no_profile") }} {{ m("net.no_profile_do") }} \
         test -z "$(grep -s -v -x -e default -e pvegen /etc/net/profile)"
 {% for nic in nics %}
     need_interface {{ nic }} {{ uppers | string }}

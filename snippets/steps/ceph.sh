@@ -1,7 +1,7 @@
 step_ceph() {
-    need {{ m("ceph.installed") }} {{ m("ceph.installed_deb", install=install, packages=packages) if by_apt else m("ceph.installed_rpm") }} works command -v {{ "ceph-volume" if disks else "ceph-mon" }}
+    need {{ check("ceph.installed") }} {{ m("ceph.installed_deb", install=install, packages=packages) if by_apt else m("ceph.installed_rpm") }} works command -v {{ "ceph-volume" if disks else "ceph-mon" }}
 {% for network in address_in %}
-    need {{ m("ceph.address", network=network) }} {{ m("ceph.address_do") }} has_address_in {{ network }}
+    need {{ check("ceph.address", network=network) }} {{ m("ceph.address_do") }} has_address_in {{ network }}
 {% endfor %}
     made_by {{ maker }}
     want_ceph {{ network }}{{ " " | sh if cluster_network }}{{ cluster_network if cluster_network else "" | sh }}

@@ -21,7 +21,7 @@ step_create() {
 {% if coefficient_from %}
     if [ "$phase" = want ] && is_member; then
         actual=$(grep -e token_coefficient: /etc/pve/corosync.conf)
-        leave_to_people {{ m("cluster.has_coefficient", value=coefficient) }} {{ m("links.by_hand") }} \
+        leave_to_people {{ check("cluster.has_coefficient", value=coefficient) }} {{ m("links.by_hand") }} \
             {{ m("cluster.has_coefficient_do") }} test "${actual##* }" = {{ coefficient }}
     fi
 {% endif %}

@@ -2,7 +2,7 @@ step_firewall() {
     made_by {{ maker }}
 {% if members %}
 {% if enable and not has_ceph %}
-    need {{ m("firewall.ceph") }} {{ m("firewall.ceph_do") }} keeps_no_ceph{{ " unless-off" | sh if is_new }}
+    need {{ check("firewall.ceph") }} {{ m("firewall.ceph_do") }} keeps_no_ceph{{ " unless-off" | sh if is_new }}
 {% endif %}
     want_let_in {{ members }}
 {% if lines or are_all %}

@@ -6,10 +6,10 @@ step_manager() {
     want_units present boot {{ onboot }}
 {% endif %}
     want_certificate
-    expect {{ m("manager.api", address=address) }} "$limit_api" \
+    expect {{ check("manager.api", address=address) }} "$limit_api" \
         {{ m("manager.api_do") }} api_answers {{ address }}
 {% if others %}
-    expect {{ m("manager.shows") }} "$limit_api" \
+    expect {{ check("manager.shows") }} "$limit_api" \
         {{ m("manager.shows_do") }} shows_own_certificate {{ address }}
     expect_logins
 {% endif %}

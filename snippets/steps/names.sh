@@ -10,7 +10,7 @@ step_names() {
     need_no_foreign_hosts {{ text | heredoc }}
 {% endif %}
 {% if own_address %}
-    need {{ m("names.not_other", name=own, address=own_address) }} \
+    need {{ check("names.not_other", name=own, address=own_address) }} \
         {{ m("names.not_other_do") }} hosts_agree {{ own_address }}
     tell_loopback_first
     expect_names {{ own_line | heredoc }}
@@ -20,11 +20,11 @@ step_names() {
 {% endif %}
 {% endif %}
 {% for node in unknown %}
-    expect {{ m("names.both_ways", name=node.name) }} 5 \
+    expect {{ check("names.both_ways", name=node.name) }} 5 \
         {{ m("names.resolves_do", name=node.name) }} resolves {{ node.name }} '' {{ node.fqdn }}
 {% endfor %}
 {% if kept %}
-    expect {{ m("names.own", name=own) }} 5 \
+    expect {{ check("names.own", name=own) }} 5 \
         {{ m("names.own_do", name=own) }} resolves_to_own {{ own }}
 {% endif %}
 }

@@ -1,9 +1,9 @@
 step_root_login() {
-    need {{ m("ssh.fine") }} \
+    need {{ check("ssh.fine") }} \
         {{ m("ssh.fine_do") }} sshd_accepts
     on_change {{ unit }}
     want_root_login {{ login }}
     settle {{ unit }} systemctl reload-or-restart {{ unit }}
-    expect {{ m("ssh.root_login") }} 5 \
+    expect {{ check("ssh.root_login") }} 5 \
         {{ m("ssh.root_login_do") }} has_root_login
 }

@@ -11,7 +11,7 @@ step_services() {
 {% endfor %}
     want_units required run {{ cluster }}
 {% if alone %}
-    expect {{ m("cluster.pmxcfs") }} "$limit_unit" \
+    expect {{ check("cluster.pmxcfs") }} "$limit_unit" \
         {{ m("unit.run_failed_do", unit="pve-cluster") }} pmxcfs_is_up
 {% endif %}
 }

@@ -1,6 +1,6 @@
 step_ssh() {
 {% if environment %}
-    need {{ m("ssh.fine") }} \
+    need {{ check("ssh.fine") }} \
         {{ m("ssh.fine_do") }} sshd_accepts
     on_change {{ unit }}
     # A member that was set up by hand may have such a line already.

@@ -7,17 +7,17 @@ step_storage() {
     if is_new_storage {{ id }}; then
 {% for need in of_storage %}
 {% if need.kind == "tool" %}
-        need {{ m("storage.tool", tool=need.tool, id=id) }} {{ m("storage.tool_do", package=need.package) }} works command -v {{ need.tool }}
+        need {{ check("storage.tool", tool=need.tool, id=id) }} {{ m("storage.tool_do", package=need.package) }} works command -v {{ need.tool }}
 {% elif need.kind == "volume_group" %}
-        need {{ m("storage.volume_group", name=need.group, id=id) }} {{ m("storage.volume_group_do") }} works vgs {{ need.group }}
+        need {{ check("storage.volume_group", name=need.group, id=id) }} {{ m("storage.volume_group_do") }} works vgs {{ need.group }}
 {% elif need.kind == "thin_pool" %}
-        need {{ m("storage.thin_pool", name=need.group ~ "/" ~ need.pool, id=id) }} {{ m("storage.thin_pool_do") }} has_thin_pool {{ need.group }} {{ need.pool }}
+        need {{ check("storage.thin_pool", name=need.group ~ "/" ~ need.pool, id=id) }} {{ m("storage.thin_pool_do") }} has_thin_pool {{ need.group }} {{ need.pool }}
 {% elif need.kind == "zfs" %}
-        need {{ m("storage.zfs", name=need.pool, id=id) }} {{ m("storage.zfs_do") }} has_zfs {{ need.pool }}
+        need {{ check("storage.zfs", name=need.pool, id=id) }} {{ m("storage.zfs_do") }} has_zfs {{ need.pool }}
 {% elif need.kind == "no_key" %}
-        need {{ m("storage.no_key", id=id) }} {{ m("storage.no_key_do", id=id) }} test ! -e /etc/pve/priv/ceph.client.admin.keyring
+        need {{ check("storage.no_key", id=id) }} {{ m("storage.no_key_do", id=id) }} test ! -e /etc/pve/priv/ceph.client.admin.keyring
 {% elif need.kind == "mounted" %}
-        need {{ m("storage.mounted", path=need.path, id=id) }} {{ m("storage.mounted_do") }} is_mounted {{ need.path }}
+        need {{ check("storage.mounted", path=need.path, id=id) }} {{ m("storage.mounted_do") }} is_mounted {{ need.path }}
 {% endif %}
 {% endfor %}
     fi

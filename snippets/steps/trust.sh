@@ -7,7 +7,7 @@ step_trust() {
 {% else %}
 {% if missing %}
     # Only a run that makes the key which "keys" prints may go without the others'.
-    need {{ m("trust.missing", names=missing) }} \
+    need {{ check("trust.missing", names=missing) }} \
         {{ m("trust.missing_do") }} test "$only" = trust
 {% endif %}
 {% if user_keys %}

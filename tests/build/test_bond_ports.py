@@ -39,7 +39,7 @@ def check_ports(script: str, command: str, flags: str) -> str:
 def test_a_port_without_a_link_fails_verify(script: str) -> None:
     assert "\n    expect_bond_ports" in script
     output = check_ports(script, "verify", "NO-CARRIER,BROADCAST,MULTICAST,SLAVE,UP")
-    assert "not ok 1 - every bond port has a link" in output
+    assert "not ok 1 - a bond port has no link" in output
     assert [line.strip() for line in output.splitlines() if "eno" in line] == ["bond0: eno2"]
 
 

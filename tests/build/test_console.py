@@ -25,6 +25,7 @@ AS_IT_IS = {
     "switch.file_not_back",
     "switch.nothing_seen",
     "switch.seen",
+    "unit.skip_missing",
     "watch.gone",
 }
 

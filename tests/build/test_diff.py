@@ -191,11 +191,11 @@ def test_another_target(place: Path) -> None:
     """A later release of the same system is a way with steps; another system is none."""
     change(place, ('target = "alt-p8"', 'target = "pve-8"'))
     shown = said(place)
-    assert "pve1, pve2: host (requirements of the machine): cannot be changed on a running cluster, refused" in shown
+    assert "pve1, pve2: host (host requirements): cannot be changed on a running cluster, refused" in shown
     assert workstation.pvegen("build", "--no-lint", cwd=place).returncode == 0
     change(place, ('target = "pve-8"', 'target = "pve-9"'))
     shown = said(place)
-    assert "pve1, pve2: host (requirements of the machine): the nodes are upgraded first, one after the other" in shown
+    assert "pve1, pve2: host (host requirements): the nodes are upgraded first, one after the other" in shown
     assert "refused" not in shown and "`pvegen diff --runbook change` writes down what to type" in shown
 
 
@@ -262,7 +262,7 @@ def test_a_node_of_another_name_is_the_same_node(place: Path) -> None:
     change(place, ('name = "pve2"', 'name = "store2"'))
     shown = said(place)
     assert 'node[pve2]: renamed to "store2"' in shown
-    assert "  store2: host (requirements of the machine): runs only on a machine of that name." in shown
+    assert "  store2: host (host requirements): runs only on a machine of that name." in shown
     assert "a member cannot be renamed" in shown and "names (entries in /etc/hosts)" in shown
     assert not any(word in shown for word in ("removed", "added", "no longer described", "run as a whole"))
     assert "in this order: pve1.sh, store2.sh" in shown
@@ -434,7 +434,7 @@ def test_without_a_build_it_says_what_else_there_is_to_compare_with(place: Path)
     ("old", "new", "message"),
     [
         ("\n[stated]\n", "\n[stated_not]\n", "does not say from what"),
-        ('timezone = "Europe/Moscow"', 'timezone = "Europe/Oslo"', "was changed by hand"),
+        ('timezone = "Europe/Moscow"', 'timezone = "Europe/Oslo"', "was edited manually"),
         ("[stated.ssh]", "[stated.ssh]\nnew_key = 1", "this pvegen cannot read what"),
         ("format = 1\npvegen", "format = 2\npvegen", "was not made by a build"),
     ],

@@ -75,7 +75,10 @@ def test_a_copied_step_needs_it_unless_it_is_the_same_today(tmp_path: Path) -> N
     with zipfile.ZipFile(RELEASED) as archive:
         for name in archive.namelist():
             step, today = name.removeprefix("snippets/"), workstation.ROOT / name
-            if step.startswith("steps/") and step.endswith(".sh") and archive.read(name) != today.read_bytes():
+            if not (step.startswith("steps/") and step.endswith(".sh")):
+                continue
+            # A check without a failure text still works.
+            if archive.read(name) != today.read_bytes().replace(b"{{ check(", b"{{ m("):
                 (tmp_path / step).parent.mkdir(parents=True, exist_ok=True)
                 (tmp_path / step).write_bytes(archive.read(name))
                 copied.append(step)

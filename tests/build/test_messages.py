@@ -22,11 +22,12 @@ STEPS = {path.stem: tomllib.loads(path.read_text("utf-8")) for path in (SNIPPETS
 
 def test_every_message_is_said_somewhere() -> None:
     named = set(re.findall(r'"([a-z_.0-9]+)"', NAMED))
+    named |= {f"{name}_failed" for name in re.findall(r'\b(?:check|fault)\("([a-z_.0-9]+)"', SPOKEN)}
     assert [name for name in MESSAGES if name not in named and not COMPOSED.fullmatch(name)] == []
 
 
 def test_what_is_said_is_in_the_catalogue() -> None:
-    said = set(re.findall(r'\b[mt]\("([a-z_.0-9]+)"[,)]', SPOKEN))
+    said = set(re.findall(r'\b(?:m|t|check|fault)\("([a-z_.0-9]+)"[,)]', SPOKEN))
     of_steps = {f"step.{step}.{word}" for step, facts in STEPS.items() for word in facts}
     assert len(said) > 400 and said - MESSAGES.keys() - of_steps == set()
 

@@ -17,6 +17,7 @@ on_change='' blocked='' script_file=/dev/null sshd_config=/none sshd_unit=none
 line_break='
 '
 point() { printf '%s %s\\n' "$1" "${2#"$T/"}"; }
+note() { :; }
 differs() { shift 3; "$@"; }
 changed() { point done "$1: $2"; }
 stop() { echo "STOP $1"; exit 1; }
@@ -51,17 +52,17 @@ def run(functions: str, folder: Path, shell: str) -> str:
         # Nobody else has changed it.
         ("block one first; block two last; back", "a\nb\nc\n", "restored"),
         # Somebody has: his lines stay, also where a script has written the file since.
-        ("block one first; echo mine >>$T/file; back", "a\nb\nc\nmine\n", "our lines removed"),
+        ("block one first; echo mine >>$T/file; back", "a\nb\nc\nmine\n", "pvegen's lines removed"),
         ("block one first; lines a b c mine; block one first; back", "a\nb\nc\nmine\n", "restored"),
         # A store of released scripts has only the SHA-256 of such a file; somebody has taken our lines out of it.
         ("block one first; rm $T/state/written$T/file; sed -i 's/ - [^ ]*/ - -/' $T/state/paths; lines a b c mine; block one first; back", "a\nb\nc\nmine\n", "restored"),
-        ("block one first; echo mine >>$T/file; back two; back", "a\nb\nc\nmine\n", "our lines removed"),
+        ("block one first; echo mine >>$T/file; back two; back", "a\nb\nc\nmine\n", "pvegen's lines removed"),
         # One step alone leaves what others have changed, too.
         ("block one first; block two first; back two; cp $T/state/written$T/file $T/file", "# BEGIN pvegen office: two\nfrom two\n# END pvegen office: two\n# BEGIN pvegen office: one\nfrom one\n# END pvegen office: one\na\nb\nc\n", "ok file"),
         ("block one first; lines a c; back", "a\nc\n", "ok file"),
         # Without marks of ours: what we changed in it goes, what others did stays, or all where both are the same lines.
-        ('step=one; want_content $T/file "a\nX\nc\nx" "" edited; echo mine >>$T/file; back', "a\nb\nc\nmine\n", "our lines removed"),
-        ('step=one; want_content $T/file "a\nX\nc\nx" "" edited; lines a Y c; back', "a\nY\nc\n", "changed by somebody else"),
+        ('step=one; want_content $T/file "a\nX\nc\nx" "" edited; echo mine >>$T/file; back', "a\nb\nc\nmine\n", "pvegen's lines removed"),
+        ('step=one; want_content $T/file "a\nX\nc\nx" "" edited; lines a Y c; back', "a\nY\nc\n", "edited after this script wrote it"),
         ("step=one; want_absent $T/file; back", "a\nb\nc\n", "restored"),
     ],
 )  # fmt: skip

@@ -185,11 +185,11 @@ def test_a_line_is_told_with_file_and_line(place: Path) -> None:
     )
 
 
-@pytest.mark.parametrize("where", ["names", "not ok 5 - names: names of all nodes", "ok 5 - names"])
+@pytest.mark.parametrize("where", ["names", "not ok 5 - names: host names of all nodes", "ok 5 - names"])
 def test_a_step_and_its_line_of_tap_are_told(place: Path, where: str) -> None:
     done = workstation.pvegen("trace", f"dist/mypve/pve2.sh:{where}", cwd=place)
     assert done.returncode == 0, done.stderr
-    assert "step      names: names of all nodes" in done.stdout and "node[pve1].address" in done.stdout
+    assert "step      names: host names of all nodes" in done.stdout and "node[pve1].address" in done.stdout
     assert "network.gateway" not in done.stdout
 
 
@@ -270,7 +270,7 @@ def test_a_description_is_found_however_it_is_saved(tmp_path: Path) -> None:
     assert told.returncode == 0 and "step      names" in told.stdout, told.stderr
 
 
-@pytest.mark.parametrize("place", ["118", "time", "not ok 5 - names: names of all nodes"])
+@pytest.mark.parametrize("place", ["118", "time", "not ok 5 - names: host names of all nodes"])
 @pytest.mark.parametrize("file", ["dist/mypve/pve1.sh", "C:\\dist\\mypve\\pve1.sh", "c:/dist/mypve/pve1.sh"])
 def test_a_place_is_told_from_its_file(file: str, place: str) -> None:
     assert split_location(f"{file}:{place}") == (file, place)

@@ -27,4 +27,4 @@ def test_the_runbook_tells_what_a_console_shows() -> None:
     assert runbooks
     for path in runbooks:
         text = path.read_text()
-        assert "`Changes to make: COUNT. Make them: sh " in text and "`Done. Changes: COUNT. " in text, path
+        assert "`Pending changes: COUNT. To apply them: sh " in text and "`Done. Changes: COUNT. " in text, path

@@ -48,7 +48,7 @@ def get_mail(functions: str, folder: Path, steps: str, *, online: int = 1, quora
 def test_a_node_is_offline(functions: str, tmp_path: Path) -> None:
     subject, body = get_mail(functions, tmp_path, OFFLINE, online=0)
     assert subject == "pve1 (small): pve3 is offline"
-    assert "FAILED watch pve3 is offline" in body and "Is pve3 switched on?" in body and "watch accept" in body
+    assert "FAILED watch pve3 is offline" in body and "Is pve3 powered on?" in body and "watch accept" in body
     assert [text for text in ("is up", "apply", "check --text", "as described") if text in body] == []
 
 
@@ -56,7 +56,7 @@ def test_a_link_is_down(functions: str, tmp_path: Path) -> None:
     subject, body = get_mail(functions, tmp_path, LINK_DOWN)
     assert subject == "pve1 (small): link 1 to pve2 is down"
     assert "FAILED create link 1 to pve2 is down" in body and "corosync-cfgtool -s" in body
-    assert [text for text in ("each link reaches", "apply", "as described") if text in body] == []
+    assert [text for text in ("every corosync link reaches", "apply", "as described") if text in body] == []
 
 
 def test_quorum_is_lost(functions: str, tmp_path: Path) -> None:

@@ -192,7 +192,7 @@ def test_without_a_quorum_of_monitors_there_is_no_answer(ceph: Cluster) -> None:
     until(lambda: ceph.run("mon ok-to-stop pve2").status == EBUSY, "a second monitor may not stop", 120, every=2)
     assert ceph.wait_for_check("MON_DOWN").startswith("1/3 mons down")
     ceph.stop("mon", "pve2")
-    until(lambda: ceph.run("osd dump").status != 0, "Ceph does not answer", 120)
+    until(lambda: ceph.run("osd dump").status != 0, "Ceph does not respond", 120)
     done = ceph.run("osd dump")
     assert (done.status, done.stdout) == (1, "")
 

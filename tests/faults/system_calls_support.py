@@ -31,5 +31,5 @@ def half(before: Tree, wanted: Tree, now: Tree) -> list[str]:
 def ended_well(done: Run, why: object) -> None:
     """Exit status 1 or 78 and a reason."""
     assert done.status in (1, 78), (why, str(done))
-    before_all = done.status == 78 and done.stderr.startswith("This copy is damaged")  # it could not be read
-    assert before_all or re.search(r"^Bail out! .|^# Not as described", done.stdout, re.M), (why, str(done))
+    before_all = done.status == 78 and done.stderr.startswith("This script is damaged")  # it could not be read
+    assert before_all or re.search(r"^Bail out! .|^# Failed checks", done.stdout, re.M), (why, str(done))

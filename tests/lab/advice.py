@@ -8,7 +8,7 @@ from scripts.support import Run
 from .node import Node
 
 # Where a command ends within a sentence: what people are told besides.
-_END = re.compile(r"(?:; and apply again|; then (?:run )?apply| -- |\. (?=[A-Z])|\.?$)")
+_END = re.compile(r"(?:; then run apply again|; then (?:run )?apply| -- |\. (?=[A-Z])|\.?$)")
 
 
 def advice(run: Run) -> str:

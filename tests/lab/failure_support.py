@@ -104,11 +104,11 @@ def _is_gone(here: Node, there: Node) -> bool:
     return not _is_listed(here, there)
 
 
-CLEAN = r"then clean it, here: (?P<here>systemctl stop .+?); and apply again"
+CLEAN = r"then reset this node: (?P<here>systemctl stop .+?); then run apply again"
 ADVICE = (
     Advice(r"on (?P<node>\w+): (?P<there>sh \S+ admit)"),
     Advice(r"on (?P<node>\w+): (?P<there>pvecm delnode \w+); then run apply here again"),
-    Advice(r"on (?P<node>\w+): pvecm status\. If it waits .*?: (?P<there>pvecm expected 1; .*); then run", _waits),
+    Advice(r"on (?P<node>\w+): pvecm status\. If it is waiting .*?: (?P<there>pvecm expected 1; .*); then run", _waits),
     Advice(r"If \w+ is listed, run there: (?P<there>pvecm delnode \w+)\.", _is_listed),
     Advice(r"If \w+ was removed .*" + CLEAN, _is_gone),
     Advice(r"Then move the remaining files away here: (?P<here>systemctl .+)$"),

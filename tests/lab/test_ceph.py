@@ -70,10 +70,10 @@ def test_two_monitors_are_down(nodes: CephLab) -> None:
     nodes.ceph("osd", "pool", "set", "guests", "min_size", "1")
     for name in ("pve2", "pve3"):
         nodes.stop_daemon("mon", name)
-    nodes.until(lambda: nodes.read_status() is None, "Ceph does not answer", 120)
+    nodes.until(lambda: nodes.read_status() is None, "Ceph does not respond", 120)
     for call, status in (("check", 2), ("apply", 1), ("verify", 1)):
         done = run_step(nodes, call, "pve1").expect(status)
-        assert "- Ceph does not answer" in done.stdout and "pveceph" not in done.stdout, str(done)
+        assert "- Ceph does not respond" in done.stdout and "pveceph" not in done.stdout, str(done)
     for name in ("pve2", "pve3"):
         assert run_step(nodes, "apply", name).expect(0).changes == 1
     assert run_step(nodes, "apply", "pve1").expect(0).changes == 0

@@ -99,6 +99,6 @@ def test_through_ssh_over_the_network_that_is_switched(lab: MakeLab, target: str
     with Administrator(nodes) as admin, admin.start("sh /root/pve1.sh apply") as login:
         said, _ = login.communicate(timeout=200 * LONGEST)
     assert login.returncode == 0, said
-    assert "# Done. Changes:" in said and "the network runs as described" in said, said
+    assert "# Done. Changes:" in said and "the running network is as described" in said, said
     clean(node)
     nodes.verify("pve1").expect(0)

@@ -49,7 +49,7 @@ def test_the_next_boot_does_not_prove_the_new_network(lab: MakeLab, target: str)
     assert is_old(node)
     nodes.carry("pve1")
     assert (
-        "tried to switch the network" in bridge(nodes, "--activate", "reboot", "--confirm-within", "1").expect(1).stdout
+        "tried to change the network" in bridge(nodes, "--activate", "reboot", "--confirm-within", "1").expect(1).stdout
     )
     node.run("sed -i s/^RuntimeMaxSec=.*/RuntimeMaxSec=20/ /etc/systemd/system/pvegen-switch.service").check()
     node.reboot()
@@ -58,6 +58,6 @@ def test_the_next_boot_does_not_prove_the_new_network(lab: MakeLab, target: str)
     # The units stay until the next run.
     assert [c.path for c in diff_trees(disk, files(node)) if "pvegen" not in c.path] == []
     right(nodes)
-    assert "tried to switch the network" in bridge(nodes).expect(0).stdout
+    assert "tried to change the network" in bridge(nodes).expect(0).stdout
     assert is_new(node)
     clean(node)

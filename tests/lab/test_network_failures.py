@@ -92,7 +92,7 @@ def test_the_power_is_cut_before_the_new_network_is_kept(lab: MakeLab, target: s
     assert changes == [] or target == "alt-p8", changes
     right(nodes)
     done = bridge(nodes).expect(0)
-    assert "tried to switch the network" in done.stdout
+    assert "tried to change the network" in done.stdout
     assert is_new(node)
     clean(node)
 
@@ -116,7 +116,7 @@ def test_the_run_is_killed_and_the_power_is_cut_after_the_new_network_is_kept(la
         node.start()
         assert is_new(node, SILENT) and admin.gets_in()
         done = bridge(nodes).expect(0)
-        assert "An earlier run switched the network" in done.stdout
+        assert "An earlier run changed the network" in done.stdout
     clean(node)
     node.reboot()
     assert is_new(node, SILENT)
@@ -152,7 +152,7 @@ def test_a_guest_is_plugged_into_the_bridge_that_has_to_change(lab: MakeLab, tar
     silent(nodes)
     begins_to_answer(nodes)
     done = bridge(nodes).expect(78)
-    assert done.failures == ["bridge: guests are connected: tap100i0 on vmbr0"], done
+    assert done.failures == ["bridge: the network change would disconnect guests: tap100i0 on vmbr0"], done
     assert network(node) == before and diff_trees(disk, files(node)) == []
     node.run("ip link show master vmbr0 | grep tap100i0").check()
     bridge(nodes, *command(done, "apply --activate reboot").split()[1:]).expect(1)

@@ -164,4 +164,4 @@ def test_the_watch_names_a_dead_link_an_offline_node_and_lost_quorum() -> None:
 
         run(pve1, "pvecm expected 1")
         nodes.until(lambda: '"quorate": 1' in pve1.read("/etc/pve/.members"), "pve1 has quorum alone")
-        assert nodes.verify("pve1").expect(1).failures == ["corosync expects the votes of all nodes"]
+        assert nodes.verify("pve1").expect(1).failures == ["corosync expects fewer votes than the cluster has"]

@@ -124,7 +124,7 @@ def test_unusable_storages(imported: tuple[Lab, str]) -> None:
         timeout=120,
     ).check()
     failed = verify_step(nodes, "pve1", "storage").expect(1)
-    assert failed.failures == ["storage nas is writable on this node"]
+    assert failed.failures == ["storage nas is not writable on this node"]
     assert "also: storage missing is inactive on this node" in failed.stdout
     node.run("pvesm remove missing && pvesm remove nas", timeout=120).check()
 
@@ -135,7 +135,7 @@ def test_ha_without_its_services(imported: tuple[Lab, str]) -> None:
     for node in nodes.node.values():
         node.run(f"systemctl disable --now {HA_UNITS}", timeout=120).check()
     guest(nodes, "pve1", 100, start=False)
-    assert "the HA services are enabled on pve1 # TODO" in nodes.apply("pve1", "--only", "ha").expect(0).stdout
+    assert "the HA services are not enabled on pve1 # TODO" in nodes.apply("pve1", "--only", "ha").expect(0).stdout
     for name, node in nodes.node.items():
         [failure] = verify_step(nodes, name, "ha").expect(1).tap.failures()
         node.run(failure.yaml["help"].partition("Run: ")[2], timeout=120).check()
@@ -167,7 +167,10 @@ def test_a_commit_of_a_pending_sdn_change(standalone: Lab) -> None:
     node.run("pvesh set /cluster/sdn/zones/simple --mtu 1400 && pvesh set /nodes/pve1/network", timeout=120).check()
     commit = "PVE::Cluster::cfs_update(); PVE::Network::SDN::commit_config()"
     node.run(["perl", "-MPVE::Cluster", "-MPVE::Network::SDN", "-e", commit], timeout=120).check()
-    assert "they do not run on: pve1" in verify_step(standalone, "pve1", "sdn-running").expect(1).stdout
+    assert (
+        "the SDN configuration is not active on: pve1"
+        in verify_step(standalone, "pve1", "sdn-running").expect(1).stdout
+    )
 
 
 def test_the_firewall_is_confirmed_at_once(standalone: Lab) -> None:
@@ -178,7 +181,7 @@ def test_the_firewall_is_confirmed_at_once(standalone: Lab) -> None:
     with ThreadPoolExecutor() as pool:
         applied = pool.submit(node.run, "sh /root/pve1.sh apply --only firewall >/root/output", timeout=400)
         node.run("until grep -q -s 'Open a new login' /root/output; do sleep 0.05; done", timeout=400).check()
-        assert nodes.call("pve1", "confirm").expect(0).stdout == "The firewall stays on.\n"
+        assert nodes.call("pve1", "confirm").expect(0).stdout == "The firewall stays enabled.\n"
         applied.result().check()
     verify_step(nodes, "pve1", "firewall").expect(0)
 

@@ -64,7 +64,7 @@ DOWN = "corosync-cmapctl -m stats | grep -q 'link1.connected.* 0'"
 FAULTS = {
     "a dead service": Fault(
         typed("systemctl kill --signal=KILL crond; systemctl stop crond"), typed("systemctl start crond"), "not as described: services",
-        ("crond: start", "To put it right: sh /var/lib/pvegen/mypve/newest.sh apply"),
+        ("crond is not running", "To fix them: sh /var/lib/pvegen/mypve/newest.sh apply"),
     ),
     "a link that is down": Fault(
         lambda lab: lab["pve2"].unplug("eth1"), lambda lab: lab["pve2"].plug("eth1"), "link 1 to pve2 is down",
@@ -73,11 +73,11 @@ FAULTS = {
     "a mail that cannot be sent": Fault(
         typed("mkdir -p /var/lib/standin/fail; touch /var/lib/standin/fail/mail; systemctl stop crond"),
         typed("rm /var/lib/standin/fail/mail; systemctl start crond"), "not as described: services",
-        ("crond: start", "no mail gets out of pve1: postdrop: warning: mail_queue_enter", "mailq"),
+        ("crond is not running", "pve1 cannot send mail: postdrop: warning: mail_queue_enter", "mailq"),
     ),
     "a certificate near its end": Fault(
         lambda lab: later(lab["pve1"], days_left(lab["pve1"]) - 5), typed(f"rm {CLOCK}; systemctl daemon-reload"), "not as described: watch",
-        ("/etc/pve/local/pve-ssl.pem is valid for more than 10 days", "To renew it now: pvecm updatecerts --force"),
+        ("/etc/pve/local/pve-ssl.pem has expired or expires within 10 days", "To renew it now: pvecm updatecerts --force"),
     ),
 }  # fmt: skip
 
@@ -148,7 +148,7 @@ def test_what_a_reboot_or_an_update_upsets_for_a_while_is_not_told(lab: MakeLab)
     nodes.until(lambda: not in_quorum(node), "the other one is missed")
     node.run("systemctl stop crond; systemctl start --no-block pvegen-watch").check()
     nodes.until(lambda: node.exists("/run/waits"), "something new was found")
-    assert "If it is still so in 10 minutes, it is told." in node.run("journalctl -u pvegen-watch").stdout
+    assert "It will be reported if it persists for 10 minutes." in node.run("journalctl -u pvegen-watch").stdout
     nodes.start("pve1")
     nodes.until_whole()
     node.put("/run/ten-minutes-later", "")
@@ -171,10 +171,10 @@ def test_a_full_var_is_told_once_there_is_room_for_a_mail(lab: MakeLab) -> None:
     assert (look(node).status, mails(node)) == (1, [])
     assert "pvegen-watch.service" in node.run("systemctl --failed --no-legend").stdout
     said = " ".join(node.run("journalctl -u pvegen-watch -o cat").stdout.split())
-    assert "32 MB of disk space are free" in said and "The mail to root has not gone out: sendmail: fatal" in said
+    assert "less than 32 MB free" in said and "The mail to root was not sent: sendmail: fatal" in said
     node.run("mount -o remount,size=1g /run/var").check()
     (mail,) = mails(node) if look(node).status == 0 else [""]
-    assert "Subject: pve1 (mypve): as described again" in mail and "disk space" in mail
+    assert "Subject: pve1 (mypve): as described again" in mail and "32 MB free" in mail
     assert (look(node).status, mails(node)) == (0, [])
 
 

@@ -39,7 +39,7 @@ def a_pair(**options: object) -> Iterator[Nodes]:
     with Nodes(description("alt-p11", 2, cluster=BY_API), **options) as nodes:  # type: ignore[arg-type]
         nodes.apply("pve1").expect(0)
         stopped = join(nodes, "pve2", password="wrong")
-        assert stopped.status == 1 and "rejects this password of root" in bail(stopped), str(stopped)
+        assert stopped.status == 1 and "rejected the root password" in bail(stopped), str(stopped)
         yield nodes
 
 

@@ -99,7 +99,7 @@ def test_people_and_rights(make: Make) -> None:
     shown = support.run(box, "check", "--only", "access", "--text", tap=False).expect(2).stdout
     for line in ("-comment=other", "+comment=Администраторы", "pveum groupmod admins --comment Администраторы"):
         assert line in seen.stdout and line in " ".join(shown.split())
-    assert shown.endswith("Make them:  sh /root/pve1.sh apply --only access\n")
+    assert shown.endswith("To apply them:  sh /root/pve1.sh apply --only access\n")
     assert "ivan@corp has no PVEVMAdmin on /pool/web" in seen.stdout
     support.apply(box).expect(0)
     assert writes(box) == [
@@ -109,7 +109,7 @@ def test_people_and_rights(make: Make) -> None:
     ]
     assert "acl:1:/vms:anna@pve:PVEAuditor:" in box.read("/etc/pve/user.cfg")
     told = support.verify(box).expect(0).stdout
-    assert "not in the description, left as they are: user/anna@pve\n" in told
+    assert "not in the description, left unchanged: user/anna@pve\n" in told
     assert "also    access" in support.run(box, "verify", "--text", tap=False).stdout
 
 

@@ -198,7 +198,7 @@ def test_a_broken_sshd_config_is_refused(box: Sandbox) -> None:
     whole = box.read(SSHD)
     box.put(SSHD, whole + "NoSuchKeyword yes\n")
     refused = call(box, "admit")
-    assert refused.status == 78 and "as it is now: fix that first" in refused.stderr
+    assert refused.status == 78 and ": fix that first. Nothing was changed" in refused.stderr
     assert box.read(SSHD) == whole + "NoSuchKeyword yes\n"
     assert not box.exists(ADMISSION)
     box.put(SSHD, whole)
@@ -279,7 +279,7 @@ def test_what_keeps_the_joining_nodes_out_is_named(box: Sandbox, more: str, told
     box.put(SSHD, more + whole if not more.startswith("Match") else whole + more)
     refused = call(box, "admit").expect(1)
     box.put(SSHD, whole)
-    assert f"It has: {told}" in refused.stdout, refused
+    assert f"Blocked by: {told}" in refused.stdout, refused
 
 
 def test_sshd_is_asked_for_a_whole_connection(box: Sandbox) -> None:
@@ -297,6 +297,6 @@ def test_what_stays_open_when_it_closes_is_said(box: Sandbox) -> None:
     whole = box.read(SSHD)
     box.put(SSHD, f"PermitRootLogin yes\n{whole}")
     said = call(box, "admit").expect(0).stdout
-    assert "still can afterwards" in said and 'set ssh.root_login = "prohibit-password"' in said
+    assert "stays allowed afterwards" in said and 'set ssh.root_login = "prohibit-password"' in said
     box.put(SSHD, whole)
-    assert "still can afterwards" not in call(box, "admit").expect(0).stdout
+    assert "stays allowed afterwards" not in call(box, "admit").expect(0).stdout

@@ -84,7 +84,7 @@ def test_an_old_osd_is_refused_before_the_node_joins(pair: Nodes) -> None:
         assert done.failures == [f"ceph: {B} holds an old OSD (osd.7 of the Ceph cluster {OTHER})"]
         assert "leave the disk out of ceph_disks until the node has joined" in done.stdout
     write_disk(pair["pve2"], B, {"other": "gpt", "partlabel": "ceph data"})
-    assert run_step(pair, "check", "pve2").expect(78).failures[0].startswith(f"ceph: {B} is empty; found: ")
+    assert run_step(pair, "check", "pve2").expect(78).failures[0].startswith(f"ceph: {B} is not empty; found: ")
     write_disk(pair["pve2"], B, {})
 
 
@@ -108,7 +108,7 @@ def test_a_stopped_osd_fails_verify_and_apply_starts_it(pair: Nodes) -> None:
 
 def test_an_osd_that_would_not_start_after_a_reboot_is_enabled(pair: Nodes) -> None:
     pair["pve1"].run("cd /usr/lib/systemd/system && systemctl disable ceph-volume@*").check()
-    assert run_step(pair, "verify").expect(1).failures == [f"osd.0 on {A}: enable"]
+    assert run_step(pair, "verify").expect(1).failures == [f"osd.0 on {A} would not start at boot"]
     assert run_step(pair, "apply").expect(0).changes == 1
     run_step(pair, "verify").expect(0)
 
@@ -133,8 +133,12 @@ def test_an_osd_that_would_not_start_after_a_reboot_is_enabled(pair: Nodes) -> N
         ),
         (["osd set pause"], ["osd unset pause"], ["a Ceph flag blocks I/O or keeps OSDs from starting"]),
         (["mock pool guests full 1"], ["mock pool guests full 0"], ["a Ceph pool is full: guests cannot write to it"]),
-        (["osd set-nearfull-ratio 0.96"], ["osd set-nearfull-ratio 0.85"], ["Ceph works"]),
-        (["osd out 0"], ["osd in 0"], [f"osd.0 on {A} is marked in"]),
+        (
+            ["osd set-nearfull-ratio 0.96"],
+            ["osd set-nearfull-ratio 0.85"],
+            ["Ceph reports HEALTH_ERR, or no health status"],
+        ),
+        (["osd out 0"], ["osd in 0"], [f"osd.0 on {A} is marked out"]),
         (["osd set noout"], ["osd unset noout"], []),
     ],
     ids=["degraded", "monitor", "manager", "paused", "pool-full", "error", "out", "noout"],
@@ -181,7 +185,7 @@ def test_a_disk_with_other_data_is_refused_by_name(pair: Nodes) -> None:
     for content, fault in (
         (OLD_OSD, "holds an old OSD"),
         (purged, "holds an old OSD"),
-        ({"other": "ext4"}, "is empty; found: "),
+        ({"other": "ext4"}, "is not empty; found: "),
     ):
         write_disk(box, A, content)
         assert run_step(pair, "apply").expect(78).failures[0].startswith(f"ceph: {A} {fault}")
@@ -200,7 +204,7 @@ def test_without_a_quorum_of_monitors_every_call_says_so_and_advises_no_creation
         box.forget_calls()
         for call, status in (("check", 2), ("apply", 1), ("verify", 1)):
             done = run_step(pair, call, name).expect(status)
-            assert done.stdout.count("- Ceph does not answer") == 1 and "pveceph" not in done.stdout, str(done)
+            assert done.stdout.count("- Ceph does not respond") == 1 and "pveceph" not in done.stdout, str(done)
         assert made(box) == []
     ceph(pair, "mock start mon.pve2", "mock start mon.pve3")
 
@@ -210,7 +214,10 @@ def test_another_network_is_told_and_left(pair: Nodes) -> None:
     box = pair["pve1"]
     box.run("sed -i 's|public_network = .*|public_network = 10.9.0.0/24|' /etc/pve/ceph.conf").check()
     box.forget_calls()
-    assert "by hand: change it as Ceph's manual says" in run_step(pair, "check").stdout
-    assert "Ceph has public_network = 10.0.0.0/24 # TODO change it" in run_step(pair, "apply").expect(0).stdout
-    assert run_step(pair, "verify").failures == ["Ceph has public_network = 10.0.0.0/24"]
+    assert "by hand: follow the Ceph manual" in run_step(pair, "check").stdout
+    assert (
+        "public_network differs from the described 10.0.0.0/24 # TODO follow the"
+        in run_step(pair, "apply").expect(0).stdout
+    )
+    assert run_step(pair, "verify").failures == ["Ceph's public_network differs from the described 10.0.0.0/24"]
     assert made(box) == []

@@ -84,7 +84,7 @@ def test_what_a_cable_has_brought_up_comes_back() -> None:
 def test_without_bridge_utils_no_bridge_is_promised() -> None:
     with node(one("pve-6", 'address = "10.0.0.77/24"')) as nodes:
         nodes["pve1"].remove("/etc/network/if-pre-up.d/bridge")
-        refused(nodes, "classic ifupdown brings up bridges")
+        refused(nodes, "classic ifupdown cannot bring up bridges")
 
 
 BOND = """
@@ -98,7 +98,7 @@ nics = ["eth0", "eth1"]
 def test_without_ifenslave_no_bond_is_promised() -> None:
     with node(one("pve-6", BOND)) as nodes:
         nodes["pve1"].remove("/etc/network/if-pre-up.d/ifenslave")
-        refused(nodes, "classic ifupdown brings up bonds")
+        refused(nodes, "classic ifupdown cannot bring up bonds")
 
 
 VLAN = """
@@ -112,18 +112,18 @@ name = "{name}"
 def test_without_its_package_no_named_vlan_is_promised() -> None:
     with node(one("pve-6", VLAN.format(name="vlan60"))) as nodes:
         nodes["pve1"].remove("/etc/network/if-pre-up.d/vlan")
-        refused(nodes, "classic ifupdown brings up VLANs named vlanID")
+        refused(nodes, "classic ifupdown cannot bring up VLANs named vlanID")
 
 
 @pytest.mark.parametrize("name", ["storage", "vlan060"])
 def test_vlan_that_nothing_makes_is_not_promised(name: str) -> None:
     with node(one("pve-6", VLAN.format(name=name))) as nodes:
-        refused(nodes, "classic ifupdown brings up VLANs with the names of the description")
+        refused(nodes, "classic ifupdown cannot bring up VLANs with custom names")
 
 
 def test_vlans_of_a_bridge_are_not_promised() -> None:
     with node(one("pve-6", network="vlan_aware = true")) as nodes:
-        refused(nodes, "classic ifupdown brings up the VLAN-aware bridge")
+        refused(nodes, "classic ifupdown cannot bring up a VLAN-aware bridge")
 
 
 def test_a_state_that_cannot_be_read_is_a_reason_to_refuse() -> None:
@@ -131,4 +131,4 @@ def test_a_state_that_cannot_be_read_is_a_reason_to_refuse() -> None:
     with node(one("pve-6", 'address = "10.0.0.77/24"')) as nodes:
         box = nodes["pve1"]
         box.run("rm /usr/sbin/ifquery").check()
-        refused(nodes, "ifquery --state tells what classic ifupdown has brought up")
+        refused(nodes, "ifquery --state lists no interfaces")

@@ -75,7 +75,9 @@ def test_root_that_is_stopped_by_another_line_of_sshd_s_is_told(formed: Nodes) -
     before = box.read(path)
     box.put(path, f"{before}\nDenyUsers root\n", 0o600)
     box.run("systemctl reload-or-restart sshd").check()
-    assert formed.verify("pve1").expect(1).failures == ["root can log in to pve2 by key, with LC_PVE_TICKET"]
+    assert formed.verify("pve1").expect(1).failures == [
+        "root cannot log in to pve2 by key, or that login drops LC_PVE_TICKET or prints extra text"
+    ]
     box.put(path, before, 0o600)
     box.run("systemctl reload-or-restart sshd").check()
     formed.verify("pve1").expect(0)
@@ -88,7 +90,9 @@ def test_a_login_that_prints_something_is_told_with_what_silences_it(formed: Nod
     box.put("/root/.bashrc", welcome)
     try:
         run = formed.verify("pve1").expect(1)
-        assert run.failures == ["root can log in to pve2 by key, with LC_PVE_TICKET"]
+        assert run.failures == [
+            "root cannot log in to pve2 by key, or that login drops LC_PVE_TICKET or prints extra text"
+        ]
         first = re.search(
             r"root's [.]bashrc .*[(]first line: (.*)[)]", " ".join(run.tap.failures()[0].yaml["help"].split())
         )
@@ -118,7 +122,9 @@ def test_a_ticket_that_a_match_of_sshd_s_keeps_out_is_told(formed: Nodes) -> Non
     box.put(path, f"{before}\nMatch Address 10.0.0.0/24\n    AcceptEnv LANG\n", 0o600)
     box.run("systemctl reload-or-restart sshd").check()
     failed = formed.verify("pve1").expect(1)
-    assert failed.failures == ["root can log in to pve2 by key, with LC_PVE_TICKET"]
+    assert failed.failures == [
+        "root cannot log in to pve2 by key, or that login drops LC_PVE_TICKET or prints extra text"
+    ]
     assert "also in Match blocks" in failed.tap.failures()[0].yaml["help"]
     box.put(path, before, 0o600)
     box.run("systemctl reload-or-restart sshd").check()
@@ -133,7 +139,7 @@ def test_hosts_that_only_pve_names_to_ssh_are_reached_as_pve_does_it(formed: Nod
     right = box.read(known)
     box.put(known, box.read("/etc/pve/nodes/pve1/ssh_known_hosts").replace("pve1", "pve3"))
     run = formed.verify("pve2").expect(1)
-    assert run.failures == ["root can log in to pve3 by key, with LC_PVE_TICKET"]
+    assert run.failures == ["root cannot log in to pve3 by key, or that login drops LC_PVE_TICKET or prints extra text"]
     assert f"-o HostKeyAlias=pve3 -o UserKnownHostsFile={known}" in " ".join(
         str(run.tap.failures()[0].yaml["help"]).split()
     )
@@ -145,7 +151,9 @@ def test_a_node_that_others_do_not_know_is_seen_and_led_out(formed: Nodes) -> No
     """A first start of pveproxy on a busy machine has written none: pvecm gives it 30 s."""
     formed["pve2"].remove("/etc/pve/nodes/pve2/ssh_known_hosts")
     seen = formed.verify("pve1").expect(1)
-    assert seen.failures == ["root can log in to pve2 by key, with LC_PVE_TICKET"]
+    assert seen.failures == [
+        "root cannot log in to pve2 by key, or that login drops LC_PVE_TICKET or prints extra text"
+    ]
     assert "pvecm updatecerts" in seen.tap.failures()[0].yaml["help"]
     formed["pve2"].run("pvecm updatecerts").check()
     for name in formed.node:
@@ -159,8 +167,11 @@ def test_an_older_pve_that_does_not_find_newer_nodes_is_told_of(formed: Nodes) -
     box.put(packages, re.sub(r"(?m)^pve-cluster .*$", "pve-cluster 8.0.4-alt1", right))
     run = formed.verify("pve2").expect(1)
     box.put(packages, right)
-    assert run.failures == [f"root can log in to {name} by key, with LC_PVE_TICKET" for name in ("pve1", "pve3")]
-    assert "the same version of pve-cluster" in run.tap.failures()[0].yaml["help"]
+    assert run.failures == [
+        f"root cannot log in to {name} by key, or that login drops LC_PVE_TICKET or prints extra text"
+        for name in ("pve1", "pve3")
+    ]
+    assert "compare their pve-cluster versions" in run.tap.failures()[0].yaml["help"]
 
 
 @pytest.mark.ci
@@ -213,7 +224,7 @@ def test_trust_by_keys_in_three_stages() -> None:
     trust = '[ssh]\ntrust = "keys"'
     with Nodes(description("alt-p8", 2, tables=trust)) as nodes:
         refused = nodes.apply("pve1").expect(78)
-        assert "the description has the keys of pve2" in str(refused.failures)
+        assert "the description lacks the SSH keys of pve2" in str(refused.failures)
         printed = []
         for name in nodes.node:
             nodes.apply(name, "--only", "trust").expect(0)
@@ -248,7 +259,7 @@ def test_the_member_is_opened_only_by_admit_as_the_joining_script_says() -> None
         nodes.prepare("pve2")
         done = nodes.apply("pve2", answers=ANSWERS)
         assert done.status == 1 and "root cannot log in to pve1" in done.stdout
-        assert "after its own apply: sh pve1.sh admit" in nodes["pve2"].read(f"{support.LOG}/mypve.log")
+        assert "after its own apply, run there: sh pve1.sh admit" in nodes["pve2"].read(f"{support.LOG}/mypve.log")
         assert members(nodes["pve1"]) == {"pve1": True}
         nodes.join("pve2")
         nodes.agree()

@@ -40,7 +40,7 @@ def test_options_and_jobs_with_names(make: Make) -> None:
     ).check()
     box.forget_calls()
     assert support.apply(box).expect(0).changes == 0
-    assert "not in the description, left as they are: options/keyboard\n" in support.verify(box).expect(0).stdout
+    assert "not in the description, left unchanged: options/keyboard\n" in support.verify(box).expect(0).stdout
     assert writes(box) == []
     box.run(
         "pvesh set /cluster/options --migration type=insecure; pvesh set /cluster/backup/nightly --exclude 101"

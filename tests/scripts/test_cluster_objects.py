@@ -59,7 +59,7 @@ def test_the_first_node_makes_it_and_the_other_looks(pair: Nodes) -> None:
     pair["pve2"].forget_calls()
     seen = support.check(pair["pve2"], path="/root/pve2.sh").expect(0)
     assert "# Nothing to do here. Not as described, and made by another node's script: 1" in seen.stdout
-    assert "group/admins # SKIP not as described; the script of pve1 sets it" in seen.stdout
+    assert "group/admins # SKIP not as described; apply the script of pve1" in seen.stdout
     assert pair.verify("pve2").status == 1
     assert support.apply(pair["pve2"], "--only", "access", path="/root/pve2.sh").expect(0).changes == 1
     assert writes(pair, "pve2") == [["pveum", "groupmod", "admins", "--comment", "Админы"]]
@@ -103,4 +103,4 @@ def test_a_guest_that_is_not_there_yet_is_told_alike_on_all_nodes() -> None:
     with Nodes(description("pve-9", 2, tables='[[ha.resource]]\nsid = "vm:100"\n')) as nodes:
         nodes.form()
         for name in ("pve1", "pve2"):
-            assert "SKIP made by the next apply once there is: guest/100" in nodes.verify(name).expect(0).stdout
+            assert "SKIP the next apply creates it once this exists: guest/100" in nodes.verify(name).expect(0).stdout

@@ -111,12 +111,12 @@ def test_all_of_them(member: Nodes) -> None:
     member.rebuild(text)
     box = member["pve1"]
     made = member.apply("pve1")
-    assert made.failures == ["the nodes run the software-defined networks that are planned"], made
-    assert "not ready to reload the network: pve2" in made.stdout
+    assert made.failures == ["the SDN configuration is not active on all nodes"], made
+    assert "not ready to reload their network: pve2" in made.stdout
     reconfigure(box, ABSENT, "")
     # What cannot do without a secret waits for it, and so does what names it.
     waiting = [thing for thing in SECRETS if f"secret {thing}" in made.stdout]
-    later = made.stdout.count("SKIP made by the next apply once there is: sdn/dns.cfg/powerdns")
+    later = made.stdout.count("SKIP the next apply creates it once this exists: sdn/dns.cfg/powerdns")
     assert later > 4
     assert made.stdout.count(" - changed: ") == len(described) - len(waiting) - later, made
     for thing, file in SECRETS.items():
@@ -200,7 +200,7 @@ zone = "nowhere"
     for missing in (
         "ha: guest/777 exists",
         "sdn: sdn/zones.cfg/nowhere exists",
-        "metrics: 10.0.0.251 answers on port 9",
+        "metrics: 10.0.0.251 does not respond on port 9",
     ):
         assert any(missing in line for line in refused.failures), refused
     assert member["pve1"].calls("pvesh") == []

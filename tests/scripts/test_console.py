@@ -34,7 +34,7 @@ def test_a_long_difference_does_not_push_the_outcome_off_the_screen() -> None:
         for call in ("check", "apply"):
             done = said(box, call)
             assert done.status == 78 and done.stdout.count("\n") + PROMPT <= SCREEN, done.stdout
-            assert "\nAll of it:  sh /root/pve1.sh check --text | more\n" in done.stdout and done.stdout.count(
+            assert "\nFull details:  sh /root/pve1.sh check --text | more\n" in done.stdout and done.stdout.count(
                 "+x\n"
             ) in (5, 6)
         assert said(box, "check --text").stdout.count("+x\n") == 100
@@ -46,7 +46,7 @@ def test_a_damaged_copy_says_so_within_the_screen() -> None:
         box.run("sed -i s/UTC/ABC/ /root/pve1.sh").check()
         done = box.run("sh /root/pve1.sh apply", tty=True)
         assert done.status == 78 and max(map(len, done.stdout.splitlines())) < 80, done.stdout
-        assert done.stdout.startswith("This copy is damaged, ")
+        assert done.stdout.startswith("This script is damaged, ")
 
 
 def test_a_masked_time_service_is_to_be_unmasked() -> None:
@@ -62,7 +62,10 @@ def test_a_call_that_is_no_run_speaks_to_people_too() -> None:
     with Nodes(description("pve-9"), ["pve1"]) as nodes:
         box = nodes["pve1"]
         done = said(box, "--only nothing")
-        assert done.status == 64 and "not understood: --only" in done.stdout.rstrip().split("\n\n")[-1], done
+        assert (
+            done.status == 64
+            and "Unknown, repeated or invalid argument: --only" in done.stdout.rstrip().split("\n\n")[-1]
+        ), done
         said(box, "apply")
         box.run("echo AllowUsers bob >>/etc/ssh/sshd_config").check()
         done = said(box, "admit")

@@ -82,6 +82,6 @@ def test_members_keep_copies_of_what_a_dead_cluster_is_brought_back_from() -> No
             "/usr/bin/sqlite3", "#!/bin/sh\necho delete\necho 'Tree 3 page 3 cell 8: Offset 0 out of range'\n", 0o755
         )
         stopped = nodes.apply("pve1", "--only", "create").expect(1)
-        assert bail(stopped) == "STOPPED in step create: cannot copy the database of /etc/pve"
+        assert bail(stopped) == "STOPPED in step create: cannot back up the database of /etc/pve"
         nodes.call("pve1", "rollback")
         assert box.run(f"ls {copies}").stdout.split() == left

@@ -64,7 +64,7 @@ def test_a_switch_that_was_begun_under_another_name_of_the_cluster() -> None:
             box.run(f"pkill -KILL -f {RUN}; systemctl kill --signal=KILL pvegen-switch")
         wait(box, "flock -n /run/pvegen/lock true", 10)
         nodes.rebuild(support.changed(nodes.text, ('name = "mypve"', 'name = "ours"')))
-        assert "tried to switch the network" in bridge(nodes, "--confirm-within", "3").expect(1).stdout
+        assert "tried to change the network" in bridge(nodes, "--confirm-within", "3").expect(1).stdout
         assert network(box) == before
         assert [str(c) for c in diff_trees(disk, files(box))] == []
 
@@ -114,7 +114,7 @@ def test_a_list_that_lost_its_text() -> None:
         before, disk, kept = network(box), files(box), box.tree(f"{support.STATE}/mypve/first")
         for words in (("rollback",), ("apply", "--only", "time")):
             done = nodes.call("pve1", *words, tap=False)
-            assert done.status == 78 and "it records what was there before our first change" in done.stdout
+            assert done.status == 78 and "the index of the original files, is damaged" in done.stdout
             assert network(box) == before
             assert [str(c) for c in diff_trees(disk, files(box))] == []
             assert box.tree(f"{support.STATE}/mypve/first") == kept
@@ -164,7 +164,10 @@ def test_an_edit_before_the_boot_that_was_to_try_the_new_network_is_kept() -> No
         box.put(path, edited)
         box.power_cut()
         assert network(box) == before and box.read(path) == edited
-        assert "the network's files were edited before that boot" in bridge(nodes, call="check").expect(2).stdout
+        assert (
+            "the network configuration files were edited before the reboot"
+            in bridge(nodes, call="check").expect(2).stdout
+        )
 
 
 def test_a_disk_that_is_full_within_the_switch() -> None:
@@ -239,7 +242,11 @@ def test_rollback_by_a_script_that_is_no_file() -> None:
         bridge(nodes).expect(0)
         before = network(box)
         done = box.run("cat /root/pve1.sh | dash -s rollback")
-        assert done.status == 1 and "this script is read from a file" in done.stdout and done.stderr == ""
+        assert (
+            done.status == 1
+            and "the network cannot be changed by a script that is read from a pipe" in done.stdout
+            and done.stderr == ""
+        )
         assert network(box) == before
         nodes.call("pve1", "rollback", tap=False).expect(0)
         clean(box)
@@ -250,7 +257,7 @@ def test_after_a_failed_switch_its_files_are_nobodys_work(manner: str) -> None:
     """An edit of what was never replaced is no edit of ours, and there is nothing to restore."""
     with node(manner, silent=True) as nodes:
         box = nodes["pve1"]
-        taken_back(nodes, "an answer from 10.0.0.9")
+        taken_back(nodes, "a response from 10.0.0.9")
         path = f"{IFACES}/eth0/options" if manner == "etcnet" else "/etc/network/interfaces"
         edited = box.read(path).replace("static", "static ", 1)
         box.put(path, edited)
@@ -284,5 +291,5 @@ def test_a_nic_that_was_a_port_for_a_while_has_its_ipv6_again() -> None:
         looks = "ip -6 -o address show dev eth0 | sed 's/ tentative//'; ip -6 route show dev eth0; cat /sys/class/net/eth0/carrier_down_count"
         before = box.run(looks).check().stdout
         assert "fd00::251/64" in before and "fe80:" in before
-        taken_back(nodes, "an answer from 10.0.0.9")
+        taken_back(nodes, "a response from 10.0.0.9")
         assert box.run(looks).stdout == before

@@ -75,7 +75,7 @@ def test_a_copy_with_one_bit_wrong(make: Make, shell: str) -> None:
     for (at, *damage), status, err in refused(box, shell, damages):
         line = text.count(b"\n", 0, at) + 1
         where = f"seed {SEED}: byte {at} in line {line}, {damage}: {status} {err}"
-        assert status == 78 and "This copy is damaged" in err, where
+        assert status == 78 and "This script is damaged" in err, where
 
 
 @pytest.mark.ci
@@ -104,7 +104,7 @@ def test_a_whole_copy_is_read_from_a_file_a_pipe_and_standard_input(make: Make, 
     for way, call in CALLS.items():
         done = box.run(call.format(shell=words), cwd="/root")
         assert (done.status, done.stderr) == (2, ""), (way, done)
-        assert "# Changes to make: " in done.stdout
+        assert "# Pending changes: " in done.stdout
         assert not box.exists("/root/canary")
 
 
@@ -113,7 +113,7 @@ def test_a_damaged_copy_on_standard_input_is_seen_where_it_is_a_file(make: Make,
     box = make(ALONE, held=HELD)
     box.put(PLACE, support.changed(box.read(PLACE), ("Europe/Moscow", "Europe/Moskow")))
     done = box.run(f"{' '.join(SHELLS[shell])} -s apply </root/pve1.sh")
-    assert (done.status, done.stdout) == (78, "") and "This copy is damaged" in done.stderr, done
+    assert (done.status, done.stdout) == (78, "") and "This script is damaged" in done.stderr, done
 
 
 def test_a_script_that_was_edited_is_told_from_what_was_built(make: Make) -> None:
@@ -130,4 +130,4 @@ def test_without_sha256sum_nothing_is_done(make: Make) -> None:
     box = make(ALONE, held=HELD)
     box.run("mv /usr/bin/sha256sum /usr/bin/sha256sum.away").check()
     done = support.apply(box, tap=False)
-    assert (done.status, done.stdout) == (78, "") and "This copy is damaged" in done.stderr, done
+    assert (done.status, done.stdout) == (78, "") and "This script is damaged" in done.stderr, done

@@ -12,7 +12,7 @@ from .nodes import description
 pytestmark = pytest.mark.sandbox
 
 STORAGE = '[[storage]]\nid = "data"\ntype = "dir"\npath = "/srv/data"\n'
-FAILURE = "host: changes of /etc/pve are kept on this node's disk"
+FAILURE = "host: changes to /etc/pve are not being saved on this node's disk"
 
 
 def delete_open_log(box: Sandbox) -> None:

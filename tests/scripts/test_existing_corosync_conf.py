@@ -44,7 +44,7 @@ quorum {
   expected_votes: 2
 }
 """
-TAKEN = f"services: {CONF} is not of a cluster that this node is in"
+TAKEN = f"services: {CONF} belongs to a cluster that this node is not in"
 
 
 @pytest.mark.trap("C2")
@@ -84,8 +84,8 @@ def test_one_that_was_imported_is_led_out_by_the_message(make: Make) -> None:
     box.put(CONF, EXAMPLE)
     box.run("printf '10.0.0.251 pve1\\n' >>/etc/hosts; systemctl start pve-cluster").check()
     refused = support.apply(box).expect(78)
-    way_out = refused.tap.find("this node is in cluster debian of node1").yaml["help"]
-    box.run(way_out.partition("then clean it, here: ")[2].partition("; and apply again")[0]).check()
+    way_out = refused.tap.find("this node belongs to cluster debian (members: node1").yaml["help"]
+    box.run(way_out.partition("then reset this node: ")[2].partition("; then run apply again")[0]).check()
     support.apply(box).expect(0)
 
 

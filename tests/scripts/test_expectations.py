@@ -31,7 +31,7 @@ def test_a_custom_certificate_that_pveproxy_has_not_loaded(cluster: Nodes) -> No
     """The other nodes accept only that one (PVE/Cluster.pm, get_node_fingerprint)."""
     with broken(cluster["pve1"], NEW_CERTIFICATE, "rm /etc/pve/local/pveproxy-ssl.*; systemctl restart pveproxy"):
         assert cluster.verify("pve1").expect(1).failures == [
-            "the web interface shows the certificate that the other nodes know"
+            "the web interface presents a certificate that the other nodes do not expect"
         ]
         cluster["pve1"].run("systemctl restart pveproxy").check()
         cluster.verify("pve1").expect(0)
@@ -43,12 +43,12 @@ def test_quorum_by_lowered_expected_votes(cluster: Nodes) -> None:
         wait(cluster["pve1"], "grep -q '\"quorate\": 0' /etc/pve/.members")
         cluster["pve1"].run("pvecm expected 1").check()
         wait(cluster["pve1"], "grep -q '\"quorate\": 1' /etc/pve/.members")
-        assert cluster.verify("pve1").expect(1).failures == ["corosync expects the votes of all nodes"]
+        assert cluster.verify("pve1").expect(1).failures == ["corosync expects fewer votes than the cluster has"]
         cluster.apply("pve1").expect(0)
     finally:
         cluster["pve2"].boot()
     wait(cluster["pve1"], "! grep -q '\"online\": 0' /etc/pve/.members")
-    assert "corosync expects the votes of all nodes" not in cluster.verify("pve1").failures
+    assert "corosync expects fewer votes than the cluster has" not in cluster.verify("pve1").failures
 
 
 def test_a_gateway_that_drops_ping_passes_after_an_idle_period(make: Make) -> None:

@@ -69,7 +69,9 @@ def test_an_attribute_that_cannot_be_kept_ends_the_run(make: Make) -> None:
     cannot = '#!/bin/sh\ncase "$*" in *=xattr*{}) exit 1 ;; esac\nexec /usr/bin/cp "$@"\n'
     box.put("/usr/sbin/cp", cannot.format(""), 0o755)
     run = names(box).expect(1)
-    assert "cannot write /var/lib/pvegen/alone" in run.stdout and "keep all attributes" in " ".join(run.stdout.split())
+    assert "cannot write /var/lib/pvegen/alone" in run.stdout and "support all attributes" in " ".join(
+        run.stdout.split()
+    )
     assert box.read("/etc/hosts") == HOSTS and trash(box) == []
     # A first copy that has them does not help the file itself.
     box.put("/usr/sbin/cp", cannot.format("/etc/.hosts.pvegen"), 0o755)
@@ -81,11 +83,17 @@ def test_an_attribute_that_cannot_be_kept_ends_the_run(make: Make) -> None:
 # What is refused before anything is changed ---------------------------------------------------------------------
 
 PLACES = {
-    "a hard link": ("ln /etc/hosts /root/other", "/etc/hosts has another name (a hard link)"),
-    "a directory that a group can write to": ("chmod 775 /etc", "is below /etc, where other users than root can write"),
-    "a directory that all can write to": ("chmod 1777 /etc", "is below /etc, where other users than root can write"),
-    "a directory of a user's": ("chown 12 /etc", "is below /etc, where other users than root can write"),
-    "an access list": ("setfacl -m u:13:rwx /etc", "is below /etc, where other users than root can write"),
+    "a hard link": ("ln /etc/hosts /root/other", "/etc/hosts has hard links"),
+    "a directory that a group can write to": (
+        "chmod 775 /etc",
+        "is under /etc, which is writable by users other than root",
+    ),
+    "a directory that all can write to": (
+        "chmod 1777 /etc",
+        "is under /etc, which is writable by users other than root",
+    ),
+    "a directory of a user's": ("chown 12 /etc", "is under /etc, which is writable by users other than root"),
+    "an access list": ("setfacl -m u:13:rwx /etc", "is under /etc, which is writable by users other than root"),
 }
 
 
@@ -106,8 +114,10 @@ def test_a_place_far_below_one_that_a_group_can_write_to(make: Make) -> None:
     box.put("/etc/sysconfig/rrdcached", "OPTIONS=-w 60\n")
     box.run("chgrp mail /etc; chmod 775 /etc").check()
     run = support.apply(box, "--only", "rrdcached").expect(78)
-    assert run.failures == ["rrdcached: /etc/sysconfig/rrdcached is below /etc, where other users than root can write"]
-    assert "ls -ld /etc. If nobody else has to write there: chown root /etc && chmod go-w /etc" in str(
+    assert run.failures == [
+        "rrdcached: /etc/sysconfig/rrdcached is under /etc, which is writable by users other than root"
+    ]
+    assert "ls -ld /etc. If nobody else needs to write there: chown root /etc && chmod go-w /etc" in str(
         run.tap.failures()[0].yaml
     )
 
@@ -120,7 +130,7 @@ def test_a_file_that_is_protected_by_an_attribute(make: Make, path: str, letter:
     flags = f'[ "$one" = {path} ] && flags=----{letter}----e----'
     loop = f'shift\nfor one; do flags=---------e----; {flags}; printf "%s %s\\n" "$flags" "$one"; done\n'
     box.put("/usr/sbin/lsattr", f"#!/bin/sh\n{loop}", 0o755)
-    refused(box, f"{path} has the attribute i or a")
+    refused(box, f"{path} is immutable or append-only")
 
 
 @pytest.mark.trap("B18")

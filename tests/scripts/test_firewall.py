@@ -33,7 +33,7 @@ def test_a_new_login_keeps_it(make: Make) -> None:
     box = make(FIREWALL)
     # Without a terminal nobody is asked, and the rest is done.
     assert (
-        "TODO nobody is here to confirm it: run sh /root/pve1.sh apply --only firewall"
+        "TODO confirming it needs a terminal: run sh /root/pve1.sh apply --only firewall"
         in support.apply(box).expect(0).stdout
     )
     assert enabled(box) == ""
@@ -43,13 +43,15 @@ def test_a_new_login_keeps_it(make: Make) -> None:
         # As if that had been after this login.
         began = f'sed -i "s/^enable: .*/enable: $(($(date +%s) + {{}}))/" {CLUSTER_FW}'
         old = box.run("; ".join([began.format(9), "sh /root/pve1.sh confirm", began.format(0)]))
-        assert "This login is older than the firewall" in old.stderr
+        assert "This login began before the firewall was enabled" in old.stderr
         # A window is new, but no login: the program that it belongs to is older.
         box.run("cp /bin/dash /tmp/tmux").check()
         window = f"until [ $(ps -o etimes= -p $$) -ge 2 ]; do sleep 0.1; done; {began.format(0)}; setsid -w sh /root/pve1.sh confirm"
-        assert "This login is older than the firewall" in box.run(["/tmp/tmux", "-c", f"{window}; exit"]).stderr
+        assert (
+            "This login began before the firewall was enabled" in box.run(["/tmp/tmux", "-c", f"{window}; exit"]).stderr
+        )
         kept = support.run(box, "confirm", tap=False)
-        assert (kept.status, kept.stdout) == (0, "The firewall stays on.\n")
+        assert (kept.status, kept.stdout) == (0, "The firewall stays enabled.\n")
         run.result().expect(0)
     assert enabled(box) == "1"
     # What the cluster needs was let in before.
@@ -60,7 +62,10 @@ def test_a_new_login_keeps_it(make: Make) -> None:
 
     # Who else is let in stays, and is named.
     box.run("pvesh create /cluster/firewall/ipset/management --cidr 10.9.0.0/24").check()
-    assert "not in the description, but let in too: 10.9.0.0/24" in support.verify(box).expect(0).stdout
+    assert (
+        "not in the description, but also allowed management access: 10.9.0.0/24"
+        in support.verify(box).expect(0).stdout
+    )
 
     # A port that is open beyond those described is closed.
     more = "pvesh create /cluster/firewall/groups/pvegen --type in --action ACCEPT --proto tcp --dport 23 --enable 1"
@@ -75,7 +80,7 @@ def test_a_new_login_keeps_it(make: Make) -> None:
     # Where nobody states which are open, or whether it is on, that stays.
     box.run(f"{more}; pvesh set /cluster/firewall/options --enable 0").check()
     box.put("/root/pve1.sh", support.build(FIREWALL[: FIREWALL.index("allow")])["pve1"], 0o755)
-    assert "it was turned off by hand" in support.apply(box).expect(0).stdout
+    assert "it was disabled manually" in support.apply(box).expect(0).stdout
     assert enabled(box) == "0" and "-dport 23" in box.read("/etc/pve/firewall/cluster.fw")
 
 
@@ -88,7 +93,7 @@ def test_the_prompt_can_be_answered_at_once(make: Make) -> None:
     with ThreadPoolExecutor() as pool:
         run = pool.submit(box.run, "sh /root/pve1.sh apply --only firewall >/root/output", timeout=90)
         box.run("until grep -q -s 'Open a new login' /root/output; do sleep 0.05; done", timeout=90).check()
-        assert support.run(box, "confirm", tap=False).expect(0).stdout == "The firewall stays on.\n"
+        assert support.run(box, "confirm", tap=False).expect(0).stdout == "The firewall stays enabled.\n"
         run.result().check()
     assert not box.exists("/root/too-early")
 
@@ -107,10 +112,10 @@ def test_a_confirmation_that_comes_too_late_says_how_to_try_again(make: Make) ->
     support.apply(box).expect(0)
     support.edit(box, ("within 55 ", "within 1 "))
     unanswered = support.apply(box, "--only", "firewall").expect(1)
-    assert "Nobody confirmed the firewall from a new login" in unanswered.stdout and enabled(box) == ""
+    assert "The firewall was not confirmed from a new login" in unanswered.stdout and enabled(box) == ""
     late = support.run(box, "confirm", tap=False)
     assert late.status == 1 and "Too late" in late.stderr and "sh /root/pve1.sh apply --only firewall" in late.stderr
-    assert "firewall: turn it on; confirm it from a new login" in support.verify(box).expect(1).stdout
+    assert "the cluster firewall is not enabled" in support.verify(box).expect(1).stdout
     # Nobody has decided anything by that.
     assert "run sh /root/pve1.sh apply --only firewall" in support.apply(box).expect(0).stdout
 
@@ -121,7 +126,9 @@ def test_where_a_node_filters_by_nftables_there_is_no_trial(make: Make) -> None:
     support.apply(box).expect(0)
     box.put("/etc/pve/nodes/pve1/host.fw", "[OPTIONS]\n\nnftables: 1\n\n")
     refused = support.apply(box).expect(78)
-    assert refused.failures == ["firewall: every node filters by iptables, but these by nftables: pve1"]
+    assert refused.failures == [
+        "firewall: the firewall cannot be tested safely, because these nodes use nftables: pve1"
+    ]
     # Somebody has turned it on or off: there is nothing to try. Ceph's ports are his affair, too.
     box.put("/etc/pve/ceph.conf", "[global]\n")
     assert len(support.apply(box).expect(78).failures) == 2

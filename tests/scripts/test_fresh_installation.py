@@ -112,7 +112,7 @@ def test_the_key_of_a_node_that_comes_later_reaches_the_members(formed: Nodes) -
     before = formed.text
     late = f'[[node]]\nname = "pve3"\naddress = "{address(3)}/24"\nnic = "eth0"\nssh_user_key = "{new}"\nssh_host_keys = ["{host}"]\n'
     formed.rebuild(f"{before}{late}")
-    assert f"{CLUSTER_KEYS}: change" in formed.verify("pve1").expect(1).failures
+    assert f"{CLUSTER_KEYS} lacks the keys of other nodes" in formed.verify("pve1").expect(1).failures
     assert formed.apply("pve2").expect(0).changes >= 1
     assert new in formed["pve1"].read(CLUSTER_KEYS)
     formed.apply("pve1").expect(0)
@@ -140,7 +140,7 @@ def test_a_web_interface_that_shows_an_old_certificate_is_seen(formed: Nodes) ->
     box = formed["pve2"]
     box.run("pvecm updatecerts --force").check()
     failed = formed.verify("pve2").expect(1)
-    assert failed.failures == ["the web interface shows the certificate that the other nodes know"]
+    assert failed.failures == ["the web interface presents a certificate that the other nodes do not expect"]
     box.run(failed.tap.failures()[0].yaml["help"].partition("Run: ")[2]).check()
     formed.verify("pve2").expect(0)
 
@@ -155,7 +155,7 @@ def test_a_certificate_that_a_join_left_behind_is_seen_and_replaced(formed: Node
         f"{make} -keyout /tmp/key -out /tmp/pem && cat /tmp/pem >{file} && cat /tmp/key >/etc/pve/local/pve-ssl.key"
     ).check()
     box.run("systemctl reload pveproxy").check()
-    assert f"{file}: change" in formed.verify("pve2").expect(1).failures
+    assert f"{file} is missing, or was signed by another cluster" in formed.verify("pve2").expect(1).failures
     formed.apply("pve2").expect(0)
     formed.verify("pve2").expect(0)
 
@@ -171,7 +171,7 @@ def test_a_first_node_that_was_set_up_anew_makes_no_second_cluster() -> None:
         anew.put("/root/.ssh/id_rsa", private, 0o600)
         anew.put("/root/.ssh/id_rsa.pub", public)
         done = nodes.apply("pve1")
-        assert done.status == 1 and "pve2: in a cluster already" in bail(done), done
+        assert done.status == 1 and "already in a cluster: pve2" in bail(done), done
         assert "there, pvecm delnode pve1" in str(done.tap.failures()[0].yaml["help"])
         assert anew.calls("pvecm") == [] and not anew.exists("/etc/pve/corosync.conf")
         assert nodes.call("pve2", "apply", "--new-cluster", tap=False).status == 64

@@ -47,9 +47,9 @@ def test_verify_fails_while_a_service_is_turned_off(make: Make) -> None:
         "mkdir -p /etc/pve/nodes/pve1/qemu-server; echo 'memory: 512' >/etc/pve/nodes/pve1/qemu-server/100.conf"
     ).check()
     box.put(support.PLACE, support.build(description("pve-9", 2, tables=RESOURCE))["pve1"])
-    assert "the HA services are enabled on pve1 # TODO" in support.apply(box).expect(0).stdout
+    assert "the HA services are not enabled on pve1 # TODO" in support.apply(box).expect(0).stdout
     [failure] = support.verify(box).expect(1).tap.failures()
-    assert failure.description == "the HA services are enabled on pve1"
+    assert failure.description == "the HA services are not enabled on pve1"
     # A service that runs but is disabled would be missing after a reboot.
     box.run("systemctl start pve-ha-lrm pve-ha-crm; systemctl enable pve-ha-lrm; systemctl mask pve-ha-crm").check()
     [failure] = support.verify(box).expect(1).tap.failures()

@@ -140,17 +140,17 @@ def same_host_key(nodes: Nodes) -> Iterator[None]:
 
 
 CONDITIONS: dict[str, tuple[Condition, str]] = {
-    "member_down": (member_down, "member pve1 does not answer"),
-    "member_without_sshd": (member_without_sshd, "member pve1 does not answer"),
+    "member_down": (member_down, "member pve1 does not respond"),
+    "member_without_sshd": (member_without_sshd, "member pve1 does not respond"),
     "member_without_quorum": (member_waits_for_a_ghost, "pve1 has no quorum"),
     "another_node_offline": (ghost_is_offline, "a node of the cluster is offline"),
-    "listed_already": (listed_already, "the cluster lists pve2 already"),
+    "listed_already": (listed_already, "the cluster already lists pve2, but"),
     "guests_are_left": (guests_are_left, "pve1 still has guests of an earlier pve2"),
     "other_series": (other_series, "pve1 runs Proxmox VE 7.4-1, this node"),
     "address_taken": (address_taken, "a node of the cluster already has the address 10.0.0.252"),
-    "same_machine_id": (same_machine_id, "the same machine id or host key as pve1: one of them is a copy of the other"),
-    "same_host_key": (same_host_key, "the same machine id or host key as pve1"),
-    "other_host_key": (other_host_key, "pve1 has another host key than the one that this node knows"),
+    "same_machine_id": (same_machine_id, "the same machine ID or SSH host key as pve1: one is a clone of the other"),
+    "same_host_key": (same_host_key, "the same machine ID or SSH host key as pve1"),
+    "other_host_key": (other_host_key, "the SSH host key of pve1 differs from the one that this node knows"),
     "clock_off": (clock_off, "the clock of this node differs by 300 s from that of pve1"),
 }
 
@@ -203,7 +203,7 @@ def test_a_member_whose_login_prints_something_is_led_out_by_the_message(still_a
     assert not box.exists("/etc/pve/priv/pvegen-join")
     help_ = help_of(stopped, "root's login on pve1 prints text")
     assert "Welcome" in help_
-    box.run(help_.split("terminals alone: ")[1].split("; then")[0]).check()
+    box.run(help_.split("only on terminals: ")[1].split("; then")[0]).check()
     assert nodes["pve2"].run("ssh -o BatchMode=yes root@10.0.0.251 true").check().stdout == ""
     box.remove("/root/.bashrc")
 
@@ -221,7 +221,7 @@ def test_another_machine_of_the_name_that_is_online_is_not_to_be_taken_out(still
     box.put("/usr/sbin/ssh", ssh, 0o755)
     try:
         refused = still_a_pair.apply("pve2").expect(78)
-        help_ = help_of(refused, "the cluster already lists pve2 and sees it online")
+        help_ = help_of(refused, "the cluster already lists pve2 as online")
         assert "remove nothing from the cluster" in help_ and "delnode" not in help_
     finally:
         box.remove("/usr/sbin/ssh")
@@ -267,7 +267,7 @@ def test_what_joining_would_throw_away_is_named(still_a_pair: Nodes, name: str) 
     box.run(f"cat >{path}", stdin=text).check()
     try:
         refused = still_a_pair.apply("pve2").expect(78)
-        assert path.rpartition("/")[2] in help_of(refused, "joining would delete nothing important")
+        assert path.rpartition("/")[2] in help_of(refused, "joining would delete guests or settings")
         assert box.read(path) == text
     finally:
         box.run(f"rm {path}").check()
@@ -294,7 +294,9 @@ def test_an_authkey_without_a_cluster_is_refused(still_a_pair: Nodes) -> None:
     box.put("/etc/corosync/authkey", "key")
     try:
         refused = still_a_pair.apply("pve2").expect(78)
-        assert "There is a /etc/corosync/authkey, but no cluster" in help_of(refused, "no join was interrupted here")
+        assert "/etc/corosync/authkey exists, but the node is in no cluster" in help_of(
+            refused, "an interrupted join has left files on this node"
+        )
     finally:
         box.remove("/etc/corosync/authkey")
 
@@ -374,7 +376,7 @@ def test_in_every_shell_a_join_that_fails_lets_the_lock_go(still_a_pair: Nodes, 
     nodes["pve2"].forget_calls()
     stopped = nodes.apply("pve2", shell=shell)
     nodes["pve1"].fail("pvecm-addnode", on=False)
-    assert stopped.status == 1 and "pvecm add did not bring this node into the cluster" in bail(stopped), str(stopped)
+    assert stopped.status == 1 and "pvecm add did not add this node to the cluster" in bail(stopped), str(stopped)
     assert len(adds(nodes["pve2"])) == 1
     assert not nodes["pve1"].exists("/etc/pve/priv/pvegen-join")
 
@@ -402,9 +404,7 @@ def test_a_copy_of_the_member_gets_what_is_its_own_by_the_messages() -> None:
         ):
             copy.put(path, member.read(path), 0o600)
         refused = nodes.apply("pve2").expect(78)
-        copy.run(
-            help_of(refused, "one of them is a copy").partition("this is the copy, here: ")[2], timeout=120
-        ).check()
+        copy.run(help_of(refused, "one is a clone").partition("If that is this node, run: ")[2], timeout=120).check()
         nodes.apply("pve2").expect(0)
         joined(nodes)
 
@@ -417,7 +417,7 @@ def test_machine_ids_that_are_yet_to_be_made_are_no_copies(still_a_pair: Nodes) 
         refused = still_a_pair.apply("pve2").expect(78)
     for name, box in still_a_pair.node.items():
         box.put("/etc/machine-id", own[name])
-    assert len(refused.failures) == 1 and "or host key as pve1" in refused.failures[0]
+    assert len(refused.failures) == 1 and "or SSH host key as pve1" in refused.failures[0]
 
 
 @pytest.mark.trap("B6")
@@ -430,7 +430,7 @@ def test_a_half_done_join_is_led_to_its_end_by_the_messages() -> None:
         nodes["pve2"].fail("pvecm-add-copy", on=False)
         assert not in_quorum(nodes["pve1"])
         refused = nodes.apply("pve2").expect(78)
-        advice = "whose join was interrupted: pvecm expected 1; sleep 3; pvecm delnode pve2; then run apply here again."
+        advice = "after an interrupted join: pvecm expected 1; sleep 3; pvecm delnode pve2; then run apply here again."
         assert advice in help_of(refused, "pve1 has no quorum")
         nodes["pve1"].run("pvecm expected 1; sleep 3; pvecm delnode pve2")
         nodes.apply("pve2").expect(0)
@@ -476,7 +476,8 @@ def test_a_host_key_that_is_not_the_described_one_ends_the_join() -> None:
         nodes.apply("pve1").expect(0)
         stopped = nodes.apply("pve2", answers=ANSWERS)
         assert (
-            stopped.status == 1 and "pve1 has another host key than the one that this node knows" in stopped.stdout
+            stopped.status == 1
+            and "the SSH host key of pve1 differs from the one that this node knows" in stopped.stdout
         ), str(stopped)
         assert "correct ssh_host_keys if the description has it; otherwise remove the old key here" in stopped.stdout
         assert "assword" not in stopped.stderr and adds(nodes["pve2"]) == []
@@ -495,10 +496,12 @@ def test_own_cluster_is_another_one() -> None:
         wait(box, "grep -q '\"quorate\": 1' /etc/pve/.members")
         before = support.picture(box, skip=[support.LOG])
         refused = nodes.apply("pve2").expect(78)
-        assert "this node is in cluster other of pve2, not pve2 in cluster mypve" in str(refused.failures)
+        assert "this node belongs to cluster other (members: pve2), but the script is for pve2 in cluster mypve" in str(
+            refused.failures
+        )
         help_ = help_of(refused, "in cluster other")
         # From pve-cluster 7.1-1 on a node that is taken out while it runs does not hear of it.
-        assert "This one never removes a node" in help_ and "then clean it, here: " in help_
+        assert "This script never removes a node" in help_ and "then reset this node: " in help_
         assert support.untouched(before, support.picture(box, skip=[support.LOG])) == []
 
 
@@ -515,12 +518,12 @@ def test_a_node_that_was_taken_out_of_another_cluster() -> None:
         )
         box.run("cat /tmp/left >/etc/pve/corosync.conf").check()
         refused = nodes.apply("pve2").expect(78)
-        clean(nodes, "pve2", help_of(refused, "this node is in cluster other"))
+        clean(nodes, "pve2", help_of(refused, "this node belongs to cluster other"))
 
 
 def clean(nodes: Nodes, name: str, help_: str) -> None:
     """Does literally what a message says to a node that was taken out; the node then joins as any new one."""
-    commands = help_.partition("then clean it, here: ")[2].partition("; and apply again")[0]
+    commands = help_.partition("then reset this node: ")[2].partition("; then run apply again")[0]
     assert commands.startswith("systemctl stop pve-cluster corosync; "), help_
     nodes[name].run(commands, timeout=120).check()
     assert not nodes[name].exists("/etc/corosync/authkey")
@@ -542,8 +545,8 @@ def test_a_node_that_was_taken_out_while_it_was_down() -> None:
         wait(nodes["pve1"], "! grep -q pve2 /etc/pve/.members")
         nodes["pve2"].boot()
         stopped = nodes.apply("pve2").expect(1)
-        help_ = help_of(stopped, "pve2 is in cluster mypve, with quorum")
-        assert "If pve2 was removed from its cluster (the others do not list it: pvecm nodes)" in help_
+        help_ = help_of(stopped, "pve2 has no quorum in cluster mypve")
+        assert "If pve2 was removed from its cluster (the other nodes do not list it: pvecm nodes)" in help_
         assert "pve2" not in nodes["pve1"].run("pvecm nodes").stdout
         assert nodes.verify("pve2").status == 1
         # As the manual of Proxmox VE has it for a node that was removed.
@@ -563,7 +566,7 @@ def test_what_a_join_that_was_broken_off_has_left_is_led_out_by_the_messages() -
             text = nodes["pve1"].run(f"base64 /etc/corosync/{name}").stdout
             nodes["pve2"].run(f"umask 077; base64 -d >/etc/corosync/{name}", stdin=text).check()
         refused = nodes.apply("pve2").expect(78)
-        help_ = help_of(refused, "no join was interrupted here")
+        help_ = help_of(refused, "an interrupted join has left files on this node")
         assert "pve2" in nodes["pve1"].run("pvecm nodes").stdout + nodes["pve1"].read("/etc/pve/corosync.conf")
         there = re.search(r"is listed, run there: (.+?)\. Then", help_)
         assert there is not None

@@ -165,7 +165,7 @@ def test_the_option_and_the_description_have_to_agree(still_a_pair: Nodes) -> No
 def test_options_that_are_none(still_a_pair: Nodes, option: str, values: list[str]) -> None:
     for words in ([option], *([option, value] for value in values)):
         wrong = still_a_pair.apply("pve2", *words, tap=False)
-        assert wrong.status == 64 and f"not understood: {option} (" in wrong.stderr, str(wrong)
+        assert wrong.status == 64 and f"Unknown, repeated or invalid argument: {option} (" in wrong.stderr, str(wrong)
         assert "secret" not in wrong.stderr.partition("\n")[0]
 
 
@@ -175,7 +175,7 @@ def test_a_wrong_password(still_a_pair: Nodes) -> None:
     before = support.picture(still_a_pair["pve2"], skip=[support.LOG])
     stopped = join(still_a_pair, "pve2", password="wrong")
     assert stopped.status == 1
-    assert bail(stopped).endswith("pve1 rejects this password of root")
+    assert bail(stopped).endswith("pve1 rejected the root password")
     assert support.untouched(before, support.picture(still_a_pair["pve2"], skip=[support.LOG])) == []
     assert adds(still_a_pair["pve2"]) == []
 
@@ -220,14 +220,14 @@ def same_host_key(nodes: Nodes) -> Iterator[None]:
 
 
 CONDITIONS: dict[str, tuple[Condition, int, str]] = {
-    "proxy_down": (proxy_down, 78, "the web interface of member pve1 does not answer"),
+    "proxy_down": (proxy_down, 78, "the web interface of member pve1 does not respond"),
     "without_quorum": (waits_for_a_ghost, 1, "pve1 has no quorum"),
-    "second_factor": (setting("second-factor", "totp"), 1, "root on pve1 has a second factor"),
+    "second_factor": (setting("second-factor", "totp"), 1, "root on pve1 uses two-factor authentication"),
     "clock_off": (clock_off, 1, "the clock of this node differs by 300 s from that of pve1"),
     "same_host_key": (
         same_host_key,
         1,
-        "the same machine id or host key as pve1",
+        "the same machine ID or SSH host key as pve1",
     ),
 }
 
@@ -257,7 +257,7 @@ def test_a_pve_cluster_before_the_api(still_a_pair: Nodes) -> None:
     )
     try:
         refused = join(still_a_pair, "pve2").expect(78)
-        assert any("the join through the API" in text and "5.0.20" in text for text in refused.failures), str(refused)
+        assert any("joining through the API" in text and "5.0.20" in text for text in refused.failures), str(refused)
         assert 'join = "ssh"' in refused.stdout
     finally:
         box.remove("/usr/sbin/rpm")

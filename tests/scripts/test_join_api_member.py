@@ -81,7 +81,7 @@ def test_a_port_that_is_open_and_says_nothing(unjoined: Nodes) -> None:
     unjoined["pve1"].run(SILENT).check()
     try:
         refused = join(unjoined, "pve2", "--fingerprint", known).expect(78)
-        assert refused.failures == ["join: the web interface of member pve1 does not answer"]
+        assert refused.failures == ["join: the web interface of member pve1 does not respond"]
     finally:
         ended = 'read -r pid </tmp/silent.pid; kill "$pid"; while [ -d "/proc/$pid" ]; do sleep 0.05; done'
         unjoined["pve1"].run(f"{ended}; systemctl start pveproxy").check()
@@ -125,5 +125,5 @@ def test_a_proxy_in_the_environment_is_not_asked(unjoined: Nodes) -> None:
         stopped = join(unjoined, "pve2", password="wrong", env=dict.fromkeys(names, "http://10.0.0.99:3128"))
     finally:
         unjoined["pve2"].remove("/usr/sbin/perl")
-    assert "rejects this password of root" in bail(stopped), str(stopped)
+    assert "rejected the root password" in bail(stopped), str(stopped)
     assert unjoined["pve2"].read("/tmp/proxy") == ""

@@ -30,7 +30,7 @@ def before() -> Mapping[str, Saved]:
     with Nodes(TEXT, root_password=SECRET) as nodes:
         nodes.apply("pve1").expect(0)
         stopped = join(nodes, "pve2", password="wrong")
-        assert stopped.status == 1 and "rejects this password of root" in bail(stopped), str(stopped)
+        assert stopped.status == 1 and "rejected the root password" in bail(stopped), str(stopped)
         return nodes.save()
 
 
@@ -151,12 +151,12 @@ def refused(nodes: Nodes, *words: str, **more: object) -> Run:
 
 def test_a_descriptor_that_gives_nothing(unjoined: Nodes) -> None:
     done = refused(unjoined, "--fingerprint", fingerprint(unjoined), "--password-fd", "7")
-    assert "no line came from descriptor 7" in done.stdout
+    assert "no password arrived on descriptor 7" in done.stdout
 
 
 def test_an_empty_line_is_no_password(unjoined: Nodes) -> None:
     done = refused(unjoined, "--fingerprint", fingerprint(unjoined), "--password-fd", "0", stdin="\nsecond\n")
-    assert "no line came from descriptor 0" in done.stdout
+    assert "no password arrived on descriptor 0" in done.stdout
 
 
 @pytest.mark.trap("B22")
@@ -170,7 +170,7 @@ def test_a_descriptor_that_is_a_terminal_would_show_it(unjoined: Nodes) -> None:
 @pytest.mark.trap("K4")
 def test_without_a_terminal_and_without_a_descriptor(unjoined: Nodes) -> None:
     done = refused(unjoined, "--fingerprint", fingerprint(unjoined))
-    assert "there is no terminal on which to ask for the password" in done.stdout
+    assert "cannot ask for the password: there is no terminal" in done.stdout
 
 
 # The terminal ---------------------------------------------------------------------------------------------------------
@@ -207,7 +207,7 @@ def test_killed_while_it_is_asked_for_the_terminal_shows_again(unjoined: Nodes, 
     [
         ({PROMPT: ""}, "no password was entered"),
         ({"none of these": ""}, "no password was entered"),
-        ({PROMPT: "wrong"}, "pve1 rejects this password of root"),
+        ({PROMPT: "wrong"}, "pve1 rejected the root password"),
     ],
     ids=["empty", "end", "wrong"],
 )
@@ -239,7 +239,7 @@ def test_a_descriptor_that_stays_silent(unjoined: Nodes) -> None:
     words = ["sh", with_limit(unjoined, 2), "apply", "--fingerprint", fingerprint(unjoined)]
     script = f"mkfifo /tmp/silent; {shlex.join([*words, '--password-fd', '3'])} 3<>/tmp/silent"
     done = unjoined["pve2"].run(f"rm -f /tmp/silent; {script}", timeout=60)
-    assert done.status == 78 and "no line came from descriptor 3 within 2 s" in done.stdout, done
+    assert done.status == 78 and "no password arrived on descriptor 3 (--password-fd) within 2 s" in done.stdout, done
     support.until_free(unjoined["pve2"])
 
 
@@ -251,5 +251,5 @@ def test_no_asking_where_the_terminal_cannot_be_kept_from_showing_it(unjoined: N
         done = unjoined.apply("pve2", "--take-back", "--fingerprint", fingerprint(unjoined), answers={PROMPT: SECRET})
     finally:
         box.remove("/usr/sbin/stty")
-    assert done.status == 1 and "there is no terminal on which to ask for the password" in done.stdout, str(done)
+    assert done.status == 1 and "cannot ask for the password: there is no terminal" in done.stdout, str(done)
     assert PROMPT not in done.stdout

@@ -68,7 +68,7 @@ def test_three_nodes(target: str, shell: str) -> None:
         nodes.apply("pve1", shell=shell).expect(0)
         policy = login(nodes["pve1"])[0]
         stopped = join(nodes, "pve2", password="wrong", shell=shell)
-        assert stopped.status == 1 and "rejects this password of root" in bail(stopped), str(stopped)
+        assert stopped.status == 1 and "rejected the root password" in bail(stopped), str(stopped)
         nodes.call("pve2", "rollback", shell=shell).expect(0)
         # ifupdown2 leaves the address of a NIC that is in its file no more, until the next boot.
         same(stood[0], second)

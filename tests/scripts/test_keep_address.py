@@ -84,7 +84,7 @@ def test_etcnet_with_nothing_to_keep_is_refused() -> None:
     with kept("alt-p8", files=odd) as nodes:
         nodes["pve1"].remove("/etc/net/ifaces/eth0/ipv4address")
         refused = bridge(nodes).expect(78)
-        assert "has no address of the bridge or its port that could be kept" in str(refused.failures)
+        assert "has no address to keep, on either the bridge or its port" in str(refused.failures)
 
 
 @pytest.mark.ci
@@ -140,10 +140,13 @@ def test_names_by_dns_change_nothing_and_are_proved() -> None:
         box = nodes["pve1"]
         hosts = box.read("/etc/hosts")
         stopped = nodes.call("pve1", "apply", "--only", "names").expect(1)
-        assert "pve1 resolves to 10.0.0.251" in stopped.failures[0]
+        assert "pve1 does not resolve to 10.0.0.251" in stopped.failures[0]
         box.put("/usr/sbin/getent", resolver(ZONE), 0o755)
         nodes.call("pve1", "apply", "--only", "bridge").expect(0)
         assert nodes.call("pve1", "apply", "--only", "names").expect(0).changes == 0
         assert box.read("/etc/hosts") == hosts
         box.put("/usr/sbin/getent", resolver(ZONE.replace("252", "99")), 0o755)
-        assert "pve2 resolves to 10.0.0.252, and back" in nodes.call("pve1", "verify", "--only", "names").failures
+        assert (
+            "pve2 does not resolve to 10.0.0.252, or the reverse lookup gives another name"
+            in nodes.call("pve1", "verify", "--only", "names").failures
+        )

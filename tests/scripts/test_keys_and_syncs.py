@@ -71,7 +71,7 @@ def test_a_job_that_was_changed_is_named(make: Make) -> None:
     box.put("/root/pve1.sh", support.build(support.ONE.format(target="alt-p9") + job.format("22:00"))["pve1"], 0o755)
     done = support.apply(box).expect(0)
     digest = box.run("sha1sum </etc/pve/vzdump.cron").stdout.split()[0]
-    assert "there and not described: starttime=21:00 enabled=1" in done.stdout
+    assert "this backup job is not in the description: starttime=21:00 enabled=1" in done.stdout
     assert f"pvesh delete /cluster/backup/{digest}:1" in done.stdout
 
 
@@ -82,7 +82,7 @@ def test_the_key_of_the_nodes_own_ceph_is_not_copied(make: Make) -> None:
     box.run("echo key >/etc/pve/priv/ceph.client.admin.keyring").check()
     box.put("/root/pve1.sh", support.build(ONE[: ONE.index('[[storage]]\nid = "files"')])["pve1"], 0o755)
     refused = support.apply(box).expect(78)
-    assert refused.failures == ["storage: PVE gives storage open no key"]
+    assert refused.failures == ["storage: Proxmox VE would give storage open the admin key of the local Ceph cluster"]
     # A person has added it without that key.
     box.run(
         "pvesm add rbd open --pool guests --monhost 10.0.0.21 --content images; rm /etc/pve/priv/ceph/open.keyring"

@@ -49,13 +49,13 @@ def found(run: Run, name: str) -> str:
 def test_a_second_link_that_is_dead_is_named_on_each_member(formed: Nodes) -> None:
     """The cluster is quorate all the same, over the first."""
     for name in ("pve1", "pve2"):
-        assert formed.verify(name).expect(0).tap.find("each link reaches").ok
+        assert formed.verify(name).expect(0).tap.find("every corosync link reaches").ok
     formed["pve2"].run("ip link set eth1 down").check()
     try:
         for name, other in (("pve1", "pve2"), ("pve2", "pve1")):
             # Each hears of it by itself.
             wait(formed[name], "corosync-cmapctl -m stats | grep 'link1.connected.* 0'")
-            dead = "each link reaches all nodes that are up"
+            dead = "a corosync link is down"
             failed = formed.verify(name).expect(1)
             assert dead in failed.failures and f"{other}: link 1" in found(failed, dead)
         # Whoever changes something meanwhile gets to the end, and is told.
@@ -68,7 +68,9 @@ def test_a_second_link_that_is_dead_is_named_on_each_member(formed: Nodes) -> No
 
 
 def test_a_link_that_the_running_cluster_has_not_is_told(formed: Nodes) -> None:
-    missing = "corosync.conf has the links 0=10.0.0.251 1=10.1.0.251 2=10.2.0.251 for this node"
+    missing = (
+        "the links of this node in corosync.conf differ from the description (0=10.0.0.251 1=10.1.0.251 2=10.2.0.251)"
+    )
     before = formed["pve1"].read("/etc/pve/corosync.conf")
     formed.rebuild(text(3, MORE))
     try:

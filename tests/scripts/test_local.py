@@ -38,7 +38,7 @@ def test_calls_of_a_cluster_are_not_known(local: Sandbox) -> None:
 
 def test_verify_is_content_and_the_web_interface_answers(local: Sandbox) -> None:
     seen = support.verify(local).expect(0)
-    assert seen.tap.find("the API answers on https://10.0.0.251:8006").ok
+    assert seen.tap.find("the API responds on https://10.0.0.251:8006").ok
     words = "printf 'GET /api2/json/version HTTP/1.0\\r\\n\\r\\n' | openssl s_client -quiet -connect 10.0.0.251:8006"
     assert local.run(words).stdout.startswith("HTTP/1.")
 

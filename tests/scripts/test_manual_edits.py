@@ -29,7 +29,7 @@ def test_a_file_of_ours_that_was_changed_since(make: Make, path: str, step: str)
     for call in ("check", "apply"):
         run = support.run(box, call, *words).expect(78)
         (failure,) = run.tap.failures()
-        assert f"{path} was changed by hand" in failure.description
+        assert f"{path} was edited manually" in failure.description
         assert "+# by hand\n" in failure.yaml["diff"]
         assert "apply --overwrite" in failure.yaml["help"]
     assert support.run(box, "verify", *words).status == 1
@@ -50,7 +50,7 @@ def test_of_etcnets_files_only_what_is_described_is_ours(make: Make) -> None:
     assert support.apply(box, "--only", "bridge").expect(0).changes == 0
     assert box.read(path) == f"{ours}# by hand\nREQUIRES=eth1\n"
     box.put(path, ours.replace("'eth0'", "'eth7'"))
-    assert f"{path} was changed by hand" in str(support.apply(box, "--only", "bridge").expect(78).failures)
+    assert f"{path} was edited manually" in str(support.apply(box, "--only", "bridge").expect(78).failures)
 
 
 @pytest.mark.parametrize(

@@ -81,7 +81,7 @@ def fine(points: list[str]) -> bool:
 def test_links_beyond_the_first_two(make: Make, name: str, link: int, version: str, asked: bool, enough: bool) -> None:
     box = made(make, name, link=link)
     install(box, "pve-cluster", version)
-    points = said(box, "pve1", "the links of the description")
+    points = said(box, "pve1", "more than two corosync links")
     assert fine(points) == enough if asked else points == []
 
 

@@ -11,7 +11,7 @@ pytestmark = pytest.mark.sandbox
 
 HELD = ["pve-cluster", "pveproxy"]
 SERVERS = ("[network]", '[network]\nnameservers = ["10.0.0.53"]')
-TAKES = "the name servers of the description get into /etc/resolv.conf"
+TAKES = "nothing on this node would write the described DNS servers to /etc/resolv.conf"
 
 
 @pytest.mark.parametrize("name", ["pve-6", "pve-9"])
@@ -54,7 +54,7 @@ def test_a_hook_that_passes_over_two_families_is_noticed(make: Make) -> None:
     both = make(support.changed(text, ('nic = "eth0"', 'nic = "eth0"\naddress6 = "fd00::251/64"')), held=HELD)
     both.put(hook, OPENRESOLV, 0o755)
     assert support.apply(both, "--only", "bridge").expect(1).failures == [
-        "after 60 s still not true: name server 10.0.0.53 is in /etc/resolv.conf"
+        "DNS server 10.0.0.53 is missing from /etc/resolv.conf (waited 60 s)"
     ]
     box.remove(hook)
     box.run("sed -i 's/10.0.0.53/10.0.0.1/' /etc/resolv.conf").check()

@@ -43,7 +43,7 @@ def test_a_name_that_corosync_uses_must_resolve(member: Nodes, name: str) -> Non
     box.put("/etc/pve/corosync.conf", box.read("/etc/pve/corosync.conf").replace("nodelist {\n", entry))
     assert (
         member.call("pve1", "verify", "--only", "names").expect(1).failures[0]
-        == "pve2 resolves to 10.0.0.252, and back"
+        == "pve2 does not resolve to 10.0.0.252, or the reverse lookup gives another name"
     )
 
 
@@ -52,7 +52,7 @@ def test_a_member_must_resolve_its_own_name(member: Nodes) -> None:
     member["pve1"].put("/etc/hosts", "127.0.0.1 localhost\n")
     assert (
         member.call("pve1", "verify", "--only", "names").expect(1).failures[0]
-        == "pve1 resolves to 10.0.0.251, and back"
+        == "pve1 does not resolve to 10.0.0.251, or the reverse lookup gives another name"
     )
 
 
@@ -65,7 +65,9 @@ def test_apply_removes_an_appended_wrong_address(member: Nodes, line: str) -> No
     member.apply("pve1", "--only", "names").expect(0)
     right = box.read("/etc/hosts")
     box.put("/etc/hosts", f"{right}{line}\n")
-    assert "/etc/hosts: change" in member.call("pve1", "verify", "--only", "names").expect(1).failures
+    assert (
+        "/etc/hosts differs from the description" in member.call("pve1", "verify", "--only", "names").expect(1).failures
+    )
     assert member.apply("pve1", "--only", "names").expect(0).changes == 1
     assert box.read("/etc/hosts") == right
 
@@ -83,7 +85,9 @@ def test_a_wrong_address_in_an_unmanaged_file_is_refused(member: Nodes) -> None:
 def test_a_second_wrong_answer_from_dns_fails(member: Nodes) -> None:
     member.rebuild(UNMANAGED)
     member["pve1"].put("/usr/sbin/getent", resolver(f"{ZONE}10.0.0.99 pve2.example.org pve2\n"), 0o755)
-    assert member.verify("pve1").expect(1).failures == ["pve2 resolves to 10.0.0.252, and back"]
+    assert member.verify("pve1").expect(1).failures == [
+        "pve2 does not resolve to 10.0.0.252, or the reverse lookup gives another name"
+    ]
 
 
 def test_addresses_that_can_be_the_nodes_own_stay(member: Nodes) -> None:

@@ -107,7 +107,7 @@ def test_a_bridge_with_guests_on_it_is_not_taken_down(target: str, port: str) ->
         nodes.rebuild(one(target, 'address = "10.0.0.77/24"'))
         before = support.picture(box, skip=[support.LOG])
         refused = bridge(nodes).expect(78)
-        assert f"guests are connected: {port} on vmbr0" in str(refused.failures)
+        assert f"the network change would disconnect guests: {port} on vmbr0" in str(refused.failures)
         assert support.untouched(before, support.picture(box, skip=[support.LOG])) == []
         assert addresses(box)["vmbr0"] == ["10.0.0.251/24"] and links(box)[port][0] == "vmbr0"
 
@@ -240,5 +240,5 @@ def test_several_vlan_aware_bridges_only_where_ifupdown2_takes_them(setting: str
         line = f"{name}{setting if '=' in setting else f'={setting}'}"
         nodes["pve1"].run(["sed", "-i", f"s/^{name}=.*/{line}/", conf]).check()
         seen = bridge(nodes, "check")
-        refused = "ifupdown2 allows more than one VLAN-aware bridge" in str(seen.failures)
+        refused = "ifupdown2 is configured to allow only one VLAN-aware bridge" in str(seen.failures)
         assert (seen.status, refused) == ((2, False) if takes else (78, True)), str(seen)

@@ -103,7 +103,9 @@ def test_guests_stay_on_a_bridge_beside_which_something_changes() -> None:
         call(box, "apply").expect(0)
         box.run("ip link add tap100i0 type veth peer name x && ip link set tap100i0 master vmbr0 up").check()
         box.put(support.PLACE, support.build(more)["pve1"])
-        assert "guests are connected: tap100i0 on vmbr0" in str(call(box, "apply").expect(78).failures)
+        assert "the network change would disconnect guests: tap100i0 on vmbr0" in str(
+            call(box, "apply").expect(78).failures
+        )
         box.run(LEAVES_GUESTS).check()
         call(box, "apply").expect(0)
         assert "10.1.0.251" in box.run("ip address show eth1").stdout

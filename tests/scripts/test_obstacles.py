@@ -20,8 +20,8 @@ shift
 for one; do [ "$one" != {path} ] || echo "----i--------- $one"; done
 END"""
 OBSTACLES = {
-    "an attribute": (PROTECT, "rm /usr/sbin/lsattr", "{path} has the attribute i or a"),
-    "a mount": ("mount --bind {path} {path}", "umount {path}", "{path} is mounted by itself"),
+    "an attribute": (PROTECT, "rm /usr/sbin/lsattr", "{path} is immutable or append-only"),
+    "a mount": ("mount --bind {path} {path}", "umount {path}", "{path} is a mount point"),
 }
 
 
@@ -52,7 +52,7 @@ def test_a_network_whose_files_cannot_be_restored_is_not_switched(make: Make) ->
     box.run(f"mount --bind {options} {options}").check()
     box.forget_calls()
     done = support.run(box, "rollback")
-    assert done.status == 1 and f"bridge: {options} is mounted by itself" in "".join(done.failures), done
+    assert done.status == 1 and f"bridge: {options} is a mount point" in "".join(done.failures), done
     assert [words for words in support.unit_calls(box) if "start" in words or "stop" in words] == []
     box.run(f"umount {options}").check()
     support.run(box, "rollback").expect(0)
@@ -62,7 +62,7 @@ def test_a_file_that_is_mounted_by_itself_is_refused(make: Make) -> None:
     box = make(ALONE, held=HELD)
     box.run("mount --bind /etc/hosts /etc/hosts").check()
     done = support.apply(box, "--only", "names").expect(78)
-    assert "/etc/hosts is mounted by itself" in "".join(done.failures)
+    assert "/etc/hosts is a mount point" in "".join(done.failures)
 
 
 def hang(box: Sandbox, *, on: bool = True) -> None:
@@ -78,7 +78,7 @@ def test_a_cluster_file_system_that_hangs_is_told(make: Make) -> None:
     hang(box)
     for call, status in (("check", 78), ("apply", 78), ("verify", 1)):
         done = support.run(box, call)
-        assert done.status == status and "/etc/pve does not answer" in done.stdout, done
+        assert done.status == status and "/etc/pve does not respond" in done.stdout, done
     hang(box, on=False)
     support.check(box).expect(2)
 
@@ -104,7 +104,7 @@ def test_of_a_start_that_fails_nobody_says_that_it_is_done(make: Make) -> None:
 def test_a_limit_that_systemd_could_not_keep(make: Make, seconds: str) -> None:
     box = make(ALONE, held=HELD)
     done = support.run(box, "apply", "--confirm-within", seconds, tap=False)
-    assert done.status == 64 and "of six digits at most" in done.stderr, done
+    assert done.status == 64 and "at most 999999" in done.stderr, done
 
 
 def test_close_says_whom_it_waits_for(make: Make) -> None:
@@ -121,7 +121,7 @@ def test_flock_is_missing(make: Make) -> None:
     box = make(ALONE, held=HELD)
     box.run("mv $(command -v flock) /root").check()
     done = support.apply(box).expect(78)
-    assert "the command flock is missing" in done.stdout
+    assert "the flock command is missing" in done.stdout
 
 
 def test_a_command_that_takes_long_is_shown_to_people(make: Make) -> None:

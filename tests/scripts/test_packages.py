@@ -61,5 +61,5 @@ def test_what_apt_cannot_read_is_not_put_in_place(node: Sandbox) -> None:
     node.put("/media/pve/dists/trixie/InRelease", "Suite: trixie\n")
     node.put("/etc/apt/sources.list.d/other.sources", "Suites: trixie\n\nEnabled: no\n")
     stopped = apply(node)
-    assert stopped.status == 1 and "apt cannot read its sources" in stopped.stdout and "Malformed" in stopped.stdout
+    assert stopped.status == 1 and "APT cannot read its sources" in stopped.stdout and "Malformed" in stopped.stdout
     assert node.read(ENTERPRISE) == STANZA and not node.exists(OURS)

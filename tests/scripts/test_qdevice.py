@@ -13,8 +13,8 @@ from .support import Run
 pytestmark = pytest.mark.sandbox
 
 DEVICE = '[qdevice]\naddress = "10.0.0.9"\n'
-WHAT = "the quorum device at 10.0.0.9 votes in this cluster"
-VOTES = "this node reaches the quorum device, which gives its vote"
+WHAT = "the QDevice at 10.0.0.9 is not configured in this cluster"
+VOTES = "the QDevice is unreachable or does not give its vote"
 # As corosync-quorumtool 3.1.7 prints it with a device that votes, and with one whose host is down.
 TABLE = """\
 Flags:            Quorate Qdevice
@@ -86,10 +86,10 @@ def test_the_last_node_sets_it_up_or_shows_the_command(formed: Nodes) -> None:
     tells(first, UP)
     formed.rebuild(formed.text.replace("10.0.0.9", "10.0.0.8"))
     moved = directive(formed.call("pve1", "check").expect(2), "10.0.0.8 votes")
-    assert moved.startswith("TODO by hand: run pvecm qdevice remove, while all nodes are up")
+    assert moved.startswith("TODO by hand: run pvecm qdevice remove while all nodes are up")
 
 
 def test_a_node_needs_its_package() -> None:
     with Nodes(description("alt-p11", 2, tables=DEVICE), ["pve1"]) as nodes:
         refused = nodes.apply("pve1").expect(78)
-        assert refused.failures == ["qdevice: packages are installed: corosync-qdevice"]
+        assert refused.failures == ["qdevice: packages are not installed: corosync-qdevice"]

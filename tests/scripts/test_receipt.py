@@ -86,7 +86,7 @@ def test_a_look_that_a_signal_ends_leaves_one(make: Make, call: str, signal: str
     if call == "check":  # all was done and said by then
         assert (run.status, value(found, "status")) == (0, "0") and "step names ok" in found, str(run)
     else:
-        interrupted = "INTERRUPTED in step names; no file is half written"
+        interrupted = "INTERRUPTED in step names; no file is partly written"
         assert run.status == status and f"Bail out! {interrupted}" in run.stdout, str(run)
         assert (value(found, "status"), value(found, "bail")) == (str(status), interrupted)
     assert [name for name in box.run("ls /root /var/log/pvegen").stdout.split() if ".new" in name] == []

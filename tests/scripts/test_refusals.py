@@ -121,10 +121,10 @@ def test_another_machine_of_the_same_name(make: Make) -> None:
     be_machine(box, "52:54:00:aa:bb:cc", f"{ID[::-1]}\n")
     box.run(["ip", "link", "set", "eth1", "address", MAC]).check()
     run = refused(
-        box, f"is {MAC}; found: 52:54:00:aa:bb:cc", f"the machine id is {ID}; found: {ID[::-1]}"
+        box, f"is 52:54:00:aa:bb:cc, but the description says {MAC}", f"the machine ID is {ID[::-1]}, but the description says {ID}"
     )  # fmt: skip
     assert f"ip link | grep -B 1 {MAC}" in advice(run, "MAC address")
-    assert "or a copy of it?" in advice(run, "machine id")
+    assert "and not a clone?" in advice(run, "machine ID")
 
 
 @pytest.mark.trap("B1")
@@ -132,13 +132,13 @@ def test_a_machine_without_an_id(make: Make) -> None:
     box = make(MACHINE, held=HELD)
     be_machine(box)
     box.put("/etc/machine-id", "uninitialized\n")
-    refused(box, f"the machine id is {ID}; found: uninitialized")
+    refused(box, f"the machine ID is uninitialized, but the description says {ID}")
 
 
 def test_the_nic_of_the_described_machine_is_missing(make: Make) -> None:
     box = make(MACHINE, nics={"enp1s0": []}, held=HELD)
     be_machine(box, nic="enp1s0")
-    refused(box, "the MAC address of eth0 is 52:54:00:12:34:56; found: -", "there is an interface eth0")
+    refused(box, "the MAC address of eth0 is 52:54:00:12:34:56; found: -", "interface eth0 does not exist")
 
 
 def test_another_user(make: Make) -> None:
@@ -152,7 +152,11 @@ def test_another_user(make: Make) -> None:
     # Who cannot read the files is told of no faults in them, and given no advice to mend those.
     for call, status in (("check", 78), ("verify", 1)):
         run = support.run(box, call, path="/srv/pve1.sh", user="nobody")
-        assert (run.status, run.failures, run.stderr) == (status, [], "") and run.tap.bail == "run as root", run
+        assert (run.status, run.failures, run.stderr) == (
+            status,
+            [],
+            "",
+        ) and run.tap.bail == "this script must be run as root", run
     assert support.untouched(before, support.picture(box)) == []
 
 
@@ -168,7 +172,10 @@ def test_another_release(make: Make) -> None:
 @pytest.mark.parametrize("version", ["5.1-35/722cc488", "44.1/0"])
 def test_another_series(make: Make, version: str) -> None:
     box = make(held=HELD, settings={"pve-version": version})
-    run = refused(box, f"Proxmox VE is of series 4; found: ALT Linux Server V 8.0 (p8), {version.split('/')[0]}")
+    run = refused(
+        box,
+        f"needs Proxmox VE 4 and *(p8)* in /etc/altlinux-release; found: ALT Linux Server V 8.0 (p8), {version.split('/')[0]}",
+    )
     assert "pvegen targets" in advice(run, "Proxmox VE")
 
 
@@ -178,11 +185,11 @@ def test_no_pve(make: Make) -> None:
     without_package(box, "pve-manager", "pve-cluster")
     box.run("rm /usr/lib/systemd/system/pve-cluster.service").check()
     run = refused(
-        box, "Proxmox VE is of series 4; found: ", "packages are installed: ",
-        "there is no unit pve-cluster",
+        box, "needs Proxmox VE 4 and *(p8)* in /etc/altlinux-release; found: ", "packages are not installed: ",
+        "unit pve-cluster does not exist",
     )  # fmt: skip
-    assert "yet to be installed" in advice(run, "of series 4")
-    assert "apt-get install pve-manager pve-cluster" in advice(run, "packages are installed")
+    assert "is not installed yet" in advice(run, "needs Proxmox VE 4")
+    assert "apt-get install pve-manager pve-cluster" in advice(run, "packages are not installed")
 
 
 @pytest.mark.ci
@@ -191,21 +198,21 @@ def test_no_pve(make: Make) -> None:
 def test_a_package_is_missing(make: Make, system: str) -> None:
     box = make(support.TEXTS[system], held=HELD)
     without_package(box, "openssh-server")
-    run = refused(box, "packages are installed")
-    assert "apt-get install openssh-server." in advice(run, "packages are installed")
+    run = refused(box, "packages are not installed")
+    assert "apt-get install openssh-server." in advice(run, "packages are not installed")
 
 
 @pytest.mark.trap("N9")
 def test_brctl_is_missing(make: Make) -> None:
     box = make(support.TEXTS["alt-p8"], held=HELD)
     box.run("rm /usr/sbin/brctl").check()
-    refused(box, "commands are installed: brctl")
+    refused(box, "commands are missing: brctl")
 
 
 def test_rpm_is_missing(make: Make) -> None:
     box = make(support.TEXTS["alt-p11"], held=HELD)
     box.run("rm /usr/bin/rpm").check()
-    refused(box, "packages are installed")
+    refused(box, "packages are not installed")
 
 
 @pytest.mark.ci("alt-p11-NetworkManager")
@@ -219,11 +226,11 @@ def test_rpm_is_missing(make: Make) -> None:
 def test_a_second_network_manager(make: Make, system: str, unit: str) -> None:
     box = make(support.TEXTS[system], held=HELD)
     add_unit(box, unit)
-    run = refused(box, "nothing else manages the network")
-    assert f"systemctl mask {unit}; reboot" in advice(run, "nothing else")
+    run = refused(box, "another network manager is active")
+    assert f"systemctl mask {unit}; reboot" in advice(run, "another network manager")
     box.run(["systemctl", "stop", unit]).check()
     if box.run(["systemctl", "is-enabled", unit]).status == 0:
-        refused(box, "nothing else manages the network")  # it would take over at the next boot
+        refused(box, "another network manager is active")  # it would take over at the next boot
         box.run(["systemctl", "disable", unit]).check()
     support.check(box).expect(2)
 
@@ -231,7 +238,7 @@ def test_a_second_network_manager(make: Make, system: str, unit: str) -> None:
 @pytest.mark.ci
 @pytest.mark.trap("N7")
 def test_the_nic_is_missing(make: Make) -> None:
-    run = refused(make(nics={"enp1s0": []}, held=HELD), "there is an interface eth0")
+    run = refused(make(nics={"enp1s0": []}, held=HELD), "interface eth0 does not exist")
     assert "This node has: " in advice(run, "interface eth0") and "enp1s0" in advice(run, "interface eth0")
 
 
@@ -239,7 +246,7 @@ def test_the_nic_is_missing(make: Make) -> None:
 def test_the_nic_is_wireless(make: Make) -> None:
     box = make(held=HELD)
     box.run("mount -t tmpfs nics /sys/class/net && mkdir -p /sys/class/net/eth0/wireless").check()
-    refused(box, "interface eth0 is not wireless")
+    refused(box, "interface eth0 is wireless")
 
 
 @pytest.mark.trap("N7")
@@ -247,7 +254,7 @@ def test_the_nic_is_wireless(make: Make) -> None:
 def test_the_nic_is_in_another_bridge(make: Make, system: str) -> None:
     box = make(support.TEXTS[system], held=HELD)
     box.run("ip link add br9 type bridge && ip link set eth0 master br9").check()
-    refused(box, "interface eth0 belongs to no other bridge or bond")
+    refused(box, "interface eth0 belongs to another bridge or bond")
 
 
 @pytest.mark.trap("N8")
@@ -282,7 +289,7 @@ def test_a_further_address_is_not_lost(make: Make) -> None:
 def test_a_broken_sshd_config_is_no_policy(make: Make) -> None:
     box = make(held=HELD)
     box.run("echo NoSuchOption yes >>/etc/openssh/sshd_config").check()
-    run = refused(box, *["sshd accepts its present configuration"] * 2)  # the steps ssh and root-login
+    run = refused(box, *["the sshd configuration is invalid"] * 2)  # the steps ssh and root-login
     assert "NoSuchOption" in run.stdout
 
 
@@ -309,19 +316,19 @@ def test_a_script_that_is_read_from_a_pipe_or_has_blanks_in_its_name(make: Make)
     box = make(ALONE["alt-p8"], held=HELD)
     box.put("/root/my scripts/pve 1.sh", box.read(PLACE))
     run = support.run(box, "apply", "--only", "time", path="/root/my scripts/pve 1.sh").expect(0)
-    assert run.tap.said("Now check the node: sh '/root/my scripts/pve 1.sh' verify")
+    assert run.tap.said("Now verify the node: sh '/root/my scripts/pve 1.sh' verify")
     # Between two functions nothing is wrong for the shell itself.
     for shell in ("dash", "bash", "busybox sh"):
         cut = box.run(f"sed '/^subtest() {{/,$d' {PLACE} | {shell} -s apply")
         assert (cut.status, cut.stdout, cut.stderr) == (
             78,
             "",
-            "This script was cut off on its way: nothing is done.\n",
+            "This script was truncated in transfer. Nothing was done.\n",
         )
         edited = box.run(f"sed s/check/chick/ {PLACE} >/root/edited.sh; {shell} </root/edited.sh")
-        assert (edited.status, edited.stderr.count("nothing is done")) == (78, 1), edited
+        assert (edited.status, edited.stderr.count("Nothing was done")) == (78, 1), edited
     piped = box.run(["dash", "-s", "apply", "--only", "time"], stdin=box.read(PLACE))
-    assert piped.status == 0 and "Now check the node: sh pve1.sh verify" in piped.stdout, piped
+    assert piped.status == 0 and "Now verify the node: sh pve1.sh verify" in piped.stdout, piped
 
 
 def test_all_reasons_in_one_go(make: Make) -> None:
@@ -330,8 +337,8 @@ def test_all_reasons_in_one_go(make: Make) -> None:
     add_unit(box, "NetworkManager")
     box.run("rm /usr/sbin/brctl; ln -s /tmp/hosts /etc/hosts.new; mv /etc/hosts.new /etc/hosts").check()
     refused(
-        box, ", 5.1-35", "packages are installed", "nothing else manages", "there is an interface eth0",
-        "commands are installed: brctl", "/etc/hosts is a symbolic link",
+        box, ", 5.1-35", "packages are not installed", "another network manager", "interface eth0 does not exist",
+        "commands are missing: brctl", "/etc/hosts is a symbolic link",
     )  # fmt: skip
 
 
@@ -341,9 +348,9 @@ def test_all_reasons_in_one_go(make: Make) -> None:
 def test_files_below_the_mount_point_of_pmxcfs(make: Make, text: str) -> None:
     box = make(ALONE["alt-p8"] if text == "alone" else support.WIKI, held=HELD)
     box.run("mkdir -p /etc/pve/qemu-server && echo mine >/etc/pve/storage.cfg && touch /etc/pve/.hidden").check()
-    said = "no files lie in the mount point of pmxcfs, /etc/pve; found: .hidden qemu-server storage.cfg"
+    said = "the pmxcfs mount point /etc/pve is not empty; found: .hidden qemu-server storage.cfg"
     run = refused(box, said)
-    box.run(advice(run, "no files lie in").partition("when it is up: ")[2]).check()
+    box.run(advice(run, "mount point").partition("once it is running: ")[2]).check()
     assert box.read("/root/etc-pve/storage.cfg") == "mine\n"
     support.check(box).expect(2)
 
@@ -372,7 +379,7 @@ def test_a_copy_with_a_byte_order_mark_is_a_damaged_one(make: Make) -> None:
     box.put(PLACE, "\ufeff" + box.read(PLACE))
     run = support.run(box, "check", tap=False)
     assert (run.status, run.stdout) == (78, "")
-    assert "This copy is damaged" in run.stderr
+    assert "This script is damaged" in run.stderr
 
 
 # How it is called -----------------------------------------------------------------------------------------------
@@ -586,9 +593,9 @@ def test_an_older_bash_without_room_for_text_passes_over_nothing(make: Make) -> 
     full = "mount -t tmpfs -o size=4k full /{0} && head -c 64k /dev/zero >/{0}/fill"
     box.run("; ".join(full.format(path) for path in ("run", "dev/shm", "tmp")))
     done = box.run(f"pvegen=clean BASH_COMPAT=50 bash --posix {PLACE} check")
-    assert (
-        done.status == 78 and "Bail out! this shell cannot keep text for its commands: /run is full" in done.stdout
-    ), done
+    assert done.status == 78 and "Bail out! /run is full, so the shell cannot create temporary files" in done.stdout, (
+        done
+    )
 
 
 def test_a_full_disk_changes_nothing_of_what_check_sees(make: Make) -> None:
@@ -658,7 +665,7 @@ def test_parts_of_the_tree_that_are_read_only(make: Make) -> None:
     support.check(box).expect(2)
     box.run("mount --bind /etc /etc && mount -o remount,bind,ro /etc").check()
     box.run("mount --bind /var/log /var/log && mount -o remount,bind,ro /var/log").check()
-    run = refused(box, "mounted read-only")
+    run = refused(box, "a file system is read-only")
     assert advice(run, "read-only").startswith("Full or read-only: /etc /var/log.")
     box.run("mount --bind /var/log /var/log && mount -o remount,bind,rw /var/log; umount /etc").check()
     support.check(box).expect(2)
@@ -669,12 +676,12 @@ def test_parts_of_the_tree_that_are_read_only(make: Make) -> None:
 def test_less_room_than_a_run_may_need(make: Make) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     box.run("mount -t tmpfs -o size=30m none /var/log").check()
-    run = refused(box, "at least 32 MB of disk space are free")
+    run = refused(box, "has less than 32 MB free")
     assert "du -xm /var/log" in advice(run, "32 MB")
     box.run("umount /var/log && mount -t tmpfs -o size=40m none /var/log").check()
     support.check(box).expect(2)
     box.fill_disk(1 << 20)
-    assert "du -xm / " in advice(refused(box, "at least 32 MB"), "32 MB")
+    assert "du -xm / " in advice(refused(box, "less than 32 MB"), "32 MB")
 
 
 DF = """Filesystem                  1024-blocks      Used Available Capacity Mounted on
@@ -690,7 +697,7 @@ def test_what_df_may_say(make: Make) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     box.put("/root/df", DF)
     box.put("/usr/sbin/df", "#!/bin/sh\nexec cat /root/df\n", 0o755)
-    refused(box, "at least 32 MB")
+    refused(box, "less than 32 MB")
     for nothing in ("", "df: nonsense\n-\n% %\n", DF.splitlines()[0] + "\nnone - - - - /\n"):
         box.put("/root/df", nothing)
         support.check(box).expect(2)
@@ -708,9 +715,9 @@ def test_a_clock_that_was_set_back(make: Make) -> None:
     box.run(f"touch -d '+22 hours' {CLOCK}").check()
     support.check(box).expect(2)
     box.run(f"touch -d '+10 days' {CLOCK}").check()
-    run = refused(box, "the clock shows a plausible date")
+    run = refused(box, "the system clock is set to a date in the past")
     assert support.verify(box).status == 1
-    box.run(advice(run, "the clock").rpartition(": ")[2]).check()
+    box.run(advice(run, "the system clock").rpartition(": ")[2]).check()
     support.check(box).expect(2)
 
 
@@ -720,8 +727,8 @@ def test_a_clock_that_was_set_back(make: Make) -> None:
 def test_a_clock_of_before_this_pve(make: Make, said: str) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     box.put("/usr/sbin/date", f"#!/bin/sh\necho {said}\n", 0o755)
-    run = refused(box, "the clock shows a plausible date")
-    assert "hwclock --systohc" in advice(run, "the clock")
+    run = refused(box, "the system clock is set to a date in the past")
+    assert "hwclock --systohc" in advice(run, "the system clock")
 
 
 @pytest.mark.parametrize(("shell", "built"), [("bash", "Debian's"), ("bash-posix", "ALT's")])

@@ -174,7 +174,7 @@ def test_token_coefficient_that_was_changed_later_is_told() -> None:
         ):
             restate(box, text)
             assert coefficients(box) == ([] if missing else ["650"])
-            wanted = "corosync.conf has token_coefficient 200"
+            wanted = "corosync.conf does not have token_coefficient 200"
             assert nodes.verify("pve1").expect(1).failures == [wanted]
             assert nodes.apply("pve1").expect(0).tap.find(wanted).directive == "TODO"
             assert box.read("/etc/pve/corosync.conf") == text
@@ -187,5 +187,5 @@ def test_token_coefficient_is_refused_by_an_older_release_of_the_same_target() -
         box = nodes["pve1"]
         before = support.picture(box, skip=[support.LOG])
         refused = nodes.apply("pve1").expect(78)
-        assert "token_coefficient: pve-cluster is 9.1.0 or later; found: 8.1.2" in str(refused.failures)
+        assert "pve-cluster 8.1.2 is too old for token_coefficient: 9.1.0 or later is required" in str(refused.failures)
         assert support.untouched(before, support.picture(box, skip=[support.LOG])) == []

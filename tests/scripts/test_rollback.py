@@ -128,10 +128,10 @@ def test_what_others_changed_is_left_and_said() -> None:
         assert done.status == 1, str(done)
         left = {point.description: point for point in done.tap.failures()}
         assert set(left) == {
-            f"{p} was changed by somebody else since; it is left as it is"
+            f"{p} was edited after this script wrote it, so it was not restored"
             for p in ("/etc/timezone", "/etc/sysconfig/clock")
         }
-        point = left["/etc/sysconfig/clock was changed by somebody else since; it is left as it is"]
+        point = left["/etc/sysconfig/clock was edited after this script wrote it, so it was not restored"]
         kept = f"{STORE}/first/etc/sysconfig/clock"
         assert "+ZONE=Asia/Tomsk" in point.yaml["diff"] and kept in point.yaml["help"]
         assert box.read(kept) == ADMINS["/etc/sysconfig/clock"]
@@ -249,7 +249,9 @@ def test_a_network_that_others_changed_is_not_put_back_by_half() -> None:
         net = box.tree("/etc/net")
         box.forget_calls()
         done = rollback(box)
-        assert done.status == 1 and "/etc/net/ifaces/vmbr0/options was changed by somebody else" in str(done.failures)
+        assert done.status == 1 and "/etc/net/ifaces/vmbr0/options was edited after this script wrote it" in str(
+            done.failures
+        )
         assert diff_trees(net, box.tree("/etc/net")) == []
         assert not [
             words for words in support.unit_calls(box) if words[-1] == "network" and words[1] in ("stop", "start")
@@ -284,9 +286,9 @@ def test_a_line_of_others_beside_ours_is_theirs_after_a_second_switch_too() -> N
         support.apply(box, "--only", "bridge").expect(0)
         assert "\tmtu 1400" in box.read("/etc/network/interfaces").splitlines()
         done = rollback(box)
-        assert done.status == 1 and "/etc/network/interfaces was changed by somebody else" in str(done.failures), str(
-            done
-        )
+        assert done.status == 1 and "/etc/network/interfaces was edited after this script wrote it" in str(
+            done.failures
+        ), str(done)
         assert "\tmtu 1400" in box.read("/etc/network/interfaces").splitlines()
 
 
@@ -361,7 +363,7 @@ def test_a_bridge_with_guests_is_not_taken_down() -> None:
         box.run("ip link add tap100i0 type veth peer name x && ip link set tap100i0 master vmbr0").check()
         net = box.tree("/etc/net")
         done = rollback(box)
-        assert done.status == 1 and "guests are connected: " in str(done.failures)
+        assert done.status == 1 and "the network change would disconnect guests: " in str(done.failures)
         assert diff_trees(net, box.tree("/etc/net")) == []
 
 
@@ -540,5 +542,5 @@ def test_a_store_without_its_lists_is_refused() -> None:
         box.remove(f"{STORE}/paths")
         before = disk(box)
         done = rollback(box)
-        assert done.status in (1, 78) and "paths is damaged: it records what was there before" in done.stdout, str(done)
+        assert done.status in (1, 78) and "paths, the index of the original files, is damaged" in done.stdout, str(done)
         assert diff_trees(before, disk(box)) == []

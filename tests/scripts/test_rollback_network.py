@@ -28,7 +28,7 @@ def moved() -> Iterator[Sandbox]:
         ).check()
         box.put(support.PLACE, support.build(PLANNED)["pve1"])
         done = support.apply(box).expect(0)
-        assert "So the new network has 30 s to pass its test" in done.stdout
+        assert "The new network therefore has only 30 s to pass its test" in done.stdout
         box.run("rmdir /run/watchdog-mux.active; echo '10.9.9.9 nas' >>/etc/hosts").check()
         yield box
 
@@ -47,7 +47,7 @@ def test_where_it_does_not_work_any_more_the_present_one_stays_with_its_names(mo
     moved.switch.ip("address del 10.0.0.1/24 dev sw0")
     zone = moved.run("readlink /etc/localtime").stdout
     done = support.run(moved, "rollback", "--confirm-within", "5").expect(1)
-    assert done.failures == ["the original network did not pass its test within 5 s: the present one stays"]
+    assert done.failures == ["the original network did not pass its test within 5 s, so the current one is kept"]
     assert "10.9.0.11/24" in moved.run("ip -o -4 address show dev vmbr0").stdout
     assert "10.9.0.11 pve1.example.org pve1" in moved.read("/etc/hosts")
     assert moved.run("readlink /etc/localtime").stdout != zone, "all else is as it was first"

@@ -66,7 +66,7 @@ def test_each_call_fits_on_one_screen(make: Make, name: str) -> None:
         servers = "".join(f"nameserver {one}\n" for one in network.get("nameservers", []))
         box.put("/etc/resolv.conf", servers)
         script = f"/root/{node['name']}.sh"
-        assert "\nChanges to make: " in reads(box, script, "check", 2)
+        assert "\nPending changes: " in reads(box, script, "check", 2)
         with ThreadPoolExecutor() as pool:
             if "firewall" in described:
                 pool.submit(confirms, box, script)

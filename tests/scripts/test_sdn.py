@@ -37,27 +37,29 @@ def test_networks_run_on_all_nodes_where_no_other_change_waits() -> None:
         other.put("/etc/network/interfaces.new", "somebody's plan\n")
         box.forget_calls()
         refused = nodes.apply("pve1", "--only", "sdn-running")
-        assert refused.status == 1 and "not ready to reload the network: pve2" in refused.stdout, refused
+        assert refused.status == 1 and "not ready to reload their network: pve2" in refused.stdout, refused
         assert box.calls("pvesh") == [] and other.read("/etc/network/interfaces.new") == "somebody's plan\n"
 
         other.remove("/etc/network/interfaces.new")
         # ifupdown2 knows no other word for it, and takes this one for an option of the interface above.
         other.run("sed -i 's/^source /source-directory /' /etc/network/interfaces").check()
-        assert "not ready to reload the network: pve2" in nodes.apply("pve1", "--only", "sdn-running").stdout
+        assert "not ready to reload their network: pve2" in nodes.apply("pve1", "--only", "sdn-running").stdout
         other.run("sed -i 's/^source-directory /source /' /etc/network/interfaces").check()
         other.fail("network-reload")
         failed = nodes.apply("pve1", "--only", "sdn-running")
-        assert failed.status == 1 and "they do not run on: pve2" in failed.stdout, failed
+        assert failed.status == 1 and "the SDN configuration is not active on: pve2" in failed.stdout, failed
         assert nodes.verify("pve2").status == 1
-        assert "TODO by hand: they do not run on: pve2" in nodes.call("pve2", "check").expect(2).stdout
+        assert (
+            "TODO by hand: the SDN configuration is not active on: pve2" in nodes.call("pve2", "check").expect(2).stdout
+        )
 
         other.fail("network-reload", on=False)
         # A reload that ends half way has written down the version by then.
         packages = "/var/lib/standin/packages"
         other.run(f"cp {packages} /root/ && sed -i '/^dnsmasq /d' {packages}").check()
         box.run("pvesh set /cluster/sdn").check()
-        assert "they do not run on: pve2" in nodes.apply("pve1", "--only", "sdn-running").stdout
-        assert "packages are installed: " in str(nodes.call("pve2", "check").expect(78).failures)
+        assert "the SDN configuration is not active on: pve2" in nodes.apply("pve1", "--only", "sdn-running").stdout
+        assert "packages are not installed: " in str(nodes.call("pve2", "check").expect(78).failures)
         other.run(f"cp /root/packages {packages}").check()
 
         box.run("pvesh set /cluster/sdn").check()
@@ -81,4 +83,7 @@ def test_another_nodes_boot_raises_the_version() -> None:
         # If that commit includes a pending change, pve2 does lack it.
         other.run("touch -d '1 minute ago' /etc/network/interfaces.d/sdn").check()
         box.run(f"pvesh set /cluster/sdn/zones/simple --mtu 1400 && {COMMIT_AT_BOOT}").check()
-        assert "they do not run on: pve2" in nodes.call("pve2", "verify", "--only", "sdn-running").expect(1).stdout
+        assert (
+            "the SDN configuration is not active on: pve2"
+            in nodes.call("pve2", "verify", "--only", "sdn-running").expect(1).stdout
+        )

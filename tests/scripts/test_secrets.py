@@ -156,10 +156,10 @@ def test_a_token_that_nobody_could_read_is_not_made(box: Sandbox) -> None:
 
 def test_what_is_left_to_people_is_nothing_that_apply_does(box: Sandbox) -> None:
     seen = support.run(box, "check", "--text", tap=False)
-    assert seen.status == 2 and "Changes to make" not in seen.stdout and "CHANGE" not in seen.stdout
+    assert seen.status == 2 and "Pending changes" not in seen.stdout and "CHANGE" not in seen.stdout
     assert "TO DO   storage       sh /root/pve1.sh secret storage/pbs" in seen.stdout
-    assert "\nLeft to you: 6. " in seen.stdout
-    assert "# Left to you: 6. " in support.check(box).expect(2).stdout
+    assert "\nManual tasks: 6. " in seen.stdout
+    assert "# Manual tasks: 6. " in support.check(box).expect(2).stdout
     # What an "add" of PVE's that failed has left behind is no password of a storage.
     box.put("/etc/pve/priv/storage/pbs.pw", "old")
     assert "secret storage/pbs" in support.check(box).expect(2).stdout

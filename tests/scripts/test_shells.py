@@ -117,7 +117,7 @@ def test_calls_that_only_tell(make: Make, system: str, shell: str, same_in_all_s
         wrong = support.run(box, *words, shell=shell, tap=False)
         assert (wrong.status, wrong.stdout) == (64, ""), f"{words}: {wrong}"
         assert wrong.stderr.endswith(
-            "\nAll calls and options: sh /root/pve1.sh help; all steps: sh /root/pve1.sh steps\n"
+            "\nAll commands and options: sh /root/pve1.sh help; all steps: sh /root/pve1.sh steps\n"
         ), wrong
         same_in_all_shells(" ".join(words), Run(wrong.status, wrong.stderr, ""))
 

@@ -31,7 +31,7 @@ def test_creating_alone_does_not_open_root_s_login() -> None:
         for step in BEFORE:
             nodes.apply("pve1", "--only", step).expect(0)
         refused = nodes.apply("pve1", "--from", "create").expect(78)
-        assert refused.failures == ["create: sshd's PermitRootLogin is not set yet; pvecm would open root's login"]
+        assert refused.failures == ["create: PermitRootLogin is not configured yet; pvecm would set it to yes"]
         assert "sh /root/pve1.sh apply, without" in refused.tap.failures()[0].yaml["help"]
         assert made(box) == []
         nodes.apply("pve1").expect(0)
@@ -60,7 +60,7 @@ def test_creating_alone_does_not_take_a_wrong_address_for_good() -> None:
         nodes.apply("pve1", "--only", "root-login").expect(0)
         refused = nodes.apply("pve1", "--only", "create").expect(78)
         assert refused.failures == [
-            'create: pve1 resolves to "10.9.9.9", which is not its address; pvecm would write that down for good'
+            'create: pve1 resolves to "10.9.9.9", which is not its address; pvecm would record that permanently'
         ]
         assert made(box) == []
         nodes.apply("pve1").expect(0)
@@ -83,7 +83,7 @@ def test_a_first_node_that_was_set_up_anew_makes_no_second_cluster() -> None:
         assert public.split()[1] in nodes["pve2"].read("/etc/pve/priv/authorized_keys")
         fresh.run("ssh-keyscan 10.0.0.252 2>/dev/null >/root/.ssh/known_hosts").check()
         stopped = nodes.apply("pve1").expect(1)
-        assert "pve2: in a cluster already" in bail(stopped)
+        assert "already in a cluster: pve2" in bail(stopped)
         assert "pvecm delnode pve1" in stopped.tap.failures()[-1].yaml["help"]
         assert made(fresh) == []
 
@@ -92,9 +92,12 @@ def test_a_node_that_cannot_be_asked_is_named() -> None:
     """With another key, a first node that was set up anew is like one that is new."""
     with Nodes(description("alt-p8", 2)) as nodes:
         done = nodes.apply("pve1").expect(0)
-        assert "pve2: not set up yet, as far as can be seen. Was pve1 in a cluster mypve before" in done.stdout
+        assert (
+            "cannot tell whether these nodes are in a cluster: pve2. If pve1 was a member of cluster mypve"
+            in done.stdout
+        )
     with Nodes(description("alt-p8", 2), ["pve1"]) as nodes:
-        assert "not set up yet" not in nodes.apply("pve1").expect(0).stdout
+        assert "cannot tell whether" not in nodes.apply("pve1").expect(0).stdout
 
 
 def test_a_node_by_itself_whose_certificate_was_renewed_is_in_no_cluster() -> None:
@@ -132,12 +135,12 @@ DAMAGES = {
     "no key of corosync": (
         "mv /etc/corosync/authkey /root/",
         "mv /root/authkey /etc/corosync/",
-        "pve1 is in cluster mypve, with quorum, and can write to /etc/pve",
+        "pve1 has no quorum in cluster mypve, or its files in /etc/corosync are missing or outdated",
     ),
     "no configuration of corosync": (
         "mv /etc/corosync/corosync.conf /root/",
         "mv /root/corosync.conf /etc/corosync/",
-        "pve1 is in cluster mypve, with quorum, and can write to /etc/pve",
+        "pve1 has no quorum in cluster mypve, or its files in /etc/corosync are missing or outdated",
     ),
 }
 
@@ -198,7 +201,7 @@ def test_no_time_service_is_one_failure(alone: Sandbox) -> None:
               "/usr/lib/systemd/system/openntpd.service /usr/lib/systemd/system/systemd-timesyncd.service")  # fmt: skip
     alone.run("rm -rf /var/lib/standin/sysv/ntpd /etc/init.d/ntpd /etc/rc.d/init.d/ntpd")
     failures = support.run(alone, "verify", "--only", "time").expect(1).failures
-    assert len(failures) == 1 and "there is a time service" in failures[0]
+    assert len(failures) == 1 and "no time service is available" in failures[0]
 
 
 def test_a_bridge_that_runs_with_stp_goes_on_with_it() -> None:
@@ -217,8 +220,8 @@ def test_a_bridge_that_runs_with_stp_goes_on_with_it() -> None:
 def test_an_example_that_was_taken_for_a_cluster_on_a_local_node(alone: Sandbox) -> None:
     alone.run("echo '10.0.0.251 pve1' >>/etc/hosts; systemctl start pve-cluster").check()
     refused = support.apply(alone).expect(78)
-    way_out = refused.tap.find("this node is in cluster - of -").yaml["help"]
-    alone.run(way_out.partition("then clean it, here: ")[2].partition("; and apply again")[0]).check()
+    way_out = refused.tap.find("this node belongs to cluster - (members: -)").yaml["help"]
+    alone.run(way_out.partition("then reset this node: ")[2].partition("; then run apply again")[0]).check()
     support.apply(alone).expect(0)
     support.verify(alone).expect(0)
 

@@ -157,7 +157,7 @@ def refused(nodes: Nodes, reason: str) -> None:
     # Debian's stock files have LC_*: there the step ssh writes nothing.
     for step in ("root-login",) if nodes.system.startswith("pve-") else ("root-login", "ssh"):
         done = nodes.call("pve1", "apply", "--only", step).expect(78)
-        assert "sshd accepts its present configuration" in str(done.failures) and reason in done.stdout, str(done)
+        assert "the sshd configuration is invalid" in str(done.failures) and reason in done.stdout, str(done)
     assert support.untouched(before, support.picture(nodes["pve1"], skip=[support.LOG])) == []
 
 

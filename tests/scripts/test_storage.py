@@ -42,7 +42,7 @@ def storages(box: Sandbox) -> list[list[str]]:
 @pytest.mark.ci
 def test_made_compared_as_values_and_never_anew(make: Make) -> None:
     box = make(ONE)
-    assert "mount.nfs is installed, for storage backup" in str(support.check(box).failures)
+    assert "mount.nfs is not installed, but storage backup needs it" in str(support.check(box).failures)
     box.put("/usr/sbin/mount.nfs", "", 0o755)
     box.fail("storage-backup")
     first = support.apply(box)
@@ -76,7 +76,7 @@ def test_made_compared_as_values_and_never_anew(make: Make) -> None:
     box.forget_calls()
     refused = support.apply(box)
     assert refused.status == 78
-    assert "storage/backup exists, but is another one: type=dir" in refused.stdout
+    assert "storage/backup already exists with settings that cannot be changed: type=dir" in refused.stdout
     assert "pvesm remove backup" in refused.stdout
     assert storages(box) == []
 
@@ -92,14 +92,16 @@ def test_all_storages_are_tried_in_one_call(make: Make) -> None:
         box.fail(f"storage-{name}")
     box.forget_calls()
     told = support.verify(box)
-    assert told.failures == ["storage backup is active on this node", "storage more is active on this node"], str(told)
+    assert told.failures == ["storage backup is not active on this node", "storage more is not active on this node"], (
+        str(told)
+    )
     assert box.calls("pvesm") == [["pvesm", "status"]]
     of_backup, of_more = (point.yaml["found"] for point in told.tap.failures())
     assert "storage 'backup' is not online" in of_backup and "more" not in of_backup
     assert "storage 'more' is not online" in of_more and "backup" not in of_more
     # What this node does not use nobody misses.
     box.run("pvesm set more --disable 1").check()
-    assert support.verify(box).failures == ["storage backup is active on this node"]
+    assert support.verify(box).failures == ["storage backup is not active on this node"]
     # Where PVE itself says nothing, none counts as active.
     box.put("/usr/sbin/pvesm", "#!/bin/sh\nexit 1\n", 0o755)
     assert len(support.verify(box).failures) == 4

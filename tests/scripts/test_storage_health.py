@@ -13,7 +13,7 @@ pytestmark = pytest.mark.sandbox
 ONE = support.ONE.format(target="pve-9")
 NFS = '[[storage]]\nid = "nas"\ntype = "nfs"\nserver = "10.0.0.9"\nexport = "/srv/pve"\n'
 JOB = '[[backup]]\nid = "nightly"\nstorage = "nas"\ntime = "02:00"\n'
-READ_ONLY = "storage nas is writable on this node"
+READ_ONLY = "storage nas is not writable on this node"
 
 
 def mount_share(box: Sandbox, mode: str) -> None:
@@ -54,7 +54,7 @@ def test_a_read_only_storage_passes_if_nothing_writes_to_it(make: Make) -> None:
         support.apply(box).expect(0)
         assert support.verify(box).expect(1).failures == [READ_ONLY]
     box.fail("storage-nas")
-    assert support.verify(box).expect(1).failures == ["storage nas is active on this node"]
+    assert support.verify(box).expect(1).failures == ["storage nas is not active on this node"]
     box.run("pvesm set nas --disable 1").check()
     assert "also: a backup job writes to storage nas, which is disabled" in support.verify(box).expect(0).stdout
     box.run("pvesm remove nas").check()
@@ -90,4 +90,4 @@ def test_verify_names_an_inactive_storage_that_is_not_described(make: Make, tabl
     box.run("mkdir -p /etc/pve/local/qemu-server").check()
     box.put("/etc/pve/local/qemu-server/100.conf", "onboot: 1\nscsi0: local-lvm:vm-100-disk-0,size=1G\n")
     [failure] = support.verify(box).expect(1).tap.failures()
-    assert failure.description == "storage local-lvm is active on this node" and "100" in failure.yaml["help"]
+    assert failure.description == "storage local-lvm is not active on this node" and "100" in failure.yaml["help"]

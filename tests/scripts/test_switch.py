@@ -83,9 +83,9 @@ def test_a_network_that_is_not_proved_is_taken_back(manner: str) -> None:
     with node(manner, silent=True) as nodes:
         box = nodes["pve1"]
         before, disk = network(box), files(box)
-        said = taken_back(nodes, "an answer from 10.0.0.9")
+        said = taken_back(nodes, "a response from 10.0.0.9")
         assert "the new network did not pass its test within 600 s; the old one is restored" in said
-        assert "Last missing: an answer from 10.0.0.9." in said and "--confirm manual" in said
+        assert "Still missing at the end: a response from 10.0.0.9." in said and "--confirm manual" in said
         assert network(box) == before
         assert [str(c) for c in diff_trees(disk, files(box))] == []
         clean(box)
@@ -103,7 +103,7 @@ def test_what_the_networks_commands_say_is_shown() -> None:
         ).check()
         complains = 'echo "error: no such table"'
         box.put("/usr/sbin/ifreload", f'#!/bin/sh\n{complains}\nexec /opt/real/ifreload "$@"\n', 0o755)
-        said = taken_back(nodes, "an answer from 10.0.0.9")
+        said = taken_back(nodes, "a response from 10.0.0.9")
         assert "# error: no such table" in said
 
 
@@ -134,7 +134,7 @@ def test_an_address_of_keepalived_is_not_put_back(manner: str) -> None:
             "mkdir -p /etc/keepalived && echo 'virtual_ipaddress { 10.0.0.200/32 }' >/etc/keepalived/keepalived.conf"
         ).check()
         box.run(f"ip address add 10.0.0.200/32 dev {nic} && ip address add 10.0.0.201/32 dev {nic}").check()
-        taken_back(nodes, "an answer from 10.0.0.9")
+        taken_back(nodes, "a response from 10.0.0.9")
         assert sorted(addresses(box)[nic]) == ["10.0.0.201/32", "10.0.0.251/24"]
 
 
@@ -167,9 +167,9 @@ def test_a_power_cut_before_the_proof_is_back_on_the_old_network(manner: str) ->
         assert network(box) == before
         nodes.rebuild(support.changed(nodes.text, SILENT[::-1]))
         seen = bridge(nodes, call="check")
-        assert seen.status == 2 and "tried to switch the network: the old one is restored" in seen.stdout, seen.stdout
+        assert seen.status == 2 and "tried to change the network: the old one is restored" in seen.stdout, seen.stdout
         done = bridge(nodes).expect(0)
-        assert "tried to switch the network" in done.stdout
+        assert "tried to change the network" in done.stdout
         assert is_new(box, manner)
         clean(box)
         assert disk.keys() - files(box).keys() <= {f"{IFACES}/eth0/ipv4address", f"{IFACES}/eth0/ipv4route"} | {
@@ -195,7 +195,7 @@ def test_a_killed_run_does_not_hold_up_what_decides() -> None:
         assert is_new(box, "restart")
         support.until_free(box)
         done = bridge(nodes).expect(0)
-        assert "An earlier run switched the network" in done.stdout
+        assert "An earlier run changed the network" in done.stdout
         assert is_new(box, "restart")
         clean(box)
         box.reboot()
@@ -254,7 +254,7 @@ def test_where_systemd_fails_the_old_network_is_there(has_begun: bool) -> None:
         else:
             box.put("/run/refuses", "")
             done = bridge(nodes).expect(1)
-            assert "systemd does not start the unit" in str(done.failures) and REFUSES in done.stdout
+            assert "systemd did not start the unit" in str(done.failures) and REFUSES in done.stdout
         box.remove("/usr/sbin/systemctl")
         assert network(box) == before
         assert box.read(f"{support.STATE}/mypve/paths").count("\n") == 1, "the store has files that nobody wrote"
@@ -288,15 +288,15 @@ def test_confirm_manual_keeps_what_a_person_confirms() -> None:
             assert again.status == 78 and "another pvegen script is running" in again.stdout
             wait(box, f"[ -s {DIRECTORY}/missing ] && ip route show default | grep -q 10.0.0.9", 10)
             said = nodes.call("pve1", "confirm").expect(0)
-            assert "Last missing: an answer from 10.0.0.9." in said.stdout
+            assert "Still missing at the end: a response from 10.0.0.9." in said.stdout
         # The description's gateway is still not there, which the run goes on to say.
-        assert done[0].status == 1 and "still not true: gateway 10.0.0.9 answers" in done[0].stdout, done
+        assert done[0].status == 1 and "gateway 10.0.0.9 does not respond (waited" in done[0].stdout, done
         assert "vmbr0" in addresses(box) and default_routes(box) == [("10.0.0.9", "vmbr0")]
         clean(box)
         box.reboot()
         assert default_routes(box) == [("10.0.0.9", "vmbr0")]
         late = nodes.call("pve1", "confirm")
-        assert late.status == 1 and "no new network waits for confirmation" in late.stderr
+        assert late.status == 1 and "no network change is waiting for confirmation" in late.stderr
 
 
 def test_activate_reboot_changes_files_and_the_next_boot_proves() -> None:
@@ -304,7 +304,7 @@ def test_activate_reboot_changes_files_and_the_next_boot_proves() -> None:
         box = nodes["pve1"]
         before = network(box)
         assert (
-            "Make them:  sh /root/pve1.sh apply --only bridge --activate reboot"
+            "To apply them:  sh /root/pve1.sh apply --only bridge --activate reboot"
             in bridge(nodes, "--activate", "reboot", call="check").stdout
         )
         waits = bridge(nodes, "--activate", "reboot", env={"SSH_CONNECTION": "10.0.0.1 50022 10.0.0.251 22"}).expect(1)
@@ -321,24 +321,24 @@ def test_activate_reboot_changes_files_and_the_next_boot_proves() -> None:
         assert bridge(nodes).status == 78
         shown = bridge(nodes, call="verify").expect(1).stdout
         assert "the new network starts at the next boot" in shown
-        assert "is still switching" not in shown
+        assert "is still testing" not in shown
         nodes.call("pve1", "rollback", "--only", "names").expect(0)
         assert box.exists(f"{DIRECTORY}/is-for-reboot"), "that has nothing to do with the network"
         # A script that was built anew takes its place; an older one does not.
         first = nodes.text
         nodes.rebuild(support.changed(first, SILENT))
-        assert "prepared for the next boot is cancelled" in bridge(nodes, "--activate", "reboot").expect(1).stdout
+        assert "scheduled for the next boot is cancelled" in bridge(nodes, "--activate", "reboot").expect(1).stdout
         nodes.rebuild(first)
         assert "cancelled" not in bridge(nodes, "--activate", "reboot").expect(78).stdout
         again = bridge(nodes, "--activate", "reboot", "--take-back").expect(1)
-        assert "prepared for the next boot is cancelled" in again.stdout and network(box) == before
+        assert "scheduled for the next boot is cancelled" in again.stdout and network(box) == before
         box.reboot()
         wait(box, f"[ -e {DIRECTORY}/is-kept ]", 30)
         assert is_new(box, "etcnet")
         # That boot has started the network, and nobody is switching it any more.
         shown = bridge(nodes, call="verify").expect(0).stdout
-        assert "is still switching the network" not in shown
-        assert "is switching the network" not in bridge(nodes).expect(0).stdout
+        assert "is still testing a new network" not in shown
+        assert "is changing the network" not in bridge(nodes).expect(0).stdout
         clean(box)
         box.power_cut()
         assert is_new(box, "etcnet")
@@ -357,7 +357,7 @@ def test_after_a_boot_has_taken_a_change_back_the_former_description_holds() -> 
         wait(box, f"[ -e {DIRECTORY}/is-restored ]", 30)
         nodes.rebuild(support.changed(nodes.text, SILENT[::-1]))
         shown = bridge(nodes, call="verify").expect(0).stdout
-        assert "tried to switch the network: the old one is restored" in shown
+        assert "tried to change the network: the old one is restored" in shown
         bridge(nodes, call="check").expect(0)
         assert is_new(box, "reload")
 
@@ -381,13 +381,13 @@ def test_the_administrators_own_address_is_a_part_of_the_proof() -> None:
             wait(box, f"grep -q 10.0.0.5 {DIRECTORY}/missing", 30)
             box.run("systemctl stop pvegen-switch").check()
             support.until_free(box)
-            assert "Last missing: an answer from 10.0.0.5." in box.read("/run/said")
+            assert "Still missing at the end: a response from 10.0.0.5." in box.read("/run/said")
             assert network(box) == before
             box.remove("/run/go")
         box.remove("/usr/sbin/ping")
         mute = {"SSH_CONNECTION": "10.7.7.7 50022 10.0.0.251 22"}
         done = nodes.call("pve1", "apply", "--only", "bridge", env=mute).expect(0)
-        assert "10.7.7.7, from which you are logged in, does not answer to ping" in done.stdout
+        assert "10.7.7.7, from which you are logged in, does not respond to ping" in done.stdout
 
 
 def test_a_script_from_a_pipe_does_not_switch() -> None:
@@ -395,18 +395,18 @@ def test_a_script_from_a_pipe_does_not_switch() -> None:
         box = nodes["pve1"]
         piped = "cat /root/pve1.sh | dash -s apply --only bridge"
         done = box.run(piped)
-        assert done.status == 78 and "this script is read from a file" in done.stdout
+        assert done.status == 78 and "the network cannot be changed by a script that is read from a pipe" in done.stdout
         bridge(nodes).expect(0)
         assert box.run(piped).status == 0
         done = box.run(piped.replace("apply", "rollback"))
-        assert done.status == 1 and "this script is read from a file" in done.stdout
+        assert done.status == 1 and "the network cannot be changed by a script that is read from a pipe" in done.stdout
         assert is_new(box, "etcnet")
 
 
 def test_somebody_elses_profile_is_refused() -> None:
     with node("etcnet") as nodes:
         nodes["pve1"].put("/etc/net/profile", "office\n")
-        assert "etcnet uses no profile" in str(bridge(nodes).expect(78).failures)
+        assert "etcnet uses a profile" in str(bridge(nodes).expect(78).failures)
 
 
 def test_an_interrupt_brings_the_old_network_back() -> None:
@@ -433,7 +433,7 @@ def test_an_old_file_that_cannot_come_back_is_named_and_kept() -> None:
             wait(box, f"[ -s {DIRECTORY}/missing ]", 30)
             box.run(f"mount --bind {path} {path} && systemctl stop pvegen-switch").check()
         assert done[0].status == 1
-        assert f"make {path} as it is below {kept}" in done[0].stdout
+        assert f"make {path} from {kept}" in done[0].stdout
         assert box.read(kept + path) == old != box.read(path)
 
 
@@ -527,7 +527,7 @@ def test_what_a_released_script_has_begun_comes_to_its_end(tmp_path: Path) -> No
         )
         support.until_free(box)
         nodes.rebuild(support.changed(nodes.text, SILENT[::-1]))
-        assert "tried to switch the network" in bridge(nodes, tap=False).expect(0).stdout
+        assert "tried to change the network" in bridge(nodes, tap=False).expect(0).stdout
         assert is_new(box, "reload") and not box.exists(f"{support.STATE}/mypve/network")
         clean(box)
 

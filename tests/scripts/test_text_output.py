@@ -32,7 +32,7 @@ def test_a_first_node_from_check_to_rollback() -> None:
         done = said(box, "check")
         assert done.status == 2 and done.stdout.startswith("Node pve1, cluster mypve: check\n")
         assert "\n  CHANGE  time          /etc/timezone\n" in done.stdout
-        assert "(no way back)" in done.stdout and done.stdout.endswith("Make them:  sh /root/pve1.sh apply\n")
+        assert "(irreversible)" in done.stdout and done.stdout.endswith("To apply them:  sh /root/pve1.sh apply\n")
         assert (
             "\n  CHANGE  time          /etc/timezone\n              -Etc/UTC\n              +UTC\n"
             in said(box, "check --text").stdout
@@ -48,7 +48,7 @@ def test_a_first_node_from_check_to_rollback() -> None:
         assert len(re.findall(r"^  done .*root-login", done.stdout, re.M)) == 1, done.stdout
         assert "pvecm said: no space" in done.stdout.replace("\n" + " " * 17, " ")
         assert "\nSTOPPED in step create: pvecm create did not create the cluster\n" in done.stdout
-        assert "\nChanges made so far remain: " in done.stdout
+        assert "\nChanges already made: " in done.stdout
         assert "to undo them: sh /root/pve1.sh rollback" in " ".join(done.stdout.split())
         assert re.search(r"\nnot ok \d+ - create: cluster mypve is created\nBail out! ", box.read(LOG))
         box.run("mv /usr/bin/pvecm.real /usr/bin/pvecm").check()
@@ -79,9 +79,9 @@ def test_c_says_what_becomes_of_the_network() -> None:
         box.put("/root/first.sh", "echo $$ >/root/pid; exec sh /root/pve1.sh apply\n")
         broken = "until [ -e /etc/pvegen-switch/is-trying ]; do sleep 0.1; done; kill -INT $(cat /root/pid)"
         done = box.run(f"({broken}) >/dev/null 2>&1 & sh /root/first.sh", tty=True)
-        assert done.status == 130 and "\nINTERRUPTED in step bridge; no file is half written\n" in done.stdout, done
+        assert done.status == 130 and "\nINTERRUPTED in step bridge; no file is partly written\n" in done.stdout, done
         assert "the old network is being restored" in done.stdout
-        assert "\nChanges made so far remain: 1. " in done.stdout, done
+        assert "\nChanges already made: 1. " in done.stdout, done
         assert support.apply(box, "--only", "time").status == 0
 
 
@@ -108,7 +108,7 @@ def test_every_shell_says_the_same() -> None:
         said_by = {name: box.run_file("/root/pve1.sh", "check", "--text", shell=name).stdout for name in SHELLS}
         assert "\n  CHANGE  bridge " in said_by["dash"] and len(set(said_by.values())) == 1, said_by
         # A screen has room for less, and says how to read all; in a pipe it is all.
-        paged = "\nAll of it:  sh /root/pve1.sh check --text | more\n"
+        paged = "\nFull details:  sh /root/pve1.sh check --text | more\n"
         assert paged in said(box, "check").stdout and paged not in said_by["dash"]
         assert re.sub(r"\n  \.\.\. .*", "", said(box, "check --text").stdout) == said_by["dash"]
         for name in SHELLS:

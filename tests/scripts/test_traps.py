@@ -89,7 +89,7 @@ def test_hosts(make: Make, name: str) -> None:
 def test_hosts_whose_block_lost_its_end(make: Make) -> None:
     box = make(held=HELD)
     box.put("/etc/hosts", LOOPBACK + BLOCK.replace("# END pvegen mypve: names\n", "10.0.0.8 store\n"))
-    refused(box, "names", "cannot produce the new content of /etc/hosts")
+    refused(box, "names", "cannot generate the new content of /etc/hosts")
 
 
 @pytest.mark.trap("H2")
@@ -98,7 +98,10 @@ def test_names_that_dns_contradicts_are_shown(make: Make) -> None:
     box = make(held=HELD)
     box.put("/etc/nsswitch.conf", "hosts: myhostname\n")
     run = support.apply(box, "--only", "names", timeout=120)
-    assert run.status == 1 and "pve1 resolves to 10.0.0.251, and back" in run.failures[0], run
+    assert (
+        run.status == 1
+        and "pve1 does not resolve to 10.0.0.251, or the reverse lookup gives another name" in run.failures[0]
+    ), run
     assert "/etc/nsswitch.conf" in run.tap.failures()[0].yaml["help"]
 
 
@@ -200,7 +203,7 @@ def test_an_alias_is_no_second_time_service(make: Make) -> None:
 def test_no_time_service(make: Make) -> None:
     box = make(held=HELD)
     box.run("rm /usr/lib/systemd/system/ntpd.service").check()
-    refused(box, "time", "there is a time service")
+    refused(box, "time", "no time service is available")
 
 
 # Bridge on etcnet: N1-N10 ---------------------------------------------------------------------------------------
@@ -360,7 +363,7 @@ def test_a_bridge_that_moves_to_a_nic_of_another_network_is_refused(make: Make) 
     refused(
         box,
         "bridge",
-        "two networks would be connected with one another; these have something of their own: eth1: 10.0.9.5/24",
+        "the change would bridge two separate networks; these interfaces have their own configuration: eth1: 10.0.9.5/24",
     )
     assert box.read(f"{IFACES}/vmbr0/ipv4address") == "10.0.0.251/24 broadcast +\n"
 
@@ -380,7 +383,11 @@ def test_a_second_default_route_has_to_be_a_worse_one(make: Make) -> None:
     box = make(ALONE["alt-p8"], nics={"eth0": ["10.0.0.251/24"], "eth1": ["10.0.9.5/24"]}, held=HELD)
     etcnet(box, "eth1", ipv4route="default via 10.0.9.1 metric 5\n")
     box.run("ip route append default via 10.0.9.1 dev eth1").check()
-    refused(box, "bridge", "interfaces that are not in the description have an address, a default route or a VLAN")
+    refused(
+        box,
+        "bridge",
+        "an interface that is not in the description already has a described address, default route or VLAN",
+    )
     box.run("ip route del default via 10.0.9.1 dev eth1").check()
     applied(box, "bridge")
     assert "default via 10.0.9.1 dev eth1 metric 5" in box.run("ip route show default").stdout
@@ -396,8 +403,8 @@ def test_a_bridge_with_guests_is_not_taken_down(make: Make, system: str) -> None
     if system == "alt-p11":
         box.run("ip addr add 10.0.0.250/24 dev vmbr0 && ip addr del 10.0.0.251/24 dev vmbr0").check()
     # Without an uplink it may be their inner network, too.
-    mixed = [] if system == "alt-p11" else ["two networks would be connected"]
-    refused(box, "bridge", *mixed, "guests are connected: tap100i0 on vmbr0")
+    mixed = [] if system == "alt-p11" else ["would bridge two separate networks"]
+    refused(box, "bridge", *mixed, "the network change would disconnect guests: tap100i0 on vmbr0")
 
 
 def test_name_servers_of_port_and_bridge_that_differ(make: Make) -> None:
@@ -481,7 +488,7 @@ def test_an_interface_that_another_file_describes(make: Make) -> None:
     refused(
         box,
         "bridge",
-        "another file describes the same interface: /etc/network/interfaces.d/mine:iface vmbr0 inet manual",
+        "another file configures the same interface: /etc/network/interfaces.d/mine:iface vmbr0 inet manual",
     )
 
 
@@ -538,7 +545,7 @@ def test_no_sshd_config(make: Make) -> None:
     """S6: as on a system that keeps it elsewhere; the wiki's sed goes on with an error."""
     box = make(held=HELD)
     box.remove(SSHD_CONFIG)
-    refused(box, "ssh", "sshd accepts its present configuration")
+    refused(box, "ssh", "the sshd configuration is invalid")
     assert not box.exists(SSHD_CONFIG)
 
 
@@ -627,7 +634,7 @@ def test_the_stub_is_removed(make: Make) -> None:
 def test_a_configuration_of_nodes_that_others_reach_stays(make: Make) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     box.put(STUB, box.read(STUB) + "nodelist {\n  node {\n    ring0_addr: 10.0.0.251\n  }\n}\n")
-    refused(box, "stub", f"{STUB} is not of a cluster that this node is in")
+    refused(box, "stub", f"{STUB} belongs to a cluster that this node is not in")
 
 
 @pytest.mark.trap("C1")
@@ -655,8 +662,10 @@ def test_a_stub_that_pmxcfs_has_taken_for_a_cluster(make: Make) -> None:
     box = make(held=HELD)
     box.run("printf '10.0.0.251 pve1.localdomain pve1\\n' >>/etc/hosts; systemctl start pve-cluster").check()
     assert box.exists("/etc/pve/corosync.conf")
-    run = refused(box, "create", "this node is in cluster - of -, not pve1 in cluster mypve")
-    assert "then clean it, here: systemctl stop pve-cluster" in run.tap.failures()[0].yaml["help"]
+    run = refused(
+        box, "create", "this node belongs to cluster - (members: -), but the script is for pve1 in cluster mypve"
+    )
+    assert "then reset this node: systemctl stop pve-cluster" in run.tap.failures()[0].yaml["help"]
     support.apply(box).expect(78)
 
 

@@ -37,15 +37,15 @@ def alone() -> Iterator[Sandbox]:
 FAULTS = {
     "edited file": (
         "echo Europe/Berlin >/etc/timezone", "echo Europe/Moscow >/etc/timezone",
-        ["time", "/etc/timezone was changed by hand", f"sh {NEWEST} apply --overwrite"],
+        ["time", "/etc/timezone was edited manually", f"sh {NEWEST} apply --overwrite"],
     ),
     "dead service": (
-        "systemctl stop chrony", "systemctl start chrony", ["time", "chrony: start", f"sh {NEWEST} apply"],
+        "systemctl stop chrony", "systemctl start chrony", ["time", "chrony is not running", f"sh {NEWEST} apply"],
     ),
     "certificate near its end": (
         "cd /etc/pve/local && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=pve1 -days 12 -keyout pveproxy-ssl.key -out pveproxy-ssl.pem",
         "rm /etc/pve/local/pveproxy-ssl.*",
-        ["watch", "/etc/pve/local/pveproxy-ssl.pem is valid for more than 21 days", "Renew it in the web interface"],
+        ["watch", "/etc/pve/local/pveproxy-ssl.pem has expired or expires within 21 days", "Renew it in the web interface"],
     ),
 }  # fmt: skip
 
@@ -72,7 +72,7 @@ def test_a_full_disk_is_told_once_and_what_could_not_be_sent_comes_later(alone: 
     alone.fill_disk()
     assert (look(alone).status, mails(alone)) == (1, [])
     for said in alone.run(f"{JOURNAL} | tail -n 40"), support.run(alone, "watch", tap=False).expect(1):
-        assert "32 MB of disk space are free" in " ".join(said.stdout.split())
+        assert "less than 32 MB free" in " ".join(said.stdout.split())
     assert (look(alone).status, mails(alone)) == (1, [])
     alone.empty_disk()
     assert told(alone) == ["pve1 (alone): as described again"]
@@ -85,7 +85,7 @@ def test_a_mail_that_cannot_be_sent_is_told_and_sent_later(alone: Sandbox) -> No
         assert (look(alone).status, mails(alone)) == (1, [])
         said = " ".join(support.run(alone, "watch", tap=False).expect(1).stdout.split())
         assert (
-            "The mail to root has not gone out: postdrop: warning: mail_queue_enter: create file maildrop/1.2: Permission denied. See: mailq"
+            "The mail to root was not sent: postdrop: warning: mail_queue_enter: create file maildrop/1.2: Permission denied. See: mailq"
             in said
         )
         alone.fail("mail", on=False)
@@ -104,7 +104,7 @@ def test_a_postfix_that_does_not_run_is_told_until_it_does(alone: Sandbox) -> No
         assert "Mail system is down" in support.run(alone, "watch", tap=False).expect(1).stdout
         alone.fail("mail-stopped", on=False)
         assert told(alone) == []
-        assert "has not gone out" not in support.run(alone, "watch", tap=False).expect(1).stdout
+        assert "was not sent" not in support.run(alone, "watch", tap=False).expect(1).stdout
     assert told(alone) == ["pve1 (alone): as described again"]
 
 
@@ -116,10 +116,10 @@ def test_what_hangs_is_told_and_what_was_accepted_stays_so(alone: Sandbox) -> No
         support.run(alone, "watch", "accept", "time", tap=False).expect(0)
         with broken(alone, "pkill -STOP -x pmxcfs", "pkill -CONT -x pmxcfs"):
             blind = support.run(alone, "watch", "accept", "services", tap=False).expect(1).stdout
-            assert "Nothing is accepted, for the look was broken off" in blind
+            assert "Nothing was accepted, because the check was aborted" in blind
             look(alone)
             (mail,) = mails(alone)
-            assert "not as described: watch\n" in mail and "/etc/pve does not answer: pmxcfs hangs" in " ".join(
+            assert "not as described: watch\n" in mail and "/etc/pve does not respond: pmxcfs hangs" in " ".join(
                 mail.split()
             )
         assert told(alone) == ["pve1 (alone): as described again"]
@@ -146,7 +146,7 @@ def test_what_a_person_accepts_is_told_when_it_changes_again(alone: Sandbox) -> 
     ):
         assert told(alone) == ["pve1 (alone): not as described: time"]
         assert "accepted" in support.run(alone, "watch", "accept", "time", tap=False).expect(0).stdout
-        assert "The last look ended 20" in support.run(alone, "watch", tap=False).expect(0).stdout
+        assert "The last check ended at 20" in support.run(alone, "watch", tap=False).expect(0).stdout
         assert (look(alone).status, mails(alone)) == (0, [])
         alone.run("echo Asia/Omsk >/etc/timezone").check()
         assert told(alone) == ["pve1 (alone): not as described: time"]
@@ -163,7 +163,9 @@ def test_a_second_fault_of_an_accepted_step_is_told(alone: Sandbox) -> None:
         with broken(alone, "systemctl stop chrony", "systemctl start chrony"):
             look(alone)
             (mail,) = mails(alone)
-            assert "not as described: time\n" in mail and "chrony: start" in mail and "/etc/timezone" not in mail
+            assert (
+                "not as described: time\n" in mail and "chrony is not running" in mail and "/etc/timezone" not in mail
+            )
         assert told(alone) == ["pve1 (alone): as described again"]
         said = support.run(alone, "watch", tap=False).expect(0).stdout
         assert "accepted" in said and "/etc/timezone" in said
@@ -213,7 +215,7 @@ def test_nothing_is_applied_through_a_pipe_where_there_is_a_watch(alone: Sandbox
     """It would leave no script that could look."""
     alone.put("/root/other.sh", support.build(text(watch=watch).replace("Europe/Moscow", "Asia/Tomsk"))["pve1"])
     piped = alone.run("cat /root/other.sh | sh -s apply --only time")
-    assert piped.status == 78 and "this script is a file, of which the watch needs a copy" in piped.stdout
+    assert piped.status == 78 and "drift detection needs a copy of this script" in piped.stdout
     assert (look(alone).status, mails(alone)) == (0, [])
 
 
@@ -274,7 +276,7 @@ def test_check_says_what_comes_and_rollback_takes_it_away() -> None:
         before = support.picture(box, skip=[support.LOG])
         box.put(support.PLACE, support.build(text())["pve1"])
         said = support.check(box).expect(2).stdout
-        assert "a look by itself, daily; root gets a mail when something has changed # TODO begin" in said
+        assert "scheduled drift check (daily), with mail to root # TODO enable" in said
         support.apply(box).expect(0)
         with broken(box, "systemctl stop cron", "systemctl start cron"):
             assert look(box).status == 1
@@ -282,7 +284,7 @@ def test_check_says_what_comes_and_rollback_takes_it_away() -> None:
         mails(box)
         support.run(box, "watch", "off", tap=False).expect(0)
         for words in ["now"], ["accept", "services"]:
-            assert "The watch is off" in support.run(box, "watch", *words, tap=False).expect(1).stdout
+            assert "Drift detection is off" in support.run(box, "watch", *words, tap=False).expect(1).stdout
         assert mails(box) == []
         support.run(box, "rollback").expect(0)
         assert box.run("systemctl is-failed pvegen-watch").status != 0
@@ -298,7 +300,7 @@ def test_a_later_description_without_it_ends_it() -> None:
         assert "pvegen-watch" not in without and "# CHAPTER watch" not in without
         box.put(support.PLACE, without)
         refused = support.run(box, "watch", tap=False)
-        assert refused.status == 64 and "Add to the description a line [watch]" in refused.stderr
+        assert refused.status == 64 and "Add a [watch] table to the description" in refused.stderr
         support.apply(box).expect(0)
         assert (look(box).status, mails(box)) == (0, [])
         assert not box.exists("/var/lib/pvegen/alone/watch") and not box.exists(

@@ -109,7 +109,7 @@ def test_findings_that_were_accepted_under_a_release_stay_accepted(formed: Nodes
             formed.apply("pve1", "--only", "time", "--take-back").expect(0)
             assert (look(box).status, mails(box)) == (0, [])
             report = " ".join(formed.call("pve1", "watch", tap=False).expect(0).stdout.split())
-            for finding in ("link 1 to pve2 is down", "crond: start", "pve3 is offline"):
+            for finding in ("link 1 to pve2 is down", "crond is not running", "pve3 is offline"):
                 assert f"{finding}: accepted" in report
     finally:
         formed.switch.cable("pve2", "eth1", plugged=True)
@@ -137,7 +137,7 @@ def test_a_mail_that_cannot_be_sent_goes_out_from_another_node(formed: Nodes) ->
         (mail,) = [mail for name in NAMES for mail in mails(formed[name])]
         flat = " ".join(mail.split())
         assert "Subject: pve2 (mypve): not as described: services" in flat
-        assert "no mail gets out of pve2: postdrop: warning: mail_queue_enter" in flat and "mailq" in flat
+        assert "pve2 cannot send mail: postdrop: warning: mail_queue_enter" in flat and "mailq" in flat
         assert everybody_hears(formed) == {}
     formed["pve2"].fail("mail", on=False)
     assert everybody_hears(formed) == {"pve2": ["pve2 (mypve): as described again"]}
@@ -186,7 +186,7 @@ def test_a_node_whose_postfix_does_not_run_has_another_one_send_its_mail(formed:
             mail.split()
         )
         said = support.run(formed["pve2"], "watch", path="/root/pve2.sh", tap=False).expect(1).stdout
-        assert "has not gone out" not in said, "it has"
+        assert "was not sent" not in said, "it has"
     formed["pve2"].fail("mail-stopped", on=False)
     assert everybody_hears(formed) == {"pve2": ["pve2 (mypve): as described again"]}
 

@@ -24,7 +24,7 @@ def test_whoever_applies_it_is_let_in() -> None:
     with Sandbox("pve-9", "pve1", files={FILE: 'LISTEN_IP="10.0.0.251"\n'}) as box:
         box.put(support.PLACE, support.build(TEXT)["pve1"])
         refused = apply("10.9.0.1")
-        assert "you, at 10.9.0.1, reach the web interface" in refused and "status 78" in refused
+        assert "your address 10.9.0.1 would be locked out of the web interface" in refused and "status 78" in refused
         assert "status 0" in apply("10.0.0.9")
         read = box.run(f"bash -c '. {FILE}; echo $LISTEN_IP $ALLOW_FROM $DENY_FROM $POLICY'").stdout
         assert read == "10.0.0.251 127.0.0.0/8,::1/128,10.0.0.0/24,10.0.0.251/32 deny\n"

@@ -37,7 +37,7 @@ want_by_pveum() {
 
 # need_series SERIES: the major version of Proxmox VE is one of these.
 need_series() {
-    need {{ m("need.series", wanted=v("$1"), version=v("$pve_version")) }} {{ m("need.release_do", target=v("$target")) }} \
+    need {{ check("need.series", wanted=v("$1"), version=v("$pve_version"), not_in_id="version") }} {{ m("need.release_do", target=v("$target")) }} \
         is_word "${pve_version%%.*}" "$1"
 }
 

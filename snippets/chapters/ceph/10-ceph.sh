@@ -33,7 +33,7 @@ ceph_setting() {
 # want_ceph_network SETTING NETWORK: compares them; only people move a running Ceph.
 want_ceph_network() {
     actual=$(ceph_setting "$1")
-    leave_to_people {{ m("ceph.network", key=v("$1"), network=v("$2")) }} {{ m("ceph.network_hand", found=v("$actual")) }} \
+    leave_to_people {{ check("ceph.network", key=v("$1"), network=v("$2")) }} {{ m("ceph.network_hand", found=v("$actual")) }} \
         {{ m("ceph.network_do") }} test "$(network_of "$actual")" = "$(network_of "$2")"
 }
 
@@ -107,9 +107,9 @@ can_use_ceph() {
     if [ "$call" = apply ] && [ "$changes" -gt 0 ] && wait_for {{ m("ceph.answers") }} "$limit_unit" read_osd_map; then return 0; fi
     ceph_is_silent=yes actual=''
     if [ "$call" = check ]; then
-        leave_to_people {{ m("ceph.silent") }} {{ m("ceph.silent_todo") }} {{ m("ceph.silent_do") }} false
+        leave_to_people {{ fault("ceph.silent") }} {{ m("ceph.answers") }} {{ m("ceph.silent_todo") }} {{ m("ceph.silent_do") }} false
     else
-        failed {{ m("ceph.silent") }} help {{ m("ceph.silent_do") }}
+        failed {{ fault("ceph.silent") }} help {{ m("ceph.silent_do") }}
     fi
     return 1
 }

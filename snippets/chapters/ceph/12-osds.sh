@@ -29,9 +29,9 @@ need_usable_disk() {
     elif has_unused_ceph_group; then
         refuse_unfinished_osd ''
     elif ! has_ceph_partition; then
-        need {{ m("ceph.disk", disk=v("$ceph_disk")) }} {{ m("ceph.disk_do") }} test -b "$ceph_disk"
+        need {{ check("ceph.disk", disk=v("$ceph_disk")) }} {{ m("ceph.disk_do") }} test -b "$ceph_disk"
         disk_content=$({ wipefs -n "$ceph_disk"; lsblk -n -o NAME,TYPE,MOUNTPOINT "$ceph_disk" | tail -n +2; } 2>&1 | tr -s ' \n' ' ')
-        need {{ m("ceph.empty", disk=v("$ceph_disk"), found=v("${disk_content:--}")) }} {{ m("ceph.empty_do", disk=v("$ceph_disk")) }} test -z "$disk_content"
+        need {{ check("ceph.empty", disk=v("$ceph_disk"), found=v("${disk_content:--}")) }} {{ m("ceph.empty_do", disk=v("$ceph_disk")) }} test -z "$disk_content"
     fi
 }
 
@@ -48,7 +48,7 @@ need_usable_volume() {
     elif [ "$osd_cluster" != "$(ceph_setting fsid)" ] || { [ -n "$osd_map" ] && [ -z "$osd_state" ]; }; then
         osd_help={{ m("ceph.old_osd_do", disk=v("$ceph_disk")) }}
         if [ "$node" != "${ceph_maker:-}" ] && ! is_member; then osd_help={{ m("ceph.old_osd_unjoined_do", disk=v("$ceph_disk")) }}; fi
-        need_failed {{ m("ceph.old_osd", disk=v("$ceph_disk"), id=v("$osd_id"), fsid=v("$osd_cluster")) }} "$osd_help"
+        need_failed {{ fault("ceph.old_osd", disk=v("$ceph_disk"), id=v("$osd_id"), fsid=v("$osd_cluster")) }} "$osd_help"
     else
         return 0
     fi
@@ -59,7 +59,7 @@ need_usable_volume() {
 refuse_unfinished_osd() {
     # Of an empty volume group, zap leaves the physical volume (ceph_volume/devices/lvm/zap.py, zap_lvm_member).
     osd_repair="${1:+ceph osd purge $1 --yes-i-really-mean-it; }ceph-volume lvm zap --destroy $ceph_disk; wipefs -a $ceph_disk"
-    need_failed {{ m("ceph.unfinished", disk=v("$ceph_disk")) }} {{ m("ceph.unfinished_do", repair=v("$osd_repair")) }}
+    need_failed {{ fault("ceph.unfinished", disk=v("$ceph_disk")) }} {{ m("ceph.unfinished_do", repair=v("$osd_repair")) }}
 }
 
 # list_osd_volumes: prints ROLE:ID:UUID:CLUSTER:PATH for each logical volume of ceph-volume on $ceph_disk. A volume that
@@ -124,22 +124,24 @@ want_osd_running() {
     osd_name={{ m("ceph.osd_on", id=v("$osd_id"), disk=v("$ceph_disk")) }} osd_boot_unit=ceph-volume@lvm-$osd_id-$osd_uuid
     if [ "$call" != check ]; then wait_for "$osd_name" "$limit_unit" has_osd_activation_ended; fi
     if ! works systemctl is-active "ceph-osd@$osd_id"; then
-        differs "$osd_name" {{ m("ceph.osd_start") }} '' start_osd
+        differs {{ fault("ceph.osd_stopped", id=v("$osd_id"), disk=v("$ceph_disk")) }} \
+            "$osd_name" {{ m("ceph.osd_start") }} '' start_osd
         if [ "$call" != apply ]; then return 0; fi
     elif ! works systemctl is-enabled "$osd_boot_unit"; then
-        differs "$osd_name" {{ m("ceph.osd_enable") }} '' run "$osd_name" systemctl enable "$osd_boot_unit"
+        differs {{ fault("ceph.osd_disabled", id=v("$osd_id"), disk=v("$ceph_disk")) }} \
+            "$osd_name" {{ m("ceph.osd_enable") }} '' run "$osd_name" systemctl enable "$osd_boot_unit"
     fi
     if [ "$call" = check ]; then
         same "$osd_name"
     elif is_word up "$(get_osd_state)" || wait_for {{ m("ceph.osd_up", id=v("$osd_id")) }} "$limit_unit" is_osd_up; then
         same {{ m("ceph.osd_up", id=v("$osd_id")) }}
     else
-        failed {{ m("ceph.osd_down", id=v("$osd_id"), disk=v("$ceph_disk")) }} help {{ m("ceph.osd_down_do", id=v("$osd_id")) }}
+        failed {{ fault("ceph.osd_down", id=v("$osd_id"), disk=v("$ceph_disk")) }} help {{ m("ceph.osd_down_do", id=v("$osd_id")) }}
         return 0
     fi
     # An OSD that Ceph itself has marked out is marked in when it starts. An administrator's mark stays.
     actual=''
-    leave_to_people {{ m("ceph.osd_in", id=v("$osd_id"), disk=v("$ceph_disk")) }} {{ m("ceph.osd_in_todo", id=v("$osd_id")) }} \
+    leave_to_people {{ check("ceph.osd_in", id=v("$osd_id"), disk=v("$ceph_disk")) }} {{ m("ceph.osd_in_todo", id=v("$osd_id")) }} \
         {{ m("ceph.osd_in_do", id=v("$osd_id")) }} is_word in "$(get_osd_state)"
 }
 

@@ -5,22 +5,22 @@ expect_ceph() {
     if [ "$phase" = need ] || ! can_use_ceph || [ "$call" != verify ]; then return 0; fi
     wait_for {{ m("ceph.healthy") }} "$limit_unit" has_ceph_settled
     ceph_failures=$bad
-    report_ceph_fault {{ m("ceph.monitors_down") }} {{ m("ceph.monitors_down_do") }} "$(get_health_message MON_DOWN)"
-    report_ceph_fault {{ m("ceph.osds_down") }} {{ m("ceph.osds_down_do") }} "$(get_health_message OSD_DOWN)"
-    report_ceph_fault {{ m("ceph.blocked") }} {{ m("ceph.blocked_do") }} "$(get_health_message OSDMAP_FLAGS | grep -e pause -e noup)"
-    report_ceph_fault {{ m("ceph.pool_full") }} {{ m("ceph.pool_full_do") }} "$(get_health_message POOL_FULL)"
+    report_ceph_fault {{ fault("ceph.monitors_down") }} {{ m("ceph.monitors_down_do") }} "$(get_health_message MON_DOWN)"
+    report_ceph_fault {{ fault("ceph.osds_down") }} {{ m("ceph.osds_down_do") }} "$(get_health_message OSD_DOWN)"
+    report_ceph_fault {{ fault("ceph.blocked") }} {{ m("ceph.blocked_do") }} "$(get_health_message OSDMAP_FLAGS | grep -e pause -e noup)"
+    report_ceph_fault {{ fault("ceph.pool_full") }} {{ m("ceph.pool_full_do") }} "$(get_health_message POOL_FULL)"
     if [ "$(get_ceph_status /mgrmap/available)" = false ]; then
-        failed {{ m("ceph.no_manager") }} help {{ m("ceph.no_manager_do") }}
+        failed {{ fault("ceph.no_manager") }} help {{ m("ceph.no_manager_do") }}
     elif have_all_nodes_joined; then
-        report_ceph_fault {{ m("ceph.inactive") }} {{ m("ceph.placement_do") }} "$(list_pgs inactive)"
-        report_ceph_fault {{ m("ceph.degraded") }} {{ m("ceph.placement_do") }} "$(list_pgs degraded)"
+        report_ceph_fault {{ fault("ceph.inactive") }} {{ m("ceph.placement_do") }} "$(list_pgs inactive)"
+        report_ceph_fault {{ fault("ceph.degraded") }} {{ m("ceph.placement_do") }} "$(list_pgs degraded)"
     elif ceph_pgs=$(list_pgs 'inactive|degraded') && [ -n "$ceph_pgs" ]; then
         note "also: "{{ m("ceph.placement_later", found=v("$ceph_pgs")) }}
     fi
     ceph_health=$(get_ceph_status /health/status)
     ceph_summary=$ceph_health$(get_health_message '[A-Z_]*' | awk '{ printf "%s%s", NR == 1 ? " " : "; ", $0 }')
     if [ "$bad" = "$ceph_failures" ] || [ "$ceph_health" = HEALTH_ERR ]; then
-        expect {{ m("ceph.healthy") }} 0 {{ m("ceph.healthy_do") }} ceph_works
+        expect {{ check("ceph.healthy") }} 0 {{ m("ceph.healthy_do") }} ceph_works
     fi
     if [ "$ceph_health" = HEALTH_WARN ]; then note "also: $ceph_summary"; fi
     for osd_id in $(printf '%s\n' "$osd_map" | sed -n 's/^osd[.]\([0-9]*\) down .*[ ,]new[ ,].*/\1/p'); do
@@ -41,9 +41,9 @@ ceph_works() {
     is_word "${ceph_health:--}" 'HEALTH_OK HEALTH_WARN'
 }
 
-# report_ceph_fault WHAT HELP FOUND: fails unless FOUND is empty.
+# report_ceph_fault --fault ID TEXT ADVICE FOUND: reports the failure unless FOUND is empty.
 report_ceph_fault() {
-    if [ -n "$3" ]; then failed "$1" found "$3" help "$2"; fi
+    if [ -n "$5" ]; then failed "$1" "$2" "$3" found "$5" help "$4"; fi
 }
 
 # get_ceph_status PATH: prints the values in $ceph_status whose path matches this basic regular expression.

@@ -10,14 +10,14 @@ need_brings_up() {
     if [ "$phase" = want ] || [ -z "$is_classic" ]; then return 0; fi
     for brought in "$@"; do
         case $brought in
-            bridge) need {{ m("net.classic_bridge") }} {{ m("net.classic_bridge_do") }} test -x /etc/network/if-pre-up.d/bridge ;;
-            bond) need {{ m("net.classic_bond") }} {{ m("net.classic_bond_do") }} test -x /etc/network/if-pre-up.d/ifenslave ;;
-            vlan) need {{ m("net.classic_vlan") }} {{ m("net.classic_vlan_do") }} test -x /etc/network/if-pre-up.d/vlan ;;
-            named) need_failed {{ m("net.classic_named") }} {{ m("net.classic_named_do") }} ;;
-            *) need_failed {{ m("net.classic_aware") }} {{ m("net.classic_aware_do") }} ;;
+            bridge) need {{ check("net.classic_bridge") }} {{ m("net.classic_bridge_do") }} test -x /etc/network/if-pre-up.d/bridge ;;
+            bond) need {{ check("net.classic_bond") }} {{ m("net.classic_bond_do") }} test -x /etc/network/if-pre-up.d/ifenslave ;;
+            vlan) need {{ check("net.classic_vlan") }} {{ m("net.classic_vlan_do") }} test -x /etc/network/if-pre-up.d/vlan ;;
+            named) need_failed {{ fault("net.classic_named") }} {{ m("net.classic_named_do") }} ;;
+            *) need_failed {{ fault("net.classic_aware") }} {{ m("net.classic_aware_do") }} ;;
         esac
     done
-    need {{ m("net.classic_state") }} {{ m("net.classic_state_do") }} test -n "$(ifquery --state 2>/dev/null)"
+    need {{ check("net.classic_state") }} {{ m("net.classic_state_do") }} test -n "$(ifquery --state 2>/dev/null)"
 }
 
 # need_last_stanza_reached: classic ifupdown stops at a command that fails, and does not count that interface as up
@@ -28,7 +28,7 @@ need_last_stanza_reached() {
         for named in "$taker" $(new_network moves | sed -n "s/:$taker\$//p"); do
             if [ ! -e "/sys/class/net/$named" ] || ifquery --state | grep -q -e "^$named="; then continue; fi
             if ! what_boots | grep -q -e " dev $named\$" || ! ifquery "$named" | grep -q -e 'up: '; then continue; fi
-            need_failed {{ m("net.classic_stops", nic=v("$named")) }} {{ m("net.classic_stops_do", nic=v("$named")) }}
+            need_failed {{ fault("net.classic_stops", nic=v("$named")) }} {{ m("net.classic_stops_do", nic=v("$named")) }}
         done
     done
 }

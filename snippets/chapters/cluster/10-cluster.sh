@@ -40,12 +40,19 @@ is_made_here() {
 change_thing() {
     is_made_here || return 1
     thing_ran=$(in_letters "$(as_typed "$@")") thing_lacks=$(in_letters "$thing_lacks") thing_had=$thing_lacks
-    differs "$thing" {{ m("unit.to_run", command=v("$thing_ran")) }} "$thing_lacks" run_in_cluster "$@"
+    differs {{ fault("thing.differs", thing=v("$thing"), command=v("$thing_ran"), not_in_id="thing") }} \
+        "$thing" {{ m("unit.to_run", command=v("$thing_ran")) }} "$thing_lacks" run_in_cluster "$@"
     [ "$call" = apply ]
 }
 
-# make_so TEST COMMAND...: runs the command unless $thing is so, as the function TEST tells, or "is_false TEST".
+# make_so [--fault ID TEXT] TEST COMMAND...: runs the command for $thing unless the test succeeds. TEST is a function
+# name, or "is_false FUNCTION". TEXT replaces the general failure text of verify.
 make_so() {
+    if [ "$1" = --fault ]; then
+        # shellcheck disable=SC2086 # split into words on purpose
+        if [ "$call" = verify ] && ! $4; then failed "$1" "$2" "$3" && return 0; fi
+        shift 3
+    fi
     so_test=$1 thing_lacks=''
     shift
     # shellcheck disable=SC2086 # words
@@ -63,7 +70,7 @@ tell_outcome() {
         changed "$thing" {{ m("unit.to_run", command=v("$thing_ran")) }}
         detail diff "$thing_had"
     else
-        failed "$thing" said "$run_output" found "$(in_letters "$thing_lacks")" help {{ m("thing.failed_do", command=v("$thing_ran")) }}
+        failed {{ fault("thing.unchanged", thing=v("$thing")) }} said "$run_output" found "$(in_letters "$thing_lacks")" help {{ m("thing.failed_do", command=v("$thing_ran")) }}
     fi
 }
 

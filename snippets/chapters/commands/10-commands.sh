@@ -8,5 +8,5 @@ need_commands() {
     for needed in "$@"; do
         if ! command -v "$needed" >/dev/null; then missing="$missing $needed"; fi
     done
-    need {{ m("need.commands", names=v("$*")) }} {{ m("need.commands_do", missing=v("$missing")) }} test -z "$missing"
+    need {{ check("need.commands", names=v("$*"), missing=v("$missing")) }} {{ m("need.commands_do", missing=v("$missing")) }} test -z "$missing"
 }

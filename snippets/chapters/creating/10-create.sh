@@ -8,7 +8,8 @@ want_cluster() {
     if is_member; then
         same {{ m("cluster.member", cluster=v("$cluster")) }}
     else
-        differs {{ m("cluster.name", cluster=v("$cluster")) }} {{ m("cluster.to_run", command=v("pvecm create $*")) }} '' create_cluster "$@"
+        differs {{ fault("cluster.not_member", cluster=v("$cluster")) }} \
+            {{ m("cluster.name", cluster=v("$cluster")) }} {{ m("cluster.to_run", command=v("pvecm create $*")) }} '' create_cluster "$@"
     fi
 }
 

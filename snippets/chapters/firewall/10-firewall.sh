@@ -93,7 +93,8 @@ want_only_ports() {
     for number in $(rules_of_pve | grep -n -v -x -F -e "$port_rules" | cut -d : -f 1 | sort -rn); do
         thing=$(rules_of_pve | sed -n "${number}p")
         wanted_section='[group pvegen]' wanted_line=$thing
-        make_so 'is_false has_line' pvesh delete "/cluster/firewall/groups/pvegen/$((number - 1))"
+        make_so {{ fault("firewall.extra_rule", rule=v("$thing")) }} \
+            'is_false has_line' pvesh delete "/cluster/firewall/groups/pvegen/$((number - 1))"
     done
 }
 
@@ -129,12 +130,13 @@ want_firewall() {
     elif [ "${2:-}$enabled" = unless-off0 ]; then
         point ok "$thing" {{ m("firewall.left") }}
     elif [ "$1" = 0 ]; then
-        want_line '[OPTIONS]' 'enable: 0' "$thing" pvesh set /cluster/firewall/options --enable 0
+        wanted_section='[OPTIONS]' wanted_line='enable: 0'
+        make_so {{ fault("firewall.enabled") }} has_line pvesh set /cluster/firewall/options --enable 0
     elif [ "$call-$only-$makes" = apply--yes ] && ! { true </dev/tty; } 2>/dev/null; then
         # Nobody could confirm it, and the rest is not to wait for that.
         point 'not ok' "$thing" {{ m("firewall.todo", command=v("sh $again apply --only $step")) }}
     elif is_made_here; then
-        differs "$thing" {{ m("firewall.to_try") }} "-enable: $enabled" try_firewall
+        differs {{ fault("firewall.disabled") }} "$thing" {{ m("firewall.to_try") }} "-enable: $enabled" try_firewall
     fi
 }
 
@@ -142,7 +144,7 @@ want_firewall() {
 need_iptables() {
     nftables=$(grep -l -s -i -e '^nftables: *1' /etc/pve/nodes/*/host.fw | cut -d / -f 5 | tr '\n' ' ')
     if [ -n "$nftables" ]; then
-        need_failed {{ m("firewall.nftables", nodes=v("${nftables% }")) }} {{ m("firewall.nftables_do") }}
+        need_failed {{ fault("firewall.nftables", nodes=v("${nftables% }")) }} {{ m("firewall.nftables_do") }}
     fi
 }
 

@@ -7,7 +7,7 @@ need_there() {
     if [ "$phase" = want ] || [ "$call" = verify ] || [ -z "$makes" ]; then return 0; fi
     if [ -n "$other_nodes" ] && ! is_member; then return 0; fi
     for there in "$@"; do
-        need {{ m("thing.there", what=v("$there")) }} {{ m("thing.there_do") }} pve_has "$there"
+        need {{ check("thing.there", what=v("$there")) }} {{ m("thing.there_do") }} pve_has "$there"
     done
 }
 
@@ -39,7 +39,7 @@ want_after() {
 # need_server THING ADDRESS PORT: requires that its server answers, without which PVE does not make it.
 need_server() {
     if [ "$phase" = want ] || [ -z "$makes" ] || value_of "$1" type; then return 0; fi
-    need {{ m("thing.server", thing=v("$1"), server=v("$2"), port=v("$3")) }} {{ m("thing.server_do") }} answers_on "$2" "$3"
+    need {{ check("thing.server", thing=v("$1"), server=v("$2"), port=v("$3")) }} {{ m("thing.server_do") }} answers_on "$2" "$3"
 }
 
 # answers_on ADDRESS PORT: tells whether something takes a connection there. PVE itself is in Perl.

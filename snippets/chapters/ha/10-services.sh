@@ -15,6 +15,6 @@ expect_ha_services() {
             actual="$actual$ha_unit: disabled$line_break"
         fi
     done
-    leave_to_people {{ m("ha.services", node=v("$node")) }} {{ m("ha.services_todo") }} \
+    leave_to_people {{ check("ha.services", node=v("$node")) }} {{ m("ha.services_todo") }} \
         {{ m("ha.services_do", units=v("$*")) }} test -z "$actual"
 }

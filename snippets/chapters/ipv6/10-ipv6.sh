@@ -14,5 +14,5 @@ need_ipv6_on() {
                 grep -s -l -x 1 "/proc/sys/net/ipv6/conf/$name/disable_ipv6"
             done
         done)
-    [ -z "$turned_off" ] || need_failed {{ m("net.no_ipv6", files=v("$turned_off")) }} {{ m("net.no_ipv6_do") }}
+    [ -z "$turned_off" ] || need_failed {{ fault("net.no_ipv6", files=v("$turned_off")) }} {{ m("net.no_ipv6_do") }}
 }

@@ -14,7 +14,7 @@ want_joined_by_api() {
     else
         if [ "$call" = check ]; then warn_of_storages_at_risk; fi
         set -- --fingerprint "${member_print:-FINGERPRINT}" "$@"
-        differs {{ m("cluster.name", cluster=v("$cluster")) }} \
+        differs {{ fault("cluster.not_member", cluster=v("$cluster")) }} {{ m("cluster.name", cluster=v("$cluster")) }} \
             {{ m("cluster.to_run", command=v("pvecm add $join_address $*")) }} '' join_by_api "$@"
     fi
 }
@@ -23,7 +23,7 @@ want_joined_by_api() {
 need_right_member() {
     if [ "$call" != apply ] || is_member; then return 0; fi
     if [ -z "${password:+known}" ] && ! { true </dev/tty; } 2>/dev/null; then
-        need_failed {{ m("api.no_terminal") }} {{ m("api.no_terminal_do") }}
+        need_failed {{ fault("api.no_terminal") }} {{ m("api.no_terminal_do") }}
     fi
     if is_right_member; then
         point ok "$step: "{{ m("api.certificate", member=v("$join_member")) }}

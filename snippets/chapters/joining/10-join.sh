@@ -14,7 +14,7 @@ want_joined() {
         same {{ m("cluster.member", cluster=v("$cluster")) }}
     else
         if [ "$call" = check ]; then warn_of_storages_at_risk; fi
-        differs {{ m("cluster.name", cluster=v("$cluster")) }} \
+        differs {{ fault("cluster.not_member", cluster=v("$cluster")) }} {{ m("cluster.name", cluster=v("$cluster")) }} \
             {{ m("cluster.to_run", command=v("pvecm add $join_address $*")) }} '' join_cluster "$@"
     fi
 }
@@ -22,9 +22,9 @@ want_joined() {
 # need_joinable: requires that nothing on this node is in the way of a join.
 need_joinable() {
     if is_member; then return 0; fi
-    need {{ m("join.nothing_left") }} {{ m("join.nothing_left_do", node=v("$node")) }} test ! -e /etc/corosync/authkey
+    need {{ check("join.nothing_left") }} {{ m("join.nothing_left_do", node=v("$node")) }} test ! -e /etc/corosync/authkey
     valuables=$(valuables)
-    need {{ m("cluster.nothing_to_lose") }} {{ m("cluster.valuables_do", found=v("$valuables")) }} test -z "$valuables"
+    need {{ check("cluster.nothing_to_lose") }} {{ m("cluster.valuables_do", found=v("$valuables")) }} test -z "$valuables"
 }
 
 # valuables: prints what of /etc/pve a join would throw away: guests, storages, people, rules.
@@ -152,7 +152,8 @@ member_has() {
 # want_join_finished: brings this node's join to its end: while something of it is left, no other node can join.
 want_join_finished() {
     if [ "$phase" = want ] && { has_lock || [ -e /root/.ssh/authorized_keys.pvegen ]; }; then
-        differs {{ m("join.rest") }} {{ m("unit.to_run", command="pvecm updatecerts") }} '' finish_join
+        differs {{ fault("join.unfinished") }} \
+            {{ m("join.rest") }} {{ m("unit.to_run", command="pvecm updatecerts") }} '' finish_join
     fi
 }
 

@@ -23,7 +23,8 @@ want_authorized_keys() {
     if [ -z "$missing_keys" ]; then
         same {{ m("ssh.cluster_keys", path=v("$cluster_keys")) }}
     else
-        differs "$cluster_keys" {{ m("file.change") }} "$(printf '%s' "$missing_keys" | sed 's/^/+/')" \
+        differs {{ fault("ssh.keys_missing", path=v("$cluster_keys")) }} \
+            "$cluster_keys" {{ m("file.change") }} "$(printf '%s' "$missing_keys" | sed 's/^/+/')" \
             add_keys "$cluster_keys" "$missing_keys"
     fi
 }

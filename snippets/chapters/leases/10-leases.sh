@@ -6,7 +6,7 @@
 need_leases_alone() {
     if [ "$phase" = want ] || [ -z "$network_differs$network_lacks" ]; then return 0; fi
     leased=$(beside_leases)
-    [ -z "$leased" ] || need_failed {{ m("net.leased", name=v("$leased")) }} {{ m("net.leased_do") }}
+    [ -z "$leased" ] || need_failed {{ fault("net.leased", name=v("$leased")) }} {{ m("net.leased_do") }}
 }
 
 {% if manager == "etcnet" %}

@@ -8,5 +8,5 @@ need_name_servers() {
     case $network_state in *' route add default '*) ;; *) return 0 ;; esac
     # resolvconf keeps what clients of DHCP bring as eth0.dhclient, or eth0.dhcp.
     lent=$(sed -n 's/^nameserver //p' /run/resolvconf/interface*/*.dhc* 2>/dev/null | sort -u | paste -s -d ' ' -)
-    [ -z "$lent" ] || need_failed {{ m("net.servers_lent", servers=v("$lent")) }} {{ m("net.servers_lent_do", again=v("$again")) }}
+    [ -z "$lent" ] || need_failed {{ fault("net.servers_lent", servers=v("$lent")) }} {{ m("net.servers_lent_do", again=v("$again")) }}
 }

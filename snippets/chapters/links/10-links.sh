@@ -14,13 +14,13 @@ want_links() {
             actual="$actual $link"
         fi
     done
-    leave_to_people {{ m("links.has", links=v("$1")) }} {{ m("links.by_hand") }} {{ m("links.do") }} test -z "$actual"
+    leave_to_people {{ check("links.has", links=v("$1")) }} {{ m("links.by_hand") }} {{ m("links.do") }} test -z "$actual"
 }
 
 # expect_links: tells of each link of corosync that does not work. Over the others the cluster goes on.
 expect_links() {
     if [ "$phase" = need ] || [ "$call" = check ]; then return 0; fi
-    leave_to_people {{ m("links.work") }} {{ m("links.todo") }} {{ m("links.work_do") }} within 5 links_work
+    leave_to_people {{ check("links.work") }} {{ m("links.todo") }} {{ m("links.work_do") }} within 5 links_work
 }
 
 # links_work: tells whether each link reaches all members that are up, as far as corosync counts them (stats.c: knet).

@@ -12,11 +12,11 @@ need_mac() {
         macs="$macs ${nic_mac:-$(cat "/sys/class/net/$nic/address" 2>/dev/null)}"
     done
     macs=${macs# }
-    need {{ m("need.mac", nics=v("$*"), mac=v("$mac"), found=v("${macs:--}")) }} {{ m("need.mac_do", mac=v("$mac"), node=v("$node")) }} is_word "$mac" "$macs"
+    need {{ check("need.mac", nics=v("$*"), mac=v("$mac"), found=v("${macs:--}")) }} {{ m("need.mac_do", mac=v("$mac"), node=v("$node")) }} is_word "$mac" "$macs"
 }
 
 # need_machine_id ID: this is that machine, and no copy of it that got an id of its own.
 need_machine_id() {
     machine_id=$(cat /etc/machine-id 2>/dev/null)
-    need {{ m("need.machine_id", id=v("$1"), found=v("${machine_id:--}")) }} {{ m("need.machine_id_do", node=v("$node")) }} test "$machine_id" = "$1"
+    need {{ check("need.machine_id", id=v("$1"), found=v("${machine_id:--}")) }} {{ m("need.machine_id_do", node=v("$node")) }} test "$machine_id" = "$1"
 }

@@ -33,12 +33,12 @@ in_quorum() {
 expect_quorum() {
     # For some seconds after a boot pmxcfs has not found corosync, says version 0 and knows of no cluster.
     if [ "$call $phase" = 'verify want' ] && members | grep -q -e '"version":0}'; then within 15 in_quorum; fi
-    expect {{ m("cluster.in_quorum", node=v("$node"), cluster=v("$cluster")) }} "$limit_quorum" \
+    expect {{ check("cluster.in_quorum", node=v("$node"), cluster=v("$cluster")) }} "$limit_quorum" \
         {{ m("cluster.in_quorum_do") }}" $removed_do" in_quorum
     if [ "$phase" = need ] || ! is_member; then return 0; fi
     if [ "$call" = apply ]; then copy_cluster; fi
     if [ "$call" = verify ] && members | grep -q -F -e '"online":0'; then
-        expect {{ m("cluster.votes") }} 0 {{ m("cluster.votes_do") }} has_configured_votes
+        expect {{ check("cluster.votes") }} 0 {{ m("cluster.votes_do") }} has_configured_votes
     fi
 }
 
@@ -67,7 +67,7 @@ expect_logins() {
     for other in $other_nodes; do
         if ! members | grep -q -e "\"${other%%=*}\":{[^}]*\"online\":1"; then continue; fi
         name_to_ssh "$other"
-        expect {{ m("ssh.reaches", name=v("${other%%=*}")) }} 0 \
+        expect {{ check("ssh.reaches", name=v("${other%%=*}")) }} 0 \
             {{ m("ssh.reaches_do", address=v("${other#*=}"), options=v("$ssh_options")) }} logs_in "$other"
     done
 }

@@ -13,7 +13,7 @@ need_no_foreign_hosts() {
     if [ "$phase" != need ]; then return 0; fi
     foreign_hosts=$(list_foreign_hosts)
     if [ -n "$foreign_hosts" ]; then
-        need_failed {{ m("names.foreign", entries=v("${foreign_hosts% }")) }} {{ m("names.foreign_do") }}
+        need_failed {{ fault("names.foreign", entries=v("${foreign_hosts% }")) }} {{ m("names.foreign_do") }}
     fi
 }
 

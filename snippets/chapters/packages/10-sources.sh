@@ -15,7 +15,7 @@ want_source() {
             source_host=$(sed -n 's,.*http://download\.\([a-z0-9.-]*\)/images.*,\1,p' "$source_list" 2>/dev/null | head -n 1)
             if [ -z "$source_host" ]; then
                 if [ "$phase" = want ]; then return 0; fi
-                need_failed {{ m("packages.no_server") }} {{ m("packages.no_server_do", file=v("$source_list")) }}
+                need_failed {{ fault("packages.no_server") }} {{ m("packages.no_server_do", file=v("$source_list")) }}
                 return 0
             fi
             source_text=$(printf '%s' "$source_text" | sed "s/PROXMOX-DOWNLOAD/download.$source_host/; s/PROXMOX-ENTERPRISE/enterprise.$source_host/")
@@ -74,13 +74,13 @@ need_source() {
     if [ "$packages_by" != dpkg ]; then source_release=${2%% *}/base/release; fi
     case $1 in
         https://enterprise.*)
-            need {{ m("packages.key", uri=v("$1")) }} {{ m("packages.key_do") }} has_subscription
+            need {{ check("packages.key", uri=v("$1")) }} {{ m("packages.key_do") }} has_subscription
             ;;
         *)
             source_command="curl -I $1/$source_release"
             source_place=${1#file:}
             if [ "$source_place" != "$1" ]; then source_command="ls ${source_place#//}"; fi
-            need {{ m("packages.answers", uri=v("$1")) }} {{ m("packages.answers_do", command=v("$source_command")) }} \
+            need {{ check("packages.answers", uri=v("$1")) }} {{ m("packages.answers_do", command=v("$source_command")) }} \
                 source_answers "$1/$source_release"
             ;;
     esac

@@ -26,7 +26,8 @@ want_rights() {
     for rights_role in $(roles_there); do
         case " $* " in *" $rights_role "* | *" $rights_role="*) continue ;; esac
         thing={{ m("rights.no_role", who=v("$rights_who"), role=v("$rights_role"), path=v("$rights_path")) }}
-        make_so 'is_false has_right' pveum acldel "$rights_path" "--$rights_of" "$rights_who" --roles "$rights_role"
+        make_so {{ fault("rights.extra", who=v("$rights_who"), role=v("$rights_role"), path=v("$rights_path")) }} \
+            'is_false has_right' pveum acldel "$rights_path" "--$rights_of" "$rights_who" --roles "$rights_role"
     done
 }
 

@@ -34,13 +34,13 @@ want_device() {
     fi
     # A device that is down keeps no node from being changed; verify says it.
     if [ "$call" = verify ] && has_device || [ -n "$device_made" ]; then
-        expect {{ m("qdevice.votes") }} 30 {{ m("qdevice.votes_do", address=v("$device")) }} device_votes
+        expect {{ check("qdevice.votes") }} 30 {{ m("qdevice.votes_do", address=v("$device")) }} device_votes
     fi
 }
 
 # device_waits HOW: tells that people have to do it.
 device_waits() {
-    leave_to_people {{ m("qdevice.described", address=v("$device")) }} "$1" "$1" false
+    leave_to_people {{ check("qdevice.described", address=v("$device")) }} "$1" "$1" false
 }
 
 # has_device: tells whether the cluster has this one, and sets $device_now to the one that it has.

@@ -9,7 +9,10 @@ want_resolver() {
     resolver_file=/etc/net/ifaces/$1/resolv.conf
     case $(name_servers /etc/resolv.conf) in
         "$(name_servers "$resolver_file")"*) ;;
-        *) differs /etc/resolv.conf {{ m("net.resolver") }} '' pass_on_name_servers "$1" "$resolver_file" ;;
+        *)
+            differs {{ fault("net.resolver_differs") }} \
+                /etc/resolv.conf {{ m("net.resolver") }} '' pass_on_name_servers "$1" "$resolver_file"
+            ;;
     esac
 }
 

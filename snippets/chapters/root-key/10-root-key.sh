@@ -7,8 +7,9 @@ want_root_key() {
     if [ -s /root/.ssh/id_rsa ] && [ -s /root/.ssh/id_rsa.pub ]; then
         if [ "$phase" = want ]; then same /root/.ssh/id_rsa; fi
     elif [ "$phase" = want ]; then
-        differs /root/.ssh/id_rsa {{ m("file.create") }} '' make_root_key
+        differs {{ fault("file.missing", path="/root/.ssh/id_rsa") }} \
+            /root/.ssh/id_rsa {{ m("file.create") }} '' make_root_key
     elif [ -e /root/.ssh/id_rsa ]; then
-        need_failed {{ m("ssh.half_key") }} {{ m("ssh.half_key_do") }}
+        need_failed {{ fault("ssh.half_key") }} {{ m("ssh.half_key_do") }}
     fi
 }

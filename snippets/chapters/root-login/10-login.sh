@@ -46,7 +46,7 @@ END
 need_root_let_in() {
     shut_out=$(what_keeps_root_out pubkey -o "PermitRootLogin=$root_policy")
     root_from=$(printf '%s\n' "$other_nodes" | sed 's/[^ =]*=//g; s/ /,/g')
-    need {{ m("ssh.root_let_in") }} {{ m("ssh.root_let_in_do", found=v("$shut_out"), path=v("$sshd_config"), unit=v("$sshd_unit")) }}"
+    need {{ check("ssh.root_let_in") }} {{ m("ssh.root_let_in_do", found=v("$shut_out"), path=v("$sshd_config"), unit=v("$sshd_unit")) }}"
 Match User root Address $root_from
     PermitRootLogin prohibit-password
     PubkeyAuthentication yes

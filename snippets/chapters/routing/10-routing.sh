@@ -13,6 +13,7 @@ want_command() {
     if [ -n "$is_done" ]; then
         same "$*"
     else
-        differs "$*" {{ m("net.command_how") }} '' run network "$@"
+        differs {{ fault("net.command_missing", command=v("$*")) }} \
+            "$*" {{ m("net.command_how") }} '' run network "$@"
     fi
 }

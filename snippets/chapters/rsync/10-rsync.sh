@@ -11,5 +11,5 @@ need_rsync_copies() {
         '' | [12].* | 3.[01].* | 3.2.[0-3]) rsync_copies=true ;;
         *) rsync_copies=false ;;
     esac
-    need {{ m("join.rsync", version=v("${rsync_version:--}")) }} {{ m("join.rsync_do", wanted=v("$1")) }} "$rsync_copies"
+    need {{ check("join.rsync", version=v("${rsync_version:--}")) }} {{ m("join.rsync_do", wanted=v("$1")) }} "$rsync_copies"
 }

@@ -14,7 +14,7 @@ want_sdn_running() {
             grep -q -E "^source +/etc/network/interfaces.d/([*]|sdn)" /etc/network/interfaces')
         fi
         if [ -n "$sdn_unfit" ]; then
-            failed "$thing" found {{ m("sdn.unfit", nodes=v("$sdn_unfit")) }} help {{ m("sdn.unfit_do") }}
+            failed {{ fault("sdn.inactive") }} found {{ m("sdn.unfit", nodes=v("$sdn_unfit")) }} help {{ m("sdn.unfit_do") }}
             return 0
         fi
         change_thing pvesh set /cluster/sdn || return 0
@@ -27,7 +27,7 @@ want_sdn_running() {
     elif [ "$call" = check ]; then
         point 'not ok' "$thing" "TODO by hand: "{{ m("sdn.lacks", nodes=v("$sdn_lacks")) }}
     else
-        failed "$thing" found {{ m("sdn.lacks", nodes=v("$sdn_lacks")) }} help {{ m("sdn.lacks_do") }}
+        failed {{ fault("sdn.inactive") }} found {{ m("sdn.lacks", nodes=v("$sdn_lacks")) }} help {{ m("sdn.lacks_do") }}
     fi
 }
 

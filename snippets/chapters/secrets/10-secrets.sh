@@ -8,7 +8,9 @@ wait_for_secret() {
     if [ "$phase" = need ] || ! in_its_cluster "$1"; then return 0; fi
     thing=$1 actual=''
     secret_do=$(as_typed sh "$again" secret "$1")
-    if is_made_here; then leave_to_people "$1" {{ m("unit.to_run", command=v("$secret_do")) }} "$secret_do" false; fi
+    is_made_here || return 0
+    leave_to_people {{ fault("secret.missing", thing=v("$1")) }} \
+        "$1" {{ m("unit.to_run", command=v("$secret_do")) }} "$secret_do" false
 }
 
 # has_secret THING: tells whether PVE has one; what it is cannot be compared with anything.

@@ -9,14 +9,14 @@ expect_usable_storage() {
     if ! is_word "$1" "${checked_storages:-}"; then
         checked_storages="${checked_storages:-} $1"
         actual=$(printf '%s\n' "$storages_now" | grep -w -F -e "$1")
-        leave_to_people {{ m("storage.active", id=v("$1")) }} {{ m("storage.active_todo") }} {{ m("storage.active_do") }} \
+        leave_to_people {{ check("storage.active", id=v("$1")) }} {{ m("storage.active_todo") }} {{ m("storage.active_do") }} \
             storage_is "$1" 'active|1'
     fi
     if ! storage_is "$1" 'active|1' || is_word "$1" "${write_tested_storages:-}"; then return 0; fi
     storage_directory=$(find_written_directory "$1" "${2:-}")
     if [ -z "$storage_directory" ]; then return 0; fi
     write_tested_storages="${write_tested_storages:-} $1"
-    leave_to_people {{ m("storage.writable", id=v("$1")) }} {{ m("storage.writable_todo") }} {{ m("storage.writable_do") }} \
+    leave_to_people {{ check("storage.writable", id=v("$1")) }} {{ m("storage.writable_todo") }} {{ m("storage.writable_do") }} \
         accepts_writes "$storage_directory"
 }
 
@@ -31,7 +31,7 @@ expect_backup_storages() {
             # A hook script may enable it for the job, or this node may have no guests.
             note "also: "{{ m("storage.disabled_target", id=v("$storage_id")) }}
         else
-            failed {{ m("storage.missing_target", id=v("$storage_id")) }} help {{ m("storage.missing_target_do") }}
+            failed {{ fault("storage.missing_target", id=v("$storage_id")) }} help {{ m("storage.missing_target_do") }}
         fi
     done
 }
@@ -52,7 +52,7 @@ report_other_storages() {
             continue
         fi
         checked_storages="${checked_storages:-} $storage_id"
-        failed {{ m("storage.active", id=v("$storage_id")) }} found "$(printf '%s\n' "$storages_now" | grep -w -F -e "$storage_id")" \
+        failed {{ fault("storage.active", id=v("$storage_id")) }} found "$(printf '%s\n' "$storages_now" | grep -w -F -e "$storage_id")" \
             help {{ m("storage.needed_at_boot", guests=v("${storage_guests% }")) }}
     done
 }

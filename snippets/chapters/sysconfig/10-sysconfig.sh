@@ -13,7 +13,7 @@ want_copy() {
         fi
     done
     if [ "$phase" = need ] && [ ! -f "$copied" ]; then
-        need_failed {{ m("file.no_source", path=v("$copied"), sources=v("$*")) }} {{ m("file.no_source_do") }}
+        need_failed {{ fault("file.no_source", path=v("$copied"), sources=v("$*")) }} {{ m("file.no_source_do") }}
     fi
 }
 
@@ -50,7 +50,7 @@ want_no_example() {
     elif is_as_packaged "$example"; then
         want_absent "$example"
     elif [ "$phase" = need ] && { [ -n "$other_nodes" ] || [ ! -e /var/lib/pve-cluster/config.db ]; }; then
-        need_failed {{ m("stub.taken") }} {{ m("stub.taken_do") }}
+        need_failed {{ fault("stub.taken") }} {{ m("stub.taken_do") }}
     fi
 }
 

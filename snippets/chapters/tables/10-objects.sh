@@ -17,7 +17,7 @@ want_thing() {
         if [ -z "$makes" ] || ! is_word -- "$*" || thing_is "$@" || [ -z "$other_is" ]; then return 0; fi
         thing_delete=${thing_change%% --*}
         if [ -z "$thing_do" ]; then thing_do={{ m("thing.other_do", command=v("pvesh delete ${thing_delete#pvesh set }")) }}; fi
-        need_failed "$other_is" "$thing_do"
+        need_failed {{ fault("thing.other", thing=v("$thing"), found=v("$other_is")) }} "$thing_do"
         return 0
     fi
     in_its_cluster "$thing" || return 0
@@ -26,7 +26,9 @@ want_thing() {
     until thing_is "$@"; do
         if [ -n "$other_is" ]; then
             # The script that makes it has said so with the requirements.
-            if [ -z "$makes" ] && is_made_here; then point 'not ok' "$other_is"; fi
+            if [ -z "$makes" ] && is_made_here; then
+                failed {{ fault("thing.other", thing=v("$thing"), found=v("$other_is")) }}
+            fi
             return 0
         elif [ "$thing_differs" = "$thing_before" ]; then
             tell_outcome false

@@ -57,7 +57,7 @@ thing_is() {
         }
         print map { "$_\n" } $there ? @lacks : "new", @options if !$there || @lacks || $always eq "all"' \
         "$thing_there" "${thing_always:-}" "$@")
-    case $thing_differs in other*) other_is={{ m("thing.other", thing=v("$thing"), found=v("${thing_differs#other }")) }} ;; esac
+    case $thing_differs in other*) other_is=${thing_differs#other } ;; esac
     thing_lacks=${thing_differs:+$(printf '%s\n' "$thing_differs" | sed -n '/^[-+][^-]/p')}
     [ -z "$thing_differs" ]
 }

@@ -5,6 +5,6 @@
 # need_version PACKAGE VERSION WHAT WHAT-TO-DO: what is asked for is of this version and later.
 need_version() {
     if package_older "$1" "$2"; then version_fits=false; else version_fits=true; fi
-    need {{ m("need.version", what=v("$3"), package=v("$1"), version=v("$2"), found=v("$package_version")) }} \
+    need {{ check("need.version", what=v("$3"), package=v("$1"), version=v("$2"), found=v("$package_version"), not_in_id="what") }} \
         "$4" "$version_fits"
 }

@@ -7,12 +7,13 @@
 want_watch() {
     if [ "$phase" = need ]; then
         if [ "$call" = apply ] && [ ! -e "$state_dir/watch" ]; then
-            need {{ m("watch.file") }} {{ m("watch.file_do") }} test -f "$script_file"
+            need {{ check("watch.file") }} {{ m("watch.file_do") }} test -f "$script_file"
         fi
     elif [ -s "$state_dir/watch/end" ] && [ -e "$state_dir/newest.sh" ]; then
         same {{ m("watch.looks", every=v("$1")) }}
     else
-        differs {{ m("watch.looks", every=v("$1")) }} {{ m("watch.begin") }} '' begin_watch
+        differs {{ fault("watch.not_set_up") }} \
+            {{ m("watch.looks", every=v("$1")) }} {{ m("watch.begin") }} '' begin_watch
     fi
     on_change pvegen-watch.timer
     # The x at the end of a content gets lost, see want_content.
@@ -50,7 +51,7 @@ expect_lasting_certificates() {
         if [ ! -e "$certificate" ]; then continue; fi
         watch_days=10 watch_do={{ m("watch.certificate_do") }}
         if [ "${certificate##*/}" != pve-ssl.pem ]; then watch_days=21 watch_do={{ m("watch.own_certificate_do") }}; fi
-        expect {{ m("watch.certificate", path=v("$certificate"), days=v("$watch_days")) }} 0 "$watch_do" \
+        expect {{ check("watch.certificate", path=v("$certificate"), days=v("$watch_days")) }} 0 "$watch_do" \
             openssl x509 -noout -in "$certificate" -checkend "$((watch_days * 86400))"
     done
 }
@@ -63,7 +64,7 @@ expect_others_up() {
         other=${other%%=*}
         # Another one has yet to join.
         if members | grep -q -F -e "\"$other\":{"; then
-            expect {{ m("watch.up", name=v("$other")) }} 0 {{ m("watch.up_do", name=v("$other")) }} is_up "$other"
+            expect {{ check("watch.up", name=v("$other")) }} 0 {{ m("watch.up_do", name=v("$other")) }} is_up "$other"
         fi
     done
 }

@@ -1,11 +1,12 @@
-# --- A check. Each finding is one line, with tabs between SINCE HOW STEP WHAT DIFFERENCE FOUND HELP KIND.
-# HOW is
-#   new       nobody has been told
-#   shared    the same, and other nodes see it, too
-#   told      by this node
-#   left      to another node, which tells it
-#   accepted  by a person
-# KIND is "unmet" if WHAT is a condition that does not hold, "aborted" if verify has stopped, and otherwise empty.
+# --- A scheduled check. Each finding is one line with these fields, separated by tabs:
+#   SINCE STATE STEP TEXT DIFF FOUND HELP KIND ID
+# STEP, ID and DIFF identify a finding; its text does not. Findings stored by pvegen 0.3.0 have no ID. STATE is one of:
+#   new       not reported yet
+#   shared    not reported yet, and other nodes see it too
+#   told      reported by this node
+#   left      left to another node, which reports it
+#   accepted  accepted by an administrator
+# KIND is "aborted" if verify did not finish, and otherwise empty.
 
 # look_now: looks, and tells what has changed. Its status is 1 while something that was told is not put right.
 look_now() {
@@ -61,50 +62,71 @@ found_as() {
     printf '%s\n' "$watch_found" | awk -F '\t' -v how=" $* " 'index(how, " " $2 " ")'
 }
 
-# not_so <LINES-AND-TAP: prints a line for each thing that has failed in the TAP. What earlier lines have stays as it
-# was, unless it differs in another way now. A second look adds nothing, and one that was cut off takes nothing away.
+# not_so <FINDINGS-AND-TAP: prints a finding for each failure in the TAP. An earlier finding keeps its state, unless its
+# diff has changed. A repeated check adds no findings, and an aborted one removes none.
 not_so() {
-    awk -F '\t' -v OFS='\t' -v now="$(date '+%Y-%m-%d %H:%M')" -v is_second="${watch_first:+yes}" \
+    old_texts=$texts_without_ids \
+        awk -F '\t' -v OFS='\t' -v now="$(date '+%Y-%m-%d %H:%M')" -v is_repeated="${watch_first:+yes}" \
         -v others="$(printf '%s\n' "$other_nodes" | sed 's/=[^ ]*//g; s/ /|/g')" \
-        -v of_cluster=' {{ steps | selectattr("of_cluster") | map(attribute="name") | join(" ") | sh }} ' \
-        -v links={{ m("links.work") }} -v quorum={{ m("cluster.in_quorum", node=v("$node"), cluster=v("$cluster")) }} \
-        -v cut={{ m("watch.cut_off") }} '
-        function begin(name, thing) { tell(); step = name; what = thing; how = "new"; kind = next_kind; next_kind = "" }
-        function tell(    id) {
-            # One more link that is dead is one more fault. What else was found may change with each look.
-            id = step OFS what OFS text["diff"] (what == links ? text["found"] : "")
-            if (id in was) how = was[id]
-            if (what != "" && !seen[step, what]++ && (id in was || !is_second))
-                print ((step, what) in since ? since[step, what] : now), how, id, text["found"], text["help"], kind
+        -v cluster_steps=' {{ steps | selectattr("of_cluster") | map(attribute="name") | join(" ") | sh }} ' \
+        -v cut_off={{ m("watch.cut_off_failed") }} "$awk_is_same_failure"'
+        function begin_finding(its_step, its_text) {
+            end_finding()
+            step = its_step; what = its_text; state = "new"; kind = ""
+            id = next_id == "" ? what : next_id
+            next_id = ""
+        }
+        function end_finding(    diff, since, is_known, i) {
+            # Each further dead link is a new fault. Other found values may change with every check.
+            diff = text["diff"] (id == "links.work" ? text["found"] : "")
+            since = now
+            for (i = 1; what != "" && i <= count; i++) {
+                if (old_step[i] != step || !is_same_failure(id, old_id[i])) continue
+                is_replaced[i] = 1
+                since = old_since[i]
+                if (old_diff[i] == diff) { state = old_state[i]; is_known = 1 }
+            }
+            if (what != "" && !seen[step, id]++ && (is_known || !is_repeated))
+                print since, state, step, what, diff, text["found"], text["help"], kind, id
             what = ""
             split("", text)
         }
-        # What is the cluster'\''s, and what is said of another node, others see, too.
+        # Other nodes also see a fault of the cluster, and one that names another node.
         function is_shared() {
-            return index(of_cluster, " " step " ") || what == links || what == quorum ||
-                step ~ /^(manager|watch)$/ && others != "" && what ~ "(^| )(" others ")( |$)"
+            return index(cluster_steps, " " step " ") || id ~ /^(links[.]work$|cluster[.]in_quorum[|])/ ||
+                step ~ /^(manager|watch)$/ && others != "" && id ~ "(^|[ =])(" others ")([ |]|$)"
         }
-        /^[0-9]+-/ { since[$3, $4] = $1; was[$3 OFS $4 OFS $5] = $2; line[$3, $4] = $0; next }
+        /^[0-9]+-/ {
+            old_line[++count] = $0
+            old_since[count] = $1; old_state[count] = $2; old_step[count] = $3; old_diff[count] = $5
+            old_id[count] = $9 == "" ? $4 : $9
+            next
+        }
         { gsub(/\t/, " ") }
-        sub(/^# Subtest: /, "") { part = $0; is_whole = 0 }
-        /^1[.][.]/ { is_whole = 1 }
-        /^    ok / { tell() }
-        /^    # not true:/ { next_kind = "unmet" }
+        sub(/^# Subtest: /, "") { subtest = $0; is_complete = 0 }
+        /^1[.][.]/ { is_complete = 1 }
+        /^    ok / { end_finding() }
+        sub(/^    # id: /, "") { gsub(/\\/, ""); next_id = $0; next }
         sub(/^    not ok [0-9]+ - /, "") {
             gsub(/\\/, "")
-            # A requirement begins with the step that it is of, and is of this node alone.
-            colon = part == "requirements" ? index($0, ": ") : 0
-            if (colon) begin(substr($0, 1, colon - 1), substr($0, colon + 2)); else begin(part, $0)
-            if (!colon && is_shared()) how = "shared"
+            # A requirement begins with the name of its step, and concerns only this node.
+            colon = subtest == "requirements" ? index($0, ": ") : 0
+            if (colon) begin_finding(substr($0, 1, colon - 1), substr($0, colon + 2)); else begin_finding(subtest, $0)
+            if (!colon && is_shared()) state = "shared"
         }
         /^      [a-z]+: / { key = $0; gsub(/[^a-z]/, "", key) }
         /^        / { text[key] = text[key] (text[key] == "" ? "" : "; ") substr($0, 9) }
-        sub(/^Bail out! /, "") { begin("watch", $0); kind = "aborted"; is_cut = 1 }
+        sub(/^Bail out! /, "") { begin_finding("watch", $0); kind = "aborted"; has_bailed_out = 1 }
         END {
-            if (!is_whole && !is_cut) { begin("watch", cut); kind = "unmet" }
-            tell()
-            for (thing in line)
-                if (!is_whole && !(thing in seen) && line[thing] !~ /\t(new|shared)\t/) print line[thing]
+            if (!is_complete && !has_bailed_out) {
+                next_id = "watch.cut_off"
+                begin_finding("watch", cut_off)
+                kind = "aborted"
+            }
+            end_finding()
+            for (i = count; i > 0 && !is_complete; i--)
+                if (!is_replaced[i] && !seen[old_step[i], old_id[i]]++ && old_state[i] !~ /^(new|shared)$/)
+                    print old_line[i]
         }'
 }
 
@@ -121,9 +143,13 @@ share_out() {
         fi
     done
     # shellcheck disable=SC2086 # they are words
-    watch_found=$(printf '%s\n' "$watch_found" | awk -F '\t' -v OFS='\t' -v unheard="$1" '
-        how != "" { heard[$0] = how; next }
-        $2 ~ /^(shared|left)$/ { $2 = $4 in heard ? heard[$4] : unheard }
+    watch_found=$(printf '%s\n' "$watch_found" | old_texts=$texts_without_ids \
+        awk -F '\t' -v OFS='\t' -v unreported="$1" "$awk_is_same_failure"'
+        how != "" { reported[++count] = $0; state[count] = how; next }
+        $2 ~ /^(shared|left)$/ {
+            $2 = unreported
+            for (i = 1; i <= count; i++) if (is_same_failure($9 == "" ? $4 : $9, reported[i])) $2 = state[i]
+        }
         { print }' how="$2" $watch_gone how=left $watch_here how= -)
 }
 

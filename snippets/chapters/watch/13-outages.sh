@@ -1,12 +1,9 @@
 # --- Outages: a node is offline, a corosync link is down, or quorum is lost. The description is not at fault.
 
-# mark_outages <FINDINGS: prints the findings, outages with the KIND "outage" and with the fault in place of WHAT.
-# Only the report uses this text: WHAT identifies a stored finding, also one that an earlier version has accepted.
+# mark_outages <FINDINGS: prints the findings. An outage gets the KIND "outage", and a text that is short and specific.
 mark_outages() {
-    awk -F '\t' -v OFS='\t' -v other_nodes="$other_nodes" \
-        -v node_up={{ m("watch.up", name="@NODE@") }} -v node_offline={{ m("watch.offline", name="@NODE@") }} \
-        -v links_work={{ m("links.work") }} -v link_down={{ m("watch.link_down", link="@LINK@", name="@NODE@") }} \
-        -v has_quorum={{ m("cluster.in_quorum", node=v("$node"), cluster=v("$cluster")) }} \
+    awk -F '\t' -v OFS='\t' -v node_offline={{ m("watch.offline", name="@NODE@") }} \
+        -v link_down={{ m("watch.link_down", link="@LINK@", name="@NODE@") }} \
         -v no_quorum={{ m("watch.no_quorum", node=v("$node")) }} -v no_quorum_help={{ m("watch.no_quorum_do") }} '
         function fill(text, name, link) {
             gsub(/@NODE@/, name, text)
@@ -23,15 +20,9 @@ mark_outages() {
             return text
         }
         function mark(fault) { $4 = fault; $6 = ""; $8 = "outage" }
-        BEGIN {
-            gsub(/=[^ ]*/, "", other_nodes)
-            count = split(other_nodes, names, " ")
-            for (i = 1; i <= count; i++) offline[fill(node_up, names[i])] = fill(node_offline, names[i])
-        }
-        $2 == "gone" { print; next }
-        $4 in offline { mark(offline[$4]) }
-        $4 == links_work && $6 ~ /^[^ ]+: link [0-9]/ { mark(describe_links($6)) }
-        $4 == has_quorum && $6 ~ /"quorate":0/ { mark(no_quorum); $7 = no_quorum_help }
+        $9 ~ /^watch[.]up[|]/ { mark(fill(node_offline, substr($9, index($9, "=") + 1))) }
+        $9 == "links.work" && $6 ~ /^[^ ]+: link [0-9]/ { mark(describe_links($6)) }
+        $9 ~ /^cluster[.]in_quorum[|]/ && $6 ~ /"quorate":0/ { mark(no_quorum); $7 = no_quorum_help }
         NF { print }'
 }
 

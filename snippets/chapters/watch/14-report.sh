@@ -36,8 +36,8 @@ set_alert_headings() {
 
 # can_apply_help: returns whether apply corrects a reported finding. All other findings carry their own advice.
 can_apply_help() {
-    found_as told | awk -F '\t' -v network={{ m("net.runs") }} '
-        $7 $8 == "" || $4 == network { found = 1 }
+    found_as told | awk -F '\t' '
+        $7 $8 == "" || $9 == "net.runs" { found = 1 }
         END { exit !found }'
 }
 
@@ -70,13 +70,13 @@ report() {
 
 # as_tap <LINES: prints TAP of things as they are kept. What files hold is not shown.
 as_tap() {
-    awk -F '\t' -v accepted={{ m("watch.accepted") }} -v left={{ m("watch.left") }} '
+    awk -F '\t' -v accepted={{ m("watch.accepted") }} -v left={{ m("watch.left") }} \
+        -v resolved={{ m("watch.resolved") }} '
         function detail(key, text) { if (text != "") print "      " key ": |2\n        " text }
         NF { print "# Subtest: " $3 }
-        $8 == "unmet" && $2 != "gone" { print "    # not true:" }
         $2 == "accepted" { print "    ok 1 - " $4 " # SKIP " accepted " (" $1 ")" }
         $2 == "left" { print "    ok 1 - " $4 " # SKIP " left " (" $1 ")" }
-        $2 == "gone" { print "    ok 1 - changed: " $4 " (" $1 ")\nok 1 - " $3 }
+        $2 == "gone" { print "    ok 1 - changed: " resolved ": " $4 " (" $1 ")\nok 1 - " $3 }
         $2 == "told" { print "    not ok 1 - " $4 " (since " $1 ")"; detail("found", $6); detail("help", $7) }'
 }
 

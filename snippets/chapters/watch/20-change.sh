@@ -54,7 +54,7 @@ lock_sharing() {
 # end_sharing: leaves in /etc/pve what this node tells, and lets the next one decide. What nodes that are off had told
 # it has looked through by then.
 end_sharing() {
-    found_as told accepted | cut -f 4 >/etc/pve/local/pvegen-watch
+    found_as told accepted | awk -F '\t' '{ print $9 == "" ? $4 : $9 }' >/etc/pve/local/pvegen-watch
     if [ -z "${watch_shares:-}" ]; then return 0; fi
     for other in $other_nodes; do
         if ! is_up "${other%%=*}"; then rm -f "/etc/pve/nodes/${other%%=*}/pvegen-watch"; fi

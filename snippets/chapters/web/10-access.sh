@@ -14,7 +14,7 @@ need_let_in() {
     elif [ -n "$web_deny" ] && is_within "$admin" "$web_deny"; then
         web_policy=deny
     fi
-    need {{ m("web.let_in", admin=v("$admin")) }} {{ m("web.let_in_do") }} [ "$web_policy" = allow ]
+    need {{ check("web.let_in", admin=v("$admin")) }} {{ m("web.let_in_do") }} [ "$web_policy" = allow ]
 }
 
 # is_within ADDRESS NETWORKS: tells whether it is in one of them. PVE itself is in Perl.

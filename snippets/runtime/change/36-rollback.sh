@@ -60,7 +60,7 @@ put_back() {
     elif restore "$1"; then
         if is_there "$1"; then changed "$1" "$way_back"; else changed "$1" {{ m("file.removed") }}; fi
     else
-        failed {{ m("file.failed", path=v("$1")) }} help {{ m("file.failed_do") }}
+        failed {{ fault("file.failed", path=v("$1")) }} help {{ m("file.failed_do") }}
         return 0
     fi
     forget_path "$1"
@@ -121,7 +121,7 @@ put_back_unit() {
     fi
     look_at_unit "$1"
     if [ "$unit_load" != not-found ] && ! run "$1" systemctl "$2" "$1"; then
-        failed {{ m("unit.run_failed", command=v("systemctl $2 $1")) }} help {{ m("unit.run_failed_do", unit=v("$1")) }}
+        failed {{ fault("unit.run_failed", command=v("systemctl $2 $1")) }} help {{ m("unit.run_failed_do", unit=v("$1")) }}
         return 1
     fi
     rm -f "$state_dir/pending/$1"

@@ -41,7 +41,7 @@ read_call() {
                     *) false ;;
                 esac
                 ;;
-        esac || wrong_call {{ m("call.unknown", word=v("$1")) }}
+        esac || reject_argument "$1"
         shift
     done
     call_typed=${call:-check}
@@ -57,6 +57,18 @@ read_call() {
         watch) [ "$activate$only$from$overwrite$take_back$receipt_file$quiet" = now ] ;;
         *) [ "$words" -le 1 ] ;;
     esac || wrong_call {{ m("call.options", call=v("$call")) }}
+}
+
+# reject_argument WORD: exits with a usage error. For an option of other tools it names the equivalent command.
+reject_argument() {
+    case $1 in
+        --check | --dry-run | --dryrun | --noop | --test | -n | -C) equivalent=check ;;
+        --diff | -D) equivalent='check --text' ;;
+        --apply | --verify | --rollback | --steps) equivalent=${1#--} ;;
+        --list-tasks | --list-tags) equivalent=steps ;;
+        *) wrong_call {{ m("call.unknown", word=v("$1")) }} ;;
+    esac
+    wrong_call {{ m("call.instead", word=v("$1"), again=v("$again"), call=v("$equivalent")) }}
 }
 
 # wrong_call WHY: says it, and where all calls are listed, and ends.

@@ -93,15 +93,25 @@ same() {
     point ok "$1"
 }
 
-# failed WHAT [KEY TEXT]...: says that it is not as it should be; see detail.
+# failed [--fault ID] TEXT [KEY TEXT]...: reports a failure; see detail. The ID goes into a comment before the point.
+# Programs recognize a failure by it, because the text changes with the version and the translation.
 failed() {
+    if [ "$1" = --fault ]; then
+        note "id: $2"
+        shift 2
+    fi
     point 'not ok' "$1"
     shift
     detail "$@"
 }
 
-# differs WHAT HOW DIFFERENCE HAND...: says that it is not as described; apply has the hand change that.
+# differs [--fault ID TEXT] WHAT HOW DIFF FUNCTION...: handles a difference from the description. check lists it as a
+# change, apply calls the state-changing function, and verify fails with TEXT.
 differs() {
+    if [ "$1" = --fault ]; then
+        if [ "$call" = verify ]; then failed "$1" "$2" "$3" diff "${6:-}" && return 0; fi
+        shift 3
+    fi
     differs_what=$1 differs_how=$2 differs_shown=${3:-}
     case $call in
         check)

@@ -3,7 +3,11 @@
 # people [SHOWN] <TAP: a row for each step that changes and for each thing that failed, one for all that is well; with
 # --text each change has a row. The first SHOWN lines are on the screen already. Of TAP --quiet leaves this as comments.
 people() {
-    all={{ m("text.all", again=v("$again")) }} \
+    # These reasons for a skip are common, and are shown only with --text. "@" is the start of a variable part.
+    common_skips=$(printf '%s\n' {{ m("unit.skip_missing") }} {{ m("unit.skip_condition") }} \
+        {{ m("rights.wait", token="@") }} {{ m("thing.after_join") }} \
+        {{ m("thing.of_other", maker="@", step="@") }} | sed 's/@.*//') \
+        all={{ m("text.all", again=v("$again")) }} \
         awk -v shown="${1:-0}" -v call="$call" -v form="${text:-tap}" -v quiet="$quiet" '
         function line(text) { sub(/ +$/, "", text); if (NR > shown) print (form == "tap" ? "# " : "") text }
         # put FIRST TEXT: folds the text behind FIRST; a command, from a colon to a semicolon, stays whole if it can.
@@ -23,6 +27,10 @@ people() {
             }
             line(first text)
         }
+        function is_common_skip(    i, skips) {
+            for (i = split(ENVIRON["common_skips"], skips, "\n"); i > 0; i--) if (index($0, " # " skips[i])) return 1
+            return 0
+        }
         function row(word, text) { put(sprintf("  %-7s %-13s ", word, step), text); rows++ }
         # end TEXT: it stands below the rows.
         function end(text) {
@@ -36,17 +44,15 @@ people() {
 
         form == "tap" && !/^    |^# Subtest/ { if (NR > shown) print; next }
         /^TAP version/ { getline; put("", substr($0, 3)); put("", ""); next }
-        /^# Subtest: / { step = $3; names = wanted = ""; is_well = 1; next }
+        /^# Subtest: / { step = $3; names = ""; is_well = 1; next }
         /^    # ([.][.][.]|also:) / { row($2 == "..." ? $2 : "also", substr($0, 8 + length($2))) }
-        /^    # not true:/ { wanted = "not true: " }
         /^    (not )?ok [0-9]+ - / {
             what = $0
             sub(/^ *(not )?ok [0-9]+ - /, "", what)
             gsub(/\\/, "", what)
             how = word = ""
             if (match(what, / # (TODO|SKIP) /)) { how = substr(what, RSTART + 8); what = substr(what, 1, RSTART - 1) }
-            # These are so on many a node.
-            if (form != "all" && how ~ /^(not on this|its start|set together|not as described|checked when)/) next
+            if (form != "all" && / # SKIP / && is_common_skip()) next
             if (/ # SKIP /) word = call == "rollback" ? "kept" : "skipped"
             else if (/ # TODO /) word = sub(/^by hand: /, "", how) || call != "check" ? "TO DO" : "CHANGE"
             else if ($1 == "not") word = "FAILED"
@@ -58,9 +64,8 @@ people() {
             if (form != "tap" && word == "done" || word == "CHANGE" && form == "screen") {
                 sub(/: run .*| -> [^:]*/, "", what)
                 names = names ", " what
-            } else if (word != "") row(word, wanted what)
+            } else if (word != "") row(word, what)
             if (word != "") is_well = 0
-            wanted = ""
         }
         /^      [a-z]+: [|]2?$/ { key = $1; lines = 0; next }
         /^        / && has_details && key != "diff:" {

@@ -1,16 +1,21 @@
 # --- What a run waits for: whoever reads along is told after two seconds
 
-# expect WHAT SECONDS HINT COMMAND...: the command succeeds, once all is applied, within these seconds.
+# expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command. apply retries
+# it for that many seconds.
 expect() {
     if [ "$phase" != want ] || [ "$call" = check ]; then return 0; fi
+    read_fault "$@"
+    shift "$fault_words"
     expect_what=$1 expect_within=$2 expect_hint=$3 actual=''
     shift 3
+    expect_failure={{ m("expect.timed_out", fault=v("$fault_text"), seconds=v("$expect_within")) }}
+    if [ "$fault_words" = 0 ]; then
+        expect_failure={{ m("expect.failed", what=v("$expect_what"), seconds=v("$expect_within")) }}
+    fi
     if [ "$call" = apply ]; then
-        wait_for "$expect_what" "$expect_within" "$@" ||
-            stop {{ m("expect.failed", what=v("$expect_what"), seconds=v("$expect_within")) }} "$expect_hint" "$actual"
+        wait_for "$expect_what" "$expect_within" "$@" || stop "$expect_failure" "$expect_hint" "$actual"
     elif ! "$@"; then
-        note 'not true:'
-        failed "$expect_what" found "$actual" help "$expect_hint"
+        failed --fault "$fault_id" "$fault_text" found "$actual" help "$expect_hint"
         return 0
     fi
     same "$expect_what"

@@ -3,7 +3,7 @@
 # need_newest: requires that, after a newer script, this one changes only what that would change, too: what has drifted.
 need_newest() {
     if [ "$call" = apply ] && [ -e "$state_dir/watch" ] && [ ! -f "$script_file" ]; then
-        failed {{ m("watch.file") }} help {{ m("watch.file_do") }}
+        failed {{ fault("watch.file") }} help {{ m("watch.file_do") }}
     fi
     if [ "$bad" -gt 0 ] || [ "$call" = verify ] || [ -n "$take_back" ]; then return 0; fi
     if [ "$(tail -n 1 "$state_dir/builds" 2>/dev/null)" = "$digest" ]; then return 0; fi
@@ -27,7 +27,7 @@ need_newest() {
         !((change, $0) in newer) && !seen[change]++ { found = found ", " change }
         END { print substr(found, 3) }')
     if [ -z "$brings_back" ]; then return 0; fi
-    failed {{ m("need.newest", found=v("$brings_back")) }} help {{ m("need.newest_do", state=v("$state_dir"), again=v("$again"), part=v("$same_part")) }}
+    failed {{ fault("need.newest", found=v("$brings_back")) }} help {{ m("need.newest_do", state=v("$state_dir"), again=v("$again"), part=v("$same_part")) }}
 }
 
 # own_changes: prints what this script would change, in a subshell: the variables of the run stay as they are.

@@ -14,7 +14,7 @@ want_content() {
         return 0
     fi
     if [ "$phase" = need ] && [ -z "$4$overwrite" ] && ! is_ours "$1"; then
-        need_failed {{ m("file.by_hand", path=v("$1")) }} {{ m("file.by_hand_do", again=v("$again")) }} \
+        need_failed {{ fault("file.by_hand", path=v("$1")) }} {{ m("file.by_hand_do", again=v("$again")) }} \
             "$(difference "$state_dir/written$1" "$1")"
     fi
     if [ -e "$1" ]; then content_how={{ m("file.change") }}; else content_how={{ m("file.create") }}; fi
@@ -33,9 +33,22 @@ path_differs() {
     if [ -z "$stage" ]; then touched="$touched $on_change"; fi
     case $phase$stage in
         need) need_safe "$5" ;;
-        want) differs "$@" ;;
+        want) if [ "$call" = verify ]; then report_path_fault "$@"; else differs "$@"; fi ;;
         *) stage_file "$5" "${6:-}" "${8:-}" ;;
     esac
+}
+
+# report_path_fault WHAT HOW DIFF FUNCTION PATH [CONTENT [MODE]]: fails verify on a difference; see path_differs.
+report_path_fault() {
+    if [ "$4" = remove_file ]; then
+        failed {{ fault("file.unwanted", path=v("$1")) }} diff "$3"
+    elif [ "${7:-}" = link ]; then
+        failed {{ fault("file.wrong_link", path=v("$5"), target=v("$6")) }}
+    elif [ -e "$5" ]; then
+        failed {{ fault("file.differs", path=v("$1")) }} diff "$3"
+    else
+        failed {{ fault("file.missing", path=v("$1")) }} diff "$3"
+    fi
 }
 
 # want_link PATH TARGET: the path is a symbolic link to what is at the target.
@@ -109,9 +122,9 @@ need_safe() {
     if ! need_replaceable "$1"; then
         return 0
     elif [ -n "${kind%%regular*}" ]; then
-        need_failed {{ m("file.not_plain", path=v("$1"), kind=v("$kind")) }} {{ m("file.not_plain_do") }}
+        need_failed {{ fault("file.not_plain", path=v("$1"), kind=v("$kind")) }} {{ m("file.not_plain_do") }}
     elif [ -z "$overwrite" ] && [ -n "$(find "$(existing "$1")" -prune -type f -links +1)" ]; then
-        need_failed {{ m("file.hard_links", path=v("$1")) }} {{ m("file.hard_links_do", path=v("$1"), again=v("$again")) }}
+        need_failed {{ fault("file.hard_links", path=v("$1")) }} {{ m("file.hard_links_do", path=v("$1"), again=v("$again")) }}
     fi
 }
 
@@ -130,13 +143,13 @@ need_replaceable() {
     open_place=$(others_write $above | head -n 1)
     protected=$(lsattr -d "$place" "$1" 2>/dev/null | awk '$1 ~ /[ai]/ { print $2; exit }')
     if grep -q -F -e " $1 " /proc/self/mounts; then
-        need_failed {{ m("file.mounted", path=v("$1")) }} {{ m("file.mounted_do", path=v("$1")) }}
+        need_failed {{ fault("file.mounted", path=v("$1")) }} {{ m("file.mounted_do", path=v("$1")) }}
     elif [ -n "$open_place" ]; then
-        need_failed {{ m("file.open_place", path=v("$1"), directory=v("$open_place")) }} {{ m("file.open_place_do", directory=v("$open_place")) }}
+        need_failed {{ fault("file.open_place", path=v("$1"), directory=v("$open_place")) }} {{ m("file.open_place_do", directory=v("$open_place")) }}
     elif [ -n "$protected" ]; then
-        need_failed {{ m("file.protected", path=v("$protected")) }} {{ m("file.protected_do", path=v("$protected")) }}
+        need_failed {{ fault("file.protected", path=v("$protected")) }} {{ m("file.protected_do", path=v("$protected")) }}
     elif [ -z "${full:-}" ] && [ -n "$(find "$place/" -prune ! -writable)" ]; then # else need_space has said so
-        need_failed {{ m("file.read_only", path=v("$1"), directory=v("$place")) }} {{ m("file.read_only_do", directory=v("$place")) }}
+        need_failed {{ fault("file.read_only", path=v("$1"), directory=v("$place")) }} {{ m("file.read_only_do", directory=v("$place")) }}
     else
         return 0
     fi

@@ -90,7 +90,7 @@ need_restorable() {
     if is_accepted "$state_dir/first$1" "$1"; then
         if need_replaceable "$1"; then return 0; fi
     else
-        need_failed {{ m("file.rejected", path=v("$1")) }} {{ m("file.rejected_do") }}
+        need_failed {{ fault("file.rejected", path=v("$1")) }} {{ m("file.rejected_do") }}
     fi
     blocked=$blocked$1$line_break
 }
@@ -126,7 +126,7 @@ is_of_other_steps() {
 guests_need() {
     guests=$(find /etc/pve/local/[ql]* /run/qemu-server -name '*.conf' -o -name '*.pid' 2>/dev/null)
     if [ -z "$guests" ] || ! is_word "$1" 'services create join manager'; then return 1; fi
-    failed {{ m("rollback.guests", guests=v("$guests")) }} help {{ m("rollback.guests_do") }}
+    failed {{ fault("rollback.guests", guests=v("$guests")) }} help {{ m("rollback.guests_do") }}
 }
 
 # tell_kept LINES: names the paths and units of a step that stay for the cluster, if there are any.
@@ -138,7 +138,7 @@ tell_kept() {
 
 # tell_left PATH: says that others have changed it since, and how it differs from the original.
 tell_left() {
-    failed {{ m("rollback.left", path=v("$1")) }} diff "$(difference "$state_dir/first$1" "$(existing "$1")")" \
+    failed {{ fault("rollback.left", path=v("$1")) }} diff "$(difference "$state_dir/first$1" "$(existing "$1")")" \
         help {{ m("rollback.first", copy=v("$state_dir/first$1")) }}
 }
 

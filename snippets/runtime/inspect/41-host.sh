@@ -17,7 +17,7 @@ need_clock() {
     earliest=$1
     last_run=$(stat -c %Y "/var/log/pvegen/$cluster.log" 2>/dev/null)
     if [ "$((${last_run:-0} - 86400))" -gt "$earliest" ]; then earliest=$((last_run - 86400)); fi
-    need {{ m("need.clock") }} {{ m("need.clock_do", log=v("/var/log/pvegen/$cluster.log")) }} \
+    need {{ check("need.clock") }} {{ m("need.clock_do", log=v("/var/log/pvegen/$cluster.log")) }} \
         test "$(date +%s)" -ge "$earliest" 2>/dev/null
 }
 
@@ -29,7 +29,7 @@ need_space() {
     full=$full$(df -P -k "$@" /run | awk '
         NF > 5 && $(NF - 2) ~ /^[0-9]+$/ && $(NF - 2) < ($NF == "/run" ? 1 : 32) * 1024 { print $NF; exit }
     ')
-    need {{ m("need.space", megabytes="32") }} {{ m("need.space_do", directory=v("${full% }")) }} \
+    need {{ check("need.space", megabytes="32") }} {{ m("need.space_do", directory=v("${full% }")) }} \
         test -z "$full"
 }
 
@@ -40,6 +40,6 @@ need_no_rival() {
         look_at_unit "$rival"
         case $unit_active-$unit_file in active-* | *-enabled) rivals="$rivals $rival" ;; esac
     done
-    need {{ m("need.no_rival", units=v("${rivals:- -}")) }} {{ m("need.no_rival_do", units=v("$rivals")) }} \
+    need {{ check("need.no_rival", units=v("${rivals:- -}")) }} {{ m("need.no_rival_do", units=v("$rivals")) }} \
         test -z "$rivals"
 }

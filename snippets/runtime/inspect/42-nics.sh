@@ -1,8 +1,8 @@
 # need_interface NAME UPPERS: a wired interface that nothing but our own bridges and bonds uses.
 need_interface() {
     { [ "$phase" = need ] && nics=$(cd /sys/class/net && echo *); } || return 0
-    need {{ m("need.nic", nic=v("$1")) }} {{ m("need.nic_do", nics=v("$nics")) }} test -d "/sys/class/net/$1"
-    [ ! -d "/sys/class/net/$1/wireless" ] || need {{ m("need.nic_wired", nic=v("$1")) }} {{ m("need.nic_wired_do") }} false
+    need {{ check("need.nic", nic=v("$1")) }} {{ m("need.nic_do", nics=v("$nics")) }} test -d "/sys/class/net/$1"
+    [ ! -d "/sys/class/net/$1/wireless" ] || need {{ check("need.nic_wired", nic=v("$1")) }} {{ m("need.nic_wired_do") }} false
     need_free "$1" "$2"
 }
 
@@ -10,5 +10,5 @@ need_interface() {
 need_free() {
     if [ "$phase" = want ] || [ ! -e "/sys/class/net/$1/master" ]; then return 0; fi
     nic_master=$(basename "$(readlink "/sys/class/net/$1/master")")
-    need {{ m("need.nic_free", nic=v("$1")) }} {{ m("need.nic_free_do", nic=v("$1"), upper=v("$nic_master")) }} is_word "$nic_master" "$2"
+    need {{ check("need.nic_free", nic=v("$1")) }} {{ m("need.nic_free_do", nic=v("$1"), upper=v("$nic_master")) }} is_word "$nic_master" "$2"
 }

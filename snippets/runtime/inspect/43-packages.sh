@@ -4,7 +4,7 @@ need_release() {
     pve_version=$(pveversion 2>/dev/null | cut -s -d / -f 2)
     # shellcheck disable=SC2254 # it is a pattern
     case $release in $2) release_fits=${3:-${pve_version%%.*}} ;; *) release_fits='' ;; esac
-    need {{ m("need.release", file=v("$1"), wanted=v("$2"), series=v("${3:--}"), found=v("$release"), version=v("${pve_version:--}")) }} {{ m("need.release_do", target=v("$target")) }} \
+    need {{ check("need.release", file=v("$1"), wanted=v("$2"), series=v("${3:--}"), found=v("$release"), version=v("${pve_version:--}")) }} {{ m("need.release_do", target=v("$target")) }} \
         is_word "${pve_version%%.*}" "$release_fits"
 }
 
@@ -15,7 +15,7 @@ need_packages() {
     for package in "$@"; do
         case $packages in *"${line_break}installed $package "*) ;; *) missing="$missing$package " ;; esac
     done
-    need {{ m("need.packages", names=v("$*")) }} {{ m("need.packages_do", names=v("${missing% }")) }} \
+    need {{ check("need.packages", names=v("$*"), missing=v("${missing% }")) }} {{ m("need.packages_do", names=v("${missing% }")) }} \
         test -z "$missing"
 }
 

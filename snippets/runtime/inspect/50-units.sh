@@ -54,8 +54,8 @@ want_units() {
             want-masked) point ok "$unit" {{ m("unit.skip_masked") }} ;;
             want-*) point ok "$unit" {{ m("unit.skip_missing") }} ;;
             *-loaded) ;;
-            *-masked) need_failed {{ m("unit.masked", unit=v("$unit")) }} {{ m("unit.masked_do", unit=v("$unit")) }} ;;
-            *) need_failed {{ m("unit.missing", unit=v("$unit")) }} {{ m("unit.missing_do", unit=v("$unit")) }} ;;
+            *-masked) need_failed {{ fault("unit.masked", unit=v("$unit")) }} {{ m("unit.masked_do", unit=v("$unit")) }} ;;
+            *) need_failed {{ fault("unit.missing", unit=v("$unit")) }} {{ m("unit.missing_do", unit=v("$unit")) }} ;;
         esac
     done
 }
@@ -63,8 +63,13 @@ want_units() {
 # want_unit: the unit that find_verbs has looked at is as want_units wants it.
 want_unit() {
     if [ -n "$unit_verbs" ]; then
+        case $unit_verbs in
+            start) set -- {{ fault("unit.start_failed", unit=v("$unit")) }} ;;
+            enable) set -- {{ fault("unit.not_enabled", unit=v("$unit")) }} ;;
+            *) set -- {{ fault("unit.off", unit=v("$unit")) }} ;;
+        esac
         # shellcheck disable=SC2086 # they are words
-        differs "$unit" "$(printf '%s' "$unit_verbs" | sed 's/ / and /')" '' set_unit "$unit" $unit_verbs
+        differs "$@" "$unit" "$(printf '%s' "$unit_verbs" | sed 's/ / and /')" '' set_unit "$unit" $unit_verbs
         if [ "$call" != apply ]; then return 0; fi
         find_verbs
     fi
@@ -110,5 +115,6 @@ settle() {
     if ! is_word "$1" "$touched" && [ ! -e "$state_dir/pending/$1" ]; then return 0; fi
     settled=$1
     shift
-    differs "$settled" {{ m("unit.to_run", command=v("$*")) }} '' tell_unit "$settled" "$@"
+    differs {{ fault("unit.outdated", unit=v("$settled"), command=v("$*")) }} \
+        "$settled" {{ m("unit.to_run", command=v("$*")) }} '' tell_unit "$settled" "$@"
 }

@@ -17,7 +17,7 @@ want_time_service() {
     done
     time_service=''
     for time_unit in $time_running $time_enabled $time_off; do time_service=${time_service:-$time_unit}; done
-    need {{ m("time.service") }} {{ m("time.service_do", units=v("$*")) }} test -n "$time_service"
+    need {{ check("time.service") }} {{ m("time.service_do", units=v("$*")) }} test -n "$time_service"
     if [ -z "$time_service" ]; then return 0; fi
     on_change "$time_service"
     if [ -n "$time_lines" ]; then want_time_servers "$time_service" "$time_lines"; fi
@@ -29,14 +29,15 @@ want_time_service() {
         time_verbs='disable stop'
         if is_word "$time_unit" "$time_masked"; then time_verbs='disable stop mask'; fi
         # shellcheck disable=SC2086 # they are words
-        differs "$time_unit" {{ m("time.stop_other", unit=v("$time_service")) }} '' set_unit "$time_unit" $time_verbs
+        differs {{ fault("time.rival", other=v("$time_unit"), unit=v("$time_service")) }} \
+            "$time_unit" {{ m("time.stop_other", unit=v("$time_service")) }} '' set_unit "$time_unit" $time_verbs
     done
 }
 
 # want_time_servers UNIT LINES: has the unit's own file name the servers, which has to be known for that.
 want_time_servers() {
     time_file=$(printf '%s' "$2" | awk -v unit="$1" '$1 == unit { print $2; exit }')
-    need {{ m("time.config", unit=v("$1"), path=v("${time_file:--}")) }} {{ m("time.config_do") }} test -f "$time_file"
+    need {{ check("time.config", unit=v("$1"), path=v("${time_file:--}")) }} {{ m("time.config_do") }} test -f "$time_file"
     if [ ! -f "$time_file" ]; then return 0; fi
     want_block "$time_file" 'time servers' last <<END
 $(printf '%s' "$2" | sed -n "s|^$1 $time_file ||p")

@@ -24,7 +24,7 @@ switch_network() {
     else
         network_files
     fi
-    expect {{ m("net.runs") }} "$limit_network" {{ m("net.hint") }} network_runs
+    expect {{ check("net.runs") }} "$limit_network" {{ m("net.hint") }} network_runs
 }
 
 # need_switchable: no interface of others has a described address or VLAN, or a gateway; no guests lose their network.
@@ -49,16 +49,16 @@ need_switchable() {
         leads_out && /^ip -4 route add default / { print }
         # Two interfaces that have it today may both keep it, as in a mesh of storages.
         END { for (line in rival) if (!(rival[line] in is_home)) print line }')
-    [ -z "$rivals" ] || need_failed {{ m("net.rivals") }} {{ m("net.rivals_do", lines=v("$rivals")) }}
+    [ -z "$rivals" ] || need_failed {{ fault("net.rivals") }} {{ m("net.rivals_do", lines=v("$rivals")) }}
     if [ "$call" = apply ] || [ "$call" = rollback ]; then
-        need {{ m("switch.no_file") }} {{ m("switch.no_file_do") }} test -f "$script_file"
+        need {{ check("switch.no_file") }} {{ m("switch.no_file_do") }} test -f "$script_file"
     fi
     # Whoever is on a bridge that goes down, or on a VLAN beside it (vmbr0v10), is not plugged in again by anybody.
     guests=$(what_runs | sed -n -E 's/^ip link set ((tap|veth|fwpr|fwln)[^ ]*) master /\1 /p' | while read -r port bridge; do
         if goes_down "${bridge%v[0-9]*}"; then printf '%s\n' "$port on $bridge"; fi
     done)
     if [ -n "$network_lacks${servers_lack:-}" ] && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
-        need_failed {{ m("net.guests", guests=v("$guests")) }} {{ m("net.guests_do", again=v("$again")) }}
+        need_failed {{ fault("net.guests", guests=v("$guests")) }} {{ m("net.guests_do", again=v("$again")) }}
     fi
 }
 
@@ -71,7 +71,7 @@ need_ports_stay() {
         is_word "$port" "$network_interfaces" || is_word "${holder##*/}" "$network_interfaces" || continue
         why={{ m("net.dormant", port=v("$port"), upper=v("$upper")) }}
         case $call-${network_differs:-}$network_lacks in check- | apply-) note "also: $why" && continue ;; esac
-        need_failed "$why" {{ m("net.dormant_do", upper=v("$upper")) }}
+        need_failed {{ fault("net.dormant", port=v("$port"), upper=v("$upper")) }} {{ m("net.dormant_do", upper=v("$upper")) }}
     done
 }
 

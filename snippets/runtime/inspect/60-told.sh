@@ -27,7 +27,7 @@ tell_switch() {
     if [ ! -e "$switch/is-kept" ]; then
         why=$(why_not_kept)
         if [ "$call" = apply ]; then stop {{ m("switch.reverted", seconds=v("$1")) }} {{ m("switch.reverted_do", why=v("$why"), again=v("$again")) }}; fi
-        failed {{ m("switch.not_first", seconds=v("$1")) }} help "$why"
+        failed {{ fault("switch.not_first", seconds=v("$1")) }} help "$why"
         return 1
     fi
     if [ "$call" = rollback ]; then return 0; fi

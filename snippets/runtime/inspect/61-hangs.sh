@@ -29,17 +29,18 @@ need_nothing_on() {
         if [ -e "/sys/class/net/$name" ] && network_text | sed 's/#.*//' | grep -q -w -F -e "$name"; then continue; fi
         printf '%s\n' "in use: $name $how"
     done)
-    [ -z "$hanging" ] || need_failed {{ m("net.anew", bridge=v("$1")) }} {{ m("net.anew_do", found=v("$hanging"), again=v("$again")) }}
+    [ -z "$hanging" ] || need_failed {{ fault("net.anew", bridge=v("$1")) }} {{ m("net.anew_do", found=v("$hanging"), again=v("$again")) }}
 }
 
 # need_unused_nic NIC HEIR: nothing that stays behind needs the address on this interface.
 need_unused_nic() {
     strays=$(left_behind "$1" "$2")
-    [ -z "$strays" ] || need_failed {{ m("net.strays", nic=v("$1"), bridge=v("$2")) }} \
+    [ -z "$strays" ] || need_failed {{ fault("net.strays", nic=v("$1"), bridge=v("$2")) }} \
         {{ m("net.strays_do", lines=v("$strays"), nic=v("$1"), bridge=v("$2"), again=v("$again")) }}
     if [ -z "$strays" ]; then tell_unknown "$1" "$2"; fi
     beside=$(routes_behind "$1" | awk '{ printf "%s", ", " $3 " in " $1 }') # classic ifupdown keeps their order
-    [ -z "$beside" ] || [ -n "${is_classic:-}" ] || need_failed {{ m("net.same_network", nic=v("$1"), found=v("${beside#, }")) }} {{ m("net.same_network_do", again=v("$again")) }}
+    [ -z "$beside" ] || [ -n "${is_classic:-}" ] ||
+        need_failed {{ fault("net.same_network", nic=v("$1"), found=v("${beside#, }")) }} {{ m("net.same_network_do", again=v("$again")) }}
 }
 
 # need_unused_address OLD NEW: nothing needs an address that gives way.
@@ -49,7 +50,7 @@ need_unused_address() {
     strays=$({ left_behind "$1" "$2" && routes_cut_off "$1"; } | grep -v -E -e '^(in force: (from|to) |a command of )' \
         -e "^/etc/net/ifaces/($our_names)/ipv" -e '^/etc/default/pveproxy: ALLOW_FROM=')
     if [ "$1" = "$own_now" ] && is_member; then strays={{ m("net.member_by_it", cluster=v("$member_cluster")) }}; fi
-    [ -z "$strays" ] || need_failed {{ m("net.old_address", old=v("$1"), new=v("$2")) }} \
+    [ -z "$strays" ] || need_failed {{ fault("net.old_address", old=v("$1"), new=v("$2")) }} \
         {{ m("net.old_address_do", lines=v("$strays"), again=v("$again")) }}
     if [ -z "$strays" ]; then tell_unknown "$1" "$2"; fi
     keeper=$(ip -o address show to "$1" | awk '{ print $2 }' | grep -v -x -E -e "$our_names")
@@ -84,7 +85,7 @@ need_own_purpose() {
                 if (!(bridge in is_own) && found != "" && !seen[bridge]++) print bridge ":" found
             }
         }')
-    [ -z "$mixed" ] || need_failed {{ m("net.mixed", found=v("$mixed")) }} {{ m("net.mixed_do", again=v("$again")) }}
+    [ -z "$mixed" ] || need_failed {{ fault("net.mixed", found=v("$mixed")) }} {{ m("net.mixed_do", again=v("$again")) }}
 }
 
 # need_cable: the NICs for the node's own address have one, if today's network has.
@@ -98,7 +99,7 @@ need_cable() {
     for lower in "/sys/class/net/$way_out"/lower_*; do
         if has_cable "${lower##*/lower_}"; then way_out="$way_out over ${lower##*/lower_}"; fi
     done
-    need_failed {{ m("net.no_cable", nics=v("$network_nics"), way=v("$way_out")) }} \
+    need_failed {{ fault("net.no_cable", nics=v("$network_nics"), way=v("$way_out")) }} \
         {{ m("net.no_cable_do", nics=v("$network_nics"), again=v("$again")) }}
 }
 

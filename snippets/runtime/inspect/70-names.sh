@@ -26,7 +26,7 @@ need_hosts_kept() {
         /etc/hosts /etc/cloud/cloud.cfg /etc/cloud/cloud.cfg.d/*.cfg | tail -n 1)
     case $cloud_says in
         '' | *[Ff]alse* | *no | *off) ;;
-        *) need {{ m("names.cloud", value=v("$cloud_says")) }} {{ m("names.cloud_do") }} test -e /etc/cloud/cloud-init.disabled ;;
+        *) need {{ check("names.cloud", value=v("$cloud_says")) }} {{ m("names.cloud_do") }} test -e /etc/cloud/cloud-init.disabled ;;
     esac
 }
 
@@ -131,7 +131,7 @@ new_hosts() {
 # expect_names <<END: waits until each name is its address, and back. Lines are as in /etc/hosts.
 expect_names() {
     while read -r name_address name_whole name_short && [ -n "$name_short" ]; do
-        expect {{ m("names.resolves", name=v("$name_short"), address=v("$name_address")) }} 5 \
+        expect {{ check("names.resolves", name=v("$name_short"), address=v("$name_address")) }} 5 \
             {{ m("names.resolves_do", name=v("$name_short")) }} \
             resolves "$name_short" "$name_address" "$name_whole"
     done

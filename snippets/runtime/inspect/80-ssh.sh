@@ -2,6 +2,7 @@
 sshd_accepts() {
     if sshd_error=$(/usr/sbin/sshd -t ${1:+-f "$1"} 2>&1); then return 0; fi
     note "$sshd_error"
+    actual=$sshd_error
     return 1
 }
 

@@ -8,7 +8,7 @@ pmxcfs_is_up() {
 # need_bare_mountpoint: nothing was written to /etc/pve while pmxcfs was down. It would not replace that.
 need_bare_mountpoint() {
     strays=$(pmxcfs_is_up || ls -A /etc/pve 2>/dev/null)
-    need {{ m("cluster.bare", found=v("${strays:-none}")) }} {{ m("cluster.bare_do") }} test -z "$strays"
+    need {{ check("cluster.bare", found=v("${strays:-none}")) }} {{ m("cluster.bare_do") }} test -z "$strays"
 }
 
 # need_database_log: requires that pmxcfs does not write to a deleted write-ahead log, which loses its changes. Opening
@@ -17,7 +17,7 @@ need_database_log() {
     pmxcfs_pid=''
     read -r pmxcfs_pid 2>/dev/null </run/pve-cluster.pid
     if [ -z "$pmxcfs_pid" ]; then return 0; fi
-    need {{ m("cluster.log") }} {{ m("cluster.log_do") }}' '{{ m("cluster.log_todo") }} \
+    need {{ check("cluster.log") }} {{ m("cluster.log_do") }}' '{{ m("cluster.log_todo") }} \
         test -z "$(find "/proc/$pmxcfs_pid/fd" -lname '*/config.db-wal (deleted)' 2>/dev/null)"
 }
 
@@ -50,10 +50,10 @@ need_own_cluster() {
         { [ -n "$other_nodes" ] || [ "$member_nodes" = "$node" ]; }; then
         known_as=$(members | sed -n "s/.*\"$node\":{[^}]*\"ip\":\"\([^\"]*\)\".*/\1/p")
         known_as=${known_as:-${1:-}}
-        need {{ m("cluster.address", cluster=v("$cluster"), address=v("$known_as")) }} {{ m("cluster.address_do", wanted=v("${1:-}")) }} \
+        need {{ check("cluster.address", cluster=v("$cluster"), address=v("$known_as")) }} {{ m("cluster.address_do", wanted=v("${1:-}")) }} \
             test "${1:-$known_as}" = "$known_as"
     else
-        need_failed {{ m("cluster.other", other=v("${member_cluster:--}"), nodes=v("${member_nodes:--}"), node=v("$node"), cluster=v("$cluster")) }} {{ m("cluster.other_do", node=v("$node")) }}" $removed_do"
+        need_failed {{ fault("cluster.other", other=v("${member_cluster:--}"), nodes=v("${member_nodes:--}"), node=v("$node"), cluster=v("$cluster")) }} {{ m("cluster.other_do", node=v("$node")) }}" $removed_do"
     fi
 }
 

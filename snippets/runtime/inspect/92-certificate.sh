@@ -4,7 +4,8 @@ want_certificate() {
     if [ "$phase" = need ] || ! pmxcfs_is_up; then return 0; fi
     certificate=/etc/pve/local/pve-ssl.pem
     if [ ! -s "$certificate" ] || is_of_other_cluster "$certificate"; then
-        differs "$certificate" {{ m("file.change") }} '' make_certificate
+        differs {{ fault("manager.certificate", path=v("$certificate")) }} \
+            "$certificate" {{ m("file.change") }} '' make_certificate
     else
         same "$certificate"
     fi

@@ -10,7 +10,7 @@ network_files() {
     overruling=$(files_that_overrule)
     if [ -n "$overruling" ]; then
         if [ -n "$network_lacks" ]; then
-            need {{ m("net.overruled", files=v("${overruling% }")) }} {{ m("net.overruled_do") }} false
+            [ "$phase" != need ] || need_failed {{ fault("net.overruled", files=v("${overruling% }")) }} {{ m("net.overruled_do") }}
         elif [ "$phase" = want ]; then
             point ok /etc/net/ifaces {{ m("net.overruled_left", files=v("${overruling% }")) }}
         fi
@@ -19,7 +19,9 @@ network_files() {
     # A check changes nothing: what it has found with the requirements still is so.
     [ "$call-$phase" = check-want ] || files_text=$(new_network whole && echo whole)
     case $phase-$files_text in
-        need-*:BOOTPROTO=keep*) need_failed {{ m("net.keep_none", path="/etc/net/ifaces") }} {{ m("net.keep_none_do") }} ;;
+        need-*:BOOTPROTO=keep*)
+            need_failed {{ fault("net.keep_none", path="/etc/net/ifaces") }} {{ m("net.keep_none_do") }}
+            ;;
         *whole) ;;
         *) want_content /etc/net/ifaces '' ;;
     esac
@@ -89,7 +91,7 @@ need_not_disabled() {
     windows=$(cd /etc/net/ifaces && for made in default $network_interfaces; do
         for made_file in $network_names; do set -- "$@" "$made/$made_file"; done
     done && grep -l -s -e "$(printf '\r')" "$@")
-    [ -z "$windows" ] || need_failed {{ m("net.windows", files=v("$windows")) }} {{ m("net.windows_do") }}
+    [ -z "$windows" ] || need_failed {{ fault("net.windows", files=v("$windows")) }} {{ m("net.windows_do") }}
 }
 
 # goes_down BRIDGE: etcnet takes down all that its files have or will have; docker's bridges and the like are none of

@@ -65,14 +65,16 @@ want_interfaces() {
         # Where other files say all that is described, nothing has to be written.
         interfaces=$(cat /etc/network/interfaces && printf x)
         [ "$(new_network whole everywhere)" = "$(network_text | awk 1)" ] ||
-            need {{ m("net.elsewhere", lines=v("$elsewhere")) }} {{ m("net.elsewhere_do") }} false
+            [ "$phase" != need ] || need_failed {{ fault("net.elsewhere", lines=v("$elsewhere")) }} {{ m("net.elsewhere_do") }}
     fi
     case $interfaces in
         unclear:*)
-            [ "$phase" = want ] || need_failed {{ m("net.unclear", lines=v("${interfaces%x}")) }} {{ m("net.unclear_do") }}
+            [ "$phase" = want ] || need_failed {{ fault("net.unclear", lines=v("${interfaces%x}")) }} {{ m("net.unclear_do") }}
             return 0
             ;;
-        *' inet keep'*) need {{ m("net.keep_none", path="/etc/network/interfaces") }} {{ m("net.keep_none_do") }} false ;;
+        *' inet keep'*)
+            [ "$phase" != need ] || need_failed {{ fault("net.keep_none", path="/etc/network/interfaces") }} {{ m("net.keep_none_do") }}
+            ;;
     esac
     want_content /etc/network/interfaces "$interfaces" '' edited
 }

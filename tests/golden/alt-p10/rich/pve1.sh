@@ -17,22 +17,22 @@ root_by_key='prohibit-password' # as this sshd says "by key alone"
 # The steps, in order.
 step_names='host time bridge names packages ssh root-login services trust create manager web watch'
 each_step() {
-    if step host 'the right host, with the right system'; then step_host; fi
+    if step host 'host and system requirements'; then step_host; fi
     if step time 'time zone Europe/Moscow and one time service'; then step_time; fi
     if step bridge 'Ethernet bridge vmbr0 over bond0'; then step_bridge; fi
-    if step names 'names of all nodes'; then step_names; fi
-    if step packages 'sources of packages'; then step_packages; fi
-    if step ssh 'sshd runs, and lets tickets of consoles through'; then step_ssh; fi
-    if step root-login 'root'\''s login through ssh'; then step_root_login; fi
-    if step services 'services that PVE needs'; then step_services; fi
-    if step trust 'root'\''s ssh keys between the nodes'; then step_trust; fi
-    if step create 'cluster rich is created'; then step_create; fi
+    if step names 'host names of all nodes'; then step_names; fi
+    if step packages 'APT repositories'; then step_packages; fi
+    if step ssh 'sshd, with console ticket forwarding'; then step_ssh; fi
+    if step root-login 'root login over SSH'; then step_root_login; fi
+    if step services 'services that Proxmox VE needs'; then step_services; fi
+    if step trust 'root SSH keys between the nodes'; then step_trust; fi
+    if step create 'create cluster rich'; then step_create; fi
     if step manager 'web interface and its services'; then step_manager; fi
-    if step web 'who reaches the web interface'; then step_web; fi
-    if step watch 'this node says when it is no longer as described'; then step_watch; fi
+    if step web 'access to the web interface'; then step_web; fi
+    if step watch 'drift detection'; then step_watch; fi
 }
 
-# This is the right host, with the right system, and has room for all that a run writes.
+# Checks that this is the right host with the right system, and that it has enough disk space for a run.
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # all that follows are requirements
     need_space /etc /root /var/lib /var/log # room for all that a run writes
@@ -41,12 +41,13 @@ step_host() {
     need_no_rival NetworkManager systemd-networkd networking # no second program manages the network
 }
 
-# Nodes whose clocks differ refuse one another's certificates and tickets. One time service is to set the clock.
+# Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
 step_time() {
     # need_clock SECONDS: the clock is past that, when this PVE appeared, and not more than a day behind the last run
     need_clock 1625097600 # 2021-07-01
-    # need WHAT WHAT-TO-DO COMMAND...: the command succeeds
-    need 'the system knows the time zone Europe/Moscow' 'Install the package tzdata.' test -f /usr/share/zoneinfo/Europe/Moscow
+    # need [--fault ID TEXT] CONDITION ADVICE COMMAND...: requires that the command succeeds
+    need --fault 'time.zone_known|zone=Europe/Moscow' 'time zone Europe/Moscow is not installed' \
+        'time zone Europe/Moscow is installed' 'Install the tzdata package.' test -f /usr/share/zoneinfo/Europe/Moscow
     # want_link PATH TARGET: the path is a symbolic link to what is at the target
     want_link /etc/localtime /usr/share/zoneinfo/Europe/Moscow
     want_setting /etc/sysconfig/clock ZONE Europe/Moscow # a NAME=VALUE line in a file that exists
@@ -58,16 +59,20 @@ ntpd /etc/ntpd.conf server ntp2.example.org
 END
 }
 
-# The bridge that guests are connected to. The node's own address moves from the NIC to the bridge: with one on both,
-# the node would reach nobody. systemd restores the old network unless the new one passes the node's own test.
+# Guests are connected to this bridge. The node's address moves from the NIC to the bridge, because with an address on
+# both the node would be unreachable. systemd restores the old network unless the new one passes the node's
+# connectivity test.
 step_bridge() {
-    need 'etcnet is installed (/etc/net/ifaces)' 'This target uses etcnet for its network: install the package etcnet, or set another target.' test -d /etc/net/ifaces
+    need --fault 'net.etcnet' 'etcnet is not installed (/etc/net/ifaces is missing)' \
+        'etcnet is installed (/etc/net/ifaces)' 'This target configures its network with etcnet. Install the etcnet package, or set another target.' test -d /etc/net/ifaces
     # need_not_disabled: etcnet can bring up our interfaces: it reads no file with Windows line ends
     need_not_disabled
-    need 'etcnet supports BRIDGE_OPTIONS' 'Update etcnet (apt-get install etcnet), then run the script again. This version ignores BRIDGE_OPTIONS: its bridges would wait 15 seconds before they forward anything.' \
+    need --fault 'net.bridge_options' 'this etcnet version does not support BRIDGE_OPTIONS' \
+        'etcnet supports BRIDGE_OPTIONS' 'Update etcnet (apt-get install etcnet), then run the script again. Without BRIDGE_OPTIONS, bridges would wait 15 seconds before they forward traffic.' \
         grep -r -q -s -F -w -e BRIDGE_OPTIONS /etc/net/scripts
     # Scripts up to 0.2.0 try a network in the profile "pvegen"; apply waits for the end of that.
-    need 'etcnet uses no profile (/etc/net/profile)' 'With a profile, the plain files do not apply. Make the profile'\''s files the plain ones and remove /etc/net/profile, then run the script again.' \
+    need --fault 'net.no_profile' 'etcnet uses a profile (/etc/net/profile)' \
+        'etcnet uses no profile (/etc/net/profile)' 'A profile overrides the files that this script manages. Rename the profile'\''s files to the standard names, remove /etc/net/profile, then run the script again.' \
         test -z "$(grep -s -v -x -e default -e pvegen /etc/net/profile)"
     # need_interface NAME UPPERS: a wired interface that nothing but our own bridges and bonds uses
     need_interface eno3 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
@@ -97,18 +102,22 @@ END
     want_command iptables -t nat -A POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE
     want_command iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1
     expect_bond_ports # fails verify if a bond port has no link
-    # expect WHAT SECONDS HINT COMMAND...: the command succeeds, once all is applied, within these seconds
-    expect 'gateway 10.20.0.1 answers' "$limit_network" \
-        'Is the cable in the right port, the VLAN correct, the gateway up? See: ip neigh; bridge link' \
+    # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
+    expect --fault 'net.gateway|gateway=10.20.0.1' 'gateway 10.20.0.1 does not respond' \
+        'gateway 10.20.0.1 responds' "$limit_network" \
+        'Check the cable, the switch port, the VLAN and the gateway. See: ip neigh; bridge link' \
         answers 10.20.0.1
-    expect 'gateway 2001:db8:20::1 answers' "$limit_network" \
-        'Is the cable in the right port, the VLAN correct, the gateway up? See: ip neigh; bridge link' \
+    expect --fault 'net.gateway|gateway=2001:db8:20::1' 'gateway 2001:db8:20::1 does not respond' \
+        'gateway 2001:db8:20::1 responds' "$limit_network" \
+        'Check the cable, the switch port, the VLAN and the gateway. See: ip neigh; bridge link' \
         answers 2001:db8:20::1
-    expect 'name server 10.20.0.1 is in /etc/resolv.conf' "$limit_network" \
-        'See what writes /etc/resolv.conf: ls -l /etc/resolv.conf; resolvconf -l' \
+    expect --fault 'net.nameserver|server=10.20.0.1' 'DNS server 10.20.0.1 is missing from /etc/resolv.conf' \
+        'DNS server 10.20.0.1 is in /etc/resolv.conf' "$limit_network" \
+        'Find out which program writes /etc/resolv.conf: ls -l /etc/resolv.conf; resolvconf -l' \
         uses_nameserver 10.20.0.1
-    expect 'name server 2001:db8:20::1 is in /etc/resolv.conf' "$limit_network" \
-        'See what writes /etc/resolv.conf: ls -l /etc/resolv.conf; resolvconf -l' \
+    expect --fault 'net.nameserver|server=2001:db8:20::1' 'DNS server 2001:db8:20::1 is missing from /etc/resolv.conf' \
+        'DNS server 2001:db8:20::1 is in /etc/resolv.conf' "$limit_network" \
+        'Find out which program writes /etc/resolv.conf: ls -l /etc/resolv.conf; resolvconf -l' \
         uses_nameserver 2001:db8:20::1
     want_units required boot network # start at boot ("run": and run now); "present": if they are there
 }
@@ -254,7 +263,7 @@ eno3/options:TYPE=eth
 END
 }
 
-# pmxcfs does not start if the node's own name resolves to a loopback address, so lines that say so are corrected.
+# pmxcfs does not start if the node's name resolves to a loopback address, so such entries are corrected.
 step_names() {
     further_addresses='pve1=10.20.0.111'
     want_hosts <<'END' # /etc/hosts gives these names these addresses, and no others
@@ -264,8 +273,8 @@ step_names() {
 END
 }
 
-# Where apt finds packages; nothing is installed. What offers the same packages from elsewhere is turned off and stays
-# in its file.
+# Configures the APT repositories; nothing is installed. Other entries for the same packages are disabled, not
+# removed.
 step_packages() {
     # want_source KIND FILE <<END: has packages of this kind (proxmox, ceph, system
     want_source system /etc/apt/sources.list.d/pvegen-system.list <<'END'
@@ -274,10 +283,11 @@ rpm [p10] http://10.20.0.9/mirror p10/branch/noarch classic
 END
 }
 
-# The nodes reach one another by sshd, and consoles get their ticket through it, in LC_PVE_TICKET.
+# The nodes reach each other over SSH, and consoles receive their ticket through it, in LC_PVE_TICKET.
 step_ssh() {
-    need 'sshd accepts its present configuration' \
-        'sshd -t says what is wrong. Otherwise nobody could log in after its next start.' sshd_accepts
+    need --fault 'ssh.fine' 'the sshd configuration is invalid' \
+        'the sshd configuration is valid' \
+        'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change sshd
     # A member that was set up by hand may have such a line already.
     # want_block PATH TAG first|last|end [COMMAND...] <<END: the file has these lines between two markers of ours
@@ -294,18 +304,22 @@ END
     want_units required run sshd
 }
 
-# pvecm sets PermitRootLogin to yes without a word: before it runs, a line with the right value is put in front.
+# pvecm silently sets PermitRootLogin to yes. To prevent that, a line with the described value is first added at the
+# top of sshd_config.
 step_root_login() {
-    need 'sshd accepts its present configuration' \
-        'sshd -t says what is wrong. Otherwise nobody could log in after its next start.' sshd_accepts
+    need --fault 'ssh.fine' 'the sshd configuration is invalid' \
+        'the sshd configuration is valid' \
+        'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change sshd
     want_root_login prohibit-password # sshd lets root in like this; "keep" is as before pvecm
     settle sshd systemctl reload-or-restart sshd
-    expect 'PermitRootLogin is as described' 5 \
+    expect --fault 'ssh.root_login' 'PermitRootLogin differs from the description' \
+        'PermitRootLogin is as described' 5 \
         'See: sshd -T | grep -i permitrootlogin' has_root_login
 }
 
-# What Proxmox VE builds on runs, and pve-cluster, which provides /etc/pve. corosync is started by pvecm.
+# Starts the services that Proxmox VE depends on, and pve-cluster, which provides /etc/pve. pvecm starts corosync
+# later.
 step_services() {
     need_bare_mountpoint # nothing was written to /etc/pve while pmxcfs was down
     want_no_example # removes the example configuration of corosync's package
@@ -313,13 +327,14 @@ step_services() {
     want_units required run pve-cluster
 }
 
-# Proxmox VE runs commands on other nodes as root, by key. pvecm makes these keys; who joins needs one before.
+# Proxmox VE runs commands on other nodes as root, with SSH keys. pvecm creates these keys, but a joining node needs
+# its key earlier.
 step_trust() {
     # want_no_block PATH TAG: removes our lines with this tag, which an earlier description may have put there
     want_no_block /root/.ssh/known_hosts keys
 }
 
-# pvecm says "done" too early, and exits with 0 even if it fails. So the result is read from pmxcfs.
+# pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
     need_own_cluster 10.20.0.11 # a node in a cluster is in this one, by its name and address
     need_earlier_steps 10.20.0.11 # what pvecm needs of steps that --only or --from leaves out
@@ -330,22 +345,24 @@ step_create() {
     expect_links # tells of each link of corosync that does not work
 }
 
-# The web interface runs, with the services behind it and a valid certificate, and guests start at boot.
+# Makes sure that the web interface and its services run with a valid certificate, and that guests start at boot.
 step_manager() {
     want_units present run pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-firewall pvefw-logger pve-ha-lrm
     want_units present run pve-ha-crm qmeventd pve-lxc-syscalld
     want_units present boot pve-guests
     want_certificate # this node's certificate is there, and of the cluster's authority
-    expect 'the API answers on https://10.20.0.11:8006' "$limit_api" \
+    expect --fault 'manager.api|address=10.20.0.11' 'the API does not respond on https://10.20.0.11:8006' \
+        'the API responds on https://10.20.0.11:8006' "$limit_api" \
         'See: systemctl status pveproxy pvedaemon; journalctl -b -u pveproxy; ss -tln sport = 8006' api_answers 10.20.0.11
-    expect 'the web interface shows the certificate that the other nodes know' "$limit_api" \
-        'Its certificate is new, but pveproxy has not read it: the other nodes'\'' web interfaces cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.20.0.11
+    expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
+        'the web interface presents the certificate that the other nodes expect' "$limit_api" \
+        'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.20.0.11
     expect_logins # has verify log in to every node that is up, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi
 }
 
-# Only the described addresses get an answer from the web interface and the API. The nodes are always among them: they
-# pass on to one another what they are asked.
+# Only the described addresses may use the web interface and the API. The nodes are always included, because they
+# forward requests to each other.
 step_web() {
     # need_let_in POLICY ALLOW DENY
     need_let_in deny '127.0.0.0/8 ::1/128 10.20.0.0/24 2001:db8:20::/64 10.20.0.11/32 10.20.0.12/32 10.20.0.13/32' ''
@@ -358,8 +375,8 @@ END
     settle pveproxy systemctl restart pveproxy spiceproxy
 }
 
-# People edit files, packages bring their own, services die, certificates end. A timer runs verify (Sun 03:00). Root
-# gets one mail when something is no longer as described, and one when all is well again.
+# A systemd timer runs verify (Sun 03:00) to detect manual edits, package changes, failed services and expiring
+# certificates. Root gets one mail when the node drifts from the description, and one when that is resolved.
 step_watch() {
     # want_watch EVERY: asks for a timer of systemd that has the newest script look that often
     want_watch 'Sun 03:00'
@@ -375,6 +392,6 @@ watch_before=''
 watch_metrics='/srv/metrics'
 
 # ===========================================================================
-# Here ends what is about this node. All below is the same in every script that needs it, and pvegen runtime prints
-# it, too: read it once; after that it is enough to compare the digests at the beginning of its parts.
+# The node-specific part ends here. The code below is identical in every script that uses it, and pvegen runtime
+# prints it. Review it once; after that, compare the digest at the start of each part.
 

@@ -16,19 +16,19 @@ root_by_key='prohibit-password' # as this sshd says "by key alone"
 # The steps, in order.
 step_names='host time bridge names ssh root-login services trust create manager'
 each_step() {
-    if step host 'the right host, with the right system'; then step_host; fi
+    if step host 'host and system requirements'; then step_host; fi
     if step time 'one time service'; then step_time; fi
     if step bridge 'Ethernet bridge vmbr0 over eth0'; then step_bridge; fi
-    if step names 'names of all nodes'; then step_names; fi
-    if step ssh 'sshd runs, and lets tickets of consoles through'; then step_ssh; fi
-    if step root-login 'root'\''s login through ssh'; then step_root_login; fi
-    if step services 'services that PVE needs'; then step_services; fi
-    if step trust 'root'\''s ssh keys between the nodes'; then step_trust; fi
-    if step create 'cluster small is created'; then step_create; fi
+    if step names 'host names of all nodes'; then step_names; fi
+    if step ssh 'sshd, with console ticket forwarding'; then step_ssh; fi
+    if step root-login 'root login over SSH'; then step_root_login; fi
+    if step services 'services that Proxmox VE needs'; then step_services; fi
+    if step trust 'root SSH keys between the nodes'; then step_trust; fi
+    if step create 'create cluster small'; then step_create; fi
     if step manager 'web interface and its services'; then step_manager; fi
 }
 
-# This is the right host, with the right system, and has room for all that a run writes.
+# Checks that this is the right host with the right system, and that it has enough disk space for a run.
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # all that follows are requirements
     need_space /etc /root /var/lib /var/log # room for all that a run writes
@@ -38,26 +38,27 @@ step_host() {
     need_no_rival NetworkManager systemd-networkd network # no second program manages the network
 }
 
-# Nodes whose clocks differ take one another's certificates and tickets for invalid. Two time services would both set
-# the clock.
+# Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
 step_time() {
     # need_clock SECONDS: the clock is past that, when this PVE appeared, and not more than a day behind the last run
     need_clock 1730419200 # 2024-11-01
     want_time_service '' chronyd ntpd systemd-timesyncd </dev/null # one of these units keeps the time
 }
 
-# The bridge that guests are connected to. The node's own address is on the bridge; the NIC is its port and has no
-# address. systemd restores the old network unless the new one passes the node's own test.
+# Guests are connected to this bridge. The node's address is on the bridge; the NIC is its port and has no address.
+# systemd restores the old network unless the new one passes the node's connectivity test.
 step_bridge() {
     need_interface eth0 'vmbr0' # a wired interface that nothing but our own bridges and bonds uses
-    # need WHAT WHAT-TO-DO COMMAND...: the command succeeds
-    need '/etc/network/interfaces.new has no pending changes of the web interface' 'Apply or discard them in the web interface (the node, Network): they would replace our file at the next boot.' test ! -e /etc/network/interfaces.new
+    # need [--fault ID TEXT] CONDITION ADVICE COMMAND...: requires that the command succeeds
+    need --fault 'net.no_new' 'the web interface has pending network changes in /etc/network/interfaces.new' \
+        'there are no pending network changes in /etc/network/interfaces.new' 'Apply or revert them in the web interface (Node > Network). Otherwise they would replace the described configuration at the next boot.' test ! -e /etc/network/interfaces.new
     on_change network # this service reads the files that follow, and is told of changes
     switch_network # the files say what is described, and all of it runs
     need_name_servers # they do not come by a lease alone, which ends where the way out is described
-    # expect WHAT SECONDS HINT COMMAND...: the command succeeds, once all is applied, within these seconds
-    expect 'gateway 10.0.0.1 answers' "$limit_network" \
-        'Is the cable in the right port, the VLAN correct, the gateway up? See: ip neigh; bridge link' \
+    # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
+    expect --fault 'net.gateway|gateway=10.0.0.1' 'gateway 10.0.0.1 does not respond' \
+        'gateway 10.0.0.1 responds' "$limit_network" \
+        'Check the cable, the switch port, the VLAN and the gateway. See: ip neigh; bridge link' \
         answers 10.0.0.1
     # want_units required|present run|boot UNIT...: start at boot ("run": and run now); "present": if they are there
     want_units present boot networking ifupdown2.networking
@@ -89,7 +90,7 @@ iface vmbr0 inet static
 END
 }
 
-# pmxcfs does not start if the node's own name resolves to a loopback address, so lines that say so are corrected.
+# pmxcfs does not start if the node's name resolves to a loopback address, so such entries are corrected.
 step_names() {
     want_hosts <<'END' # /etc/hosts gives these names these addresses, and no others
 10.0.0.11 pve1.example.org pve1
@@ -97,10 +98,11 @@ step_names() {
 END
 }
 
-# The nodes reach one another by sshd, and consoles get their ticket through it, in LC_PVE_TICKET.
+# The nodes reach each other over SSH, and consoles receive their ticket through it, in LC_PVE_TICKET.
 step_ssh() {
-    need 'sshd accepts its present configuration' \
-        'sshd -t says what is wrong. Otherwise nobody could log in after its next start.' sshd_accepts
+    need --fault 'ssh.fine' 'the sshd configuration is invalid' \
+        'the sshd configuration is valid' \
+        'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change sshd
     # A member that was set up by hand may have such a line already.
     # want_block PATH TAG first|last|end [COMMAND...] <<END: the file has these lines between two markers of ours
@@ -117,18 +119,22 @@ END
     want_units required run sshd
 }
 
-# pvecm sets PermitRootLogin to yes without a word: before it runs, a line with the right value is put in front.
+# pvecm silently sets PermitRootLogin to yes. To prevent that, a line with the described value is first added at the
+# top of sshd_config.
 step_root_login() {
-    need 'sshd accepts its present configuration' \
-        'sshd -t says what is wrong. Otherwise nobody could log in after its next start.' sshd_accepts
+    need --fault 'ssh.fine' 'the sshd configuration is invalid' \
+        'the sshd configuration is valid' \
+        'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change sshd
     want_root_login keep # sshd lets root in like this; "keep" is as before pvecm
     settle sshd systemctl reload-or-restart sshd
-    expect 'PermitRootLogin is as described' 5 \
+    expect --fault 'ssh.root_login' 'PermitRootLogin differs from the description' \
+        'PermitRootLogin is as described' 5 \
         'See: sshd -T | grep -i permitrootlogin' has_root_login
 }
 
-# What Proxmox VE builds on runs, and pve-cluster, which provides /etc/pve. corosync is started by pvecm.
+# Starts the services that Proxmox VE depends on, and pve-cluster, which provides /etc/pve. pvecm starts corosync
+# later.
 step_services() {
     need_bare_mountpoint # nothing was written to /etc/pve while pmxcfs was down
     want_no_example # removes the example configuration of corosync's package
@@ -136,13 +142,14 @@ step_services() {
     want_units required run pve-cluster
 }
 
-# Proxmox VE runs commands on other nodes as root, by key. pvecm makes these keys; who joins needs one before.
+# Proxmox VE runs commands on other nodes as root, with SSH keys. pvecm creates these keys, but a joining node needs
+# its key earlier.
 step_trust() {
     # want_no_block PATH TAG: removes our lines with this tag, which an earlier description may have put there
     want_no_block /root/.ssh/known_hosts keys
 }
 
-# pvecm says "done" too early, and exits with 0 even if it fails. So the result is read from pmxcfs.
+# pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
     need_own_cluster 10.0.0.11 # a node in a cluster is in this one, by its name and address
     need_earlier_steps 10.0.0.11 # what pvecm needs of steps that --only or --from leaves out
@@ -152,21 +159,23 @@ step_create() {
     expect_links # tells of each link of corosync that does not work
 }
 
-# The web interface runs, with the services behind it and a valid certificate, and guests start at boot.
+# Makes sure that the web interface and its services run with a valid certificate, and that guests start at boot.
 step_manager() {
     want_units present run pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-firewall pvefw-logger pve-ha-lrm
     want_units present run pve-ha-crm qmeventd pve-lxc-syscalld
     want_units present boot pve-guests
     want_certificate # this node's certificate is there, and of the cluster's authority
-    expect 'the API answers on https://10.0.0.11:8006' "$limit_api" \
+    expect --fault 'manager.api|address=10.0.0.11' 'the API does not respond on https://10.0.0.11:8006' \
+        'the API responds on https://10.0.0.11:8006' "$limit_api" \
         'See: systemctl status pveproxy pvedaemon; journalctl -b -u pveproxy; ss -tln sport = 8006' api_answers 10.0.0.11
-    expect 'the web interface shows the certificate that the other nodes know' "$limit_api" \
-        'Its certificate is new, but pveproxy has not read it: the other nodes'\'' web interfaces cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.0.0.11
+    expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
+        'the web interface presents the certificate that the other nodes expect' "$limit_api" \
+        'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.0.0.11
     expect_logins # has verify log in to every node that is up, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi
 }
 
 # ===========================================================================
-# Here ends what is about this node. All below is the same in every script that needs it, and pvegen runtime prints
-# it, too: read it once; after that it is enough to compare the digests at the beginning of its parts.
+# The node-specific part ends here. The code below is identical in every script that uses it, and pvegen runtime
+# prints it. Review it once; after that, compare the digest at the start of each part.
 

@@ -16,22 +16,22 @@ root_by_key='without-password' # as this sshd says "by key alone"
 # The steps, in order.
 step_names='host time bridge mirror names ssh root-login rrdcached stub services trust create manager'
 each_step() {
-    if step host 'the right host, with the right system'; then step_host; fi
+    if step host 'host and system requirements'; then step_host; fi
     if step time 'one time service'; then step_time; fi
     if step bridge 'Ethernet bridge vmbr0 over eth0'; then step_bridge; fi
     if step mirror 'copy of vmbr0 in /etc/network/interfaces'; then step_mirror; fi
-    if step names 'names of all nodes'; then step_names; fi
-    if step ssh 'sshd runs, and lets tickets of consoles through'; then step_ssh; fi
-    if step root-login 'root'\''s login through ssh'; then step_root_login; fi
-    if step rrdcached 'rrdcached, as PVE needs it'; then step_rrdcached; fi
-    if step stub 'no example configuration of corosync'; then step_stub; fi
-    if step services 'services that PVE needs'; then step_services; fi
-    if step trust 'root'\''s ssh keys between the nodes'; then step_trust; fi
-    if step create 'cluster small is created'; then step_create; fi
+    if step names 'host names of all nodes'; then step_names; fi
+    if step ssh 'sshd, with console ticket forwarding'; then step_ssh; fi
+    if step root-login 'root login over SSH'; then step_root_login; fi
+    if step rrdcached 'rrdcached configuration'; then step_rrdcached; fi
+    if step stub 'remove corosync'\''s example configuration'; then step_stub; fi
+    if step services 'services that Proxmox VE needs'; then step_services; fi
+    if step trust 'root SSH keys between the nodes'; then step_trust; fi
+    if step create 'create cluster small'; then step_create; fi
     if step manager 'web interface and its services'; then step_manager; fi
 }
 
-# This is the right host, with the right system, and has room for all that a run writes.
+# Checks that this is the right host with the right system, and that it has enough disk space for a run.
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # all that follows are requirements
     need_space /etc /root /var/lib /var/log # room for all that a run writes
@@ -40,8 +40,7 @@ step_host() {
     need_no_rival NetworkManager systemd-networkd networking # no second program manages the network
 }
 
-# Nodes whose clocks differ take one another's certificates and tickets for invalid. Two time services would both set
-# the clock.
+# Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
 step_time() {
     # need_clock SECONDS: the clock is past that, when this PVE appeared, and not more than a day behind the last run
     need_clock 1459468800 # 2016-04-01
@@ -49,24 +48,28 @@ step_time() {
     want_time_service 'systemd-timesyncd' ntpd openntpd chronyd systemd-timesyncd </dev/null
 }
 
-# The bridge that guests are connected to. The node's own address moves from the NIC to the bridge: with one on both,
-# the node would reach nobody. systemd restores the old network unless the new one passes the node's own test.
+# Guests are connected to this bridge. The node's address moves from the NIC to the bridge, because with an address on
+# both the node would be unreachable. systemd restores the old network unless the new one passes the node's
+# connectivity test.
 step_bridge() {
-    # need WHAT WHAT-TO-DO COMMAND...: the command succeeds
-    need 'etcnet is installed (/etc/net/ifaces)' 'This target uses etcnet for its network: install the package etcnet, or set another target.' test -d /etc/net/ifaces
+    # need [--fault ID TEXT] CONDITION ADVICE COMMAND...: requires that the command succeeds
+    need --fault 'net.etcnet' 'etcnet is not installed (/etc/net/ifaces is missing)' \
+        'etcnet is installed (/etc/net/ifaces)' 'This target configures its network with etcnet. Install the etcnet package, or set another target.' test -d /etc/net/ifaces
     # need_not_disabled: etcnet can bring up our interfaces: it reads no file with Windows line ends
     need_not_disabled
     # Scripts up to 0.2.0 try a network in the profile "pvegen"; apply waits for the end of that.
-    need 'etcnet uses no profile (/etc/net/profile)' 'With a profile, the plain files do not apply. Make the profile'\''s files the plain ones and remove /etc/net/profile, then run the script again.' \
+    need --fault 'net.no_profile' 'etcnet uses a profile (/etc/net/profile)' \
+        'etcnet uses no profile (/etc/net/profile)' 'A profile overrides the files that this script manages. Rename the profile'\''s files to the standard names, remove /etc/net/profile, then run the script again.' \
         test -z "$(grep -s -v -x -e default -e pvegen /etc/net/profile)"
     need_interface eth0 'vmbr0' # a wired interface that nothing but our own bridges and bonds uses
     need_commands brctl # they are installed
     on_change network # this service reads the files that follow, and is told of changes
     switch_network # the files say what is described, and all of it runs
     need_name_servers # they do not come by a lease alone, which ends where the way out is described
-    # expect WHAT SECONDS HINT COMMAND...: the command succeeds, once all is applied, within these seconds
-    expect 'gateway 10.0.0.1 answers' "$limit_network" \
-        'Is the cable in the right port, the VLAN correct, the gateway up? See: ip neigh; bridge link' \
+    # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
+    expect --fault 'net.gateway|gateway=10.0.0.1' 'gateway 10.0.0.1 does not respond' \
+        'gateway 10.0.0.1 responds' "$limit_network" \
+        'Check the cable, the switch port, the VLAN and the gateway. See: ip neigh; bridge link' \
         answers 10.0.0.1
     want_units required boot network # start at boot ("run": and run now); "present": if they are there
 }
@@ -107,8 +110,8 @@ eth0/options~TYPE=eth
 END
 }
 
-# PVE of early 2016 reads the bridges from Debian's file /etc/network/interfaces, which nothing else uses here; later
-# versions read etcnet's own files. The copy is made from the same data, once.
+# Proxmox VE releases from early 2016 read the bridges from /etc/network/interfaces, which nothing else on this system
+# uses. Later releases read the etcnet files. The copy is generated from the same description.
 step_mirror() {
     [ "$phase" = want ] || ! package_older pve-common 4.0.63 || mirror=yes
     if [ -n "${mirror:-}" ]; then
@@ -128,11 +131,11 @@ iface vmbr0 inet static
 	bridge_fd 0
 END
     elif [ "$phase" = want ]; then
-        same 'this pve-common reads etcnet'\''s own files' # says that it is as it should be
+        same 'this version of pve-common reads the etcnet files directly' # says that it is as it should be
     fi
 }
 
-# pmxcfs does not start if the node's own name resolves to a loopback address, so lines that say so are corrected.
+# pmxcfs does not start if the node's name resolves to a loopback address, so such entries are corrected.
 step_names() {
     want_hosts <<'END' # /etc/hosts gives these names these addresses, and no others
 10.0.0.11 pve1.example.org pve1
@@ -140,10 +143,11 @@ step_names() {
 END
 }
 
-# The nodes reach one another by sshd, and consoles get their ticket through it, in LC_PVE_TICKET.
+# The nodes reach each other over SSH, and consoles receive their ticket through it, in LC_PVE_TICKET.
 step_ssh() {
-    need 'sshd accepts its present configuration' \
-        'sshd -t says what is wrong. Otherwise nobody could log in after its next start.' sshd_accepts
+    need --fault 'ssh.fine' 'the sshd configuration is invalid' \
+        'the sshd configuration is valid' \
+        'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change sshd
     # A member that was set up by hand may have such a line already.
     # want_block PATH TAG first|last|end [COMMAND...] <<END: the file has these lines between two markers of ours
@@ -160,18 +164,22 @@ END
     want_units required run sshd
 }
 
-# pvecm sets PermitRootLogin to yes without a word: before it runs, a line with the right value is put in front.
+# pvecm silently sets PermitRootLogin to yes. To prevent that, a line with the described value is first added at the
+# top of sshd_config.
 step_root_login() {
-    need 'sshd accepts its present configuration' \
-        'sshd -t says what is wrong. Otherwise nobody could log in after its next start.' sshd_accepts
+    need --fault 'ssh.fine' 'the sshd configuration is invalid' \
+        'the sshd configuration is valid' \
+        'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change sshd
     want_root_login keep # sshd lets root in like this; "keep" is as before pvecm
     settle sshd systemctl reload-or-restart sshd
-    expect 'PermitRootLogin is as described' 5 \
+    expect --fault 'ssh.root_login' 'PermitRootLogin differs from the description' \
+        'PermitRootLogin is as described' 5 \
         'See: sshd -T | grep -i permitrootlogin' has_root_login
 }
 
-# rrdcached keeps the measurements for the web interface's graphs. In this release a file has to tell it where.
+# rrdcached stores the data for the graphs in the web interface. This release needs a configuration file that says
+# where.
 step_rrdcached() {
     on_change rrdcached
     # want_copy PATH SOURCE...: the file is a copy of the first source that exists
@@ -184,26 +192,28 @@ step_rrdcached() {
     if [ "$unit_load" = loaded ]; then settle rrdcached systemctl restart rrdcached; fi
 }
 
-# corosync's package installs an example as its configuration. pve-cluster would take it for a cluster's when it first
-# starts, and pvecm create would always refuse.
+# The corosync package installs an example configuration. At its first start pve-cluster would treat that as a real
+# cluster, and pvecm create would then always refuse.
 step_stub() {
     want_no_example # removes the example configuration of corosync's package
 }
 
-# What Proxmox VE builds on runs, and pve-cluster, which provides /etc/pve. corosync is started by pvecm.
+# Starts the services that Proxmox VE depends on, and pve-cluster, which provides /etc/pve. pvecm starts corosync
+# later.
 step_services() {
     need_bare_mountpoint # nothing was written to /etc/pve while pmxcfs was down
     want_units present run syslogd rrdcached ksmtuned crond lxcfs cgmanager nfslock rpcbind
     want_units required run pve-cluster
 }
 
-# Proxmox VE runs commands on other nodes as root, by key. pvecm makes these keys; who joins needs one before.
+# Proxmox VE runs commands on other nodes as root, with SSH keys. pvecm creates these keys, but a joining node needs
+# its key earlier.
 step_trust() {
     # want_no_block PATH TAG: removes our lines with this tag, which an earlier description may have put there
     want_no_block /root/.ssh/known_hosts keys
 }
 
-# pvecm says "done" too early, and exits with 0 even if it fails. So the result is read from pmxcfs.
+# pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
     need_own_cluster 10.0.0.11 # a node in a cluster is in this one, by its name and address
     need_earlier_steps 10.0.0.11 # what pvecm needs of steps that --only or --from leaves out
@@ -212,20 +222,22 @@ step_create() {
     expect_quorum # waits until this node is in the cluster, with quorum; then copies what can bring back a dead one
 }
 
-# The web interface runs, with the services behind it and a valid certificate, and guests start at boot.
+# Makes sure that the web interface and its services run with a valid certificate, and that guests start at boot.
 step_manager() {
     want_units present run pvedaemon pveproxy pvestatd spiceproxy pve-firewall pvefw-logger pve-ha-lrm pve-ha-crm
     want_units present run pve-manager
     want_certificate # this node's certificate is there, and of the cluster's authority
-    expect 'the API answers on https://10.0.0.11:8006' "$limit_api" \
+    expect --fault 'manager.api|address=10.0.0.11' 'the API does not respond on https://10.0.0.11:8006' \
+        'the API responds on https://10.0.0.11:8006' "$limit_api" \
         'See: systemctl status pveproxy pvedaemon; journalctl -b -u pveproxy; ss -tln sport = 8006' api_answers 10.0.0.11
-    expect 'the web interface shows the certificate that the other nodes know' "$limit_api" \
-        'Its certificate is new, but pveproxy has not read it: the other nodes'\'' web interfaces cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.0.0.11
+    expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
+        'the web interface presents the certificate that the other nodes expect' "$limit_api" \
+        'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.0.0.11
     expect_logins # has verify log in to every node that is up, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi
 }
 
 # ===========================================================================
-# Here ends what is about this node. All below is the same in every script that needs it, and pvegen runtime prints
-# it, too: read it once; after that it is enough to compare the digests at the beginning of its parts.
+# The node-specific part ends here. The code below is identical in every script that uses it, and pvegen runtime
+# prints it. Review it once; after that, compare the digest at the start of each part.
 
