@@ -11,7 +11,7 @@ from pathlib import Path
 REPOSITORY = Path(__file__).parents[1]
 RELEASES = ("e5175a1", "36bbfb3", "6464c695", "9929fbd0")
 """Every released commit, oldest first."""
-LAST_RELEASE = "6464c695"
+LAST_RELEASE = RELEASES[-1]
 
 
 def check_out_release(folder: Path) -> Path:
@@ -21,14 +21,18 @@ def check_out_release(folder: Path) -> Path:
     return folder
 
 
+def export_release(commit: str, folder: Path, *paths: str) -> Path:
+    """Extracts these paths of a released commit into FOLDER, and returns FOLDER."""
+    archive = subprocess.run(["git", "-C", REPOSITORY, "archive", commit, *paths], check=True, capture_output=True)
+    subprocess.run(["tar", "-x", "-C", folder], input=archive.stdout, check=True)
+    return folder
+
+
 @functools.cache
 def build_with_release(commit: str, description: str) -> dict[str, str]:
     """Builds a description with a released version of pvegen, and returns {name of the script without .sh: text}."""
     with tempfile.TemporaryDirectory() as folder:
-        sources = subprocess.run(
-            ["git", "-C", REPOSITORY, "archive", commit, "pvegen", "snippets"], check=True, capture_output=True
-        )
-        subprocess.run(["tar", "-x", "-C", folder], input=sources.stdout, check=True)
+        export_release(commit, Path(folder), "pvegen", "snippets")
         Path(folder, "cluster.toml").write_text(description, "utf-8")
         # "-m" imports from the working directory first. The cache must not outlive the sources that it describes.
         build = [sys.executable, "-m", "pvegen", "build", "--no-lint", "cluster.toml", "-o", "dist"]

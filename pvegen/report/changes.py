@@ -110,9 +110,9 @@ def format_diff_json(told: DiffReport) -> str:
         "reverted": dict(told.reverted),
         "built_otherwise": list(told.before.scripts),
         "runtime_changed": parts.old != parts.new if (parts := told.before.parts) else None,
-        "hands_changed": parts.hands if parts else None,
+        "hands_changed": parts.is_state_changing_code_changed if parts else None,
         "chapters_changed": list(parts.chapters) if parts else None,
-        "own_parts_changed": list(parts.own) if parts else None,
+        "own_parts_changed": list(parts.node_parts) if parts else None,
     }
     return json.dumps(whole, indent=2, ensure_ascii=False) + "\n"
 
@@ -155,11 +155,11 @@ def _format_footer(told: DiffReport) -> list[str]:
     if told.before.scripts:
         scripts = ", ".join(told.before.scripts)
         lines.append(_said("built_otherwise", scripts=scripts, version=told.before.version, this=__version__))
-    if parts and parts.own:
-        lines.append(_said("own_changed", scripts=", ".join(parts.own)))
+    if parts and parts.node_parts:
+        lines.append(_said("own_changed", scripts=", ".join(parts.node_parts)))
     if parts and parts.old != parts.new:
         lines.append(_said("runtime_changed", old=parts.old or _said("runtime_none"), new=parts.new))
-        lines.append(_said("hands_changed" if parts.hands else "hands_same"))
+        lines.append(_said("hands_changed" if parts.is_state_changing_code_changed else "hands_same"))
     if parts and parts.chapters:
         lines.append(_said("chapters_changed", names=", ".join(parts.chapters)))
     return lines

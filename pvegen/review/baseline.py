@@ -54,9 +54,9 @@ def load_built_baseline(output: Path, cluster: str, targets: Targets, snippets: 
     plans = plan_scripts(view, targets.load(view.description.cluster.target))
     scripts = [renderer.render_script(one) for one in plans]
     otherwise, name = tuple(_find_differing_scripts(folder, scripts)), escape_unprintable(str(folder.place))
-    return Baseline(
-        name, view, folder.manifest.version, otherwise, compare_script_parts(folder.place, scripts), tuple(plans)
-    )
+    made = {f"{script.node}.sh": script.text for script in scripts}
+    built = {name: path.read_text("utf-8", "replace") for name in made if (path := folder.place / name).is_file()}
+    return Baseline(name, view, folder.manifest.version, otherwise, compare_script_parts(built, made), tuple(plans))
 
 
 def _find_differing_scripts(folder: beside.BuiltFolder, scripts: list[RenderedScript]) -> list[str]:

@@ -1,98 +1,89 @@
-"""Which parts of built scripts are others now: the nodes' own, chapters, the runtime, and in it what changes nodes."""
+"""Finds which parts of built scripts have changed: the node-specific part, the chapters or the runtime.
+
+Parts are located by their marker lines (`# CHAPTER`, `# RUNTIME`, `# HANDS`, `# INSPECT`), so comments can be
+reworded freely. The comments that are searched for below belong to released scripts, which never change.
+"""
 
 from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Iterator
-from pathlib import Path
+from collections.abc import Mapping
 from typing import NamedTuple
 
-from pvegen.shell.render import RenderedScript
-
-_RUNTIME = re.compile(r"^# RUNTIME (.*) \S+\n", re.MULTILINE)
-# Up to pvegen 0.1.0 it had no digest, and was another in each script.
-_EARLIER = "# The runtime: the same in every script."
-_DIGEST = re.compile(r"\Adigest='.*'$", re.MULTILINE)
-# What scripts share is in sections, each below a line of dashes.
-_SECTION = re.compile(r"^(?=# -----)", re.MULTILINE)
-_CHAPTER = re.compile(r"^# CHAPTER (\S+) \w+\n", re.MULTILINE)
-_HANDS = re.compile(r"^# HANDS \w+\n", re.MULTILINE)
-_EYES = "\n# The eyes: "
+_DIGEST_LINE = re.compile(r"\Adigest='.*'$", re.MULTILINE)
+# Each section of the shared code starts with a line of dashes.
+_SECTION_START = re.compile(r"^(?=# -----)", re.MULTILINE)
+_CHAPTER_MARKER = re.compile(r"^# CHAPTER (\S+) \w+\n", re.MULTILINE)
+_RUNTIME_MARKER = re.compile(r"^# RUNTIME (.*) \S+\n", re.MULTILINE)
+_STATE_CHANGING_MARKER = re.compile(r"^# HANDS \w+\n", re.MULTILINE)
+# Scripts of pvegen 0.3.0 have a comment instead of the marker.
+_READ_ONLY_MARKER = re.compile(r"^# (?:INSPECT$|The eyes: )", re.MULTILINE)
+# The runtime of pvegen 0.1.0 has no marker, and differs from script to script.
+_RUNTIME_COMMENT_0_1 = "# The runtime: the same in every script."
 
 
 class PartChanges(NamedTuple):
-    """What is another than in a folder that was built.
+    """The differences between two builds of the same description.
 
-    old, new: the runtime's version, manager and digest, the same where it is the same, old "" where it had none; hands:
-    whether in it more has changed than what looks and speaks; chapters: the names of those that are others or new; own:
-    the scripts whose own part is made otherwise of the very same cluster.
+    `old` and `new` identify the runtime by version, network manager and checksum. They are equal if it is unchanged,
+    and `old` is "" for pvegen 0.1.0. `chapters` are the new or changed chapters. `node_parts` are the scripts whose
+    node-specific part changed.
     """
 
     old: str
     new: str
-    hands: bool
+    is_state_changing_code_changed: bool
     chapters: tuple[str, ...]
-    own: tuple[str, ...]
+    node_parts: tuple[str, ...]
+
+    @property
+    def has_changes(self) -> bool:
+        """Whether any part has changed."""
+        return self.old != self.new or bool(self.chapters or self.node_parts)
 
 
-def compare_script_parts(place: Path, scripts: list[RenderedScript]) -> PartChanges:
-    """What changed from the scripts in a folder to those that are made of the same cluster now."""
-    made = {f"{script.node}.sh": script.text for script in scripts}
-    # What is as it was made needs no look at its parts.
-    built = {name: text for name, text in _read_built_scripts(place, list(made)) if text != made[name]}
-    first = next(iter(made.values()))
-    now, hands = _identify_runtime(first), _extract_state_changing_code(first)
-    # One that was left behind by an earlier build counts.
-    old = next((one for one in map(_identify_runtime, built.values()) if one != now), now)
-    chapters = {name for file in built for name, _ in _extract_chapters(made[file]) - _extract_chapters(built[file])}
+def compare_script_parts(old_scripts: Mapping[str, str], new_scripts: Mapping[str, str]) -> PartChanges:
+    """Compares two builds of one description, each given as {file name: text}. Missing old scripts are skipped."""
+    changed = {name: (old_scripts[name], new) for name, new in new_scripts.items() if old_scripts.get(name, new) != new}
+    current = _identify_runtime(next(iter(new_scripts.values())))
+    # A single script that is left from an earlier build is enough to count as a runtime change.
+    runtimes = ((_identify_runtime(old), _identify_runtime(new)) for old, new in changed.values())
+    old_runtime, new_runtime = next(((old, new) for old, new in runtimes if old != new), (current, current))
+    chapters = {name for old, new in changed.values() for name, _ in _extract_chapters(new) - _extract_chapters(old)}
     return PartChanges(
-        old,
-        now,
-        any(_extract_state_changing_code(text) != hands for text in built.values()),
+        old_runtime,
+        new_runtime,
+        any(_extract_state_changing_code(old) != _extract_state_changing_code(new) for old, new in changed.values()),
         tuple(sorted(chapters)),
-        tuple(name for name, text in built.items() if _extract_node_part(text) != _extract_node_part(made[name])),
+        tuple(name for name, (old, new) in changed.items() if _extract_node_part(old) != _extract_node_part(new)),
     )
 
 
-def _read_built_scripts(place: Path, names: list[str]) -> Iterator[tuple[str, str]]:
-    """The scripts that are there, by name."""
-    for name in names:
-        try:
-            yield name, (place / name).read_text("utf-8", errors="replace")
-        except OSError:
-            continue
+def _identify_runtime(script: str) -> str:
+    """Returns the version, network manager and actual checksum of a script's runtime, or "" if it has no marker."""
+    marker = _RUNTIME_MARKER.search(script)
+    return f"{marker[1]} {hashlib.sha256(script[marker.end() :].encode()).hexdigest()}" if marker else ""
 
 
-def _identify_runtime(text: str) -> str:
-    """Which runtime a script has, by what stands in it."""
-    found = _RUNTIME.search(text)
-    return f"{found[1]} {hashlib.sha256(text[found.end() :].encode()).hexdigest()}" if found else ""
-
-
-def _extract_state_changing_code(text: str) -> str:
-    """All of a script's runtime that can change a node: what is below the line HANDS, but for the eyes."""
-    found = _HANDS.search(text)
-    if not found:
+def _extract_state_changing_code(script: str) -> str:
+    """Returns the runtime code that can modify a node: all below the HANDS marker except the read-only section."""
+    marker = _STATE_CHANGING_MARKER.search(script)
+    if not marker:
         return ""
-    left, is_eyes = "", False
-    for section in _SECTION.split(text[found.end() :]):
-        # Below the line of dashes that ends what they are called.
-        if not is_eyes and _EYES not in section:
-            left += section
-        is_eyes = _EYES in section
-    return left
+    first, *others = _SECTION_START.split(script[marker.end() :])
+    return "".join([first, *(section for section in others if not _READ_ONLY_MARKER.search(section))])
 
 
-def _extract_chapters(text: str) -> set[tuple[str, str]]:
-    """The names and texts of a script's chapters."""
-    found = ((_CHAPTER.search(section), section) for section in _SECTION.split(text))
-    return {(name[1], section[name.end() :]) for name, section in found if name}
+def _extract_chapters(script: str) -> set[tuple[str, str]]:
+    """Returns (name, text) for each chapter of a script."""
+    sections = ((_CHAPTER_MARKER.search(section), section) for section in _SECTION_START.split(script))
+    return {(marker[1], section[marker.end() :]) for marker, section in sections if marker}
 
 
-def _extract_node_part(text: str) -> str:
-    """A script's own part, without the digest of the whole."""
-    found = _RUNTIME.search(text)
-    own = text[: found.start()] if found else text.partition(_EARLIER)[0]
-    own = "".join(section for section in _SECTION.split(own) if not _CHAPTER.search(section))
-    return _DIGEST.sub("", own.partition("\n")[2])
+def _extract_node_part(script: str) -> str:
+    """Returns the node-specific part of a script, without the checksum line."""
+    marker = _RUNTIME_MARKER.search(script)
+    head = script[: marker.start()] if marker else script.partition(_RUNTIME_COMMENT_0_1)[0]
+    head = "".join(section for section in _SECTION_START.split(head) if not _CHAPTER_MARKER.search(section))
+    return _DIGEST_LINE.sub("", head.partition("\n")[2])

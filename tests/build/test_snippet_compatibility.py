@@ -1,0 +1,96 @@
+"""Custom snippets copied from the last release must keep building with today's pvegen, not the packed 0.2.0."""
+
+from __future__ import annotations
+
+import re
+import shutil
+import tomllib
+from collections.abc import Iterable
+from pathlib import Path
+
+import pytest
+import workstation
+from history import LAST_RELEASE, export_release
+
+from pvegen.build import build_clusters
+from pvegen.describe.derivation.views import View
+from pvegen.shell.legacy import find_command_words, find_legacy_snippets
+from pvegen.shell.site import find_unused_snippets
+from pvegen.shell.snippets import Messages, find_snippets_folder
+
+OVERRIDABLE = ("steps", "files", "messages")
+FUNCTION = re.compile(r"^([a-z_][a-z0-9_]*) ?\(\)", re.MULTILINE)
+
+
+@pytest.fixture(scope="module")
+def release(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """The snippets of the last release, and descriptions that were valid for it."""
+    paths = ("snippets", "examples", "tests/fixtures/descriptions", "tests/golden/rich.toml")
+    return export_release(LAST_RELEASE, tmp_path_factory.mktemp("release"), *paths)
+
+
+@pytest.fixture(scope="module")
+def views(release: Path) -> list[View]:
+    # Of all targets, only pve-9 supports every key of this description.
+    rich = release / "tests/golden/rich.toml"
+    rich.write_text(rich.read_text("utf-8").replace('"alt-p11"', '"pve-9"'), "utf-8")
+    ceph = workstation.small(target="pve-9").replace('/24"\n', '/24"\nceph_disks = ["/dev/disk/by-id/ata-DISK_1"]\n')
+    ceph += '[ceph]\nmonitors = ["pve1", "pve2", "pve3"]\nnetwork = "10.0.0.0/24"\n'
+    qdevice = workstation.small(target="pve-9", nodes=["pve1", "pve2"]) + '[qdevice]\naddress = "10.0.0.9"\n'
+    for name, text in {"ceph.toml": ceph, "qdevice.toml": qdevice}.items():
+        (release / name).write_text(text, "utf-8")
+    paths = [path for path in sorted(release.rglob("*.toml")) if "snippets" not in path.relative_to(release).parts]
+    return [view for view in map(workstation.view, paths) if len(view.nodes) <= 5]
+
+
+def copy_snippets(release: Path, site: Path, folders: Iterable[str] = OVERRIDABLE) -> Path:
+    for folder in folders:
+        shutil.copytree(release / "snippets" / folder, site / folder)
+    return site
+
+
+def list_shared_functions(snippets: Path) -> set[str]:
+    paths = [path for folder in ("runtime", "chapters", "shared") for path in (snippets / folder).rglob("*.sh")]
+    return {name for path in paths for name in FUNCTION.findall(path.read_text("utf-8"))}
+
+
+def test_no_released_file_is_unused_or_needs_the_fallback(release: Path, tmp_path: Path) -> None:
+    site = copy_snippets(release, tmp_path)
+    assert find_legacy_snippets(str(site)) == []
+    assert find_unused_snippets(site) == []
+
+
+def test_functions_that_released_steps_call_still_exist(release: Path) -> None:
+    removed = list_shared_functions(release / "snippets") - list_shared_functions(Path(find_snippets_folder()))
+    steps = {path.name: path.read_text("utf-8") for path in (release / "snippets/steps").glob("*.sh")}
+    assert len(steps) > 20
+    assert {name: calls for name, text in steps.items() if (calls := removed & {*find_command_words(text)})} == {}
+
+
+def test_released_message_keys_still_exist(release: Path) -> None:
+    paths = (release / "snippets/messages").rglob("*.toml")
+    keys = {key for path in paths for key in tomllib.loads(path.read_text("utf-8"))}
+    assert len(keys) > 100
+    assert keys - Messages([find_snippets_folder()], "en").fields.keys() == set()
+
+
+@pytest.mark.parametrize("folders", [("steps", "files"), ("messages",)], ids="+".join)
+def test_released_snippets_render_complete_scripts(
+    release: Path, views: list[View], tmp_path: Path, folders: tuple[str, ...]
+) -> None:
+    """Each script must include the chapters that define the functions which its steps call."""
+    site = copy_snippets(release, tmp_path / "site", folders)
+    functions = list_shared_functions(release / "snippets")
+    renderer = workstation.Renderer(site)
+    scripts = {script.own: script for view in views for script in workstation.rendered(view, renderer)}
+    for script in scripts.values():
+        steps = script.own.partition("\neach_step() {")[2]
+        assert steps and (functions & {*find_command_words(steps)}) - {*FUNCTION.findall(script.text)} == set()
+    used = {snippet for script in scripts.values() for _, snippet in script.origins}
+    assert {f"steps/{path.name}" for path in (release / "snippets/steps").glob("*.sh")} - used == set()
+
+
+def test_released_snippets_build_runbooks_and_helper_scripts(release: Path, tmp_path: Path) -> None:
+    site = copy_snippets(release, tmp_path / "site")
+    views = [workstation.view(release / "examples" / name) for name in ("company.toml", "mypve.toml")]
+    assert build_clusters(views, tmp_path / "dist", check=False, lint=False, snippets=site) == 0
