@@ -56,11 +56,11 @@ class Catalogue:
     @property
     def codes(self) -> list[str]:
         """All codes, in ascending order."""
-        return sorted(_read_message_tables(self._folders[-1], "mistakes-*"))
+        return sorted(_read_message_tables(self._folders[-1], "errors-*"))
 
     def get_entry(self, code: str) -> Entry:
         """The texts of a code; KeyError for an unknown one."""
-        if found := self._merge_table("mistakes-*", code):
+        if found := self._merge_table("errors-*", code):
             return Entry(code, **found)
         raise KeyError(code)
 

@@ -15,7 +15,7 @@ from pvegen.describe.model.description import Description
 
 FOLDER = Path(__file__).parent / "mistakes"
 EXACT = re.compile(
-    r"(?P<how>Write|Write on its first line|Add a line|State it|Did you mean):\s(?!key = )(?P<line>.+)|Did you mean (?P<word>[^?]+)\?(?: Known: .*)?",
+    r"(?P<how>Write|Add this as the first line|Add a line|Set the address|Did you mean):\s(?!key = )(?P<line>.+)|Did you mean (?P<word>[^?]+)\?(?: Known targets: .*)?",
     re.DOTALL,
 )
 # Of these it is the line that is to be removed, or the table, and not a character.
@@ -23,14 +23,14 @@ LINES = {"PVE051", "PVE148", "PVE152"}
 # A table that takes the place of a line.
 TABLE = re.compile(
     r"(?:Write (?P<line>.+) instead, and|Remove it, and|Remove this line, change that one to (?P<other>.+), and)"
-    r" add below the last line of this table:\n(?P<table>.+)",
+    r" add this after the last line of the current table:\n(?P<table>.+)",
     re.DOTALL,
 )
 AT_THE_END = re.compile(
-    r"Remove (?:it, and|\w+\. .+\.) (?:add|State that) at the end of the file:\n(?P<table>.+)", re.DOTALL
+    r"Remove (?:it, and|\w+\. .+\.) (?:add|Add) this at the end of the file:\n(?P<table>.+)", re.DOTALL
 )
-REMOVED = re.compile(r"Remove it(?:: .*|\.|, up to line (?P<last>\d+), or begin each line with #\.)")
-MOVED = re.compile(r"Remove the header and what is below it, and write below (?P<header>\S+): (?P<line>.+)")
+REMOVED = re.compile(r"Remove it(?:: .*|\.|, up to line (?P<last>\d+), or start each line with #\.)")
+MOVED = re.compile(r"Remove this header and its keys, and add this to (?P<header>\S+): (?P<line>.+)")
 HEADER = re.compile(r"Write (?P<header>.+) above it, on a line of its own \(line (?P<rows>.+)\)\.")
 # With these, people have met a next mistake.
 FOLLOWED = {
@@ -47,7 +47,8 @@ FOLLOWED = {
     "syntax_two_equals_signs", "syntax_node_with_single_brackets_twice", "type_boolean_in_other_words",
     "watch_with_an_address", "key_as_a_table", "commands_and_comments_of_a_shell", "table_beside_a_value",
     "nodes_with_interfaces", "choice_by_a_name_of_others", "other_words_and_signs", "nodes_listed_in_the_cluster",
-    "value_node_name_with_an_underscore", "value_node_name_with_domain", "unknown_key", "syntax_header_not_closed",
+    "value_node_name_with_an_underscore", "value_node_name_with_domain", "unknown_key", "proxmox_option_names", "proxmox_property_strings",
+    "syntax_header_not_closed",
 }  # fmt: skip
 # These leave it to people what to write: nobody can tell what was meant.
 NOT_GUESSED = {"value_timezone_abbreviation", "value_timezone_sign"}
@@ -108,7 +109,7 @@ def follow(path: Path) -> bool:
         written = advice["word"] or advice["line"]
         if advice["how"] == "Add a line":
             lines.insert(row + 1, written)
-        elif advice["how"] == "Write on its first line":
+        elif advice["how"] == "Add this as the first line":
             lines.insert(0, written)
         elif re.match(r'[\w."-]+ *= *\S|\[+[a-z]', written):
             lines[row] = written

@@ -263,7 +263,7 @@ def test_a_new_target_is_one_new_file(name: str, tmp_path: Path) -> None:
     (tmp_path / "cluster.toml").write_text(text_for("rich", neighbour).replace(f'"{neighbour}"', f'"{name}"'), "utf-8")
 
     without = workstation.pvegen("build", cwd=tmp_path)
-    assert without.returncode == 1 and f'error PVE502: There is no target "{name}"' in without.stderr
+    assert without.returncode == 1 and f'error PVE502: Unknown target "{name}"' in without.stderr
     assert workstation.pvegen("check", "--targets", "mine", cwd=tmp_path).returncode == 0
     told = workstation.pvegen("targets", "diff", neighbour, name, "--targets", "mine", cwd=tmp_path)
     assert f"\n{len(changes) - 1} of " in told.stdout, told.stdout

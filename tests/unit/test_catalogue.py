@@ -66,7 +66,7 @@ def test_numbers_of_any_length_can_be_shown() -> None:
 
 def test_a_second_language_falls_back_to_english(tmp_path: Path) -> None:
     (tmp_path / "report.toml").write_text('[report]\nerror = "ошибка"\n', "utf-8")
-    (tmp_path / "mistakes-keys.toml").write_text('[PVE101]\ntitle = "неизвестный ключ"\n', "utf-8")
+    (tmp_path / "errors-keys.toml").write_text('[PVE101]\ntitle = "неизвестный ключ"\n', "utf-8")
     both = catalogue.Catalogue([str(tmp_path), str(PACKAGE / "messages" / "en")])
     assert both.get_topic("report")["error"] == "ошибка"
     assert both.get_topic("report")["warning"] == "warning"

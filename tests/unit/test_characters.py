@@ -2,10 +2,20 @@
 
 from __future__ import annotations
 
+import subprocess
+import sys
+from pathlib import Path
+
 import pytest
 
+from pvegen.describe.load import load_description_text
 from pvegen.describe.model import characters
 
+NODE = """
+format = 1
+cluster = { name = "mypve", target = "pve-9", domain = "example.org" }
+node = [{ name = "pve1", address = "10.0.0.251/24", gateway = "10.0.0.1", nic = "eth0" }]
+"""
 PLAIN = set(" !#%&()*+,-./0123456789:;<=>?@ABCDEFGHIJKLMNOPQRSTUVWXYZ[]^_abcdefghijklmnopqrstuvwxyz{|}~")
 
 
@@ -31,3 +41,23 @@ def test_every_character_that_is_not_plain_is_a_fault() -> None:
 )
 def test_each_kind_of_fault_is_told_once(text: str, codes: list[str]) -> None:
     assert [fault.code for fault in characters.find_character_faults(text)] == codes
+
+
+@pytest.mark.parametrize("space", ["\u00a0", "\u2007", "\u202f"])
+def test_no_break_space_is_accepted_only_in_comments(space: str) -> None:
+    def list_codes(tables: str) -> list[str]:
+        return [one.code for one in load_description_text("cluster.toml", NODE + tables).mistakes]
+
+    assert list_codes(f'[[group]]\nname = "ops"\ncomment = "Room{space}3"\n') == []
+    assert list_codes(f'[[group]]\nname = "ops"\ncomment = "Room 3{space}"\n') == ["PVE127"]
+    assert list_codes(f'[[group]]\nname = "o{space}ps"\n') == ["PVE128"]
+    ldap = '[[realm]]\nname = "dir"\ntype = "ldap"\nserver1 = "10.0.0.7"\nuser_attr = "uid"\n'
+    assert list_codes(f'{ldap}base_dn = "ou=a{space}b"\n') == ["PVE128"]
+
+
+def test_no_break_space_reaches_the_script_encoded(tmp_path: Path) -> None:
+    description = tmp_path / "cluster.toml"
+    description.write_text(NODE + '[[group]]\nname = "ops"\ncomment = "Room\u00a03"\n', "utf-8")
+    subprocess.run([sys.executable, "-m", "pvegen", "build"], cwd=tmp_path, check=True, capture_output=True)
+    script = (tmp_path / "dist/mypve/pve1.sh").read_text("ascii")
+    assert "Room%C2%A03" in script

@@ -47,23 +47,23 @@ def refuse(*_: object, **__: object) -> None:
     [
         (
             lambda path, _: None,
-            "x.toml: error PVE001: There is no file x.toml.\n"
-            "  help: Check the name and the folder, or begin a description: pvegen init",
+            "x.toml: error PVE001: The file x.toml does not exist.\n"
+            "  help: Check the path, or create a description: pvegen init",
         ),
         (
             lambda path, patch: (path.write_text(ONE), patch.setattr("builtins.open", refuse)),
             "x.toml: error PVE002: x.toml cannot be read: Permission denied.\n"
-            "  help: Check its permissions, or give the description on standard input: pvegen check - < FILE",
+            "  help: Check its permissions, or pass the description on standard input: pvegen check - < FILE",
         ),
         (
             lambda path, _: path.mkdir(),
             "x.toml: error PVE003: x.toml is a folder.\n"
-            "  help: Name the description in it, such as x.toml/cluster.toml.",
+            "  help: Specify the description file in it, such as x.toml/cluster.toml.",
         ),
         (
             lambda path, _: os.mkfifo(path),
             "x.toml: error PVE004: x.toml is a named pipe, not a file.\n"
-            "  help: Write the description into a file, or give it on standard input: pvegen check - < FILE",
+            "  help: Save the description to a file, or pass it on standard input: pvegen check - < FILE",
         ),
     ],
     ids=["PVE001", "PVE002", "PVE003", "PVE004"],
@@ -85,23 +85,23 @@ def test_file_that_is_none(
         (
             b"#" * (1024 * 1024 + 1),
             "x.toml: error PVE005: The file is larger than 1048576 bytes.\n"
-            "  help: Check that it is a description; one of a thousand nodes has about 100,000 bytes.",
+            "  help: Check that this is the right file. Even a description of a thousand nodes has only about 100,000 bytes.",
         ),
         (
             'format = 1\nname = "узел"\n'.encode("cp1251"),
-            "x.toml:2:9: error PVE006: Byte 9 of this line (0xf3) is not UTF-8, which TOML is written in.\n"
+            "x.toml:2:9: error PVE006: Byte 9 of this line (0xf3) is not valid UTF-8. TOML files must be UTF-8.\n"
             '  2 | name = "\\xf3\\xe7\\xe5\\xeb"\n'
             "    |         ^^^^\n"
-            "  help: Save the file as UTF-8: in most editors File, Save As, Encoding. If it looks wrong there, first "
-            "open it in the encoding that it was written in, such as Windows-1251.",
+            "  help: Save the file as UTF-8 (in most editors: File, Save As, Encoding). If the text looks garbled, "
+            "first reopen the file in its original encoding, such as Windows-1251.",
         ),
         (
             b"format = 1\n\0\n",
-            "x.toml:2:1: error PVE010: This line has a NUL byte: the file is not a text file, or is damaged.\n"
+            "x.toml:2:1: error PVE010: This line contains a NUL byte, so the file is binary or damaged.\n"
             "  2 | \\x00\n"
             "    | ^^^^\n"
-            "  help: Check that it is the right file and a complete copy. If PowerShell added to it (>>), save it as UTF-8 "
-            "from an editor.",
+            "  help: Check that this is the right file and a complete copy. If you appended to it with PowerShell (>>), "
+            "save it as UTF-8 in an editor.",
         ),
     ],
     ids=["PVE005", "PVE006", "PVE010"],
@@ -114,8 +114,8 @@ def test_bytes_that_are_no_description(tmp_path: Path, data: bytes, expected: st
 def test_no_file_named() -> None:
     loaded = load_descriptions([])[0]
     assert report.render_report([(loaded.source, loaded.mistakes)]).split("\n\n")[0] == (
-        "cluster.toml: error PVE011: No file is named, and there is no cluster.toml here.\n"
-        "  help: Name one (pvegen check FILE), or begin one: pvegen init"
+        "cluster.toml: error PVE011: No file was specified, and there is no cluster.toml in the current folder.\n"
+        "  help: Specify a file (pvegen check FILE), or create one: pvegen init"
     )
 
 
@@ -124,10 +124,10 @@ def test_two_descriptions_of_one_cluster(tmp_path: Path) -> None:
         (tmp_path / name).write_text(ONE)
     loaded = load_descriptions(["a.toml", "b.toml"])[1]
     assert report.render_report([(loaded.source, loaded.mistakes)]).split("\n\n")[0] == (
-        'b.toml:3:8: error PVE012: The cluster "mypve" is described by a.toml too, and both would be built into one folder.\n'
+        'b.toml:3:8: error PVE012: The cluster "mypve" is also described in a.toml, so both would be built into the same folder.\n'
         '  3 | name = "mypve"\n'
         "    |        ^^^^^^^\n"
-        "  help: Give one of them another name, or build them into two folders (-o DIR)."
+        "  help: Rename one of the clusters, or build them into separate folders (-o DIR)."
     )
 
 
@@ -142,7 +142,7 @@ BOND = NODE.format(1).replace("eth0", "bond0") + '[[node.bond]]\nname = "bond0"\
             "corosync",
             {"links": 2},
             '[[link]]\nnetwork = "10.1.0.0/24"\nnumber = 2\n' + "".join((NODE + LINKED).format(n) for n in (1, 2, 3)),
-            "x.toml:10:10: error PVE504: Link 2 is not possible on alt-p11: its links go from 0 to 1.\n"
+            "x.toml:10:10: error PVE504: alt-p11 does not support link 2; its links are numbered 0 to 1.\n"
             "  10 | number = 2\n"
             "     |          ^\n"
             "  help: Use at most 2 links, numbered 0 to 1.",

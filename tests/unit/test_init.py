@@ -140,7 +140,7 @@ def test_on_a_terminal_it_asks_and_asks_again(tmp_path: Path) -> None:
     os.close(slave)
     os.close(master)
     assert asked.returncode == 0, told
-    assert b'Did you mean "pve-9"?' in told and b"cannot be the name of a cluster" in told
+    assert b'Did you mean "pve-9"?' in told and b"is not a valid cluster name" in told
     view = load_description(tmp_path / "cluster.toml").view
     assert view is not None
     assert (view.description.cluster.name, view.description.cluster.target) == ("mine", "pve-8")

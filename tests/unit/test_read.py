@@ -185,7 +185,7 @@ def test_reading_that_stops_after_many_mistakes_of_grammar_says_so(tmp_path: Pat
     lines = b"".join(b"x%d = a b =\n" % number for number in range(400))
     loaded = load_description(written(tmp_path, GOOD + lines))
     assert [mistake.code for mistake in loaded.mistakes] == ["PVE023"] * 150 + ["PVE036"]
-    assert "Reading stopped here" in report.render_report([(loaded.source, loaded.mistakes)])
+    assert "Parsing stopped here" in report.render_report([(loaded.source, loaded.mistakes)])
 
 
 def test_reading_of_a_large_file_stops_earlier(tmp_path: Path) -> None:

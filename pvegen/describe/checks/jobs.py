@@ -96,25 +96,30 @@ def _check_backup_job(context: CheckContext, here: Path, job: Backup) -> None:
             context.report("PVE956", (*here, name), "key", key=name)
 
 
+def _may_have_retention(context: CheckContext, here: Path, table: object) -> bool:
+    """Return whether a job or storage sets a retention key, or tried to set one that has an error."""
+    return any(getattr(table, name) is not None or not context.is_valid((*here, name)) for name in storages.KEEP)
+
+
 def _check_backup_storage(context: CheckContext, here: Path, job: Backup) -> None:
     """Whether the storage can hold backups on every node that makes some, and whether old ones go."""
     path = (*here, "storage")
     if not context.is_valid(path, ("storage",)):
         return
-    kept = any(getattr(job, name) is not None for name in storages.KEEP)
+    has_retention = _may_have_retention(context, here, job)
     number, storage = next(
         ((i, one) for i, one in enumerate(context.description.storage) if one.id == job.storage), (0, None)
     )
     if storage is None:
         if job.storage not in storages.OWN:
             context.report("PVE951", path, value=job.storage, table="storage")
-        if not kept:
+        if not has_retention:
             context.report("PVE958", here, "key", value=job.storage)
         return
     where: Path = ("storage", number)
     if context.is_valid((*where, "type"), (*where, "content")) and "backup" not in storages.get_content_types(storage):
         context.report("PVE667", path, value=job.storage, first=LineReference((*where, "id")))
-    if not kept and not any(getattr(storage, name) is not None for name in storages.KEEP):
+    if not has_retention and not _may_have_retention(context, where, storage):
         context.report("PVE958", here, "key", value=job.storage)
     makers = [job.node] if job.node else [node.name for node in context.view.nodes]
     without = [name for name in makers if storage.nodes and name not in storage.nodes]

@@ -6,6 +6,7 @@ from typing import Any
 
 from pvegen.describe.diagnostics import suggestions
 from pvegen.describe.diagnostics.examples import could_accept_value, suggest_key_line
+from pvegen.describe.diagnostics.proxmox_keys import diagnose_proxmox_option, find_renamed_option
 from pvegen.describe.diagnostics.unsupported_keys import diagnose_unsupported_key
 from pvegen.describe.document.source import Path
 from pvegen.describe.document.toml import format_toml_value, get_toml_type_name
@@ -96,6 +97,13 @@ class UnknownKeyExplainer:
         if wrong := characters.find_character_faults(name):
             likely = characters.replace_lookalike_letters(name)
             return wrong, likely if likely in kind.KEYS else None
+        if renamed := find_renamed_option(kind, path, name):
+            misspelt, meant = self._diagnose_misspelt_key(
+                kind.KEYS[renamed], (*path, renamed), data[name], renamed not in data
+            )
+            return [misspelt], meant
+        if fault := diagnose_proxmox_option(kind, path, name, data[name], self._data):
+            return [fault], next(iter(fault.facts.get("keys", ())), None)
         if fault := diagnose_unsupported_key(path, name, data[name], self._data) or self._diagnose_tables_listed_as_key(
             kind, path, name, data[name]
         ):

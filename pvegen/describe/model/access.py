@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pvegen.describe.model import kinds
 from pvegen.describe.model import kinds_cluster as own
-from pvegen.describe.model.declarations import LEFT, Table, declare_key, declare_option
+from pvegen.describe.model.declarations import Table, declare_key, declare_option
 from pvegen.describe.model.kinds import ListOf
 from pvegen.pve import access as known
 
@@ -24,9 +24,9 @@ class Realm(Table):
     )
     comment: str | None = declare_option(own.TEXT, "Its name in the login dialog.", '"Our domain"')
     default: bool | None = declare_option(kinds.BOOLEAN, "Whether the login dialog selects it.", "true")
-    domain: str | None = declare_option(kinds.DOMAIN, "`ad`: the domain.", '"corp.example.org"', derived="")
+    domain: str | None = declare_option(kinds.DOMAIN, "`ad`: the domain.", '"corp.example.org"', unmanaged=False)
     server1: str | None = declare_option(
-        kinds.SERVER, "`ad`, `ldap`: the server.", '"dc1.corp.example.org"', derived=""
+        kinds.SERVER, "`ad`, `ldap`: the server.", '"dc1.corp.example.org"', unmanaged=False
     )
     server2: str | None = declare_option(kinds.SERVER, "`ad`, `ldap`: the fallback server.", '"dc2.corp.example.org"')
     port: int | None = declare_option(kinds.make_integer_kind(1, 65535), "`ad`, `ldap`: the servers' port.", "636")
@@ -43,10 +43,10 @@ class Realm(Table):
         own.DIRECTORY,
         "`ldap`: where in the directory to search for users.",
         '"ou=people,dc=example,dc=org"',
-        derived="",
+        unmanaged=False,
     )
     user_attr: str | None = declare_option(
-        own.ATTRIBUTE, "`ldap`: the attribute that holds the login.", '"uid"', derived=""
+        own.ATTRIBUTE, "`ldap`: the attribute that holds the login.", '"uid"', unmanaged=False
     )
     bind_dn: str | None = declare_option(
         own.DIRECTORY,
@@ -69,14 +69,15 @@ class Realm(Table):
         "`ad`, `ldap`: time of the daily import of users and groups from the directory.",
         '"04:00"',
         "`/etc/pve/jobs.cfg`: `realm-sync: sync-<name>`, `schedule`",
-        derived="by hand: `pveum realm sync`",
+        derived="run `pveum realm sync` manually",
+        unmanaged=False,
     )
     sync_scope: str | None = declare_option(
         kinds.make_choice_kind("users", "groups", "both"),
         "`ad`, `ldap`: what is imported at `sync_time`.",
         '"users"',
         "`/etc/pve/jobs.cfg`: `scope`",
-        derived=LEFT + "; a new sync imports both",
+        derived="a new sync imports both",
     )
     sync_removes: tuple[str, ...] | None = declare_option(
         ListOf(kinds.make_choice_kind("acl", "entry", "properties")),
@@ -84,28 +85,28 @@ class Realm(Table):
         "entry itself (`entry`), properties changed here (`properties`).",
         '["acl", "entry"]',
         "`/etc/pve/jobs.cfg`: `remove-vanished`",
-        derived=LEFT + "; a new sync removes nothing",
+        derived="a new sync removes nothing",
     )
     issuer_url: str | None = declare_option(
         own.WORD,
         "`openid`: the provider.",
         '"https://login.example.org/realms/main"',
         "`issuer-url`",
-        derived="",
+        unmanaged=False,
     )
     client_id: str | None = declare_option(
         own.WORD,
         "`openid`: the client ID at the provider. The client key is not in the description.",
         '"pve"',
         "`client-id`",
-        derived="",
+        unmanaged=False,
     )
     username_claim: str | None = declare_option(
         own.WORD,
         "`openid`: the claim that becomes the user name; cannot be changed later.",
         '"username"',
         "`username-claim`",
-        derived="",
+        unmanaged=False,
     )
     autocreate: bool | None = declare_option(
         kinds.BOOLEAN,
@@ -155,14 +156,13 @@ class User(Table):
         "All groups that the user is in.",
         '["admins"]',
         "`group:`",
-        derived="left as they are",
     )
     enable: bool | None = declare_option(
         kinds.BOOLEAN,
         "Whether the user may log in.",
         "true",
         "`user:`",
-        derived=LEFT + "; a new one may",
+        derived="a new one may",
     )
     expire: str | None = declare_option(
         own.MOMENT,
@@ -188,7 +188,7 @@ class Token(Table):
         "Whether it has its own permissions, limited by those of its user; if false, it has all of its user's.",
         "false",
         "`token:`",
-        derived=LEFT + "; a new one has its own",
+        derived="a new one has its own",
     )
     expire: str | None = declare_option(
         own.MOMENT,
@@ -217,7 +217,7 @@ class Acl(Table):
         '["admins"]',
         "`acl:`",
         default=(),
-        derived="",
+        unmanaged=False,
     )
     users: tuple[str, ...] = declare_option(
         ListOf(own.USER_NAME),
@@ -225,7 +225,7 @@ class Acl(Table):
         '["ivan@corp"]',
         "`acl:`",
         default=(),
-        derived="",
+        unmanaged=False,
     )
     tokens: tuple[str, ...] = declare_option(
         ListOf(own.TOKEN_ID),
@@ -233,14 +233,14 @@ class Acl(Table):
         '["monitor@pve!prometheus"]',
         "`acl:`",
         default=(),
-        derived="",
+        unmanaged=False,
     )
     propagate: bool | None = declare_option(
         kinds.BOOLEAN,
         "Whether it also applies to everything below the path.",
         "false",
         "`acl:`",
-        derived=LEFT + "; new permissions do",
+        derived="new permissions do",
     )
 
 
@@ -257,5 +257,5 @@ class Pool(Table):
         '["data"]',
         "`pool:`",
         default=(),
-        derived="",
+        unmanaged=False,
     )

@@ -28,7 +28,8 @@ class Ceph(Table):
         _FILE + "`cluster_network`",
         '"10.10.20.0/24"',
         default=None,
-        derived="left as it is; `network` where Ceph is new",
+        unmanaged=True,
+        derived="`network` where Ceph is new",
     )
     monitors: tuple[str, ...] = declare_key(
         ListOf(kinds.NODE_NAME),

@@ -76,6 +76,11 @@ def find_free_text_faults(text: str) -> list[Fault]:
     return found
 
 
+def find_comment_faults(text: str) -> list[Fault]:
+    """Return the faults of a comment or a person's name: free text in which no-break spaces count as spaces."""
+    return find_free_text_faults(re.sub("[\u00a0\u2007\u202f]", " ", text))
+
+
 def _find_shell_metacharacters(text: str) -> Iterator[Fault]:
     """What means something to a shell or a program: quotes, $, back-ticks, backslashes, blanks, a hyphen first."""
     for code, characters in (("PVE123", "$"), ("PVE124", "`"), ("PVE125", "\\"), ("PVE122", "\"'")):

@@ -6,7 +6,7 @@ from typing import Any
 
 from pvegen.describe.model import kinds
 from pvegen.describe.model import kinds_cluster as own
-from pvegen.describe.model.declarations import REQUIRED, Key, Table, declare_table_array
+from pvegen.describe.model.declarations import REQUIRED, Key, Table, declare_key, declare_table_array
 from pvegen.describe.model.declarations import declare_table as inner
 from pvegen.describe.model.kinds import Kind, ListOf
 from pvegen.pve.collections import Collection, load_collections
@@ -39,10 +39,14 @@ def _build_collection_keys(one: Collection) -> dict[str, Key]:
     found = {}
     for name, known in one.keys.items():
         needed = known.is_needed or name == one.id
-        derived = "" if needed else "left as it is"
         where = f"{lands}`{'<type>: <' + name + '>' if name == one.id else name}`"
-        found[name] = Key(
-            _resolve_kind_name(known.kind), REQUIRED if needed else None, known.doc, where, known.example, derived
+        found[name] = declare_key(
+            _resolve_kind_name(known.kind),
+            known.doc,
+            where,
+            known.example,
+            default=REQUIRED if needed else None,
+            unmanaged=not needed,
         )
         if name == one.id and one.types:
             example = f'"{next(iter(one.types))}"'

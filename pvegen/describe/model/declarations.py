@@ -10,7 +10,7 @@ from typing import Any, ClassVar, NamedTuple
 from pvegen.describe.model.kinds import Kind, ListOf
 
 REQUIRED: Any = object()
-LEFT = "left as it is"
+_UNMANAGED = "the current setting is left unchanged"
 
 
 class Key(NamedTuple):
@@ -29,11 +29,7 @@ class Key(NamedTuple):
     example: str
     derived: str = ""
     many: bool = False
-
-    @property
-    def is_unmanaged_if_omitted(self) -> bool:
-        """Whether what a node or the cluster has stays as it is where nobody states the key: its reference says so."""
-        return "left as " in self.derived
+    is_unmanaged_if_omitted: bool = False
 
 
 class Table:
@@ -74,17 +70,33 @@ class Table:
 
 
 def declare_key(
-    kind: Kind | ListOf, doc: str, lands: str, example: str, *, default: Any = REQUIRED, derived: str = ""
+    kind: Kind | ListOf,
+    doc: str,
+    lands: str,
+    example: str,
+    *,
+    default: Any = REQUIRED,
+    derived: str = "",
+    unmanaged: bool = False,
 ) -> Any:
-    """Declare a key that holds a value."""
-    return Key(kind, default, doc, lands, example, derived)
+    """Declare a key that holds a value. With `unmanaged`, omitting the key leaves the current setting unchanged."""
+    if unmanaged:
+        derived = f"{_UNMANAGED}; {derived}" if derived else _UNMANAGED
+    return Key(kind, default, doc, lands, example, derived, is_unmanaged_if_omitted=unmanaged)
 
 
 def declare_option(
-    kind: Kind | ListOf, doc: str, example: str, lands: str = "", *, default: Any = None, derived: str = LEFT
+    kind: Kind | ListOf,
+    doc: str,
+    example: str,
+    lands: str = "",
+    *,
+    default: Any = None,
+    derived: str = "",
+    unmanaged: bool = True,
 ) -> Any:
-    """Declare a key of a table with a FILE, which need not be stated."""
-    return Key(kind, default, doc, lands, example, derived)
+    """Declare an optional key of a table that has a FILE."""
+    return declare_key(kind, doc, lands, example, default=default, derived=derived, unmanaged=unmanaged)
 
 
 def declare_table(kind: type[Table], doc: str, *, required: bool = False) -> Any:

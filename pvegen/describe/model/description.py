@@ -57,7 +57,7 @@ class Cluster(Table):
         "`/etc/localtime`; `/etc/timezone` where the target reads it",
         '"Europe/Moscow"',
         default=None,
-        derived="left as it is",
+        unmanaged=True,
     )
     names: str = declare_key(
         kinds.make_choice_kind("hosts", "dns"),
@@ -95,7 +95,7 @@ class Time(Table):
         "a block of `server` lines in `/etc/chrony.conf` or `/etc/ntpd.conf`",
         '["10.0.0.1"]',
         default=(),
-        derived="left as they are",
+        unmanaged=True,
     )
 
 

@@ -21,7 +21,7 @@ class Firewall(Table):
         _FILE + "`[IPSET management]`",
         '["10.0.0.0/24"]',
         default=(),
-        derived="the firewall is left as it is",
+        unmanaged=True,
     )
     allow: tuple[Any, ...] | None = declare_key(
         ListOf(own.PORT),
@@ -29,7 +29,8 @@ class Firewall(Table):
         _FILE + "`[group pvegen]`",
         '["9100/tcp from 10.0.5.0/24"]',
         default=None,
-        derived="the cluster's own; others are left as they are",
+        unmanaged=True,
+        derived="the ports that the cluster needs are always open",
     )
     enable: bool | None = declare_key(
         kinds.BOOLEAN,
@@ -37,5 +38,6 @@ class Firewall(Table):
         _FILE + "`enable`",
         "false",
         default=None,
-        derived="left as it is; one that was never on or off is turned on",
+        unmanaged=True,
+        derived="one that was never on or off is turned on",
     )

@@ -6,7 +6,7 @@ from typing import Any
 
 from pvegen.describe.model import kinds
 from pvegen.describe.model import kinds_cluster as own
-from pvegen.describe.model.declarations import LEFT, Table, declare_key, declare_option
+from pvegen.describe.model.declarations import Table, declare_key, declare_option
 from pvegen.describe.model.kinds import ListOf
 from pvegen.pve import datacenter as known
 
@@ -52,7 +52,7 @@ class Datacenter(Table):
         "Whether migration is encrypted by ssh. `insecure` is faster, for a private network.",
         '"insecure"',
         "`migration`: `type`",
-        derived=LEFT + "; secure where nothing is set",
+        derived="secure where nothing is set",
     )
     ha_shutdown_policy: str | None = declare_option(
         kinds.make_choice_kind("freeze", "failover", "conditional", "migrate"),
@@ -93,7 +93,7 @@ class Backup(Table):
         "Days of the week on which it runs; `[]` for every day.",
         '["sat"]',
         "`schedule`",
-        derived="left as they are; a new job runs every day",
+        derived="a new job runs every day",
     )
     guests: tuple[int, ...] = declare_option(
         ListOf(kinds.make_integer_kind(100, 999999999)),
@@ -101,7 +101,7 @@ class Backup(Table):
         "[100, 101]",
         "`vmid`",
         default=(),
-        derived="left as they are; a new job is for all guests, or those of `pool`",
+        derived="a new job is for all guests, or those of `pool`",
     )
     pool: str | None = declare_option(own.GROUP_NAME, "Back up only the guests of this pool.", '"web"')
     exclude: tuple[int, ...] | None = declare_option(
@@ -113,20 +113,20 @@ class Backup(Table):
         kinds.make_choice_kind("snapshot", "suspend", "stop"),
         "Whether the guest keeps running, is suspended, or is stopped during the backup.",
         '"stop"',
-        derived=LEFT + "; snapshot for a new job",
+        derived="snapshot for a new job",
     )
     compress: str | None = declare_option(
         kinds.make_choice_kind("0", "gzip", "lzo", "zstd"),
         "Compression; a Proxmox Backup Server compresses by itself.",
         '"zstd"',
-        derived=LEFT + "; for a new job zstd, or lzo where a node may run PVE before 6.2",
+        derived="for a new job zstd, or lzo where a node may run PVE before 6.2",
     )
-    enabled: bool | None = declare_option(kinds.BOOLEAN, "Whether it runs.", "false", derived=LEFT + "; a new job runs")
+    enabled: bool | None = declare_option(kinds.BOOLEAN, "Whether it runs.", "false", derived="a new job runs")
     node: str | None = declare_option(
         kinds.NODE_NAME,
         "Back up only the guests of this node.",
         '"pve1"',
-        derived=LEFT + "; a new job runs on every node, each for its own guests",
+        derived="a new job runs on every node, each for its own guests",
     )
     mailto: str | None = declare_option(own.MAIL, "Who is told.", '"ops@example.org"')
     comment: str | None = declare_option(own.TEXT, "What it is for.", '"Every night"')

@@ -353,7 +353,7 @@ class Network(Table):
         "etcnet: `resolv.conf` of the bridge; ifupdown2: `dns-nameservers`",
         '["10.0.0.1"]',
         default=(),
-        derived="name resolution is left as it is",
+        unmanaged=True,
     )
     search: tuple[str, ...] = declare_key(
         ListOf(kinds.DOMAIN),

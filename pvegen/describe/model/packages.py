@@ -8,7 +8,6 @@ from pvegen.describe.model import kinds_cluster as own
 from pvegen.describe.model.declarations import Table, declare_key
 
 _FILES = "`/etc/apt/sources.list.d/pvegen-"
-_LEFT = "left as it is"
 
 
 class Packages(Table):
@@ -21,7 +20,7 @@ class Packages(Table):
         _FILES + "proxmox.list` or `.sources`",
         '"no-subscription"',
         default=None,
-        derived=_LEFT,
+        unmanaged=True,
     )
     ceph: Any = declare_key(
         own.SOURCE,
@@ -29,7 +28,7 @@ class Packages(Table):
         _FILES + "ceph.list` or `.sources`",
         '"http://10.0.0.9/debian/ceph-squid"',
         default=None,
-        derived=_LEFT,
+        unmanaged=True,
     )
     ceph_release: str | None = declare_key(
         own.CEPH_RELEASE,
@@ -44,7 +43,7 @@ class Packages(Table):
         _FILES + "system.list` or `.sources`",
         '"http://10.0.0.9/debian"',
         default=None,
-        derived=_LEFT,
+        unmanaged=True,
     )
     security: str | None = declare_key(
         own.MIRROR,
@@ -52,5 +51,5 @@ class Packages(Table):
         _FILES + "security.list` or `.sources`",
         '"http://10.0.0.9/debian-security"',
         default=None,
-        derived=_LEFT,
+        unmanaged=True,
     )

@@ -8,7 +8,7 @@ from typing import Any
 
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.declarations import REQUIRED, Key, Table
-from pvegen.describe.model.kinds import ListOf
+from pvegen.describe.model.kinds import ADDRESS_OR_KEEP, NETWORK, ListOf
 from pvegen.describe.model.lookup import format_table_name
 
 BROKEN = datetime.datetime(1, 1, 1, 0, 0, 0, 1, tzinfo=datetime.UTC)
@@ -28,9 +28,9 @@ def make_placeholder_value(key: Key, path: Path) -> Any:
         return ()
     if key.kind.base == "integer":
         return 1
-    if key.kind.name.startswith("network"):
+    if key.kind is NETWORK:
         return ipaddress.ip_network("255.255.255.255/32")
-    if "keep" in key.kind.name:
+    if key.kind is ADDRESS_OR_KEEP:
         return "keep"
     # A text that nobody can state, and that a message can show: "[[node]] 2".
     number = next((part for part in reversed(path) if isinstance(part, int)), -1)

@@ -17,5 +17,5 @@ class Qdevice(Table):
         "`pvecm qdevice setup <address>`",
         '"10.0.0.9"',
         default=None,
-        derived="left as it is",
+        unmanaged=True,
     )

@@ -27,16 +27,16 @@ class Storage(Table):
         "(`vztmpl`), installation media (`iso`), backups (`backup`), hook scripts (`snippets`), images to import.",
         '["backup", "iso"]',
         default=(),
-        derived="left as it is; for a new one what PVE takes for its type",
+        derived="for a new one what PVE takes for its type",
     )
     nodes: tuple[str, ...] | None = declare_option(
         ListOf(kinds.NODE_NAME),
         "The nodes that have it; `[]` for all.",
         '["pve1", "pve2"]',
-        derived="left as it is; a new one is on all nodes",
+        derived="a new one is on all nodes",
     )
     disable: bool | None = declare_option(kinds.BOOLEAN, "Whether it is defined but not used.", "true")
-    path: str | None = declare_option(own.STORAGE_PATH, "`dir`: the directory.", '"/srv/data"', derived="")
+    path: str | None = declare_option(own.STORAGE_PATH, "`dir`: the directory.", '"/srv/data"', unmanaged=False)
     is_mountpoint: bool | str | None = declare_option(
         own.MOUNTPOINT,
         "`dir`: whether `path` must be a mount point, or the path above it that must be one. Without it, a node whose "
@@ -49,8 +49,8 @@ class Storage(Table):
         "for local disks: migrating a guest would then copy nothing.",
         "true",
     )
-    vgname: str | None = declare_option(own.LVM_NAME, "`lvm`, `lvmthin`: the volume group.", '"data"', derived="")
-    thinpool: str | None = declare_option(own.LVM_NAME, "`lvmthin`: the thin pool in it.", '"thin"', derived="")
+    vgname: str | None = declare_option(own.LVM_NAME, "`lvm`, `lvmthin`: the volume group.", '"data"', unmanaged=False)
+    thinpool: str | None = declare_option(own.LVM_NAME, "`lvmthin`: the thin pool in it.", '"thin"', unmanaged=False)
     saferemove: bool | None = declare_option(
         kinds.BOOLEAN, "`lvm`: whether removed disks are overwritten with zeros.", "true"
     )
@@ -58,35 +58,36 @@ class Storage(Table):
         own.WORD,
         "`zfspool`: the pool or file system; `rbd`: Ceph's pool.",
         '"rpool/data"',
-        derived="",
+        unmanaged=False,
     )
     sparse: bool | None = declare_option(
         kinds.BOOLEAN, "`zfspool`: whether disks take only the space that they use.", "true"
     )
     blocksize: str | None = declare_option(own.WORD, "`zfspool`: block size of disks.", '"16k"')
-    server: str | None = declare_option(kinds.SERVER, "`nfs`, `cifs`, `pbs`: the server.", '"10.0.0.9"', derived="")
-    export: str | None = declare_option(
-        own.STORAGE_PATH, "`nfs`: path of the export on the server.", '"/srv/pve"', derived=""
+    server: str | None = declare_option(
+        kinds.SERVER, "`nfs`, `cifs`, `pbs`: the server.", '"10.0.0.9"', unmanaged=False
     )
-    share: str | None = declare_option(own.SHARE, "`cifs`: the share.", '"pve"', derived="")
+    export: str | None = declare_option(
+        own.STORAGE_PATH, "`nfs`: path of the export on the server.", '"/srv/pve"', unmanaged=False
+    )
+    share: str | None = declare_option(own.SHARE, "`cifs`: the share.", '"pve"', unmanaged=False)
     options: str | None = declare_option(
         own.MOUNT_OPTIONS,
         "`nfs`, `cifs`: mount options. A server with NFS 4 only needs `vers=4.2`, and Proxmox VE 6.4 or later.",
         '"vers=4.2"',
-        derived="left as they are",
     )
-    portal: str | None = declare_option(own.PORTAL, "`iscsi`: the server.", '"10.0.0.9"', derived="")
+    portal: str | None = declare_option(own.PORTAL, "`iscsi`: the server.", '"10.0.0.9"', unmanaged=False)
     target: str | None = declare_option(
-        own.WORD, "`iscsi`: the target's name.", '"iqn.2004-05.org.example:disks"', derived=""
+        own.WORD, "`iscsi`: the target's name.", '"iqn.2004-05.org.example:disks"', unmanaged=False
     )
     datastore: str | None = declare_option(
-        own.WORD, "`pbs`: the datastore of the Proxmox Backup Server.", '"main"', derived=""
+        own.WORD, "`pbs`: the datastore of the Proxmox Backup Server.", '"main"', unmanaged=False
     )
     port: int | None = declare_option(
         kinds.make_integer_kind(1, 65535),
         "`pbs`: the server's port.",
         "8007",
-        derived="left as it is; 8007 for a new one",
+        derived="8007 for a new one",
     )
     fingerprint: str | None = declare_option(
         kinds.FINGERPRINT,
@@ -111,7 +112,7 @@ class Storage(Table):
         "`rbd`, `cephfs`: the monitors of an external Ceph cluster.",
         '["10.0.0.21", "10.0.0.22"]',
         default=(),
-        derived="left as it is; a new one is on the cluster's own Ceph",
+        derived="a new one is on the cluster's own Ceph",
     )
     keyring: bool | None = declare_option(
         kinds.BOOLEAN,
@@ -120,6 +121,7 @@ class Storage(Table):
         "false",
         "`/etc/pve/priv/ceph/<id>.keyring` or `.secret`",
         derived="true",
+        unmanaged=False,
     )
     krbd: bool | None = declare_option(
         kinds.BOOLEAN, "`rbd`: whether the kernel maps the disks; containers need it.", "true"

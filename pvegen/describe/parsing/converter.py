@@ -279,7 +279,7 @@ class _Converter:
             else:
                 self._report_wrong_type(GlossaryTerm(kind.base), path, value)
             return make_placeholder_value(key, path)
-        faults = kind.faults or (characters.find_free_text_faults if kind.free else characters.find_character_faults)
+        faults = kind.faults or (characters.find_comment_faults if kind.free else characters.find_character_faults)
         if isinstance(value, str) and (wrong := faults(value)):
             for fault in wrong:
                 self._reject_value(fault.code, path, inside=fault.inside, **fault.facts)
