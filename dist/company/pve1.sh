@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='dc34a1a659c1e558d959245239bb77e8fa485505b98a8ea13530819c171e8323'
+digest='0f97b48acb8ac76b1d66cbef717ecf3285613272efc6af131661275b2ab55ef2'
 # Sets up node pve1 of the Proxmox VE cluster company: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -111,22 +111,25 @@ each_step() {
 # Checks that this is the right host with the right system, and that it has enough disk space for a run.
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # all that follows are requirements
-    need_space /etc /root /var/lib /var/log # room for all that a run writes
-    need_release /etc/debian_version '13.*' '9' # the system's release is that, and Proxmox VE is of that series
-    need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client # they are installed
-    need_no_rival NetworkManager systemd-networkd connman dhcpcd # no second program manages the network
+    need_space /etc /root /var/lib /var/log # requires enough free space for a run
+    need_release /etc/debian_version '13.*' '9' # requires this OS release and Proxmox VE major version
+    # need_packages NAME...: requires that these packages are installed
+    need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
+    # need_no_rival UNIT...: requires that no other network manager is running or enabled
+    need_no_rival NetworkManager systemd-networkd connman dhcpcd
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
 step_time() {
-    # need_clock SECONDS: the clock is past that, when this PVE appeared, and not more than a day behind the last run
+    # need_clock SECONDS: requires a plausible system time
     need_clock 1754352000 # 2025-08-05
     # need [--fault ID TEXT] CONDITION ADVICE COMMAND...: requires that the command succeeds
     need --fault 'time.zone_known|zone=Europe/Moscow' 'time zone Europe/Moscow is not installed' \
         'time zone Europe/Moscow is installed' 'Install the tzdata package.' test -f /usr/share/zoneinfo/Europe/Moscow
-    # want_link PATH TARGET: the path is a symbolic link to what is at the target
+    # want_link PATH TARGET: ensures that PATH is a symbolic link to TARGET, or to an identical file
     want_link /etc/localtime /usr/share/zoneinfo/Europe/Moscow
-    want_time_service '' chrony ntpsec ntp openntpd systemd-timesyncd <<'END' # one of these units keeps the time
+    # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs
+    want_time_service '' chrony ntpsec ntp openntpd systemd-timesyncd <<'END'
 chrony /etc/chrony/chrony.conf server 10.0.0.5 iburst
 chrony /etc/chrony/chrony.conf server 10.0.0.6 iburst
 ntpsec /etc/ntpsec/ntp.conf server 10.0.0.5
@@ -143,15 +146,15 @@ END
 # Guests are connected to this bridge. The node's address is on the bridge; the NIC is its port and has no address.
 # systemd restores the old network unless the new one passes the node's connectivity test.
 step_bridge() {
-    need_interface eno3 'bond0 vmbr0' # a wired interface that nothing but our own bridges and bonds uses
+    need_interface eno3 'bond0 vmbr0' # requires a wired NIC that only our bridges and bonds use
     need_interface eno1 'bond0 vmbr0'
     need_interface eno2 'bond0 vmbr0'
     need --fault 'net.takes_servers' 'nothing on this node would write the described DNS servers to /etc/resolv.conf' \
         'the described DNS servers will be written to /etc/resolv.conf' 'Install resolvconf (apt-get install resolvconf; on ALT resolvconf-ifupdown2), or add the servers to /etc/resolv.conf manually; then run the script again. resolvconf copies dns-nameservers from /etc/network/interfaces; openresolv does that only for interfaces without IPv6.' takes_nameservers 10.0.0.5 10.0.0.6
     need --fault 'net.no_new' 'the web interface has pending network changes in /etc/network/interfaces.new' \
         'there are no pending network changes in /etc/network/interfaces.new' 'Apply or revert them in the web interface (Node > Network). Otherwise they would replace the described configuration at the next boot.' test ! -e /etc/network/interfaces.new
-    need_free bond0 'bond0 vmbr0' # if it is in a bridge or bond, that is one of these
-    on_change network # this service reads the files that follow, and is told of changes
+    need_free bond0 'bond0 vmbr0' # requires that NAME is a port of no bridge or bond except UPPERS
+    on_change network # names the service to reload if one of the following files changes
     switch_network # the files say what is described, and all of it runs
     expect_bond_ports # fails verify if a bond port has no link
     # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
@@ -167,7 +170,7 @@ step_bridge() {
         'DNS server 10.0.0.6 is in /etc/resolv.conf' "$limit_network" \
         'Find out which program writes /etc/resolv.conf: ls -l /etc/resolv.conf; resolvconf -l' \
         uses_nameserver 10.0.0.6
-    want_units required boot networking # start at boot ("run": and run now); "present": if they are there
+    want_units required boot networking # ensures that the units are enabled and, with "run", running
 }
 
 # What the switch of the network has to know.
@@ -220,7 +223,7 @@ END
 
 # pmxcfs does not start if the node's name resolves to a loopback address, so such entries are corrected.
 step_names() {
-    want_hosts <<'END' # /etc/hosts gives these names these addresses, and no others
+    want_hosts <<'END' # ensures that /etc/hosts maps these names to these addresses
 10.0.0.11 pve1.corp.example.org pve1
 10.0.0.12 pve2.corp.example.org pve2
 10.0.0.13 pve3.corp.example.org pve3
@@ -240,7 +243,7 @@ step_root_login() {
         'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change ssh
     want_root_login keep # sshd lets root in like this; "keep" is as before pvecm
-    settle ssh systemctl reload-or-restart ssh # if files of the unit have changed, this command tells it
+    settle ssh systemctl reload-or-restart ssh # runs the command if the unit's files have changed
     expect --fault 'ssh.root_login' 'PermitRootLogin differs from the description' \
         'PermitRootLogin is as described' 5 \
         'See: sshd -T | grep -i permitrootlogin' has_root_login
@@ -249,7 +252,7 @@ step_root_login() {
 # Starts the services that Proxmox VE depends on, and pve-cluster, which provides /etc/pve. pvecm starts corosync
 # later.
 step_services() {
-    need_bare_mountpoint # nothing was written to /etc/pve while pmxcfs was down
+    need_bare_mountpoint # requires that /etc/pve is empty while it is unmounted
     want_units present run rrdcached ksmtuned cron lxcfs
     want_units required run pve-cluster
 }
@@ -257,13 +260,13 @@ step_services() {
 # Proxmox VE runs commands on other nodes as root, with SSH keys. pvecm creates these keys, but a joining node needs
 # its key earlier.
 step_trust() {
-    # want_no_block PATH TAG: removes our lines with this tag, which an earlier description may have put there
+    # want_no_block PATH TAG: removes our block with this tag, which an earlier description may have added
     want_no_block /root/.ssh/known_hosts keys
 }
 
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
-    need_own_cluster 10.0.0.11 # a node in a cluster is in this one, by its name and address
+    need_own_cluster 10.0.0.11 # requires that a member is in the described cluster
     need_earlier_steps 10.0.0.11 # what pvecm needs of steps that --only or --from leaves out
     want_cluster company --link0 10.0.0.11 --link1 10.10.10.11 # this node creates the cluster
     if is_member; then want_units required run corosync; fi
@@ -277,7 +280,7 @@ step_manager() {
     want_units present run pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-firewall pvefw-logger pve-ha-lrm
     want_units present run pve-ha-crm qmeventd pve-lxc-syscalld
     want_units present boot pve-guests
-    want_certificate # this node's certificate is there, and of the cluster's authority
+    want_certificate # ensures that the node has a certificate from the cluster's CA
     expect --fault 'manager.api|address=10.0.0.11' 'the API does not respond on https://10.0.0.11:8006' \
         'the API responds on https://10.0.0.11:8006' "$limit_api" \
         'See: systemctl status pveproxy pvedaemon; journalctl -b -u pveproxy; ss -tln sport = 8006' api_answers 10.0.0.11
@@ -1923,57 +1926,58 @@ cluster_values() {
 }
 
 # ---------------------------------------------------------------------------
-# The runtime: the functions that the steps above call. Nothing here is about this node: every script that one version
-# of pvegen builds for the same network manager has this text. The next line has the SHA-256 of all lines below it:
+# The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
+# all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 fcefff180b9aea4772082936e891007ebb9a8343f3e1fac44a39118740da3642
-# Timeouts, in seconds, where the node's own part has no others.
+# RUNTIME 0.3.0 ifupdown2 ddde1e7ec4e764b74d45fdd7a9a95ab812e63bfddcb770037d20e9770848999e
+# Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
 
 # ---------------------------------------------------------------------------
-# The hands: code that can change a node. To compare it with the text that was read:
+# The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS cef31055656dc46326aaefb2f0e1b072f413afdebcf3cf8f9260c9cd3cc4d00c
+# HANDS ceb8600641eb5c572af501231849c39f8842228a51a24c06ef5f6e1a610d4638
 
-# A hand gets what it works on as arguments. Beside them it may read what is the same for a whole run:
-#   of the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
-#   of the command line     call, and the options only, overwrite, activate, confirm, receipt_to
-#   places                  script_file; state_dir, which is the store; switch, the folder of the network's switch
-# These say how far the run is:
-#   phase        "need" while requirements are looked at, then "want"
-#   step         the step that runs; on_change is the service that has to be told when the step changes a file
-#   log          set once something may be changed; descriptor 8 writes to the log, and 9 holds the lock
-#   undo         the function to call if the run ends early: it takes back what must not stay half done
-#   unit_...     what look_at_unit has last found out about a unit
-# Functions that are not defined here are further down. They only look or speak; "refuse" and "stop" also end the run.
-# But two are in chapters above, and change the node: end_admission and keep_firewall. line_break is a newline.
+# A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
+#   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
+#   from the command line     call, and the options only, overwrite, activate, confirm, receipt_to
+#   paths                     script_file; state_dir (the store); switch (the directory of a network change)
+# These variables hold the state of the run:
+#   phase     "need" while requirements are tested, then "want"
+#   step      the current step; on_change is the service to reload if the step changes a file
+#   log       set once changes are allowed; descriptor 8 writes to the log, and descriptor 9 holds the lock
+#   undo      the function to call if the run ends early; it reverts an operation that must not stay half done
+#   unit_...  the state that look_at_unit read last
+# Functions that are not defined here are read-only and follow below; "refuse" and "stop" also end the run. The two
+# exceptions are end_admission and keep_firewall, which are in the chapters above. line_break is a newline.
 
-# --- A run: its lock, its log, its commands, its receipt
+# --- The lock, log, commands and receipt of a run
 
-# take_lock [SECONDS]: keeps other runs from changing this node. With SECONDS it waits that long for one that does.
-# A run frees the lock at its end; if it is killed, the command that it was running holds the lock until that ends.
+# take_lock [SECONDS]: prevents other runs from changing this node. With SECONDS, it waits that long for the lock. The
+# lock is released when the run exits. If the run is killed, the command that it was running holds the lock until that
+# command ends.
 take_lock() {
     command -v flock >/dev/null || refuse 'the flock command is missing: install the util-linux package'
     private_directories /run/pvegen
-    # The file is tried first, for an exec that fails would end the shell without our message.
+    # Test the file first: a failing exec would exit the shell without our message.
     true >>/run/pvegen/lock || refuse 'cannot create a lock under /run/pvegen'
     exec 9>>/run/pvegen/lock
     trap 'flock -u 9' EXIT
     if flock -n 9; then return 0; fi
-    lock_held='another pvegen script is running on this node; wait until it finishes'$(lock_holder)
+    lock_held='another pvegen script is running on this node; wait until it finishes'$(print_lock_holder)
     if [ "${1:-0}" = 0 ]; then refuse "$lock_held"; fi
     announce "waiting up to $1 s: $lock_held"
     flock -w "$1" 9 || refuse "$lock_held"
 }
 
-# private_directories PATH...: makes those that are missing, and refuses any that others than root can write to.
+# private_directories PATH...: creates the missing ones, and refuses any that users other than root can write to.
 private_directories() {
     (umask 077 && mkdir -p "$@") || refuse "cannot create $*: is a disk full or read-only? See: df -h; df -i; findmnt"
     if [ -n "$(others_write "$@")" ]; then refuse "one of these paths is not a directory, or is writable by users other than root: $*. Inspect it, then move it away."; fi
 }
 
-# begin_changes: opens the log and the store. From here on the node may be changed, and all that is said is logged.
+# begin_changes: opens the log and the store. From here on the node may be changed, and all output is logged.
 begin_changes() {
     private_directories /var/log/pvegen
     log_file=/var/log/pvegen/$cluster.log
@@ -1982,23 +1986,24 @@ begin_changes() {
     log=$log_file
     exec 8>>"$log"
     printf '\n# %s %s %s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$node" "$call${overwrite:+ --overwrite}" >&8
-    # A network that waits for the next boot gives way to a run that includes the step "bridge".
+    # A run that includes the step "bridge" cancels a network change that is scheduled for the next boot.
     if [ -e "$switch/is-for-reboot" ] && comes_to bridge; then
         end_switch
         remark 'The network change that an earlier run scheduled for the next boot is cancelled.'
     fi
     open_store
     forget_receipts
-    if [ "$call" = apply ]; then remember_build; fi
+    if [ "$call" = apply ]; then record_build; fi
 }
 
-# run WHAT COMMAND...: runs it and returns its exit status. Its output is logged; $run_output has the last lines.
+# run WHAT COMMAND...: runs the command and returns its exit status. The output is logged, and its last lines are in
+# $run_output.
 run() {
     run_what=$1
     shift
-    # The output goes to a file: a pipe would break if we are killed. Without room for a file it is thrown away.
+    # Use a file, because a pipe would break if this script is killed. If /run is full, the output is discarded.
     run_file=$(mktemp /run/pvegen/output.XXXXXX 2>/dev/null) || run_file=/dev/null
-    tell_command "$run_file" "$@"
+    log_command "$run_file" "$@"
     "$@" </dev/null >"$run_file" 2>&1 8>&-
     run_status=$?
     run_output=$(tail -n 5 "$run_file")
@@ -2008,188 +2013,194 @@ run() {
     return "$run_status"
 }
 
-# forget_receipts [verify]: removes earlier receipts, or those of verify alone, so that a killed run leaves no old "ok".
+# forget_receipts [verify]: removes earlier receipts (or only those of verify), so that a killed run does not leave an
+# outdated "ok".
 forget_receipts() {
     rm -f "/var/log/pvegen/$cluster.${1:-}"*receipt* 2>/dev/null
 }
 
-# write_receipt STATUS: writes the receipt to $receipt_to, and prints its digest. It runs in a subshell.
+# write_receipt STATUS: writes the receipt to $receipt_to and prints its digest. It runs in a subshell.
 write_receipt() {
     umask 077
-    # It has no control characters, and no blanks at the ends of lines: copying the text may lose those.
+    # Remove control characters and trailing spaces, which may get lost when the text is copied.
     receipt_text=$(receipt_lines "$1" | tr -d '\000-\011\013-\037\177' | sed 's/ *$//')
     receipt_sum=$(printf '%s\n' "$receipt_text" | sha256sum | short_digest)
     if [ -z "$receipt_sum" ]; then return 1; fi
     mkdir -p "${receipt_to%/*}/" || return 1
     if [ -n "$(others_write "${receipt_to%/*}/.")" ]; then return 1; fi
-    receipt_new=$receipt_to.new.$$ # verify takes no lock, so several may write at a time
+    receipt_new=$receipt_to.new.$$ # verify takes no lock, so several runs may write at once
     trap 'rm -f "$receipt_new"' EXIT
     printf '%s\n' "$receipt_text" "digest $receipt_sum" >"$receipt_new" || return 1
     replace "$receipt_new" "$receipt_to" && printf '%s\n' "$receipt_sum"
 }
 
-# --- The store, $state_dir: it has how everything was at first, and is on the disk before each change
-#   first/PATH       the original file; nothing where there was none
-#   written/PATH     what we wrote last, but no secrets
-#   paths            a heading with "#", then a line for each content that a step wrote: STEP SERVICE SHA-256 PATH
-#   paths-before.new "paths" as it was before a switch of the network, until that has ended
-#   units            a line for each thing done to a unit, and how it was before: UNIT ENABLED ACTIVE STEP VERB
-#   pending/SERVICE  is there while the service has yet to be told of a change
-#   links            which interfaces were down before our first switch of the network, and their MTU
-#   STEP/end         a script that a rollback runs: it ends what the step has running
-#   index, admitted  left by scripts up to 0.2.0: their "paths", and their mark that root may log in by password
+# --- The store, $state_dir: it records the node's original state, and is flushed to disk before each change
+#   first/PATH       the original file; absent if there was none
+#   written/PATH     the content that we wrote last, unless it is a secret
+#   paths            a heading with "#", then one line for each content written: STEP SERVICE SHA-256 PATH
+#   paths-before.new a backup of "paths", while a network change is in progress
+#   units            one line for each systemctl command, with the state before it: UNIT ENABLED ACTIVE STEP VERB
+#   pending/SERVICE  exists while the service still has to be reloaded
+#   links            the interfaces that were down before the first network change, and all MTUs
+#   STEP/end         a script that a rollback runs to stop what the step has started
+#   index, admitted  from scripts up to 0.2.0: their list of paths, and their marker for root's password login
 
-# open_store: makes the store, or brings one of an earlier script up to date.
+# open_store: creates the store, or upgrades the store of an earlier version.
 open_store() {
-    # Without the list of paths our own files would be taken for the originals.
+    # Without the list of paths, the files that we wrote would be mistaken for originals.
     if [ -n "$(ls -A "$state_dir/first" 2>/dev/null)" ] && ! has_list paths && ! has_list index; then
         stop "$state_dir/paths, the index of the original files, is damaged" "The original files are in $state_dir/first: restore them manually, or restore $state_dir from a backup. To continue without them: mv $state_dir $state_dir.old"
     fi
     if [ -e "$state_dir/admitted" ]; then refuse "an earlier script has enabled root password login on this node; disable it first: sh $state_dir/close.sh close"; fi
     (umask 077 && mkdir -p "$state_dir/first" "$state_dir/written" "$state_dir/pending") || cannot_write
     touch "$state_dir/units" || cannot_write
-    # This converts an old index; in a new store it writes just the heading.
-    if has_list index || ! has_list paths; then save "$state_dir/paths" "$(paths_of_index)$line_break"; fi
-    # This index has no heading, so it is no list: scripts up to 0.2.0 stop at it, and do not damage the store.
+    # Convert an old index. In a new store this writes only the heading.
+    if has_list index || ! has_list paths; then save "$state_dir/paths" "$(convert_old_index)$line_break"; fi
+    # Scripts up to 0.2.0 stop at an index without a heading, so they cannot damage the store.
     save "$state_dir/index" "see paths$line_break"
     tidy
 }
 
-# tidy: removes temporary files that this run or a killed one left.
+# tidy: removes the temporary files of this run, or of a killed one.
 tidy() {
-    # Until the log is open they may be another run's; and during a switch one of them is paths-before.new.
+    # Before the log is open they may belong to another run. During a network change paths-before.new is still needed.
     if [ -z "$log" ] || [ "$undo" = end_switch ]; then return 0; fi
     while read -r _ _ _ listed; do
         left=$(beside "$listed")
-        rm -f "$left" "$left.pub" # ssh-keygen makes the second
+        rm -f "$left" "$left.pub" # ssh-keygen creates the .pub file
     done <"$(existing "$state_dir/paths")"
     rm -f "$state_dir"/*.new "$state_dir"/sed*
 }
 
-# keep PATH CONTENT [edited]: copies the original into first/, once, and lists CONTENT as what we are about to write.
-# An "edited" file is shared with others. False if they have changed our lines in it: the caller still writes CONTENT,
-# but it is not listed, and a rollback leaves the file.
+# keep PATH CONTENT [edited]: backs up the original file to first/ (only once), and records CONTENT as about to be
+# written. An "edited" file is shared with other programs or users. Fails if they have changed our lines in it: the
+# caller still writes CONTENT, but it is not recorded, and a rollback leaves the file alone.
 keep() {
     mkdir -p "$state_dir/first${1%/*}" "$state_dir/written${1%/*}" || cannot_write
-    if ! grep -q -e "$(at_end "$1")" "$state_dir/paths"; then
-        # A copy without a line in the list is of a run that was killed before it changed anything.
+    if ! grep -q -e "$(print_path_pattern "$1")" "$state_dir/paths"; then
+        # An unlisted backup was left by a run that was killed before it changed the file.
         rm -f "$state_dir/first$1" 2>/dev/null
         if is_there "$1"; then
             { copy_whole "$1" "$state_dir/first$1" && flush "$state_dir/first$1"; } || cannot_write
         fi
     fi
     case $on_change in
-        '' | network) ;; # the network is told by its switch
+        '' | network) ;; # the network change reloads these files itself
         *) true >"$state_dir/pending/$on_change" || cannot_write ;;
     esac
     if [ -n "${3:-}" ]; then merge_into_first "$1" edited || return 1; fi
-    list_path "$1" "$2"
+    record_content "$1" "$2"
 }
 
-# list_path PATH CONTENT: adds the SHA-256 of the content to "paths": a file that has it is our work.
-list_path() {
+# record_content PATH CONTENT: adds the SHA-256 of CONTENT to "paths". A file with that checksum counts as written by
+# us.
+record_content() {
     add_line paths "$step ${on_change:--} $(printf '%s' "$2" | sha256sum | cut -c -64) $1"
 }
 
-# take_over PATH CONTENT: counts a file as ours after somebody gave it the described content by hand.
+# take_over PATH CONTENT: records a file as ours after an administrator has given it the described content manually.
 take_over() {
-    list_path "$1" "$2"
+    record_content "$1" "$2"
     save "$state_dir/written$1" "$2"
 }
 
-# keep_unit UNIT VERB: lists how look_at_unit has just found the unit, before systemctl does this to it.
+# keep_unit UNIT VERB: records the state that look_at_unit has just read, before "systemctl VERB" changes it.
 keep_unit() {
     was_active=$unit_active
-    if [ "$unit_state" = busy ]; then was_active=active; fi # systemd itself is about to start it
+    if [ "$unit_state" = busy ]; then was_active=active; fi # systemd is about to start it anyway
     add_line units "$1 $unit_file $was_active $step $2"
 }
 
-# add_line LIST LINE: adds it unless it is there. The list is replaced whole: a full disk could leave half a line.
+# add_line LIST LINE: appends LINE unless LIST already has it. LIST is replaced atomically, because a full disk could
+# leave a partial line.
 add_line() {
     if grep -q -F -x -e "$2" "$state_dir/$1"; then return 0; fi
-    # "awk 1" is a cat that ends the last line, if that is yet to be done.
+    # "awk 1" works like cat, but adds a missing final newline.
     { awk 1 "$state_dir/$1" && printf '%s\n' "$2"; } >"$state_dir/list.new" || cannot_write
     replace "$state_dir/list.new" "$state_dir/$1" || cannot_write
 }
 
-# save FILE TEXT: writes a file of the store.
+# save FILE TEXT: writes a file of the store atomically.
 save() {
     { printf '%s' "$2" >"$state_dir/save.new" && replace "$state_dir/save.new" "$1"; } || cannot_write
 }
 
-# --- Files are replaced whole and at once, and keep their owner, mode and attributes
+# --- Atomic file replacement, which preserves owner, mode and attributes
 
-# write_file PATH CONTENT [MODE] [edited]: replaces the file, or makes it. The mode "link" makes a link to CONTENT.
+# write_file PATH CONTENT [MODE] [edited]: replaces or creates the file. With the mode "link", it creates a symbolic
+# link to CONTENT.
 write_file() {
-    # If others have changed our lines, the file is written all the same, but not recorded as ours.
+    # If someone has changed our lines, the file is still written, but not recorded as ours.
     if keep "$1" "$2" "${4:-}"; then save "$state_dir/written$1" "$2"; fi
     new_file=$(beside "$1")
     rm -f "$new_file"
     if [ "${3:-}" = link ]; then
         ln -s "$2" "$new_file" || cannot_write "$1"
     else
-        # The new file has its owner and mode before its content, which others may not be meant to read.
+        # Set owner and mode before the content is written, which may be confidential.
         true >"$new_file" || cannot_write "$1"
         if [ -e "$1" ]; then copy_whole "$1" "$new_file" || cannot_write "$1"; fi
         if [ -n "${3:-}" ]; then chmod "$3" "$new_file" || cannot_write "$1"; fi
         printf '%s' "$2" >"$new_file" || cannot_write "$1"
     fi
-    if ! is_accepted "$new_file" "$1"; then
+    if ! passes_sshd_test "$new_file" "$1"; then
         rm -f "$new_file"
         stop "the program that reads $1 rejects the new content; the file was not changed" 'Fix the file first: the error is shown above.'
     fi
     replace "$new_file" "$1" || cannot_write "$1"
 }
 
-# replace NEW PATH: renames the new file to the path, once it is on the disk. So a power cut leaves no half file.
+# replace NEW PATH: flushes NEW to disk and renames it to PATH, so that a power cut cannot leave a partial file.
 replace() {
     flush "$1" && mv -fT "$1" "$2" && flush "${2%/*}/"
 }
 
-# copy_whole PATH COPY: copies it with owner, mode, access list and all other attributes; false if one is left out.
+# copy_whole PATH COPY: copies a file with its owner, mode, ACL and extended attributes. Fails if any of them cannot be
+# copied.
 copy_whole() {
     cp -aT --preserve=xattr --remove-destination "$1" "$2"
 }
 
-# flush PATH: waits until its data is on the disk. An old sync ignores the path with a warning, and flushes all.
+# flush PATH: waits until the file's data is on disk. Old versions of sync ignore PATH, print a warning and flush
+# everything.
 flush() {
-    if [ -L "$1" ]; then set -- "${1%/*}/"; fi # a link is on the disk with its directory
+    if [ -L "$1" ]; then set -- "${1%/*}/"; fi # a symbolic link is flushed with its directory
     sync "$1" 2>/dev/null
 }
 
-# flush_all: flushes the file systems of /etc and of the store. Not the others: one on a dead server would hang.
+# flush_all: flushes the file systems of /etc and of the store. Flushing all others blocks if a server is down.
 flush_all() {
-    sync -f /etc/. "$state_dir/." 2>/dev/null || flush /etc/. # an old sync has no -f
+    sync -f /etc/. "$state_dir/." 2>/dev/null || flush /etc/. # old versions of sync lack -f
 }
 
-# cannot_write [PATH]: ends the run; without a path it is the store that cannot be written.
+# cannot_write [PATH]: stops the run because PATH (by default the store) cannot be written.
 cannot_write() {
     tidy
     set -- "${1:-$state_dir}"
     stop "cannot write $1" 'Is the disk full or read-only? Does the file system support all attributes of the file? See: df -h; mount; getfattr -d -m - FILE; dmesg | tail'
 }
 
-# remember_build: adds the digest of this script to the list "builds" in the store, and copies it to newest.sh.
-remember_build() {
+# record_build: appends this script's digest to the store's list "builds", and copies the script to newest.sh.
+record_build() {
     last_build=$(tail -n 1 "$(existing "$state_dir/builds")")
     if [ "$last_build" = "$digest" ] && cmp -s "$script_file" "$state_dir/newest.sh"; then return 0; fi
     if [ -f "$script_file" ]; then
         cp "$script_file" "$state_dir/newest.new" || cannot_write
         replace "$state_dir/newest.new" "$state_dir/newest.sh" || cannot_write
     else
-        rm -f "$state_dir/newest.sh" # what came through a pipe leaves no copy
+        rm -f "$state_dir/newest.sh" # a script that was read from a pipe cannot be copied
     fi
     builds=$(awk 1 "$(existing "$state_dir/builds")" && echo "$digest") || cannot_write
     save "$state_dir/builds" "$builds$line_break"
 }
 
-# --- Rollback: every path and unit becomes as it was before our first change, but for what a cluster needs
+# --- Rollback: restores every file and unit to its state before the first apply, except those that a cluster needs
 
-# roll_back: names what cannot be restored, then undoes the steps, the last one first, and ends the run.
+# roll_back: reports the paths that cannot be restored, undoes the steps in reverse order, and exits.
 roll_back() {
     begin_changes
-    if command -v end_admission >/dev/null; then end_admission; fi # only scripts with the call "admit" have it
-    roll_steps=${only:-$(steps_backwards)}
+    if command -v end_admission >/dev/null; then end_admission; fi # defined only in scripts with "admit"
+    roll_steps=${only:-$(list_rollback_steps)}
     find_blocked_paths "$roll_steps"
     phase=want
     for step in $roll_steps; do roll_back_step "$step"; done
@@ -2199,42 +2210,42 @@ roll_back() {
     finish_rollback
 }
 
-# remove_store: removes all of it but what people may still need: copies of the cluster's state, and old network files.
+# remove_store: removes the store, except the backups of the cluster's state and of old network files.
 remove_store() {
-    rm -rf "$state_dir/first" # before the lists: originals without a list would stop the next run
+    rm -rf "$state_dir/first" # first, because backups without a list would stop the next run
     find "$state_dir" -mindepth 1 -maxdepth 1 ! -name copies ! -name old-network -exec rm -rf '{}' +
     rmdir "$state_dir" /var/lib/pvegen 2>/dev/null
 }
 
-# roll_back_step STEP: restores its paths, then its units.
+# roll_back_step STEP: restores the step's paths, then its units.
 roll_back_step() {
     roll_paths=$(list_for_rollback "$1" paths)
     roll_units=$(list_for_rollback "$1" units)
-    roll_kept=$(list_for_rollback "$1" kept) # what stays as it is, for the cluster needs it
+    roll_kept=$(list_for_rollback "$1" kept) # kept because the cluster needs it
     if [ -n "$roll_paths$roll_units$roll_kept" ]; then
         subtest "$1"
-        tell_kept "$roll_kept"
+        report_kept "$roll_kept"
         if [ -e "$state_dir/$1/end" ]; then /bin/sh "$state_dir/$1/end" >/dev/null 2>&1; fi
     fi
     if [ "$1" = bridge ] && ! roll_back_network "$roll_paths"; then
         rm -rf "$switch"
-        leave_etc_hosts # its names are right for the network that stays
+        keep_etc_hosts # its entries match the network that stays active
         return 0
     fi
     for_each_line put_back "$roll_paths"
-    put_back_units "$1" "$roll_units" || return 0
-    # The step's lines, which end in "STEP VERB", leave the list of units.
+    restore_units "$1" "$roll_units" || return 0
+    # Remove the step's lines, which end in "STEP VERB", from the list of units.
     if [ -z "$roll_kept" ]; then sed -i "/ $1 [a-z]*\$/d" "$state_dir/units" || cannot_write; fi
 }
 
-# put_back PATH: restores the original, with what others have changed in it since; or leaves the path, and says why.
+# put_back PATH: restores the original file, merged with later changes by others. If that is impossible, it reports why.
 put_back() {
     if is_blocked "$1"; then return 0; fi
-    if [ -n "$only" ] && is_of_other_steps "$1" "$only"; then
+    if [ -n "$only" ] && is_written_by_other_step "$1" "$only"; then
         point ok "$1" 'SKIP kept: other steps also changed it; run rollback without --only'
         return 0
     fi
-    if is_ours "$1"; then way_back='restored'; else way_back='pvegen'\''s lines removed, other changes kept'; fi
+    if is_ours "$1"; then restore_result='restored'; else restore_result='pvegen'\''s lines removed, other changes kept'; fi
     if [ -d "$1" ] && [ ! -L "$1" ]; then
         if rmdir "$1" 2>/dev/null; then changed "$1" 'removed'; else point ok "$1" 'SKIP kept: it is not empty'; fi
     elif ! merge_into_first "$1"; then
@@ -2242,8 +2253,8 @@ put_back() {
         return 0
     elif is_first "$1"; then
         same "$1"
-    elif restore "$1"; then
-        if is_there "$1"; then changed "$1" "$way_back"; else changed "$1" 'removed'; fi
+    elif restore_original "$1"; then
+        if is_there "$1"; then changed "$1" "$restore_result"; else changed "$1" 'removed'; fi
     else
         failed --fault "file.failed|path=$1" "cannot write $1" help 'Is the disk full or read-only? Does the file system support all attributes of the file? See: df -h; mount; getfattr -d -m - FILE; dmesg | tail'
         return 0
@@ -2251,45 +2262,45 @@ put_back() {
     forget_path "$1"
 }
 
-# forget_path PATH: takes it out of the store. A directory stays there: copies below it may still be needed.
+# forget_path PATH: removes PATH from the store. Directories are kept, because backups below them may still be needed.
 forget_path() {
-    { sed -i "\\|$(at_end "$1")|d" "$state_dir/paths" && flush "$state_dir/paths"; } || cannot_write
+    { sed -i "\\|$(print_path_pattern "$1")|d" "$state_dir/paths" && flush "$state_dir/paths"; } || cannot_write
     rm -f "$state_dir/first$1" "$state_dir/written$1" 2>/dev/null
 }
 
-# restore PATH: puts the original in its place, or nothing where nothing was; false where that fails.
-restore() {
+# restore_original PATH: puts the original file back, or removes PATH if there was none. Returns whether that succeeded.
+restore_original() {
     original=$state_dir/first$1
     new_file=$(beside "$1")
     if [ -f "$original" ] || [ -L "$original" ]; then
         mkdir -p "${1%/*}"
-        copy_whole "$original" "$new_file" && is_accepted "$new_file" "$1" && replace "$new_file" "$1"
+        copy_whole "$original" "$new_file" && passes_sshd_test "$new_file" "$1" && replace "$new_file" "$1"
     else
         rm -f "$1" && flush "${1%/*}/"
     fi
 }
 
-# merge_into_first PATH [edited]: gives the original in the store all that others have changed in the file since we
-# wrote it, so that a rollback keeps that. False, with the original as it was, where they have changed lines of ours.
+# merge_into_first PATH [edited]: merges the changes that others have made since our last write into the stored
+# original, so that a rollback preserves them. Fails, and leaves the original unchanged, if they have changed our lines.
 merge_into_first() {
     if is_ours "$1"; then return 0; fi
     if [ -L "$1" ]; then return 1; fi
     original=$(existing "$state_dir/first$1")
-    written=$(last_written "$1" "${2:-}") || return 1
-    without_blocks "$written" >"$state_dir/last.new" || return 1
-    their_text "$1" "$state_dir/last.new" >"$state_dir/theirs.new" || return 1
+    written=$(find_last_written "$1" "${2:-}") || return 1
+    print_without_blocks "$written" >"$state_dir/last.new" || return 1
+    print_foreign_text "$1" "$state_dir/last.new" >"$state_dir/theirs.new" || return 1
     merged=$state_dir/merged.new
-    copy_whole "$1" "$merged" || cannot_write # for its owner and mode
-    merged_text "$state_dir/theirs.new" "$state_dir/last.new" "$original" >"$merged" || return 1
+    copy_whole "$1" "$merged" || cannot_write # copies the owner and mode
+    merge_texts "$state_dir/theirs.new" "$state_dir/last.new" "$original" >"$merged" || return 1
     rm -f "$state_dir/theirs.new" "$state_dir/last.new"
-    # Where there was no file, and it has no lines but ours, there is still no original.
+    # If we created the file and it contains only our lines, there is still no original.
     if [ "$original" = /dev/null ] && [ ! -s "$merged" ]; then return 0; fi
     replace "$merged" "$state_dir/first$1" || cannot_write
 }
 
-# put_back_units STEP LIST: runs systemctl for each UNIT:VERB of the list; false where a unit is left as it is.
-put_back_units() {
-    if [ -n "$2" ] && guests_need "$1"; then return 1; fi
+# restore_units STEP LIST: runs systemctl for each UNIT:VERB in LIST. Fails if a unit is left unchanged.
+restore_units() {
+    if [ -n "$2" ] && is_needed_by_guests "$1"; then return 1; fi
     units_status=0
     for undoing in $2; do
         put_back_unit "${undoing%:*}" "${undoing##*:}" || units_status=1
@@ -2297,11 +2308,11 @@ put_back_units() {
     return "$units_status"
 }
 
-# put_back_unit UNIT VERB: has systemctl do it, unless the unit is gone.
+# put_back_unit UNIT VERB: runs "systemctl VERB UNIT", unless the unit no longer exists.
 put_back_unit() {
     if [ "$1 $2" = 'pve-cluster stop' ] && [ -s /root/.ssh/authorized_keys ]; then
-        # Root's keys are a link into /etc/pve, gone once pve-cluster stops (PVE/Cluster/Setup.pm: setup_ssh_keys).
-        # sed changes no line, but puts a file in the place of the link.
+        # Root's authorized_keys is a link into /etc/pve, which disappears when pve-cluster stops (PVE/Cluster/Setup.pm:
+        # setup_ssh_keys). This sed changes no line, but replaces the link with a regular file.
         sed -i -e '' /root/.ssh/authorized_keys || cannot_write /root/.ssh
     fi
     look_at_unit "$1"
@@ -2313,9 +2324,10 @@ put_back_unit() {
     changed "$1" "$2"
 }
 
-# --- Services, and the certificate of one
+# --- Services and the node's certificate
 
-# set_unit UNIT VERB...: has systemctl do each of these. Whether a start has worked is seen by waiting for the unit.
+# set_unit UNIT VERB...: runs systemctl with each VERB. After a start it waits for the unit, to see whether the start
+# succeeded.
 set_unit() {
     changed_unit=$1
     shift
@@ -2323,7 +2335,7 @@ set_unit() {
     for verb in "$@"; do
         keep_unit "$changed_unit" "$verb"
         if [ "$verb" = start ]; then
-            # systemd does not even try to start a unit that has failed too often.
+            # systemd refuses to start a unit that has failed too often.
             if [ "$unit_active" = failed ]; then systemctl reset-failed "$unit_id" >/dev/null 2>&1; fi
             run "$changed_unit" systemctl start "$unit_id"
             wait_for_start "$changed_unit"
@@ -2333,8 +2345,9 @@ set_unit() {
     done
 }
 
-# tell_unit UNIT COMMAND...: runs what tells the unit of a change. That may start it, so its state is listed first.
-tell_unit() {
+# reload_unit UNIT COMMAND...: runs the command that makes UNIT reload its configuration. That may start the unit, so
+# its state is recorded first.
+reload_unit() {
     changed_unit=$1
     shift
     look_at_unit "$changed_unit"
@@ -2343,7 +2356,7 @@ tell_unit() {
     rm -f "$state_dir/pending/$changed_unit"
 }
 
-# make_certificate: has pvecm make the node's certificate, and pveproxy show it.
+# make_certificate: regenerates the node's certificate, and restarts pveproxy to load it.
 make_certificate() {
     run pvecm pvecm updatecerts --force || return 1
     run pveproxy systemctl try-restart pveproxy
@@ -2781,18 +2794,20 @@ change_by_reload() {
 }
 
 # ---------------------------------------------------------------------------
-# The eyes: code that looks, compares and speaks. It writes to no file itself: what is to change is asked of a hand.
+# The read-only functions gather state, compare it and print the results. They write no files themselves: every change
+# is delegated to a state-changing function.
+# INSPECT
 
-# --- The run
+# --- Entry point and main loop
 
-# main WORD...: does what the script is called for.
+# main WORD...: runs the command given on the command line.
 main() {
-    trap - EXIT # all of the script is there
+    trap - EXIT # the script has been read completely
     line_break='
 '
     state_dir=/var/lib/pvegen/$cluster
     case $copy in /*) script_file=$copy ;; *) script_file=$PWD/${copy#./} ;; esac
-    again=$node.sh # a pipe has no name
+    again=$node.sh # the default, for a script that is read from a pipe
     if [ "$copy" = "$0" ]; then again=$(as_typed "$script_file"); fi
     phase='' step='' subtest='' log='' undo='' stage='' touched='' on_change=''
     receipt_to='' tap='' shown=0 top=0 bad=0 changes=0 changes_left=0 others_changes=0
@@ -2800,23 +2815,23 @@ main() {
     cd /
     umask 022
     case $call in
-        # The comment at the top of the script; a pipe was read by now.
+        # Print the comment at the top of the script. A pipe cannot be read a second time.
         help) if [ -f "$script_file" ]; then sed -n '3,/^[^#]/s/^# \{0,1\}//p' "$script_file"; else say 'The comment at the top of the script lists all commands and options.'; fi ;;
         steps) phase=list && each_step ;;
         check | apply | verify | rollback) run_call ;;
         confirm) confirm_switch ;;
         network-*) switch_part ;;
-        *) "call_$call" ;; # a chapter has it
+        *) "call_$call" ;; # defined in a chapter
     esac
 }
 
-# run_call: runs all steps twice: first for what they need, with nothing touched; then for what they want.
+# run_call: runs all steps twice: first to test their requirements without any change, then for their desired state.
 run_call() {
-    trap '' PIPE # whoever reads the output may go away; the work goes on, and into the log and the receipt
+    trap '' PIPE # continue if the reader disconnects: the log and receipt are still written
     out 'TAP version 14'
     remark "Node $node, cluster $cluster: $call"
     need_this_host
-    # Older shells keep the text for a command in a file below /run, and pass over the command where that is full.
+    # Older shells store a here-document in a file below /run, and skip the command if /run is full.
     read -r _ 2>/dev/null <<END || refuse '/run is full, so the shell cannot create temporary files. See: df /run; du -xm /run | sort -n | tail'
 yes
 END
@@ -2839,7 +2854,7 @@ END
     need_newest
     subtest_end
     if [ "$bad" -gt 0 ] && [ "$call" != verify ]; then
-        # Whoever sees only the last lines has to learn what to do, too.
+        # Repeat the advice at the end, where it cannot scroll out of sight.
         if [ -z "$text$quiet" ]; then out "$(printf '%s' "$tap" | people | grep '^#  ')" lines; fi
         refuse "requirements not met: $bad; nothing was changed"
     fi
@@ -2851,25 +2866,25 @@ END
     finish
 }
 
-# step NAME TITLE: whether this step is to run now.
+# step NAME TITLE: returns whether this step is to run now, and starts it if so.
 step() {
     if [ "$phase" = list ]; then
         printf '%-12s %s\n' "$1" "$2"
         return 1
     fi
-    # The host is looked at in any case.
+    # The host's requirements are always tested.
     if [ "$phase $1" != 'need host' ] && ! comes_to "$1"; then return 1; fi
     if [ "$phase $call" = 'want apply' ]; then need_pve_answers; fi
     step=$1 touched='' on_change=''
     if [ "$phase" = want ]; then subtest "$1" "$2"; fi
 }
 
-# comes_to STEP: whether it is among the steps that are to run now.
+# comes_to STEP: returns whether --only or --from select this step.
 comes_to() {
     is_word "$1" "${only:-$from${step_names#*"$from"}}"
 }
 
-# begin_call NAME: begins a call that is no run of the steps.
+# begin_call NAME: prepares a command that does not run the steps.
 begin_call() {
     need_this_host
     if [ "$call" != confirm ]; then need_pve_answers; fi
@@ -2877,7 +2892,7 @@ begin_call() {
     subtest "$1"
 }
 
-# need_this_host: refuses all but root, and any node but the one that the script was made for.
+# need_this_host: refuses to run as any user but root, or on any node but the one that the script was built for.
 need_this_host() {
     if [ "$(id -u)" != 0 ]; then refuse 'this script must be run as root'; fi
     read -r here </proc/sys/kernel/hostname
@@ -2885,9 +2900,10 @@ need_this_host() {
     if [ "$here" != "$node" ]; then refuse "this script is for $node, but this host is $here"; fi
 }
 
-# --- What the script is called with
+# --- Command line
 
-# read_call WORD...: reads a call and its options, in any order. Chapters have more: call_admit, option_fingerprint.
+# read_call WORD...: parses the command and its options, in any order. Chapters add more by defining functions such as
+# call_admit and option_fingerprint.
 read_call() {
     call='' only='' from='' quiet='' text='' words=$# receipt_file='' password_fd=''
     overwrite='' take_back='' new_cluster='' activate=now confirm=proof confirm_within=180
@@ -2908,7 +2924,7 @@ read_call() {
             --confirm) [ "$value" = manual ] && confirm=manual && shift ;;
             --activate) [ "$value" = reboot ] && activate=reboot && shift ;;
             --confirm-within)
-                # Of a limit that is too long to be counted systemd makes none, and there would be no way back.
+                # systemd treats an overlong time limit as none, and would never roll back.
                 case $value in ???????*) wrong_call '--confirm-within takes a number of seconds, at most 999999 (eleven days)' ;; esac
                 case $value in '' | 0* | *[!0-9]*) false ;; *) confirm_within=$value && shift ;; esac
                 ;;
@@ -2933,10 +2949,11 @@ read_call() {
     done
     call_typed=${call:-check}
     call=$call_typed
-    # A later call with the same purpose has these, too.
-    same_part="${only:+ --only $only}${from:+ --from $from}${take_back:+ --take-back}${new_cluster:+ --new-cluster}"
-    if [ "$activate" = reboot ]; then same_part="$same_part --activate reboot"; fi
-    # What would do nothing is refused, but for what only apply obeys. Without --activate that is "now".
+    # The options that a suggested follow-up command must repeat.
+    repeated_options="${only:+ --only $only}${from:+ --from $from}${take_back:+ --take-back}${new_cluster:+ --new-cluster}"
+    if [ "$activate" = reboot ]; then repeated_options="$repeated_options --activate reboot"; fi
+    # Reject options that have no effect on the command. check and verify accept those of apply. "now" is the default of
+    # --activate.
     case $call in
         check | apply | verify) ;;
         rollback) [ "$activate$from$overwrite$take_back$receipt_file" = now ] ;;
@@ -2958,18 +2975,18 @@ reject_argument() {
     wrong_call "Unknown option: $1. Did you mean: sh $again $equivalent"
 }
 
-# wrong_call WHY: says it, and where all calls are listed, and ends.
+# wrong_call WHY: prints a usage error and a pointer to the help, and exits.
 wrong_call() {
     end_call 64 "$1$line_break""All commands and options: sh $again help; all steps: sh $again steps"
 }
 
-# is_word WORD LIST: whether the blank-separated list has the word.
+# is_word WORD LIST: returns whether the space-separated LIST contains WORD.
 is_word() {
     case $1 in '' | *' '*) return 1 ;; esac
     case " $2 " in *" $1 "*) ;; *) return 1 ;; esac
 }
 
-# as_typed WORD...: prints a command as one would type it.
+# as_typed WORD...: prints the words as a shell command, quoted where necessary.
 as_typed() {
     for typed_word in "$@"; do
         shift
@@ -2981,30 +2998,30 @@ as_typed() {
     printf '%s\n' "$*"
 }
 
-# --- How a run ends: done, refused, stopped part way or broken off
+# --- The end of a run: finished, refused, stopped part way or interrupted
 
-# finish: ends a run whose steps have all run.
+# finish: prints the summary and exits, after all steps have run.
 finish() {
     if [ "$bad" -gt 0 ] && [ "$call" != check ]; then end 1 "Failed checks: $bad; see above. To see what apply would change: sh $again check"; fi
     case $call-$changes-$changes_left-$others_changes in
         check-0-0-0) end 0 'Nothing to do: the node is as described.' ;;
         check-0-0-*) end 0 "Nothing to do on this node. Pending changes for another node's script: $others_changes; see: check --text" ;;
         check-0-*) end 2 "Manual tasks: $changes_left. apply has nothing to change." ;;
-        check-*) end 2 "Pending changes: $changes. To apply them:  sh $again apply$same_part" ;;
+        check-*) end 2 "Pending changes: $changes. To apply them:  sh $again apply$repeated_options" ;;
         apply-*-0-*) end 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}" ;;
         apply-*) end 0 "Changes: $changes. Manual tasks: $changes_left; see TO DO above." ;;
         *) end 0 'The node is as described and healthy.' ;;
     esac
 }
 
-# end STATUS REMARK [MARK]: ends the run, all of which is done and said, but for the receipt.
+# end STATUS REMARK [MARK]: prints the last line, writes the receipt and exits.
 end() {
     out "${3:-#} $2"
     show
     trap '' HUP INT TERM
-    if [ "$1" = 78 ]; then receipt_to=$receipt_file; fi # the node is as it was, and so is its receipt
+    if [ "$1" = 78 ]; then receipt_to=$receipt_file; fi # the node is unchanged, so its receipt is kept
     if [ -z "$receipt_to" ]; then exit "$1"; fi
-    # What goes wrong in it ends the subshell alone, and what hangs in it does not keep the lock.
+    # In a subshell, an error cannot end the run and a hanging command does not hold the lock.
     if ! receipt_sum=$(exec 8>&- 9>&- && write_receipt "$1" 2>/dev/null); then
         remark "No receipt: $receipt_to could not be written. The result shown above is still valid."
     elif [ -z "$quiet" ] || [ -n "$receipt_file" ]; then
@@ -3013,7 +3030,7 @@ end() {
     exit "$1"
 }
 
-# end_call STATUS WHY: ends a call that cannot do what it is for.
+# end_call STATUS WHY: prints an error and exits, in a command that does not run the steps.
 end_call() {
     say "$2" >&2
     exit "$1"
@@ -3025,41 +3042,41 @@ refuse() {
     end 78 "$1" 'Bail out!'
 }
 
-# stop WHY [WHAT-TO-DO [FOUND]]: ends an apply part way, and any other run as a refusal.
+# stop WHY [WHAT-TO-DO [FOUND]]: ends an apply part way. Any other run is refused.
 stop() {
     if [ "$phase" != want ] || [ "$call" = check ]; then
         if [ -n "$subtest" ]; then need_failed "$1" "${2:-}"; fi
         subtest_end
         refuse "$1${2:+; $2}"
     fi
-    stage='' # or it would not be told
+    stage='' # nothing is reported while files are being staged
     failed "$1" found "${3:-}" help "${2:-}"
     subtest_end
-    break_off 1 "STOPPED in step $step: $1"
+    abort_run 1 "STOPPED in step $step: $1"
 }
 
-# interrupted STATUS: ends a run that got a signal.
+# interrupted STATUS: ends a run that has received a signal.
 interrupted() {
     trap '' HUP INT TERM
     tidy
-    # This may take a while, and whoever has pressed ^C is to know.
+    # The rollback may take a while, so report it right after Ctrl+C.
     if [ "$undo" = end_switch ] && [ -e "$switch/is-trying" ]; then announce 'the old network is being restored; please wait'; fi
-    break_off "$1" "INTERRUPTED in step $step; no file is partly written"
+    abort_run "$1" "INTERRUPTED in step $step; no file is partly written"
 }
 
-# break_off STATUS WHY: undoes what cannot stay half done, and ends the run; all else remains.
-break_off() {
+# abort_run STATUS WHY: undoes the operation that must not stay half done, if any, and exits. Completed changes remain.
+abort_run() {
     if [ -n "$undo" ]; then "$undo"; fi
     out "Bail out! $2"
     if [ -n "$log" ] && [ "$changes" -gt 0 ] && [ "$call" = apply ]; then
         remark "Changes already made: $changes. Full log: $log; to undo them: sh $again rollback"
     fi
-    end "$1" "To continue, run again: sh $again $call_typed$same_part"
+    end "$1" "To continue, run again: sh $again $call_typed$repeated_options"
 }
 
-# --- What is said: TAP version 14, for programs, the log and the receipt. People read the same stream, see "people"
+# --- Output as TAP version 14, for programs, the log and the receipt. The function "people" converts it to text
 
-# out TEXT [lines]: says it on one line, or as the lines that it has. Nothing hangs on whether somebody still listens.
+# out TEXT [lines]: outputs TEXT as one line, or with its line breaks. A closed standard output is not an error.
 out() {
     case ${2:-}$1 in lines*) ;; *"$line_break"*) set -- "$(printf '%s' "$1" | tr '\n' ' ')" ;; esac
     tap=$tap$1$line_break
@@ -3068,43 +3085,43 @@ out() {
     return 0
 }
 
-# show: shows people, who do not read all of it, what is new since the last time.
+# show: prints the output since the previous call as text, unless the full TAP stream is being printed.
 show() {
     if [ -z "$text$quiet" ]; then return 0; fi
     printf '%s' "$tap" | people "$shown" 2>/dev/null
     shown=$(printf '%s' "$tap" | wc -l)
 }
 
-# remark TEXT: says it of the whole run.
+# remark TEXT: outputs a comment on the whole run.
 remark() {
     out "# $1"
     show
 }
 
-# note TEXT: says it of the present step.
+# note TEXT: outputs a comment on the current step.
 note() {
     out "    # $1"
 }
 
-# announce TEXT: says what people who read along have to know now.
+# announce TEXT: outputs a message that the user must see immediately.
 announce() {
     if [ -n "$subtest" ]; then note "... $1"; else out "# $1"; fi
     show
 }
 
-# say TEXT: says something in a call that is no run of the steps.
+# say TEXT: prints a message in a command that does not run the steps.
 say() {
     if [ -t 1 ]; then printf '%s\n' "$1" | sed 's/^/# /' | people; else printf '%s\n' "$1"; fi
 }
 
-# subtest NAME [TITLE]: begins a part of the run, and ends the one before.
+# subtest NAME [TITLE]: ends the previous section of the output and starts a new one.
 subtest() {
     subtest_end
     subtest=$1 subtest_title=$1${2:+: $2} points=0 points_bad=0 points_todo=0
     out "# Subtest: $1"
 }
 
-# subtest_end: ends the part that subtest began.
+# subtest_end: ends the current section of the output.
 subtest_end() {
     if [ -z "$subtest" ]; then return 0; fi
     top=$((top + 1))
@@ -3118,21 +3135,22 @@ subtest_end() {
     show
 }
 
-# point 'ok'|'not ok' WHAT [DIRECTIVE]: says how one thing is. "TODO by hand" is what apply leaves to people.
+# point 'ok'|'not ok' WHAT [DIRECTIVE]: reports one result. The directive "TODO by hand" marks a change that apply
+# leaves to the administrator.
 point() {
-    if [ -n "$stage" ]; then return 0; fi # it is told when it is put in place
+    if [ -n "$stage" ]; then return 0; fi # a staged file is reported when it is installed
     points=$((points + 1))
     case "$1 ${3:-}" in
         'not ok TODO by hand'*) points_todo=$((points_todo + 1)) changes_left=$((changes_left + 1)) ;;
         'not ok TODO'*) points_todo=$((points_todo + 1)) ;;
         'not ok'*) points_bad=$((points_bad + 1)) bad=$((bad + 1)) ;;
     esac
-    # In TAP "#" begins a directive, unless "\" stands before it.
+    # In TAP, "#" starts a directive unless it is escaped.
     case $2 in *[\\#]*) set -- "$1" "$(printf '%s\n' "$2" | sed 's/[\\#]/\\&/g')" "${3:-}" ;; esac
     out "    $1 $points - $2${3:+ # $3}"
 }
 
-# detail KEY TEXT...: says more of the point before, as its YAML block; a key without text is left out.
+# detail KEY TEXT...: adds a YAML block to the previous result. Keys with an empty TEXT are omitted.
 detail() {
     details=''
     while [ "$#" -gt 0 ]; do
@@ -3142,12 +3160,13 @@ detail() {
     if [ -n "$details" ]; then out "      ---$line_break$details      ..." lines; fi
 }
 
-# margin FIRST TEXT: prints each line behind FIRST. YAML has no control characters.
+# margin FIRST TEXT: prints each line of TEXT after the prefix FIRST, with "?" for the control characters that YAML
+# forbids.
 margin() {
     printf '%s\n' "${2%"$line_break"}" | tr '\001-\010\013-\037\177' '?' | sed "s/^/$1/"
 }
 
-# same WHAT: says that it is as it should be.
+# same WHAT: reports that WHAT is as described.
 same() {
     point ok "$1"
 }
@@ -3181,23 +3200,24 @@ differs() {
         *)
             shift 3
             "$@" || stop "$differs_what: $differs_how failed" '' "${run_output:-}"
-            # A hand that has said by itself what came of it leaves nothing here.
+            # A function that reports its own result clears $differs_how.
             if [ -n "$differs_how" ]; then changed "$differs_what" "$differs_how"; fi
             ;;
     esac
     detail diff "$differs_shown"
 }
 
-# changed WHAT HOW: says that the change is made.
+# changed WHAT HOW: reports a completed change.
 changed() {
     point ok "changed: $1: $2"
     changes=$((changes + 1))
 }
 
-# --- What people read on a terminal: below 80 columns, only ever appended, so that a serial console shows it, too
+# --- Text output: narrower than 80 columns and append-only, so that it works on a serial console
 
-# people [SHOWN] <TAP: a row for each step that changes and for each thing that failed, one for all that is well; with
-# --text each change has a row. The first SHOWN lines are on the screen already. Of TAP --quiet leaves this as comments.
+# people [SHOWN] <TAP: converts TAP to text: one row for each step with changes and for each failure, and one for all
+# other steps. With --text, each change has its own row. The first SHOWN input lines are already on the screen. With
+# --quiet and TAP output, the rows are printed as TAP comments.
 people() {
     # These reasons for a skip are common, and are shown only with --text. "@" is the start of a variable part.
     common_skips=$(printf '%s\n' 'SKIP not on this system' 'SKIP its start condition is not met here' \
@@ -3206,13 +3226,14 @@ people() {
         all="Full details:  sh $again check --text | more" \
         awk -v shown="${1:-0}" -v call="$call" -v form="${text:-tap}" -v quiet="$quiet" '
         function line(text) { sub(/ +$/, "", text); if (NR > shown) print (form == "tap" ? "# " : "") text }
-        # put FIRST TEXT: folds the text behind FIRST; a command, from a colon to a semicolon, stays whole if it can.
+        # put FIRST TEXT: wraps TEXT after the prefix FIRST. It avoids breaking a command, which extends from a colon to
+        # a semicolon.
         function put(first, text,    room, at, command, size) {
             gsub(/\t/, "  ", text)
             gsub(/[\001-\037\177]/, "?", text)
             for (room = 79 - length(first); length(text) > room && form != "tap"; sub(/^ +/, "", text)) {
                 for (at = room; at > 24 && substr(text, at + 1, 1) != " "; at--) {}
-                # A letter may have several bytes.
+                # Do not split a UTF-8 character.
                 if (at == 24) for (at = room; substr(text, at + 1, 1) ~ /[\200-\277]/; at--) {}
                 for (command = at; command && substr(text, command, 2) != ": "; command--) {}
                 size = index(substr(text, command + 2) "; ", "; ")
@@ -3228,7 +3249,7 @@ people() {
             return 0
         }
         function row(word, text) { put(sprintf("  %-7s %-13s ", word, step), text); rows++ }
-        # end TEXT: it stands below the rows.
+        # end TEXT: prints the summary rows, then TEXT.
         function end(text) {
             if (done != "") put("  done    ", substr(done, 3))
             if (well != "") put("  ok      ", substr(well, 3))
@@ -3282,7 +3303,7 @@ people() {
         sub(/^Bail out! /, "") { end((/^(STOPPED|INTERRUPTED)/ ? "" : "REFUSED: ") $0) }'
 }
 
-# --- What a run waits for: whoever reads along is told after two seconds
+# --- Waiting. A wait of more than two seconds is announced
 
 # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command. apply retries
 # it for that many seconds.
@@ -3305,7 +3326,7 @@ expect() {
     same "$expect_what"
 }
 
-# wait_for WHAT SECONDS COMMAND...: waits until the command succeeds, and says for what.
+# wait_for WHAT SECONDS COMMAND...: works like "within", and announces a long wait.
 wait_for() {
     wait_what=$1 wait_seconds=$2
     shift 2
@@ -3314,42 +3335,42 @@ wait_for() {
     within "$wait_seconds" "$@"
 }
 
-# within SECONDS COMMAND...: waits until the command succeeds, and looks each second.
+# within SECONDS COMMAND...: repeats the command every second until it succeeds. Fails after SECONDS.
 within() {
     within_left=$1 within_since=''
     shift
     until "$@"; do
-        read -r within_now _ </proc/uptime # the clock may be set meanwhile
-        within_since=${within_since:-${within_now%%.*}} # one look may take long: there are two at least
+        read -r within_now _ </proc/uptime # unaffected by changes of the system time
+        within_since=${within_since:-${within_now%%.*}} # try at least twice, even if one try is slow
         if [ $((${within_now%%.*} - within_since)) -ge "$within_left" ]; then return 1; fi
         sleep 1
     done
 }
 
-# tell_command FILE COMMAND...: logs it as people would type it, without the function that hands it text or a secret.
-# On a terminal it is shown, too, if it takes long; the file is there as long as it runs.
-tell_command() {
-    told_file=$1
+# log_command FILE COMMAND...: logs the command as a user would type it, without the wrapper that passes it text or a
+# secret. On a terminal, a slow command is also shown. FILE exists while the command runs.
+log_command() {
+    command_file=$1
     shift
-    told_typed=$(as_typed "$@" | sed -E 's/^(in_utf8|with_[a-z_]+|show_token) //')
-    if [ "$1" = in_utf8 ]; then told_typed=$(in_letters "$told_typed"); fi
-    # What has a time limit may take long.
-    case $told_typed in 'timeout '*) announce "$told_typed" && return 0 ;; esac
-    note "+ $told_typed"
-    if [ -t 1 ]; then tell_if_slow "$told_typed" "$told_file" 9>&- & fi
+    command_text=$(as_typed "$@" | sed -E 's/^(in_utf8|with_[a-z_]+|show_token) //')
+    if [ "$1" = in_utf8 ]; then command_text=$(in_letters "$command_text"); fi
+    # A command with a timeout is expected to be slow.
+    case $command_text in 'timeout '*) announce "$command_text" && return 0 ;; esac
+    note "+ $command_text"
+    if [ -t 1 ]; then announce_if_slow "$command_text" "$command_file" 9>&- & fi
 }
 
-# tell_if_slow COMMAND FILE: says that it still runs if the file, which goes with its end, is there after two seconds.
-tell_if_slow() {
+# announce_if_slow COMMAND FILE: shows COMMAND if it is still running after two seconds, that is, if FILE still exists.
+announce_if_slow() {
     sleep 2
     if [ ! -e "$2" ] || [ "$2" = /dev/null ]; then return 0; fi
-    tap="# Subtest: $subtest$line_break" shown=1 # nothing else is to be shown
+    tap="# Subtest: $subtest$line_break" shown=1 # show nothing else
     announce "$1"
 }
 
-# lock_holder: says which process has the lock, to end a sentence. It runs in a subshell.
-lock_holder() {
-    exec 9>&- # or it would find itself
+# print_lock_holder: prints the end of a sentence that names the process holding the lock. It runs in a subshell.
+print_lock_holder() {
+    exec 9>&- # otherwise it would find itself
     lock_pid=$(find /proc/[0-9]*/fd -lname /run/pvegen/lock 2>/dev/null | cut -d / -f 3 |
         sort -n | grep -v -x -m 1 -e $$)
     if [ -z "$lock_pid" ]; then return 0; fi
@@ -3358,27 +3379,28 @@ lock_holder() {
     printf '%s\n' ". It is process $lock_pid, since $lock_since: $lock_command"
 }
 
-# --- The receipt: what a run has found, without contents of files and output of commands, to be carried to the desk
+# --- The receipt: the results of a run, for the workstation. It contains no file contents and no command output
 
-# receipt_begin: has whatever ends this run from here on leave a receipt; check leaves one where it is asked to.
+# receipt_begin: makes the run write a receipt however it ends from here on. check writes one only with --receipt.
 receipt_begin() {
     if [ -n "$receipt_file" ]; then
-        # Others could put something in the way of what is written there.
-        in_the_way=$(others_write "${receipt_file%/*}/." 2>&1)$(find "$receipt_file" -prune ! -type f 2>/dev/null)
-        if [ -n "$in_the_way" ]; then
+        # Another user could plant a file or link in such a directory.
+        unsafe_paths=$(others_write "${receipt_file%/*}/." 2>&1)$(find "$receipt_file" -prune ! -type f 2>/dev/null)
+        if [ -n "$unsafe_paths" ]; then
             receipt_place=$receipt_file
-            receipt_file='' # nor does this refusal go there
+            receipt_file='' # do not write this refusal there either
             refuse "cannot write a receipt to $receipt_place: the directory must exist and be writable only by root, and $receipt_place must not be a link. Nothing was changed. Choose another file, such as /root/pve.receipt"
         fi
     fi
     receipt_to=$receipt_file
     case $call-$receipt_file in apply- | verify-) receipt_to=/var/log/pvegen/$cluster.$call.receipt ;; esac
     if [ -n "$receipt_to" ]; then receipt_began=$(date -u '+%s %Y-%m-%dT%H:%M:%SZ'); fi
-    # A look that is killed leaves none, rather than an earlier one that says all is well.
+    # A killed verify must not leave an earlier receipt that reports success.
     if [ "$call-$receipt_file" = verify- ]; then forget_receipts verify; fi
 }
 
-# short_digest: prints 80 bits of a SHA-256 for people to type: signs that nobody mistakes, and Luhn's sum of them.
+# short_digest: reads a SHA-256 and prints its first 80 bits for typing, in characters that are hard to confuse,
+# followed by a Luhn check digit.
 short_digest() {
     awk '{
         for (i = 20; i > 0; i--) {
@@ -3391,7 +3413,7 @@ short_digest() {
     }'
 }
 
-# receipt_lines STATUS: prints all lines but the last.
+# receipt_lines STATUS: prints the receipt without its final digest line.
 receipt_lines() {
     printf '%s\n' 'pvegen-receipt 1' "cluster $cluster" "node $node" "call $call" \
         "part ${only:+only $only}${from:+from $from}" "status $1" "script $digest" \
@@ -3407,33 +3429,34 @@ receipt_lines() {
         !sub(/^Bail out! /, "bail ") && !/^(point|step) / { next }
         (bytes += length($0) + 1) > 60000 { print "cut"; exit }
         { print }'
-    if [ "$1" -ge 128 ]; then return 0; fi # after a signal no other node is asked
+    if [ "$1" -ge 128 ]; then return 0; fi # after a signal, do not contact other nodes
     if [ -r /etc/pve/.members ]; then printf 'members %s\n' "$(members | cut -c 1-20000)"; fi
     for other in "$node=" $other_nodes; do
-        seen_from_here "${other%%=*}" "${other#*=}" &
+        probe_node "${other%%=*}" "${other#*=}" &
     done
     wait
 }
 
-# seen_from_here NODE [ADDRESS]: prints its address and names here, whether it answers, and how far its clock is ahead.
-seen_from_here() {
-    # "hosts" asks DNS for IPv6 although /etc/hosts has the name, and a name server that is silent is waited for.
+# probe_node NODE [ADDRESS]: prints how this node resolves NODE, whether NODE answers, and how far its clock is ahead.
+probe_node() {
+    # "getent hosts" would query DNS for IPv6 even if /etc/hosts has the name, and wait for an unreachable server.
     timeout 5 getent ahosts "$1" | awk -v name="$1" 'NR == 1 { print "name", $1, $3 ($3 == name ? "" : " " name) }'
     if [ -z "$2" ]; then return 0; fi
     reach=answers
-    # Timestamps (RFC 791) are filtered by some, and IPv6 has none.
+    # Some firewalls drop IP timestamps (RFC 791), and IPv6 has none.
     if ! stamps=$(ping -c 1 -W 1 -T tsonly "$2" 2>/dev/null) && ! ping -c 1 -W 2 "$2" >/dev/null 2>&1; then
         reach=silent
     fi
     printf 'reach %s %s %s\n' "$1" "$2" "$reach"
-    # A day has 86,400,000; midnight may be between the two.
+    # Timestamps count milliseconds since midnight, and midnight may fall between the two.
     printf '%s\n' "$stamps" | awk -v name="$1" '/^TS:.* absolute$/ && getline && /^[ \t]*-?[0-9]+$/ {
         print "clock", name, ($1 + 129600000) % 86400000 - 43200000 }'
 }
 
-# --- Builds: which scripts have run here, so that an older one does not undo what a newer one has decided
+# --- The history of applied scripts, which keeps an older script from reverting the changes of a newer one
 
-# need_newest: requires that, after a newer script, this one changes only what that would change, too: what has drifted.
+# need_newest: requires that an older script makes only changes that the newest applied one would make too, that is, it
+# only corrects drift.
 need_newest() {
     if [ "$call" = apply ] && [ -e "$state_dir/watch" ] && [ ! -f "$script_file" ]; then
         failed --fault 'watch.file' 'drift detection needs a copy of this script, but the script was read from a pipe' help 'Save the script to a file, and run that file.'
@@ -3441,15 +3464,15 @@ need_newest() {
     if [ "$bad" -gt 0 ] || [ "$call" = verify ] || [ -n "$take_back" ]; then return 0; fi
     if [ "$(tail -n 1 "$state_dir/builds" 2>/dev/null)" = "$digest" ]; then return 0; fi
     if ! grep -q -s -x -e "$digest" "$state_dir/builds"; then return 0; fi
-    brings_back=$({
-        # What came through a pipe has left no copy.
+    reverted_changes=$({
+        # There is no copy if the newest script was read from a pipe.
         /bin/sh "$state_dir/newest.sh" check --tap ${only:+--only "$only"} ${from:+--from "$from"} 8>&- 9>&-
         echo 'THIS SCRIPT'
-        own_changes
+        print_check_output
     } 2>/dev/null | awk '
         /^THIS SCRIPT/ { is_own = 1 }
         /^# Subtest: / { step = $3 }
-        # The lines of a change are its point and the details below that.
+        # A change consists of its result line and the details below it.
         !/^      / { change = "" }
         /^    not ok .* # TODO / && !/ # TODO by hand/ {
             sub(/^    not ok [0-9]+ - /, "")
@@ -3459,29 +3482,31 @@ need_newest() {
         !is_own { newer[change, $0]; next }
         !((change, $0) in newer) && !seen[change]++ { found = found ", " change }
         END { print substr(found, 3) }')
-    if [ -z "$brings_back" ]; then return 0; fi
-    failed --fault "need.newest|found=$brings_back" "This script is older than the last one applied and would revert: $brings_back" help "If that is intended, for example after git revert, run: sh $again apply$same_part --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
+    if [ -z "$reverted_changes" ]; then return 0; fi
+    failed --fault "need.newest|found=$reverted_changes" "This script is older than the last one applied and would revert: $reverted_changes" help "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
 }
 
-# own_changes: prints what this script would change, in a subshell: the variables of the run stay as they are.
-own_changes() {
+# print_check_output: prints the output of check for this script. It must run in a subshell, because it sets the run's
+# variables.
+print_check_output() {
     call=check phase=want tap='' text='' quiet='' subtest=''
     each_step
     subtest_end
 }
 
-# --- Files: what is wanted is compared, shown, and put in place
+# --- Files: comparing their content, showing the difference and testing whether they can be replaced
 
-# want_content PATH CONTENT MODE [edited]: the file has this content, but for an x at its end: without that, what made
-# the content has failed. In an "edited" file others have lines, too.
+# want_content PATH CONTENT MODE [edited]: ensures that the file has this content. CONTENT ends in an extra "x", which
+# protects its final newlines; an empty CONTENT means that generating it failed. An "edited" file also contains lines
+# that we do not manage.
 want_content() {
     if [ -z "$2" ]; then stop "cannot generate the new content of $1; the file was not changed" 'Check that each "# BEGIN pvegen" line in the file has its END line. If so, the system may be out of memory or processes. See: dmesg | tail; ulimit -a'; fi
     set -- "$1" "${2%x}" "${3:-}" "${4:-}"
-    # What check has found alike with the requirements still is: it changes nothing.
-    case $call-$phase-${alike:-} in check-want-*"$1>$2<$1"*) same "$1" && return 0 ;; esac
+    # check changes nothing, so a file that matched in the first phase still matches.
+    case $call-$phase-${matching_files:-} in check-want-*"$1>$2<$1"*) same "$1" && return 0 ;; esac
     if has_content "$1" "$2" "$3"; then
-        if [ "$phase" = need ]; then alike="${alike:-}$1>$2<$1"; else same "$1"; fi
-        # What somebody wrote by hand is described by now.
+        if [ "$phase" = need ]; then matching_files="${matching_files:-}$1>$2<$1"; else same "$1"; fi
+        # A manual edit has since been added to the description.
         if [ "$phase-$call-$4$stage" = want-apply- ] && ! is_ours "$1"; then take_over "$1" "$2"; fi
         return 0
     fi
@@ -3493,14 +3518,15 @@ want_content() {
     path_differs "$1" "$content_how" "$(printf '%s' "$2" | difference "$1" -)" write_file "$@"
 }
 
-# has_content PATH CONTENT MODE: the file has both. The last line may lack its end.
+# has_content PATH CONTENT MODE: returns whether the file has this content and mode. A missing final newline is ignored.
 has_content() {
     if [ ! -f "$1" ] || [ -L "$1" ]; then return 1; fi
     if [ -n "$3" ] && [ -z "$(find "$1" -prune -perm "$3")" ]; then return 1; fi
     [ "$(cat "$1")$line_break" = "$2" ] || printf '%s' "$2" | cmp -s - "$1"
 } 2>/dev/null
 
-# path_differs WHAT HOW DIFFERENCE HAND PATH [CONTENT [MODE [edited]]]: see differs; the network's files are staged.
+# path_differs WHAT HOW DIFFERENCE FUNCTION PATH [CONTENT [MODE [edited]]]: works like "differs" for a path. In the
+# first phase it tests whether PATH can be replaced, and during a network change it stages the file.
 path_differs() {
     if [ -z "$stage" ]; then touched="$touched $on_change"; fi
     case $phase$stage in
@@ -3523,7 +3549,7 @@ report_path_fault() {
     fi
 }
 
-# want_link PATH TARGET: the path is a symbolic link to what is at the target.
+# want_link PATH TARGET: ensures that PATH is a symbolic link to TARGET, or to an identical file.
 want_link() {
     if [ ! -L "$1" ] || { [ "$phase" = want ] && ! cmp -s "$1" "$2" 2>/dev/null; }; then
         path_differs "$1 -> $2" 'link' '' write_file "$1" "$2" link
@@ -3532,27 +3558,27 @@ want_link() {
     fi
 }
 
-# is_there PATH: something is there, if only a link that leads nowhere.
+# is_there PATH: returns whether PATH exists, even as a dangling link.
 is_there() {
     [ -e "$1" ] || [ -L "$1" ]
 }
 
-# existing PATH: prints the path, or that of an empty file where there is no file.
+# existing PATH: prints PATH if it is a file, and /dev/null otherwise.
 existing() {
     if [ -f "$1" ]; then printf '%s\n' "$1"; else printf '/dev/null\n'; fi
 }
 
-# beside PATH: prints the name under which we make a new file, to put it in the place of the old one.
+# beside PATH: prints the name of the temporary file that will replace PATH.
 beside() {
     printf '%s\n' "${1%/*}/.${1##*/}.pvegen"
 }
 
-# difference PATH OTHER: prints a unified diff without its two lines of file names.
+# difference PATH OTHER: prints a unified diff without its two header lines.
 difference() {
     diff -u "$(existing "$1")" "$2" | tail -n +3
 }
 
-# sum_of PATH: prints the SHA-256 of the file, or of where the link leads; nothing where neither is there.
+# sum_of PATH: prints the SHA-256 of a file's content or of a link's target name, and nothing for anything else.
 sum_of() {
     if [ -L "$1" ]; then
         printf '%s' "$(readlink "$1")" | sha256sum
@@ -3561,34 +3587,35 @@ sum_of() {
     fi | cut -c -64
 }
 
-# is_first PATH: it is as it was before our first change.
+# is_first PATH: returns whether PATH is as it was before our first change.
 is_first() {
     [ "$(sum_of "$1")" = "$(sum_of "$state_dir/first$1")" ]
 }
 
-# at_end PATH: prints the regular expression for the lines of the store's lists that end in the path.
-at_end() {
+# print_path_pattern PATH: prints a regular expression that matches the lines for PATH in the store's lists.
+print_path_pattern() {
     printf '%s\n' " $1" | sed 's/[.*\[]/\\&/g; s/$/$/'
 }
 
-# is_listed_for PATH FILE: the file has the original of that path, or a content whose digest the store lists for it.
+# is_listed_for PATH FILE: returns whether FILE contains the original of PATH, or a content that the store records for
+# PATH.
 is_listed_for() {
-    cmp -s "$2" "$state_dir/first$1" || grep -q -e " $(sum_of "$2")$(at_end "$1")" "$state_dir/paths"
+    cmp -s "$2" "$state_dir/first$1" || grep -q -e " $(sum_of "$2")$(print_path_pattern "$1")" "$state_dir/paths"
 }
 
-# is_ours PATH: what is there is the original or something that we wrote, and nobody has touched it since.
+# is_ours PATH: returns whether PATH contains the original or something that we wrote, and nobody has edited it since.
 is_ours() {
-    # Scripts up to 0.2.0 had an index.
-    our_lines=$(grep -s -h -e "$(at_end "$1")" "$state_dir/paths" "$state_dir/index")
+    # Scripts up to 0.2.0 used the file "index".
+    our_lines=$(grep -s -h -e "$(print_path_pattern "$1")" "$state_dir/paths" "$state_dir/index")
     if [ -z "$our_lines" ] || ! is_there "$1"; then return 0; fi
     if [ -n "$(find "$1" -prune -type f -newer "$state_dir/written$1" 2>/dev/null)" ]; then
-        # Touched since then, an earlier text of ours is somebody's choice by now.
+        # If it was modified after our last write, even an earlier content of ours is a deliberate edit.
         cmp -s "$1" "$state_dir/written$1" || return 1
     fi
     case $our_lines in *"$(sum_of "$1")"*) ;; *) is_first "$1" ;; esac
 }
 
-# need_safe PATH: the file can be replaced without a loss.
+# need_safe PATH: requires that the file can be replaced without losing anything.
 need_safe() {
     kind=$(stat -c %F "$1" 2>/dev/null)
     if ! need_replaceable "$1"; then
@@ -3600,18 +3627,18 @@ need_safe() {
     fi
 }
 
-# need_replaceable PATH: nothing keeps a file from being replaced there; false where something does.
+# need_replaceable PATH: requires that the file system allows replacing PATH, and returns whether it does.
 need_replaceable() {
     place=${1%/*}
     until [ -d "$place/" ]; do place=${place%/*}; done
-    # Whoever can write to a directory above can put another one below it.
+    # A user who can write to any parent directory can replace the directories below it.
     above=/
     directory=$(cd -P "$place/" && pwd -P)
     while [ -n "${directory%/}" ]; do
         above="$above $directory"
         directory=${directory%/*}
     done
-    # shellcheck disable=SC2086 # they are words
+    # shellcheck disable=SC2086 # split into words
     open_place=$(others_write $above | head -n 1)
     protected=$(lsattr -d "$place" "$1" 2>/dev/null | awk '$1 ~ /[ai]/ { print $2; exit }')
     if grep -q -F -e " $1 " /proc/self/mounts; then
@@ -3620,7 +3647,7 @@ need_replaceable() {
         need_failed --fault "file.open_place|path=$1|directory=$open_place" "$1 is under $open_place, which is writable by users other than root" "Another user could replace files while the script runs. See: ls -ld $open_place. If nobody else needs to write there: chown root $open_place && chmod go-w $open_place"
     elif [ -n "$protected" ]; then
         need_failed --fault "file.protected|path=$protected" "$protected is immutable or append-only (attribute i or a)" "If this protection is no longer needed: chattr -i -a $protected"
-    elif [ -z "${full:-}" ] && [ -n "$(find "$place/" -prune ! -writable)" ]; then # else need_space has said so
+    elif [ -z "${full:-}" ] && [ -n "$(find "$place/" -prune ! -writable)" ]; then # otherwise need_space has reported it
         need_failed --fault "file.read_only|path=$1|directory=$place" "$1 is under $place, which is mounted read-only" "To find the cause: findmnt -T $place; dmesg | tail. To make it writable: mount -o remount,rw MOUNTPOINT"
     else
         return 0
@@ -3628,20 +3655,21 @@ need_replaceable() {
     return 1
 }
 
-# is_accepted NEW PATH: whether sshd can read what is to be its configuration: without it nobody could log in.
-is_accepted() {
+# passes_sshd_test NEW PATH: returns false if PATH is the sshd configuration and sshd rejects NEW, which would lock
+# everyone out.
+passes_sshd_test() {
     [ "$2" != "$sshd_config" ] || sshd_accepts "$1"
 }
 
-# others_write DIRECTORY...: prints those of them that are none, or not root's alone to write to.
+# others_write DIRECTORY...: prints the arguments that are not directories, or that users other than root can write to.
 others_write() {
     find "$@" -prune ! '(' -type d -user 0 ! -perm -020 ! -perm -002 ')'
 }
 
-# --- Files that are not ours alone: our lines in them, and all others as they are
+# --- Shared files: we manage a marked block in them, and preserve all other lines
 
-# want_block PATH TAG first|last|end [COMMAND...] <<END: the file has these lines between two markers of ours. A member
-# that was set up by hand needs none where the command succeeds: it says the same in other words.
+# want_block PATH TAG first|last|end [COMMAND...] <<END: ensures that the file has these lines between our two markers.
+# A cluster member that was set up manually needs no block if COMMAND succeeds, which tests for an equivalent setting.
 want_block() {
     block_path=$1 block_tag=$2 block_place=$3
     shift 3
@@ -3649,18 +3677,19 @@ want_block() {
         if [ "$phase" = want ]; then same "$block_path"; fi
         return 0
     fi
-    block_content=$(with_block "$block_tag" "$block_place" "$block_path" && printf x) || block_content=''
+    block_content=$(print_with_block "$block_tag" "$block_place" "$block_path" && printf x) || block_content=''
     want_content "$block_path" "$block_content" '' edited
 }
 
-# want_no_block PATH TAG: removes our lines with this tag, which an earlier description may have put there.
+# want_no_block PATH TAG: removes our block with this tag, which an earlier description may have added.
 want_no_block() {
     if grep -q -s -F -x -e "# BEGIN pvegen $cluster: $2" "$1"; then want_block "$1" "$2" last </dev/null; fi
 }
 
-# with_block TAG first|last|end PATH <<END: prints the file with the lines. A block stays where it is, but for one that
-# has to come first, before all but comments and others of ours, or at the end. Half a block is an error.
-with_block() {
+# print_with_block TAG first|last|end PATH <<END: prints the file with the given lines as our block. "last" appends a
+# new block and leaves an existing one in place, "first" puts it before all lines except comments and our other blocks,
+# and "end" moves it to the end. Fails if the block lacks its END line.
+print_with_block() {
     awk -v tag="pvegen $cluster: $1" -v where="$2" '
         part == "want" { want = want $0 "\n"; next }
         $0 == "# BEGIN " tag {
@@ -3680,27 +3709,29 @@ with_block() {
     ' part=want - part=have "$(existing "$3")"
 }
 
-# without_blocks PATH [SED]: prints the file without our blocks, and with a last line end; false at half a block.
-without_blocks() {
+# print_without_blocks PATH [SED]: prints the file without our blocks, filtered by SED and with a final newline. Fails
+# if a block is incomplete.
+print_without_blocks() {
     block_begins="^# BEGIN pvegen $cluster: " block_ends="^# END pvegen $cluster: "
     if [ "$(grep -c -e "$block_begins" "$1")" != "$(grep -c -e "$block_ends" "$1")" ]; then return 1; fi
     sed -e "/$block_begins/,/$block_ends/d" -e "${2:-}" -e "\$a\\" "$1"
 }
 
-# --- What a rollback has to undo, and what it leaves
+# --- Determining what a rollback undoes and what it keeps
 
-# On a member of a cluster only this is undone: files of the first list's steps, units of the second's.
+# On a cluster member, a rollback undoes only the files and the units of these steps.
 member_undoes_files='mirror packages rrdcached time watch web'
 member_undoes_units='time watch'
 
-# has_list paths|index: tells whether the store has that list, which begins with a heading.
+# has_list paths|index: returns whether the store has that list. A valid list starts with a heading.
 has_list() {
     grep -q -s '^#' "$state_dir/$1"
 }
 
-# paths_of_index: prints the list of scripts up to 0.2.0, if there is one, as "paths" has it. Its lines are:
-# STEP:BLOCK,... SERVICE KIND MODE OWNER SHA-256-OF-FIRST SHA-256-OF-OURS PART-OF-OTHERS PATH; "-" is none.
-paths_of_index() {
+# convert_old_index: converts the index of scripts up to 0.2.0, if there is one, to the format of "paths". An index line
+# is: STEP:BLOCK,... SERVICE KIND MODE OWNER SHA-256-OF-FIRST SHA-256-OF-OURS PART-OF-OTHERS PATH, with "-" for an empty
+# field.
+convert_old_index() {
     awk '
         BEGIN { print "# STEP SERVICE SHA-256 PATH" }
         !/^#/ && / \// {
@@ -3711,9 +3742,9 @@ paths_of_index() {
         }' "$(existing "$state_dir/index")"
 }
 
-# steps_backwards: prints all steps, the last one first; at the end those that only the store has still. The network
-# comes before the names, which are to be right for the one that the node has then.
-steps_backwards() {
+# list_rollback_steps: prints the steps in reverse order, followed by those that only the store still lists. "bridge"
+# comes before "names", because /etc/hosts must match the network that the node ends up with.
+list_rollback_steps() {
     {
         awk '!/^#/ { print (FILENAME ~ /units$/ ? $4 : $1) }' "$state_dir/paths" "$state_dir/units"
         printf '%s\n' "$step_names" | tr ' ' '\n'
@@ -3724,14 +3755,16 @@ steps_backwards() {
         END { if (("names" in seen) && !("bridge" in seen)) print "names" }'
 }
 
-# undoing_units STEP: prints, as UNIT:VERB, what undoes what it did to units, or has them read the restored files.
-undoing_units() {
+# list_unit_undos STEP: prints UNIT:VERB for each systemctl command that undoes the step's changes to units, or reloads
+# restored files.
+list_unit_undos() {
     {
         cat "$state_dir/units"
-        # That list lacks a service that a killed run has not told, and one whose file an earlier rollback had to leave.
+        # That list lacks services that a killed run did not reload, and those whose file an earlier rollback had to
+        # keep.
         awk '!/^#/ && $2 != "-" && $2 != "network" { print $2, "- active", $1, "tell" }' "$state_dir/paths"
     } | awk -v step="$1" '
-        # What counts is how it was before our first change of it.
+        # Only the state before our first change matters.
         !($1 in file) { file[$1] = $2; active[$1] = $3 }
         $4 != step { next }
         $5 == "tell" && active[$1] == "active" { undo("reload-or-try-restart") }
@@ -3743,20 +3776,21 @@ undoing_units() {
         function undo(verb) { if (!seen[$1, verb]++) print $1 ":" verb }' | tac
 }
 
-# list_for_rollback STEP paths|units|kept: prints the paths that it restores, what is in a folder before the folder; or
-# what it does to units; or what it keeps of both, for the cluster needs it. Units may still read restored files.
+# list_for_rollback STEP paths|units|kept: prints the step's paths to restore (a directory after its contents), its unit
+# commands, or the paths and units that are kept because the cluster needs them. A kept unit may still reload restored
+# files.
 list_for_rollback() {
     path_is=paths unit_is=units reload_is=units
-    # corosync's key without a cluster was left by a create or join that was broken off.
+    # A corosync key without a cluster was left by an interrupted create or join.
     if is_member || [ -e /etc/corosync/authkey ]; then
         if ! is_word "$1" "$member_undoes_units"; then unit_is=kept; fi
         if ! is_word "$1" "$member_undoes_files"; then path_is=kept reload_is=nothing; fi
     fi
     if [ "$2" = "$path_is" ]; then sed -n "s/^$1 [^ ]* [^ ]* //p" "$state_dir/paths" | sort -r -u; fi
-    undoing_units "$1" | awk -v asked="$2" -v unit="$unit_is" -v reload="$reload_is" 'asked == (/:reload/ ? reload : unit)'
+    list_unit_undos "$1" | awk -v asked="$2" -v unit="$unit_is" -v reload="$reload_is" 'asked == (/:reload/ ? reload : unit)'
 }
 
-# for_each_line FUNCTION TEXT: calls it with each line, which may have blanks.
+# for_each_line FUNCTION TEXT: calls FUNCTION with each line of TEXT. Lines may contain spaces.
 for_each_line() {
     IFS=$line_break
     for each_line in $2; do
@@ -3766,17 +3800,17 @@ for_each_line() {
     unset IFS
 }
 
-# find_blocked_paths STEPS: names those of their paths whose originals cannot come back, and lists them in $blocked.
+# find_blocked_paths STEPS: reports the paths of these steps that cannot be restored, and lists them in $blocked.
 find_blocked_paths() {
     phase=need blocked=$line_break steps_kept=0
     for step in $1; do for_each_line need_restorable "$(list_for_rollback "$step" paths)"; done
     subtest_end
 }
 
-# need_restorable PATH: nothing keeps its original from coming back.
+# need_restorable PATH: requires that the original of PATH can be restored.
 need_restorable() {
     if is_blocked "$1" || is_first "$1"; then return 0; fi
-    if is_accepted "$state_dir/first$1" "$1"; then
+    if passes_sshd_test "$state_dir/first$1" "$1"; then
         if need_replaceable "$1"; then return 0; fi
     else
         need_failed --fault "file.rejected|path=$1" "the program that reads $1 rejects the new content; the file was not changed" 'Fix the file first: the error is shown above.'
@@ -3784,19 +3818,20 @@ need_restorable() {
     blocked=$blocked$1$line_break
 }
 
-# is_blocked PATH: tells whether a rollback has said that it stays as it is.
+# is_blocked PATH: returns whether the rollback has already reported that it leaves PATH unchanged.
 is_blocked() {
     case $blocked in *"$line_break$1$line_break"*) ;; *) return 1 ;; esac
 }
 
-# leave_etc_hosts: has /etc/hosts stay as it is, for the network does.
-leave_etc_hosts() {
+# keep_etc_hosts: excludes /etc/hosts from the rollback, because the network is not rolled back either.
+keep_etc_hosts() {
     blocked=$blocked/etc/hosts$line_break
     point ok /etc/hosts 'SKIP kept: it belongs to the network configuration, which was not rolled back'
 }
 
-# resolver_after_rollback: prints the file that /etc/resolv.conf is to be: the original, unless somebody has changed it
-# since; then itself, for the switch would write over it. Nothing where a program has written it anew.
+# resolver_after_rollback: prints the path of the file that /etc/resolv.conf is restored from. That is the original,
+# unless an administrator has edited it since: then it is the current file, which the network change would overwrite.
+# Prints nothing if a program has regenerated it.
 resolver_after_rollback() {
     if [ ! -e "$state_dir/resolv.first" ] || [ ! -f /etc/resolv.conf ]; then return 0; fi
     if cmp -s "$state_dir/resolv.last" /etc/resolv.conf; then
@@ -3806,32 +3841,33 @@ resolver_after_rollback() {
     fi
 }
 
-# is_of_other_steps PATH STEP: tells whether others than this one have written it, too.
-is_of_other_steps() {
-    sed "/^$2 /d" "$state_dir/paths" | grep -q -e "$(at_end "$1")"
+# is_written_by_other_step PATH STEP: returns whether any step other than STEP has also written PATH.
+is_written_by_other_step() {
+    sed "/^$2 /d" "$state_dir/paths" | grep -q -e "$(print_path_pattern "$1")"
 }
 
-# guests_need STEP: tells whether guests of this node need its services, and says so.
-guests_need() {
+# is_needed_by_guests STEP: returns whether this node's guests need the step's services, and reports that as a failure.
+is_needed_by_guests() {
     guests=$(find /etc/pve/local/[ql]* /run/qemu-server -name '*.conf' -o -name '*.pid' 2>/dev/null)
     if [ -z "$guests" ] || ! is_word "$1" 'services create join manager'; then return 1; fi
     failed --fault "rollback.guests|guests=$guests" "the services were not stopped, because this node has guests: $guests" help 'Migrate or remove the guests of this node, then run rollback again.'
 }
 
-# tell_kept LINES: names the paths and units of a step that stay for the cluster, if there are any.
-tell_kept() {
+# report_kept LINES: reports the paths and units of a step that are kept for the cluster, if any.
+report_kept() {
     if [ -z "$1" ]; then return 0; fi
     steps_kept=$((steps_kept + 1))
     point ok "$(printf '%s\n' "$1" | awk '{ sub(/:[a-z-]*$/, "") } !names[$0]++')" 'SKIP the cluster needs it'
 }
 
-# tell_left PATH: says that others have changed it since, and how it differs from the original.
+# tell_left PATH: reports that PATH is not restored because others have changed it, and shows how it differs from the
+# original.
 tell_left() {
     failed --fault "rollback.left|path=$1" "$1 was edited after this script wrote it, so it was not restored" diff "$(difference "$state_dir/first$1" "$(existing "$1")")" \
         help "The original is saved as $state_dir/first$1. If that copy is missing, the file did not exist originally."
 }
 
-# finish_rollback: ends a rollback, and says what stays.
+# finish_rollback: prints the summary of a rollback, including what was kept, and exits.
 finish_rollback() {
     out "1..$top"
     if [ "$steps_kept" -gt 0 ]; then
@@ -3849,11 +3885,12 @@ finish_rollback() {
     end 0 "Done. Restored: $changes."
 }
 
-# --- What others have changed in a file since we wrote it
+# --- Merging the changes that others have made to a file since we wrote it
 
-# last_written PATH [edited]: prints the name of our copy of it. Scripts up to 0.2.0 kept none of a file with marks:
-# then the original serves. False where that has lines which the file has lost, for such a script may have removed them.
-last_written() {
+# find_last_written PATH [edited]: prints the path of our copy of the file as last written. Scripts up to 0.2.0 kept no
+# copy of a file with marked blocks, so the original is used instead. In that case it fails if the file has lost lines
+# of the original, because such a script may have removed them.
+find_last_written() {
     if [ -e "$state_dir/written$1" ]; then
         printf '%s\n' "$state_dir/written$1"
     else
@@ -3862,23 +3899,24 @@ last_written() {
     fi
 }
 
-# their_text PATH LAST: prints the file without our blocks. In sshd's, pvecm has put "yes" into the first line about
-# root or added one, unless one said so already (PVE/Cluster/Setup.pm: setup_sshd_config): that is as in LAST again.
-their_text() {
+# print_foreign_text PATH LAST: prints the file without our blocks. In the sshd configuration it also reverts pvecm's
+# edit to the state in LAST: pvecm sets the first PermitRootLogin line to "yes" or adds one, unless there already is
+# such a line (PVE/Cluster/Setup.pm: setup_sshd_config).
+print_foreign_text() {
     undo_pvecm=''
     if [ "$1" = "$sshd_config" ] && ! grep -q -x 'PermitRootLogin yes' "$2"; then
         root_line=$(grep -m 1 -e '^#*PermitRootLogin' "$2")
         undo_pvecm="/^PermitRootLogin yes\$/${root_line:+c }${root_line:-d}"
     fi
-    without_blocks "$1" "$undo_pvecm"
+    print_without_blocks "$1" "$undo_pvecm"
 }
 
-# merged_text THEIRS LAST FIRST: prints the first text with all that is new in theirs since our last one. Where both
-# have added lines all stay; where both have changed one it fails.
-merged_text() {
-    # Status 1 of diff3 is a conflict, which it marks.
+# merge_texts THEIRS LAST FIRST: prints FIRST with the changes from LAST to THEIRS applied. If both sides have added
+# lines, all are kept. Fails if both have changed the same line.
+merge_texts() {
+    # diff3 exits with 1 if it has marked a conflict.
     { awk 1 "$3" | diff3 -m -L theirs -L last -L first "$1" "$2" - || [ "$?" = 1 ] || echo '>>>>>>> failed'; } | awk '
-        # Somebody has put back what was there first.
+        # Someone has already restored the original lines.
         /^<<<<<<< last$/ { part = "ours"; next }
         /^<<<<<<< theirs$/ { part = "theirs"; next }
         part != "" && /^[|][|][|][|][|][|][|] last$/ { part = "last"; next }
@@ -3944,20 +3982,22 @@ leave_to_people() {
     detail found "$actual" help "$people_do"
 }
 
-# need_pve_answers: ends the run before it looks into /etc/pve while that does not answer, as when pmxcfs hangs.
+# need_pve_answers: ends the run if /etc/pve does not respond, for example because pmxcfs hangs.
 need_pve_answers() {
     if pve_answers 2; then return 0; fi
     announce 'waiting up to 10 s: /etc/pve answers'
     pve_answers 10 || stop '/etc/pve does not respond: pmxcfs hangs' 'Running guests are not affected. Restart pmxcfs: systemctl restart pve-cluster. If that also hangs, see: journalctl -b -u pve-cluster -u corosync'
 }
 
-# pve_answers SECONDS: whether it can be read within that time. Who has asked a dead file system may not even be killed:
-# so a process of its own asks, without our lock and log, and timeout ends another one that waits for it.
+# pve_answers SECONDS: returns whether /etc/pve responds within SECONDS. A process that is blocked on a dead file system
+# may be unkillable. So a separate process, without our lock and log, accesses it, and timeout kills the parent that
+# waits for it.
 pve_answers() {
     timeout "$1" sh -c 'exec 8>&- 9>&-; [ -e /etc/pve/.version ] >/dev/null 2>&1 & wait'
 }
 
-# need_clock SECONDS: the clock is past that, when this PVE appeared, and not more than a day behind the last run.
+# need_clock SECONDS: requires a plausible system time. It must be after SECONDS, the release date of this Proxmox VE
+# version, and at most a day before the last run.
 need_clock() {
     if [ "$phase" != need ]; then return 0; fi
     earliest=$1
@@ -3968,11 +4008,12 @@ need_clock() {
         test "$(date +%s)" -ge "$earliest" 2>/dev/null
 }
 
-# need_space DIRECTORY...: room for all that a run writes. With what a join copies, and services, that is some 20 MB.
+# need_space DIRECTORY...: requires enough free space for a run. Including the backups of a join and the services' own
+# files, a run writes about 20 MB.
 need_space() {
-    # A kernel that met a broken disk lets nobody write there.
+    # After a disk error, the kernel remounts the file system read-only.
     full=$(find "$@" /run -prune ! -writable -printf '%p ' 2>&1)
-    # "DEVICE SIZE USED FREE 7% /": the device may have blanks in its name.
+    # "DEVICE SIZE USED FREE 7% /": the device name may contain spaces.
     full=$full$(df -P -k "$@" /run | awk '
         NF > 5 && $(NF - 2) ~ /^[0-9]+$/ && $(NF - 2) < ($NF == "/run" ? 1 : 32) * 1024 { print $NF; exit }
     ')
@@ -3981,7 +4022,7 @@ need_space() {
         test -z "$full"
 }
 
-# need_no_rival UNIT...: no second program manages the network. None runs now, or will from the next boot on.
+# need_no_rival UNIT...: requires that no other network manager is running or enabled.
 need_no_rival() {
     rivals=''
     for rival in "$@"; do
@@ -3993,7 +4034,7 @@ need_no_rival() {
         test -z "$rivals"
 }
 
-# need_interface NAME UPPERS: a wired interface that nothing but our own bridges and bonds uses.
+# need_interface NAME UPPERS: requires a wired NIC that only our bridges and bonds use.
 need_interface() {
     { [ "$phase" = need ] && nics=$(cd /sys/class/net && echo *); } || return 0
     need --fault "need.nic|nic=$1" "interface $1 does not exist" \
@@ -4003,7 +4044,7 @@ need_interface() {
     need_free "$1" "$2"
 }
 
-# need_free NAME UPPERS: if it is in a bridge or bond, that is one of these.
+# need_free NAME UPPERS: requires that NAME is a port of no bridge or bond except UPPERS.
 need_free() {
     if [ "$phase" = want ] || [ ! -e "/sys/class/net/$1/master" ]; then return 0; fi
     nic_master=$(basename "$(readlink "/sys/class/net/$1/master")")
@@ -4011,18 +4052,18 @@ need_free() {
         "interface $1 belongs to no other bridge or bond" "It is a port of $nic_master. Remove it from there, also in the network configuration files, or correct the description." is_word "$nic_master" "$2"
 }
 
-# need_release FILE PATTERN [SERIES]: the system's release is that, and Proxmox VE is of that series.
+# need_release FILE PATTERN [MAJOR-VERSION]: requires this OS release and Proxmox VE major version.
 need_release() {
     read -r release 2>/dev/null <"$1" || release=${release:-}
     pve_version=$(pveversion 2>/dev/null | cut -s -d / -f 2)
-    # shellcheck disable=SC2254 # it is a pattern
+    # shellcheck disable=SC2254 # match as a pattern
     case $release in $2) release_fits=${3:-${pve_version%%.*}} ;; *) release_fits='' ;; esac
     need --fault "need.release|file=$1|wanted=$2|series=${3:--}|found=$release|version=${pve_version:--}" "wrong system: the script needs Proxmox VE ${3:--} and $2 in $1; found: $release, ${pve_version:--}" \
         "$1 matches $2, and the Proxmox VE major version is ${3:--}; found: $release, ${pve_version:--}" "The script was built for $target. If this node is being upgraded, or Proxmox VE is not installed yet, finish that first. Otherwise build the script for the system that this node runs; to list the targets: pvegen targets" \
         is_word "${pve_version%%.*}" "$release_fits"
 }
 
-# need_packages NAME...: they are installed.
+# need_packages NAME...: requires that these packages are installed.
 need_packages() {
     packages=$line_break$(installed "$@")
     missing=''
@@ -4034,47 +4075,47 @@ need_packages() {
         test -z "$missing"
 }
 
-# installed PACKAGE...: prints "installed NAME VERSION" of those that are.
+# installed PACKAGE...: prints "installed NAME VERSION" for each of the packages that is installed.
 installed() {
     dpkg-query -W -f "\${db:Status-Status} \${Package} \${Version}\n" "$@" ||
         rpm -q --qf 'installed %{NAME} %{VERSION}\n' "$@"
 } 2>/dev/null
 
-# package_older NAME VERSION: an installed package is older than the version.
+# package_older NAME VERSION: returns whether the package is installed and older than VERSION.
 package_older() {
     package_version=$(installed "$1")
     case $package_version in installed*) package_version=${package_version##* } ;; *) return 1 ;; esac
     ! printf '%s\n' "$2" "${package_version#*:}" | tr - . | sort -c -V 2>/dev/null
 }
 
-# --- Services, as systemd sees them
+# --- systemd units
 
-# look_at_unit UNIT: sets $unit to it, and $unit_id, $unit_load, $unit_active, $unit_state and $unit_file to how it is.
-# $unit_state is "busy" while systemd starts or stops it, "unmet" where its own conditions do not hold.
+# look_at_unit UNIT: reads the unit's state into $unit, $unit_id, $unit_load, $unit_active, $unit_state and $unit_file.
+# $unit_state is "busy" while systemd is starting or stopping the unit, and "unmet" if its start conditions do not hold.
 look_at_unit() {
     unit=$1
-    # A check changes nothing, so that one look at all units is enough for it.
+    # check changes nothing, so it queries all units once and reuses the result.
     if [ "$call" != check ]; then
-        seen_units=$(units_now "$1")
+        seen_units=$(query_units "$1")
     elif ! is_word "$1" "${seen_units:-}"; then
-        # shellcheck disable=SC2086 # they are words
-        seen_units=$(units_now "$1" $unit_names)
+        # shellcheck disable=SC2086 # split into words
+        seen_units=$(query_units "$1" $unit_names)
     fi
-    # shellcheck disable=SC2086 # word by word: dash takes long to cut a piece out of a long text
+    # shellcheck disable=SC2086 # split into words, because dash is slow at cutting long strings
     set -- $seen_units
     while [ "$#" -gt 6 ] && [ "$1" != "$unit" ]; do shift 6; done
     unit_id=${2:-} unit_load=${3:-} unit_active=${4:-} unit_state=${5:-} unit_file=${6:-}
 }
 
-# units_now UNIT...: prints "UNIT ID LOAD ACTIVE STATE FILE" of each, on one line.
-units_now() {
+# query_units UNIT...: prints "UNIT ID LOAD ACTIVE STATE FILE" for each unit, all on one line.
+query_units() {
     unit_facts=Id,LoadState,ActiveState,UnitFileState,ConditionResult,ConditionTimestampMonotonic,Job
     systemctl show -p "$unit_facts" -- "$@" 2>/dev/null | awk -v asked="$*" '
         BEGIN { RS = ""; FS = "[=\n]"; ORS = " "; split(asked, unit, " ") }
         {
             split("", is)
             for (i = 1; i < NF; i += 2) is[$i] = $(i + 1)
-            # One that is made of a SysV script says it only when asked.
+            # For a unit generated from a SysV script, only is-enabled has the answer.
             if (is["LoadState"] == "loaded" && is["UnitFileState"] ~ /^(generated|bad)?$/) {
                 is_off = system("systemctl is-enabled " is["Id"] " >/dev/null 2>&1")
                 is["UnitFileState"] = is_off ? "disabled" : "enabled"
@@ -4087,15 +4128,18 @@ units_now() {
         }'
 }
 
-# want_units required|present run|boot UNIT...: start at boot ("run": and run now); "present": if they are there. One
-# that somebody has masked counts as not there, and so does one that is disabled where packages enable their units.
+# want_units required|present run|boot UNIT...: ensures that the units are enabled and, with "run", running. With
+# "present", missing and masked units are skipped, and so are disabled ones on systems whose packages enable their
+# units.
 want_units() {
     units_rule=$1 units_what=$2
     shift 2
     if [ "$phase-$units_rule" = need-present ]; then return 0; fi
     for unit in "$@"; do
-        # Right after a boot systemd may have yet to start it; apply starts it itself.
-        if ! find_verbs && [ "$phase-$call" = want-verify ]; then wait_for "$unit" "$limit_unit" find_verbs; fi
+        # Right after a boot, systemd may still be starting the unit. apply does not wait, but starts it.
+        if ! find_unit_verbs && [ "$phase-$call" = want-verify ]; then
+            wait_for "$unit" "$limit_unit" find_unit_verbs
+        fi
         if [ "$units_rule-$unit_file" = present-disabled ] && [ -e /etc/debian_version ]; then unit_load=disabled; fi
         case $phase-$unit_load in
             want-loaded) want_unit ;;
@@ -4109,7 +4153,7 @@ want_units() {
     done
 }
 
-# want_unit: the unit that find_verbs has looked at is as want_units wants it.
+# want_unit: corrects or reports the unit that find_unit_verbs has just examined.
 want_unit() {
     if [ -n "$unit_verbs" ]; then
         case $unit_verbs in
@@ -4117,10 +4161,10 @@ want_unit() {
             enable) set -- --fault "unit.not_enabled|unit=$unit" "$unit is not enabled" ;;
             *) set -- --fault "unit.off|unit=$unit" "$unit is not enabled and not running" ;;
         esac
-        # shellcheck disable=SC2086 # they are words
+        # shellcheck disable=SC2086 # split into words
         differs "$@" "$unit" "$(printf '%s' "$unit_verbs" | sed 's/ / and /')" '' set_unit "$unit" $unit_verbs
         if [ "$call" != apply ]; then return 0; fi
-        find_verbs
+        find_unit_verbs
     fi
     case $unit_verbs-$unit_active-$unit_state in
         -active-*) same "$unit is enabled and running" ;;
@@ -4135,14 +4179,16 @@ want_unit() {
     esac
 }
 
-# wait_for_start UNIT: waits until systemd is done with it. Unless it runs then, "differs" is not to say "start: done".
+# wait_for_start UNIT: waits until systemd has finished starting the unit. If it is not running then, "differs" must not
+# report a change.
 wait_for_start() {
-    wait_for "$1" "$limit_unit" find_verbs
+    wait_for "$1" "$limit_unit" find_unit_verbs
     if [ -n "$unit_verbs" ]; then differs_how=''; fi
 }
 
-# find_verbs: sets $unit_verbs to what systemctl has to do with $unit; false while systemd itself is at it.
-find_verbs() {
+# find_unit_verbs: sets $unit_verbs to the systemctl commands that $unit needs. Fails while systemd is still working on
+# the unit.
+find_unit_verbs() {
     look_at_unit "$unit"
     unit_verbs=''
     case $unit_file in disabled | linked* | *-runtime) unit_verbs=enable ;; esac
@@ -4153,23 +4199,25 @@ find_verbs() {
     [ -z "$unit_verbs" ] || [ "$unit_state" != busy ]
 }
 
-# on_change UNIT: this service reads the files that follow, and is told of changes.
+# on_change UNIT: names the service to reload if one of the following files changes.
 on_change() {
     on_change=$1
 }
 
-# settle UNIT COMMAND...: if files of the unit have changed, this command tells it. A killed run may have changed them.
+# settle UNIT COMMAND...: runs the command if the unit's files have changed. That includes changes by an earlier run
+# that was killed.
 settle() {
     if [ "$phase" != want ]; then return 0; fi
     if ! is_word "$1" "$touched" && [ ! -e "$state_dir/pending/$1" ]; then return 0; fi
     settled=$1
     shift
     differs --fault "unit.outdated|unit=$settled|command=$*" "$settled has not loaded its changed configuration; to fix: $*" \
-        "$settled" "run $*" '' tell_unit "$settled" "$@"
+        "$settled" "run $*" '' reload_unit "$settled" "$@"
 }
 
-# want_time_service MASKED UNIT... <<END: one of these units keeps the time. All others are stopped. Lines "UNIT FILE
-# TEXT" are what is to stand in the file of each. An old pve-cluster would start the MASKED ones again.
+# want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs. All others are stopped,
+# and those in MASKED are also masked, because an old pve-cluster would start them again. Each input line "UNIT FILE
+# TEXT" is a line for that unit's configuration.
 want_time_service() {
     time_masked=$1
     shift
@@ -4177,7 +4225,7 @@ want_time_service() {
     while IFS= read -r time_line; do time_lines=$time_lines$time_line$line_break; done
     for time_unit in "$@"; do
         look_at_unit "$time_unit"
-        if is_word "$unit_id" "$time_ids"; then continue; fi # another name of the same
+        if is_word "$unit_id" "$time_ids"; then continue; fi # an alias of an earlier unit
         time_ids="$time_ids $unit_id"
         case $unit_load-$unit_active-$unit_file in
             loaded-active-*) time_running="$time_running $unit" ;;
@@ -4199,13 +4247,14 @@ want_time_service() {
         if [ "$time_unit" = "$time_service" ]; then continue; fi
         time_verbs='disable stop'
         if is_word "$time_unit" "$time_masked"; then time_verbs='disable stop mask'; fi
-        # shellcheck disable=SC2086 # they are words
+        # shellcheck disable=SC2086 # split into words
         differs --fault "time.rival|other=$time_unit|unit=$time_service" "$time_unit is a second time service beside $time_service" \
             "$time_unit" "disable and stop: $time_service is the time service" '' set_unit "$time_unit" $time_verbs
     done
 }
 
-# want_time_servers UNIT LINES: has the unit's own file name the servers, which has to be known for that.
+# want_time_servers UNIT LINES: ensures that the unit's configuration file, which must be a known one, lists the time
+# servers.
 want_time_servers() {
     time_file=$(printf '%s' "$2" | awk -v unit="$1" '$1 == unit { print $2; exit }')
     need --fault "time.config|unit=$1|path=${time_file:--}" "the configuration file of $1 is missing or unknown; expected: ${time_file:--}" \
@@ -5783,13 +5832,14 @@ awk_rules='
     }
 '
 
-# --- Names, and ssh
+# --- Host names
 
-# want_hosts <<END: /etc/hosts gives these names these addresses, and no others. The node resolves them so. Lines are
-# "ADDRESS WHOLE-NAME SHORT-NAME"; they stand before all that are not for the loopback.
+# want_hosts <<END: ensures that /etc/hosts maps these names to these addresses. The node must also resolve them that
+# way. Input lines are "ADDRESS FQDN SHORT-NAME". They are inserted before the first entry that is not a loopback
+# address.
 want_hosts() {
     look_member
-    # What check has found with the requirements still is so.
+    # check changes nothing, so it reuses the result of the first phase.
     if [ "$call-$phase" != check-want ]; then
         host_lines=$(cat)
         foreign_hosts=$(printf '%s\n' "$host_lines" | list_foreign_hosts)
@@ -5802,10 +5852,10 @@ $host_lines
 END
 }
 
-# need_hosts_kept: requires that cloud-init does not write /etc/hosts anew at each boot (its templates/hosts.*.tmpl).
+# need_hosts_kept: requires that cloud-init does not regenerate /etc/hosts at each boot (its templates/hosts.*.tmpl).
 need_hosts_kept() {
     if [ "$phase" = want ] || [ ! -d /etc/cloud ]; then return 0; fi
-    # A package that was removed leaves its files of settings.
+    # A removed package leaves its configuration files behind.
     if [ "$(dpkg-query -W -f '${db:Status-Status}' cloud-init 2>/dev/null)" = config-files ]; then return 0; fi
     cloud_says=$(grep -h -s -E -e "^(# Your system has configured ')?manage_etc_hosts" \
         /etc/hosts /etc/cloud/cloud.cfg /etc/cloud/cloud.cfg.d/*.cfg | tail -n 1)
@@ -5816,9 +5866,9 @@ need_hosts_kept() {
     esac
 }
 
-# may_have_more NAME: tells whether it may have further addresses: a create or join could take the wrong one of this
-# node.
-may_have_more() {
+# allows_more_addresses NAME: returns whether NAME may have additional addresses. This node's name may not until it is a
+# cluster member, because pvecm could pick the wrong address.
+allows_more_addresses() {
     [ -z "$other_nodes" ] || [ "$1" != "$node" ] || is_member
 }
 
@@ -5862,12 +5912,14 @@ is_local_address() {
     [ -n "$(ip -o address show to "$1" 2>/dev/null)" ]
 }
 
-# new_hosts <<END: prints the file with these lines between two marks of ours, but for those that it has elsewhere.
+# new_hosts <<END: prints /etc/hosts with the input lines in our marked block, except those that the file already has
+# elsewhere.
 new_hosts() {
-    single_name=$(may_have_more "$node" || echo "$node")
+    single_name=$(allows_more_addresses "$node" || echo "$node")
     awk -v tag="pvegen $cluster: names" -v members=" $member_nodes " -v single="$single_name" \
         -v foreign=" ${foreign_hosts:-}" '
-        # A name may have a further address: behind its own, or one of this node, or of the other version of IP.
+        # An additional address may stay if it follows the described one, belongs to this node, or is of the other IP
+        # version.
         function may_stay(name, there, wanted,    line, word) {
             if (single != "" && index(name ".", single ".") == 1 || there ~ /^(127[.].*|::1)$/) return 0
             if (index(tolower(foreign), " " short[wanted] "=" tolower(there) " ")) return 0
@@ -5877,7 +5929,7 @@ new_hosts() {
         part == "want" && NF {
             order[++count] = $1
             ours[$1] = $0 "\n"
-            # Where no domain is described, any is right.
+            # If no domain is described, any domain is accepted.
             called[$1] = "^ " tolower($2 ~ /[.]localdomain$/ ? $3 "[. ]" : $2 " ")
             short[$1] = tolower($3)
             address[tolower($2)] = address[tolower($3)] = $1
@@ -5885,7 +5937,7 @@ new_hosts() {
         part == "want" { next }
         { sub(/\r$/, "") }
         $0 == "# BEGIN " tag, $0 == "# END " tag {
-            # Whom nobody describes any more is known by its name as long as it is a member.
+            # A node that is no longer described keeps its entry while it is a cluster member.
             if (NF == 3 && index(members, " " $3 " ") && !(tolower($3) in address)) still = still $0 "\n"
             for (i = 2; i <= NF; i++) if (tolower($i) in address && address[tolower($i)] == $1) is_right[tolower($i)]
             is_half = $0 != "# END " tag
@@ -5898,7 +5950,7 @@ new_hosts() {
                 if (wanted == $1 || may_stay(tolower($i), $1, wanted)) left = left " " $i
                 if (wanted == $1) { is_right[tolower($i)]; is_theirs[$1, tolower($i)] }
             }
-            # The first line of an address says what it is called.
+            # The first line for an address determines its canonical name.
             if (!seen[$1]++ && ($1 in called) && (tolower(left) " ") ~ called[$1]) is_called[$1]
             if (split(left, word, " ") < i - 2) $0 = $1 left (match($0, /[ \t]#.*/) ? substr($0, RSTART) : "")
             if (left == "") next
@@ -5914,7 +5966,7 @@ new_hosts() {
         }' part=want - part=have "$(existing /etc/hosts)"
 }
 
-# expect_names <<END: waits until each name is its address, and back. Lines are as in /etc/hosts.
+# expect_names <<END: tests that each name resolves to its address, and back. Input lines are as for want_hosts.
 expect_names() {
     while read -r name_address name_whole name_short && [ -n "$name_short" ]; do
         expect --fault "names.resolves|name=$name_short|address=$name_address" "$name_short does not resolve to $name_address, or the reverse lookup gives another name" \
@@ -5924,30 +5976,31 @@ expect_names() {
     done
 }
 
-# resolves NAME ADDRESS [WHOLE-NAME]: tells whether it has this address ("": any one) and no other, unless it may have
-# more; and whether that has this name, in any domain where none is described.
+# resolves NAME ADDRESS [FQDN]: returns whether NAME resolves to ADDRESS, and back. An empty ADDRESS accepts any single
+# address. Other addresses are accepted only where allows_more_addresses allows them, and any domain only if none is
+# described.
 resolves() {
     actual=$(getent ahosts "$1" | awk '!seen[$1]++ { print $1 }')
-    if printf '%s\n' "$actual" | grep -q -x -F -e "${2:--}" && may_have_more "$1"; then
+    if printf '%s\n' "$actual" | grep -q -x -F -e "${2:--}" && allows_more_addresses "$1"; then
         for resolved in $actual; do
             if is_foreign_address "$1" "$2" "$resolved"; then return 1; fi
         done
         actual=$2
     fi
     if [ "$actual" != "${2:-$actual}" ]; then return 1; fi
-    # The line of the address may begin with a name that the node had before.
+    # The entry for the address may start with a former name of the node.
     actual=$(getent hosts "$actual" | awk -v name="$1" '{ print tolower($3) == name ? name : tolower($2) }')
     whole=${3:-}
     case $actual in "$1" | "${whole%localdomain}"*) ;; *) return 1 ;; esac
 }
 
-# resolves_to_own NAME: tells whether the name's address is on an interface of this node.
+# resolves_to_own NAME: returns whether NAME resolves to an address of this node.
 resolves_to_own() {
     actual=$(getent ahosts "$1" | awk 'NR == 1 { print $1 }')
     [ -n "$actual" ] && [ -n "$(ip -o address show to "$actual" scope global)" ]
 }
 
-# sshd_accepts [FILE]: it can read this configuration, or its own as it is.
+# sshd_accepts [FILE]: returns whether sshd accepts FILE, by default its current configuration.
 sshd_accepts() {
     if sshd_error=$(/usr/sbin/sshd -t ${1:+-f "$1"} 2>&1); then return 0; fi
     note "$sshd_error"
@@ -5955,19 +6008,20 @@ sshd_accepts() {
     return 1
 }
 
-# ssh_to [NAME=]ADDRESS COMMAND...: runs it there as root, by key alone, never asking; a member is known by its name.
+# ssh_to [NAME=]ADDRESS COMMAND...: runs the command there as root, with key authentication and without prompts. With
+# NAME, the host key is looked up as Proxmox VE does for that member.
 ssh_to() {
     name_to_ssh "$1"
     ssh_address=${1#*=}
     shift
-    # The lock and the log are not for what ssh leaves running.
-    # shellcheck disable=SC2086 # they are words
+    # Processes that ssh leaves running must not inherit the lock and the log.
+    # shellcheck disable=SC2086 # split into words
     LC_PVE_TICKET=pvegen ssh -n $ssh_options -o BatchMode=yes -o ConnectTimeout="$limit_ssh" \
         -o ServerAliveInterval=5 "root@$ssh_address" "$@" 8>&- 9>&-
 }
 
-# name_to_ssh [NAME=]ADDRESS: sets $ssh_options, by which Proxmox VE knows a member (PVE/SSHInfo.pm:
-# ssh_info_to_ssh_opts): its name, and from pve-cluster 8.0.6 on the host key that it has put into /etc/pve.
+# name_to_ssh [NAME=]ADDRESS: sets $ssh_options to the options with which Proxmox VE verifies a member (PVE/SSHInfo.pm:
+# ssh_info_to_ssh_opts): its name and, since pve-cluster 8.0.6, its host key in /etc/pve.
 name_to_ssh() {
     ssh_options=''
     if [ "$1" != "${1#*=}" ]; then ssh_options="-o HostKeyAlias=${1%%=*}"; fi
@@ -5977,14 +6031,15 @@ name_to_ssh() {
     fi
 }
 
-# --- The cluster, the node's certificate and its web interface
+# --- Cluster membership, the node's certificate and the web interface
 
-# pmxcfs_is_up: tells whether /etc/pve is mounted.
+# pmxcfs_is_up: returns whether /etc/pve is mounted.
 pmxcfs_is_up() {
     [ -L /etc/pve/local ]
 }
 
-# need_bare_mountpoint: nothing was written to /etc/pve while pmxcfs was down. It would not replace that.
+# need_bare_mountpoint: requires that /etc/pve is empty while it is unmounted. pmxcfs does not mount over existing
+# files.
 need_bare_mountpoint() {
     strays=$(pmxcfs_is_up || ls -A /etc/pve 2>/dev/null)
     need --fault "cluster.bare|found=${strays:-none}" "the pmxcfs mount point /etc/pve is not empty; found: ${strays:-none}" \
@@ -6002,7 +6057,8 @@ need_database_log() {
         test -z "$(find "/proc/$pmxcfs_pid/fd" -lname '*/config.db-wal (deleted)' 2>/dev/null)"
 }
 
-# look_member: sets $member_cluster and $member_nodes, by pmxcfs or, while that is down, by corosync's own copy.
+# look_member: sets $member_cluster and $member_nodes from /etc/pve/corosync.conf, or from corosync's local copy while
+# pmxcfs is down.
 look_member() {
     member_file=/etc/pve/corosync.conf
     if [ -e /etc/corosync/authkey ] && ! pmxcfs_is_up; then member_file=/etc/corosync/corosync.conf; fi
@@ -6016,13 +6072,14 @@ look_member() {
     done <"$member_file"
 }
 
-# is_member: tells whether this node is in a cluster.
+# is_member: returns whether this node is in a cluster.
 is_member() {
     look_member
     [ -n "$member_cluster" ]
 }
 
-# need_own_cluster [ADDRESS]: a node in a cluster is in this one, by its name and address.
+# need_own_cluster [ADDRESS]: requires that a member is in the described cluster. Its name and address there must match
+# too.
 need_own_cluster() {
     look_member
     if [ "$phase" = want ] || [ ! -e "$member_file" ]; then
@@ -6039,20 +6096,20 @@ need_own_cluster() {
     fi
 }
 
-# What to do on a node that was removed from its cluster.
+# Advice for a node that has been removed from its cluster.
 removed_do="If $node was removed from its cluster (the other nodes do not list it: pvecm nodes), or the file is only corosync's example, back up the guests, then reset this node: systemctl stop pve-cluster corosync; mv --backup=numbered /var/lib/pve-cluster/config.db* /root/; rm -f /etc/corosync/authkey /etc/corosync/corosync.conf; systemctl start pve-cluster; then run apply again to join as a new node. Never start guests here that the old cluster still has."
 
-# members: prints what pmxcfs says of the cluster, on one line.
+# members: prints the cluster status from /etc/pve/.members, on one line.
 members() {
     tr -d ' \t\n' 2>/dev/null </etc/pve/.members
 }
 
-# want_certificate: this node's certificate is there, and of the cluster's authority. pveproxy makes it when it starts,
-# unless /etc/pve is not up then; a join that was cut short leaves one that another authority has signed.
+# want_certificate: ensures that the node has a certificate from the cluster's CA. pveproxy creates one when it starts,
+# unless /etc/pve is not mounted then. An interrupted join leaves one that another CA has signed.
 want_certificate() {
     if [ "$phase" = need ] || ! pmxcfs_is_up; then return 0; fi
     certificate=/etc/pve/local/pve-ssl.pem
-    if [ ! -s "$certificate" ] || is_of_other_cluster "$certificate"; then
+    if [ ! -s "$certificate" ] || is_signed_by_other_cluster "$certificate"; then
         differs --fault "manager.certificate|path=$certificate" "$certificate is missing, or was signed by another cluster" \
             "$certificate" 'change' '' make_certificate
     else
@@ -6060,9 +6117,10 @@ want_certificate() {
     fi
 }
 
-# is_of_other_cluster CERTIFICATE: tells whether the authority of another Proxmox VE has signed it. One that none has
-# signed somebody has put there; and what else openssl finds, such as its age, is PVE's affair.
-is_of_other_cluster() {
+# is_signed_by_other_cluster CERTIFICATE: returns whether the CA of another Proxmox VE installation has signed the
+# certificate. Any other issuer means that an administrator installed it. Other faults, such as expiry, are left to
+# Proxmox VE.
+is_signed_by_other_cluster() {
     case $(openssl verify -CAfile /etc/pve/pve-root-ca.pem "$1" 2>&1) in
         *'error 7 '* | *'error 18 '* | *'error 19 '* | *'error 20 '* | *'error 21 '*) ;;
         *) return 1 ;;
@@ -6070,10 +6128,10 @@ is_of_other_cluster() {
     openssl x509 -noout -issuer -in "$1" 2>/dev/null | grep -q -e 'Proxmox Virtual Environment' -e 'PVE Cluster Manager CA'
 }
 
-# api_answers ADDRESS: the web interface's version call answers; without a ticket "401" is its answer.
+# api_answers ADDRESS: returns whether the API responds on port 8006. Without a ticket, the expected status is 401.
 api_answers() {
     api_address=$1
-    # On a single node a proxy may be in front of it.
+    # A standalone node may be behind a local reverse proxy.
     if [ -z "$other_nodes" ] && grep -q -s -e '^LISTEN_IP=.\{0,1\}127[.]' /etc/default/pveproxy; then
         api_address=127.0.0.1
     fi

@@ -1,17 +1,17 @@
 # ---------------------------------------------------------------------------
-# The hands: code that can change a node. To compare it with the text that was read:
+# The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
 # HANDS {{ digest }}
 
-# A hand gets what it works on as arguments. Beside them it may read what is the same for a whole run:
-#   of the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
-#   of the command line     call, and the options only, overwrite, activate, confirm, receipt_to
-#   places                  script_file; state_dir, which is the store; switch, the folder of the network's switch
-# These say how far the run is:
-#   phase        "need" while requirements are looked at, then "want"
-#   step         the step that runs; on_change is the service that has to be told when the step changes a file
-#   log          set once something may be changed; descriptor 8 writes to the log, and 9 holds the lock
-#   undo         the function to call if the run ends early: it takes back what must not stay half done
-#   unit_...     what look_at_unit has last found out about a unit
-# Functions that are not defined here are further down. They only look or speak; "refuse" and "stop" also end the run.
-# But two are in chapters above, and change the node: end_admission and keep_firewall. line_break is a newline.
+# A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
+#   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
+#   from the command line     call, and the options only, overwrite, activate, confirm, receipt_to
+#   paths                     script_file; state_dir (the store); switch (the directory of a network change)
+# These variables hold the state of the run:
+#   phase     "need" while requirements are tested, then "want"
+#   step      the current step; on_change is the service to reload if the step changes a file
+#   log       set once changes are allowed; descriptor 8 writes to the log, and descriptor 9 holds the lock
+#   undo      the function to call if the run ends early; it reverts an operation that must not stay half done
+#   unit_...  the state that look_at_unit read last
+# Functions that are not defined here are read-only and follow below; "refuse" and "stop" also end the run. The two
+# exceptions are end_admission and keep_firewall, which are in the chapters above. line_break is a newline.

@@ -1,6 +1,7 @@
-# --- Services, and the certificate of one
+# --- Services and the node's certificate
 
-# set_unit UNIT VERB...: has systemctl do each of these. Whether a start has worked is seen by waiting for the unit.
+# set_unit UNIT VERB...: runs systemctl with each VERB. After a start it waits for the unit, to see whether the start
+# succeeded.
 set_unit() {
     changed_unit=$1
     shift
@@ -8,7 +9,7 @@ set_unit() {
     for verb in "$@"; do
         keep_unit "$changed_unit" "$verb"
         if [ "$verb" = start ]; then
-            # systemd does not even try to start a unit that has failed too often.
+            # systemd refuses to start a unit that has failed too often.
             if [ "$unit_active" = failed ]; then systemctl reset-failed "$unit_id" >/dev/null 2>&1; fi
             run "$changed_unit" systemctl start "$unit_id"
             wait_for_start "$changed_unit"
@@ -18,8 +19,9 @@ set_unit() {
     done
 }
 
-# tell_unit UNIT COMMAND...: runs what tells the unit of a change. That may start it, so its state is listed first.
-tell_unit() {
+# reload_unit UNIT COMMAND...: runs the command that makes UNIT reload its configuration. That may start the unit, so
+# its state is recorded first.
+reload_unit() {
     changed_unit=$1
     shift
     look_at_unit "$changed_unit"
@@ -28,7 +30,7 @@ tell_unit() {
     rm -f "$state_dir/pending/$changed_unit"
 }
 
-# make_certificate: has pvecm make the node's certificate, and pveproxy show it.
+# make_certificate: regenerates the node's certificate, and restarts pveproxy to load it.
 make_certificate() {
     run pvecm pvecm updatecerts --force || return 1
     run pveproxy systemctl try-restart pveproxy

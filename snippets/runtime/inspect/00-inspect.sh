@@ -1,2 +1,4 @@
 # ---------------------------------------------------------------------------
-# The eyes: code that looks, compares and speaks. It writes to no file itself: what is to change is asked of a hand.
+# The read-only functions gather state, compare it and print the results. They write no files themselves: every change
+# is delegated to a state-changing function.
+# INSPECT

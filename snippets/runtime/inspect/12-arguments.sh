@@ -1,6 +1,7 @@
-# --- What the script is called with
+# --- Command line
 
-# read_call WORD...: reads a call and its options, in any order. Chapters have more: call_admit, option_fingerprint.
+# read_call WORD...: parses the command and its options, in any order. Chapters add more by defining functions such as
+# call_admit and option_fingerprint.
 read_call() {
     call='' only='' from='' quiet='' text='' words=$# receipt_file='' password_fd=''
     overwrite='' take_back='' new_cluster='' activate=now confirm=proof confirm_within=180
@@ -21,7 +22,7 @@ read_call() {
             --confirm) [ "$value" = manual ] && confirm=manual && shift ;;
             --activate) [ "$value" = reboot ] && activate=reboot && shift ;;
             --confirm-within)
-                # Of a limit that is too long to be counted systemd makes none, and there would be no way back.
+                # systemd treats an overlong time limit as none, and would never roll back.
                 case $value in ???????*) wrong_call {{ m("call.within") }} ;; esac
                 case $value in '' | 0* | *[!0-9]*) false ;; *) confirm_within=$value && shift ;; esac
                 ;;
@@ -46,10 +47,11 @@ read_call() {
     done
     call_typed=${call:-check}
     call=$call_typed
-    # A later call with the same purpose has these, too.
-    same_part="${only:+ --only $only}${from:+ --from $from}${take_back:+ --take-back}${new_cluster:+ --new-cluster}"
-    if [ "$activate" = reboot ]; then same_part="$same_part --activate reboot"; fi
-    # What would do nothing is refused, but for what only apply obeys. Without --activate that is "now".
+    # The options that a suggested follow-up command must repeat.
+    repeated_options="${only:+ --only $only}${from:+ --from $from}${take_back:+ --take-back}${new_cluster:+ --new-cluster}"
+    if [ "$activate" = reboot ]; then repeated_options="$repeated_options --activate reboot"; fi
+    # Reject options that have no effect on the command. check and verify accept those of apply. "now" is the default of
+    # --activate.
     case $call in
         check | apply | verify) ;;
         rollback) [ "$activate$from$overwrite$take_back$receipt_file" = now ] ;;
@@ -71,18 +73,18 @@ reject_argument() {
     wrong_call {{ m("call.instead", word=v("$1"), again=v("$again"), call=v("$equivalent")) }}
 }
 
-# wrong_call WHY: says it, and where all calls are listed, and ends.
+# wrong_call WHY: prints a usage error and a pointer to the help, and exits.
 wrong_call() {
     end_call 64 "$1$line_break"{{ m("call.help", again=v("$again")) }}
 }
 
-# is_word WORD LIST: whether the blank-separated list has the word.
+# is_word WORD LIST: returns whether the space-separated LIST contains WORD.
 is_word() {
     case $1 in '' | *' '*) return 1 ;; esac
     case " $2 " in *" $1 "*) ;; *) return 1 ;; esac
 }
 
-# as_typed WORD...: prints a command as one would type it.
+# as_typed WORD...: prints the words as a shell command, quoted where necessary.
 as_typed() {
     for typed_word in "$@"; do
         shift

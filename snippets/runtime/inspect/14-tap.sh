@@ -1,6 +1,6 @@
-# --- What is said: TAP version 14, for programs, the log and the receipt. People read the same stream, see "people"
+# --- Output as TAP version 14, for programs, the log and the receipt. The function "people" converts it to text
 
-# out TEXT [lines]: says it on one line, or as the lines that it has. Nothing hangs on whether somebody still listens.
+# out TEXT [lines]: outputs TEXT as one line, or with its line breaks. A closed standard output is not an error.
 out() {
     case ${2:-}$1 in lines*) ;; *"$line_break"*) set -- "$(printf '%s' "$1" | tr '\n' ' ')" ;; esac
     tap=$tap$1$line_break
@@ -9,43 +9,43 @@ out() {
     return 0
 }
 
-# show: shows people, who do not read all of it, what is new since the last time.
+# show: prints the output since the previous call as text, unless the full TAP stream is being printed.
 show() {
     if [ -z "$text$quiet" ]; then return 0; fi
     printf '%s' "$tap" | people "$shown" 2>/dev/null
     shown=$(printf '%s' "$tap" | wc -l)
 }
 
-# remark TEXT: says it of the whole run.
+# remark TEXT: outputs a comment on the whole run.
 remark() {
     out "# $1"
     show
 }
 
-# note TEXT: says it of the present step.
+# note TEXT: outputs a comment on the current step.
 note() {
     out "    # $1"
 }
 
-# announce TEXT: says what people who read along have to know now.
+# announce TEXT: outputs a message that the user must see immediately.
 announce() {
     if [ -n "$subtest" ]; then note "... $1"; else out "# $1"; fi
     show
 }
 
-# say TEXT: says something in a call that is no run of the steps.
+# say TEXT: prints a message in a command that does not run the steps.
 say() {
     if [ -t 1 ]; then printf '%s\n' "$1" | sed 's/^/# /' | people; else printf '%s\n' "$1"; fi
 }
 
-# subtest NAME [TITLE]: begins a part of the run, and ends the one before.
+# subtest NAME [TITLE]: ends the previous section of the output and starts a new one.
 subtest() {
     subtest_end
     subtest=$1 subtest_title=$1${2:+: $2} points=0 points_bad=0 points_todo=0
     out "# Subtest: $1"
 }
 
-# subtest_end: ends the part that subtest began.
+# subtest_end: ends the current section of the output.
 subtest_end() {
     if [ -z "$subtest" ]; then return 0; fi
     top=$((top + 1))
@@ -59,21 +59,22 @@ subtest_end() {
     show
 }
 
-# point 'ok'|'not ok' WHAT [DIRECTIVE]: says how one thing is. "TODO by hand" is what apply leaves to people.
+# point 'ok'|'not ok' WHAT [DIRECTIVE]: reports one result. The directive "TODO by hand" marks a change that apply
+# leaves to the administrator.
 point() {
-    if [ -n "$stage" ]; then return 0; fi # it is told when it is put in place
+    if [ -n "$stage" ]; then return 0; fi # a staged file is reported when it is installed
     points=$((points + 1))
     case "$1 ${3:-}" in
         'not ok TODO by hand'*) points_todo=$((points_todo + 1)) changes_left=$((changes_left + 1)) ;;
         'not ok TODO'*) points_todo=$((points_todo + 1)) ;;
         'not ok'*) points_bad=$((points_bad + 1)) bad=$((bad + 1)) ;;
     esac
-    # In TAP "#" begins a directive, unless "\" stands before it.
+    # In TAP, "#" starts a directive unless it is escaped.
     case $2 in *[\\#]*) set -- "$1" "$(printf '%s\n' "$2" | sed 's/[\\#]/\\&/g')" "${3:-}" ;; esac
     out "    $1 $points - $2${3:+ # $3}"
 }
 
-# detail KEY TEXT...: says more of the point before, as its YAML block; a key without text is left out.
+# detail KEY TEXT...: adds a YAML block to the previous result. Keys with an empty TEXT are omitted.
 detail() {
     details=''
     while [ "$#" -gt 0 ]; do
@@ -83,12 +84,13 @@ detail() {
     if [ -n "$details" ]; then out "      ---$line_break$details      ..." lines; fi
 }
 
-# margin FIRST TEXT: prints each line behind FIRST. YAML has no control characters.
+# margin FIRST TEXT: prints each line of TEXT after the prefix FIRST, with "?" for the control characters that YAML
+# forbids.
 margin() {
     printf '%s\n' "${2%"$line_break"}" | tr '\001-\010\013-\037\177' '?' | sed "s/^/$1/"
 }
 
-# same WHAT: says that it is as it should be.
+# same WHAT: reports that WHAT is as described.
 same() {
     point ok "$1"
 }
@@ -122,14 +124,14 @@ differs() {
         *)
             shift 3
             "$@" || stop {{ m("run.hand_failed", what=v("$differs_what"), how=v("$differs_how")) }} '' "${run_output:-}"
-            # A hand that has said by itself what came of it leaves nothing here.
+            # A function that reports its own result clears $differs_how.
             if [ -n "$differs_how" ]; then changed "$differs_what" "$differs_how"; fi
             ;;
     esac
     detail diff "$differs_shown"
 }
 
-# changed WHAT HOW: says that the change is made.
+# changed WHAT HOW: reports a completed change.
 changed() {
     point ok "changed: $1: $2"
     changes=$((changes + 1))

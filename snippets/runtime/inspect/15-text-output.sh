@@ -1,7 +1,8 @@
-# --- What people read on a terminal: below 80 columns, only ever appended, so that a serial console shows it, too
+# --- Text output: narrower than 80 columns and append-only, so that it works on a serial console
 
-# people [SHOWN] <TAP: a row for each step that changes and for each thing that failed, one for all that is well; with
-# --text each change has a row. The first SHOWN lines are on the screen already. Of TAP --quiet leaves this as comments.
+# people [SHOWN] <TAP: converts TAP to text: one row for each step with changes and for each failure, and one for all
+# other steps. With --text, each change has its own row. The first SHOWN input lines are already on the screen. With
+# --quiet and TAP output, the rows are printed as TAP comments.
 people() {
     # These reasons for a skip are common, and are shown only with --text. "@" is the start of a variable part.
     common_skips=$(printf '%s\n' {{ m("unit.skip_missing") }} {{ m("unit.skip_condition") }} \
@@ -10,13 +11,14 @@ people() {
         all={{ m("text.all", again=v("$again")) }} \
         awk -v shown="${1:-0}" -v call="$call" -v form="${text:-tap}" -v quiet="$quiet" '
         function line(text) { sub(/ +$/, "", text); if (NR > shown) print (form == "tap" ? "# " : "") text }
-        # put FIRST TEXT: folds the text behind FIRST; a command, from a colon to a semicolon, stays whole if it can.
+        # put FIRST TEXT: wraps TEXT after the prefix FIRST. It avoids breaking a command, which extends from a colon to
+        # a semicolon.
         function put(first, text,    room, at, command, size) {
             gsub(/\t/, "  ", text)
             gsub(/[\001-\037\177]/, "?", text)
             for (room = 79 - length(first); length(text) > room && form != "tap"; sub(/^ +/, "", text)) {
                 for (at = room; at > 24 && substr(text, at + 1, 1) != " "; at--) {}
-                # A letter may have several bytes.
+                # Do not split a UTF-8 character.
                 if (at == 24) for (at = room; substr(text, at + 1, 1) ~ /[\200-\277]/; at--) {}
                 for (command = at; command && substr(text, command, 2) != ": "; command--) {}
                 size = index(substr(text, command + 2) "; ", "; ")
@@ -32,7 +34,7 @@ people() {
             return 0
         }
         function row(word, text) { put(sprintf("  %-7s %-13s ", word, step), text); rows++ }
-        # end TEXT: it stands below the rows.
+        # end TEXT: prints the summary rows, then TEXT.
         function end(text) {
             if (done != "") put("  done    ", substr(done, 3))
             if (well != "") put("  ok      ", substr(well, 3))

@@ -1,4 +1,4 @@
-# --- What a run waits for: whoever reads along is told after two seconds
+# --- Waiting. A wait of more than two seconds is announced
 
 # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command. apply retries
 # it for that many seconds.
@@ -21,7 +21,7 @@ expect() {
     same "$expect_what"
 }
 
-# wait_for WHAT SECONDS COMMAND...: waits until the command succeeds, and says for what.
+# wait_for WHAT SECONDS COMMAND...: works like "within", and announces a long wait.
 wait_for() {
     wait_what=$1 wait_seconds=$2
     shift 2
@@ -30,42 +30,42 @@ wait_for() {
     within "$wait_seconds" "$@"
 }
 
-# within SECONDS COMMAND...: waits until the command succeeds, and looks each second.
+# within SECONDS COMMAND...: repeats the command every second until it succeeds. Fails after SECONDS.
 within() {
     within_left=$1 within_since=''
     shift
     until "$@"; do
-        read -r within_now _ </proc/uptime # the clock may be set meanwhile
-        within_since=${within_since:-${within_now%%.*}} # one look may take long: there are two at least
+        read -r within_now _ </proc/uptime # unaffected by changes of the system time
+        within_since=${within_since:-${within_now%%.*}} # try at least twice, even if one try is slow
         if [ $((${within_now%%.*} - within_since)) -ge "$within_left" ]; then return 1; fi
         sleep 1
     done
 }
 
-# tell_command FILE COMMAND...: logs it as people would type it, without the function that hands it text or a secret.
-# On a terminal it is shown, too, if it takes long; the file is there as long as it runs.
-tell_command() {
-    told_file=$1
+# log_command FILE COMMAND...: logs the command as a user would type it, without the wrapper that passes it text or a
+# secret. On a terminal, a slow command is also shown. FILE exists while the command runs.
+log_command() {
+    command_file=$1
     shift
-    told_typed=$(as_typed "$@" | sed -E 's/^(in_utf8|with_[a-z_]+|show_token) //')
-    if [ "$1" = in_utf8 ]; then told_typed=$(in_letters "$told_typed"); fi
-    # What has a time limit may take long.
-    case $told_typed in 'timeout '*) announce "$told_typed" && return 0 ;; esac
-    note "+ $told_typed"
-    if [ -t 1 ]; then tell_if_slow "$told_typed" "$told_file" 9>&- & fi
+    command_text=$(as_typed "$@" | sed -E 's/^(in_utf8|with_[a-z_]+|show_token) //')
+    if [ "$1" = in_utf8 ]; then command_text=$(in_letters "$command_text"); fi
+    # A command with a timeout is expected to be slow.
+    case $command_text in 'timeout '*) announce "$command_text" && return 0 ;; esac
+    note "+ $command_text"
+    if [ -t 1 ]; then announce_if_slow "$command_text" "$command_file" 9>&- & fi
 }
 
-# tell_if_slow COMMAND FILE: says that it still runs if the file, which goes with its end, is there after two seconds.
-tell_if_slow() {
+# announce_if_slow COMMAND FILE: shows COMMAND if it is still running after two seconds, that is, if FILE still exists.
+announce_if_slow() {
     sleep 2
     if [ ! -e "$2" ] || [ "$2" = /dev/null ]; then return 0; fi
-    tap="# Subtest: $subtest$line_break" shown=1 # nothing else is to be shown
+    tap="# Subtest: $subtest$line_break" shown=1 # show nothing else
     announce "$1"
 }
 
-# lock_holder: says which process has the lock, to end a sentence. It runs in a subshell.
-lock_holder() {
-    exec 9>&- # or it would find itself
+# print_lock_holder: prints the end of a sentence that names the process holding the lock. It runs in a subshell.
+print_lock_holder() {
+    exec 9>&- # otherwise it would find itself
     lock_pid=$(find /proc/[0-9]*/fd -lname /run/pvegen/lock 2>/dev/null | cut -d / -f 3 |
         sort -n | grep -v -x -m 1 -e $$)
     if [ -z "$lock_pid" ]; then return 0; fi

@@ -1,24 +1,25 @@
-# --- The receipt: what a run has found, without contents of files and output of commands, to be carried to the desk
+# --- The receipt: the results of a run, for the workstation. It contains no file contents and no command output
 
-# receipt_begin: has whatever ends this run from here on leave a receipt; check leaves one where it is asked to.
+# receipt_begin: makes the run write a receipt however it ends from here on. check writes one only with --receipt.
 receipt_begin() {
     if [ -n "$receipt_file" ]; then
-        # Others could put something in the way of what is written there.
-        in_the_way=$(others_write "${receipt_file%/*}/." 2>&1)$(find "$receipt_file" -prune ! -type f 2>/dev/null)
-        if [ -n "$in_the_way" ]; then
+        # Another user could plant a file or link in such a directory.
+        unsafe_paths=$(others_write "${receipt_file%/*}/." 2>&1)$(find "$receipt_file" -prune ! -type f 2>/dev/null)
+        if [ -n "$unsafe_paths" ]; then
             receipt_place=$receipt_file
-            receipt_file='' # nor does this refusal go there
+            receipt_file='' # do not write this refusal there either
             refuse {{ m("receipt.place", path=v("$receipt_place")) }}
         fi
     fi
     receipt_to=$receipt_file
     case $call-$receipt_file in apply- | verify-) receipt_to=/var/log/pvegen/$cluster.$call.receipt ;; esac
     if [ -n "$receipt_to" ]; then receipt_began=$(date -u '+%s %Y-%m-%dT%H:%M:%SZ'); fi
-    # A look that is killed leaves none, rather than an earlier one that says all is well.
+    # A killed verify must not leave an earlier receipt that reports success.
     if [ "$call-$receipt_file" = verify- ]; then forget_receipts verify; fi
 }
 
-# short_digest: prints 80 bits of a SHA-256 for people to type: signs that nobody mistakes, and Luhn's sum of them.
+# short_digest: reads a SHA-256 and prints its first 80 bits for typing, in characters that are hard to confuse,
+# followed by a Luhn check digit.
 short_digest() {
     awk '{
         for (i = 20; i > 0; i--) {
@@ -31,7 +32,7 @@ short_digest() {
     }'
 }
 
-# receipt_lines STATUS: prints all lines but the last.
+# receipt_lines STATUS: prints the receipt without its final digest line.
 receipt_lines() {
     printf '%s\n' 'pvegen-receipt 1' "cluster $cluster" "node $node" "call $call" \
         "part ${only:+only $only}${from:+from $from}" "status $1" "script $digest" \
@@ -47,26 +48,26 @@ receipt_lines() {
         !sub(/^Bail out! /, "bail ") && !/^(point|step) / { next }
         (bytes += length($0) + 1) > 60000 { print "cut"; exit }
         { print }'
-    if [ "$1" -ge 128 ]; then return 0; fi # after a signal no other node is asked
+    if [ "$1" -ge 128 ]; then return 0; fi # after a signal, do not contact other nodes
     if [ -r /etc/pve/.members ]; then printf 'members %s\n' "$(members | cut -c 1-20000)"; fi
     for other in "$node=" $other_nodes; do
-        seen_from_here "${other%%=*}" "${other#*=}" &
+        probe_node "${other%%=*}" "${other#*=}" &
     done
     wait
 }
 
-# seen_from_here NODE [ADDRESS]: prints its address and names here, whether it answers, and how far its clock is ahead.
-seen_from_here() {
-    # "hosts" asks DNS for IPv6 although /etc/hosts has the name, and a name server that is silent is waited for.
+# probe_node NODE [ADDRESS]: prints how this node resolves NODE, whether NODE answers, and how far its clock is ahead.
+probe_node() {
+    # "getent hosts" would query DNS for IPv6 even if /etc/hosts has the name, and wait for an unreachable server.
     timeout 5 getent ahosts "$1" | awk -v name="$1" 'NR == 1 { print "name", $1, $3 ($3 == name ? "" : " " name) }'
     if [ -z "$2" ]; then return 0; fi
     reach=answers
-    # Timestamps (RFC 791) are filtered by some, and IPv6 has none.
+    # Some firewalls drop IP timestamps (RFC 791), and IPv6 has none.
     if ! stamps=$(ping -c 1 -W 1 -T tsonly "$2" 2>/dev/null) && ! ping -c 1 -W 2 "$2" >/dev/null 2>&1; then
         reach=silent
     fi
     printf 'reach %s %s %s\n' "$1" "$2" "$reach"
-    # A day has 86,400,000; midnight may be between the two.
+    # Timestamps count milliseconds since midnight, and midnight may fall between the two.
     printf '%s\n' "$stamps" | awk -v name="$1" '/^TS:.* absolute$/ && getline && /^[ \t]*-?[0-9]+$/ {
         print "clock", name, ($1 + 129600000) % 86400000 - 43200000 }'
 }

@@ -1,6 +1,7 @@
-# --- Builds: which scripts have run here, so that an older one does not undo what a newer one has decided
+# --- The history of applied scripts, which keeps an older script from reverting the changes of a newer one
 
-# need_newest: requires that, after a newer script, this one changes only what that would change, too: what has drifted.
+# need_newest: requires that an older script makes only changes that the newest applied one would make too, that is, it
+# only corrects drift.
 need_newest() {
     if [ "$call" = apply ] && [ -e "$state_dir/watch" ] && [ ! -f "$script_file" ]; then
         failed {{ fault("watch.file") }} help {{ m("watch.file_do") }}
@@ -8,15 +9,15 @@ need_newest() {
     if [ "$bad" -gt 0 ] || [ "$call" = verify ] || [ -n "$take_back" ]; then return 0; fi
     if [ "$(tail -n 1 "$state_dir/builds" 2>/dev/null)" = "$digest" ]; then return 0; fi
     if ! grep -q -s -x -e "$digest" "$state_dir/builds"; then return 0; fi
-    brings_back=$({
-        # What came through a pipe has left no copy.
+    reverted_changes=$({
+        # There is no copy if the newest script was read from a pipe.
         /bin/sh "$state_dir/newest.sh" check --tap ${only:+--only "$only"} ${from:+--from "$from"} 8>&- 9>&-
         echo 'THIS SCRIPT'
-        own_changes
+        print_check_output
     } 2>/dev/null | awk '
         /^THIS SCRIPT/ { is_own = 1 }
         /^# Subtest: / { step = $3 }
-        # The lines of a change are its point and the details below that.
+        # A change consists of its result line and the details below it.
         !/^      / { change = "" }
         /^    not ok .* # TODO / && !/ # TODO by hand/ {
             sub(/^    not ok [0-9]+ - /, "")
@@ -26,12 +27,13 @@ need_newest() {
         !is_own { newer[change, $0]; next }
         !((change, $0) in newer) && !seen[change]++ { found = found ", " change }
         END { print substr(found, 3) }')
-    if [ -z "$brings_back" ]; then return 0; fi
-    failed {{ fault("need.newest", found=v("$brings_back")) }} help {{ m("need.newest_do", state=v("$state_dir"), again=v("$again"), part=v("$same_part")) }}
+    if [ -z "$reverted_changes" ]; then return 0; fi
+    failed {{ fault("need.newest", found=v("$reverted_changes")) }} help {{ m("need.newest_do", state=v("$state_dir"), again=v("$again"), part=v("$repeated_options")) }}
 }
 
-# own_changes: prints what this script would change, in a subshell: the variables of the run stay as they are.
-own_changes() {
+# print_check_output: prints the output of check for this script. It must run in a subshell, because it sets the run's
+# variables.
+print_check_output() {
     call=check phase=want tap='' text='' quiet='' subtest=''
     each_step
     subtest_end

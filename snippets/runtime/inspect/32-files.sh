@@ -1,15 +1,16 @@
-# --- Files: what is wanted is compared, shown, and put in place
+# --- Files: comparing their content, showing the difference and testing whether they can be replaced
 
-# want_content PATH CONTENT MODE [edited]: the file has this content, but for an x at its end: without that, what made
-# the content has failed. In an "edited" file others have lines, too.
+# want_content PATH CONTENT MODE [edited]: ensures that the file has this content. CONTENT ends in an extra "x", which
+# protects its final newlines; an empty CONTENT means that generating it failed. An "edited" file also contains lines
+# that we do not manage.
 want_content() {
     if [ -z "$2" ]; then stop {{ m("file.unmade", path=v("$1")) }} {{ m("file.unmade_do") }}; fi
     set -- "$1" "${2%x}" "${3:-}" "${4:-}"
-    # What check has found alike with the requirements still is: it changes nothing.
-    case $call-$phase-${alike:-} in check-want-*"$1>$2<$1"*) same "$1" && return 0 ;; esac
+    # check changes nothing, so a file that matched in the first phase still matches.
+    case $call-$phase-${matching_files:-} in check-want-*"$1>$2<$1"*) same "$1" && return 0 ;; esac
     if has_content "$1" "$2" "$3"; then
-        if [ "$phase" = need ]; then alike="${alike:-}$1>$2<$1"; else same "$1"; fi
-        # What somebody wrote by hand is described by now.
+        if [ "$phase" = need ]; then matching_files="${matching_files:-}$1>$2<$1"; else same "$1"; fi
+        # A manual edit has since been added to the description.
         if [ "$phase-$call-$4$stage" = want-apply- ] && ! is_ours "$1"; then take_over "$1" "$2"; fi
         return 0
     fi
@@ -21,14 +22,15 @@ want_content() {
     path_differs "$1" "$content_how" "$(printf '%s' "$2" | difference "$1" -)" write_file "$@"
 }
 
-# has_content PATH CONTENT MODE: the file has both. The last line may lack its end.
+# has_content PATH CONTENT MODE: returns whether the file has this content and mode. A missing final newline is ignored.
 has_content() {
     if [ ! -f "$1" ] || [ -L "$1" ]; then return 1; fi
     if [ -n "$3" ] && [ -z "$(find "$1" -prune -perm "$3")" ]; then return 1; fi
     [ "$(cat "$1")$line_break" = "$2" ] || printf '%s' "$2" | cmp -s - "$1"
 } 2>/dev/null
 
-# path_differs WHAT HOW DIFFERENCE HAND PATH [CONTENT [MODE [edited]]]: see differs; the network's files are staged.
+# path_differs WHAT HOW DIFFERENCE FUNCTION PATH [CONTENT [MODE [edited]]]: works like "differs" for a path. In the
+# first phase it tests whether PATH can be replaced, and during a network change it stages the file.
 path_differs() {
     if [ -z "$stage" ]; then touched="$touched $on_change"; fi
     case $phase$stage in
@@ -51,7 +53,7 @@ report_path_fault() {
     fi
 }
 
-# want_link PATH TARGET: the path is a symbolic link to what is at the target.
+# want_link PATH TARGET: ensures that PATH is a symbolic link to TARGET, or to an identical file.
 want_link() {
     if [ ! -L "$1" ] || { [ "$phase" = want ] && ! cmp -s "$1" "$2" 2>/dev/null; }; then
         path_differs "$1 -> $2" {{ m("file.link") }} '' write_file "$1" "$2" link
@@ -60,27 +62,27 @@ want_link() {
     fi
 }
 
-# is_there PATH: something is there, if only a link that leads nowhere.
+# is_there PATH: returns whether PATH exists, even as a dangling link.
 is_there() {
     [ -e "$1" ] || [ -L "$1" ]
 }
 
-# existing PATH: prints the path, or that of an empty file where there is no file.
+# existing PATH: prints PATH if it is a file, and /dev/null otherwise.
 existing() {
     if [ -f "$1" ]; then printf '%s\n' "$1"; else printf '/dev/null\n'; fi
 }
 
-# beside PATH: prints the name under which we make a new file, to put it in the place of the old one.
+# beside PATH: prints the name of the temporary file that will replace PATH.
 beside() {
     printf '%s\n' "${1%/*}/.${1##*/}.pvegen"
 }
 
-# difference PATH OTHER: prints a unified diff without its two lines of file names.
+# difference PATH OTHER: prints a unified diff without its two header lines.
 difference() {
     diff -u "$(existing "$1")" "$2" | tail -n +3
 }
 
-# sum_of PATH: prints the SHA-256 of the file, or of where the link leads; nothing where neither is there.
+# sum_of PATH: prints the SHA-256 of a file's content or of a link's target name, and nothing for anything else.
 sum_of() {
     if [ -L "$1" ]; then
         printf '%s' "$(readlink "$1")" | sha256sum
@@ -89,34 +91,35 @@ sum_of() {
     fi | cut -c -64
 }
 
-# is_first PATH: it is as it was before our first change.
+# is_first PATH: returns whether PATH is as it was before our first change.
 is_first() {
     [ "$(sum_of "$1")" = "$(sum_of "$state_dir/first$1")" ]
 }
 
-# at_end PATH: prints the regular expression for the lines of the store's lists that end in the path.
-at_end() {
+# print_path_pattern PATH: prints a regular expression that matches the lines for PATH in the store's lists.
+print_path_pattern() {
     printf '%s\n' " $1" | sed 's/[.*\[]/\\&/g; s/$/$/'
 }
 
-# is_listed_for PATH FILE: the file has the original of that path, or a content whose digest the store lists for it.
+# is_listed_for PATH FILE: returns whether FILE contains the original of PATH, or a content that the store records for
+# PATH.
 is_listed_for() {
-    cmp -s "$2" "$state_dir/first$1" || grep -q -e " $(sum_of "$2")$(at_end "$1")" "$state_dir/paths"
+    cmp -s "$2" "$state_dir/first$1" || grep -q -e " $(sum_of "$2")$(print_path_pattern "$1")" "$state_dir/paths"
 }
 
-# is_ours PATH: what is there is the original or something that we wrote, and nobody has touched it since.
+# is_ours PATH: returns whether PATH contains the original or something that we wrote, and nobody has edited it since.
 is_ours() {
-    # Scripts up to 0.2.0 had an index.
-    our_lines=$(grep -s -h -e "$(at_end "$1")" "$state_dir/paths" "$state_dir/index")
+    # Scripts up to 0.2.0 used the file "index".
+    our_lines=$(grep -s -h -e "$(print_path_pattern "$1")" "$state_dir/paths" "$state_dir/index")
     if [ -z "$our_lines" ] || ! is_there "$1"; then return 0; fi
     if [ -n "$(find "$1" -prune -type f -newer "$state_dir/written$1" 2>/dev/null)" ]; then
-        # Touched since then, an earlier text of ours is somebody's choice by now.
+        # If it was modified after our last write, even an earlier content of ours is a deliberate edit.
         cmp -s "$1" "$state_dir/written$1" || return 1
     fi
     case $our_lines in *"$(sum_of "$1")"*) ;; *) is_first "$1" ;; esac
 }
 
-# need_safe PATH: the file can be replaced without a loss.
+# need_safe PATH: requires that the file can be replaced without losing anything.
 need_safe() {
     kind=$(stat -c %F "$1" 2>/dev/null)
     if ! need_replaceable "$1"; then
@@ -128,18 +131,18 @@ need_safe() {
     fi
 }
 
-# need_replaceable PATH: nothing keeps a file from being replaced there; false where something does.
+# need_replaceable PATH: requires that the file system allows replacing PATH, and returns whether it does.
 need_replaceable() {
     place=${1%/*}
     until [ -d "$place/" ]; do place=${place%/*}; done
-    # Whoever can write to a directory above can put another one below it.
+    # A user who can write to any parent directory can replace the directories below it.
     above=/
     directory=$(cd -P "$place/" && pwd -P)
     while [ -n "${directory%/}" ]; do
         above="$above $directory"
         directory=${directory%/*}
     done
-    # shellcheck disable=SC2086 # they are words
+    # shellcheck disable=SC2086 # split into words
     open_place=$(others_write $above | head -n 1)
     protected=$(lsattr -d "$place" "$1" 2>/dev/null | awk '$1 ~ /[ai]/ { print $2; exit }')
     if grep -q -F -e " $1 " /proc/self/mounts; then
@@ -148,7 +151,7 @@ need_replaceable() {
         need_failed {{ fault("file.open_place", path=v("$1"), directory=v("$open_place")) }} {{ m("file.open_place_do", directory=v("$open_place")) }}
     elif [ -n "$protected" ]; then
         need_failed {{ fault("file.protected", path=v("$protected")) }} {{ m("file.protected_do", path=v("$protected")) }}
-    elif [ -z "${full:-}" ] && [ -n "$(find "$place/" -prune ! -writable)" ]; then # else need_space has said so
+    elif [ -z "${full:-}" ] && [ -n "$(find "$place/" -prune ! -writable)" ]; then # otherwise need_space has reported it
         need_failed {{ fault("file.read_only", path=v("$1"), directory=v("$place")) }} {{ m("file.read_only_do", directory=v("$place")) }}
     else
         return 0
@@ -156,12 +159,13 @@ need_replaceable() {
     return 1
 }
 
-# is_accepted NEW PATH: whether sshd can read what is to be its configuration: without it nobody could log in.
-is_accepted() {
+# passes_sshd_test NEW PATH: returns false if PATH is the sshd configuration and sshd rejects NEW, which would lock
+# everyone out.
+passes_sshd_test() {
     [ "$2" != "$sshd_config" ] || sshd_accepts "$1"
 }
 
-# others_write DIRECTORY...: prints those of them that are none, or not root's alone to write to.
+# others_write DIRECTORY...: prints the arguments that are not directories, or that users other than root can write to.
 others_write() {
     find "$@" -prune ! '(' -type d -user 0 ! -perm -020 ! -perm -002 ')'
 }

@@ -1,7 +1,7 @@
-# --- Files that are not ours alone: our lines in them, and all others as they are
+# --- Shared files: we manage a marked block in them, and preserve all other lines
 
-# want_block PATH TAG first|last|end [COMMAND...] <<END: the file has these lines between two markers of ours. A member
-# that was set up by hand needs none where the command succeeds: it says the same in other words.
+# want_block PATH TAG first|last|end [COMMAND...] <<END: ensures that the file has these lines between our two markers.
+# A cluster member that was set up manually needs no block if COMMAND succeeds, which tests for an equivalent setting.
 want_block() {
     block_path=$1 block_tag=$2 block_place=$3
     shift 3
@@ -9,18 +9,19 @@ want_block() {
         if [ "$phase" = want ]; then same "$block_path"; fi
         return 0
     fi
-    block_content=$(with_block "$block_tag" "$block_place" "$block_path" && printf x) || block_content=''
+    block_content=$(print_with_block "$block_tag" "$block_place" "$block_path" && printf x) || block_content=''
     want_content "$block_path" "$block_content" '' edited
 }
 
-# want_no_block PATH TAG: removes our lines with this tag, which an earlier description may have put there.
+# want_no_block PATH TAG: removes our block with this tag, which an earlier description may have added.
 want_no_block() {
     if grep -q -s -F -x -e "# BEGIN pvegen $cluster: $2" "$1"; then want_block "$1" "$2" last </dev/null; fi
 }
 
-# with_block TAG first|last|end PATH <<END: prints the file with the lines. A block stays where it is, but for one that
-# has to come first, before all but comments and others of ours, or at the end. Half a block is an error.
-with_block() {
+# print_with_block TAG first|last|end PATH <<END: prints the file with the given lines as our block. "last" appends a
+# new block and leaves an existing one in place, "first" puts it before all lines except comments and our other blocks,
+# and "end" moves it to the end. Fails if the block lacks its END line.
+print_with_block() {
     awk -v tag="pvegen $cluster: $1" -v where="$2" '
         part == "want" { want = want $0 "\n"; next }
         $0 == "# BEGIN " tag {
@@ -40,8 +41,9 @@ with_block() {
     ' part=want - part=have "$(existing "$3")"
 }
 
-# without_blocks PATH [SED]: prints the file without our blocks, and with a last line end; false at half a block.
-without_blocks() {
+# print_without_blocks PATH [SED]: prints the file without our blocks, filtered by SED and with a final newline. Fails
+# if a block is incomplete.
+print_without_blocks() {
     block_begins="^# BEGIN pvegen $cluster: " block_ends="^# END pvegen $cluster: "
     if [ "$(grep -c -e "$block_begins" "$1")" != "$(grep -c -e "$block_ends" "$1")" ]; then return 1; fi
     sed -e "/$block_begins/,/$block_ends/d" -e "${2:-}" -e "\$a\\" "$1"

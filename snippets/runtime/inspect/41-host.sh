@@ -1,17 +1,19 @@
-# need_pve_answers: ends the run before it looks into /etc/pve while that does not answer, as when pmxcfs hangs.
+# need_pve_answers: ends the run if /etc/pve does not respond, for example because pmxcfs hangs.
 need_pve_answers() {
     if pve_answers 2; then return 0; fi
     announce {{ m("text.waits", what="/etc/pve answers", seconds="10") }}
     pve_answers 10 || stop {{ m("need.pve_hangs") }} {{ m("need.pve_hangs_do") }}
 }
 
-# pve_answers SECONDS: whether it can be read within that time. Who has asked a dead file system may not even be killed:
-# so a process of its own asks, without our lock and log, and timeout ends another one that waits for it.
+# pve_answers SECONDS: returns whether /etc/pve responds within SECONDS. A process that is blocked on a dead file system
+# may be unkillable. So a separate process, without our lock and log, accesses it, and timeout kills the parent that
+# waits for it.
 pve_answers() {
     timeout "$1" sh -c 'exec 8>&- 9>&-; [ -e /etc/pve/.version ] >/dev/null 2>&1 & wait'
 }
 
-# need_clock SECONDS: the clock is past that, when this PVE appeared, and not more than a day behind the last run.
+# need_clock SECONDS: requires a plausible system time. It must be after SECONDS, the release date of this Proxmox VE
+# version, and at most a day before the last run.
 need_clock() {
     if [ "$phase" != need ]; then return 0; fi
     earliest=$1
@@ -21,11 +23,12 @@ need_clock() {
         test "$(date +%s)" -ge "$earliest" 2>/dev/null
 }
 
-# need_space DIRECTORY...: room for all that a run writes. With what a join copies, and services, that is some 20 MB.
+# need_space DIRECTORY...: requires enough free space for a run. Including the backups of a join and the services' own
+# files, a run writes about 20 MB.
 need_space() {
-    # A kernel that met a broken disk lets nobody write there.
+    # After a disk error, the kernel remounts the file system read-only.
     full=$(find "$@" /run -prune ! -writable -printf '%p ' 2>&1)
-    # "DEVICE SIZE USED FREE 7% /": the device may have blanks in its name.
+    # "DEVICE SIZE USED FREE 7% /": the device name may contain spaces.
     full=$full$(df -P -k "$@" /run | awk '
         NF > 5 && $(NF - 2) ~ /^[0-9]+$/ && $(NF - 2) < ($NF == "/run" ? 1 : 32) * 1024 { print $NF; exit }
     ')
@@ -33,7 +36,7 @@ need_space() {
         test -z "$full"
 }
 
-# need_no_rival UNIT...: no second program manages the network. None runs now, or will from the next boot on.
+# need_no_rival UNIT...: requires that no other network manager is running or enabled.
 need_no_rival() {
     rivals=''
     for rival in "$@"; do

@@ -1,4 +1,4 @@
-# need_interface NAME UPPERS: a wired interface that nothing but our own bridges and bonds uses.
+# need_interface NAME UPPERS: requires a wired NIC that only our bridges and bonds use.
 need_interface() {
     { [ "$phase" = need ] && nics=$(cd /sys/class/net && echo *); } || return 0
     need {{ check("need.nic", nic=v("$1")) }} {{ m("need.nic_do", nics=v("$nics")) }} test -d "/sys/class/net/$1"
@@ -6,7 +6,7 @@ need_interface() {
     need_free "$1" "$2"
 }
 
-# need_free NAME UPPERS: if it is in a bridge or bond, that is one of these.
+# need_free NAME UPPERS: requires that NAME is a port of no bridge or bond except UPPERS.
 need_free() {
     if [ "$phase" = want ] || [ ! -e "/sys/class/net/$1/master" ]; then return 0; fi
     nic_master=$(basename "$(readlink "/sys/class/net/$1/master")")

@@ -1,14 +1,14 @@
-# need_release FILE PATTERN [SERIES]: the system's release is that, and Proxmox VE is of that series.
+# need_release FILE PATTERN [MAJOR-VERSION]: requires this OS release and Proxmox VE major version.
 need_release() {
     read -r release 2>/dev/null <"$1" || release=${release:-}
     pve_version=$(pveversion 2>/dev/null | cut -s -d / -f 2)
-    # shellcheck disable=SC2254 # it is a pattern
+    # shellcheck disable=SC2254 # match as a pattern
     case $release in $2) release_fits=${3:-${pve_version%%.*}} ;; *) release_fits='' ;; esac
     need {{ check("need.release", file=v("$1"), wanted=v("$2"), series=v("${3:--}"), found=v("$release"), version=v("${pve_version:--}")) }} {{ m("need.release_do", target=v("$target")) }} \
         is_word "${pve_version%%.*}" "$release_fits"
 }
 
-# need_packages NAME...: they are installed.
+# need_packages NAME...: requires that these packages are installed.
 need_packages() {
     packages=$line_break$(installed "$@")
     missing=''
@@ -19,13 +19,13 @@ need_packages() {
         test -z "$missing"
 }
 
-# installed PACKAGE...: prints "installed NAME VERSION" of those that are.
+# installed PACKAGE...: prints "installed NAME VERSION" for each of the packages that is installed.
 installed() {
     dpkg-query -W -f "\${db:Status-Status} \${Package} \${Version}\n" "$@" ||
         rpm -q --qf 'installed %{NAME} %{VERSION}\n' "$@"
 } 2>/dev/null
 
-# package_older NAME VERSION: an installed package is older than the version.
+# package_older NAME VERSION: returns whether the package is installed and older than VERSION.
 package_older() {
     package_version=$(installed "$1")
     case $package_version in installed*) package_version=${package_version##* } ;; *) return 1 ;; esac

@@ -1,5 +1,6 @@
-# want_time_service MASKED UNIT... <<END: one of these units keeps the time. All others are stopped. Lines "UNIT FILE
-# TEXT" are what is to stand in the file of each. An old pve-cluster would start the MASKED ones again.
+# want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs. All others are stopped,
+# and those in MASKED are also masked, because an old pve-cluster would start them again. Each input line "UNIT FILE
+# TEXT" is a line for that unit's configuration.
 want_time_service() {
     time_masked=$1
     shift
@@ -7,7 +8,7 @@ want_time_service() {
     while IFS= read -r time_line; do time_lines=$time_lines$time_line$line_break; done
     for time_unit in "$@"; do
         look_at_unit "$time_unit"
-        if is_word "$unit_id" "$time_ids"; then continue; fi # another name of the same
+        if is_word "$unit_id" "$time_ids"; then continue; fi # an alias of an earlier unit
         time_ids="$time_ids $unit_id"
         case $unit_load-$unit_active-$unit_file in
             loaded-active-*) time_running="$time_running $unit" ;;
@@ -28,13 +29,14 @@ want_time_service() {
         if [ "$time_unit" = "$time_service" ]; then continue; fi
         time_verbs='disable stop'
         if is_word "$time_unit" "$time_masked"; then time_verbs='disable stop mask'; fi
-        # shellcheck disable=SC2086 # they are words
+        # shellcheck disable=SC2086 # split into words
         differs {{ fault("time.rival", other=v("$time_unit"), unit=v("$time_service")) }} \
             "$time_unit" {{ m("time.stop_other", unit=v("$time_service")) }} '' set_unit "$time_unit" $time_verbs
     done
 }
 
-# want_time_servers UNIT LINES: has the unit's own file name the servers, which has to be known for that.
+# want_time_servers UNIT LINES: ensures that the unit's configuration file, which must be a known one, lists the time
+# servers.
 want_time_servers() {
     time_file=$(printf '%s' "$2" | awk -v unit="$1" '$1 == unit { print $2; exit }')
     need {{ check("time.config", unit=v("$1"), path=v("${time_file:--}")) }} {{ m("time.config_do") }} test -f "$time_file"

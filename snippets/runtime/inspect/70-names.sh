@@ -1,10 +1,11 @@
-# --- Names, and ssh
+# --- Host names
 
-# want_hosts <<END: /etc/hosts gives these names these addresses, and no others. The node resolves them so. Lines are
-# "ADDRESS WHOLE-NAME SHORT-NAME"; they stand before all that are not for the loopback.
+# want_hosts <<END: ensures that /etc/hosts maps these names to these addresses. The node must also resolve them that
+# way. Input lines are "ADDRESS FQDN SHORT-NAME". They are inserted before the first entry that is not a loopback
+# address.
 want_hosts() {
     look_member
-    # What check has found with the requirements still is so.
+    # check changes nothing, so it reuses the result of the first phase.
     if [ "$call-$phase" != check-want ]; then
         host_lines=$(cat)
         foreign_hosts=$(printf '%s\n' "$host_lines" | list_foreign_hosts)
@@ -17,10 +18,10 @@ $host_lines
 END
 }
 
-# need_hosts_kept: requires that cloud-init does not write /etc/hosts anew at each boot (its templates/hosts.*.tmpl).
+# need_hosts_kept: requires that cloud-init does not regenerate /etc/hosts at each boot (its templates/hosts.*.tmpl).
 need_hosts_kept() {
     if [ "$phase" = want ] || [ ! -d /etc/cloud ]; then return 0; fi
-    # A package that was removed leaves its files of settings.
+    # A removed package leaves its configuration files behind.
     if [ "$(dpkg-query -W -f '${db:Status-Status}' cloud-init 2>/dev/null)" = config-files ]; then return 0; fi
     cloud_says=$(grep -h -s -E -e "^(# Your system has configured ')?manage_etc_hosts" \
         /etc/hosts /etc/cloud/cloud.cfg /etc/cloud/cloud.cfg.d/*.cfg | tail -n 1)
@@ -30,9 +31,9 @@ need_hosts_kept() {
     esac
 }
 
-# may_have_more NAME: tells whether it may have further addresses: a create or join could take the wrong one of this
-# node.
-may_have_more() {
+# allows_more_addresses NAME: returns whether NAME may have additional addresses. This node's name may not until it is a
+# cluster member, because pvecm could pick the wrong address.
+allows_more_addresses() {
     [ -z "$other_nodes" ] || [ "$1" != "$node" ] || is_member
 }
 
@@ -76,12 +77,14 @@ is_local_address() {
     [ -n "$(ip -o address show to "$1" 2>/dev/null)" ]
 }
 
-# new_hosts <<END: prints the file with these lines between two marks of ours, but for those that it has elsewhere.
+# new_hosts <<END: prints /etc/hosts with the input lines in our marked block, except those that the file already has
+# elsewhere.
 new_hosts() {
-    single_name=$(may_have_more "$node" || echo "$node")
+    single_name=$(allows_more_addresses "$node" || echo "$node")
     awk -v tag="pvegen $cluster: names" -v members=" $member_nodes " -v single="$single_name" \
         -v foreign=" ${foreign_hosts:-}" '
-        # A name may have a further address: behind its own, or one of this node, or of the other version of IP.
+        # An additional address may stay if it follows the described one, belongs to this node, or is of the other IP
+        # version.
         function may_stay(name, there, wanted,    line, word) {
             if (single != "" && index(name ".", single ".") == 1 || there ~ /^(127[.].*|::1)$/) return 0
             if (index(tolower(foreign), " " short[wanted] "=" tolower(there) " ")) return 0
@@ -91,7 +94,7 @@ new_hosts() {
         part == "want" && NF {
             order[++count] = $1
             ours[$1] = $0 "\n"
-            # Where no domain is described, any is right.
+            # If no domain is described, any domain is accepted.
             called[$1] = "^ " tolower($2 ~ /[.]localdomain$/ ? $3 "[. ]" : $2 " ")
             short[$1] = tolower($3)
             address[tolower($2)] = address[tolower($3)] = $1
@@ -99,7 +102,7 @@ new_hosts() {
         part == "want" { next }
         { sub(/\r$/, "") }
         $0 == "# BEGIN " tag, $0 == "# END " tag {
-            # Whom nobody describes any more is known by its name as long as it is a member.
+            # A node that is no longer described keeps its entry while it is a cluster member.
             if (NF == 3 && index(members, " " $3 " ") && !(tolower($3) in address)) still = still $0 "\n"
             for (i = 2; i <= NF; i++) if (tolower($i) in address && address[tolower($i)] == $1) is_right[tolower($i)]
             is_half = $0 != "# END " tag
@@ -112,7 +115,7 @@ new_hosts() {
                 if (wanted == $1 || may_stay(tolower($i), $1, wanted)) left = left " " $i
                 if (wanted == $1) { is_right[tolower($i)]; is_theirs[$1, tolower($i)] }
             }
-            # The first line of an address says what it is called.
+            # The first line for an address determines its canonical name.
             if (!seen[$1]++ && ($1 in called) && (tolower(left) " ") ~ called[$1]) is_called[$1]
             if (split(left, word, " ") < i - 2) $0 = $1 left (match($0, /[ \t]#.*/) ? substr($0, RSTART) : "")
             if (left == "") next
@@ -128,7 +131,7 @@ new_hosts() {
         }' part=want - part=have "$(existing /etc/hosts)"
 }
 
-# expect_names <<END: waits until each name is its address, and back. Lines are as in /etc/hosts.
+# expect_names <<END: tests that each name resolves to its address, and back. Input lines are as for want_hosts.
 expect_names() {
     while read -r name_address name_whole name_short && [ -n "$name_short" ]; do
         expect {{ check("names.resolves", name=v("$name_short"), address=v("$name_address")) }} 5 \
@@ -137,24 +140,25 @@ expect_names() {
     done
 }
 
-# resolves NAME ADDRESS [WHOLE-NAME]: tells whether it has this address ("": any one) and no other, unless it may have
-# more; and whether that has this name, in any domain where none is described.
+# resolves NAME ADDRESS [FQDN]: returns whether NAME resolves to ADDRESS, and back. An empty ADDRESS accepts any single
+# address. Other addresses are accepted only where allows_more_addresses allows them, and any domain only if none is
+# described.
 resolves() {
     actual=$(getent ahosts "$1" | awk '!seen[$1]++ { print $1 }')
-    if printf '%s\n' "$actual" | grep -q -x -F -e "${2:--}" && may_have_more "$1"; then
+    if printf '%s\n' "$actual" | grep -q -x -F -e "${2:--}" && allows_more_addresses "$1"; then
         for resolved in $actual; do
             if is_foreign_address "$1" "$2" "$resolved"; then return 1; fi
         done
         actual=$2
     fi
     if [ "$actual" != "${2:-$actual}" ]; then return 1; fi
-    # The line of the address may begin with a name that the node had before.
+    # The entry for the address may start with a former name of the node.
     actual=$(getent hosts "$actual" | awk -v name="$1" '{ print tolower($3) == name ? name : tolower($2) }')
     whole=${3:-}
     case $actual in "$1" | "${whole%localdomain}"*) ;; *) return 1 ;; esac
 }
 
-# resolves_to_own NAME: tells whether the name's address is on an interface of this node.
+# resolves_to_own NAME: returns whether NAME resolves to an address of this node.
 resolves_to_own() {
     actual=$(getent ahosts "$1" | awk 'NR == 1 { print $1 }')
     [ -n "$actual" ] && [ -n "$(ip -o address show to "$actual" scope global)" ]

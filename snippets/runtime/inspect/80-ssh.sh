@@ -1,4 +1,4 @@
-# sshd_accepts [FILE]: it can read this configuration, or its own as it is.
+# sshd_accepts [FILE]: returns whether sshd accepts FILE, by default its current configuration.
 sshd_accepts() {
     if sshd_error=$(/usr/sbin/sshd -t ${1:+-f "$1"} 2>&1); then return 0; fi
     note "$sshd_error"
@@ -6,19 +6,20 @@ sshd_accepts() {
     return 1
 }
 
-# ssh_to [NAME=]ADDRESS COMMAND...: runs it there as root, by key alone, never asking; a member is known by its name.
+# ssh_to [NAME=]ADDRESS COMMAND...: runs the command there as root, with key authentication and without prompts. With
+# NAME, the host key is looked up as Proxmox VE does for that member.
 ssh_to() {
     name_to_ssh "$1"
     ssh_address=${1#*=}
     shift
-    # The lock and the log are not for what ssh leaves running.
-    # shellcheck disable=SC2086 # they are words
+    # Processes that ssh leaves running must not inherit the lock and the log.
+    # shellcheck disable=SC2086 # split into words
     LC_PVE_TICKET=pvegen ssh -n $ssh_options -o BatchMode=yes -o ConnectTimeout="$limit_ssh" \
         -o ServerAliveInterval=5 "root@$ssh_address" "$@" 8>&- 9>&-
 }
 
-# name_to_ssh [NAME=]ADDRESS: sets $ssh_options, by which Proxmox VE knows a member (PVE/SSHInfo.pm:
-# ssh_info_to_ssh_opts): its name, and from pve-cluster 8.0.6 on the host key that it has put into /etc/pve.
+# name_to_ssh [NAME=]ADDRESS: sets $ssh_options to the options with which Proxmox VE verifies a member (PVE/SSHInfo.pm:
+# ssh_info_to_ssh_opts): its name and, since pve-cluster 8.0.6, its host key in /etc/pve.
 name_to_ssh() {
     ssh_options=''
     if [ "$1" != "${1#*=}" ]; then ssh_options="-o HostKeyAlias=${1%%=*}"; fi

@@ -1,11 +1,12 @@
-# --- The cluster, the node's certificate and its web interface
+# --- Cluster membership, the node's certificate and the web interface
 
-# pmxcfs_is_up: tells whether /etc/pve is mounted.
+# pmxcfs_is_up: returns whether /etc/pve is mounted.
 pmxcfs_is_up() {
     [ -L /etc/pve/local ]
 }
 
-# need_bare_mountpoint: nothing was written to /etc/pve while pmxcfs was down. It would not replace that.
+# need_bare_mountpoint: requires that /etc/pve is empty while it is unmounted. pmxcfs does not mount over existing
+# files.
 need_bare_mountpoint() {
     strays=$(pmxcfs_is_up || ls -A /etc/pve 2>/dev/null)
     need {{ check("cluster.bare", found=v("${strays:-none}")) }} {{ m("cluster.bare_do") }} test -z "$strays"
@@ -21,7 +22,8 @@ need_database_log() {
         test -z "$(find "/proc/$pmxcfs_pid/fd" -lname '*/config.db-wal (deleted)' 2>/dev/null)"
 }
 
-# look_member: sets $member_cluster and $member_nodes, by pmxcfs or, while that is down, by corosync's own copy.
+# look_member: sets $member_cluster and $member_nodes from /etc/pve/corosync.conf, or from corosync's local copy while
+# pmxcfs is down.
 look_member() {
     member_file=/etc/pve/corosync.conf
     if [ -e /etc/corosync/authkey ] && ! pmxcfs_is_up; then member_file=/etc/corosync/corosync.conf; fi
@@ -35,13 +37,14 @@ look_member() {
     done <"$member_file"
 }
 
-# is_member: tells whether this node is in a cluster.
+# is_member: returns whether this node is in a cluster.
 is_member() {
     look_member
     [ -n "$member_cluster" ]
 }
 
-# need_own_cluster [ADDRESS]: a node in a cluster is in this one, by its name and address.
+# need_own_cluster [ADDRESS]: requires that a member is in the described cluster. Its name and address there must match
+# too.
 need_own_cluster() {
     look_member
     if [ "$phase" = want ] || [ ! -e "$member_file" ]; then
@@ -57,10 +60,10 @@ need_own_cluster() {
     fi
 }
 
-# What to do on a node that was removed from its cluster.
+# Advice for a node that has been removed from its cluster.
 removed_do={{ m("cluster.removed_do", node=v("$node")) }}
 
-# members: prints what pmxcfs says of the cluster, on one line.
+# members: prints the cluster status from /etc/pve/.members, on one line.
 members() {
     tr -d ' \t\n' 2>/dev/null </etc/pve/.members
 }

@@ -1,9 +1,9 @@
-# want_certificate: this node's certificate is there, and of the cluster's authority. pveproxy makes it when it starts,
-# unless /etc/pve is not up then; a join that was cut short leaves one that another authority has signed.
+# want_certificate: ensures that the node has a certificate from the cluster's CA. pveproxy creates one when it starts,
+# unless /etc/pve is not mounted then. An interrupted join leaves one that another CA has signed.
 want_certificate() {
     if [ "$phase" = need ] || ! pmxcfs_is_up; then return 0; fi
     certificate=/etc/pve/local/pve-ssl.pem
-    if [ ! -s "$certificate" ] || is_of_other_cluster "$certificate"; then
+    if [ ! -s "$certificate" ] || is_signed_by_other_cluster "$certificate"; then
         differs {{ fault("manager.certificate", path=v("$certificate")) }} \
             "$certificate" {{ m("file.change") }} '' make_certificate
     else
@@ -11,9 +11,10 @@ want_certificate() {
     fi
 }
 
-# is_of_other_cluster CERTIFICATE: tells whether the authority of another Proxmox VE has signed it. One that none has
-# signed somebody has put there; and what else openssl finds, such as its age, is PVE's affair.
-is_of_other_cluster() {
+# is_signed_by_other_cluster CERTIFICATE: returns whether the CA of another Proxmox VE installation has signed the
+# certificate. Any other issuer means that an administrator installed it. Other faults, such as expiry, are left to
+# Proxmox VE.
+is_signed_by_other_cluster() {
     case $(openssl verify -CAfile /etc/pve/pve-root-ca.pem "$1" 2>&1) in
         *'error 7 '* | *'error 18 '* | *'error 19 '* | *'error 20 '* | *'error 21 '*) ;;
         *) return 1 ;;
@@ -21,10 +22,10 @@ is_of_other_cluster() {
     openssl x509 -noout -issuer -in "$1" 2>/dev/null | grep -q -e 'Proxmox Virtual Environment' -e 'PVE Cluster Manager CA'
 }
 
-# api_answers ADDRESS: the web interface's version call answers; without a ticket "401" is its answer.
+# api_answers ADDRESS: returns whether the API responds on port 8006. Without a ticket, the expected status is 401.
 api_answers() {
     api_address=$1
-    # On a single node a proxy may be in front of it.
+    # A standalone node may be behind a local reverse proxy.
     if [ -z "$other_nodes" ] && grep -q -s -e '^LISTEN_IP=.\{0,1\}127[.]' /etc/default/pveproxy; then
         api_address=127.0.0.1
     fi

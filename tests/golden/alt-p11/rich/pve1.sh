@@ -35,24 +35,26 @@ each_step() {
 # Checks that this is the right host with the right system, and that it has enough disk space for a run.
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # all that follows are requirements
-    need_space /etc /root /var/lib /var/log # room for all that a run writes
-    # need_release FILE PATTERN [SERIES]: the system's release is that, and Proxmox VE is of that series
-    need_release /etc/altlinux-release 'ALT *' '8 9'
-    need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-clients # they are installed
-    need_no_rival NetworkManager systemd-networkd network # no second program manages the network
+    need_space /etc /root /var/lib /var/log # requires enough free space for a run
+    need_release /etc/altlinux-release 'ALT *' '8 9' # requires this OS release and Proxmox VE major version
+    # need_packages NAME...: requires that these packages are installed
+    need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-clients
+    # need_no_rival UNIT...: requires that no other network manager is running or enabled
+    need_no_rival NetworkManager systemd-networkd network
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
 step_time() {
-    # need_clock SECONDS: the clock is past that, when this PVE appeared, and not more than a day behind the last run
+    # need_clock SECONDS: requires a plausible system time
     need_clock 1730419200 # 2024-11-01
     # need [--fault ID TEXT] CONDITION ADVICE COMMAND...: requires that the command succeeds
     need --fault 'time.zone_known|zone=Europe/Moscow' 'time zone Europe/Moscow is not installed' \
         'time zone Europe/Moscow is installed' 'Install the tzdata package.' test -f /usr/share/zoneinfo/Europe/Moscow
-    # want_link PATH TARGET: the path is a symbolic link to what is at the target
+    # want_link PATH TARGET: ensures that PATH is a symbolic link to TARGET, or to an identical file
     want_link /etc/localtime /usr/share/zoneinfo/Europe/Moscow
     want_setting /etc/sysconfig/clock ZONE Europe/Moscow # a NAME=VALUE line in a file that exists
-    want_time_service '' chronyd ntpd systemd-timesyncd <<'END' # one of these units keeps the time
+    # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs
+    want_time_service '' chronyd ntpd systemd-timesyncd <<'END'
 chronyd /etc/chrony.conf server ntp1.example.org iburst
 chronyd /etc/chrony.conf server ntp2.example.org iburst
 ntpd /etc/ntpd.conf server ntp1.example.org
@@ -63,19 +65,19 @@ END
 # Guests are connected to this bridge. The node's address is on the bridge; the NIC is its port and has no address.
 # systemd restores the old network unless the new one passes the node's connectivity test.
 step_bridge() {
-    # need_interface NAME UPPERS: a wired interface that nothing but our own bridges and bonds uses
-    need_interface eno3 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
+    need_interface eno3 'bond0 vmbr0 vmbr50 vmbr1 vmbr10' # requires a wired NIC that only our bridges and bonds use
     need_interface eno1 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_interface eno2 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need --fault 'net.takes_servers' 'nothing on this node would write the described DNS servers to /etc/resolv.conf' \
         'the described DNS servers will be written to /etc/resolv.conf' 'Install resolvconf (apt-get install resolvconf; on ALT resolvconf-ifupdown2), or add the servers to /etc/resolv.conf manually; then run the script again. resolvconf copies dns-nameservers from /etc/network/interfaces; openresolv does that only for interfaces without IPv6.' takes_nameservers 10.20.0.1 2001:db8:20::1
     need --fault 'net.no_new' 'the web interface has pending network changes in /etc/network/interfaces.new' \
         'there are no pending network changes in /etc/network/interfaces.new' 'Apply or revert them in the web interface (Node > Network). Otherwise they would replace the described configuration at the next boot.' test ! -e /etc/network/interfaces.new
-    need_free bond0 'bond0 vmbr0 vmbr50 vmbr1 vmbr10' # if it is in a bridge or bond, that is one of these
+    # need_free NAME UPPERS: requires that NAME is a port of no bridge or bond except UPPERS
+    need_free bond0 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_free bond0.50 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_free bond0.40 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_commands iptables # they are installed
-    on_change network # this service reads the files that follow, and is told of changes
+    on_change network # names the service to reload if one of the following files changes
     switch_network # the files say what is described, and all of it runs
     need_leases_alone # no lease ends, or is waited for in vain, because of a described address beside it
     # need_ipv6_on: whoever is to get an address of IPv6 has not turned it off
@@ -102,7 +104,7 @@ step_bridge() {
         'DNS server 2001:db8:20::1 is in /etc/resolv.conf' "$limit_network" \
         'Find out which program writes /etc/resolv.conf: ls -l /etc/resolv.conf; resolvconf -l' \
         uses_nameserver 2001:db8:20::1
-    # want_units required|present run|boot UNIT...: start at boot ("run": and run now); "present": if they are there
+    # want_units required|present run|boot UNIT...: ensures that the units are enabled and, with "run", running
     want_units present boot networking ifupdown2.networking
 }
 
@@ -237,7 +239,7 @@ END
 # pmxcfs does not start if the node's name resolves to a loopback address, so such entries are corrected.
 step_names() {
     further_addresses='pve1=10.20.0.111'
-    want_hosts <<'END' # /etc/hosts gives these names these addresses, and no others
+    want_hosts <<'END' # ensures that /etc/hosts maps these names to these addresses
 10.20.0.11 pve1.example.org pve1
 10.20.0.12 pve2.example.org pve2
 10.20.0.13 pve3.example.org pve3
@@ -261,12 +263,12 @@ step_ssh() {
         'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change sshd
     # A member that was set up by hand may have such a line already.
-    # want_block PATH TAG first|last|end [COMMAND...] <<END: the file has these lines between two markers of ours
+    # want_block PATH TAG first|last|end [COMMAND...] <<END
     want_block /etc/openssh/sshd_config environment first \
         grep -q -E -e 'LC_(PVE_|[*])' /etc/openssh/sshd_config <<'END'
 AcceptEnv LC_PVE_TICKET
 END
-    settle sshd systemctl reload-or-restart sshd # if files of the unit have changed, this command tells it
+    settle sshd systemctl reload-or-restart sshd # runs the command if the unit's files have changed
     on_change ''
     want_block /etc/openssh/ssh_config environment first \
         grep -q -E -e 'LC_(PVE_|[*])' /etc/openssh/ssh_config <<'END'
@@ -292,7 +294,7 @@ step_root_login() {
 # Starts the services that Proxmox VE depends on, and pve-cluster, which provides /etc/pve. pvecm starts corosync
 # later.
 step_services() {
-    need_bare_mountpoint # nothing was written to /etc/pve while pmxcfs was down
+    need_bare_mountpoint # requires that /etc/pve is empty while it is unmounted
     want_no_example # removes the example configuration of corosync's package
     want_units present run rrdcached ksmtuned crond lxcfs lxc lxc-net lxc-monitord
     want_units required run pve-cluster
@@ -301,13 +303,13 @@ step_services() {
 # Proxmox VE runs commands on other nodes as root, with SSH keys. pvecm creates these keys, but a joining node needs
 # its key earlier.
 step_trust() {
-    # want_no_block PATH TAG: removes our lines with this tag, which an earlier description may have put there
+    # want_no_block PATH TAG: removes our block with this tag, which an earlier description may have added
     want_no_block /root/.ssh/known_hosts keys
 }
 
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
-    need_own_cluster 10.20.0.11 # a node in a cluster is in this one, by its name and address
+    need_own_cluster 10.20.0.11 # requires that a member is in the described cluster
     need_earlier_steps 10.20.0.11 # what pvecm needs of steps that --only or --from leaves out
     # need_version PACKAGE VERSION WHAT WHAT-TO-DO: what is asked for is of this version and later
     need_version pve-cluster 9.1.0 'token_coefficient' 'Update pve-cluster, or remove token_coefficient from the description: it can be set in corosync.conf later.'
@@ -331,7 +333,7 @@ step_manager() {
     want_units present run pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-firewall pvefw-logger pve-ha-lrm
     want_units present run pve-ha-crm qmeventd pve-lxc-syscalld
     want_units present boot pve-guests
-    want_certificate # this node's certificate is there, and of the cluster's authority
+    want_certificate # ensures that the node has a certificate from the cluster's CA
     expect --fault 'manager.api|address=10.20.0.11' 'the API does not respond on https://10.20.0.11:8006' \
         'the API responds on https://10.20.0.11:8006' "$limit_api" \
         'See: systemctl status pveproxy pvedaemon; journalctl -b -u pveproxy; ss -tln sport = 8006' api_answers 10.20.0.11

@@ -38,26 +38,28 @@ each_step() {
 # Checks that this is the right host with the right system, and that it has enough disk space for a run.
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # all that follows are requirements
-    need_space /etc /root /var/lib /var/log # room for all that a run writes
-    need_release /etc/altlinux-release 'ALT *' '4' # the system's release is that, and Proxmox VE is of that series
-    need_packages pve-manager pve-cluster openssh-server openssh-clients # they are installed
-    need_no_rival NetworkManager systemd-networkd networking # no second program manages the network
+    need_space /etc /root /var/lib /var/log # requires enough free space for a run
+    need_release /etc/altlinux-release 'ALT *' '4' # requires this OS release and Proxmox VE major version
+    # need_packages NAME...: requires that these packages are installed
+    need_packages pve-manager pve-cluster openssh-server openssh-clients
+    # need_no_rival UNIT...: requires that no other network manager is running or enabled
+    need_no_rival NetworkManager systemd-networkd networking
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
 step_time() {
-    # need_clock SECONDS: the clock is past that, when this PVE appeared, and not more than a day behind the last run
+    # need_clock SECONDS: requires a plausible system time
     need_clock 1459468800 # 2016-04-01
     # need [--fault ID TEXT] CONDITION ADVICE COMMAND...: requires that the command succeeds
     need --fault 'time.zone_known|zone=Europe/Moscow' 'time zone Europe/Moscow is not installed' \
         'time zone Europe/Moscow is installed' 'Install the tzdata package.' test -f /usr/share/zoneinfo/Europe/Moscow
-    # want_link PATH TARGET: the path is a symbolic link to what is at the target
+    # want_link PATH TARGET: ensures that PATH is a symbolic link to TARGET, or to an identical file
     want_link /etc/localtime /usr/share/zoneinfo/Europe/Moscow
     want_setting /etc/sysconfig/clock ZONE Europe/Moscow # a NAME=VALUE line in a file that exists
     want_file /etc/timezone <<'END' # the file has just this content
 Europe/Moscow
 END
-    # want_time_service MASKED UNIT... <<END: one of these units keeps the time
+    # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs
     want_time_service 'systemd-timesyncd' ntpd openntpd chronyd systemd-timesyncd <<'END'
 ntpd /etc/ntpd.conf server ntp1.example.org
 ntpd /etc/ntpd.conf server ntp2.example.org
@@ -80,16 +82,16 @@ step_bridge() {
     need --fault 'net.no_profile' 'etcnet uses a profile (/etc/net/profile)' \
         'etcnet uses no profile (/etc/net/profile)' 'A profile overrides the files that this script manages. Rename the profile'\''s files to the standard names, remove /etc/net/profile, then run the script again.' \
         test -z "$(grep -s -v -x -e default -e pvegen /etc/net/profile)"
-    # need_interface NAME UPPERS: a wired interface that nothing but our own bridges and bonds uses
-    need_interface eno3 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
+    need_interface eno3 'bond0 vmbr0 vmbr50 vmbr1 vmbr10' # requires a wired NIC that only our bridges and bonds use
     need_interface eno1 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_interface eno2 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_commands brctl # they are installed
-    need_free bond0 'bond0 vmbr0 vmbr50 vmbr1 vmbr10' # if it is in a bridge or bond, that is one of these
+    # need_free NAME UPPERS: requires that NAME is a port of no bridge or bond except UPPERS
+    need_free bond0 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_free bond0.50 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_free bond0.40 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_commands iptables
-    on_change network # this service reads the files that follow, and is told of changes
+    on_change network # names the service to reload if one of the following files changes
     switch_network # the files say what is described, and all of it runs
     # No profile has such a file, and no change of it asks for a switch.
     on_change ''
@@ -125,7 +127,7 @@ END
         'DNS server 2001:db8:20::1 is in /etc/resolv.conf' "$limit_network" \
         'Find out which program writes /etc/resolv.conf: ls -l /etc/resolv.conf; resolvconf -l' \
         uses_nameserver 2001:db8:20::1
-    want_units required boot network # start at boot ("run": and run now); "present": if they are there
+    want_units required boot network # ensures that the units are enabled and, with "run", running
 }
 
 # What the switch of the network has to know.
@@ -360,14 +362,14 @@ iface vmbr10 inet static
 	bridge_fd 0
 END
     elif [ "$phase" = want ]; then
-        same 'this version of pve-common reads the etcnet files directly' # says that it is as it should be
+        same 'this version of pve-common reads the etcnet files directly' # reports that WHAT is as described
     fi
 }
 
 # pmxcfs does not start if the node's name resolves to a loopback address, so such entries are corrected.
 step_names() {
     further_addresses='pve1=10.20.0.111'
-    want_hosts <<'END' # /etc/hosts gives these names these addresses, and no others
+    want_hosts <<'END' # ensures that /etc/hosts maps these names to these addresses
 10.20.0.11 pve1.example.org pve1
 10.20.0.12 pve2.example.org pve2
 10.20.0.13 pve3.example.org pve3
@@ -391,12 +393,12 @@ step_ssh() {
         'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change sshd
     # A member that was set up by hand may have such a line already.
-    # want_block PATH TAG first|last|end [COMMAND...] <<END: the file has these lines between two markers of ours
+    # want_block PATH TAG first|last|end [COMMAND...] <<END
     want_block /etc/openssh/sshd_config environment first \
         grep -q -E -e 'LC_(PVE_|[*])' /etc/openssh/sshd_config <<'END'
 AcceptEnv LC_PVE_TICKET
 END
-    settle sshd systemctl reload-or-restart sshd # if files of the unit have changed, this command tells it
+    settle sshd systemctl reload-or-restart sshd # runs the command if the unit's files have changed
     on_change ''
     want_block /etc/openssh/ssh_config environment first \
         grep -q -E -e 'LC_(PVE_|[*])' /etc/openssh/ssh_config <<'END'
@@ -428,7 +430,7 @@ step_rrdcached() {
         /usr/share/doc/pve-cluster/rrdcached.sysconfig /usr/share/doc/pve-manager/rrdcached.sysconfig
     want_directory /var/lib/rrdcached/db # the directory is there
     want_directory /var/lib/rrdcached/journal
-    # look_at_unit UNIT: sets $unit to it, and $unit_id, $unit_load, $unit_active
+    # look_at_unit UNIT: reads the unit's state into $unit, $unit_id, $unit_load, $unit_active
     look_at_unit rrdcached
     if [ "$unit_load" = loaded ]; then settle rrdcached systemctl restart rrdcached; fi
 }
@@ -442,7 +444,7 @@ step_stub() {
 # Starts the services that Proxmox VE depends on, and pve-cluster, which provides /etc/pve. pvecm starts corosync
 # later.
 step_services() {
-    need_bare_mountpoint # nothing was written to /etc/pve while pmxcfs was down
+    need_bare_mountpoint # requires that /etc/pve is empty while it is unmounted
     want_units present run syslogd rrdcached ksmtuned crond lxcfs cgmanager nfslock rpcbind
     want_units required run pve-cluster
 }
@@ -450,13 +452,13 @@ step_services() {
 # Proxmox VE runs commands on other nodes as root, with SSH keys. pvecm creates these keys, but a joining node needs
 # its key earlier.
 step_trust() {
-    # want_no_block PATH TAG: removes our lines with this tag, which an earlier description may have put there
+    # want_no_block PATH TAG: removes our block with this tag, which an earlier description may have added
     want_no_block /root/.ssh/known_hosts keys
 }
 
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
-    need_own_cluster 10.20.0.11 # a node in a cluster is in this one, by its name and address
+    need_own_cluster 10.20.0.11 # requires that a member is in the described cluster
     need_earlier_steps 10.20.0.11 # what pvecm needs of steps that --only or --from leaves out
     want_cluster rich # this node creates the cluster
     if is_member; then want_units required run corosync; fi
@@ -467,7 +469,7 @@ step_create() {
 step_manager() {
     want_units present run pvedaemon pveproxy pvestatd spiceproxy pve-firewall pvefw-logger pve-ha-lrm pve-ha-crm
     want_units present run pve-manager
-    want_certificate # this node's certificate is there, and of the cluster's authority
+    want_certificate # ensures that the node has a certificate from the cluster's CA
     expect --fault 'manager.api|address=10.20.0.11' 'the API does not respond on https://10.20.0.11:8006' \
         'the API responds on https://10.20.0.11:8006' "$limit_api" \
         'See: systemctl status pveproxy pvedaemon; journalctl -b -u pveproxy; ss -tln sport = 8006' api_answers 10.20.0.11

@@ -31,29 +31,31 @@ each_step() {
 # Checks that this is the right host with the right system, and that it has enough disk space for a run.
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # all that follows are requirements
-    need_space /etc /root /var/lib /var/log # room for all that a run writes
-    need_release /etc/debian_version '10.*' '6' # the system's release is that, and Proxmox VE is of that series
-    need_packages pve-manager pve-cluster openssh-server openssh-client # they are installed
-    need_no_rival NetworkManager systemd-networkd connman dhcpcd # no second program manages the network
+    need_space /etc /root /var/lib /var/log # requires enough free space for a run
+    need_release /etc/debian_version '10.*' '6' # requires this OS release and Proxmox VE major version
+    need_packages pve-manager pve-cluster openssh-server openssh-client # requires that these packages are installed
+    # need_no_rival UNIT...: requires that no other network manager is running or enabled
+    need_no_rival NetworkManager systemd-networkd connman dhcpcd
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
 step_time() {
-    # need_clock SECONDS: the clock is past that, when this PVE appeared, and not more than a day behind the last run
+    # need_clock SECONDS: requires a plausible system time
     need_clock 1563235200 # 2019-07-16
-    want_time_service '' systemd-timesyncd chrony ntp openntpd </dev/null # one of these units keeps the time
+    # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs
+    want_time_service '' systemd-timesyncd chrony ntp openntpd </dev/null
 }
 
 # Guests are connected to this bridge. The node's address is on the bridge; the NIC is its port and has no address.
 # systemd restores the old network unless the new one passes the node's connectivity test.
 step_bridge() {
-    need_interface eth0 'vmbr0' # a wired interface that nothing but our own bridges and bonds uses
+    need_interface eth0 'vmbr0' # requires a wired NIC that only our bridges and bonds use
     # need_brings_up KIND...: classic ifupdown leaves bridges, bonds
     need_brings_up bridge
     # need [--fault ID TEXT] CONDITION ADVICE COMMAND...: requires that the command succeeds
     need --fault 'net.no_new' 'the web interface has pending network changes in /etc/network/interfaces.new' \
         'there are no pending network changes in /etc/network/interfaces.new' 'Apply or revert them in the web interface (Node > Network). Otherwise they would replace the described configuration at the next boot.' test ! -e /etc/network/interfaces.new
-    on_change network # this service reads the files that follow, and is told of changes
+    on_change network # names the service to reload if one of the following files changes
     switch_network # the files say what is described, and all of it runs
     need_name_servers # they do not come by a lease alone, which ends where the way out is described
     # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
@@ -61,7 +63,7 @@ step_bridge() {
         'gateway 10.0.0.1 responds' "$limit_network" \
         'Check the cable, the switch port, the VLAN and the gateway. See: ip neigh; bridge link' \
         answers 10.0.0.1
-    want_units required boot networking # start at boot ("run": and run now); "present": if they are there
+    want_units required boot networking # ensures that the units are enabled and, with "run", running
 }
 
 # What the switch of the network has to know.
@@ -92,7 +94,7 @@ END
 
 # pmxcfs does not start if the node's name resolves to a loopback address, so such entries are corrected.
 step_names() {
-    want_hosts <<'END' # /etc/hosts gives these names these addresses, and no others
+    want_hosts <<'END' # ensures that /etc/hosts maps these names to these addresses
 10.0.0.11 pve1.example.org pve1
 10.0.0.12 pve2.example.org pve2
 END
@@ -111,7 +113,7 @@ step_root_login() {
         'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change ssh
     want_root_login keep # sshd lets root in like this; "keep" is as before pvecm
-    settle ssh systemctl reload-or-restart ssh # if files of the unit have changed, this command tells it
+    settle ssh systemctl reload-or-restart ssh # runs the command if the unit's files have changed
     expect --fault 'ssh.root_login' 'PermitRootLogin differs from the description' \
         'PermitRootLogin is as described' 5 \
         'See: sshd -T | grep -i permitrootlogin' has_root_login
@@ -120,7 +122,7 @@ step_root_login() {
 # Starts the services that Proxmox VE depends on, and pve-cluster, which provides /etc/pve. pvecm starts corosync
 # later.
 step_services() {
-    need_bare_mountpoint # nothing was written to /etc/pve while pmxcfs was down
+    need_bare_mountpoint # requires that /etc/pve is empty while it is unmounted
     want_units present run rrdcached ksmtuned cron lxcfs
     want_units required run pve-cluster
 }
@@ -128,13 +130,13 @@ step_services() {
 # Proxmox VE runs commands on other nodes as root, with SSH keys. pvecm creates these keys, but a joining node needs
 # its key earlier.
 step_trust() {
-    # want_no_block PATH TAG: removes our lines with this tag, which an earlier description may have put there
+    # want_no_block PATH TAG: removes our block with this tag, which an earlier description may have added
     want_no_block /root/.ssh/known_hosts keys
 }
 
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
-    need_own_cluster 10.0.0.11 # a node in a cluster is in this one, by its name and address
+    need_own_cluster 10.0.0.11 # requires that a member is in the described cluster
     need_earlier_steps 10.0.0.11 # what pvecm needs of steps that --only or --from leaves out
     want_cluster small --link0 10.0.0.11 # this node creates the cluster
     if is_member; then want_units required run corosync; fi
@@ -147,7 +149,7 @@ step_manager() {
     want_units present run pvedaemon pveproxy pvestatd spiceproxy pve-firewall pvefw-logger pve-ha-lrm pve-ha-crm
     want_units present run qmeventd pve-lxc-syscalld
     want_units present boot pve-guests
-    want_certificate # this node's certificate is there, and of the cluster's authority
+    want_certificate # ensures that the node has a certificate from the cluster's CA
     expect --fault 'manager.api|address=10.0.0.11' 'the API does not respond on https://10.0.0.11:8006' \
         'the API responds on https://10.0.0.11:8006' "$limit_api" \
         'See: systemctl status pveproxy pvedaemon; journalctl -b -u pveproxy; ss -tln sport = 8006' api_answers 10.0.0.11
