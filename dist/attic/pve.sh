@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6ce76322c5f7bbeaa116f68e446ca7d7a8597c9626931be9e7ff925315008c29'
+digest='fe08788036031438ad257c505efbe3f08030b91cfc93d2d7e33b6a214b1f00a9'
 # Sets up node pve of the Proxmox VE cluster attic: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 #
@@ -359,20 +359,21 @@ make_directory() {
 }
 
 # ---------------------------------------------------------------------------
-# Name servers that the description states.
-# CHAPTER nameservers dd955579488a96729cc64b5b1a38792c029b8d6c95f493531ee1f30dca7e679c
+# DNS servers that the description specifies.
+# CHAPTER nameservers a31099b72e71a2f79ae0797c5f525bf53f8cf44e60a0462db5be02498fb186d3
 
-# uses_nameserver ADDRESS: this node asks it for names.
+# uses_nameserver ADDRESS: returns whether /etc/resolv.conf lists this DNS server.
 uses_nameserver() {
     grep -q -s -E -e "^[[:blank:]]*nameserver[[:blank:]]+$1([[:blank:]]|\$)" /etc/resolv.conf
 }
 
-# takes_nameservers ADDRESS...: they are in /etc/resolv.conf, or resolvconf's hook hands it dns-nameservers in a switch.
+# takes_nameservers ADDRESS...: returns whether these DNS servers are in /etc/resolv.conf, or resolvconf will put them
+# there. It sets $servers_lack if one of them is missing now.
 takes_nameservers() {
     for name_server in "$@"; do
         uses_nameserver "$name_server" || servers_lack=yes
     done
-    [ -z "${servers_lack:-}" ] || { ls /etc/network/if-up.d/*resolvconf* && command -v resolvconf; } >/dev/null 2>&1
+    [ -z "${servers_lack:-}" ] || has_resolvconf
 }
 
 # ---------------------------------------------------------------------------

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='470a2c81a081af37da18864564e6351cfd4beda437ea4fdfd749dd3e06f6b8f7'
+digest='d12fd80ceb33c7685843930afed491e5a79d947fb66bd1189f0c132823f04c7d'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -145,7 +145,7 @@ step_bridge() {
     need_commands brctl # they are installed
     on_change network # names the service to reload if one of the following files changes
     switch_network # the files say what is described, and all of it runs
-    need_name_servers # they do not come by a lease alone, which ends where the way out is described
+    need_name_servers # requires that the DNS servers do not come from DHCP
     # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
     expect --fault 'net.gateway|gateway=10.0.0.1' 'gateway 10.0.0.1 does not respond' \
         'gateway 10.0.0.1 responds' "$limit_network" \
@@ -743,14 +743,15 @@ drop_keys() {
 }
 
 # ---------------------------------------------------------------------------
-# Name servers that the description leaves as they are.
-# CHAPTER lent-servers f6fc8dd89e93128c39250704032dea71e60a230fd2856741eda1c59246929a05
+# DNS servers that the description does not specify.
+# CHAPTER lent-servers 9411a6badb6f14c2c33da12441fc9baa890b6a806a1e1f3a79e525091f372e17
 
-# need_name_servers: they do not come by a lease alone, which ends where the way out is described.
+# need_name_servers: requires that the DNS servers do not come from DHCP. The lease is dropped when a static gateway
+# is set.
 need_name_servers() {
     if [ "$phase$overwrite" != need ] || [ -z "$network_differs$network_lacks" ]; then return 0; fi
     case $network_state in *' route add default '*) ;; *) return 0 ;; esac
-    # resolvconf keeps what clients of DHCP bring as eth0.dhclient, or eth0.dhcp.
+    # resolvconf stores the servers from a DHCP client as eth0.dhclient or eth0.dhcp.
     lent=$(sed -n 's/^nameserver //p' /run/resolvconf/interface*/*.dhc* 2>/dev/null | sort -u | paste -s -d ' ' -)
     [ -z "$lent" ] || need_failed --fault "net.servers_lent|servers=$lent" "the DNS servers $lent come from DHCP, and would be lost with the lease" "Add them to [network] in the description: nameservers = [\"...\"]. To continue without DNS servers: sh $again apply --overwrite"
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='33c167f435e7ab7f1d8594c4b50c6f9f6c23db212481fbefd013a5f62d5f809e'
+digest='419f6dd6c7f9e108d5ff549121dd59f423450eb006de2373ad8925f97626db9a'
 # Sets up node pve2 of the Proxmox VE cluster trio: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -145,7 +145,7 @@ step_bridge() {
     need_free bond0 'bond0 vmbr0' # requires that NAME is a port of no bridge or bond except UPPERS
     on_change network # names the service to reload if one of the following files changes
     switch_network # the files say what is described, and all of it runs
-    need_leases_alone # no lease ends, or is waited for in vain, because of a described address beside it
+    need_leases_alone # requires that no interface gets a described address beside a DHCP lease
     # need_ipv6_on: whoever is to get an address of IPv6 has not turned it off
     need_ipv6_on
     expect_bond_ports # fails verify if a bond port has no link
@@ -196,7 +196,7 @@ ip -6 route add default via 2001:db8:20::1 dev vmbr0'
 
 # These lines of /etc/network/interfaces are described; all others stay.
 network_files() {
-    want_interfaces <<'END' # the file has these stanzas
+    want_interfaces <<'END' # ensures that /etc/network/interfaces has these stanzas
 auto eno3
 iface eno3 inet static
 	address 10.30.0.12/24
@@ -849,25 +849,21 @@ drop_keys() {
 }
 
 # ---------------------------------------------------------------------------
-# Addresses that the description states, where an interface may have one by DHCP.
-# CHAPTER leases 21bcb69f84510cd4eaef47689505c49cfb4ae473ac81eb35ce0e8abecb25ea8e
+# Described addresses on an interface that may use DHCP.
+# CHAPTER leases 0a136ed89847abfc3324c4c62e3642b5455086a124595f37d6086ec23f279096
 
-# need_leases_alone: no lease ends, or is waited for in vain, because of a described address beside it.
+# need_leases_alone: requires that no interface gets a described address beside a DHCP lease. The lease would be
+# dropped, or the boot would wait for one that never comes.
 need_leases_alone() {
     if [ "$phase" = want ] || [ -z "$network_differs$network_lacks" ]; then return 0; fi
-    leased=$(beside_leases)
+    leased=$(print_leased_interfaces)
     [ -z "$leased" ] || need_failed --fault "net.leased|name=$leased" "$leased uses DHCP, which cannot be combined with the additional addresses in the description" 'Replace "keep" with a static address for the node, or remove the additional addresses from the description.'
 }
 
-# beside_leases: prints whose lease has a described address of IPv6 beside it: ifupdown2 would ask for a lease of that,
-# too (_up in addons/dhcp.py).
-beside_leases() {
-    [ -n "${is_classic:-}" ] || printf '%s\n=\n%s\n' "${interfaces:-}" "${described_lines:-}" | awk '
-        $1 == "=" { is_described = 1 }
-        $1 == "iface" { name = $2 }
-        $1 == "iface" && $3 != "inet6" && $4 ~ /^dhcp/ { is_leased[name] }
-        $1 == "address" && is_described { has_more[name] }
-        END { for (name in has_more) if (name in is_leased) print name }'
+# print_leased_interfaces: prints the interfaces that would have a described IPv6 address beside a DHCP lease.
+# ifupdown2 would ask for an IPv6 lease, too (_up in addons/dhcp.py).
+print_leased_interfaces() {
+    [ -n "${is_classic:-}" ] || new_network leases
 }
 
 # ---------------------------------------------------------------------------
@@ -1052,20 +1048,21 @@ copies_by_age() {
 }
 
 # ---------------------------------------------------------------------------
-# Name servers that the description states.
-# CHAPTER nameservers dd955579488a96729cc64b5b1a38792c029b8d6c95f493531ee1f30dca7e679c
+# DNS servers that the description specifies.
+# CHAPTER nameservers a31099b72e71a2f79ae0797c5f525bf53f8cf44e60a0462db5be02498fb186d3
 
-# uses_nameserver ADDRESS: this node asks it for names.
+# uses_nameserver ADDRESS: returns whether /etc/resolv.conf lists this DNS server.
 uses_nameserver() {
     grep -q -s -E -e "^[[:blank:]]*nameserver[[:blank:]]+$1([[:blank:]]|\$)" /etc/resolv.conf
 }
 
-# takes_nameservers ADDRESS...: they are in /etc/resolv.conf, or resolvconf's hook hands it dns-nameservers in a switch.
+# takes_nameservers ADDRESS...: returns whether these DNS servers are in /etc/resolv.conf, or resolvconf will put them
+# there. It sets $servers_lack if one of them is missing now.
 takes_nameservers() {
     for name_server in "$@"; do
         uses_nameserver "$name_server" || servers_lack=yes
     done
-    [ -z "${servers_lack:-}" ] || { ls /etc/network/if-up.d/*resolvconf* && command -v resolvconf; } >/dev/null 2>&1
+    [ -z "${servers_lack:-}" ] || has_resolvconf
 }
 
 # ---------------------------------------------------------------------------
@@ -2184,7 +2181,7 @@ call_watch() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 ddde1e7ec4e764b74d45fdd7a9a95ab812e63bfddcb770037d20e9770848999e
+# RUNTIME 0.3.0 ifupdown2 952dee59dac77603de3d8ea2bd9ced93947b3762257faabd4140259e689a197d
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -2192,7 +2189,7 @@ call_watch() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS ceb8600641eb5c572af501231849c39f8842228a51a24c06ef5f6e1a610d4638
+# HANDS 44138a452fe18caf1c9db19a8481f498f75604cf8012382b29102f43209c9e85
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -3016,33 +3013,33 @@ in_own_unit() {
     logged timeout -k 5 60 systemd-run --quiet --scope "$@"
 }
 
-# --- Only with ifupdown: the switch of the network
+# --- ifupdown only: applying a network change
 
-# change_network old|new: puts these files in their places, and has them applied.
+# change_network old|new: installs the old or the new files, and applies them.
 change_network() {
-    # Without the folder of its lock ifupdown2 says that another one is running (lockFile in its utils.py).
+    # Without the directory of its lock, ifupdown2 claims that another instance is running (lockFile in utils.py).
     mkdir -p /run/network
-    # Only scripts for Proxmox VE 6 have the chapter "classic", which sets is_classic where there is no ifupdown2.
+    # Only scripts for Proxmox VE 6 have the chapter "classic", which sets is_classic if ifupdown2 is not installed.
     if [ -n "${is_classic:-}" ]; then change_by_classic "$1"; else change_by_reload "$1"; fi
-    # Neither brings up what is marked allow-hotplug. Classic ifupdown has taken down those of others, too.
-    for named in $(network_text | sed -n 's/\r$//; s/^allow-hotplug//p'); do
+    # Neither brings up allow-hotplug interfaces. Classic ifupdown has taken down the undescribed ones, too.
+    for named in $(query_interfaces hotplug); do
         if [ -n "${is_classic:-}" ] || is_word "$named" "$network_interfaces"; then in_own_unit ifup "$named"; fi
     done
 }
 
-# change_by_reload old|new: has ifupdown2 apply these files.
+# change_by_reload old|new: installs these files, and applies them with ifupdown2.
 change_by_reload() {
-    # Ours are cleared, unless they can stay as they are: ifreload is to find nothing that the files do not say. Links
-    # that were up stay up, for some take long to come back.
+    # The described interfaces are flushed where necessary, so that ifreload finds nothing that is not in the files.
+    # Links that were up stay up, because some take long to come back.
     for interface in $network_interfaces; do
         if [ "$1" = new ] && can_stay "$interface"; then continue; fi
         if grep -q -s -e " $interface up" "$switch/before"; then link_is=up; else link_is=down; fi
         clear_interface "$interface" "$link_is"
-        resolvconf -d "$interface.inet" 2>/dev/null # ifreload would leave its name servers
+        resolvconf -d "$interface.inet" 2>/dev/null # ifreload would leave its name servers behind
     done
     put_network "$1"
-    # Interfaces of others are left out by -X: ifreload would remove their ports and addresses that no file has
-    # (addons/bridge.py, addons/address.py). \Z ends a pattern in Python; a "$" would have systemd-run warn.
+    # -X excludes the undescribed interfaces: ifreload would remove those of their ports and addresses that no file has
+    # (addons/bridge.py, addons/address.py). \Z ends a pattern in Python; a "$" would make systemd-run warn.
     set --
     for named in $(interfaces_of_others); do set -- "$@" -X "^$named\\Z"; done
     in_own_unit ifreload -a "$@"
@@ -6395,78 +6392,27 @@ api_answers() {
     [ "$actual" = 200 ] || [ "$actual" = 401 ]
 }
 
-# --- Only with ifupdown: its files, the described lines in them, and all others as they are
+# --- ifupdown only: the desired state of its files, and the effects of a network change
 
-# network_text: all that /etc/network/interfaces and the files that it takes in say; what goes on behind a backslash is
-# one line.
-network_text() {
-    # shellcheck disable=SC2046
-    cat /etc/network/interfaces $(sourced_files) 2>/dev/null | sed -e ':next' -e '/^[[:blank:]]*#/b' -e '/\\\r*$/N; s/\\\r*\n/ /; t next'
-}
-
-# sourced_files: prints patterns. "source" takes one, "source-directory" a folder (interfaces(5) of ifupdown).
-sourced_files() {
-    awk '
-        { sub(/\r$/, "") }
-        $1 ~ /^source/ {
-            if ($2 !~ /^\//) $2 = "/etc/network/" $2
-            print $2 ($1 == "source" ? "" : "/*")
-        }' /etc/network/interfaces 2>/dev/null
-}
-
-# goes_down BRIDGE: it does in the switch. ifreload leaves alone what is as the file says, classic ifupdown does not.
-goes_down() {
-    if is_word "$1" "$network_bridges"; then return 0; fi
-    # A rollback takes away what an earlier description had.
-    if [ "$call" = rollback ] && grep -r -q -s -E -e "^[[:blank:]]*iface[[:blank:]]+$1[[:blank:]]" "$switch/old" &&
-        ! grep -r -q -s -E -e "^[[:blank:]]*iface[[:blank:]]+$1[[:blank:]]" "$switch/new"; then return 0; fi
-    [ -n "${is_classic:-}" ] && network_text | grep -q -w -E -e "iface[[:blank:]]+$1"
-}
-
-# guests_stay: tells whether the switch leaves them on their bridges. ifreload of Proxmox VE does, as long as the bridge
-# is there (bridge-ports-condone-regex in addons/bridge.py); that of Debian does not.
-guests_stay() {
-    if [ -n "${is_classic:-}" ] || [ "$call" = rollback ]; then return 1; fi
-    case $network_lacks in *vlan_filtering*) return 1 ;; esac
-    grep -q -s -F -e 'tap|veth' /usr/share/ifupdown2/addons/bridge.py
-}
-
-# can_stay INTERFACE: tells whether an apply need not clear it. It must if it leaves a bridge or bond, or joins
-# one with a label; or if a described address meets a lease or a peer (process_addresses in addons/address.py).
-can_stay() {
-    if [ ! -s "$switch/state" ]; then return 1; fi
-    if grep -q -e "^ip address .* dev $1\$" "$switch/state"; then
-        if grep -q -E -e " (valid_lft|peer) .* dev $1\$" "$switch/before"; then return 1; fi
-    fi
-    if grep -q -e " $1 master " "$switch/state" && ip address show dev "$1" | grep -q -e " $1:[^ ]"; then return 1; fi
-    [ ! -e "/sys/class/net/$1/master" ] || grep -q -e " $1 master " "$switch/state"
-}
-
-# interfaces_of_others: prints those that are there and have a stanza, but are not described.
-interfaces_of_others() {
-    for named in $(network_text | awk '$1 == "iface" { print $2 }' | sort -u); do
-        if [ -e "/sys/class/net/$named" ] && ! is_word "$named" "$network_interfaces"; then echo "$named"; fi
-    done
-}
-
-# want_interfaces <<END: the file has these stanzas. A line with "# if new" comes only with a new stanza, or with the
-# new option before it.
+# want_interfaces <<END: ensures that /etc/network/interfaces has these stanzas. A line that ends in "# if new" is a
+# default: it is added only with a new interface, or with a new option just above it.
 want_interfaces() {
-    # A check changes nothing: what it has found with the requirements still is so.
+    # check changes nothing, so the result from its precondition phase is still valid.
     if [ "$call-$phase" != check-want ]; then
         described_lines=$(cat)
         interfaces=$(new_network whole && printf x) || interfaces=''
     fi
     [ "$phase" = want ] || elsewhere=$(stanzas_elsewhere)
     if [ -n "$elsewhere" ]; then
-        # Where other files say all that is described, nothing has to be written.
+        # Included files are never edited. That is fine if they already agree with the description.
         interfaces=$(cat /etc/network/interfaces && printf x)
-        [ "$(new_network whole everywhere)" = "$(network_text | awk 1)" ] ||
+        [ "$(new_network whole everywhere)" = "$(network_text)" ] ||
             [ "$phase" != need ] || need_failed --fault "net.elsewhere|lines=$elsewhere" "another file configures the same interface: $elsewhere" 'Move that stanza to /etc/network/interfaces, then run the script again. If cloud-init wrote it, first disable its network configuration: printf '\''network:\n  config: disabled\n'\'' >/etc/cloud/cloud.cfg.d/99-network.cfg'
     fi
     case $interfaces in
         unclear:*)
-            [ "$phase" = want ] || need_failed --fault "net.unclear|lines=${interfaces%x}" "cannot merge the description into /etc/network/interfaces: ${interfaces%x}" 'In that file, list ports by name instead of by pattern, and put each command that sets an MTU on its own line. Open vSwitch interfaces are not managed: leave them out of the description, or convert them to Linux bridges first.'
+            unclear_lines=$(printf '%s\n' "${interfaces%x}" | sed 's/^unclear: //')
+            [ "$phase" = want ] || need_failed --fault "net.unclear|lines=$unclear_lines" "these lines of /etc/network/interfaces cannot be changed safely: $unclear_lines" 'Edit those lines, then run the script again: list ports by name instead of by pattern, put each command on its own line, and remove a stray backslash. An option that pvegen does not know cannot follow the address to another interface: comment it out, and add it to the right stanza after apply. Open vSwitch interfaces are not managed: leave them out of the description, or convert them to Linux bridges first.'
             return 0
             ;;
         *' inet keep'*)
@@ -6476,393 +6422,1837 @@ want_interfaces() {
     want_content /etc/network/interfaces "$interfaces" '' edited
 }
 
-# stanzas_elsewhere: prints where other files describe an interface of ours, too.
-stanzas_elsewhere() {
-    our_names=$(printf '%s' "$network_interfaces" | tr ' ' '|')
-    # shellcheck disable=SC2046
-    grep -s -E -e "^[[:blank:]]*iface[[:blank:]]+($our_names)(:[^[:blank:]]*)?[[:blank:]]" /dev/null $(sourced_files)
+# goes_down BRIDGE: returns whether the network change takes the bridge down. ifreload leaves an interface alone if it
+# matches the file; classic ifupdown restarts all of them.
+goes_down() {
+    if is_word "$1" "$network_bridges"; then return 0; fi
+    # A rollback removes the bridges of an earlier description.
+    if [ "$call" = rollback ] && has_stanza "$1" "$switch/old/etc/network/interfaces" &&
+        ! has_stanza "$1" "$switch/new/etc/network/interfaces"; then return 0; fi
+    [ -n "${is_classic:-}" ] && has_stanza "$1"
 }
 
-# is_made_anew BRIDGE: classic ifupdown takes away each bridge that it takes down.
+# is_made_anew BRIDGE: returns whether the network change recreates the bridge. Classic ifupdown deletes each bridge
+# that it takes down.
 is_made_anew() {
     [ -n "${is_classic:-}" ] && goes_down "$1"
 }
 
-# what_boots: prints what the files bring up, as what_runs does: addresses and ports.
-what_boots() {
-    network_text | awk '
-        { sub(/\r$/, ""); gsub(/_/, "-", $1) }
-        $1 ~ /^(auto|allow-)/ { for (i = 2; i <= NF; i++) starts[$i] }
-        $1 == "iface" { name = $2; sub(/:.*/, "", name) }
-        $1 == "address" { boots[name] = boots[name] "ip address add " $2 " dev " name "\n" }
-        $1 == "bond-master" { boots[name] = boots[name] "ip link set " name " master " $2 "\n" }
-        $1 ~ /^(bridge-ports|bond-slaves|slaves)$/ {
-            for (i = 2; i <= NF; i++) if ($i !~ /^(none|regex|glob|all)$/)
-                boots[name] = boots[name] "ip link set " $i " master " name "\n"
-        }
-        END { for (name in starts) printf "%s", boots[name] }'
+# guests_stay: returns whether guests stay connected to their bridges during the network change. The ifreload of
+# Proxmox VE keeps their ports while the bridge exists (bridge-ports-condone-regex in addons/bridge.py).
+# Debian's does not.
+guests_stay() {
+    if [ -n "${is_classic:-}" ] || [ "$call" = rollback ]; then return 1; fi
+    case $network_lacks in *vlan_filtering*) return 1 ;; esac
+    grep -q -s -F -e 'tap|veth' /usr/share/ifupdown2/addons/bridge.py
 }
 
-# files_of NIC HEIR: prints commands of stanzas that call a program which we do not know with one of these names. It
-# may mean the link or the address.
-files_of() {
-    network_text | awk "$awk_names"'
-        $1 ~ /up$/ {
-            for (i = split($0, one, /&&|[|][|]|;/); i > 0; i--) if (count_of_link(" " one[i]) < 0)
-                if (first_word(one[i]) !~ /^(ip6?|route|ifconfig|arp|sysctl|nft|ip6?tables.*|modprobe|echo|printf|for|done|[}])$/)
-                    print "a command of the interface: " one[i]
-        }'
-}
-
-# --- Only with ifupdown: /etc/network/interfaces as it is to be
-
-# new_network whole|moves|addresses [everywhere]: prints the new file; or which interface gives its address to which, as
-# "eth0:vmbr0"; or which address gives way to which, as OLD=NEW. Routes and the like go with the address; what is of the
-# link stays, in a stanza at the end. "everywhere": as if all that the file takes in stood there.
-new_network() {
-    if [ -n "${2:-}" ]; then
-        interfaces_now=$(network_text | awk 1 && printf x)
-    else
-        interfaces_now=$(awk 1 /etc/network/interfaces 2>/dev/null && printf x)
+# can_stay INTERFACE: returns whether apply can skip flushing the interface before the reload. It cannot if the
+# interface leaves a bridge or bond, or joins one while it has a labelled address, or if it gets a described address
+# while it has a lease or a peer (process_addresses in addons/address.py).
+can_stay() {
+    if [ ! -s "$switch/state" ]; then return 1; fi
+    if grep -q -e "^ip address .* dev $1\$" "$switch/state"; then
+        if grep -q -E -e " (valid_lft|peer) .* dev $1\$" "$switch/before"; then return 1; fi
     fi
-    {
-        printf '= state\n%s\n= lacks\n%s\n' "$network_state" "${network_lacks:-}"
-        for part in addresses lines links; do printf '= %s\n%s' "$part" "${interfaces_now%x}"; done
-        printf '= described\n%s\n' "$described_lines"
-    } | awk -v mode="$1" -v is_classic="${is_classic:-}" -v own_now="${own_now:-}" "$awk_names$awk_stanzas"'
-        # What goes on behind a backslash is one line.
-        /\\\r?$/ && (begun != "" || $1 !~ /^#/) { begun = begun $0 "\n"; next }
-        { $0 = begun $0; begun = "" }
-        $1 == "=" { part = $2; if (part == "lines") find_heirs(); next }
-        part == "state" { read_state(); next }
-        part == "lacks" {
-            lacks[$4]
-            if ($3 == "del") { is_miscounted[bare($4)]; lacks[$6] }
-            next
-        }
-        part == "described" { if (NF) describe(); next }
-        $1 ~ /^(iface|auto|mapping|allow-.*|source.*|no-.*)$/ {
-            stanza = $1 == "iface" ? $2 ($3 == "inet6" ? " inet6" : " inet") : ""
-            sub(/\r/, "", stanza)
-            nic = name(stanza)
-            # An address that does not run on what is a port already stays where it is.
-            if (("file-port", nic) in has_word && !(nic in wanted_by || nic in lacks)) delete heir[nic]
-            to = nic in heir ? heir[nic] : nic
-            gives = to != nic && stanza !~ /:/
-        }
-        part == "addresses" { note_addresses(); if ($1 ~ /^bridge/) note_words("file") }
-        part == "lines" && gives && (sets_mtu($0) || $1 == "iface" && has_mtu_by_hook(nic)) { mtu_of[to] = mtu }
-        part == "lines" && !(gives && is_of_link($0)) { take_over() }
-        part == "links" && gives && ($1 == "iface" ? !is_kept[nic]++ : is_of_link($0)) {
-            if (sets_mtu($0)) has_mtu[nic] = mtu
-            add(nic " inet", $1 == "iface" ? "\niface " nic " inet manual" : $0)
-        }
-        END {
-            if (mode != "whole") { print_moves(); exit }
-            if (unclear != "") { printf "unclear%s", unclear; exit }
-            if (!is_up["lo"]) print "auto lo\niface lo inet loopback\n"
-            for (to in mtu_of) if (!has_mtu[to]) add_mtu(to, mtu_of[to])
-            # What becomes a port takes frames as large as those of whom it is for.
-            for (nic in above) if ((nic in lacks) && !has_mtu[nic]) {
-                for (to = nic; (to in above) && !has_mtu[to];) to = above[to]
-                if (has_mtu[to] > 1500) add_mtu(nic, has_mtu[to])
-            }
-            for (i = 1; i <= lines; i++) {
-                if (i == first) for (new = i; new <= lines; new++) if (new in comes_first) {
-                    print substr(line[new], 2) "\n"
-                    delete line[new]
-                }
-                # Classic ifupdown takes no stanza without an address.
-                if (!(i in line) || line[i] ~ /^\n(auto [^\n]*\n)?iface [^\n]* static$/) continue
-                print (says[i] ~ / address / && !(name(of[i]) in is_stated) ? line[i] : with_new_addresses(line[i]))
-            }
-        }'
+    if grep -q -e " $1 master " "$switch/state" && ip address show dev "$1" | grep -q -e " $1:[^ ]"; then return 1; fi
+    [ ! -e "/sys/class/net/$1/master" ] || grep -q -e " $1 master " "$switch/state"
 }
 
-# Of new_network. line[N] is the N-th line of the new file, of[N] its stanza as "eth0 inet", says[N] what it means, in
-# one spelling; at[STANZA] is where that begins.
-# shellcheck disable=SC2016
-awk_stanzas='
-    # note_addresses(): of a line that gives some, or asks for them.
-    function note_addresses(    i) {
-        if (meaning($0) !~ /^ ((post-)?up ip )?address |^ iface .* (dhcp|auto) $/) return
-        has_address[nic]
-        for (i = 2; i <= NF; i++) note_address(bare($i))
-    }
+# has_resolvconf: returns whether resolvconf is installed, with the hook that passes dns-nameservers on to it.
+has_resolvconf() {
+    { ls /etc/network/if-up.d/*resolvconf* && command -v resolvconf; } >/dev/null 2>&1
+}
 
-    # take_over(): a line of today, with the names that are right then.
-    function take_over(    i, giver) {
-        # Classic ifupdown brings up a label only after its interface.
-        if (stanza == "") for (giver in heir)
-            gsub("[ \t]" giver ":", " " (is_classic != "" ? heir[giver] " " : "") heir[giver] ":")
-        # A bridge has no settings before it is up.
-        if (to != nic && $1 == "pre-up" && /net[.\/]ipv[46].(conf|neigh)[.\/]/) sub(/pre-up/, "post-up")
-        add(renamed(stanza, nic, to), /^[ \t]*#/ ? $0 : moved($0, nic, to))
-        if (to != nic) is_heir[to]
-        sub(/\r$/, "")
-        if ($1 ~ /^a[ul]/) for (i = 2; i <= NF; i++) is_up[$i] = lines
-        if ($1 == "address") address = lines
-        if ($1 == "netmask" && line[address] !~ /\//) says[address] = meaning(trimmed(says[address]) "/" bits($2))
-        if ($1 == "mtu") has_mtu[to] = $2 + 0
-        if ($1 == "pointopoint") has_peer[renamed(stanza, nic, to)]
-        if (says[lines] ~ /^ bond-master /) is_slave[nic, $2]
-        if (says[lines] ~ /^ ovs-/) is_of_switch[to] = $0
-    }
+# --- ifupdown only: reading /etc/network/interfaces
 
-    # describe(): a described line is there, takes the place of one that nobody describes, or is added.
-    function describe(    wish, is_command, key, old, i, fit, best, far) {
-        if ($1 == "auto") { auto = is_up[$2] ? "" : $0 "\n"; return }
-        if ($1 == "iface") { begin_stanza(); return }
-        if ($1 == "vlan-raw-device") parent = $2
-        if ($1 == "vlan-id") let_through(parent, $2)
-        # A line with "# if new" comes only with a new stanza, or with the new option before it.
-        if (!sub(/ # if new$/, "")) is_added = is_new
-        else if (!is_added) return
-        if ($1 == "mtu") has_mtu[name(stanza)] = $2 + 0
-        if ($1 == "mtu" && has_mtu_by_hook(name(stanza)) && mtu != $2) refuse("mtu " mtu ", in if-up.d or rc.local")
-        if ($1 == "mtu" && settle_commands(name(stanza), $2) && !(name(stanza) in lacks)) return
-        if ($1 == "bridge-vids") $0 = $0 own_vlans(name(stanza))
-        wish = meaning($0)
-        # Of a command that is only run where another one fails that one is a test.
-        sub(/^ post-up .* [|][|] /, " post-up ", wish)
-        is_command = sub(/^ post-up (ip (-6 )?)?/, " ", wish)
-        sub(/ dev .*/, " ", wish)
-        # Of a route all but the router.
-        key = is_command ? wish : " " $1 " "
-        sub(/via .*/, "", key)
-        for (i = 1; i <= lines; i++) {
-            if (name(of[i]) != name(stanza) || !(place = index(says[i], key))) continue
-            if (says[i] ~ / table / && wish !~ / table /) continue
-            if ($1 ~ /(ports|slaves)$/ && loses_port(words(line[i]), name(stanza))) {
-                old = i
-                break
+# query_interfaces QUERY [FILE...]: prints the answer to a query (see awk/interfaces/queries.awk below). Without files,
+# it reads /etc/network/interfaces and the files that it includes.
+query_interfaces() {
+    if [ "$#" = 1 ]; then
+        # shellcheck disable=SC2046 # the patterns are to be expanded
+        set -- "$1" /etc/network/interfaces $(sourced_files)
+    fi
+    interfaces_query=$1
+    shift
+    run_interfaces_program "$awk_interfaces_queries" "Query=$interfaces_query" "$@"
+}
+
+# run_interfaces_program PROGRAM NAME=VALUE FILE...: runs an awk program on the model of those files that exist. The
+# file "-" is the standard input.
+run_interfaces_program() {
+    interfaces_program=$1 interfaces_setting=$2
+    shift 2
+    for interfaces_file in "$@"; do
+        shift
+        if [ -f "$interfaces_file" ] || [ "$interfaces_file" = - ]; then set -- "$@" "$interfaces_file"; fi
+    done
+    [ "$#" != 0 ] || return 0
+    awk -v "$interfaces_setting" -v Classic="${is_classic:-}" "$awk_common$awk_interfaces_model$interfaces_program" "$@"
+}
+
+# sourced_files: prints the patterns of the files that /etc/network/interfaces includes, up to five levels deep.
+sourced_files() {
+    source_patterns=/etc/network/interfaces
+    for _ in 1 2 3 4 5; do
+        # shellcheck disable=SC2086 # the patterns are to be expanded
+        source_patterns=$(query_interfaces sources $source_patterns)
+        [ -n "$source_patterns" ] || return 0
+        printf '%s\n' "$source_patterns"
+    done
+}
+
+# network_text: prints /etc/network/interfaces and the files that it includes, with continuation lines joined.
+network_text() {
+    query_interfaces text
+}
+
+# has_stanza INTERFACE [FILE...]: returns whether the files have a stanza for the interface.
+has_stanza() {
+    stanza_name=$1
+    shift
+    query_interfaces stanzas "$@" | cut -d ' ' -f 1 | grep -q -x -F -e "$stanza_name"
+}
+
+# interfaces_of_others: prints the interfaces that exist and have a stanza, but are not described.
+interfaces_of_others() {
+    for named in $(query_interfaces stanzas | cut -d ' ' -f 1 | sort -u); do
+        if [ -e "/sys/class/net/$named" ] && ! is_word "$named" "$network_interfaces"; then echo "$named"; fi
+    done
+}
+
+# stanzas_elsewhere: prints "FILE:LINE" for each stanza that an included file has for a described interface.
+stanzas_elsewhere() {
+    # shellcheck disable=SC2046 # the patterns are to be expanded
+    query_interfaces stanzas /dev/null $(sourced_files) | while read -r named place; do
+        if is_word "$named" "$network_interfaces"; then printf '%s\n' "$place"; fi
+    done
+}
+
+# what_boots: prints the addresses and ports that the files bring up at boot, in the format of what_runs.
+what_boots() {
+    query_interfaces boot
+}
+
+# files_of NIC HEIR: prints the commands in hooks that run a program which we do not know. If such a command names the
+# NIC, it could mean either the device or its address.
+files_of() {
+    query_interfaces unknown-commands | prefix_lines 'a command of the interface:'
+}
+
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_interfaces_model='
+# --- awk/interfaces/model.awk
+# The model of a file in the format of interfaces(5).
+#
+# A file is a circular list of lines. awk has no records, so each line and
+# each setting is a number that indexes one of these tables.
+#
+# Line[line, FIELD]
+#   text      as it will be printed, including continuation lines
+#   original  as it was read; "" for a line that we have added
+#   path      the file that it was read from
+#   type      comment (or blank), iface, auto, option, hook, or directive (any other line)
+#   keyword   the first word, in canonical spelling
+#   words     the remaining words
+#   stanza    the iface line that it belongs to, or 0
+#   settings  its settings, as a list of words
+#   unclear   true if we cannot tell what it does to its interface
+#   optional  true for a described line that ends in "# if new"
+#   next, previous
+#
+# Stanza[iface line, FIELD]
+#   name        the interface: eth0 for both eth0 and eth0:1
+#   label       the name as written
+#   family      inet or inet6
+#   method      static, manual, dhcp and so on
+#   last_added  the last line that we have added at its top
+#
+# Setting[setting, FIELD]: an option, or one of the shell commands in a hook.
+# "gateway G" and "up ip route add default via G" yield the same setting.
+#   line      where it stands
+#   text      its share of that line
+#   scope     what becomes of it when the addresses move to another interface:
+#             link     it stays with the device
+#             address  it follows the addresses
+#             neutral  it can do either (logger, sleep)
+#             unknown  we cannot tell, so the move is refused
+#   key       subject                 value
+#   address   the address, as CIDR    -
+#   gateway   inet or inet6           the router
+#   route     the destination         the router, if any
+#   set-mtu   the device, "" for own  the size
+#   command   its words               -            (any other command on the way up)
+#   teardown  its words               -            (a command on the way down)
+#   KEYWORD   -                       the value    (any other option)
+#   rest      further words that key, subject and value do not hold
+
+function create_file(    file) {
+    file = ++LastId
+    Line[file, "next"] = Line[file, "previous"] = file
+    return file
+}
+
+function insert_line(previous, text,    line) {
+    line = ++LastId
+    link_line(line, previous)
+    parse_line(line, text)
+    return line
+}
+
+function append_line(file, text) {
+    return insert_line(Line[file, "previous"], text)
+}
+
+# The line joins the stanza of the one before it.
+function link_line(line, previous) {
+    Line[line, "stanza"] = Line[previous, "stanza"]
+    join_lines(line, Line[previous, "next"])
+    join_lines(previous, line)
+}
+
+function unlink_line(line) {
+    join_lines(Line[line, "previous"], Line[line, "next"])
+}
+
+function join_lines(first, second) {
+    Line[first, "next"] = second
+    Line[second, "previous"] = first
+}
+
+# The select_ functions fill FOUND[1..n] in file order and return n. The result
+# is a snapshot, so callers may edit the file as they walk through it.
+
+function select_lines(file, types, found,    line, count) {
+    for (line = Line[file, "next"]; line != file; line = Line[line, "next"])
+        if (has_word(types, Line[line, "type"])) found[++count] = line
+    return count + 0
+}
+
+function select_body(stanza, found,    line, count) {
+    for (line = Line[stanza, "next"]; Line[line, "stanza"] == stanza; line = Line[line, "next"])
+        found[++count] = line
+    return count + 0
+}
+
+function select_line_settings(line, found) {
+    return split(Line[line, "settings"], found, " ")
+}
+
+# Searches all stanzas of the interface NAME, or the whole file if NAME is "".
+function select_settings(file, name, keys, found,    line, settings, total, i, count) {
+    for (line = Line[file, "next"]; line != file; line = Line[line, "next"]) {
+        if (name != "" && get_interface(line) != name) continue
+        total = select_line_settings(line, settings)
+        for (i = 1; i <= total; i++)
+            if (has_word(keys, Setting[settings[i], "key"])) found[++count] = settings[i]
+    }
+    return count + 0
+}
+
+# Like select_settings, but only options, and only in stanzas with the label and family of STANZA.
+function select_options(file, stanza, keys, found,    settings, total, i, count) {
+    total = select_settings(file, Stanza[stanza, "name"], keys, settings)
+    for (i = 1; i <= total; i++)
+        if (is_option(settings[i]) && is_in_like_stanza(settings[i], stanza)) found[++count] = settings[i]
+    return count + 0
+}
+
+# Like select_settings, but only the options of this one stanza.
+function select_own_options(stanza, keys, found,    lines, total, i, count) {
+    total = select_body(stanza, lines)
+    for (i = 1; i <= total; i++)
+        if (Line[lines[i], "type"] == "option" && has_word(keys, Line[lines[i], "keyword"]))
+            found[++count] = get_last_setting(lines[i])
+    return count + 0
+}
+
+# Returns the first such stanza, or 0. If FAMILY is "", any will do.
+function find_stanza(file, label, family,    stanzas, count, i) {
+    count = select_lines(file, "iface", stanzas)
+    for (i = 1; i <= count; i++)
+        if (Stanza[stanzas[i], "label"] == label && (family == "" || Stanza[stanzas[i], "family"] == family))
+            return stanzas[i]
+    return 0
+}
+
+# Sets STARTS[name] for each interface that an auto or allow- line brings up. ifupdown2 ignores
+# such a line below the last stanza of the interface (parse_iface in networkinterfaces.py).
+function collect_started_interfaces(file, starts,    lines, count, i, names, j, is_listed) {
+    count = select_lines(file, "auto iface", lines)
+    for (i = 1; i <= count; i++) {
+        if (Line[lines[i], "type"] == "auto") {
+            for (j = split(Line[lines[i], "words"], names, " "); j > 0; j--) {
+                is_listed[names[j]] = 1
+                if (Classic) starts[names[j]] = 1
             }
-            if (says[i] == wish || wish == " bridge-ports none " ||
-                $1 ~ /^(post-up|address|bridge-ports|bond-slaves)$/ && covers(says[i], wish) ||
-                $1 == "address" && (stanza in has_peer) && bare(trimmed(says[i])) == "address " bare($2)) {
-                is_wanted[i] = 1
-                if ($1 == "address" && of[i] == stanza) note_home(i)
-                if (says[i] ~ /^ address / && (name(stanza) in is_heir)) speak_from(i)
-                else if ($1 == "address" && (bare($2) in is_miscounted)) join_netmasks()
-                return
-            }
-            if (is_wanted[i] || of[i] != stanza || (is_command ? wish !~ / via / : place != 1)) continue
-            fit = $1 == "address" ? gives_way(value(says[i]), $2) : $1 != "gateway" || (says[i] ~ /:/) == (wish ~ /:/)
-            if (fit == 1) far++
-            if (fit > best) {
-                best = fit
-                old = i
-            }
+        } else if ((get_interface(lines[i]) in is_listed) || (!Classic && ("all" in is_listed))) {
+            starts[get_interface(lines[i])] = 1
         }
-        # Of several addresses in other networks nobody knows which one is on the way out.
-        if ($1 == "address" && best == 1 && far > 1 && is_classic == "") old = 0
-        if (!old && (wish ~ / no $/ || $1 == "bond-slaves" && are_slaves())) return
-        if (name(stanza) in is_of_switch) refuse(is_of_switch[name(stanza)])
-        if ($1 == "address") sub(/(dhcp|auto)[ \t\r]*$/, "static", line[at[stanza]])
-        if ($1 == "address") sub(/manual[ \t\r]*$/, "static", line[note_home(old ? old : at[stanza])])
-        if (!old) {
-            if ($1 == "address" && !is_new) join_netmasks()
-            place = is_command && (stanza in home) ? home[stanza] : at[stanza]
-            if ($1 == "address" && /:/) for (i = place; of[i] == stanza; i++) if (says[i] ~ /^ address .*:/) place = i
-            line[place] = line[place] "\n" $0
-            is_added = 1
-            return
+    }
+}
+
+function is_started(file, name,    starts) {
+    collect_started_interfaces(file, starts)
+    return name in starts
+}
+
+# Returns the value of the first option KEY of the interface NAME, or "".
+function find_value(file, name, key,    settings) {
+    return select_settings(file, name, key, settings) ? Setting[settings[1], "value"] : ""
+}
+
+function get_last_setting(line,    settings, count) {
+    count = select_line_settings(line, settings)
+    return settings[count]
+}
+
+function get_interface(line) {
+    return Stanza[Line[line, "stanza"], "name"]
+}
+
+# Returns the interface in whose stanza SETTING stands.
+function get_owner(setting) {
+    return get_interface(Setting[setting, "line"])
+}
+
+function get_stanza(setting) {
+    return Line[Setting[setting, "line"], "stanza"]
+}
+
+function get_address(setting) {
+    return strip_prefix(Setting[setting, "subject"])
+}
+
+function is_added(line) {
+    return Line[line, "original"] == ""
+}
+
+function is_option(setting) {
+    return Line[Setting[setting, "line"], "type"] == "option"
+}
+
+# Returns true if SETTING stands in a stanza with the label and family of STANZA.
+function is_in_like_stanza(setting, stanza,    own) {
+    own = get_stanza(setting)
+    return Stanza[own, "label"] == Stanza[stanza, "label"] && Stanza[own, "family"] == Stanza[stanza, "family"]
+}
+
+function count_in_scope(line, scope,    settings, i, count) {
+    for (i = select_line_settings(line, settings); i > 0; i--)
+        if (Setting[settings[i], "scope"] == scope) count++
+    return count + 0
+}
+
+# --- awk/interfaces/options.awk
+# The options that we know. This is the place to add one.
+
+# Returns the scope of an option (see model.awk). KEY is in canonical spelling.
+function get_option_scope(key) {
+    if (is_link_option(key)) return "link"
+    return is_address_option(key) ? "address" : "unknown"
+}
+
+# These describe the device, and stay with it when its addresses move.
+function is_link_option(key) {
+    return has_word("mtu hwaddress alias description media es-sys-mac", key) || key ~ /^[a-z]+-offload$/ ||
+        key ~ /^(bridge|mstpctl|bond|vlan|vxlan|veth|tunnel|vde2|batman|xfrm|clagd)-/ ||
+        key ~ /^(link|ethernet|hardware|offload|driver|wpa|wireless)-/
+}
+
+# These belong to the addresses, or to IP on the interface, and move with the addresses.
+function is_address_option(key) {
+    return key ~ /^(dns|address|ip6?|ipv6|dad|dhcp|ucarp|vrrp)-/ ||
+        has_word("address netmask broadcast network gateway metric pointopoint scope preferred-lifetime", key) ||
+        has_word("accept-ra autoconf privext dhcp request-prefix ll-attempts ll-interval", key) ||
+        has_word("hostname client vendor leasetime leasehours", key) ||
+        has_word("vrf vrrp arp-accept mpls-enable openvpn", key)
+}
+
+# Returns the canonical spelling of the first word of an option or a hook.
+function normalize_key(word) {
+    word = tolower(word)
+    gsub(/_/, "-", word)
+    return word == "slaves" ? "bond-slaves" : word
+}
+
+# Returns the canonical spelling of a value, so that two values that mean the same are equal.
+function normalize_value(key, words,    modes) {
+    # Names of interfaces are case-sensitive; other values are not.
+    if (has_word("bridge-ports bond-slaves bond-master bond-primary vlan-raw-device", key)) return words
+    gsub(/["\047]/, "", words)
+    words = tolower(words)
+    if (key == "bond-mode" && words ~ /^[0-6]$/) {
+        split("balance-rr active-backup balance-xor broadcast 802.3ad balance-tlb balance-alb", modes, " ")
+        return modes[words + 1]
+    }
+    if (key == "bridge-vlan-aware") return has_word("yes on 1", words) ? "yes" : "no"
+    if (key == "bridge-vids") gsub(/[ ,]+/, " ", words)
+    return words
+}
+
+# --- awk/interfaces/parse.awk
+# From text to the model. Edits never patch the fields of a line: they give it
+# a new text and parse that, so text and meaning cannot diverge.
+#
+# The variable Classic is true if classic ifupdown reads the file, and false for ifupdown2.
+
+# Takes one physical line. Neither a line nor a stanza continues in a file with another PATH.
+function read_line(file, text, path,    line, is_same_file) {
+    line = Line[file, "previous"]
+    is_same_file = Line[line, "path"] == path
+    if (is_same_file && is_continued(line)) {
+        parse_line(line, Line[line, "text"] "\n" text)
+    } else {
+        line = append_line(file, "")
+        Line[line, "path"] = path
+        if (!is_same_file) Line[line, "stanza"] = 0
+        parse_line(line, text)
+    }
+    Line[line, "original"] = Line[line, "text"]
+}
+
+# A backslash at the end continues a line. ifupdown2 also continues a comment, and skips any white
+# space after the backslash, blank lines included (process_interfaces in networkinterfaces.py).
+function is_continued(line) {
+    if (Classic) return Line[line, "type"] != "comment" && Line[line, "text"] ~ /\\\r?$/
+    return Line[line, "text"] ~ /\\[ \t\r\n]*$/
+}
+
+function read_described_line(file, text,    is_optional) {
+    is_optional = sub(/ # if new$/, "", text)
+    Line[append_line(file, text), "optional"] = is_optional
+}
+
+function parse_line(line, text,    words, type) {
+    words = squeeze_spaces(text)
+    type = classify_line(get_first_word(words), Line[line, "stanza"])
+    Line[line, "text"] = text
+    Line[line, "type"] = type
+    Line[line, "keyword"] = normalize_key(get_first_word(words))
+    Line[line, "words"] = drop_first_word(words)
+    Line[line, "settings"] = ""
+    Line[line, "unclear"] = has_stray_backslash(line)
+
+    if (type == "iface") parse_stanza(line)
+    else if (type == "option") parse_option(line)
+    else if (type == "hook") parse_hook(line)
+    else if (type != "comment") Line[line, "stanza"] = 0
+}
+
+# Returns true if a backslash has swallowed the start of another stanza, which cannot have been meant.
+function has_stray_backslash(line) {
+    return Line[line, "type"] != "comment" && Line[line, "text"] ~ /\n[ \t]*(iface|auto|allow-[a-z]+)[ \t]/
+}
+
+function classify_line(word, stanza) {
+    if (word == "" || word ~ /^#/) return "comment"
+    if (word == "iface") return "iface"
+    if (word == "auto" || word ~ /^allow-/) return "auto"
+    if (!stanza || has_word("mapping rename source source-directory no-auto-down no-scripts vlan", word))
+        return "directive"
+    return has_word("pre-up up post-up pre-down down post-down", normalize_key(word)) ? "hook" : "option"
+}
+
+# ifupdown2 allows a bare "iface NAME", without family and method.
+function parse_stanza(line,    parts) {
+    split(Line[line, "words"], parts, " ")
+    Line[line, "stanza"] = line
+    Stanza[line, "label"] = parts[1] ""
+    Stanza[line, "name"] = strip_label(parts[1])
+    Stanza[line, "family"] = parts[2] == "inet6" ? "inet6" : "inet"
+    Stanza[line, "method"] = parts[3] ~ /^#/ || parts[2] ~ /^#/ ? "" : parts[3] ""
+}
+
+function strip_label(label) {
+    sub(/:.*/, "", label)
+    return label ""
+}
+
+function parse_option(line,    key, words, setting) {
+    key = Line[line, "keyword"]
+    words = Line[line, "words"]
+    setting = create_setting(line, Line[line, "text"], get_option_scope(key))
+    if (key == "address") parse_address_option(setting, line)
+    else if (key == "gateway") parse_gateway_option(setting, line)
+    else define_setting(setting, key, "", normalize_value(key, words), "")
+
+    if (key == "netmask") apply_netmask(line)
+    # Open vSwitch has its own idea of ports, VLANs and the MTU.
+    if (key ~ /^ovs-/) Line[line, "unclear"] = 1
+}
+
+function parse_address_option(setting, line,    words, cidr) {
+    words = Line[line, "words"]
+    sub(/ #.*/, "", words)
+    cidr = parse_cidr(get_first_word(words), find_netmask(line))
+    define_setting(setting, "address", cidr, "", drop_first_word(words))
+    if (cidr == "") Line[line, "unclear"] = 1
+}
+
+function parse_gateway_option(setting, line,    words, router, family) {
+    words = Line[line, "words"]
+    sub(/ #.*/, "", words)
+    router = get_first_word(words)
+    family = is_ipv6(router) ? "inet6" : "inet"
+    define_setting(setting, "gateway", family, parse_address(router), drop_first_word(words))
+}
+
+# A netmask belongs to the address above it, so that line now means something else.
+function apply_netmask(line,    above) {
+    above = find_address_or_netmask(line, "previous")
+    if (Line[above, "keyword"] == "address") parse_line(above, Line[above, "text"])
+}
+
+# Falls back on a netmask above the address, unless that has an address above it in turn.
+function find_netmask(line,    near) {
+    near = find_address_or_netmask(line, "next")
+    if (Line[near, "keyword"] != "netmask") {
+        near = find_address_or_netmask(line, "previous")
+        if (Line[near, "keyword"] != "netmask" || find_address_or_netmask(near, "previous")) return ""
+    }
+    return get_first_word(Line[near, "words"])
+}
+
+# Returns the nearest such line of the same stanza in DIRECTION (next or previous), or 0.
+function find_address_or_netmask(line, direction,    stanza) {
+    stanza = Line[line, "stanza"]
+    for (line = Line[line, direction]; stanza && Line[line, "stanza"] == stanza; line = Line[line, direction])
+        if (has_word("address netmask", Line[line, "keyword"])) return line
+    return 0
+}
+
+function parse_hook(line,    commands, count, i) {
+    count = split_commands(Line[line, "text"], commands)
+    for (i = 1; i <= count; i++) parse_hook_command(line, commands[i])
+}
+
+function parse_hook_command(line, text,    words, setting, command, device) {
+    words = get_command_words(text)
+    setting = create_setting(line, text, get_command_scope(words))
+    define_setting(setting, Line[line, "keyword"] ~ /down$/ ? "teardown" : "command", words, "", "")
+    if (Setting[setting, "key"] == "teardown" || !parse_network_command(words, command)) return
+
+    device = command["device"]
+    if (is_iface_variable(device) || strip_label(device) == get_interface(line)) device = ""
+    if (command["kind"] == "set-mtu") command["subject"] = device
+    else if (device != "") return
+    define_setting(setting, command["kind"], command["subject"], command["value"], command["rest"])
+}
+
+# A program that we do not know follows the addresses. If it is called with the name of the
+# interface, the query unknown-commands reports it.
+function get_command_scope(words,    class) {
+    class = classify_command(words)
+    return class == "mixed" ? "unknown" : class == "unknown" ? "address" : class
+}
+
+function create_setting(line, text, scope,    setting) {
+    setting = ++LastId
+    Setting[setting, "line"] = line
+    Setting[setting, "text"] = text
+    Setting[setting, "scope"] = scope
+    Line[line, "settings"] = append_word(Line[line, "settings"], setting)
+    return setting
+}
+
+function define_setting(setting, key, subject, value, rest) {
+    Setting[setting, "key"] = key
+    Setting[setting, "subject"] = subject
+    Setting[setting, "value"] = value
+    Setting[setting, "rest"] = rest
+}
+
+# Returns the text of a line with its continuation lines joined.
+function format_logical_line(line,    text) {
+    text = Line[line, "text"]
+    gsub(/\\[ \t\r\n]*\n[ \t\r]*/, " ", text)
+    if (Line[line, "type"] != "comment" || !Classic) sub(/\\[ \t\r]*$/, "", text)
+    return text
+}
+
+# --- awk/interfaces/ports.awk
+# The value of bridge-ports and bond-slaves: names, "none", and patterns after the words "regex" and "glob"
+# (bridge-utils-interfaces(5); parse_port_list in ifupdownaddons/modulebase.py of ifupdown2).
+
+function has_port_pattern(ports) {
+    return ports ~ /(^| )(all|regex|noregex|glob|noglob)( |$)/
+}
+
+# Returns the ports that the list gives by name or by a simple glob.
+function list_named_ports(ports,    word, names) {
+    for (; ports != ""; ports = drop_first_word(ports)) {
+        word = get_first_word(ports)
+        if (word == "regex" || word == "glob") ports = drop_first_word(ports)
+        if (word == "glob") names = names " " expand_glob(get_first_word(ports))
+        else if (!has_word("none all regex noregex noglob", word)) names = names " " word
+    }
+    return squeeze_spaces(names)
+}
+
+# Expands eth0-3, eth[0-3] and eth0-3.100. Returns "" for any other form.
+function expand_glob(glob,    bounds, number, names) {
+    if (!match(glob, /\[[0-9]+-[0-9]+\]/) && !match(glob, /[0-9]+-[0-9]+/)) return ""
+    split(substr(glob, RSTART, RLENGTH), bounds, /[^0-9]+/)
+    if (bounds[1] == "") {
+        bounds[1] = bounds[2]
+        bounds[2] = bounds[3]
+    }
+    if (bounds[2] - bounds[1] > 4096 || bounds[2] + 0 > 99999) return ""
+    for (number = bounds[1] + 0; number <= bounds[2] + 0; number++)
+        names = append_word(names, substr(glob, 1, RSTART - 1) number substr(glob, RSTART + RLENGTH))
+    return names
+}
+
+function lists_port(ports, name,    pattern) {
+    if (has_word(list_named_ports(ports), name)) return 1
+    for (; has_word(ports, "regex"); ports = drop_pair(ports, "regex")) {
+        pattern = find_word_after(ports, "regex")
+        gsub(/\\d/, "[0-9]", pattern)
+        if (!is_simple_regex(pattern)) continue
+        sub(/^\^/, "", pattern)
+        if (name ~ ("^(" pattern ")")) return 1
+    }
+    return 0
+}
+
+# The pattern is written for Python or grep. awk aborts on one that it cannot compile, so only a common subset is used.
+function is_simple_regex(pattern) {
+    while (match(pattern, /\[[0-9a-z]-[0-9a-z]\]/)) {
+        if (substr(pattern, RSTART + 1, 1) > substr(pattern, RSTART + 3, 1)) return 0
+        pattern = substr(pattern, 1, RSTART - 1) "x" substr(pattern, RSTART + RLENGTH)
+    }
+    gsub(/\[[0-9A-Za-z]+\]|\\[.]/, "x", pattern)
+    gsub(/[A-Za-z0-9_.-][*+?]?/, "x", pattern)
+    gsub(/[(]x+([|]x+)*[)][*+?]?/, "x", pattern)
+    return pattern ~ /^\^?x+([|]x+)*[$]?$/
+}
+'
+
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_interfaces_queries='
+# --- awk/interfaces/queries.awk
+# Answers a question about the files that are given as operands.
+#
+#   awk -v Query=QUERY -v Classic= "$program" FILE...
+#
+#   text              the files, with their continuation lines joined
+#   sources           the patterns of the files that they include
+#   stanzas           "NAME FILE:LINE" for each iface line
+#   hotplug           the interfaces that are marked allow-hotplug
+#   boot              the addresses and ports that come up at boot, as commands of ip
+#   gateways          "NAME ROUTER" for each default route
+#   mtus              "NAME SIZE" for each MTU that an option or a command sets
+#   unknown-commands  the commands that run a program that we do not know when an interface comes up
+#   rule-removals     for each command that adds a routing rule, the command that deletes it
+
+BEGIN { File = create_file() }
+
+{ read_line(File, $0, FILENAME) }
+
+END {
+    if (Query == "text") print_text()
+    else if (Query == "sources") print_sources()
+    else if (Query == "stanzas") print_stanzas()
+    else if (Query == "hotplug") print_hotplug_interfaces()
+    else if (Query == "boot") print_boot_commands()
+    else if (Query == "gateways") print_values("gateway")
+    else if (Query == "mtus") print_values("mtu set-mtu")
+    else if (Query == "unknown-commands") print_unknown_commands()
+    else if (Query == "rule-removals") print_rule_removals()
+    else exit 2
+}
+
+function print_text(    line) {
+    for (line = Line[File, "next"]; line != File; line = Line[line, "next"]) print format_logical_line(line)
+}
+
+# "source" takes a pattern and "source-directory" a directory, relative to the including file (interfaces(5)).
+function print_sources(    lines, count, i, pattern, directory) {
+    count = select_lines(File, "directive", lines)
+    for (i = 1; i <= count; i++) {
+        pattern = get_first_word(Line[lines[i], "words"])
+        if (!has_word("source source-directory", Line[lines[i], "keyword"]) || pattern == "") continue
+        directory = Line[lines[i], "path"]
+        sub(/[^\/]*$/, "", directory)
+        if (pattern !~ /^\//) pattern = directory pattern
+        if (Line[lines[i], "keyword"] == "source-directory") pattern = pattern "/*"
+        print pattern
+    }
+}
+
+function print_stanzas(    stanzas, count, i) {
+    count = select_lines(File, "iface", stanzas)
+    for (i = 1; i <= count; i++)
+        print Stanza[stanzas[i], "name"], Line[stanzas[i], "path"] ":" squeeze_spaces(Line[stanzas[i], "text"])
+}
+
+function print_hotplug_interfaces(    lines, count, i) {
+    count = select_lines(File, "auto", lines)
+    for (i = 1; i <= count; i++)
+        if (Line[lines[i], "keyword"] == "allow-hotplug") print Line[lines[i], "words"]
+}
+
+function print_boot_commands(    starts, settings, count, i, name, key, ports) {
+    collect_started_interfaces(File, starts)
+    count = select_settings(File, "", "address bond-master bridge-ports bond-slaves", settings)
+    for (i = 1; i <= count; i++) {
+        name = get_owner(settings[i])
+        key = Setting[settings[i], "key"]
+        if (!(name in starts)) continue
+        if (key == "bond-master") {
+            print "ip link set", name, "master", Setting[settings[i], "value"]
+        } else if (key == "address") {
+            if (Setting[settings[i], "subject"] != "")
+                print "ip address add", Setting[settings[i], "subject"], "dev", name
+        } else {
+            for (ports = list_named_ports(Setting[settings[i], "value"]); ports != ""; ports = drop_first_word(ports))
+                print "ip link set", get_first_word(ports), "master", name
         }
-        if ($1 ~ /(ports|slaves)$/) {
-            if (says[old] ~ / (all|regex|noregex) /) refuse(says[old])
-            $0 = $0 further_ports(words(line[old]))
-            if (NF > 2) sub(/ none/, "")
-        }
-        # Classic ifupdown makes a bridge by the first of its stanzas.
-        for (i = at[stanza] + 1; i < old; i++) if (says[i] ~ /^ iface / && $1 == "bridge-ports") {
-            line[at[stanza]] = line[at[stanza]] "\n" $0
-            delete line[old]
-            return
-        }
-        if ($1 == "address") {
-            if (line[old] !~ /\//) join_netmasks()
-            # Classic ifupdown has one address a stanza: one of another network stays by a command.
-            if (best == 1 && (/:/ || far > 1))
-                line[at[stanza]] = line[at[stanza]] "\n\tpost-up ip address replace " value(says[old]) " dev " name(stanza)
-            else became[bare(value(says[old]))] = substr($2, 1, index($2 "/", "/") - 1)
-        }
-        line[old] = $0
-        says[old] = wish
-        is_wanted[old] = 1
-        if ($1 != "address") return
-        for (i = 1; i <= lines; i++)
-            if (of[i] == stanza && says[i] ~ /^ (network|broadcast|pointopoint) /) delete line[i]
-        if (name(stanza) in is_heir) speak_from(old)
+    }
+}
+
+function print_values(keys,    settings, count, i, name) {
+    count = select_settings(File, "", keys, settings)
+    for (i = 1; i <= count; i++) {
+        name = Setting[settings[i], "key"] == "set-mtu" ? Setting[settings[i], "subject"] : ""
+        if (name == "") name = get_owner(settings[i])
+        if (Setting[settings[i], "value"] != "") print name, get_first_word(Setting[settings[i], "value"])
+    }
+}
+
+function print_unknown_commands(    commands, count, i) {
+    count = select_settings(File, "", "command", commands)
+    for (i = 1; i <= count; i++)
+        if (has_word("unknown mixed", classify_command(Setting[commands[i], "subject"])))
+            print squeeze_spaces(Setting[commands[i], "text"])
+}
+
+function print_rule_removals(    commands, count, i, words) {
+    count = select_settings(File, "", "command", commands)
+    for (i = 1; i <= count; i++) {
+        words = expand_iface_variable(Setting[commands[i], "subject"], get_owner(commands[i]), 0)
+        if (words ~ /^ip (-[46] )?rule add / && sub(/ add /, " del ", words)) print words
+    }
+}
+'
+
+# --- ifupdown only: merging the description into /etc/network/interfaces
+
+# new_network whole|moves|addresses|leases [everywhere]: prints the new file, or one aspect of the change (see
+# awk/interfaces/merge.awk below). "everywhere" treats the included files as part of the file, as network_text does.
+new_network() {
+    merge_output=$1
+    if [ -n "${2:-}" ]; then
+        if [ "$1" = whole ]; then merge_output=joined; fi
+        # shellcheck disable=SC2046 # the patterns are to be expanded
+        set -- /etc/network/interfaces $(sourced_files)
+    else
+        set -- /etc/network/interfaces
+    fi
+    print_merge_input | run_interfaces_program "$awk_interfaces_merge" "Output=$merge_output" - "$@"
+}
+
+# print_merge_input: prints the described stanzas, and what the merge has to know about the running node.
+print_merge_input() {
+    printf '%s\n' "$described_lines" | prefix_lines wanted
+    printf '%s\n' "${network_lacks:-}" | prefix_lines missing
+    printf 'own-address %s\n' "${own_now:-}"
+    print_script_mtus
+    case $described_lines in *dns-nameservers*) print_resolver_state ;; *) ;; esac
+}
+
+# prefix_lines WORD: copies its input, with the word before each line.
+prefix_lines() {
+    while IFS= read -r input_line; do printf '%s %s\n' "$1" "$input_line"; done
+}
+
+# print_script_mtus: prints the interfaces whose present MTU is set by rc.local, or by a script in if-up.d or the like.
+print_script_mtus() {
+    mtu_commands=$(grep -r -h -s -E '^[^#]* mtu ' /etc/network/if-*.d /etc/rc.local)
+    [ -n "$mtu_commands" ] || return 0
+    grep -s -H -v -x 1500 /sys/class/net/*/mtu | while IFS=/: read -r _ _ _ _ device _ size; do
+        case $device in *[!A-Za-z0-9_.-]*) continue ;; *) ;; esac
+        if printf '%s\n' "$mtu_commands" | grep -q -w -E "^[^#]*($device|IFACE).* mtu $size"; then
+            printf 'script-mtu %s %s\n' "$device" "$size"
+        fi
+    done
+}
+
+# print_resolver_state: prints where the described name servers come from, if /etc/resolv.conf already has them all.
+print_resolver_state() {
+    [ -z "${servers_lack:-}" ] || return 0
+    if has_resolvconf; then
+        # resolvconf generates the file, so only its own records count: a manual edit would not last.
+        grep -h -s -E '^(nameserver|search|domain)[[:blank:]]' /run/resolvconf/interface*/* \
+            /etc/resolvconf/resolv.conf.d/head /etc/resolvconf/resolv.conf.d/base /etc/resolvconf/resolv.conf.d/tail |
+            sed 's/^domain/search/' | prefix_lines resolver
+    else
+        echo 'resolver static'
+    fi
+}
+
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_interfaces_merge='
+# --- awk/interfaces/merge.awk
+# Merges a described network into /etc/network/interfaces. The program runs no command.
+#
+#   awk -v Output=whole -v Classic= "$program" - FILE...
+#
+# Each line of the standard input starts with a tag:
+#
+#   wanted LINE            a line of the described stanzas
+#   missing COMMAND        a command of ip that the running network still needs (see "missing" in the shell code)
+#   own-address ADDRESS    the address that the name of the node resolves to now
+#   script-mtu NAME SIZE   a script outside the file sets this MTU
+#   resolver static        /etc/resolv.conf has the described name servers, and nothing generates that file
+#   resolver KEY WORD...   a nameserver or search line that resolvconf already has
+#
+# The variable Output selects what is printed:
+#
+#   whole       the new file, or else one line "unclear: TEXT" for each line that we refuse to change
+#   joined      those refusals, if any, and the new file with its continuation lines joined
+#   moves       OLD:NEW for each interface that passes its addresses on to another
+#   addresses   OLD=NEW for each address that is replaced
+#   leases      each interface that is to have a described address beside a DHCP lease
+
+BEGIN {
+    File = create_file()
+    Wanted = create_file()
+}
+
+FILENAME ~ /^\// { read_line(File, $0, FILENAME); next }
+
+$1 == "wanted"      { read_described_line(Wanted, substr($0, length("wanted ") + 1)) }
+$1 == "missing"     { read_missing_command(squeeze_spaces(substr($0, length("missing ") + 1))) }
+$1 == "own-address" { Node["own-address"] = parse_address($2) }
+$1 == "script-mtu"  { Node["script-mtu", $2] = $3 }
+$1 == "resolver"    { Node["resolver", $2] = squeeze_spaces(Node["resolver", $2] " " $0) }
+
+END {
+    edit_file()
+    if (Output == "moves") print_moves()
+    else if (Output == "addresses") print_replaced_addresses()
+    else if (Output == "leases") print_interfaces_beside_leases()
+    else print_result(Output == "joined")
+}
+
+function read_missing_command(command,    words) {
+    split(command, words, " ")
+    if (words[2] == "link") Node["pending", words[4]] = 1
+    if (words[2] == "address" && words[3] == "del") {
+        Node["pending", words[6]] = 1
+        Node["wrong-prefix", parse_address(words[4])] = 1
+    }
+}
+
+# A line that no edit has touched comes out byte for byte.
+function print_result(is_joined,    line) {
+    if (Refusals != "") {
+        printf "%s", Refusals
+        if (!is_joined) return
+        print ""
+    }
+    for (line = Line[File, "next"]; line != File; line = Line[line, "next"])
+        printf "%s\n", (is_joined ? format_logical_line(line) : Line[line, "text"])
+}
+
+function print_moves(    names) {
+    for (names = Givers; names != ""; names = drop_first_word(names))
+        print get_first_word(names) ":" Heir[get_first_word(names)]
+}
+
+function print_replaced_addresses(    address) {
+    for (address in Successor) print address "=" Successor[address]
+}
+
+function print_interfaces_beside_leases(    stanzas, count, i, name, options, seen) {
+    count = select_lines(File, "iface", stanzas)
+    for (i = 1; i <= count; i++) {
+        name = Stanza[stanzas[i], "name"]
+        if (Stanza[stanzas[i], "family"] != "inet" || Stanza[stanzas[i], "method"] !~ /^dhcp/ || seen[name]++) continue
+        if (select_options(Wanted, find_stanza(Wanted, name, "inet6"), "address", options) ||
+            select_options(Wanted, find_stanza(Wanted, name, "inet"), "address", options)) print name
+    }
+}
+
+# --- awk/interfaces/edit.awk
+# The edits that make the file agree with the description.
+#
+# File and Wanted are the two parsed files. Beside them there are only:
+#   Node[FACT], Node[FACT, KEY]   facts about the running node (see merge.awk)
+#     pending, NAME          true if the link does not run as described yet
+#     wrong-prefix, ADDRESS  true if the address runs, but not as described
+#   Interface[name, FIELD]
+#     described    true if Wanted mentions it
+#     has_address  true if Wanted gives it an address
+#     upper        the bridge or bond that Wanted makes it a port of
+#     existed      true if the file had a stanza for it before any edit
+#     is_heir      true if it has taken over the addresses of another
+#     old_mtu      the MTU that those addresses had
+#     changed      true if an edit has touched one of its stanzas
+#   Described            the names of the described interfaces
+#   Givers               the names of the interfaces that pass on their addresses
+#   Heir[name]           the interface that takes over its addresses
+#   Holder[address]      the interface that it is described for
+#   Successor[address]   the address that replaces it
+#   Refusals             the lines that we will not guess at; if there are any, the file is not changed
+
+function edit_file() {
+    index_interfaces()
+    choose_heirs()
+    note_old_mtus()
+    move_addresses()
+    ensure_stanzas()
+    release_bond_members()
+    ensure_loopback()
+    inherit_mtus()
+    ensure_name_servers()
+    follow_replaced_addresses()
+    refuse_unclear_lines()
+}
+
+function index_interfaces(    found, count, i, name, ports) {
+    for (i = select_lines(File, "iface", found); i > 0; i--) Interface[Stanza[found[i], "name"], "existed"] = 1
+
+    count = select_lines(Wanted, "iface", found)
+    for (i = 1; i <= count; i++) mark_described(Stanza[found[i], "name"])
+
+    count = select_settings(Wanted, "", "address", found)
+    for (i = 1; i <= count; i++) {
+        name = get_owner(found[i])
+        Interface[name, "has_address"] = 1
+        Holder[get_address(found[i])] = name
     }
 
-    # settle_commands(NIC, MTU): tells whether a command, in whichever stanza, gives it this MTU. Those that give it
-    # another one would have the last word: they go, or are refused if they do more.
-    function settle_commands(nic, size,    i, n, one, is_meant, is_set) {
-        for (i = 1; i <= lines; i++) for (n = split(says[i], one, /&&|;/); n > 0; n--) {
-            if (says[i] ~ /^ (mtu|[a-z-]*down) / || !sets_link(" " one[n]) || !sets_mtu(one[n])) continue
-            # With classic ifupdown a bridge follows the MTU that its port gets afterwards.
-            is_meant = name(of[i]) == nic && (one[n] ~ /[$][{]?iface/ || is_classic != "" && says[i] !~ /^ pre-up /)
-            if (!is_meant && !index(one[n], meaning(nic))) continue
-            if (mtu == size) is_set = 1
-            else if (says[i] ~ /&&|;/ || !is_of_link(says[i])) refuse(says[i])
-            else delete line[i]
+    count = select_settings(Wanted, "", "bridge-ports bond-slaves vlan-raw-device", found)
+    for (i = 1; i <= count; i++)
+        for (ports = list_named_ports(Setting[found[i], "value"]); ports != ""; ports = drop_first_word(ports)) {
+            name = get_first_word(ports)
+            mark_described(name)
+            if (Setting[found[i], "key"] != "vlan-raw-device") Interface[name, "upper"] = get_owner(found[i])
         }
-        return is_set
-    }
+}
 
-    # note_home(N): where the stanza begins that has the address in this line. Described commands go there: classic
-    # ifupdown runs those of an earlier stanza before the interface has it.
-    function note_home(i) {
-        while (i > at[stanza] && says[i] !~ /^ iface /) i--
-        return home[stanza] = i
-    }
+function mark_described(name) {
+    if (!Interface[name, "described"]++) Described = append_word(Described, name)
+}
 
-    # let_through(BRIDGE, ID): a VLAN of the node itself is among those that its VLAN-aware bridge passes.
-    function let_through(bridge, id,    i) {
-        for (i = 1; i <= lines; i++) {
-            if (of[i] != bridge " inet" || says[i] !~ /^ bridge-vids / || has_vlan(says[i], id)) continue
-            sub(/[ \t\r]*$/, " " id "&", line[i])
-            says[i] = says[i] id " "
-        }
+function ensure_stanzas(    stanzas, count, i) {
+    count = select_lines(Wanted, "iface", stanzas)
+    for (i = 1; i <= count; i++) {
+        admit_vlan(stanzas[i])
+        if (!is_implicit_vlan(stanzas[i])) ensure_stanza(stanzas[i])
     }
-    # own_vlans(BRIDGE): those which $0, its described VLANs, lacks.
-    function own_vlans(bridge,    i, id, more) {
-        for (i = 1; i <= lines; i++) if (says[i] ~ /^ iface / && index(of[i], bridge ".") == 1) {
-            id = substr(name(of[i]), length(bridge) + 2)
-            if (id ~ /^[0-9]+$/ && !has_vlan($0 more, id)) more = more " " id
-        }
-        return more
+}
+
+function ensure_stanza(wanted,    name, stanza, is_new) {
+    name = Stanza[wanted, "name"]
+    stanza = find_matching_stanza(wanted)
+    is_new = !stanza
+    if (is_new) stanza = create_stanza(name, Line[wanted, "text"])
+    ensure_body(stanza, wanted)
+
+    # The address was in another stanza after all, and classic ifupdown rejects a static stanza without one.
+    if (is_new && Stanza[stanza, "method"] == "static" && !Stanza[stanza, "last_added"]) {
+        delete_new_stanza(stanza)
+        stanza = find_stanza(File, name, "")
     }
-    function has_vlan(vids, id,    n, word, end) {
-        for (n = split(vids, word, /[ ,]+/); n > 0; n--) {
-            split(word[n] "-" word[n], end, "-")
-            if (id + 0 >= end[1] + 0 && id + 0 <= end[2] + 0) return 1
-        }
+    # A port is brought up by its bridge or bond, so an existing one is left as it is.
+    if (stanza && is_started(Wanted, name) && (is_new || Interface[name, "upper"] == "")) ensure_auto(stanza)
+}
+
+# Returns the stanza of the file that the described stanza WANTED is merged into, or 0.
+function find_matching_stanza(wanted,    stanza) {
+    stanza = find_stanza(File, Stanza[wanted, "name"], Stanza[wanted, "family"])
+    # An interface without an IPv4 address needs no inet stanza beside its inet6 one.
+    if (!stanza && Stanza[wanted, "method"] == "manual") stanza = find_stanza(File, Stanza[wanted, "name"], "inet6")
+    return stanza
+}
+
+# Optional lines are defaults. They come only with a new interface, or with a new option just
+# above them, and they never replace what the file says.
+function ensure_body(stanza, wanted,    name, lines, count, i, want, needs_defaults) {
+    name = Stanza[stanza, "name"]
+    count = select_body(wanted, lines)
+    for (i = 1; i <= count; i++) {
+        # In "TEST || COMMAND" it is the last command that counts.
+        want = get_last_setting(lines[i])
+        if (!want || Setting[want, "key"] ~ /^dns-/) continue
+        if (!Line[lines[i], "optional"]) needs_defaults = ensure_setting(stanza, want)
+        else if (needs_defaults || !Interface[name, "existed"]) ensure_default(stanza, want)
+    }
+}
+
+function ensure_default(stanza, want) {
+    if (find_value(File, Stanza[stanza, "name"], Setting[want, "key"]) == "") ensure_setting(stanza, want)
+}
+
+# This and the ensure_ functions that it calls return true if they added a line.
+function ensure_setting(stanza, want,    key) {
+    key = Setting[want, "key"]
+    if (key == "address" && is_option(want)) return ensure_address(stanza, want)
+    if (key == "gateway" || key == "route") return ensure_route(stanza, want)
+    if (key == "bridge-ports" || key == "bond-slaves") return ensure_ports(stanza, want)
+    if (key == "bridge-vids") return ensure_vlans(stanza, want)
+    if (key == "mtu") return ensure_mtu(stanza, want)
+    if (is_option(want)) return ensure_option(stanza, want)
+    if (find_agreeing_setting(File, want)) return 0
+    return add_setting(stanza, want)
+}
+
+# For an option that has one value. A link option applies to the device, whichever stanza has it,
+# so its other lines must go: they could override the described value.
+function ensure_option(stanza, want,    name, present, count, i, kept) {
+    name = Stanza[stanza, "name"]
+    kept = find_agreeing_setting(File, want)
+    if (kept && !Node["pending", name]) return 0
+
+    if (Setting[want, "scope"] == "link") count = select_settings(File, name, Setting[want, "key"], present)
+    else count = kept ? 0 : select_options(File, stanza, Setting[want, "key"], present)
+    for (i = 1; i <= count; i++) {
+        if (Setting[present[i], "value"] == Setting[want, "value"]) continue
+        if (kept) delete_setting(present[i])
+        else replace_setting(present[i], get_wanted_text(want))
+        kept = 1
+    }
+    # "no" is what a missing option means anyway.
+    return kept || Setting[want, "value"] == "no" ? 0 : add_setting(stanza, want)
+}
+
+function add_setting(stanza, want) {
+    if (!is_option(want)) stanza = find_address_stanza(stanza)
+    else if (Setting[want, "scope"] == "link") stanza = find_link_stanza(stanza)
+    add_line(stanza, get_wanted_text(want))
+    return 1
+}
+
+# Returns a setting of the same interface in FILE that says what WANT says, or 0.
+function find_agreeing_setting(file, want,    present, count, i) {
+    count = select_settings(file, get_owner(want), Setting[want, "key"], present)
+    for (i = 1; i <= count; i++) {
+        # A command with further arguments, such as the comment of a firewall rule, still agrees.
+        if (index(Setting[present[i], "subject"] " ", Setting[want, "subject"] " ") != 1) continue
+        if (Setting[present[i], "value"] == Setting[want, "value"]) return present[i]
+    }
+    return 0
+}
+
+function ensure_auto(stanza) {
+    if (!is_started(File, Stanza[stanza, "name"])) insert_line(Line[stanza, "previous"], "auto " Stanza[stanza, "name"])
+}
+
+function ensure_loopback(    lines, i, stanza) {
+    # ifupdown2 brings it up without a stanza, and so does classic ifupdown.
+    for (i = select_lines(File, "auto", lines); i > 0; i--)
+        if (has_word(Line[lines[i], "words"], "lo")) return
+    stanza = find_stanza(File, "lo", "inet")
+    ensure_auto(stanza ? stanza : insert_stanza_before(Line[File, "next"], "iface lo inet loopback"))
+}
+
+# If the resolver already works as described, the dns- options are not worth a network change
+# of their own. They are then written only along with another edit.
+function ensure_name_servers(    servers, search, stanza) {
+    if (!select_settings(Wanted, "", "dns-nameservers", servers)) return
+    select_settings(Wanted, "", "dns-search", search)
+    if (!is_file_edited() && !is_needed_by_resolver(servers[1], "nameserver") &&
+        (Line[Setting[search[1], "line"], "optional"] || !is_needed_by_resolver(search[1], "search"))) return
+
+    stanza = find_matching_stanza(get_stanza(servers[1]))
+    if (!stanza) stanza = find_stanza(File, get_owner(servers[1]), "")
+    if (!stanza) return
+    if (ensure_option(stanza, servers[1]) && search[1]) ensure_default(stanza, search[1])
+    if (search[1] && !Line[Setting[search[1], "line"], "optional"]) ensure_option(stanza, search[1])
+}
+
+# KEY is what /etc/resolv.conf calls the option WANT.
+function is_needed_by_resolver(want, key,    words) {
+    if (!want || Node["resolver", "static"] != "") return 0
+    # resolvconf passes on whatever the option says, so it must say the right thing.
+    if (find_value(File, get_owner(want), Setting[want, "key"]) != "") return 1
+    for (words = Setting[want, "value"]; words != ""; words = drop_first_word(words))
+        if (!has_word(tolower(Node["resolver", key]), get_first_word(words))) return 1
+    return 0
+}
+
+function refuse_unclear_lines(    line, following) {
+    for (line = Line[File, "next"]; line != File; line = following) {
+        following = Line[line, "next"]
+        if (is_added(line)) continue
+        if (Line[line, "unclear"] && Interface[get_interface(line), "changed"]) refuse_line(line)
+        # A backslash at the very end of the file would swallow what we have added after it.
+        if (is_continued(line) && following != File && (is_added(following) || is_in_same_file(line, following)))
+            refuse_line(line)
+    }
+}
+
+function is_in_same_file(line, other) {
+    return Line[line, "path"] == Line[other, "path"]
+}
+
+function get_wanted_text(want) {
+    return Line[Setting[want, "line"], "text"]
+}
+
+# --- awk/interfaces/edit_moves.awk
+# Moving the addresses of one interface to another, its heir; typically
+# from a NIC to its new bridge. Routes and hooks go along, link settings stay.
+
+# The first described address that an interface has decides where all its addresses go.
+function choose_heirs(    found, count, i, name, deciding, heir) {
+    count = select_settings(File, "", "address", found)
+    for (i = 1; i <= count; i++) {
+        name = get_owner(found[i])
+        if (deciding[name] == "") deciding[name] = (get_address(found[i]) in Holder) ? get_address(found[i]) : ""
+    }
+    count = select_lines(File, "iface", found)
+    for (i = 1; i <= count; i++) {
+        name = Stanza[found[i], "name"]
+        if ((name in Heir) || !((name in deciding) || is_dynamic(found[i]))) continue
+        heir = choose_heir(name, deciding[name])
+        if (heir == name) continue
+        Heir[name] = heir
+        Givers = append_word(Givers, name)
+    }
+}
+
+function is_dynamic(stanza) {
+    return has_word("dhcp dhcp6 auto", Stanza[stanza, "method"])
+}
+
+# Without a described ADDRESS to follow, the addresses of a port go to its bridge.
+function choose_heir(name, address) {
+    if (address != "" && must_give_up(name, address)) return Holder[address]
+    if (Interface[name, "upper"] == "") return name
+    # It already is a port and its address does not run, so moving that would bring it to life.
+    if (address == "" && is_bridge_port(name, "") && !Node["pending", name]) return name
+    while (Interface[name, "upper"] != "") name = Interface[name, "upper"]
+    return name
+}
+
+# Two interfaces may share an address: a bridge of routed guests has that of the
+# uplink. An undescribed interface keeps its copy if a described one has one too.
+function must_give_up(name, address,    settings, i) {
+    if (has_address(File, Holder[address], address) || has_address(Wanted, name, address)) return 0
+    if (Interface[name, "described"]) return 1
+    for (i = select_settings(File, "", "address", settings); i > 0; i--)
+        if (get_address(settings[i]) == address && Interface[get_owner(settings[i]), "described"]) return 0
+    return 1
+}
+
+function has_address(file, name, address,    settings, i) {
+    for (i = select_settings(file, name, "address", settings); i > 0; i--)
+        if (get_address(settings[i]) == address) return 1
+    return 0
+}
+
+# Works on a snapshot, because an heir may be passing on addresses of its own.
+function move_addresses(    lines, count, i, name, is_split) {
+    count = select_lines(File, "auto", lines)
+    for (i = 1; i <= count; i++) rename_labels(lines[i])
+
+    count = select_lines(File, "iface", lines)
+    for (i = 1; i <= count; i++) {
+        name = Stanza[lines[i], "label"]
+        if ((name in Heir) && !is_split[name]++) split_off_link_lines(name)
+    }
+    for (i = 1; i <= count; i++) {
+        name = Stanza[lines[i], "name"]
+        if (name in Heir) move_stanza(lines[i], name, Heir[name])
+    }
+}
+
+# "auto eth0:1" becomes "auto vmbr0:1". Classic ifupdown needs the interface up before its label.
+function rename_labels(line,    text, labels, label, name, heir) {
+    text = Line[line, "text"]
+    for (labels = Line[line, "words"]; labels != ""; labels = drop_first_word(labels)) {
+        label = get_first_word(labels)
+        name = strip_label(label)
+        if (label == name || !(name in Heir)) continue
+        heir = Heir[name]
+        text = replace_word(text, label, (Classic ? heir " " : "") heir substr(label, length(name) + 1))
+    }
+    rewrite_line(line, text)
+}
+
+# The interface gets a new stanza at the end of the file for what stays with the device.
+function split_off_link_lines(name,    lines, count, i) {
+    count = select_lines(File, "option hook", lines)
+    append_stanza("iface " name " inet manual")
+    for (i = 1; i <= count; i++) {
+        if (Stanza[Line[lines[i], "stanza"], "label"] != name) continue
+        if (!is_link_line(lines[i])) continue
+        delete_line(lines[i])
+        link_line(lines[i], Line[File, "previous"])
+    }
+}
+
+function is_link_line(line) {
+    return count_in_scope(line, "link") && !count_in_scope(line, "address") && !count_in_scope(line, "unknown")
+}
+
+function move_stanza(stanza, old, new,    label, lines, count, i) {
+    label = Stanza[stanza, "label"]
+    rewrite_line(stanza, replace_word(Line[stanza, "text"], label, new substr(label, length(old) + 1)))
+    Interface[new, "is_heir"] = Interface[new, "changed"] = 1
+    if (!has_known_method(stanza) || has_word(Line[stanza, "words"], "inherits")) refuse_line(stanza)
+    count = select_body(stanza, lines)
+    for (i = 1; i <= count; i++) {
+        if (count_in_scope(lines[i], "unknown")) refuse_line(lines[i])
+        if (Line[lines[i], "type"] == "hook") move_hook(lines[i], old, new)
+    }
+}
+
+# Other methods, such as ppp and tunnel, create the device as well.
+function has_known_method(stanza) {
+    return is_dynamic(stanza) || has_word("static manual loopback", Stanza[stanza, "method"]) ||
+        Stanza[stanza, "method"] == ""
+}
+
+function move_hook(line, old, new,    text) {
+    text = move_commands(Line[line, "text"], old, new)
+    # Unlike a NIC, a bridge has no kernel settings before it is up.
+    if (Line[line, "keyword"] == "pre-up" && has_kernel_setting(line)) sub(/pre[-_]up/, "post-up", text)
+    rewrite_line(line, text)
+}
+
+function has_kernel_setting(line,    settings, i) {
+    for (i = select_line_settings(line, settings); i > 0; i--)
+        if (Setting[settings[i], "subject"] ~ /net[.\/]ipv[46][.\/](conf|neigh)[.\/]/) return 1
+    return 0
+}
+
+# --- awk/interfaces/edit_addresses.awk
+# Giving an interface its described address.
+
+function ensure_address(stanza, want,    have) {
+    have = find_agreeing_setting(File, want)
+    if (!have) have = find_address_with_peer(stanza, get_address(want))
+    if (have) {
+        if (Node["wrong-prefix", get_address(want)]) merge_netmasks(get_stanza(have))
+        prefer_address(stanza, get_address(want))
         return 0
     }
+    have = choose_address_to_replace(stanza, get_address(want))
+    if (!has_known_method(stanza)) refuse_line(stanza)
+    make_static(stanza, "dhcp dhcp6 auto")
+    make_static(have ? get_stanza(have) : stanza, "manual")
+    if (have) replace_address(stanza, have, want)
+    else add_address(stanza, want)
+    return !have
+}
 
-    # refuse(LINE): nobody can tell how it would be right.
-    function refuse(text) { sub(/^[ \t]+/, "", text); unclear = unclear ": " trimmed(text) }
+# With a peer, an address has no network of its own, so its prefix length does not matter.
+function find_address_with_peer(stanza, address,    settings, i) {
+    for (i = select_options(File, stanza, "address", settings); i > 0; i--)
+        if (get_address(settings[i]) == address && has_own_option(get_stanza(settings[i]), "pointopoint"))
+            return settings[i]
+    return 0
+}
 
-    function add_mtu(to, size) {
-        if (!((to " inet") in at)) add(to " inet", "\niface " to " inet manual")
-        line[at[to " inet"]] = line[at[to " inet"]] "\n\tmtu " size
-        has_mtu[to] = size
+# Returns the option that ADDRESS is most likely meant to replace, or 0.
+function choose_address_to_replace(stanza, address,    settings, count, i, old, own, near, far, far_count) {
+    count = select_options(File, stanza, "address", settings)
+    for (i = 1; i <= count; i++) {
+        old = get_address(settings[i])
+        if (old == address) return settings[i]
+        if (old == "" || (old in Holder) || is_ipv6(old) != is_ipv6(address)) continue
+        if (old == Node["own-address"]) own = own ? own : settings[i]
+        else if (differ_only_in_last_group(old, address)) near = near ? near : settings[i]
+        else if (!far_count++) far = settings[i]
     }
+    if (own || near) return own ? own : near
+    # Classic ifupdown takes one address per stanza, so one has to make room.
+    if (Classic) return far + 0
+    # Of several IPv4 networks we cannot tell which is obsolete, and with IPv6 several are normal.
+    return far_count == 1 && !is_ipv6(address) ? far : 0
+}
 
-    # speak_from(OWN): this address changes places with one that nobody describes: a node speaks from its first address,
-    # and from its last one of IPv6.
-    function speak_from(own,    other, text, i) {
-        for (i = 1; i <= lines; i++) {
-            if (of[i] != stanza || says[i] !~ /^ address / || is_wanted[i]) continue
-            if ((says[i] ~ /:/) != (says[own] ~ /:/)) continue
-            if (says[own] ~ /:/ ? i > own : i < own && !other) other = i
+function replace_address(stanza, have, want,    name, line, cidr) {
+    name = Stanza[stanza, "name"]
+    line = Setting[have, "line"]
+    cidr = Setting[have, "subject"]
+    if (is_merely_displaced(stanza, have, want)) add_line(stanza, "\tpost-up ip address replace " cidr " dev " name)
+    else Successor[strip_prefix(cidr)] = get_address(want)
+
+    if (find_netmask(line) != "") merge_netmasks(Line[line, "stanza"])
+    replace_setting(get_last_setting(line), get_wanted_text(want))
+    delete_derived_options(line)
+    prefer_address(stanza, get_address(want))
+}
+
+# Deletes the options that were derived from the old address on LINE. Such an option belongs to the address
+# above it, or else to the first one. A peer always belongs to the first one (addons/address.py of ifupdown2).
+function delete_derived_options(line,    addresses, first, options, count, i, key, owner) {
+    select_own_options(Line[line, "stanza"], "address", addresses)
+    owner = first = Setting[addresses[1], "line"]
+    count = select_own_options(Line[line, "stanza"], "address network broadcast pointopoint", options)
+    for (i = 1; i <= count; i++) {
+        key = Setting[options[i], "key"]
+        if (key == "address") owner = Setting[options[i], "line"]
+        else if ((key == "pointopoint" ? first : owner) == line) delete_setting(options[i])
+    }
+}
+
+function has_own_option(stanza, keys,    options) {
+    return select_own_options(stanza, keys, options) > 0
+}
+
+# Returns true if HAVE gives up its line only because classic ifupdown needs the room.
+function is_merely_displaced(stanza, have, want,    old, settings, i, others) {
+    old = get_address(have)
+    if (old == Node["own-address"] || differ_only_in_last_group(old, get_address(want))) return 0
+    for (i = select_options(File, stanza, "address", settings); i > 0; i--)
+        if (!is_ipv6(get_address(settings[i])) && !(get_address(settings[i]) in Holder)) others++
+    return is_ipv6(old) || others > 1
+}
+
+# The kernel prefers the first IPv4 address as a source, but the last IPv6 address.
+function add_address(stanza, want,    settings, i) {
+    merge_netmasks(stanza)
+    if (is_ipv6(get_address(want)))
+        for (i = select_options(File, stanza, "address", settings); i > 0; i--) {
+            if (get_stanza(settings[i]) != stanza || !is_ipv6(get_address(settings[i]))) continue
+            add_line_after(find_end_of_address(Setting[settings[i], "line"]), get_wanted_text(want))
+            return
         }
-        if (!other) return
-        join_netmasks()
-        line[own] = line[other]
-        line[other] = "\t" trimmed(says[own])
-        is_wanted[other] = 1
-        is_wanted[own] = 0
-        text = says[own]
-        says[own] = says[other]
-        says[other] = text
-    }
+    # As the first address, the new one would get the peer of the old one.
+    if (has_own_option(stanza, "address") && select_own_options(stanza, "pointopoint", settings))
+        refuse_line(Setting[settings[1], "line"])
+    add_line(stanza, get_wanted_text(want))
+}
 
-    # join_netmasks(): puts them into the addresses. ifupdown2 takes the N-th of an interface for its N-th address, even
-    # if others have theirs already (addons/address.py).
-    function join_netmasks(    i) {
-        for (i = 1; i <= lines; i++) if (name(of[i]) == name(stanza)) {
-            if (says[i] ~ /^ netmask /) delete line[i]
-            if (says[i] ~ /^ address / && line[i] !~ /\//) line[i] = "\t" trimmed(says[i])
+# Returns the last of the lines below the last address of a stanza that belong to that address, or else LINE.
+function find_end_of_address(line,    below) {
+    for (below = line; Line[below, "stanza"] == Line[line, "stanza"]; below = Line[below, "next"])
+        if (has_word("scope preferred-lifetime", Line[below, "keyword"])) line = below
+    return line
+}
+
+# After a move, ADDRESS swaps places with an undescribed one that the kernel would prefer as a
+# source. Where nothing moves, the order of the addresses is the choice of the administrator.
+function prefer_address(stanza, address,    settings, count, i, one, rival) {
+    if (!Interface[Stanza[stanza, "name"], "is_heir"]) return
+    count = select_options(File, stanza, "address", settings)
+    for (i = 1; i <= count; i++) {
+        one = settings[is_ipv6(address) ? count + 1 - i : i]
+        if (get_address(one) == address) {
+            if (rival) swap_addresses(Setting[one, "line"], Setting[rival, "line"])
+            return
         }
+        if (!rival && is_ipv6(get_address(one)) == is_ipv6(address) && !find_agreeing_setting(Wanted, one)) rival = one
     }
+}
 
-    # begin_stanza(): of a described interface. One that has nothing to say of its own needs none beside that of IPv6.
-    function begin_stanza() {
-        stanza = $2 " " $3
-        if ($4 == "manual" && !(stanza in at) && (($2 " inet6") in at)) stanza = $2 " inet6"
-        is_new = is_added = !(stanza in at)
-        if (is_new) add(stanza, "\n" $0)
-        if (is_new && ($2 in above)) come_before(above[$2])
-        if (is_new || !($2 in above)) sub(/iface[ \t]/, auto "&", line[at[stanza]])
-        auto = ""
+# Addresses that have options of their own stay in their order.
+function swap_addresses(line, other,    keys, text) {
+    keys = "network broadcast pointopoint scope preferred-lifetime"
+    if (has_own_option(Line[line, "stanza"], keys) || has_own_option(Line[other, "stanza"], keys)) return
+    merge_netmasks(Line[line, "stanza"])
+    merge_netmasks(Line[other, "stanza"])
+    text = Line[line, "text"]
+    rewrite_line(line, Line[other, "text"])
+    rewrite_line(other, text)
+}
+
+# Turns the netmask options of a stanza into prefix lengths. A netmask is paired with its
+# address by position, so any change to the addresses could mispair them.
+function merge_netmasks(stanza,    settings, i, line) {
+    for (i = select_own_options(stanza, "address", settings); i > 0; i--) {
+        line = Setting[settings[i], "line"]
+        if (Line[line, "unclear"] || find_netmask(line) == "") continue
+        rewrite_line(line, replace_word(Line[line, "text"], get_first_word(Line[line, "words"]),
+            Setting[settings[i], "subject"]))
     }
+    for (i = select_own_options(stanza, "netmask", settings); i > 0; i--) delete_setting(settings[i])
+}
 
-    # come_before(UPPER): the new stanza does, for classic ifupdown brings up one interface after the other.
-    function come_before(upper,    i) {
-        i = is_up[upper]
-        if (!i && ((upper " inet") in at)) i = at[upper " inet"]
-        while (i > 1 && line[i - 1] ~ /^[ \t]*(#|auto[ \t])/) i--
-        if (i && (!first || i < first)) first = i
-        comes_first[lines]
+function make_static(stanza, methods,    text, at) {
+    if (!has_word(methods, Stanza[stanza, "method"])) return
+    text = Line[stanza, "text"]
+    at = match(text, /[ \t\n]inet6?[ \t\\]/)
+    rewrite_line(stanza, substr(text, 1, at) replace_word(substr(text, at + 1), Stanza[stanza, "method"], "static"))
+}
+
+# Returns the stanza that has the described address. Commands go there, because classic
+# ifupdown would run those of an earlier stanza before the interface has the address.
+function find_address_stanza(stanza,    options, have) {
+    if (!select_options(Wanted, stanza, "address", options)) return stanza
+    have = find_agreeing_setting(File, options[1])
+    return have && is_in_like_stanza(have, stanza) ? get_stanza(have) : stanza
+}
+
+# Routes, rules and the like that name a replaced address get the new one.
+function follow_replaced_addresses(    lines, count, i, settings, total, j, text) {
+    count = select_lines(File, "option hook", lines)
+    for (i = 1; i <= count; i++) {
+        if (replace_addresses(Line[lines[i], "text"], Successor) == Line[lines[i], "text"]) continue
+        if (gives_foreign_address(lines[i])) continue
+        text = ""
+        total = select_line_settings(lines[i], settings)
+        for (j = 1; j <= total; j++) text = text format_with_new_addresses(settings[j])
+        rewrite_line(lines[i], text)
     }
+}
 
-    # covers(HAVE, WISH): the one says all of the other, also by a pattern for names of ports.
-    function covers(have, wish,    word, one, i) {
-        if (has_all(have, wish)) return 1
-        if (split(have, word, " ") != 3 || word[2] != "regex") return 0
-        for (i = split(wish, one, " "); i > 1; i--) if (one[i] !~ "^" word[3]) return 0
-        return 1
+function format_with_new_addresses(setting,    text, want) {
+    text = Setting[setting, "text"]
+    if (is_comment(text) || Setting[setting, "key"] == "alias" || is_added(Setting[setting, "line"])) return text
+    # The description may mean the old address itself: it could be the gateway now.
+    want = find_agreeing_setting(Wanted, setting)
+    if (want && replace_addresses(Setting[want, "text"], Successor) != Setting[want, "text"]) return text
+    return replace_addresses(text, Successor)
+}
+
+# An interface that nobody describes keeps its copy of the old address.
+function gives_foreign_address(line,    settings, i) {
+    if (Interface[get_interface(line), "described"]) return 0
+    for (i = select_line_settings(line, settings); i > 0; i--)
+        if (Setting[settings[i], "key"] == "address") return 1
+    return 0
+}
+
+# --- awk/interfaces/edit_routes.awk
+# Giving an interface its described gateways and routes.
+
+function ensure_route(stanza, want,    present, count, i, have) {
+    if (find_agreeing_setting(File, want)) return 0
+    count = select_settings(File, get_owner(want), Setting[want, "key"], present)
+    for (i = 1; i <= count; i++) {
+        if (Setting[present[i], "subject"] != Setting[want, "subject"]) continue
+        if (Stanza[get_stanza(present[i]), "label"] != Stanza[stanza, "label"]) continue
+        if (find_agreeing_setting(Wanted, present[i])) continue
+        # Of several routes to one destination, those with a metric are the fallbacks.
+        if (!have || (has_metric(have) && !has_metric(present[i]))) have = present[i]
     }
+    if (!have) return add_setting(stanza, want)
+    replace_route(stanza, have, want)
+    return 0
+}
 
-    # are_slaves(): all NICs of this described bond name it in their own stanzas.
-    function are_slaves(    i) {
-        for (i = 2; i <= NF; i++) if (!(($i, name(stanza)) in is_slave)) return 0
-        return 1
+function has_metric(route) {
+    return has_word(Setting[route, "rest"], "metric")
+}
+
+# A command that says more than the description, or shares its line, only gets the new router.
+function replace_route(stanza, have, want,    router) {
+    if (is_option(have)) {
+        replace_setting(have, get_wanted_text(want))
+    } else if (is_alone_in_line(have) && is_in_like_stanza(have, stanza) && !has_further_attributes(have, want)) {
+        rewrite_line(Setting[have, "line"], get_wanted_text(want))
+    } else if (can_replace_router(have, want)) {
+        router[Setting[have, "value"]] = Setting[want, "value"]
+        rewrite_setting(have, replace_router(Setting[have, "text"], router))
+    } else {
+        refuse_line(Setting[have, "line"])
     }
+}
 
-    # sets_mtu(LINE): it is in mtu then. A remark sets none.
-    function sets_mtu(text) {
-        sub(/^[ \t]*#.*/, "", text)
-        mtu = match(text, /(^|[ \t])mtu[ \t]+[0-9]+/) ? substr(text, RSTART, RLENGTH) : ""
-        gsub(/[^0-9]/, "", mtu)
-        return mtu
+# Returns true if the route HAVE has an attribute that WANT does not set, such as src or mtu.
+function has_further_attributes(have, want,    rest) {
+    rest = drop_pair(Setting[have, "rest"], "proto")
+    if (has_metric(want)) rest = drop_pair(rest, "metric")
+    return rest != "" && rest != "onlink"
+}
+
+function can_replace_router(have, want,    rest) {
+    rest = Setting[have, "rest"]
+    # On a reload, an earlier command of the line could fail because its route exists, and skip this one.
+    if (!is_first_in_line(have)) return 0
+    if (Setting[have, "value"] == "" || Setting[want, "value"] == "" || has_word(rest, "nexthop")) return 0
+    if (has_word(Setting[want, "rest"], "onlink") && !has_word(rest, "onlink")) return 0
+    return !has_metric(want) || find_word_after(rest, "metric") == find_word_after(Setting[want, "rest"], "metric")
+}
+
+# "ip route add" would fail while the old route exists. The destination could be the old router, so it is skipped.
+function replace_router(command, router,    words, at) {
+    split(skip_ip_options(drop_first_word(get_command_words(command))), words, " ")
+    if (get_first_word(get_command_words(command)) == "ip") command = replace_word(command, words[2], "replace")
+    at = match(command, /[ \t\n](via|gw)[ \t\\]/)
+    return substr(command, 1, at) replace_addresses(substr(command, at + 1), router)
+}
+
+# --- awk/interfaces/edit_ports.awk
+# Giving a bridge or bond its described ports and VLANs.
+
+# Ports that nobody describes stay, so a longer list than the described one is fine.
+function ensure_ports(stanza, want,    name, present, count, i, ports) {
+    name = Stanza[stanza, "name"]
+    count = select_settings(File, name, Setting[want, "key"], present)
+    for (i = 1; i <= count; i++) ports = append_word(ports, Setting[present[i], "value"])
+
+    # Without the option, even "bridge-ports none", the interface would not be a bridge.
+    if (!count && !has_bond_members(want)) return add_setting(stanza, want)
+    if (!has_port_to_lose(ports, name) && has_wanted_ports(ports, want)) return 0
+
+    for (i = 1; i <= count; i++)
+        if (has_port_pattern(Setting[present[i], "value"])) refuse_line(Setting[present[i], "line"])
+    for (i = 2; i <= count; i++) delete_setting(present[i])
+    replace_ports(stanza, present[1], "\t" Setting[want, "key"] " " merge_ports(ports, Setting[want, "value"]))
+    return 0
+}
+
+# Returns true if the description has another use for one of the PORTS of UPPER.
+function has_port_to_lose(ports, upper,    names, name) {
+    for (names = Described; names != ""; names = drop_first_word(names)) {
+        name = get_first_word(names)
+        if (!has_other_role(name, upper)) continue
+        # A pattern may match less than we think, so the running network has the last word.
+        if (has_word(list_named_ports(ports), name) || (Node["pending", name] && lists_port(ports, name))) return 1
     }
+    return 0
+}
 
-    # has_mtu_by_hook(NIC): a script has given it the MTU that it has, which is in mtu then.
-    function has_mtu_by_hook(nic,    file) {
-        file = "/sys/class/net/" nic "/mtu"
-        if (nic ~ /[^A-Za-z0-9_.-]/ || (getline mtu <file) <= 0 || close(file) || mtu == 1500) return 0
-        return !system("grep -r -q -s -w -E \"^[^#]*(" nic "|IFACE).* mtu " mtu "\" /etc/network/if-*.d /etc/rc.local")
+function has_described_role(port) {
+    return Interface[port, "upper"] != "" || Interface[port, "has_address"]
+}
+
+function has_other_role(port, upper) {
+    return has_described_role(port) && Interface[port, "upper"] != upper
+}
+
+function has_wanted_ports(ports, want,    names, i) {
+    for (i = split(list_named_ports(Setting[want, "value"]), names, " "); i > 0; i--)
+        if (!lists_port(ports, names[i]) && !is_bond_member(names[i], get_owner(want))) return 0
+    return 1
+}
+
+# With ifenslave, a NIC can name its bond in its own stanza. The bond then says "bond-slaves none", or nothing.
+function is_bond_member(name, bond) {
+    return find_value(File, name, "bond-master") == bond
+}
+
+function has_bond_members(want) {
+    return Setting[want, "key"] == "bond-slaves" && has_wanted_ports("", want)
+}
+
+# A NIC stops naming a described bond if the description has another use for it.
+function release_bond_members(    settings, i, bond) {
+    for (i = select_settings(File, "", "bond-master", settings); i > 0; i--) {
+        bond = Setting[settings[i], "value"]
+        if (Interface[bond, "described"] && has_other_role(get_owner(settings[i]), bond)) delete_setting(settings[i])
     }
+}
 
-    function add(stanza, text) {
-        line[++lines] = text
-        of[lines] = stanza
-        says[lines] = text ~ /^[ \t]*#/ ? "" : meaning(text)
-        if (says[lines] ~ /^ iface / && !(stanza in at)) at[stanza] = lines
+# The ports of a bridge must not stay in a stanza below the one that its address has moved into.
+function replace_ports(stanza, have, text,    first) {
+    first = find_stanza(File, Stanza[stanza, "label"], "")
+    if (Setting[have, "key"] == "bond-slaves" || get_stanza(have) == stanza || get_stanza(have) == first) {
+        replace_setting(have, text)
+    } else {
+        delete_setting(have)
+        add_line(find_link_stanza(stanza), text)
     }
+}
 
-    # words(LINE): as they are written, for names may have capitals and underscores.
-    function words(text) { gsub(/[\r\\]/, " ", text); return text }
-    function name(stanza) { sub(/[ :].*/, "", stanza); return stanza }
-    function value(text) { sub(/^ [^ ]* /, "", text); return trimmed(text) }
-    function trimmed(text) { gsub(/^ | $/, "", text); return text }
+# Returns the stanza that new link options go into. Classic ifupdown creates a device from its first stanza.
+function find_link_stanza(stanza) {
+    return Classic ? find_stanza(File, Stanza[stanza, "label"], "") : stanza
+}
 
-    # meaning(LINE): in one spelling, with a blank at both ends.
-    function meaning(line) {
-        line = " " tolower(line) " "
-        gsub(/[ \t\r\n\\>"\047]+/, " ", line)
-        gsub(/_/, "-", line)
-        gsub(/\/(32|128) /, " ", line)
-        gsub(/ (replace|append|change) /, " add ", line)
-        gsub(/ \/(usr\/)?s?bin\//, " ", line)
-        sub(/ ip (-4 )?r(oute)? /, " ip route ", line)
-        sub(/ ip -f inet6 /, " ip -6 ", line)
-        if (sub(/ route (-a inet6|--inet6|-6) add /, " ip -6 route add ", line)) sub(/ gw /, " via ", line)
-        if (sub(/ up route add (-net |-host )?/, " up ip route add ", line) || sub(/-up route add (-net |-host )?/, "-up ip route add ", line))
-            sub(/ gw /, " via ", line)
-        sub(/ addr(ess)? add /, " address ", line)
-        sub(/^ slaves /, " bond-slaves ", line)
-        if (line ~ /^ bond-mode [0-6] /) {
-            split("balance-rr active-backup balance-xor broadcast 802.3ad balance-tlb balance-alb", mode_of, " ")
-            line = " bond-mode " mode_of[substr(line, 12, 1) + 1] " "
+# If the description knows none of the old ports, the first one is taken to be the old uplink and goes.
+function merge_ports(old, wanted,    ports, count, i, knows_one) {
+    count = split(list_named_ports(old), ports, " ")
+    for (i = 1; i <= count; i++)
+        if (has_described_role(ports[i])) knows_one = 1
+    wanted = list_named_ports(wanted)
+    for (i = knows_one ? 1 : 2; i <= count; i++)
+        if (!has_described_role(ports[i]) && !has_word(wanted, ports[i]) && (knows_one || ports[i] != ports[1]))
+            wanted = append_word(wanted, ports[i])
+    return wanted == "" ? "none" : wanted
+}
+
+# If BRIDGE is "", any bridge will do.
+function is_bridge_port(name, bridge,    settings, i) {
+    for (i = select_settings(File, bridge, "bridge-ports", settings); i > 0; i--)
+        if (lists_port(Setting[settings[i], "value"], name)) return 1
+    return 0
+}
+
+# A bridge creates a port that is called PARENT.ID by itself, with the MTU of the parent. Such a
+# VLAN needs no stanza unless the description says more about it.
+function is_implicit_vlan(wanted,    name, parent, lines, i, want) {
+    name = Stanza[wanted, "name"]
+    parent = find_value(Wanted, name, "vlan-raw-device")
+    if (name != parent "." find_value(Wanted, name, "vlan-id") || find_stanza(File, name, "")) return 0
+    if (Interface[name, "upper"] == "" || !is_bridge_port(name, Interface[name, "upper"])) return 0
+    for (i = select_body(wanted, lines); i > 0; i--) {
+        want = get_last_setting(lines[i])
+        if (!want || Line[lines[i], "optional"]) continue
+        if (Setting[want, "key"] != "mtu" || Node["pending", name]) return 0
+        if (Setting[want, "value"] + 0 != find_final_mtu(parent)) return 0
+    }
+    return 1
+}
+
+# A VLAN-aware bridge must pass the VLANs that the node itself is in, described or not.
+function ensure_vlans(stanza, want,    line, stanzas, count, i, id) {
+    line = Setting[want, "line"]
+    count = select_lines(File, "iface", stanzas)
+    for (i = 1; i <= count; i++) {
+        id = find_vlan_id(File, Stanza[stanzas[i], "name"], Stanza[stanza, "name"])
+        if (id != "" && !has_vlan(Line[line, "words"], id)) parse_line(line, Line[line, "text"] " " id)
+    }
+    return ensure_option(stanza, get_last_setting(line))
+}
+
+# Returns the ID of the interface NAME if it is a VLAN on PARENT, or else "".
+function find_vlan_id(file, name, parent,    id) {
+    if (index(name, parent ".") == 1) id = substr(name, length(parent) + 2)
+    else if (find_value(file, name, "vlan-raw-device") != parent) return ""
+    else if (name ~ /^vlan[0-9]+$/) id = substr(name, length("vlan") + 1) + 0
+    else id = find_value(file, name, "vlan-id")
+    return id ~ /^[0-9]+$/ ? id "" : ""
+}
+
+# If the stanza WANTED is a VLAN on a VLAN-aware bridge, makes the bridge pass it.
+function admit_vlan(wanted,    name, id, settings, count, i, text) {
+    name = Stanza[wanted, "name"]
+    id = find_value(Wanted, name, "vlan-id")
+    if (id == "") return
+    count = select_settings(File, find_value(Wanted, name, "vlan-raw-device"), "bridge-vids", settings)
+    for (i = 1; i <= count; i++)
+        if (has_vlan(Setting[settings[i], "value"], id)) return
+    if (!count) return
+    text = Setting[settings[1], "text"]
+    sub(/[ \t\r]*$/, " " id "&", text)
+    replace_setting(settings[1], text)
+}
+
+function has_vlan(ranges, id,    parts, i, bounds, last) {
+    for (i = split(ranges, parts, /[ ,]+/); i > 0; i--) {
+        last = split(parts[i], bounds, "-")
+        if (id + 0 >= bounds[1] + 0 && id + 0 <= bounds[last] + 0) return 1
+    }
+    return 0
+}
+
+# --- awk/interfaces/edit_mtu.awk
+# Giving an interface its described MTU, and keeping an MTU that is not described.
+
+# A command or a script that sets another MTU would have the last word over the option.
+function ensure_mtu(stanza, want,    name, size, commands, count, i, is_set) {
+    name = Stanza[stanza, "name"]
+    size = Setting[want, "value"]
+    if (Node["script-mtu", name] != "" && Node["script-mtu", name] + 0 != size + 0)
+        refuse("mtu " Node["script-mtu", name] ", in if-up.d or rc.local")
+    count = select_settings(File, "", "set-mtu", commands)
+    for (i = 1; i <= count; i++) {
+        if (!affects_mtu_of(commands[i], name)) continue
+        if (Setting[commands[i], "value"] == size) is_set = 1
+        else if (override_mtu_command(commands[i], size)) is_set = 1
+    }
+    return is_set && !Node["pending", name] ? 0 : ensure_option(stanza, want)
+}
+
+# Deletes the command, or gives it the new size if it also sets something else. Returns true in the second case.
+# Other commands on its line may rely on the old size, so such a line is refused.
+function override_mtu_command(command, size,    text, at) {
+    if (Setting[command, "rest"] == "" || !is_alone_in_line(command) || has_word(Setting[command, "rest"], ";")) {
+        delete_setting(command)
+        return 0
+    }
+    text = Setting[command, "text"]
+    at = match(text, /[ \t\n]mtu[ \t\\]/)
+    rewrite_setting(command, substr(text, 1, at) replace_word(substr(text, at + 1), Setting[command, "value"], size))
+    return 1
+}
+
+# With classic ifupdown, a bridge follows the MTU that its port is given afterwards.
+function affects_mtu_of(command, name,    device) {
+    device = Setting[command, "subject"]
+    if (get_owner(command) != name) return device == name
+    if (device == "") return 1
+    if (!Classic || runs_before_options(command)) return 0
+    return Interface[device, "upper"] == name || is_bridge_port(device, name)
+}
+
+function runs_before_options(setting) {
+    return Line[Setting[setting, "line"], "keyword"] == "pre-up"
+}
+
+# Returns the MTU that the stanzas of an interface leave it with, or 0 if they set none.
+function find_mtu(file, name,    settings, count, i, step, size) {
+    count = select_settings(file, name, "mtu set-mtu", settings)
+    for (i = 1; i <= count; i++) {
+        step = runs_before_options(settings[i]) ? "before" : is_option(settings[i]) ? "option" : "after"
+        if (Setting[settings[i], "subject"] == "") size[step] = Setting[settings[i], "value"]
+    }
+    return ("after" in size ? size["after"] : "option" in size ? size["option"] : size["before"]) + 0
+}
+
+function find_final_mtu(name) {
+    return find_mtu(Wanted, name) ? find_mtu(Wanted, name) : find_mtu(File, name)
+}
+
+function note_old_mtus(    name, size) {
+    for (name in Heir) {
+        size = find_mtu(File, name)
+        if (!size) size = find_port_mtu(name)
+        if (!size) size = Node["script-mtu", name] + 0
+        if (size > Interface[Heir[name], "old_mtu"]) Interface[Heir[name], "old_mtu"] = size
+    }
+}
+
+# A bridge without an MTU of its own has the one that its hooks give to a port.
+function find_port_mtu(bridge,    commands, i) {
+    for (i = select_settings(File, bridge, "set-mtu", commands); i > 0; i--)
+        if (is_bridge_port(Setting[commands[i], "subject"], bridge)) return Setting[commands[i], "value"] + 0
+    return 0
+}
+
+# An heir keeps the MTU that its addresses had, and a new port must carry the jumbo frames of its bridge.
+function inherit_mtus(    found, count, i, name, ports) {
+    count = select_lines(File, "iface", found)
+    for (i = 1; i <= count; i++) {
+        name = Stanza[found[i], "name"]
+        if (Interface[name, "old_mtu"]) ensure_default_mtu(name, Interface[name, "old_mtu"])
+    }
+    count = select_settings(Wanted, "", "bridge-ports bond-slaves", found)
+    for (i = 1; i <= count; i++)
+        for (ports = Setting[found[i], "value"]; ports != ""; ports = drop_first_word(ports)) {
+            name = get_first_word(ports)
+            if (Node["pending", name] && find_upper_mtu(name) > 1500) ensure_default_mtu(name, find_upper_mtu(name))
         }
-        if (line !~ / (table|metric) / && sub(/^ (post-)?up ip (-6 )?route add default via /, " gateway ", line))
-            sub(/ dev .*/, " ", line)
-        return line
-    }
+}
+
+function find_upper_mtu(name) {
+    for (name = Interface[name, "upper"]; name != ""; name = Interface[name, "upper"])
+        if (find_final_mtu(name)) return find_final_mtu(name)
+    return 0
+}
+
+function ensure_default_mtu(name, size,    stanza) {
+    if (find_final_mtu(name)) return
+    stanza = find_stanza(File, name, "inet")
+    add_line(stanza ? stanza : append_stanza("iface " name " inet manual"), "\tmtu " size)
+}
+
+# --- awk/interfaces/edit_lines.awk
+# The elementary changes that the edits are made of. Those that alter a stanza
+# record its interface as changed.
+
+# Classic ifupdown brings interfaces up in file order and skips ports that do not
+# exist yet, so a new port goes before whatever stands on it.
+function create_stanza(name, text,    upper_line) {
+    upper_line = find_first_upper_line(name)
+    if (!upper_line) return append_stanza(text)
+    while (is_lead_in(Line[upper_line, "previous"])) upper_line = Line[upper_line, "previous"]
+    return insert_stanza_before(upper_line, text)
+}
+
+function find_first_upper_line(name,    lines, count, i, upper) {
+    count = select_lines(File, "auto iface", lines)
+    for (i = 1; i <= count; i++)
+        for (upper = Interface[name, "upper"]; upper != ""; upper = Interface[upper, "upper"])
+            if (has_word(Line[lines[i], "words"], upper)) return lines[i]
+    return 0
+}
+
+# Returns true for a line that introduces the stanza below it: an auto line or a comment.
+function is_lead_in(line) {
+    return Line[line, "keyword"] == "auto" || Line[line, "keyword"] ~ /^#/
+}
+
+# A new stanza comes with a blank line, which is below it here and above it in append_stanza.
+function insert_stanza_before(line, text,    stanza) {
+    stanza = insert_line(Line[line, "previous"], text)
+    insert_line(stanza, "")
+    return stanza
+}
+
+function append_stanza(text) {
+    append_line(File, "")
+    return append_line(File, text)
+}
+
+function delete_new_stanza(stanza) {
+    unlink_line(Line[stanza, Line[stanza, "next"] == File ? "previous" : "next"])
+    unlink_line(stanza)
+}
+
+# Adds at the top: the web interface takes comments at the end of a stanza for its description.
+function add_line(stanza, text,    previous) {
+    previous = Stanza[stanza, "last_added"] ? Stanza[stanza, "last_added"] : stanza
+    Stanza[stanza, "last_added"] = add_line_after(previous, text)
+}
+
+function add_line_after(previous, text) {
+    mark_changed(previous)
+    return insert_line(previous, text)
+}
+
+function rewrite_line(line, text) {
+    if (text != Line[line, "text"]) touch_line(line)
+    parse_line(line, text)
+}
+
+function delete_line(line) {
+    touch_line(line)
+    unlink_line(line)
+    if (Stanza[Line[line, "stanza"], "last_added"] == line) Stanza[Line[line, "stanza"], "last_added"] = 0
+}
+
+function touch_line(line) {
+    if (Line[line, "unclear"]) refuse_line(line)
+    mark_changed(line)
+}
+
+# Replaces the whole line of SETTING.
+function replace_setting(setting, text) {
+    if (is_whole_line(setting)) rewrite_line(Setting[setting, "line"], text)
+    else refuse_line(Setting[setting, "line"])
+}
+
+function delete_setting(setting) {
+    if (is_whole_line(setting)) delete_line(Setting[setting, "line"])
+    else refuse_line(Setting[setting, "line"])
+}
+
+# Replaces only the share that SETTING has in its line.
+function rewrite_setting(setting, text,    line, settings, count, i, whole) {
+    line = Setting[setting, "line"]
+    count = select_line_settings(line, settings)
+    for (i = 1; i <= count; i++) whole = whole (settings[i] == setting ? text : Setting[settings[i], "text"])
+    rewrite_line(line, whole)
+}
+
+# Returns true if nothing else that matters would be lost with the line of SETTING.
+function is_whole_line(setting) {
+    return Setting[setting, "rest"] == "" && is_alone_in_line(setting)
+}
+
+function is_alone_in_line(setting,    line, settings) {
+    line = Setting[setting, "line"]
+    return select_line_settings(line, settings) - count_in_scope(line, "neutral") == 1
+}
+
+function is_first_in_line(setting,    settings, i) {
+    select_line_settings(Setting[setting, "line"], settings)
+    for (i = 1; settings[i] != setting; i++)
+        if (Setting[settings[i], "scope"] != "neutral") return 0
+    return 1
+}
+
+function mark_changed(line) {
+    if (Line[line, "stanza"]) Interface[get_interface(line), "changed"] = 1
+}
+
+function is_file_edited(    line) {
+    for (line = Line[File, "next"]; line != File; line = Line[line, "next"])
+        if (Line[line, "text"] != Line[line, "original"] || Interface[get_interface(line), "changed"]) return 1
+    return 0
+}
+
+function refuse_line(line,    text) {
+    text = Line[line, is_added(line) ? "text" : "original"]
+    refuse(squeeze_spaces(text) (text ~ /\\[ \t\r\n]*$/ ? " \\" : ""))
+}
+
+function refuse(text) {
+    text = "unclear: " text
+    if (!index(Refusals "\n", text "\n")) Refusals = Refusals (Refusals == "" ? "" : "\n") text
+}
 '
 
 main "$@"

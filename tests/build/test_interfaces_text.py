@@ -8,7 +8,6 @@ from __future__ import annotations
 import functools
 import random
 import re
-import shutil
 import subprocess
 import tempfile
 from pathlib import Path
@@ -16,6 +15,7 @@ from typing import NamedTuple
 
 import pytest
 import workstation
+from awk_support import AWKS
 
 ONE = """\
 format = 1
@@ -29,7 +29,6 @@ gateway = "10.0.0.1"
 name = "pve1"
 address = "10.0.0.251/24"
 """
-AWKS = [name for name in ("mawk", "gawk", "original-awk", "busybox") if shutil.which(name)]
 LO = "auto lo\niface lo inet loopback\n"
 STATIC = "auto {0}\niface {0} inet static\n\taddress 10.0.0.251/24\n\tgateway 10.0.0.1\n"
 BRIDGE = STATIC.format("vmbr0") + "\tbridge-ports {}\n\tbridge-stp off\n\tbridge-fd 0\n"

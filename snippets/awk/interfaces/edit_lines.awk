@@ -96,6 +96,13 @@ function is_alone_in_line(setting,    line, settings) {
     return select_line_settings(line, settings) - count_in_scope(line, "neutral") == 1
 }
 
+function is_first_in_line(setting,    settings, i) {
+    select_line_settings(Setting[setting, "line"], settings)
+    for (i = 1; settings[i] != setting; i++)
+        if (Setting[settings[i], "scope"] != "neutral") return 0
+    return 1
+}
+
 function mark_changed(line) {
     if (Line[line, "stanza"]) Interface[get_interface(line), "changed"] = 1
 }
@@ -112,6 +119,6 @@ function refuse_line(line,    text) {
 }
 
 function refuse(text) {
-    text = "unclear: " text "\n"
-    if (!index(Refusals, text)) Refusals = Refusals text
+    text = "unclear: " text
+    if (!index(Refusals "\n", text "\n")) Refusals = Refusals (Refusals == "" ? "" : "\n") text
 }

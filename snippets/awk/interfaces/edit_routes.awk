@@ -42,13 +42,17 @@ function has_further_attributes(have, want,    rest) {
 
 function can_replace_router(have, want,    rest) {
     rest = Setting[have, "rest"]
+    # On a reload, an earlier command of the line could fail because its route exists, and skip this one.
+    if (!is_first_in_line(have)) return 0
     if (Setting[have, "value"] == "" || Setting[want, "value"] == "" || has_word(rest, "nexthop")) return 0
     if (has_word(Setting[want, "rest"], "onlink") && !has_word(rest, "onlink")) return 0
     return !has_metric(want) || find_word_after(rest, "metric") == find_word_after(Setting[want, "rest"], "metric")
 }
 
-# Leaves alone what comes before the word "via" or "gw": the destination could be the same address.
-function replace_router(command, router,    at) {
+# "ip route add" would fail while the old route exists. The destination could be the old router, so it is skipped.
+function replace_router(command, router,    words, at) {
+    split(skip_ip_options(drop_first_word(get_command_words(command))), words, " ")
+    if (get_first_word(get_command_words(command)) == "ip") command = replace_word(command, words[2], "replace")
     at = match(command, /[ \t\n](via|gw)[ \t\\]/)
     return substr(command, 1, at) replace_addresses(substr(command, at + 1), router)
 }

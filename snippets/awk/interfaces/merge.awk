@@ -51,8 +51,11 @@ function read_missing_command(command,    words) {
 
 # A line that no edit has touched comes out byte for byte.
 function print_result(is_joined,    line) {
-    printf "%s", Refusals
-    if (Refusals != "" && !is_joined) return
+    if (Refusals != "") {
+        printf "%s", Refusals
+        if (!is_joined) return
+        print ""
+    }
     for (line = Line[File, "next"]; line != File; line = Line[line, "next"])
         printf "%s\n", (is_joined ? format_logical_line(line) : Line[line, "text"])
 }

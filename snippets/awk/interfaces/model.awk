@@ -113,6 +113,15 @@ function select_options(file, stanza, keys, found,    settings, total, i, count)
     return count + 0
 }
 
+# Like select_settings, but only the options of this one stanza.
+function select_own_options(stanza, keys, found,    lines, total, i, count) {
+    total = select_body(stanza, lines)
+    for (i = 1; i <= total; i++)
+        if (Line[lines[i], "type"] == "option" && has_word(keys, Line[lines[i], "keyword"]))
+            found[++count] = get_last_setting(lines[i])
+    return count + 0
+}
+
 # Returns the first such stanza, or 0. If FAMILY is "", any will do.
 function find_stanza(file, label, family,    stanzas, count, i) {
     count = select_lines(file, "iface", stanzas)

@@ -9,7 +9,7 @@ function get_option_scope(key) {
 # These describe the device, and stay with it when its addresses move.
 function is_link_option(key) {
     return has_word("mtu hwaddress alias description media es-sys-mac", key) || key ~ /^[a-z]+-offload$/ ||
-        key ~ /^(bridge|mstpctl|bond|vlan|vxlan|veth|tunnel|vde2|batman|xfrm)-/ ||
+        key ~ /^(bridge|mstpctl|bond|vlan|vxlan|veth|tunnel|vde2|batman|xfrm|clagd)-/ ||
         key ~ /^(link|ethernet|hardware|offload|driver|wpa|wireless)-/
 }
 

@@ -1,11 +1,11 @@
 # ---------------------------------------------------------------------------
-# What classic ifupdown needs, which Proxmox VE 6 was installed with.
+# Support for classic ifupdown, the default of Proxmox VE 6.
 # CHAPTER classic {{ digest }}
 
 is_classic=$(type ifreload >/dev/null 2>&1 || echo yes)
 
-# need_brings_up KIND...: classic ifupdown leaves bridges, bonds, and VLANs that are not called PARENT.ID to scripts
-# of other packages. It passes over what none of them takes, and reports nothing.
+# need_brings_up KIND...: requires that classic ifupdown can create these kinds of interfaces. For bridges, bonds and
+# VLANs not called PARENT.ID it relies on scripts of other packages, and it silently skips an interface without them.
 need_brings_up() {
     if [ "$phase" = want ] || [ -z "$is_classic" ]; then return 0; fi
     for brought in "$@"; do
@@ -20,8 +20,8 @@ need_brings_up() {
     need {{ check("net.classic_state") }} {{ m("net.classic_state_do") }} test -n "$(ifquery --state 2>/dev/null)"
 }
 
-# need_last_stanza_reached: classic ifupdown stops at a command that fails, and does not count that interface as up
-# (do_interface in its main.c). IPv6 stands in a stanza after it.
+# need_last_stanza_reached: requires that classic ifupdown gets as far as the IPv6 stanza of each interface. It stops at
+# a command that fails in an earlier stanza, and does not count the interface as up (do_interface in its main.c).
 need_last_stanza_reached() {
     if [ "$phase" = want ] || [ -z "$is_classic" ]; then return 0; fi
     for taker in $(printf '%s\n' "$network_lacks" | sed -n 's/^ip address add [^ ]*:[^ ]* dev \([^ ]*\).*/\1/p' | sort -u); do

@@ -1,14 +1,14 @@
 # ---------------------------------------------------------------------------
-# What the kernel is told where a node routes between guests and the world.
+# Kernel settings and NAT rules of a node that routes for its guests.
 # CHAPTER routing {{ digest }}
 
-# want_command COMMAND...: "sysctl -w SETTING=1" or "iptables -t TABLE -A|-I CHAIN RULE..." is done. The network's
-# files see to it whenever the interface comes up.
+# want_command COMMAND...: ensures that "sysctl -w SETTING=1" or "iptables -t TABLE -A|-I CHAIN RULE..." is in effect.
+# The network configuration repeats the command whenever the interface comes up.
 want_command() {
     if [ "$phase" != want ]; then return 0; fi
-    # iptables itself says whether it has a rule.
+    # Turn the command into its test: iptables -C checks whether a rule exists.
     is_done=$(printf '%s\n' "$*" | sed 's/ -[AI] / -C /; s|^sysctl -w \(.*\)=1|grep -q -x 1 /proc/sys/\1|')
-    # shellcheck disable=SC2086 # a command is made of words
+    # shellcheck disable=SC2086 # the variable is a command with its arguments
     if $is_done 2>/dev/null; then is_done=yes; else is_done=''; fi
     if [ -n "$is_done" ]; then
         same "$*"

@@ -66,7 +66,7 @@ step_bridge() {
     need_commands brctl # they are installed
     on_change network # names the service to reload if one of the following files changes
     switch_network # the files say what is described, and all of it runs
-    need_name_servers # they do not come by a lease alone, which ends where the way out is described
+    need_name_servers # requires that the DNS servers do not come from DHCP
     # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
     expect --fault 'net.gateway|gateway=10.0.0.1' 'gateway 10.0.0.1 does not respond' \
         'gateway 10.0.0.1 responds' "$limit_network" \

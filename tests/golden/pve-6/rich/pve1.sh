@@ -73,7 +73,7 @@ step_bridge() {
     need_interface eno3 'bond0 vmbr0 vmbr50 vmbr1 vmbr10' # requires a wired NIC that only our bridges and bonds use
     need_interface eno1 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_interface eno2 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
-    # need_brings_up KIND...: classic ifupdown leaves bridges, bonds
+    # need_brings_up KIND...: requires that classic ifupdown can create these kinds of interfaces
     need_brings_up aware bond bridge
     need --fault 'net.takes_servers' 'nothing on this node would write the described DNS servers to /etc/resolv.conf' \
         'the described DNS servers will be written to /etc/resolv.conf' 'Install resolvconf (apt-get install resolvconf; on ALT resolvconf-ifupdown2), or add the servers to /etc/resolv.conf manually; then run the script again. resolvconf copies dns-nameservers from /etc/network/interfaces; openresolv does that only for interfaces without IPv6.' takes_nameservers 10.20.0.1 2001:db8:20::1
@@ -86,12 +86,11 @@ step_bridge() {
     need_commands iptables # they are installed
     on_change network # names the service to reload if one of the following files changes
     switch_network # the files say what is described, and all of it runs
-    need_leases_alone # no lease ends, or is waited for in vain, because of a described address beside it
+    need_leases_alone # requires that no interface gets a described address beside a DHCP lease
     # need_ipv6_on: whoever is to get an address of IPv6 has not turned it off
     need_ipv6_on
-    # need_last_stanza_reached: classic ifupdown stops at a command that fails
-    need_last_stanza_reached
-    # want_command COMMAND...: "sysctl -w SETTING=1" or "iptables -t TABLE -A|-I CHAIN RULE..." is done
+    need_last_stanza_reached # requires that classic ifupdown gets as far as the IPv6 stanza of each interface
+    # want_command COMMAND...
     want_command sysctl -w net/ipv4/ip_forward=1
     want_command iptables -t nat -A POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE
     want_command iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1
@@ -162,7 +161,7 @@ ip address add 10.10.10.1/24 dev vmbr10'
 
 # These lines of /etc/network/interfaces are described; all others stay.
 network_files() {
-    want_interfaces <<'END' # the file has these stanzas
+    want_interfaces <<'END' # ensures that /etc/network/interfaces has these stanzas
 auto eno3
 iface eno3 inet static
 	address 10.30.0.11/24

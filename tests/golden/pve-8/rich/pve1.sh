@@ -87,10 +87,10 @@ step_bridge() {
     need_commands iptables # they are installed
     on_change network # names the service to reload if one of the following files changes
     switch_network # the files say what is described, and all of it runs
-    need_leases_alone # no lease ends, or is waited for in vain, because of a described address beside it
+    need_leases_alone # requires that no interface gets a described address beside a DHCP lease
     # need_ipv6_on: whoever is to get an address of IPv6 has not turned it off
     need_ipv6_on
-    # want_command COMMAND...: "sysctl -w SETTING=1" or "iptables -t TABLE -A|-I CHAIN RULE..." is done
+    # want_command COMMAND...
     want_command sysctl -w net/ipv4/ip_forward=1
     want_command iptables -t nat -A POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE
     want_command iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1
@@ -161,7 +161,7 @@ ip address add 10.10.10.1/24 dev vmbr10'
 
 # These lines of /etc/network/interfaces are described; all others stay.
 network_files() {
-    want_interfaces <<'END' # the file has these stanzas
+    want_interfaces <<'END' # ensures that /etc/network/interfaces has these stanzas
 auto eno3
 iface eno3 inet static
 	address 10.30.0.11/24

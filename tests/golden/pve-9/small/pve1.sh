@@ -56,7 +56,7 @@ step_bridge() {
         'there are no pending network changes in /etc/network/interfaces.new' 'Apply or revert them in the web interface (Node > Network). Otherwise they would replace the described configuration at the next boot.' test ! -e /etc/network/interfaces.new
     on_change network # names the service to reload if one of the following files changes
     switch_network # the files say what is described, and all of it runs
-    need_name_servers # they do not come by a lease alone, which ends where the way out is described
+    need_name_servers # requires that the DNS servers do not come from DHCP
     # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
     expect --fault 'net.gateway|gateway=10.0.0.1' 'gateway 10.0.0.1 does not respond' \
         'gateway 10.0.0.1 responds' "$limit_network" \
@@ -80,7 +80,7 @@ ip -4 route add default via 10.0.0.1 dev vmbr0'
 
 # These lines of /etc/network/interfaces are described; all others stay.
 network_files() {
-    want_interfaces <<'END' # the file has these stanzas
+    want_interfaces <<'END' # ensures that /etc/network/interfaces has these stanzas
 auto vmbr0
 iface vmbr0 inet static
 	address 10.0.0.11/24

@@ -1,0 +1,81 @@
+# --- ifupdown only: reading /etc/network/interfaces
+
+# query_interfaces QUERY [FILE...]: prints the answer to a query (see awk/interfaces/queries.awk below). Without files,
+# it reads /etc/network/interfaces and the files that it includes.
+query_interfaces() {
+    if [ "$#" = 1 ]; then
+        # shellcheck disable=SC2046 # the patterns are to be expanded
+        set -- "$1" /etc/network/interfaces $(sourced_files)
+    fi
+    interfaces_query=$1
+    shift
+    run_interfaces_program "$awk_interfaces_queries" "Query=$interfaces_query" "$@"
+}
+
+# run_interfaces_program PROGRAM NAME=VALUE FILE...: runs an awk program on the model of those files that exist. The
+# file "-" is the standard input.
+run_interfaces_program() {
+    interfaces_program=$1 interfaces_setting=$2
+    shift 2
+    for interfaces_file in "$@"; do
+        shift
+        if [ -f "$interfaces_file" ] || [ "$interfaces_file" = - ]; then set -- "$@" "$interfaces_file"; fi
+    done
+    [ "$#" != 0 ] || return 0
+    awk -v "$interfaces_setting" -v Classic="${is_classic:-}" "$awk_common$awk_interfaces_model$interfaces_program" "$@"
+}
+
+# sourced_files: prints the patterns of the files that /etc/network/interfaces includes, up to five levels deep.
+sourced_files() {
+    source_patterns=/etc/network/interfaces
+    for _ in 1 2 3 4 5; do
+        # shellcheck disable=SC2086 # the patterns are to be expanded
+        source_patterns=$(query_interfaces sources $source_patterns)
+        [ -n "$source_patterns" ] || return 0
+        printf '%s\n' "$source_patterns"
+    done
+}
+
+# network_text: prints /etc/network/interfaces and the files that it includes, with continuation lines joined.
+network_text() {
+    query_interfaces text
+}
+
+# has_stanza INTERFACE [FILE...]: returns whether the files have a stanza for the interface.
+has_stanza() {
+    stanza_name=$1
+    shift
+    query_interfaces stanzas "$@" | cut -d ' ' -f 1 | grep -q -x -F -e "$stanza_name"
+}
+
+# interfaces_of_others: prints the interfaces that exist and have a stanza, but are not described.
+interfaces_of_others() {
+    for named in $(query_interfaces stanzas | cut -d ' ' -f 1 | sort -u); do
+        if [ -e "/sys/class/net/$named" ] && ! is_word "$named" "$network_interfaces"; then echo "$named"; fi
+    done
+}
+
+# stanzas_elsewhere: prints "FILE:LINE" for each stanza that an included file has for a described interface.
+stanzas_elsewhere() {
+    # shellcheck disable=SC2046 # the patterns are to be expanded
+    query_interfaces stanzas /dev/null $(sourced_files) | while read -r named place; do
+        if is_word "$named" "$network_interfaces"; then printf '%s\n' "$place"; fi
+    done
+}
+
+# what_boots: prints the addresses and ports that the files bring up at boot, in the format of what_runs.
+what_boots() {
+    query_interfaces boot
+}
+
+# files_of NIC HEIR: prints the commands in hooks that run a program which we do not know. If such a command names the
+# NIC, it could mean either the device or its address.
+files_of() {
+    query_interfaces unknown-commands | prefix_lines 'a command of the interface:'
+}
+
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_interfaces_model={{ awk("interfaces/model", "interfaces/options", "interfaces/parse", "interfaces/ports") }}
+
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_interfaces_queries={{ awk("interfaces/queries") }}
