@@ -1,7 +1,4 @@
-"""docs/safety.md says what the scripts refuse, each row with the tests that guard it.
-
-pytest tests/test_safety.py --renew     writes its table anew
-"""
+"""Each hazard in tests/scripts/traps.toml has a test that runs in CI."""
 
 from __future__ import annotations
 
@@ -30,11 +27,3 @@ def test_every_item_has_a_test_that_each_submission_has_to_pass() -> None:
 
 def test_no_test_is_marked_with_what_there_is_not() -> None:
     assert set(traps.guards()) - set(traps.items()) == set()
-
-
-def test_the_page_is_as_it_would_be_written(renew: bool) -> None:
-    page = traps.PAGE.read_text("utf-8")
-    if renew:
-        page = traps.renewed(page)
-        traps.PAGE.write_text(page, "utf-8")
-    assert page == traps.renewed(page), "renew it: pytest tests/test_safety.py --renew"

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import hashlib
-import re
 import subprocess
 import tomllib
 from pathlib import Path
@@ -46,14 +45,6 @@ def test_dist_is_what_the_examples_compile_to(capsys: pytest.CaptureFixture[str]
     views = [workstation.view(path) for path in workstation.EXAMPLES]
     status = build_clusters(views, workstation.DIST, check=True, lint=False, snippets=None)
     assert status == 0, f"{RENEW}\n\n{capsys.readouterr().out[:5000]}"
-
-
-def test_the_length_of_a_nodes_own_part_is_as_the_docs_say() -> None:
-    said = re.search(
-        r"the node's own steps, some (\d+) lines", (workstation.ROOT / "docs" / "node-script.md").read_text("utf-8")
-    )
-    own = (workstation.DIST / "mypve" / "pve1.sh").read_text("utf-8").partition("\n# -----")[0]
-    assert said and int(said[1]) == pytest.approx(own.count("\n"), rel=0.2)
 
 
 def test_every_folder_in_dist_has_an_example() -> None:

@@ -1,17 +1,14 @@
-"""The table of what a node script refuses: traps.toml, and the tests that are marked with its items."""
+"""The hazards in traps.toml, and the tests that are marked as guarding them."""
 
 from __future__ import annotations
 
 import ast
 import functools
-import re
 import tomllib
 from collections import defaultdict
 from pathlib import Path
 
 HERE = Path(__file__).parent
-PAGE = HERE.parents[1] / "docs" / "safety.md"
-BEGIN, END = "<!-- refusals: begin -->\n", "<!-- refusals: end -->\n"
 
 
 def items() -> dict[str, dict[str, str]]:
@@ -51,24 +48,3 @@ def of_each_submission() -> set[str]:
     return {
         test for test, marks in _tests().items() for mark in marks if ast.unparse(mark).startswith("pytest.mark.ci")
     }
-
-
-def table() -> str:
-    """The tables of the page, one for each group."""
-    lines: list[str] = []
-    for letter, headline in _data()["groups"].items():
-        lines += [f"### {headline}", "", "| | What goes wrong | What our script does |", "|---|---|---|"]
-        for name, item in items().items():
-            if re.sub(r"\d+$", "", name) == letter:
-                lines.append(f"| {name} | {item['wrong']} | {item['ours']} |")
-        lines.append("")
-    return "\n".join(lines)
-
-
-def renewed(page: str) -> str:
-    """The page with its table as it is to be; ValueError where its two lines of begin and end are missing."""
-    head, begin, rest = page.partition(BEGIN)
-    _, end, tail = rest.partition(END)
-    if not begin or not end:
-        raise ValueError(f"{PAGE} has no lines {BEGIN}{END}")
-    return f"{head}{begin}\n{table()}\n{end}{tail}"
