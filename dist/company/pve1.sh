@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5e4f85d0ff72691b3ac6543899dcdd8faa682f790e5646b366137830f798b3a8'
+digest='9e46338b2e418d42354b361e892539663c491dc34b9190297b8511deeba462bf'
 # Sets up node pve1 of the Proxmox VE cluster company: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -155,7 +155,7 @@ step_bridge() {
         'there are no pending network changes in /etc/network/interfaces.new' 'Apply or revert them in the web interface (Node > Network). Otherwise they would replace the described configuration at the next boot.' test ! -e /etc/network/interfaces.new
     need_free bond0 'bond0 vmbr0' # requires that NAME is a port of no bridge or bond except UPPERS
     on_change network # names the service to reload if one of the following files changes
-    switch_network # the files say what is described, and all of it runs
+    switch_network # ensures that the network files and the running network match the description
     expect_bond_ports # fails verify if a bond port has no link
     # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
     expect --fault 'net.gateway|gateway=10.0.0.1' 'gateway 10.0.0.1 does not respond' \
@@ -1930,7 +1930,7 @@ cluster_values() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 952dee59dac77603de3d8ea2bd9ced93947b3762257faabd4140259e689a197d
+# RUNTIME 0.3.0 ifupdown2 fa4a18ee374a2a8ad80b837f4a52984fe0255387c86a82f28ac824874419b81f
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1938,7 +1938,7 @@ cluster_values() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 44138a452fe18caf1c9db19a8481f498f75604cf8012382b29102f43209c9e85
+# HANDS 6589028fc0d073f15f7e347abd16f2bf2369c218a930cfc95b6be565ee35a83b
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -1989,7 +1989,7 @@ begin_changes() {
     printf '\n# %s %s %s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$node" "$call${overwrite:+ --overwrite}" >&8
     # A run that includes the step "bridge" cancels a network change that is scheduled for the next boot.
     if [ -e "$switch/is-for-reboot" ] && comes_to bridge; then
-        end_switch
+        end_network_change
         remark 'The network change that an earlier run scheduled for the next boot is cancelled.'
     fi
     open_store
@@ -2065,7 +2065,7 @@ open_store() {
 # tidy: removes the temporary files of this run, or of a killed one.
 tidy() {
     # Before the log is open they may belong to another run. During a network change paths-before.new is still needed.
-    if [ -z "$log" ] || [ "$undo" = end_switch ]; then return 0; fi
+    if [ -z "$log" ] || [ "$undo" = end_network_change ]; then return 0; fi
     while read -r _ _ _ listed; do
         left=$(beside "$listed")
         rm -f "$left" "$left.pub" # ssh-keygen creates the .pub file
@@ -2363,67 +2363,68 @@ make_certificate() {
     run pveproxy systemctl try-restart pveproxy
 }
 
-# --- The switch of the network
+# --- Network change: the transaction
 
-# It is a transaction, and systemd supervises it. The unit pvegen-switch runs network_try, which brings up the new
-# network and tests it. However that ends, systemd then runs network_back, which brings back the old network unless the
-# new one was kept. After a power cut the unit pvegen-switch-boot does so, before the network starts.
+# systemd supervises the transaction. The unit pvegen-switch runs try_new_network, which brings up the new network and
+# tests it. However that ends, systemd then runs revert_network, which restores the old network unless the new one was
+# kept. After a power cut, the unit pvegen-switch-boot restores the old files before the network starts.
 
-# All of it is in this folder:
-#   is-...       says how far it is: is-for-now or is-for-reboot, then is-trying, then is-kept or is-restored
-#   old/ new/    the network's files before and after; "paths" lists them
-#   before       what ran before, as commands that would make it so
-#   state        what is described, in the same form; empty in a rollback
-#   carried      what ran before and has to run afterwards, too, though it is not described
-#   filters      the firewall before
-#   behind       routes of other interfaces into a network that one of ours is in, too
-#   must-answer  whom the new network must reach
-#   manual       is there if a person has to confirm the new network; "confirmed" once that is done
-#   missing      what the new network lacked at its last test; "not-back": what the old one lacked once it was back
+# The directory $switch holds the whole state of the transaction:
+#   is-...       the stage: is-for-now or is-for-reboot, then is-trying, then is-kept or is-restored
+#   old/ new/    the network files before and after; "paths" lists them
+#   before       the running network before the change, as state lines
+#   state        the described network, as state lines; empty in a rollback
+#   carried      undescribed state lines that must still be in effect afterwards
+#   filters      the firewall rules before the change
+#   behind       routes of undescribed interfaces to a network that a described one is in too
+#   must-answer  the addresses that the new network must reach
+#   manual       exists if the administrator has to confirm the new network; "confirmed" exists once that is done
+#   missing      what the new network lacked at its last test
+#   not-back     what the old network lacked after it was restored
 switch=/etc/pvegen-switch
 
-# switch_over: tries the described network (in a rollback: the original one). False if it is not kept.
+# switch_over: changes to the described network, or in a rollback to the original one. Fails if that is not kept.
 switch_over() {
-    undo=end_switch
+    undo=end_network_change
     admin=$(administrator)
-    test_seconds=$(time_for_test)
-    prepare_switch "$admin" "$test_seconds"
-    if [ "$activate" = reboot ]; then finish_before_boot "$test_seconds"; fi # this ends the run
-    # The login over this very network may die, now or later: that must not stop us.
+    test_seconds=$(print_test_seconds)
+    prepare_network_change "$admin" "$test_seconds"
+    if [ "$activate" = reboot ]; then end_until_reboot "$test_seconds"; fi # this ends the run
+    # The login may be cut off by the network change, now or later. That must not end the run.
     trap '' HUP
-    announce_switch "$admin" "$test_seconds"
-    await_switch
-    tell_switch "$test_seconds" # unless the new network is kept, an apply stops here
+    announce_network_change "$admin" "$test_seconds"
+    await_network_change
+    report_network_change "$test_seconds" # unless the new network is kept, an apply stops here
     switch_status=$?
-    end_switch
+    end_network_change
     return "$switch_status"
 }
 
-# await_switch: has systemd run the switch, unless it does already, and waits until it is kept or taken back.
-await_switch() {
-    # If the unit ends without is-kept or is-restored, network_back was killed. A new start runs only network_back.
+# await_network_change: starts the unit, unless it is running, and waits until the new network is kept or reverted.
+await_network_change() {
+    # If the unit ends without is-kept or is-restored, revert_network was killed. Starting it again repeats that.
     for starts_left in 5 4 3 2 1 0; do
         while systemctl is-active pvegen-switch | grep -q -x -E -e 'active|(de)?activating'; do sleep 0.2; done
         if [ -e "$switch/is-kept" ] || [ -e "$switch/is-restored" ]; then return 0; fi
-        # On a disk that has turned read-only no file can say how the switch ends: another start is in vain.
+        # On a disk that has become read-only the result cannot be recorded, so another start would not help.
         if [ "$starts_left" = 0 ] || [ ! -w "$switch" ]; then break; fi
         within "$limit_unit" systemctl start pvegen-switch 8>&- 9>&- 2>"$switch/refusal" || break
     done
-    # systemd has failed us: the old network comes back from here.
-    if [ -w "$switch" ]; then network_back >>"$switch/log" 2>&1; fi
+    # systemd could not run the unit, so this process restores the old network itself.
+    if [ -w "$switch" ]; then revert_network >>"$switch/log" 2>&1; fi
 }
 
-# end_switch: takes back a new network that is still being tried, and removes the folder and the units.
-end_switch() {
+# end_network_change: reverts a new network that is still being tested, and removes the directory and the units.
+end_network_change() {
     undo=''
     systemctl stop pvegen-switch 2>/dev/null
-    if [ -e "$switch/is-trying" ]; then await_switch; fi
+    if [ -e "$switch/is-trying" ]; then await_network_change; fi
     if [ -e "$switch/is-kept" ]; then
-        keep_new_network
+        record_new_network
     elif [ -e "$state_dir/paths-before.new" ]; then
         mv "$state_dir/paths-before.new" "$state_dir/paths"
     fi
-    # The marks and the units go first: if we are killed then, nothing acts on the rest.
+    # The stage marker and the units go first. If the run is killed after that, nothing acts on the remaining files.
     rm -rf "$switch"/is-* /etc/systemd/system/pvegen-switch* /etc/systemd/system/*/pvegen-switch*
     rm -rf "$switch"
     systemctl daemon-reload
@@ -2431,8 +2432,8 @@ end_switch() {
     tidy
 }
 
-# keep_new_network: copies the files of a network that has passed its test into written/, if the store lists them.
-keep_new_network() {
+# record_new_network: copies the files of a network that has passed its test into written/, if the store lists them.
+record_new_network() {
     rm -f "$state_dir/paths-before.new"
     while read -r path; do
         if [ -e "$switch/new$path" ] && is_listed_for "$path" "$switch/new$path"; then
@@ -2443,35 +2444,35 @@ keep_new_network() {
     if [ -e "$switch/resolv.first" ]; then mv -f "$switch/resolv.first" /etc/resolv.conf; fi # see roll_back_network
 }
 
-# end_earlier_switch: brings the switch of a run that is gone to its end, before anything else is done.
+# end_earlier_switch: finishes a network change that an earlier run left behind, before anything else is done.
 end_earlier_switch() {
-    # Scripts up to 0.2.0 kept a copy of themselves here, which ends their switch.
+    # Scripts up to 0.2.0 kept a copy of themselves here, which finishes their network change.
     for earlier in /var/lib/pvegen/*/network/script.sh; do
         if [ ! -e "$earlier" ]; then continue; fi
         /bin/sh "$earlier" network-settle || refuse "a script from an earlier pvegen version is changing the network; see ${earlier%/*}/log"
     done
-    rm -f /run/pvegen/output.* # what "run" leaves if it is killed
+    rm -f /run/pvegen/output.* # left behind if "run" was killed
     if [ -e "$switch/is-for-reboot" ]; then
         # It stays for now: once the requirements are met, begin_changes may cancel it.
         if waits_for_boot; then refuse 'the new network starts at the next boot: reboot, then run apply again. To replace it with another configuration, build and apply a new script before the reboot'; fi
     elif [ -e "$switch" ]; then
-        say_switch
+        report_earlier_network_change
         if [ -e "$switch/is-trying" ]; then
-            await_switch
-            say_switch
+            await_network_change
+            report_earlier_network_change
         fi
-        end_switch
+        end_network_change
     fi
 }
 
-# confirm_switch: keeps the new network, for the administrator has logged in over it and says so.
+# confirm_switch: keeps the new network, because the administrator has logged in over it and confirmed it.
 confirm_switch() {
-    # With no network on trial this call may confirm a firewall, if the script has one. That ends the run.
+    # If no network is being tested, the command may confirm a firewall instead. That ends the run.
     if [ ! -e "$switch/is-trying" ] && command -v keep_firewall >/dev/null; then keep_firewall; fi
     begin_call bridge
     # The file is renamed to is-kept or is-restored, and soon removed. Held open, it still shows its last name.
     { command exec 7<"$switch/is-trying"; } 2>/dev/null || end_call 1 'no network change is waiting for confirmation'
-    if [ -s "$switch/missing" ]; then say "$(why_not_kept)"; fi
+    if [ -s "$switch/missing" ]; then say "$(print_revert_reason)"; fi
     touch "$switch/confirmed" 2>/dev/null
     while [ -e "$switch/is-trying" ] && systemctl is-active pvegen-switch >/dev/null; do sleep 0.2; done
     case $(readlink "/proc/$$/fd/7") in
@@ -2480,17 +2481,17 @@ confirm_switch() {
     esac
 }
 
-# keep_resolver first|last: copies /etc/resolv.conf into the store: "first" before our change, "last" after it. The
-# programs that bring up the network replace that file, and what somebody had written there would be lost.
+# keep_resolver first|last: copies /etc/resolv.conf into the store, "first" before our change and "last" after it. The
+# programs that bring up the network replace that file, so manual entries in it would be lost.
 keep_resolver() {
     if [ ! -f /etc/resolv.conf ] || [ -L /etc/resolv.conf ]; then return 0; fi
-    # If it is still as our last change left it, it is no original.
+    # A file that is still as our last change left it is not an original.
     if [ "$1" = first ] && cmp -s "$state_dir/resolv.last" /etc/resolv.conf; then return 0; fi
     cp -a /etc/resolv.conf "$state_dir/resolv.$1" || cannot_write
 }
 
-# roll_back_network PATHS: switches to the original files; false where the network stays as it is. It is all of them or
-# none: with half of them two interfaces would have one address.
+# roll_back_network PATHS: changes to the original network files, and fails if the network stays as it is. It restores
+# all of the files or none: with only some of them, two interfaces could have the same address.
 roll_back_network() {
     for path in $1; do
         if [ -d "$path" ] || is_first "$path"; then continue; fi
@@ -2499,36 +2500,36 @@ roll_back_network() {
             tell_left "$path"
             return 1
         fi
-        first_text=$(cat "$state_dir/first$path" 2>/dev/null && printf x) # the x keeps line ends at its end
+        first_text=$(cat "$state_dir/first$path" 2>/dev/null && printf x) # the x preserves trailing newlines
         stage "$path" "${first_text%x}"
     done
-    if [ ! -e "$switch" ]; then return 0; fi # "stage" makes the folder: without it no file differs from its original
-    can_switch_back || return 1
+    if [ ! -e "$switch" ]; then return 0; fi # "stage" has not created it: no file differs from its original
+    can_roll_back_network || return 1
     resolver=$(resolver_after_rollback)
     if [ -n "$resolver" ]; then cp -a "$resolver" "$switch/resolv.first" || cannot_write "$switch"; fi
     switch_over || return 1
     changed 'running network' 'restored'
 }
 
-# --- What a switch needs is written before it begins
+# --- Network change: preparing the transaction
 
-# prepare_switch ADMIN SECONDS: writes all that is needed later, while there is room and the network works. ADMIN is
-# the address from which somebody is logged in; the new network has SECONDS to pass its test.
-prepare_switch() {
+# prepare_network_change LOGIN-ADDRESS SECONDS: writes everything that the transaction needs later, while there is disk
+# space and the network works. The new network has SECONDS to pass its test.
+prepare_network_change() {
     (umask 077 && mkdir -p "$switch") || cannot_write "$switch"
-    # systemd runs a copy of this script. It has to be the very one that was checked at the start.
+    # systemd runs a copy of this script. It must be the same one that was checked at the start.
     cp "$script_file" "$switch/script.sh" || cannot_write "$switch"
     [ "$(sed 2d "$switch/script.sh" | sha256sum)" = "$digest  -" ] ||
         stop "$script_file was changed or removed while it was running" 'The network was not changed. Run the script again.'
     (cd "$switch" && touch paths state before log) || cannot_write "$switch"
     if [ "$confirm" = manual ]; then touch "$switch/manual" || cannot_write "$switch"; fi
-    keep_old_network
+    save_old_network
     if [ "$call" = apply ]; then
         keep_resolver first
         printf '%s\n' "$network_state" >"$switch/state" || cannot_write "$switch"
-        stage_described_files # calls stage_file for each that differs
+        stage_described_files # calls stage_file for each file that differs
     fi
-    carried >"$switch/carried" || cannot_write "$switch"
+    print_carried_state >"$switch/carried" || cannot_write "$switch"
     who_answers "$1" >"$switch/must-answer" || cannot_write "$switch"
     write_units "$2" || stop 'cannot enable the unit that would restore the old network at the next boot' 'The network was not changed. See: systemctl status; df -h /etc /run /var/lib'
     flush_all || cannot_write "$switch"
@@ -2536,34 +2537,34 @@ prepare_switch() {
     flush_all
 }
 
-# keep_old_network: writes down how the network is now, for the way back.
-keep_old_network() {
+# save_old_network: records the present network, so that it can be restored.
+save_old_network() {
     network_text >"$switch/old-text" || cannot_write "$switch"
     if [ -e /etc/resolv.conf ]; then cp -a /etc/resolv.conf "$switch" || cannot_write "$switch"; fi
-    # If the new network is not kept, the store gets this list back. The copy has its name only when it is whole.
+    # If the new network is not kept, the store gets this list back. The copy is renamed once it is complete.
     cp "$state_dir/paths" "$state_dir/copy.new" || cannot_write
     mv "$state_dir/copy.new" "$state_dir/paths-before.new" || cannot_write
-    all_that_runs >"$switch/before" || cannot_write "$switch"
-    filters_now >"$switch/filters" || cannot_write "$switch"
-    routes_behind "$network_interfaces" >"$switch/behind" || cannot_write "$switch"
-    # A rollback is to bring back the state before our first switch.
-    if is_first_switch; then
+    print_restorable_state >"$switch/before" || cannot_write "$switch"
+    print_firewall_rules >"$switch/filters" || cannot_write "$switch"
+    print_shadowed_routes "$network_interfaces" >"$switch/behind" || cannot_write "$switch"
+    # A rollback restores the state from before our first network change.
+    if is_first_network_change; then
         sed -n -E 's/^ip link set ([^ ]* (down|mtu .*))$/\1/p' "$switch/before" >"$state_dir/links" || cannot_write
-        # The whole state goes to /run: like settings that were made by hand, it is to end with the next boot.
+        # The complete state goes to /run: like manual settings, it must not outlast the next boot.
         cp "$switch/before" "/run/pvegen/$cluster.ran" || cannot_write /run/pvegen
     fi
-    # A boot brings up only what files say: there is nothing else to carry over or to bring back.
+    # A boot brings up only what the files configure, so there is nothing to carry over or restore.
     if [ "$activate" = reboot ]; then true >"$switch/before"; fi
 }
 
 # stage_file PATH CONTENT [edited]: keeps the original for a rollback, and stages the new content.
 stage_file() {
     keep "$@"
-    if [ ! -d "${1%/*}" ]; then keep "${1%/*}" ''; fi # a rollback is to remove the new directory, too
+    if [ ! -d "${1%/*}" ]; then keep "${1%/*}" ''; fi # a rollback must remove the new directory too
     stage "$1" "$2"
 }
 
-# stage PATH CONTENT: puts the file into old/, and with this content into new/. Without content the switch removes it.
+# stage PATH CONTENT: copies the file into old/, and writes the content into new/. Empty content removes the file.
 stage() {
     (umask 077 && mkdir -p "$switch/old${1%/*}" "$switch/new${1%/*}") || cannot_write "$switch"
     printf '%s\n' "$1" >>"$switch/paths" || cannot_write "$switch"
@@ -2577,12 +2578,12 @@ stage() {
     fi
 }
 
-# write_units SECONDS: writes the two units. The limit is RuntimeMaxSec, not a timeout of the start: up to systemd 232
-# a start that fails runs no ExecStopPost. network-back is there twice, in case it is killed once.
+# write_units SECONDS: writes the two units. The time limit is RuntimeMaxSec and not a start timeout, because up to
+# systemd 232 a failed start runs no ExecStopPost. network-back is listed twice, in case it is killed once.
 write_units() {
     cat >/etc/systemd/system/pvegen-switch.service <<END || return 1
 [Unit]
-Description=The switch of the network that pvegen began
+Description=pvegen network change
 [Service]
 ExecStart=/bin/sh $switch/script.sh network-try
 RuntimeMaxSec=$1
@@ -2592,7 +2593,7 @@ TimeoutStopSec=300
 END
     cat >/etc/systemd/system/pvegen-switch-boot.service <<END || return 1
 [Unit]
-Description=What is left of the switch of the network that pvegen began
+Description=Pending or interrupted pvegen network change
 DefaultDependencies=no
 After=local-fs.target
 Before=network.service networking.service ifupdown2.networking.service
@@ -2603,71 +2604,71 @@ END
     ln -sf ../pvegen-switch-boot.service /etc/systemd/system/multi-user.target.wants/ && systemctl daemon-reload
 }
 
-# --- What systemd runs of a switch: it outlives the run, its terminal and the login
+# --- Network change: the part that systemd runs, which outlives the run, its terminal and the login
 
-# switch_part: does the part that systemd has called the script for. Its output goes to the log, if that can be written.
+# switch_part: runs the part of the network change that systemd has started the script for, with output to the log.
 switch_part() {
     if { true >>"$switch/log"; } 2>/dev/null; then exec >>"$switch/log" 2>&1; fi
     case $call in
-        network-try) network_try ;;
-        network-back) network_back ;;
+        network-try) try_new_network ;;
+        network-back) revert_network ;;
         *) network_boot ;;
     esac
 }
 
-# network_try: brings up the new network, and keeps it once it passes its test. systemd ends it when the time is over.
-network_try() {
+# try_new_network: brings up the new network, and keeps it once it passes its test. systemd enforces the time limit.
+try_new_network() {
     if [ -e "$switch/at-boot" ]; then
         rm "$switch/at-boot" # the boot brings it up: see network_boot
     else
-        # At a second start this fails, and network_back follows at once.
+        # At a second start this fails, and revert_network follows at once.
         mv "$switch/is-for-now" "$switch/is-trying" || exit 1
         flush "$switch/"
         bring_up new
         run_missing "$switch/carried"
     fi
-    misplaced=$(not_in_place new)
+    misplaced=$(print_misplaced_files new)
     if [ -n "$misplaced" ]; then
         printf '%s' "$misplaced" >"$switch/missing"
         exit 1
     fi
     until passes_test && mv "$switch/is-trying" "$switch/is-kept"; do sleep 1; done
-    # At a boot the test can pass while the network's service has yet to write the name servers.
+    # At boot, the test can pass before the network service has written the name servers.
     while systemctl is-active network networking ifupdown2.networking | grep -q -x activating; do sleep 0.2; done
     if [ -s "$switch/state" ]; then keep_resolver last; fi # only in an apply: a rollback leaves "state" empty
     flush_all
 }
 
-# passes_test: writes down what the new network lacks. True if a person has confirmed it, or if it lacks nothing and
-# nobody has to.
+# passes_test: records what the new network lacks. Returns true if the administrator has confirmed it, or if it lacks
+# nothing and needs no confirmation.
 passes_test() {
-    lacked=$(what_is_lacking)
+    lacked=$(print_test_failures)
     printf '%s' "$lacked" >"$switch/missing"
     if [ -e "$switch/confirmed" ]; then return 0; fi
     [ -z "$lacked" ] && [ ! -e "$switch/manual" ]
 }
 
-# network_back: brings back the old network: its files, what they bring up, and then all else that ran before.
-network_back() {
+# revert_network: restores the old network: its files, what they bring up, and then the rest of the old running state.
+revert_network() {
     if [ ! -e "$switch/is-trying" ]; then return 0; fi
     # While the node shuts down nothing can be started, and the next boot brings up the network.
     if [ "$(systemctl is-system-running)" != stopping ]; then
-        # On a disk that has turned read-only the old files cannot come back, but what ran before can.
+        # On a disk that has become read-only the old files cannot be restored, but the running state can.
         if [ -w "$switch" ]; then bring_up old; else clear_interfaces; fi
         # An interrupted start of the network may leave interfaces that no stop removes.
-        for made in $(made_by_switch); do logged ip link delete "$made"; done
+        for made in $(print_created_interfaces); do logged ip link delete "$made"; done
         run_missing "$switch/before"
-        not_running "$switch/before" >"$switch/not-back"
+        print_missing_state "$switch/before" >"$switch/not-back"
     fi
-    finish_way_back
+    finish_revert
 }
 
-# finish_way_back: puts the old files in their places, and marks the switch as taken back. If one of them does not get
-# there, the store keeps them, and people are told.
-finish_way_back() {
+# finish_revert: installs the old files, and marks the network change as reverted. If a file cannot be installed, the
+# old files are saved in the store and the administrator is told.
+finish_revert() {
     put_network old
     if ! cmp -s "$switch/resolv.conf" /etc/resolv.conf; then mv -f "$switch/resolv.conf" /etc/resolv.conf; fi
-    for path in $(not_in_place old); do
+    for path in $(print_misplaced_files old); do
         cp -aT "$switch/old" "$state_dir/old-network"
         printf '%s\n' "before the next boot, restore $path from $state_dir/old-network" >>"$switch/not-back"
     done
@@ -2675,11 +2676,11 @@ finish_way_back() {
     flush_all
 }
 
-# network_boot: runs at a boot, before the network starts. It takes back a switch that was cut short, and begins one
-# that waits for this boot, unless somebody has edited the network's files since.
+# network_boot: runs at boot, before the network starts. It reverts an interrupted network change, or begins one that
+# was waiting for this boot, unless the network files have been edited since.
 network_boot() {
     if [ -e "$switch/is-trying" ]; then
-        finish_way_back
+        finish_revert
     elif [ ! -e "$switch/is-for-reboot" ]; then
         return 0
     elif network_text | cmp -s - "$switch/old-text"; then
@@ -2693,71 +2694,72 @@ network_boot() {
     fi
 }
 
-# bring_up old|new: has that network run. Of two routes into one network the older one counts: so those that are to
-# stay behind ours are deleted for that time, and added again.
+# bring_up old|new: brings up this network. Of two routes to one network the kernel uses the older, so the routes that
+# must stay behind ours are deleted first and added again afterwards.
 bring_up() {
     sed 's/^/route del /' "$switch/behind" | ip -force -batch -
     change_network "$1"
-    repairs "$1" | sh -x # ip rule del; iptables-restore; nft -f
+    print_repair_commands "$1" | sh -x # ip rule del; iptables-restore; nft -f
     sed 's/^/route append /' "$switch/behind" | ip -force -batch -
 }
 
-# put_network old|new: puts these files in their places. Cut short, it can be done again.
+# put_network old|new: installs this set of files. It can be repeated after an interruption.
 put_network() {
     while read -r path; do
         new_file=$(beside "$path")
         if [ -e "$switch/$1$path" ]; then
             mkdir -p "${path%/*}"
-            # If the disk is too full for a copy, a hard link does: it needs no room.
+            # If the disk is too full for a copy, a hard link still works.
             if cp -a "$switch/$1$path" "$new_file" || ln -f "$switch/$1$path" "$new_file"; then
                 mv -f "$new_file" "$path"
             fi
         else
             rm -f "$path" "$new_file"
-            rmdir "${path%/*}" # an interface's folder goes with its last file
+            rmdir "${path%/*}" # an interface's directory is removed with its last file
         fi 2>/dev/null
     done <"$switch/paths"
     flush_all
 }
 
-# clear_interfaces: clears each of ours, and takes it down.
+# clear_interfaces: clears each described interface, and takes it down.
 clear_interfaces() {
     for interface in $network_interfaces; do clear_interface "$interface" down; done
 }
 
-# clear_interface NAME up|down: takes away its addresses, its routes, and its place in a bridge or bond.
+# clear_interface NAME up|down: removes its addresses and routes, and takes it out of its bridge or bond.
 clear_interface() {
     if [ ! -e "/sys/class/net/$1" ]; then return 0; fi
-    # ifupdown2 asks for no lease where a client still runs (_up in addons/dhcp.py).
+    # ifupdown2 requests no lease while a DHCP client is still running (_up in addons/dhcp.py).
     for client in "/run/dhclient.$1.pid" "/run/dhclient6.$1.pid"; do
         if [ -e "$client" ]; then logged dhclient -x -pf "$client" "$1"; fi
     done
     logged ip address flush "$1"
     logged ip link set "$1" nomaster "$2"
-    # IPv6 is turned off, which drops its routes; then it gets the default, because a former port has it off.
+    # Turning IPv6 off drops its routes. It then gets the default setting, because a former port has IPv6 off.
     sysctl -q -w "net/ipv6/conf/$1/disable_ipv6=1" 2>/dev/null
     sysctl -q -w "net/ipv6/conf/$1/disable_ipv6=$(sysctl -n -e net/ipv6/conf/default/disable_ipv6)" 2>/dev/null
 }
 
-# run_missing FILE: runs those of its commands that have something to do.
+# run_missing FILE: runs the commands that are needed to put the state lines in the file into effect.
 run_missing() {
-    # Three times, for a route may need one that comes after it.
+    # Three passes, because a route may depend on one that is listed after it.
     for _ in 1 2 3; do
-        # "add" fails where there is a route to the same place: a default route replaces it, others go behind it.
-        not_running "$1" | sed 's/ route add default / route replace default /; s/ route add / route append /' |
+        # "add" fails if the destination already has a route. A default route replaces that; others are appended.
+        print_missing_state "$1" | sed 's/ route add default / route replace default /; s/ route add / route append /' |
             while read -r line; do
-                # shellcheck disable=SC2086 # it is made of words
+                # shellcheck disable=SC2086 # the line is split into words on purpose
                 logged $line
             done
     done
 }
 
-# logged COMMAND...: shows it in the log of the switch, and runs it.
+# logged COMMAND...: writes the command to the log of the network change, and runs it.
 logged() {
     (set -x && "$@")
 }
 
-# in_own_unit COMMAND...: runs it for a minute at most. What it leaves running, as a client of DHCP, outlives our unit.
+# in_own_unit COMMAND...: runs the command for a minute at most, in a scope of its own. A daemon that it starts, such as
+# a DHCP client, then outlives our unit.
 in_own_unit() {
     logged timeout -k 5 60 systemd-run --quiet --scope "$@"
 }
@@ -3061,7 +3063,7 @@ interrupted() {
     trap '' HUP INT TERM
     tidy
     # The rollback may take a while, so report it right after Ctrl+C.
-    if [ "$undo" = end_switch ] && [ -e "$switch/is-trying" ]; then announce 'the old network is being restored; please wait'; fi
+    if [ "$undo" = end_network_change ] && [ -e "$switch/is-trying" ]; then announce 'the old network is being restored; please wait'; fi
     abort_run "$1" "INTERRUPTED in step $step; no file is partly written"
 }
 
@@ -4089,6 +4091,18 @@ package_older() {
     ! printf '%s\n' "$2" "${package_version#*:}" | tr - . | sort -c -V 2>/dev/null
 }
 
+# --- The login that started this run
+
+# administrator: prints the client address of the ssh login that started this run. Under sudo, only a parent
+# process still has SSH_CONNECTION.
+administrator() {
+    login=$$
+    while [ "${login:-0}" -gt 1 ]; do
+        tr '\0' '\n' <"/proc/$login/environ" | sed -n 's/^SSH_CONNECTION=\([0-9A-Fa-f:.]*\) .*/\1/p'
+        login=$(awk '$1 == "PPid:" { print $2 }' "/proc/$login/status")
+    done 2>/dev/null | head -n 1
+}
+
 # --- systemd units
 
 # look_at_unit UNIT: reads the unit's state into $unit, $unit_id, $unit_load, $unit_active, $unit_state and $unit_file.
@@ -4947,177 +4961,12 @@ awk_names='
     }
 '
 
-# --- The running network, as commands that would make it so
+# --- Network change: whether one is needed, and what its test requires
 
-# what_runs: prints links, addresses, rules, and routes of all tables. What makes itself is left out.
-what_runs() {
-    {
-        ip -d -o link show
-        ip -o address show
-        for family in -4 -6; do
-            echo "$family"
-            ip "$family" rule show
-            ip -o "$family" route show table all
-        done
-    } 2>/dev/null | awk '
-        /^-[46]$/ { family = $0; next }
-        { gsub(/[ \t\\]+/, " "); sub(/ rto_min lock/, " rto_min") }
-        family { if (is_made()) print_way(); next }
-        $2 ~ /:$/ { print_link(); next }
-        $4 !~ /^(127[.]|::1\/|fe80:)/ && !/ (temporary|mngtmpaddr|kernel_ra) / { print_address() }
-
-        # is_made: somebody has made this rule or route. As of the kernel ifupdown2 adds a gateway, too.
-        function is_made() {
-            if (/^(0|3276[67]): / || /\[l3mdev/ || / proto (ra|redirect)( |$)/) return 0
-            # Of their own routes of IPv6 old kernels do not say so.
-            if (family == "-6" && /^(local|multicast|anycast) | table local( |$)/) return 0
-            return /^default / || !/ proto kernel( |$)/
-        }
-        function print_way(    line, i) {
-            line = "ip " family ($1 ~ /^[0-9]+:$/ ? " rule add pref" : " route add")
-            for (i = 1; i <= NF; i++) {
-                if ($i ~ /^[0-9]+(sec|:)$/) sub(/[sec:]+$/, "", $i)
-                if ($i ~ /^(nhid|error|users|age)$/) i++
-                else if ($i !~ /^(linkdown|dead|(rt_)?offload|offload_failed|(rt_)?trap|.detached.)$/) line = line " " $i
-            }
-            print line
-        }
-        function print_link(    part, pair, i) {
-            split($2, part, /[@:]/)
-            print "ip link set", part[1], ($3 ~ /[<,]UP[,>]/ ? "up" : "down")
-            if ($3 ~ /PROMISC/) print "ip link set", part[1], "promisc on"
-            for (i = 4; i < NF; i++) {
-                pair = $i " " $(i + 1)
-                if (pair ~ /^(mtu|master|qlen) / && pair != "qlen 1000") print "ip link set", part[1], pair
-                if (pair ~ /^(vlan_filtering .|stp_state 1|ageing_time 0|mcast_snooping 0|mcast_querier 1)$/)
-                    print "ip link set", part[1], "type bridge", pair
-                if (pair == "bond mode") print "ip link set", part[1], "type bond mode", $(i + 2)
-                if (pair == "vlan protocol") print "ip link add", part[1], "link", part[2], "type vlan id", $(i + 4)
-            }
-        }
-        function print_address(    line, i) {
-            line = "ip address add " $4
-            for (i = 5; i < NF; i++) {
-                sub(/sec$/, "", $(i + 1))
-                if ($i ~ /^(peer|brd|metric|scope)$/ || $i ~ /_lft$/ && $(i + 1) != "forever")
-                    line = line " " $i " " $(i + 1)
-            }
-            print line, "dev", $2 ($3 == "inet6" ? " nodad" : "")
-        }'
-}
-
-# what_is_set: prints neighbours that somebody has entered, what turns the node into a router, and all settings of our
-# interfaces; "default" has what each interface begins with.
-what_is_set() {
-    {
-        ip neighbour show nud permanent
-        ip -4 neighbour show proxy
-        ip -6 neighbour show proxy
-        cd /proc/sys/net || return
-        # This one changes others with it, so it comes first (inet_forward_change in the kernel's devinet.c).
-        grep -H '' ipv[46]/conf/all/forwarding
-        for made in default $network_interfaces; do
-            grep -r '' "ipv4/conf/$made" "ipv6/conf/$made"
-        done
-        grep -H -v -x 0 ipv4/conf/*/rp_filter ipv[46]/conf/*/forwarding ipv[46]/conf/*/proxy_[an][rd]p
-    } 2>/dev/null | awk '
-        $2 == "dev" && $4 == "lladdr" {
-            print "ip neighbour replace", $1, "lladdr", $5, "dev", $3, "nud permanent"
-            next
-        }
-        $2 == "dev" && $4 == "proxy" { print "ip neighbour replace proxy", $1, "dev", $3; next }
-        # The kernel makes a secret by itself, and the MTU is set with the link.
-        /^ipv[46]\// && !/\/(mtu|stable_secret):/ && sub(/:/, "=") && !seen[$0]++ { print "sysctl -q -w net/" $0 }'
-}
-
-# missing [settings] <COMMANDS: prints those of the commands that have something to do; and one for each address that
-# a port has, or a link that is to be down and to have none; and for each rule that has another number as well.
-missing() {
-    {
-        what_runs
-        [ -z "${1:-}" ] || what_is_set
-        echo
-        cat
-    } | awk -v ours=" $network_interfaces " "$awk_names"'
-        $0 == "" { is_wanted = 1; next }
-        {
-            line = $0
-            name = interface()
-            # What need not be said; but what has no end is not there while it has one.
-            until = / valid_lft / ? " for a while" : ""
-            gsub(/ (brd|scope|proto|src|pref|metric|valid_lft|preferred_lft|expires) [^ ]+| (onlink|nodad)/, "")
-            $1 = $1
-        }
-        !is_wanted {
-            runs[$0 until]
-            exists[name]
-            if ($3 == "rule") rule[line] = $0
-            if ($2 == "address") has[name] = has[name, bare($4)] = $4
-            if (/ peer /) has_peer[name, bare($4)]
-            next
-        }
-        # With a peer an address has no network of its own; with another length it is of another one.
-        { is_there = ($0 in runs) || ($0 until) in runs || !/ peer / && (name, bare($4)) in has_peer }
-        # A command that adds a rule without a number gets the next free one each time (fib_default_rule_pref).
-        $3 == "rule" { is_there = line in rule; is_asked[line]; is_asked[$0] }
-        !is_there && $2 == "address" && (name, bare($4)) in has {
-            print "ip address del", has[name, bare($4)], "dev", name
-        }
-        !is_there && (name == "" || (name in exists) || $1 != "sysctl" && index(ours, " " name " ")) { print line }
-        $5 == "master" && ($4 in has) { print "ip address del", has[$4], "dev", $4 }
-        $5 == "down" && ($4 in has) { stale[$4] }
-        $2 == "address" { delete stale[name] }
-        END {
-            for (name in stale) print "ip address del", has[name], "dev", name
-            for (line in rule) if ((rule[line] in is_asked) && !(line in is_asked) && line !~ / proto /)
-                print renamed(line, "add", "del")
-        }'
-}
-
-# not_running FILE: prints those of its commands that have something to do, settings of the kernel among them.
-not_running() {
-    missing settings <"$1"
-}
-
-# routes_behind INTERFACES: prints the routes of others into a network that one of these is in, too. Of two such routes
-# the older one counts; these are the younger ones.
-routes_behind() {
-    ip -4 route show proto kernel | awk -v these=" $1 " -v ours=" $network_interfaces $1 " '
-        !seen[$1]++ && index(these, " " $3 " ") { is_first[$1] }
-        ($1 in is_first) && !index(ours, " " $3 " ") && !/ metric / { sub(/ linkdown/, ""); print $0, "proto kernel" }'
-}
-
-# network_runs: all that is described does; what does not is in $actual.
-network_runs() {
-    actual=$(printf '%s\n' "$network_state" | missing)
-    [ -z "$actual" ]
-}
-
-# answers ADDRESS [INTERFACE]: it answers to ping, or at least to the question for its hardware address: some gateways
-# do no more.
-answers() {
-    ping=ping
-    # Old systems have a command of its own for IPv6, new ones may not.
-    case $1 in *:*) ping=$(command -v ping6 || command -v ping) ;; *) ;; esac
-    if "$ping" -c 1 -w 3 ${2:+-I "$2"} "$1" >/dev/null 2>&1; then return 0; fi
-    # The kernel probes a stale entry after five seconds (delay_first_probe_time). All other commands try again anyway.
-    if [ "$call" = verify ] && has_neighbour_state 'DELAY|PROBE' "$@"; then
-        within 6 has_neighbour_state REACHABLE "$@"
-    fi
-    has_neighbour_state 'REACHABLE|PERMANENT' "$@"
-}
-
-# has_neighbour_state STATES ADDRESS [INTERFACE]: returns whether the neighbour entry is in one of the states "A|B".
-has_neighbour_state() {
-    ip neighbour show to "$2" ${3:+dev "$3"} | grep -q -E -e " ($1)"
-}
-
-# --- The switch of the network
-
-# switch_network: the files say what is described, and all of it runs.
+# switch_network: ensures that the network files and the running network match the description.
 switch_network() {
     if [ "$phase" = need ]; then
-        network_runs
+        is_network_as_described
         network_lacks=$actual
         own_now=$(getent ahosts "$node")
         own_now=${own_now%% *}
@@ -5126,12 +4975,14 @@ switch_network() {
         need_ports_stay
         if [ -n "$network_differs$network_lacks" ]; then
             need_nothing_lost
-            need_switchable
+            need_safe_network_change
         fi
         return 0
     fi
-    if [ "$call" != apply ] && [ -e "$switch" ]; then say_switch; fi
-    if [ -n "${servers_lack:-}" ]; then guests=''; fi # else they keep their network where only files are to change
+    if [ "$call" != apply ] && [ -e "$switch" ]; then report_earlier_network_change; fi
+    # If only the files differ and guests are connected, the files are written without a network change. That does not
+    # work for name servers, which take effect only through one.
+    if [ -n "${servers_lack:-}" ]; then guests=''; fi
     if [ -n "$network_lacks" ] || { is_word network "$network_differs" && [ -z "$guests" ]; }; then
         if [ "$call" != apply ]; then network_files; fi
         if [ "$call" != verify ]; then differs 'running network' 'apply it; systemd restores the old one unless the new one passes its test' "$network_lacks" switch_over; fi
@@ -5139,46 +4990,92 @@ switch_network() {
         network_files
     fi
     expect --fault 'net.runs' 'the running network differs from the description' \
-        'the running network is as described' "$limit_network" 'The commands above show what is missing. See: ip addr; ip route; bridge link. The original files are under /var/lib/pvegen.' network_runs
+        'the running network is as described' "$limit_network" 'The commands above show what is missing. See: ip addr; ip route; bridge link. The original files are under /var/lib/pvegen.' is_network_as_described
 }
 
-# need_switchable: no interface of others has a described address or VLAN, or a gateway; no guests lose their network.
-need_switchable() {
-    rivals=$({
-        # A rollback brings back another one.
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_conflicts='
+# --- awk/running/conflicts.awk
+# Prints the running state of undescribed interfaces that conflicts with the
+# description: a described address, a second default route, or a described VLAN.
+#
+# Variable Ours: the described interfaces.
+# Input: "described LINE" for each described state line, then "running LINE".
+
+BEGIN { HasDescribedGateway = DuplicateCount = 0 }
+
+{ parse_state_line(strip_tag($0), Item) }
+$1 == "described" { read_described(Item) }
+$1 == "running" { check_running(Item) }
+
+END { print_duplicate_addresses() }
+
+function read_described(item) {
+    record_described(item)
+    if (item["kind"] == "vlan") DescribedVlan[item["key"], item["value"]] = item["interface"]
+    if (item["is_gateway"] && item["family"] == "-4") HasDescribedGateway = 1
+}
+
+function check_running(item) {
+    if (item["kind"] == "vlan" && hides_described_vlan(item)) print item["text"]
+    if (has_word(Ours, item["interface"])) {
+        if (item["kind"] == "address") IsOnOurs[item["address"]] = 1
+    } else if (find_word_after(item["text"], "metric") + 0 > 0) {
+        return    # a fallback, which does not compete
+    } else if (item["kind"] == "address" && (item["address"] in Holder)) {
+        Duplicate[++DuplicateCount] = item["text"]
+    } else if (item["is_gateway"] && item["family"] == "-4" && HasDescribedGateway) {
+        print item["text"]
+    }
+}
+
+# The kernel hands tagged frames to the VLAN on a port, and then none of them
+# to the port'\''s bridge (__netif_receive_skb_core).
+function hides_described_vlan(item,    vlan) {
+    if (!(item["key"] in Upper)) return 0
+    vlan = Upper[item["key"]] SUBSEP item["value"]
+    return (vlan in DescribedVlan) && DescribedVlan[vlan] != item["interface"]
+}
+
+# If a described interface already shares the address, as in a full-mesh storage network, both may keep it.
+function print_duplicate_addresses(    i, item) {
+    for (i = 1; i <= DuplicateCount; i++) {
+        parse_state_line(Duplicate[i], item)
+        if (!(item["address"] in IsOnOurs)) print item["text"]
+    }
+}
+'
+
+# need_safe_network_change: requires that no undescribed interface has a described address or VLAN or a competing
+# default route, and that no guest would lose its network.
+need_safe_network_change() {
+    conflicts=$({
+        # A rollback restores another network than the described one.
         [ "$call" = rollback ] || printf '%s\n' "$network_state" | sed 's/^/described /'
-        what_runs
-    } | awk -v ours=" $network_interfaces " "$awk_names"'
-        $1 == "described" {
-            if ($3 == "address") is_described[bare($5)]
-            if ($6 == "master") above[$5] = $7
-            if ($9 == "vlan") stands[$7, $11] = $5
-            if ($0 ~ /-4 route add default/) leads_out = 1
-            next
-        }
-        # The kernel gives frames to the VLAN of a port, and none of them to its bridge (__netif_receive_skb_core).
-        $8 == "vlan" && ((above[$6], $10) in stands) && stands[above[$6], $10] != $4 { print }
-        index(ours, " " interface() " ") { is_home[$2 == "address" ? bare($4) : ""]; next }
-        / metric [1-9]| table / { next }
-        $2 == "address" && (bare($4) in is_described) { rival[$0] = bare($4) }
-        leads_out && /^ip -4 route add default / { print }
-        # Two interfaces that have it today may both keep it, as in a mesh of storages.
-        END { for (line in rival) if (!(rival[line] in is_home)) print line }')
-    [ -z "$rivals" ] || need_failed --fault 'net.rivals' 'an interface that is not in the description already has a described address, default route or VLAN' "$rivals -- The node would have both. If the description is correct, remove these from the running network and from its configuration (on the console, if your session uses them), or give the other route a higher metric (ifupdown2: metric 100 next to gateway; etcnet: metric 100 in ipv4route). Then run the script again."
+        print_running_state | sed 's/^/running /'
+    } | awk -v Ours="$network_interfaces" "$awk_common$awk_state_lines$awk_heirs$awk_conflicts")
+    [ -z "$conflicts" ] || need_failed --fault 'net.rivals' 'an interface that is not in the description already has a described address, default route or VLAN' "$conflicts -- The node would have both. If the description is correct, remove these from the running network and from its configuration (on the console, if your session uses them), or give the other route a higher metric (ifupdown2: metric 100 next to gateway; etcnet: metric 100 in ipv4route). Then run the script again."
     if [ "$call" = apply ] || [ "$call" = rollback ]; then
         need --fault 'switch.no_file' 'the network cannot be changed by a script that is read from a pipe' \
         'this script runs from a file' 'Save the script to a file, then run: sh FILE apply. A copy of that file applies the network, so that the change continues if your session drops.' test -f "$script_file"
     fi
-    # Whoever is on a bridge that goes down, or on a VLAN beside it (vmbr0v10), is not plugged in again by anybody.
-    guests=$(what_runs | sed -n -E 's/^ip link set ((tap|veth|fwpr|fwln)[^ ]*) master /\1 /p' | while read -r port bridge; do
-        if goes_down "${bridge%v[0-9]*}"; then printf '%s\n' "$port on $bridge"; fi
-    done)
+    guests=$(print_affected_guests)
     if [ -n "$network_lacks${servers_lack:-}" ] && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
         need_failed --fault "net.guests|guests=$guests" "the network change would disconnect guests: $guests" "The bridge goes down, and its guests are not reconnected. Migrate or shut down the guests first, or defer the change to the next boot: sh $again apply --activate reboot"
     fi
 }
 
-# need_ports_stay: no bridge or bond of others gets a port of ours at the next start. Without a change it is only said.
+# print_affected_guests: prints the guest ports on each bridge that goes down, or on one of its VLAN bridges (vmbr0v10).
+# Nothing reconnects them afterwards.
+print_affected_guests() {
+    print_running_state | sed -n -E 's/^ip link set ((tap|veth|fwpr|fwln)[^ ]*) master /\1 /p' |
+        while read -r port bridge; do
+            if goes_down "$bridge" || goes_down "${bridge%v[0-9]*}"; then printf '%s\n' "$port on $bridge"; fi
+        done
+}
+
+# need_ports_stay: requires that no undescribed bridge or bond would take a described port at the next start of the
+# network. If the network does not change, check and apply only warn.
 need_ports_stay() {
     for pair in $(what_boots | sed -n 's/^ip link set \([^ ]*\) master /\1:/p'); do
         port=${pair%:*} upper=${pair#*:}
@@ -5191,36 +5088,37 @@ need_ports_stay() {
     done
 }
 
-# can_switch_back: tells whether the requirements of a switch are met in a rollback, and names those that are not.
-can_switch_back() {
+# can_roll_back_network: returns whether a rollback may change the network, and reports the unmet requirements.
+can_roll_back_network() {
     phase=need network_lacks=all
     need_ports_stay
-    need_switchable
+    need_safe_network_change
     phase=want
     [ "$points_bad" = 0 ]
 }
 
-# is_first_switch: it is if the step has written no file yet; those for name servers need no switch, and do not count.
-is_first_switch() {
+# is_first_network_change: returns whether the step has written no network file yet. Name server files do not count,
+# because they are written without a network change.
+is_first_network_change() {
     ! sed '/resolv.conf$/d' "$state_dir/paths" | grep -q -e '^bridge '
 }
 
-# waits_for_boot: tells whether this is an apply that would not cancel the switch which is prepared for the next boot.
+# waits_for_boot: returns whether this is an apply that would not cancel the change prepared for the next boot.
 waits_for_boot() {
     if [ "$call" != apply ]; then return 1; fi
     ! comes_to bridge || grep -q -x -e "digest='$digest'" "$switch/script.sh"
 }
 
-# stage_described_files: has each file of the network that differs from the description get ready for the switch.
+# stage_described_files: stages each network file that differs from the description.
 stage_described_files() {
     stage=yes
     network_files
     stage=''
 }
 
-# time_for_test: prints the seconds that a new network has. A boot takes its time before there is one; and HA's
-# watchdog resets a node that lacks the cluster for a minute (watchdog-mux.c of pve-ha-manager).
-time_for_test() {
+# print_test_seconds: prints the time limit for the test of a new network. A boot needs extra time. The HA watchdog
+# resets a node that has lost the cluster for a minute (watchdog-mux.c in pve-ha-manager).
+print_test_seconds() {
     if [ "$activate" = reboot ]; then
         echo $((confirm_within + 60))
     elif [ -e /run/watchdog-mux.active ] && [ "$confirm_within" -gt 30 ]; then
@@ -5230,63 +5128,56 @@ time_for_test() {
     fi
 }
 
-# what_is_lacking: prints what is to run after the switch and does not; or else the first who must answer and does not.
-what_is_lacking() {
-    # Not settings of the kernel, nor links that are to be down: udev and others may change those at any time.
-    grep -h -v -e '^sysctl' -e ' down$' "$switch/state" "$switch/carried" | missing settings | grep . && return 0
+# print_test_failures: prints the state that the new network lacks, or else the first address that does not answer.
+print_test_failures() {
+    # Kernel settings and links that are to be down are not tested: udev and others may change them at any time.
+    grep -h -v -e '^sysctl' -e ' down$' "$switch/state" "$switch/carried" | filter_missing settings | grep . && return 0
     while read -r asked asked_on; do
         if ! answers "$asked" "$asked_on"; then printf '%s\n' "a response from $asked" && break; fi
     done <"$switch/must-answer"
 }
 
-# not_in_place old|new: prints the paths of the switch that do not have what these files have.
-not_in_place() {
+# print_misplaced_files old|new: prints the paths whose content differs from this set of staged files.
+print_misplaced_files() {
     while read -r path; do
         if ! cmp -s "$(existing "$switch/$1$path")" "$(existing "$path")"; then printf '%s\n' "$path"; fi
     done <"$switch/paths"
 }
 
-# made_by_switch: prints those of our interfaces that are there now, and were not before it.
-made_by_switch() {
+# print_created_interfaces: prints the described interfaces that did not exist before the network change.
+print_created_interfaces() {
     if [ ! -s "$switch/before" ]; then return 0; fi
     for made in $network_interfaces; do
         if [ -e "/sys/class/net/$made" ] && ! grep -q -F -e " set $made " "$switch/before"; then echo "$made"; fi
     done
 }
 
-# who_answers ADMIN: prints all described gateways, and of the other nodes, the administrator and today's gateway
-# those that answer now.
+# who_answers LOGIN-ADDRESS: prints the addresses that the new network must reach. These are the described
+# gateways, and whichever of the other nodes, the login address and the present gateway answer now.
 who_answers() {
     gateway_now=''
     sed -n 's/.* add default via \([^ ]*\) dev /\1 /p' "$switch/state" | grep . ||
         gateway_now=$(ip -4 route show default | awk 'NR == 1 { print $3 }')
-    # The first network may be another one, where nobody of today answers.
-    first_gateway=$(grep -r -s -h -o -E '(gateway|default via)[[:blank:]]+[0-9.]+' "$switch/new" | awk '{ print $NF; exit }')
-    if [ "$call" = rollback ] && [ -n "$first_gateway" ] && ! what_runs | grep -q -F "default via $first_gateway "; then
-        printf '%s\n' "$first_gateway"
-        return 0
+    # A rollback may return to another network, in which none of the present addresses answers.
+    if [ "$call" = rollback ]; then
+        first_gateway=$(print_configured_gateways "$switch/new" | grep -v -e : | head -n 1)
+        if [ -n "$first_gateway" ] && ! print_running_state | grep -q -F "default via $first_gateway "; then
+            printf '%s\n' "$first_gateway"
+            return 0
+        fi
     fi
     asked_too="$network_peers $1"
-    if [ "$activate" = reboot ]; then asked_too=''; fi # who answers today may be off at that boot
+    if [ "$activate" = reboot ]; then asked_too=''; fi # a host that answers now may be off at that boot
     for asked in $asked_too $gateway_now; do
         { if answers "$asked"; then printf '%s\n' "$asked"; fi; } &
     done
     wait
 }
 
-# administrator: prints the address of the login that this run descends from. Under sudo only a parent still has it.
-administrator() {
-    login=$$
-    while [ "${login:-0}" -gt 1 ]; do
-        tr '\0' '\n' <"/proc/$login/environ" | sed -n 's/^SSH_CONNECTION=\([0-9A-Fa-f:.]*\) .*/\1/p'
-        login=$(awk '$1 == "PPid:" { print $2 }' "/proc/$login/status")
-    done 2>/dev/null | head -n 1
-}
+# --- Network change: messages to the administrator
 
-# --- What is said of a switch of the network
-
-# announce_switch ADMIN SECONDS: says what people have to know before their network is switched.
-announce_switch() {
+# announce_network_change LOGIN-ADDRESS SECONDS: prints what the administrator must know before the network changes.
+announce_network_change() {
     if [ "$2" -lt "$confirm_within" ]; then announce 'HA is active, and its watchdog resets a node that loses the cluster for a minute. The new network therefore has only 30 s to pass its test. To allow more time, first run: systemctl stop pve-ha-lrm pve-ha-crm; start both again afterwards.'; fi
     if [ -n "$1" ] && ! grep -q -x -F -e "$1" "$switch/must-answer"; then
         announce "$1, from which you are logged in, does not respond to ping, so the test of the new network leaves it out."
@@ -5295,22 +5186,23 @@ announce_switch() {
     if [ "$confirm" = manual ]; then announce "The new network is being brought up. Log in again over it, and within $2 s run: sh $again confirm. Otherwise the old network is restored."; fi
 }
 
-# finish_before_boot SECONDS: ends a run whose later steps wait for the network of the next boot.
-finish_before_boot() {
+# end_until_reboot SECONDS: ends the run, because its remaining steps need the network of the next boot.
+end_until_reboot() {
     if [ "$confirm" = manual ]; then announce "Log in within $1 s of that boot, and run: sh $again confirm. Otherwise the old network is restored."; fi
     subtest_end
     out "1..$top"
     end 1 "The new network starts at the next boot; until then nothing changes. Reboot, then continue with the remaining steps: sh $again apply"
 }
 
-# tell_switch SECONDS: says how the switch has ended. Unless it is kept an apply stops, and a rollback gets false.
-tell_switch() {
+# report_network_change SECONDS: reports the result of the network change. If the new network was not kept, an apply
+# stops, and a rollback gets status 1.
+report_network_change() {
     if [ -e "$switch/is-for-now" ]; then
         stop 'systemd did not start the unit that applies the network' 'The network was not changed. See: systemctl status; df -h /etc /run /var/lib' "$(cat "$switch/refusal")"
     fi
     while IFS= read -r log_line; do note "$log_line"; done <"$switch/log"
     if [ ! -e "$switch/is-kept" ]; then
-        why=$(why_not_kept)
+        why=$(print_revert_reason)
         if [ "$call" = apply ]; then stop "the new network did not pass its test within $1 s; the old one is restored" "$why If a host did not respond, check the cable, the switch port, the VLAN and the gateway. To allow more time: --confirm-within SECONDS. To test it yourself from a new login: sh $again apply --confirm manual"; fi
         failed --fault "switch.not_first|seconds=$1" "the original network did not pass its test within $1 s, so the current one is kept" help "$why"
         return 1
@@ -5322,17 +5214,17 @@ tell_switch() {
     done <"$switch/paths"
 }
 
-# say_switch: says how an earlier run's switch has ended, or is going.
-say_switch() {
-    why=$(why_not_kept)
+# report_earlier_network_change: reports the result or the progress of a network change that an earlier run began.
+report_earlier_network_change() {
+    why=$(print_revert_reason)
     if [ -e "$switch/is-for-reboot" ]; then remark 'the new network starts at the next boot: reboot, then run apply again. To replace it with another configuration, build and apply a new script before the reboot'; fi
     if [ -e "$switch/is-kept" ]; then remark 'An earlier run changed the network: the new one passed its test and is kept.'; fi
     if [ -e "$switch/is-restored" ]; then remark "An earlier run tried to change the network: the old one is restored. $why"; fi
     if [ -e "$switch/is-trying" ]; then remark "An earlier run is still testing a new network: apply waits for the result, then continues. To keep the new network: sh $again confirm"; fi
 }
 
-# why_not_kept: prints what was missing last, as sentences.
-why_not_kept() {
+# print_revert_reason: prints what the last test found missing, and what the revert could not restore.
+print_revert_reason() {
     why='No error was found: the network was not confirmed in time, or the test was interrupted.'
     lacked=$(tr '\n' ';' <"$(existing "$switch/missing")")
     if [ -n "$lacked" ]; then why="Still missing at the end: ${lacked%;}."; fi
@@ -5341,19 +5233,516 @@ why_not_kept() {
     printf '%s\n' "$why"
 }
 
-# --- What hangs on an interface that gives its address to another one, or becomes a port
+# --- The running network
+# The functions here print "state lines": each is the command that creates one link attribute, address, route, rule or
+# kernel setting. $network_state holds the described network in the same format.
 
-# need_nothing_lost: all of it goes along with the address, or is refused by its name.
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+{
+    awk_state_lines='
+# --- awk/running/state_lines.awk
+# State lines. The running network, the described network and the difference
+# between the two share one format: each line is the command that creates one
+# piece of state. A line can therefore be compared, shown and executed.
+#
+#   kind       example
+#   link       ip link set eth0 mtu 9000       ip link set vmbr0 type bridge stp_state 1
+#   vlan       ip link add eth0.5 link eth0 type vlan id 5
+#   address    ip address add 10.0.0.5/24 brd 10.0.0.255 dev vmbr0
+#   route      ip -4 route add 10.8.0.0/16 via 10.0.0.2 dev vmbr0 metric 50
+#   rule       ip -4 rule add pref 100 from 10.9.0.0/16 lookup 77
+#   neighbour  ip neighbour replace 10.0.0.7 lladdr 02:00:00:00:00:07 dev vmbr0 nud permanent
+#   sysctl     sysctl -q -w net/ipv4/conf/vmbr0/proxy_arp=1
+#
+# parse_state_line() fills an item with these fields. Fields that do not apply are "".
+#
+#   text        the line
+#   kind        see above; "" for any other line
+#   interface   the interface that it belongs to; of a multipath route, the first one
+#   key, value  link: the attribute (up, down, mtu, master, ...) and its value
+#               vlan: the parent and the VLAN ID
+#               sysctl: the path below /proc/sys and its value
+#   address     address, neighbour: the address. route: the destination, or "default"
+#   cidr        address, route: the same with its prefix length
+#   family      route, rule: -4 or -6
+#   router, metric, table
+#               route: as written; table is "" for the main table
+#   is_gateway  true for a default route in the main table
+#   is_lease    true for an address or route with a limited lifetime
+#   is_dynamic  true for a lease, and for a route or rule that a daemon maintains
+
+function parse_state_line(text, item,    word) {
+    split("", item)
+    split(text, word, " ")
+    item["text"] = text
+    if (word[1] == "sysctl") {
+        parse_sysctl_item(word[4], item)
+    } else if (word[2] == "link") {
+        parse_link_item(word, item)
+    } else if (word[2] == "address" || word[2] == "neighbour") {
+        item["kind"] = word[2]
+        item["address"] = parse_address(word[4] == "proxy" ? word[5] : word[4])
+        if (word[2] == "address") item["cidr"] = parse_cidr(word[4], "")
+        item["interface"] = find_word_after(text, "dev")
+    } else if (word[3] == "route" || word[3] == "rule") {
+        item["kind"] = word[3]
+        item["family"] = word[2]
+        if (word[3] == "route") parse_route_item(word, item)
+    }
+    item["is_lease"] = text ~ / (valid_lft|expires) /
+    item["is_dynamic"] = item["is_lease"] || (text ~ / proto / && text !~ / proto (boot|static|kernel)( |$)/)
+}
+
+function parse_link_item(word, item,    at) {
+    item["interface"] = word[4] ""
+    if (word[3] == "add") {
+        item["kind"] = "vlan"
+        item["key"] = word[6] ""
+        item["value"] = word[10]
+        return
+    }
+    at = word[5] == "type" ? 7 : 5
+    item["kind"] = "link"
+    item["key"] = word[at]
+    item["value"] = word[at + 1]
+}
+
+function parse_route_item(word, item,    destination) {
+    destination = word[5]
+    if (has_word("blackhole unreachable prohibit throw local broadcast multicast anycast", destination))
+        destination = word[6]
+    item["cidr"] = destination == "default" ? destination : parse_cidr(destination, "")
+    item["address"] = strip_prefix(item["cidr"])
+    item["interface"] = find_word_after(item["text"], "dev")
+    item["router"] = find_word_after(item["text"], "via")
+    item["metric"] = find_word_after(item["text"], "metric")
+    item["table"] = find_word_after(item["text"], "table")
+    item["is_gateway"] = word[5] == "default" && item["table"] == ""
+}
+
+# The settings in conf/all and conf/default belong to no interface.
+function parse_sysctl_item(assignment, item,    at, part) {
+    at = index(assignment, "=")
+    item["kind"] = "sysctl"
+    item["key"] = substr(assignment, 1, at - 1)
+    item["value"] = substr(assignment, at + 1)
+    if (split(item["key"], part, "/") == 5 && !has_word("all default", part[4])) item["interface"] = part[4] ""
+}
+
+function is_link_item(item, key) {
+    return item["kind"] == "link" && item["key"] == key
+}
+
+# Programs with several sources of input get each line with a tag in front.
+# Returns the line without that tag.
+function strip_tag(line) {
+    return substr(line, index(line " ", " ") + 1)
+}
+'
+    awk_heirs='
+# --- awk/running/heirs.awk
+# The described network, and which interface takes over the addresses of which.
+# The interface that takes over is called the heir. Typically a new bridge is
+# the heir of its NIC. Routes and other settings follow the addresses.
+#
+# Filled from the described state lines by record_described():
+#   Described[NAME]                   the description has this interface
+#   Described[NAME, "has_address"]    it gives the interface an address
+#   Described[NAME, "has_port"]       it gives the interface a port
+#   Described[NAME, ADDRESS]          it gives the interface this address
+#   Upper[PORT]                       the bridge or bond of a port
+#   Holder[ADDRESS]                   the interface that an address is described for
+#
+# Filled from the present addresses by record_present_address():
+#   DecidingAddress[NAME]   the first address of the interface that is described anywhere
+#   IsOnHolder[ADDRESS]     the address already is on the interface that it is described for
+#   IsOnDescribed[ADDRESS]  the address is on some described interface
+
+function record_described(item,    name) {
+    name = item["interface"]
+    if (name == "") return
+    Described[name] = 1
+    if (is_link_item(item, "master")) {
+        Upper[name] = item["value"]
+        Described[item["value"], "has_port"] = 1
+    }
+    if (item["kind"] == "address") {
+        Holder[item["address"]] = name
+        Described[name, "has_address"] = Described[name, item["address"]] = 1
+    }
+}
+
+function record_present_address(name, address) {
+    if (!(address in Holder)) return
+    if (!(name in DecidingAddress)) DecidingAddress[name] = address
+    if (Holder[address] == name) IsOnHolder[address] = 1
+    if (name in Described) IsOnDescribed[address] = 1
+}
+
+# Returns NAME itself if its addresses stay. Without a described address to
+# follow, the addresses of a port go to its bridge.
+function find_heir(name) {
+    if ((name in DecidingAddress) && must_hand_over(name, DecidingAddress[name])) return Holder[DecidingAddress[name]]
+    return find_topmost(name)
+}
+
+# Two interfaces may share an address: a bridge of routed guests has that of the
+# uplink. An undescribed interface keeps its copy if a described one has one too.
+function must_hand_over(name, address) {
+    if ((address in IsOnHolder) || ((name, address) in Described)) return 0
+    return (name in Described) || !(address in IsOnDescribed)
+}
+
+function find_topmost(name) {
+    while (name in Upper) name = Upper[name]
+    return name
+}
+'
+    awk_mentions='
+# --- awk/running/mentions.awk
+# Which addresses and names a set of configuration files mentions. This needs no
+# knowledge of their format, so it serves ifupdown, etcnet and keepalived alike.
+#
+#   Mentioned[SOURCE, WORD]          some line has the word; addresses are in canonical form
+#   Mentioned[SOURCE, "port", NAME]  some line lists the interface as a port
+
+function record_mentions(source, line,    word, i, lists_ports, address) {
+    line = strip_trailing_comment(line)
+    lists_ports = line ~ /(bridge[-_]ports|slaves|HOST)[ \t=]/
+    for (i = split(line, word, /[^0-9A-Za-z.:_-]+/); i > 0; i--) {
+        address = word[i] ~ /[.:]/ ? parse_address(word[i]) : ""
+        Mentioned[source, address != "" ? address : word[i]] = 1
+        if (lists_ports) Mentioned[source, "port", word[i]] = 1
+    }
+}
+
+function is_mentioned(source, word) {
+    return word != "" && ((source, word) in Mentioned)
+}
+
+function is_mentioned_as_port(source, name) {
+    return (source, "port", name) in Mentioned
+}
+
+function strip_trailing_comment(line) {
+    sub(/(^|[ \t])#.*/, "", line)
+    return line
+}
+
+# Returns the word by which a configuration file would mention a state item.
+function get_identifying_word(item) {
+    if (item["kind"] == "link") return item["interface"]
+    if (item["is_gateway"]) return item["router"] != "" ? item["router"] : item["interface"]
+    return item["address"]
+}
+'
+    awk_read_ip_output='
+# --- awk/running/read_ip_output.awk
+# Converts the output of ip(8) into state lines (state_lines.awk). Leaves out
+# whatever the kernel creates by itself. The input is, in this order:
+#
+#   ip -d -o link show
+#   ip -o address show
+#   for each of -4 and -6: that word on a line, "ip rule show", "ip -o route show table all"
+
+BEGIN { Family = "" }
+
+/^-[46]$/ { Family = $0; next }
+{
+    # With -o, ip joins the lines of an entry with a backslash. It prints "rto_min lock" but does not accept it.
+    gsub(/[ \t\\]+/, " ")
+    sub(/ rto_min lock/, " rto_min")
+}
+Family != "" { if (!is_automatic_route($0)) print_route_or_rule($0); next }
+$2 ~ /:$/ { print_link($0); next }
+!is_automatic_address($0) { print_address($0) }
+
+function is_automatic_route(entry) {
+    if (entry ~ /^(0|3276[67]): / || entry ~ /\[l3mdev/ || entry ~ / proto (ra|redirect)( |$)/) return 1
+    # Old kernels do not mark their own IPv6 routes with "proto kernel".
+    if (Family == "-6" && entry ~ /^(local|multicast|anycast) | table local( |$)/) return 1
+    # ifupdown2 adds a gateway with "proto kernel".
+    return entry ~ / proto kernel( |$)/ && entry !~ /^default /
+}
+
+function is_automatic_address(entry) {
+    return entry ~ / inet6? (127[.]|::1\/|fe80:)/ || entry ~ / (temporary|mngtmpaddr|kernel_ra) /
+}
+
+# Drops the status words that ip prints but does not accept.
+function print_route_or_rule(entry,    word, count, i, line) {
+    count = split(entry, word, " ")
+    line = "ip " Family (word[1] ~ /^[0-9]+:$/ ? " rule add pref" : " route add")
+    for (i = 1; i <= count; i++) {
+        if (word[i] ~ /^[0-9]+(sec|:)$/) sub(/(sec|:)$/, "", word[i])
+        if (word[i] ~ /^(nhid|error|users|age)$/) i++
+        else if (word[i] !~ /^(linkdown|dead|(rt_)?offload|offload_failed|(rt_)?trap|.detached.)$/)
+            line = line " " word[i]
+    }
+    print line
+}
+
+# The entry starts "5: eth0.5@eth0: <BROADCAST,UP>". Apart from the MTU and VLAN
+# filtering, an attribute is printed only if it differs from the kernel'\''s default.
+function print_link(entry,    word, count, names, set, i, pair) {
+    sub(/ alias .*/, "", entry)    # free text
+    count = split(entry, word, " ")
+    split(word[2], names, /[@:]/)
+    set = "ip link set " names[1]
+    print set, (word[3] ~ /[<,]UP[,>]/ ? "up" : "down")
+    if (word[3] ~ /PROMISC/) print set, "promisc on"
+    for (i = 4; i < count; i++) {
+        pair = word[i] " " word[i + 1]
+        if (pair ~ /^(mtu|master|qlen) / && pair != "qlen 1000") print set, pair
+        else if (pair ~ /^(vlan_filtering .|stp_state 1|ageing_time 0|mcast_snooping 0|mcast_querier 1)$/)
+            print set, "type bridge", pair
+        else if (pair == "bond mode") print set, "type bond mode", word[i + 2]
+        else if (pair == "vlan protocol") print "ip link add", names[1], "link", names[2], "type vlan id", word[i + 4]
+    }
+}
+
+# The entry starts "3: vmbr0 inet 10.0.0.1/24".
+function print_address(entry,    word, count, i, line) {
+    count = split(entry, word, " ")
+    line = "ip address add " word[4]
+    for (i = 5; i < count; i++) {
+        if (word[i] ~ /_lft$/ && sub(/sec$/, "", word[i + 1]) || word[i] ~ /^(peer|brd|metric|scope)$/)
+            line = line " " word[i] " " word[i + 1]
+    }
+    print line, "dev", word[2] (word[3] == "inet6" ? " nodad" : "")
+}
+'
+    awk_read_settings='
+# --- awk/running/read_settings.awk
+# Converts permanent neighbour entries and kernel settings into state lines
+# (state_lines.awk). The input is the output of "ip neighbour show", and that of
+# "grep -H" on files below /proc/sys/net.
+
+$2 == "dev" && $4 == "lladdr" { print "ip neighbour replace", $1, "lladdr", $5, "dev", $3, "nud permanent" }
+$2 == "dev" && $4 == "proxy" { print "ip neighbour replace proxy", $1, "dev", $3 }
+
+# The kernel generates stable_secret by itself, and the MTU is set on the link.
+/^ipv[46]\// && !/\/(mtu|stable_secret):/ && !($0 in Seen) {
+    Seen[$0] = 1
+    sub(/:/, "=")
+    print "sysctl -q -w net/" $0
+}
+'
+    awk_missing='
+# --- awk/running/missing.awk
+# Prints the commands that turn the running state into the wanted state.
+#
+# Input: the running state lines, a line "wanted", and the wanted state lines.
+# Variable Ours: the described interfaces.
+#
+# Besides the wanted lines that are not in effect, it prints commands that delete
+#   - an address that is wanted with another prefix length, or without a lifetime;
+#   - the addresses of a port, and of a link that is to be down with no address;
+#   - a second copy of a wanted routing rule.
+
+BEGIN { IsWantedPart = RuleCount = DownCount = 0 }
+
+$0 == "wanted" { IsWantedPart = 1; next }
+NF {
+    parse_state_line($0, Item)
+    if (IsWantedPart) compare_wanted(Item)
+    else record_running(Item)
+}
+
+END {
+    print_addresses_of_down_links()
+    print_duplicate_rules()
+}
+
+function record_running(item,    name, essence) {
+    name = item["interface"]
+    essence = get_essence(item)
+    Exists[name] = Running[essence, has_lifetime(item)] = 1
+    if (item["kind"] == "route") Running[get_route_path(item), 0] = 1
+    if (item["kind"] == "rule") {
+        Rule[++RuleCount] = item["text"]
+        RuleEssence[item["text"]] = essence
+    }
+    if (item["kind"] == "address") {
+        Addresses[name] = append_word(Addresses[name], get_written_address(item))
+        Address[name, item["address"]] = get_written_address(item)
+        if (has_word(item["text"], "peer")) HasPeer[name, item["address"]] = 1
+    }
+}
+
+function compare_wanted(item,    name) {
+    name = item["interface"]
+    if (item["kind"] == "rule") WantedRule[item["text"]] = WantedRuleEssence[get_essence(item)] = 1
+    if (item["kind"] == "address") WantsAddress[name] = 1
+    if (is_link_item(item, "down")) DownLink[++DownCount] = name
+
+    if (!is_in_effect(item)) {
+        if (item["kind"] == "address" && ((name, item["address"]) in Address))
+            print "ip address del", Address[name, item["address"]], "dev", name
+        if (can_be_applied(item)) print item["text"]
+    }
+    if (is_link_item(item, "master")) print_address_deletions(name)
+}
+
+function is_in_effect(item,    essence) {
+    if (item["kind"] == "rule") return item["text"] in RuleEssence
+    # A permanent address satisfies a wanted lease, but not the other way round.
+    essence = get_essence(item)
+    if (((essence, 0) in Running) || ((essence, has_lifetime(item)) in Running)) return 1
+    # With a peer, an address has no network of its own, so its prefix length does not matter.
+    return item["kind"] == "address" && !has_word(item["text"], "peer") &&
+        ((item["interface"], item["address"]) in HasPeer)
+}
+
+# The state of an interface that has disappeared, such as that of a stopped guest, is no longer wanted.
+function can_be_applied(item,    name) {
+    name = item["interface"]
+    return name == "" || (name in Exists) || (item["kind"] != "sysctl" && has_word(Ours, name))
+}
+
+# Returns the line without the attributes that the kernel or the network manager may choose.
+function get_essence(item,    text) {
+    text = item["text"]
+    gsub(/ (brd|scope|proto|src|pref|metric|valid_lft|preferred_lft|expires) [^ ]+| (onlink|nodad)/, "", text)
+    return text
+}
+
+# Returns a route in the form in which it is described: without tuning such as "mtu 1300".
+function get_route_path(item,    text) {
+    text = get_essence(item)
+    if (item["table"] != "" || has_word(text, "nexthop") || !match(text, / dev [^ ]+/)) return text
+    return substr(text, 1, RSTART + RLENGTH - 1)
+}
+
+function has_lifetime(item) {
+    return has_word(item["text"], "valid_lft")
+}
+
+function get_written_address(item,    word) {
+    split(item["text"], word, " ")
+    return word[4]
+}
+
+function print_address_deletions(name,    address, count, i) {
+    if (!(name in Addresses)) return
+    count = split(Addresses[name], address, " ")
+    for (i = count; i > 0; i--) print "ip address del", address[i], "dev", name
+}
+
+function print_addresses_of_down_links(    i) {
+    for (i = 1; i <= DownCount; i++)
+        if (!(DownLink[i] in WantsAddress)) print_address_deletions(DownLink[i])
+}
+
+# A hook that adds a rule without a priority adds another copy each time it runs, with
+# the next free priority (fib_default_rule_pref in the kernel).
+function print_duplicate_rules(    i, rule) {
+    for (i = 1; i <= RuleCount; i++) {
+        rule = Rule[i]
+        if (!(RuleEssence[rule] in WantedRuleEssence) || (rule in WantedRule) || has_word(rule, "proto")) continue
+        sub(/ rule add /, " rule del ", rule)
+        print rule
+    }
+}
+'
+}
+
+# print_running_state: prints links, addresses, routing rules and the routes of all tables, as state lines.
+print_running_state() {
+    {
+        ip -d -o link show
+        ip -o address show
+        for family in -4 -6; do
+            echo "$family"
+            ip "$family" rule show
+            ip -o "$family" route show table all
+        done
+    } 2>/dev/null | awk "$awk_read_ip_output"
+}
+
+# print_kernel_settings: prints, as state lines, permanent neighbour entries, the settings that make the node a router,
+# and all settings of the described interfaces and of conf/default.
+print_kernel_settings() {
+    {
+        ip neighbour show nud permanent
+        ip -4 neighbour show proxy
+        ip -6 neighbour show proxy
+        cd /proc/sys/net || return
+        # This setting changes others too, so it comes first (inet_forward_change in the kernel's devinet.c).
+        grep -H '' ipv[46]/conf/all/forwarding
+        for name in default $network_interfaces; do
+            grep -r '' "ipv4/conf/$name" "ipv6/conf/$name"
+        done
+        grep -H -v -x 0 ipv4/conf/*/rp_filter ipv[46]/conf/*/forwarding ipv[46]/conf/*/proxy_[an][rd]p
+    } 2>/dev/null | awk "$awk_read_settings"
+}
+
+# filter_missing [settings] <STATE-LINES: prints the commands that are needed to put these lines into effect. Without
+# "settings", the lines must include no kernel settings or neighbour entries.
+filter_missing() {
+    {
+        print_running_state
+        [ -z "${1:-}" ] || print_kernel_settings
+        echo wanted
+        cat
+    } | awk -v Ours="$network_interfaces" "$awk_common$awk_state_lines$awk_missing"
+}
+
+# print_missing_state FILE: prints the commands that are needed to put the state lines in the file into effect.
+print_missing_state() {
+    filter_missing settings <"$1"
+}
+
+# is_network_as_described: returns whether the described network is running. Sets $actual to the missing commands.
+is_network_as_described() {
+    actual=$(printf '%s\n' "$network_state" | filter_missing)
+    [ -z "$actual" ]
+}
+
+# print_shadowed_routes INTERFACES: prints the routes of undescribed interfaces to a network for which one of these
+# interfaces has an older route. Of two such routes, the kernel uses the older one.
+print_shadowed_routes() {
+    ip -4 route show proto kernel | awk -v these=" $1 " -v ours=" $network_interfaces $1 " '
+        !seen[$1]++ && index(these, " " $3 " ") { is_shadowed[$1] = 1 }
+        ($1 in is_shadowed) && !index(ours, " " $3 " ") && !/ metric / {
+            sub(/ linkdown/, "")
+            print $0, "proto kernel"
+        }'
+}
+
+# answers ADDRESS [INTERFACE]: returns whether the address answers a ping, or at least ARP or neighbour discovery. Some
+# gateways answer nothing else.
+answers() {
+    ping=ping
+    # Old systems need ping6 for IPv6, and new ones may not have it.
+    case $1 in *:*) ping=$(command -v ping6 || command -v ping) ;; *) ;; esac
+    if "$ping" -c 1 -w 3 ${2:+-I "$2"} "$1" >/dev/null 2>&1; then return 0; fi
+    # The kernel probes a stale entry after five seconds (delay_first_probe_time). Only verify does not retry anyway.
+    if [ "$call" = verify ] && has_neighbour_state 'DELAY|PROBE' "$@"; then
+        within 6 has_neighbour_state REACHABLE "$@"
+    fi
+    has_neighbour_state 'REACHABLE|PERMANENT' "$@"
+}
+
+# has_neighbour_state STATES ADDRESS [INTERFACE]: returns whether the neighbour entry is in one of the states "A|B".
+has_neighbour_state() {
+    ip neighbour show to "$2" ${3:+dev "$3"} | grep -q -E -e " ($1)"
+}
+
+# --- Refusing a network change that would break something
+
+# need_nothing_lost: requires that everything which depends on a moved or replaced address follows it. Whatever would
+# not is named in the refusal.
 need_nothing_lost() {
     if [ -n "$overwrite" ]; then return 0; fi
-    need_own_purpose
-    need_cable
-    # All that something stands on (mac0@vmbr1, dev vmbr1) or is bound to (%vmbr1).
+    need_separate_networks
+    need_carrier
+    # The interfaces that are the parent of another one (mac0@vmbr1, dev vmbr1), or that a socket is bound to (%vmbr1).
     for lower in $({ ip -d -o link show; ss -a -n -t -u -w; } 2>/dev/null | grep -o -E '(@|%| dev )[^ :]+' |
         sed -E 's/^(@|%| dev )//' | sort -u); do
-        if [ -d "/sys/class/net/$lower/bridge" ] && is_made_anew "$lower"; then need_nothing_on "$lower"; fi
+        if [ -d "/sys/class/net/$lower/bridge" ] && is_made_anew "$lower"; then need_no_dependents "$lower"; fi
     done
-    # Pairs NIC:HEIR: who gives an address to whom, then who is to be whose port.
+    # Pairs NIC:HEIR: first the interfaces whose addresses move, then the new ports.
     for pair in $(
         {
             new_network moves
@@ -5365,473 +5754,949 @@ need_nothing_lost() {
     for pair in $(new_network addresses); do need_unused_address "${pair%=*}" "${pair#*=}"; done
 }
 
-# need_nothing_on BRIDGE: nothing is bound to it or stands on it, unless the files or a boot bring that back.
-need_nothing_on() {
+# need_no_dependents BRIDGE: requires that nothing depends on a bridge that is deleted and created again, unless the
+# network files or a boot restore it.
+need_no_dependents() {
     if [ "$activate" = reboot ]; then return 0; fi
-    hanging=$(stands_on "$1" | while read -r _ _ name how; do
+    dependents=$(print_dependents "$1" | while read -r _ _ name how; do
         if [ -e "/sys/class/net/$name" ] && network_text | sed 's/#.*//' | grep -q -w -F -e "$name"; then continue; fi
         printf '%s\n' "in use: $name $how"
     done)
-    [ -z "$hanging" ] || need_failed --fault "net.anew|bridge=$1" "$1 must be recreated, which would remove the interfaces on top of it" "$hanging -- Stop these first, run the script again, then restart them. To apply the network anyway: sh $again apply --overwrite"
+    [ -z "$dependents" ] || need_failed --fault "net.anew|bridge=$1" "$1 must be recreated, which would remove the interfaces on top of it" "$dependents -- Stop these first, run the script again, then restart them. To apply the network anyway: sh $again apply --overwrite"
 }
 
-# need_unused_nic NIC HEIR: nothing that stays behind needs the address on this interface.
+# need_unused_nic NIC HEIR: requires that nothing relies on the NIC having the addresses that move to its heir.
 need_unused_nic() {
-    strays=$(left_behind "$1" "$2")
-    [ -z "$strays" ] || need_failed --fault "net.strays|nic=$1|bridge=$2" "the address of $1 moves to $2, but other parts of the system use $1" \
-        "$strays -- These would stop working. Add an equivalent for $2 next to each one (even before $2 exists), or remove the reference to $1; then run the script again. To ignore them: sh $again apply --overwrite"
-    if [ -z "$strays" ]; then tell_unknown "$1" "$2"; fi
-    beside=$(routes_behind "$1" | awk '{ printf "%s", ", " $3 " in " $1 }') # classic ifupdown keeps their order
-    [ -z "$beside" ] || [ -n "${is_classic:-}" ] ||
-        need_failed --fault "net.same_network|nic=$1|found=${beside#, }" "after the address of $1 has moved, the node would send its traffic through another interface: ${beside#, }" "Both addresses are in the same subnet. Remove the other address or change its prefix to /32, then run the script again. To apply the network anyway: sh $again apply --overwrite"
+    broken=$(print_broken_references "$1" "$2")
+    [ -z "$broken" ] || need_failed --fault "net.strays|nic=$1|bridge=$2" "the address of $1 moves to $2, but other parts of the system use $1" \
+        "$broken -- These would stop working. Add an equivalent for $2 next to each one (even before $2 exists), or remove the reference to $1; then run the script again. To ignore them: sh $again apply --overwrite"
+    if [ -z "$broken" ]; then note_possible_users "$1" "$2"; fi
+    if [ -n "${is_classic:-}" ]; then return 0; fi # classic ifupdown keeps the order of such routes
+    shadowed=$(print_shadowed_routes "$1" | awk '{ printf "%s", ", " $3 " in " $1 }')
+    [ -z "$shadowed" ] || need_failed --fault "net.same_network|nic=$1|found=${shadowed#, }" "after the address of $1 has moved, the node would send its traffic through another interface: ${shadowed#, }" "Both addresses are in the same subnet. Remove the other address or change its prefix to /32, then run the script again. To apply the network anyway: sh $again apply --overwrite"
 }
 
-# need_unused_address OLD NEW: nothing needs an address that gives way.
+# need_unused_address OLD NEW: requires that nothing relies on an address that is replaced.
 need_unused_address() {
-    # Rules of routing, the files of our interfaces and who may reach the web interface get the new one by themselves.
+    # The script itself updates routing rules, the files of the described interfaces and pveproxy's ALLOW_FROM.
     our_names=$(printf '%s' "$network_interfaces" | tr ' ' '|')
-    strays=$({ left_behind "$1" "$2" && routes_cut_off "$1"; } | grep -v -E -e '^(in force: (from|to) |a command of )' \
-        -e "^/etc/net/ifaces/($our_names)/ipv" -e '^/etc/default/pveproxy: ALLOW_FROM=')
-    if [ "$1" = "$own_now" ] && is_member; then strays="corosync.conf: this node uses that address in cluster $member_cluster"; fi
-    [ -z "$strays" ] || need_failed --fault "net.old_address|old=$1|new=$2" "the address $1 would be replaced by $2, but other parts of the system need it" \
-        "$strays -- These would stop working. Change or remove each one (a server can listen on all addresses), or keep the old address as an additional one (addresses); then run the script again. To ignore them: sh $again apply --overwrite"
-    if [ -z "$strays" ]; then tell_unknown "$1" "$2"; fi
+    broken=$({ print_broken_references "$1" "$2" && print_unreachable_routes "$1"; } |
+        grep -v -E -e '^(in force: (from|to) |a command of )' \
+            -e "^/etc/net/ifaces/($our_names)/ipv" -e '^/etc/default/pveproxy: ALLOW_FROM=')
+    if [ "$1" = "$own_now" ] && is_member; then broken="corosync.conf: this node uses that address in cluster $member_cluster"; fi
+    [ -z "$broken" ] || need_failed --fault "net.old_address|old=$1|new=$2" "the address $1 would be replaced by $2, but other parts of the system need it" \
+        "$broken -- These would stop working. Change or remove each one (a server can listen on all addresses), or keep the old address as an additional one (addresses); then run the script again. To ignore them: sh $again apply --overwrite"
+    if [ -z "$broken" ]; then note_possible_users "$1" "$2"; fi
     keeper=$(ip -o address show to "$1" | awk '{ print $2 }' | grep -v -x -E -e "$our_names")
     if [ -n "$keeper" ]; then note "also: ""$1 stays on $keeper, where guests may use it as their gateway, so do not assign it to another machine yet"; fi
 }
 
-# need_own_purpose: no network of another purpose is connected with the node's: not that of guests, on a bridge that
-# has no uplink or another one, and not that of a NIC with an address that nobody describes.
-need_own_purpose() {
-    mixed=$({
-        printf '%s\n' "$network_state" | sed 's/^/described /'
-        what_runs | sed 's/^/runs /'
-        what_boots | sed 's/^/boots /'
-    } | awk "$awk_names"'
-        { part = $1; sub(/^[a-z]+ /, ""); name = interface() }
-        part == "described" { read_state(); next }
-        $2 == "address" && (bare($4) in holder) { is_own[name]; if (part == "runs") runs_with[name, bare($4)] }
-        $2 == "address" && !(bare($4) in holder) && !seen[name, bare($4)]++ { has[name] = has[name] " " $4 }
-        $5 == "master" { is_port[name, $6]; ports[$6] = ports[$6] " " name }
-        # Where the node is to get another address, its present one is on the way out.
-        $5 == "default" { is_own[name] }
-        END {
-            for (name in is_own) has_own = 1
-            for (port in above) {
-                bridge = above[port]
-                if ((port, bridge) in is_port || !has_own) continue
-                if (!(port in is_own) && has[port] != "") print port ":" has[port]
-                # With routed guests their bridge has the address of the uplink, too.
-                top = heir_of(port)
-                for (one in holder) if ((port, one) in runs_with && (top, one) in runs_with) print top ": " one
-                found = has[bridge] (bridge in gets_address ? ports[bridge] : "")
-                if (!(bridge in is_own) && found != "" && !seen[bridge]++) print bridge ":" found
-            }
-        }')
-    [ -z "$mixed" ] || need_failed --fault "net.mixed|found=$mixed" "the change would bridge two separate networks; these interfaces have their own configuration: $mixed" "If that is a guest or storage network, choose another bridge name (bridge_name) or another port. If it is all the node's own network, add its addresses to the description. To connect them anyway: sh $again apply --overwrite"
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_joined_networks='
+# --- awk/running/joined_networks.awk
+# Finds networks that a new port would connect to the node'\''s own network: a guest
+# network on the bridge, or the network of a NIC with an undescribed address.
+# Prints "NAME: ADDRESSES AND PORTS" for each interface that has such a network.
+#
+# Each input line is a state line with a tag in front; the described ones come first:
+#   described LINE
+#   running LINE
+#   boot LINE       what the network files configure at boot
+
+BEGIN { KnowsOwnNetwork = PortCount = 0 }
+
+{ parse_state_line(strip_tag($0), Item) }
+$1 == "described" { read_described(Item) }
+$1 != "described" { read_present(Item, $1 == "running") }
+
+END { if (KnowsOwnNetwork) check_new_ports() }
+
+function read_described(item) {
+    record_described(item)
+    if (is_link_item(item, "master")) DescribedPort[++PortCount] = item["interface"]
 }
 
-# need_cable: the NICs for the node's own address have one, if today's network has.
-need_cable() {
+function read_present(item, is_running,    name, address) {
+    name = item["interface"]
+    address = item["address"]
+    # If the node is to get a new address, the default route tells which network is its own.
+    if ((item["kind"] == "route" && address == "default") || (item["kind"] == "address" && (address in Holder)))
+        IsInOwnNetwork[name] = KnowsOwnNetwork = 1
+    if (is_link_item(item, "master") && !has_word(Ports[item["value"]], name))
+        Ports[item["value"]] = append_word(Ports[item["value"]], name)
+    if (item["kind"] != "address" || address == "") return
+    if (address in Holder) {
+        if (is_running) RunningAddresses[name] = append_word(RunningAddresses[name], address)
+    } else if (!((name, address) in Seen)) {
+        Seen[name, address] = 1
+        OtherAddresses[name] = append_word(OtherAddresses[name], item["cidr"])
+    }
+}
+
+function check_new_ports(    i, port) {
+    for (i = 1; i <= PortCount; i++) {
+        port = DescribedPort[i]
+        if (has_word(Ports[Upper[port]], port)) continue
+        if (!(port in IsInOwnNetwork)) report(port, OtherAddresses[port])
+        check_routed_bridge(port, find_topmost(port))
+        check_bridge(Upper[port])
+    }
+}
+
+# A bridge of routed guests has the address of the uplink too, but is a separate network.
+function check_routed_bridge(port, bridge,    address, i) {
+    for (i = split(RunningAddresses[port], address, " "); i > 0; i--)
+        if (has_word(RunningAddresses[bridge], address[i])) report(bridge, address[i])
+}
+
+function check_bridge(bridge,    found) {
+    if (bridge in IsInOwnNetwork) return
+    found = OtherAddresses[bridge]
+    if (((bridge, "has_address") in Described) && Ports[bridge] != "") found = append_word(found, Ports[bridge])
+    report(bridge, found)
+}
+
+function report(name, found) {
+    if (found == "" || ((name, found) in IsReported)) return
+    IsReported[name, found] = 1
+    print name ": " found
+}
+'
+
+# need_separate_networks: requires that no new port connects the node's own network with a guest or storage network.
+need_separate_networks() {
+    joined=$({
+        printf '%s\n' "$network_state" | sed 's/^/described /'
+        print_running_state | sed 's/^/running /'
+        what_boots | sed 's/^/boot /'
+    } | awk "$awk_common$awk_state_lines$awk_heirs$awk_joined_networks")
+    [ -z "$joined" ] || need_failed --fault "net.mixed|found=$joined" "the change would bridge two separate networks; these interfaces have their own configuration: $joined" "If that is a guest or storage network, choose another bridge name (bridge_name) or another port. If it is all the node's own network, add its addresses to the description. To connect them anyway: sh $again apply --overwrite"
+}
+
+# need_carrier: requires a carrier on one of the NICs for the node's own address, if the present uplink has one.
+need_carrier() {
     case $network_differs$network_lacks in *network* | *' master '*) ;; *) return 0 ;; esac
-    way_out=$(ip -o route show default | sed -n 's/.* dev \([^ ]*\).*/\1/p; q')
-    if [ -z "$way_out" ] || ! has_cable "$way_out"; then return 0; fi
+    uplink=$(ip -o route show default | sed -n 's/.* dev \([^ ]*\).*/\1/p; q')
+    if [ -z "$uplink" ] || ! has_carrier "$uplink"; then return 0; fi
     for nic in $network_nics; do
-        if has_cable "$nic"; then return 0; fi
+        if has_carrier "$nic"; then return 0; fi
     done
-    for lower in "/sys/class/net/$way_out"/lower_*; do
-        if has_cable "${lower##*/lower_}"; then way_out="$way_out over ${lower##*/lower_}"; fi
+    for lower in "/sys/class/net/$uplink"/lower_*; do
+        if has_carrier "${lower##*/lower_}"; then uplink="$uplink over ${lower##*/lower_}"; fi
     done
-    need_failed --fault "net.no_cable|nics=$network_nics|way=$way_out" "the described ports are down or have no link: $network_nics; the node is currently connected through $way_out" \
+    need_failed --fault "net.no_cable|nics=$network_nics|way=$uplink" "the described ports are down or have no link: $network_nics; the node is currently connected through $uplink" \
         "Check the NIC in the description. A NIC that is down shows its link state only after: ip link set NIC up. To apply the network anyway: sh $again apply --overwrite"
 }
 
-# has_cable INTERFACE: of one that is down nobody can tell.
-has_cable() {
+# has_carrier INTERFACE: returns whether it has a carrier. An interface that is down never reports one.
+has_carrier() {
     grep -q -s -x 1 "/sys/class/net/$1/carrier"
 }
 
-# --- Who uses an interface or an address that gives way to another one
+# --- Finding the users of an interface or address that another one replaces
 
-# left_behind OLD NEW: prints the lines that are about the old one, unless the same is there for the new one.
-left_behind() {
-    lines_naming "$1" "$2" | awk -v old="$1" -v new="$2" "$awk_names$awk_rules"'
-        sub(/^to come:/, "") { coming[in_pairs($0)]; next }
-        {
-            line[NR] = $0
-            # Remarks, and who only watches the link.
-            if (!/^in force: | -j /) gsub(/[ \t]#.*|[ \t\/=](logger|vnstat|tcpdump|iftop)[ \t][^;&|]*/, "")
-            means[NR] = /^in force: / ? spelled_out(spelled_out($0, old, new), new, old) : $0
-            is_there[means[NR]]
-        }
-        END { for (i = 1; i <= NR; i++) if (is_lost(means[i])) print line[i] }
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+{
+    awk_references='
+# --- awk/running/references.awk
+# Prints the lines that refer to an interface or address and would stop working once
+# another one takes its place. A line is harmless if the same line exists for the
+# new one, or if it only configures the device, which stays.
+#
+# Variables Old and New: both are interfaces, or both are addresses.
+# Each input line is "PLACE: TEXT". PLACE is the path of a file, or one of these:
+#   in use     a running interface or program that depends on Old
+#   in force   a firewall or routing rule in the kernel
+#   to come    a rule that the new network files will add
 
-        function is_lost(text,    at, then) {
-            at = index(text, ": ")
-            if (is_of_link(substr(text, at + 1)) || is_script_of_link(substr(text, 1, at - 1))) return 0
-            then = renamed(substr(text, 1, at), old, new) moved(substr(text, at + 1), old, new)
-            return then != text && !(then in is_there) && !is_among(substr(then, at + 1), coming)
-        }
-        # is_script_of_link(FILE): it may name the NIC in a test, but does no more than call ethtool or the like.
-        function is_script_of_link(file,    text, count) {
-            if (!(file in found) && file ~ /^\// && (getline text <file) > 0 && text ~ /^#!/)
-                while (count >= 0 && (getline text <file) > 0) {
-                    sub(/(^|[ \t])#.*/, "", text)
-                    if (count = count_of_link(" " text)) found[file] = count
-                }
-            close(file)
-            return found[file] > 0
-        }
-        # spelled_out(RULE, NAME, OTHER): with the name for each pattern that means it and not the other, as "eth+".
-        function spelled_out(rule, name, other,    start) {
-            for (start = name; start != "" && index(other, start) != 1; sub(/.$/, "", start))
-                gsub(" " start "[+*]", " " name, rule)
-            return rule
-        }'
+BEGIN { Count = 0 }
+
+/^to come:/ { ComingRule[normalize_rule(substr($0, length("to come:") + 1))] = 1; next }
+{ read_reference($0) }
+
+END { print_broken_references() }
+
+function read_reference(line,    at) {
+    at = index(line, ": ")
+    Reference[++Count] = line
+    Place[Count] = substr(line, 1, at - 1)
+    Meaning[Count] = get_meaning(Place[Count], substr(line, at + 1))
+    Exists[Place[Count], Meaning[Count]] = 1
 }
 
-# routes_cut_off OLD: prints the routes whose router only this address reaches, unless they are described anew.
-routes_cut_off() {
-    { printf '%s\n' "$network_state" | sed 's/^/described /' && all_that_runs; } | awk -v old="$1" "$awk_names"'
-        { is_described = sub(/^described /, "") }
-        $2 == "address" { is_coming[$4] = is_described }
-        $2 == "address" && !is_described && bare($4) == old { if (!/\/32 /) going = $4; next }
-        $2 == "address" { stays[$4] = interface() }
-        is_described { if ($3 == "route") is_anew[$5]; next }
-        !/ table / && is_within($7, going) && ($5 in is_anew) && !seen[$5]++ { next }
-        { for (i = NF; i; i--) if ($i == "via" && is_cut($(i + 1), $(i + 3))) break }
-        i { print "its router is out of reach: " $0 }
-        function is_cut(router, nic,    net) {
-            for (net in stays) if (is_within(router, net) && (is_coming[net] || stays[net] == nic)) return 0
-            return is_within(router, going)
-        }'
+# Returns TEXT without the parts that make no difference.
+function get_meaning(place, text) {
+    if (place == "in force") return expand_wildcards(expand_wildcards(text, Old, New), New, Old)
+    if (text ~ / -j /) {
+        gsub(/#/, "_", text)    # in an iptables rule it is part of a --comment
+    } else {
+        sub(/[ \t]#.*/, "", text)
+        gsub(/[ \t\/=](logger|vnstat|tcpdump|iftop)[ \t][^;&|]*/, "", text)    # these only observe the link
+    }
+    sub(/^ Exec[A-Za-z]*=[-+!@]*/, " ", text)    # a command in a systemd unit
+    return text
 }
 
-# tell_unknown OLD NEW: names what may need the old one, though no script can know: files of other programs, and what
-# runs without a line in the network's files.
-tell_unknown() {
-    unknown=$({
+# Replaces each wildcard, such as "eth+", that matches NAME but not OTHER, with NAME.
+function expand_wildcards(rule, name, other,    word, count, i, prefix, expanded) {
+    count = split(rule, word, " ")
+    expanded = ""
+    for (i = 1; i <= count; i++) {
+        prefix = word[i]
+        if (sub(/[+*],?$/, "", prefix) && prefix != "" && index(name, prefix) == 1 && index(other, prefix) != 1)
+            word[i] = name
+        expanded = expanded " " word[i]
+    }
+    return expanded
+}
+
+function print_broken_references(    i) {
+    for (i = 1; i <= Count; i++)
+        if (is_broken(Place[i], Meaning[i])) print Reference[i]
+}
+
+# The place counts too: etcnet runs a hook for the interface in whose directory it is.
+function is_broken(place, text,    new_place, new_text) {
+    if (parse_address(Old) != "" || place ~ /^in (use|force)$/) {
+        new_text = replace_everywhere(text)
+    } else {
+        if (has_only_link_commands(text) || is_link_script(place)) return 0
+        new_text = move_commands(text, Old, New)
+    }
+    new_place = replace_everywhere(place)
+    if (new_place == place && new_text == text) return 0
+    return !((new_place, new_text) in Exists) && !is_rule_among(new_text, ComingRule)
+}
+
+# Unlike replace_name, this also replaces Old in a path, and before a prefix length.
+function replace_everywhere(text,    at, done) {
+    done = ""
+    while ((at = index(text, Old)) > 0) {
+        done = done substr(text, 1, at - 1)
+        text = substr(text, at + length(Old))
+        done = done (done ~ /[A-Za-z0-9_-]$/ || text ~ /^([A-Za-z0-9_-]|[.][0-9])/ ? Old : New)
+    }
+    return done text
+}
+
+# A script that only calls ethtool or the like may name the interface anywhere, for example in a test.
+function is_link_script(path) {
+    if (!(path in IsLinkScript)) IsLinkScript[path] = path ~ /^\// && count_link_commands_in_script(path) > 0
+    return IsLinkScript[path]
+}
+
+# Returns -1 if the file is no script, or has another command that matters.
+function count_link_commands_in_script(path,    line, count, total) {
+    total = (getline line <path) > 0 && line ~ /^#!/ ? 0 : -1
+    while (total >= 0 && (getline line <path) > 0) {
+        count = count_link_commands(line)
+        total = count < 0 ? -1 : total + count
+    }
+    close(path)
+    return total
+}
+'
+    awk_unreachable_routes='
+# --- awk/running/unreachable_routes.awk
+# Prints the routes whose router can be reached only through an address that is
+# being replaced, unless the description replaces those routes too.
+#
+# Variable Old: that address.
+# Input: "described LINE" for each described state line, then "running LINE",
+# with the addresses before the routes.
+
+BEGIN { OldNetwork = ""; NetworkCount = 0 }
+
+{ parse_state_line(strip_tag($0), Item) }
+Item["kind"] == "address" { read_address(Item, $1 == "described") }
+Item["kind"] == "route" && $1 == "described" { IsDescribedRoute[Item["family"], Item["cidr"]] = 1 }
+Item["kind"] == "route" && $1 == "running" && !is_replaced_route(Item) && loses_a_router(Item["text"]) {
+    print Item["text"]
+}
+
+# A described network counts on any interface, because the routes move along with the address.
+function read_address(item, is_described) {
+    if (!is_described && item["address"] == Old) {
+        if (item["cidr"] != parse_cidr(Old, "")) OldNetwork = item["cidr"]
+        return
+    }
+    Network[++NetworkCount] = item["cidr"]
+    NetworkInterface[NetworkCount] = is_described ? "" : item["interface"]
+}
+
+# Each described route replaces one running route to its destination.
+function is_replaced_route(item) {
+    if (item["table"] != "" || !is_in_old_network(item["router"])) return 0
+    if (!((item["family"], item["cidr"]) in IsDescribedRoute)) return 0
+    delete IsDescribedRoute[item["family"], item["cidr"]]
+    return 1
+}
+
+# A multipath route has several "via ROUTER dev NAME".
+function loses_a_router(route,    word, i) {
+    for (i = split(route, word, " ") - 3; i > 0; i--)
+        if (word[i] == "via" && is_in_old_network(word[i + 1]) && !stays_reachable(word[i + 1], word[i + 3])) return 1
+    return 0
+}
+
+function is_in_old_network(router) {
+    return router != "" && OldNetwork != "" && is_in_network(router, OldNetwork)
+}
+
+function stays_reachable(router, name,    i) {
+    for (i = 1; i <= NetworkCount; i++)
+        if ((NetworkInterface[i] == "" || NetworkInterface[i] == name) && is_in_network(router, Network[i])) return 1
+    return 0
+}
+'
+    awk_unconfigured='
+# --- awk/running/unconfigured.awk
+# Prints the addresses and routes of one interface that no network file mentions,
+# as "address A, route B". Somebody added them manually, or an unknown program did.
+#
+# Variable Name: the interface.
+# Input: "files LINE" for each line of the network configuration, then "running LINE".
+
+BEGIN { Found = "" }
+
+$1 == "files" { record_mentions($1, strip_tag($0)) }
+$1 == "running" {
+    parse_state_line(strip_tag($0), Item)
+    if (Item["interface"] == Name && is_unconfigured(Item))
+        Found = Found ", " Item["kind"] " " (Item["kind"] == "address" ? $5 : $6)
+}
+
+END { if (Found != "") print substr(Found, length(", ") + 1) }
+
+function is_unconfigured(item) {
+    if (item["kind"] != "address" && item["kind"] != "route") return 0
+    if (item["is_lease"] || has_word(item["text"], "proto")) return 0
+    if (item["is_gateway"] && item["metric"] == "") return 0    # the described gateway replaces it
+    return !is_mentioned("files", item["address"] == "default" ? item["router"] : item["address"])
+}
+'
+    awk_dependents='
+# --- awk/running/dependents.awk
+# Prints the interfaces and programs that depend on one interface or address.
+#
+# Variables:
+#   Name     the interface or address
+#   Kinds    the kinds of interface that stop working on top of it, such as macvlan
+#   Ignored  interfaces that the description moves to another parent
+# Input: the output of "ip -d -o link show" and of "ss -a -n -p -t -u -w".
+
+$1 ~ /^[0-9]+:$/ { check_link($0, $2); next }
+{ check_socket($0, $2, $5) }
+
+# LABEL is "NAME:" or "NAME@PARENT:".
+function check_link(entry, label,    names, kind, i) {
+    split(label, names, /[@:]/)
+    if (names[2] == Name && !has_word(Ignored, names[1]))
+        for (i = split(Kinds, kind, " "); i > 0; i--)
+            if (has_word(entry, kind[i])) print "in use:", names[1], "is a", kind[i], "interface on", Name
+    if (entry ~ / (vxlan|gre|gretap|ipip|sit) / && has_word(entry, "dev " Name))
+        print "in use:", names[1], "is a tunnel over", Name
+}
+
+# ENDPOINT is the local end: "ADDRESS:PORT", "[ADDRESS]:PORT" or "ADDRESS%INTERFACE:PORT".
+function check_socket(entry, state, endpoint,    address, program) {
+    # Link-local addresses stay, and DHCP clients are restarted with the network.
+    if (endpoint ~ /^\[?fe80:|:(68|546)$/ || (endpoint in Seen)) return
+    address = endpoint
+    gsub(/^\[|\]?:[^:]*$/, "", address)
+    if (!index(endpoint, "%" Name ":") && !(state == "LISTEN" && address == Name)) return
+    Seen[endpoint] = 1
+    program = match(entry, /"[^"]*"/) ? substr(entry, RSTART + 1, RLENGTH - 2) : "a program"
+    print "in use:", program, "is bound to", Name, "(" endpoint ")"
+}
+'
+}
+
+# print_broken_references OLD NEW: prints the lines that refer to the old one and have no counterpart for the new one.
+print_broken_references() {
+    print_references "$1" "$2" | awk -v Old="$1" -v New="$2" "$awk_common$awk_firewall_rules$awk_references"
+}
+
+# print_unreachable_routes OLD: prints the undescribed routes whose router can be reached only through this address.
+print_unreachable_routes() {
+    {
+        printf '%s\n' "$network_state" | sed 's/^/described /'
+        print_restorable_state | sed 's/^/running /'
+    } | awk -v Old="$1" "$awk_common$awk_state_lines$awk_unreachable_routes" | sed 's/^/its router is out of reach: /'
+}
+
+# note_possible_users OLD NEW: warns about uses that the script cannot judge: files of other programs that name the old
+# one, and addresses and routes on it that no network file configures.
+note_possible_users() {
+    possible=$({
         grep -r -l -s -I -E -e "^[^#;]*\<$1\>" --exclude-dir=pve --exclude-dir=net --exclude-dir=network \
             --exclude-dir=udev --exclude-dir=.git --exclude=hosts --exclude=issue /etc \
             /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw \
             /etc/net/ifaces/*/*~ /etc/net/ifaces/*.[!0-9]*
-        # Only the names of the node itself go to its new address.
+        # In /etc/hosts, the script moves only the node's own names to the new address.
         awk -v old="$1" -v own="^$node([.]|\$)" '
             $1 == old { for (i = 2; i <= NF && $i !~ /^#/; i++) if ($i !~ own) { print FILENAME; exit } }
         ' "$(existing /etc/hosts)"
     } | while read -r named; do grep -L -w -F -e "$2" "$named"; done | paste -s -d ' ' -)
-    if [ -n "$unknown" ]; then note "also: ""$2 replaces $1. Check whether these files need the same change: $unknown"; fi
-    unknown=$({ network_text | sed 's/^/files /' && what_runs; } | awk -v old="$1" "$awk_names"'
-        $1 == "files" { note_words("files"); next }
-        { place = $2 == "address" ? $4 : $5 == "default" ? $7 : $5 }
-        $2 == "link" || interface() != old || / (valid_lft|proto) / || $5 == "default" && !/ (metric|table) / { next }
-        !(("files", bare(place)) in has_word) { printf "%s", ($2 == "address" ? ", address " $4 : ", route " $5) }')
-    if [ -n "$unknown" ]; then note "also: ""these settings are in no network configuration file, so they move from $1 to $2 only until the next boot; update whatever sets them at boot: ${unknown#, }"; fi
+    if [ -n "$possible" ]; then note "also: ""$2 replaces $1. Check whether these files need the same change: $possible"; fi
+    possible=$({
+        network_text | sed 's/^/files /'
+        print_running_state | sed 's/^/running /'
+    } | awk -v Name="$1" "$awk_common$awk_state_lines$awk_mentions$awk_unconfigured")
+    if [ -n "$possible" ]; then note "also: ""these settings are in no network configuration file, so they move from $1 to $2 only until the next boot; update whatever sets them at boot: $possible"; fi
 }
 
-# lines_naming OLD NEW: prints "WHERE: LINE" of what is in use or in force, and of what the next start of a service
-# or of the node reads.
-lines_naming() {
-    commands=$(new_network whole everywhere | sed -n 's|^[[:blank:]]*\([a-z-]*up[[:blank:]]\)|/etc/network/interfaces: \1|p')
-    {
-        stands_on "$1" "$2"
-        printf '%s\n' "$commands"
-        # The rules that the file is to make for the heir are as good as in force; but of two for NAT the older counts.
-        printf '%s\n' "$commands" | grep -w -F -e "$2" | grep -v -e "--to[a-z-]* $2" |
-            sed -n 's/.*tables.* -[AI] /to come: -A /p; s/.* rule add /to come: /p'
-        rules_in_force | sed 's/^[0-9]*:*[[:blank:]]*/in force: /'
-        files_of "$1" "$2"
-        # The scripts that these and the file's lines call are read, too.
-        # shellcheck disable=SC2046 # names without blanks
-        grep -r -s -I -H -w -F -e "$1" -e "$2" \
-            --exclude='*.sample' --exclude='*.bak' --exclude='*.orig' --exclude='*~' --exclude='*.*-old' \
-            $({
-                printf '%s\n' "$commands"
-                grep -r -s -h -e '' /etc/rc.local /etc/cron* /var/spool/cron /etc/systemd/system \
-                    /etc/rc.d/rc.local /etc/network/if-*.d /etc/net/*-p* /etc/net/ifaces/*/if*-p*
-            } | called_scripts) \
-            /etc/rc.local /etc/rc.d/rc.local /etc/cron* /var/spool/cron /etc/systemd/system /etc/sysctl.* \
-            /etc/network/if-*.d /etc/network/routes /etc/net/*-p* /etc/net/sysctl.conf "$sshd_config" "$sshd_config.d" \
-            /etc/iptables* /etc/nftables* /etc/ufw /etc/ferm /etc/shorewall /etc/firewalld/zones \
-            "/etc/pve/nodes/$node/host.fw" /etc/sysconfig /etc/default \
-            /etc/dnsmasq.* /etc/kea /etc/ra* /etc/ndppd.conf /etc/keepalived /etc/ucarp /etc/frr /etc/quagga \
-            /etc/bird* /etc/wireguard /etc/openvpn /etc/ipsec.* /etc/swanctl /etc/ppp/peers /etc/samba /etc/iscsi
-    } | tr -d "\"'\r" | sed 's/:[[:blank:]]*/: /; s/ *$//' | grep -v -E -e '^[^:]*: ([#;]|//|Description=|GRUB_)' |
-        awk -v old="$1" -v new="$2" -v addresses="$(ip -o address show dev "$1" scope global 2>/dev/null | wc -l)" '
+# print_references OLD NEW: prints "PLACE: LINE" for each line that names either of them, in the running system and in
+# the files that are read at the next start of a service or of the node. Quotes and comment lines are dropped.
+print_references() {
+    # A rule with a wildcard such as "eth+" matters only if the interface has an address to lose.
+    addresses=$(ip -o address show dev "$1" scope global 2>/dev/null | wc -l)
+    print_candidate_lines "$1" "$2" | tr -d "\"'\r" | sed 's/:[[:blank:]]*/: /; s/ *$//' |
+        grep -v -E -e '^[^:]*: ([#;]|//|Description=|GRUB_)' |
+        awk -v old="$1" -v new="$2" -v addresses="$addresses" '
             index($0, old) || index($0, new) || addresses > 0 && /^in force: .*[+*]/'
 }
 
-# called_scripts <TEXT: prints the paths of people's own scripts that stand in it, but not in its remarks.
-called_scripts() {
+# print_candidate_lines OLD NEW: prints "PLACE:LINE" for the lines that print_references searches.
+print_candidate_lines() {
+    hooks=$(new_network whole everywhere |
+        sed -n 's|^[[:blank:]]*\([a-z-]*up[[:blank:]]\)|/etc/network/interfaces: \1|p')
+    print_dependents "$1" "$2"
+    printf '%s\n' "$hooks"
+    # The rules that the new hooks add for the heir count as present. Of two NAT rules, however, the older one wins.
+    printf '%s\n' "$hooks" | grep -w -F -e "$2" | grep -v -e "--to[a-z-]* $2" |
+        sed -n 's/.*tables.* -[AI] /to come: -A /p; s/.* rule add /to come: /p'
+    print_active_rules | sed 's/^[0-9]*:*[[:blank:]]*/in force: /'
+    files_of "$1" "$2"
+    called=$({
+        printf '%s\n' "$hooks"
+        grep -r -s -h -e '' /etc/rc.local /etc/cron* /var/spool/cron /etc/systemd/system \
+            /etc/rc.d/rc.local /etc/network/if-*.d /etc/net/*-p* /etc/net/ifaces/*/if*-p*
+    } | print_called_scripts)
+    # shellcheck disable=SC2086 # the paths have no spaces
+    grep -r -s -I -H -w -F -e "$1" -e "$2" \
+        --exclude='*.sample' --exclude='*.bak' --exclude='*.orig' --exclude='*~' --exclude='*.*-old' $called \
+        /etc/rc.local /etc/rc.d/rc.local /etc/cron* /var/spool/cron /etc/systemd/system /etc/sysctl.* \
+        /etc/network/if-*.d /etc/network/routes /etc/net/*-p* /etc/net/sysctl.conf "$sshd_config" "$sshd_config.d" \
+        /etc/iptables* /etc/nftables* /etc/ufw /etc/ferm /etc/shorewall /etc/firewalld/zones \
+        "/etc/pve/nodes/$node/host.fw" /etc/sysconfig /etc/default \
+        /etc/dnsmasq.* /etc/kea /etc/ra* /etc/ndppd.conf /etc/keepalived /etc/ucarp /etc/frr /etc/quagga \
+        /etc/bird* /etc/wireguard /etc/openvpn /etc/ipsec.* /etc/swanctl /etc/ppp/peers /etc/samba /etc/iscsi
+}
+
+# print_called_scripts <TEXT: prints the paths of the site's own scripts that the text names outside comment lines.
+print_called_scripts() {
     grep -v -e '^[[:blank:]]*#' | grep -o -E -e '/(root|opt|usr/local|etc|home|srv)/[^] ;|&<>()"]+' |
         grep -E -e '^/(root|opt|usr/local|etc/network)/|[.]sh$' | grep -v -F -e "$switch/" | sort -u
 }
 
-# stands_on NIC [HEIR]: prints what no longer works on a port of a bridge: interfaces of certain kinds, and programs
-# that are bound to the NIC. Clients of DHCP are started anew with the network. VLANs do not work on a port of a bond,
-# nor on a bridge that gives its address to a NIC, and its port with it. Of an address it prints who listens there.
-stands_on() {
-    kinds='macvlan|macvtap|ipvlan|ipvtap'
+# print_dependents NIC|ADDRESS [HEIR]: prints the interfaces and programs that stop working when the NIC becomes a port,
+# or the programs that listen on the address.
+print_dependents() {
+    kinds='macvlan macvtap ipvlan ipvtap'
+    # A VLAN keeps working on the port of a bridge, but not on the port of a bond. Nor does it work on a bridge that
+    # hands its address to a NIC, because the bridge loses that port.
     new_upper=$(printf '%s\n' "$network_state" | sed -n "s/^ip link set $1 master //p")
     if [ -z "$new_upper" ] && [ -d "/sys/class/net/$1/bridge" ]; then new_upper=${2:-}; fi
-    if [ -n "$new_upper" ] && ! is_word "$new_upper" "$network_bridges"; then kinds="$kinds|vlan"; fi
-    # Described VLANs that are to stand on another interface.
-    leaving=$(printf '%s\n' "$network_state" | sed -n "/ link $1 type /d; s/^ip link add \([^ ]*\) link .*/\1/p" | tr '\n' ' ')
+    if [ -n "$new_upper" ] && ! is_word "$new_upper" "$network_bridges"; then kinds="$kinds vlan"; fi
+    other_vlans=$(printf '%s\n' "$network_state" | sed -n "/ link $1 type /d; s/^ip link add \([^ ]*\) link .*/\1/p" |
+        tr '\n' ' ')
     {
         ip -d -o link show
         ss -a -n -p -t -u -w
-    } 2>/dev/null | awk -v nic="$1" -v leaving=" $leaving" -v kinds=" ($kinds) " '
-        $2 ~ "@" nic ":$" && $0 ~ kinds {
-            sub(/@.*/, "", $2)
-            if (!index(leaving, " " $2 " ")) print "in use: " $2 " stands on " nic
-        }
-        / (vxlan|gre|gretap|ipip|sit) / && index($0 " ", " dev " nic " ") {
-            sub(/[@:].*/, "", $2)
-            print "in use: " $2 " is a tunnel over " nic
-        }
-        ($5 ~ "%" nic ":" || $2 == "LISTEN" && $5 ~ "^[[]?" nic "]?:") && $5 !~ /^\[?fe80:|:(68|546)$/ && !seen[$5]++ {
-            program = match($0, /"[^"]*"/) ? substr($0, RSTART + 1, RLENGTH - 2) : "a program"
-            print "in use: " program " is bound to " nic " (" $5 ")"
-        }'
+    } 2>/dev/null | awk -v Name="$1" -v Kinds="$kinds" -v Ignored="$other_vlans" "$awk_common$awk_dependents"
 }
 
-# --- What goes on running after a switch of the network
+# --- The running state that is carried over a network change
 
-# all_that_runs: prints it as commands, but for the addresses that a program gives to whichever node is up. Another
-# node may have those by the time that the old network comes back.
-all_that_runs() {
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+{
+    awk_floating='
+# --- awk/running/floating.awk
+# Copies the running state lines, except for floating addresses: those that
+# keepalived, ucarp or Pacemaker give to whichever node is up. Another node may
+# hold such an address by the time we would restore it.
+#
+# Each input line starts with a tag; the running lines come last:
+#   failover LINE   a line of the configuration of one of those programs
+#   files LINE      a line of the network configuration
+#   running LINE    a state line
+
+$1 == "files" && $2 == "ucarp-vip" { IsUcarpAddress[parse_address($3)] = 1 }
+$1 == "files" || $1 == "failover" { record_mentions($1, strip_tag($0)) }
+$1 == "running" {
+    parse_state_line(strip_tag($0), Item)
+    if (Item["kind"] != "address" || !is_floating(Item["address"])) print Item["text"]
+}
+
+function is_floating(address) {
+    return (address in IsUcarpAddress) || (is_mentioned("failover", address) && !is_mentioned("files", address))
+}
+'
+    awk_carry_over='
+# --- awk/running/carry_over.awk
+# Prints the state lines that must still be in effect after a network change,
+# although nobody has described them. They are rewritten for the interface that
+# has the address afterwards (heirs.awk). Two kinds of state are let go: what only
+# the old files configure, and what returns by itself (leases, routes of daemons).
+#
+# Variable Ours: the described interfaces.
+# Each input line starts with a tag. The tags come in this order:
+#   described LINE    a described state line; a rollback has none
+#   old LINE          a line of the files that the change replaces
+#   new LINE          a line of the files that replace them
+#   files LINE        a line of the whole present network configuration
+#   stacked NAME...   interfaces that sit on top of a described one
+#   replaced ADDRESS  an address that a described one replaces
+#   running LINE      a state line from before the change
+#   original LINE     in a rollback: a state line from before pvegen'\''s first network change
+#
+# Besides the fields that heirs.awk lists, Described[NAME, FIELD] has has_ipv6, has_mtu and each described CIDR.
+
+BEGIN { IsApply = HasDescribedMtu = RunningCount = OriginalCount = 0 }
+
+{ Text = strip_tag($0) }
+$1 == "described" && NF > 1 { read_described(Text) }
+$1 == "old" || $1 == "new" || $1 == "files" { record_mentions($1, Text); record_route_commands($1, Text) }
+$1 == "stacked" { record_stacked(Text) }
+$1 == "replaced" { IsReplaced[parse_address($2)] = 1 }
+$1 == "running" { read_running(Text) }
+$1 == "original" { Original[++OriginalCount] = Text }
+
+END { print_carried_state() }
+
+function read_described(text,    item) {
+    parse_state_line(text, item)
+    record_described(item)
+    IsApply = 1
+    if (item["kind"] == "address") Described[item["interface"], item["cidr"]] = 1
+    if (item["kind"] == "address" && is_ipv6(item["address"])) Described[item["interface"], "has_ipv6"] = 1
+    if (item["kind"] == "route" && !item["is_gateway"]) HasDescribedRoute[item["cidr"]] = 1
+    # A bridge follows the MTU of its ports (br_mtu_auto_adjust in the kernel), so a described MTU is set again.
+    if (is_link_item(item, "mtu")) {
+        Described[item["interface"], "has_mtu"] = HasDescribedMtu = 1
+        print text
+    }
+    # ifupdown2 cannot add a gateway while another interface still has it (_add_delete_gateway in addons/address.py).
+    if (item["is_gateway"]) {
+        HasDescribedGateway[item["family"]] = 1
+        print text (item["family"] == "-4" ? " onlink" : "")
+    }
+}
+
+# Records each "ip route add DESTINATION via ROUTER dev NAME" in a line of a file.
+function record_route_commands(source, line,    command, word) {
+    line = squeeze_spaces(strip_trailing_comment(line))
+    while (match(line, / route (add|replace) [^;&|]*/)) {
+        command = substr(line, RSTART, RLENGTH)
+        line = substr(line, RSTART + RLENGTH)
+        split(command, word, " ")
+        HasRouteCommand[source, word[3] == "default" ? word[3] : parse_cidr(word[3], ""),
+            parse_address(find_word_after(command, "via")), find_word_after(command, "dev")] = 1
+    }
+}
+
+function record_stacked(names) {
+    for (; names != ""; names = drop_first_word(names))
+        if (!is_ours(get_first_word(names))) IsStacked[get_first_word(names)] = 1
+}
+
+function read_running(text,    item, name) {
+    Running[++RunningCount] = text
+    parse_state_line(text, item)
+    name = item["interface"]
+    IsRunning[get_identifying_word(item)] = 1
+    if (item["kind"] == "address") record_present_address(name, item["address"])
+    if (item["kind"] == "address" && item["is_lease"] && !is_ipv6(item["address"])) HasLease[name] = 1
+    if (item["kind"] == "vlan") IsStacked[name] = 1
+    if (is_link_item(item, "master")) IsPort[name] = 1
+    if (is_link_item(item, "up")) IsUp[name] = 1
+}
+
+function print_carried_state(    i, item) {
+    for (i = 1; i <= RunningCount; i++) {
+        parse_state_line(Running[i], item)
+        if (item["kind"] == "link") carry_link(item)
+        else if (item["kind"] == "sysctl") carry_sysctl(item)
+        else if (item["kind"] == "rule") carry_rule(item)
+        else if (item["kind"] == "route") carry_route(item)
+        else if (item["kind"] == "address") carry_address(item)
+        else if (item["kind"] == "neighbour" && !is_rolled_back(item) && !is_let_go(item)) print_for_heirs(item["text"])
+    }
+    for (i = 1; i <= OriginalCount; i++) {
+        parse_state_line(Original[i], item)
+        if (is_restored_by_rollback(item)) print item["text"]
+    }
+}
+
+function is_ours(name) {
+    return name != "" && has_word(Ours, name)
+}
+
+# A rollback returns the described interfaces to their original state, not to their present one.
+function is_rolled_back(item) {
+    return !IsApply && is_ours(item["interface"])
+}
+
+function is_let_go(item) {
+    return item["is_dynamic"] || is_only_in_old_files(get_identifying_word(item))
+}
+
+function is_only_in_old_files(word) {
+    return is_mentioned("old", word) && !is_mentioned("new", word)
+}
+
+function print_for_heirs(text,    word, count, i, line) {
+    count = split(text, word, " ")
+    line = word[1]
+    for (i = 2; i <= count; i++) line = line " " (word[i - 1] == "dev" ? find_heir(word[i]) : word[i])
+    print line
+}
+
+# State from before the first change that no file configures.
+function is_restored_by_rollback(item,    word) {
+    if (!is_ours(item["interface"])) return is_link_item(item, "down") && (item["interface"] in IsHeldDown)
+    if (has_word("sysctl link vlan", item["kind"])) return 1
+    word = get_identifying_word(item)
+    if (!(word in IsRunning) || item["is_dynamic"]) return 0
+    # A file that mentions the same address probably does so for another purpose in these cases.
+    if (has_word(item["text"], "lladdr") || item["table"] != "") return 1
+    if (item["family"] == "-4" && item["metric"] != "") return 1
+    return !is_mentioned("files", word) && !is_mentioned("new", word)
+}
+
+# --- awk/running/carry_routes.awk
+# Part of carry_over.awk: addresses, routes and routing rules.
+
+function carry_address(item,    name, address) {
+    name = item["interface"]
+    address = item["address"]
+    if (is_rolled_back(item)) return
+    if ((address in Holder) || (is_ours(name) && (address in IsReplaced))) {
+        # While it replaces one address, ifupdown2 may lose another that its cache still has (addr_add in nlcache.py).
+        if ((name, item["cidr"]) in Described) print item["text"]
+    } else if (!is_let_go(item)) {
+        print_for_heirs(item["text"])
+    }
+}
+
+function carry_route(item,    text) {
+    if (is_rolled_back(item) && !is_added_by_remaining_command(item)) return
+    if (item["is_gateway"] && is_ours(item["interface"]) && is_superseded_gateway(item)) return
+    if ((item["cidr"] in HasDescribedRoute) && item["table"] == "") return
+    if (is_let_go(item)) return
+    text = item["text"]
+    if (is_only_in_old_files(parse_address(find_word_after(text, "src")))) text = drop_pair(text, "src")
+    print_for_heirs(text)
+}
+
+# A rule is let go together with the interface or source address that it matches.
+function carry_rule(item,    text) {
+    text = item["text"]
+    if (item["is_dynamic"] || is_only_in_old_files(parse_address(find_word_after(text, "from")))) return
+    if (is_only_in_old_files(find_word_after(text, "iif")) || is_only_in_old_files(find_word_after(text, "oif"))) return
+    print text
+}
+
+# The hook of another interface may add a route on one of ours. That hook does not run again in a rollback.
+function is_added_by_remaining_command(item,    route) {
+    if (item["router"] == "" || !is_mentioned("new", item["interface"])) return 0
+    route = item["cidr"] SUBSEP item["router"] SUBSEP item["interface"]
+    if (("new", route) in HasRouteCommand) return 1
+    return (("files", route) in HasRouteCommand) && !(("old", route) in HasRouteCommand)
+}
+
+# The described gateway replaces the preferred default route, which ip lists first, and
+# the default route of a lease ends with the lease. Only fallback routes, which have a
+# metric, are carried over. Must be called once for each default route, in order.
+function is_superseded_gateway(item,    family, name, is_first, is_first_of_interface) {
+    family = item["family"]
+    name = item["interface"]
+    is_first = !(family in SeenGateway)
+    is_first_of_interface = !((family, name) in SeenGateway)
+    SeenGateway[family] = SeenGateway[family, name] = 1
+
+    if (item["metric"] == "") return 1
+    if (family == "-4" && is_first_of_interface && (name in HasLease)) return 1
+    # Every IPv6 route has a metric, 1024 by default. One with another metric that no file has was added as a fallback.
+    if (family == "-6" && item["metric"] != 1024 && !is_mentioned("files", get_identifying_word(item))) return 0
+    return is_first && (family in HasDescribedGateway)
+}
+
+# --- awk/running/carry_links.awk
+# Part of carry_over.awk: link attributes and kernel settings.
+
+function carry_link(item,    name, key) {
+    name = item["interface"]
+    key = item["key"]
+    if (is_rolled_back(item)) return
+    if (key == "down" && !is_ours(name)) carry_down_link(item)
+    else if (key == "master" && !is_ours(name)) carry_port(item)
+    else if (key == "mtu") carry_mtu(item)
+    else if (has_word("promisc qlen stp_state ageing_time mcast_snooping mcast_querier", key)) print item["text"]
+}
+
+# A link that was taken down manually stays down, although its files would bring it up.
+# After a rollback it stays down only if it was down originally, too.
+function carry_down_link(item) {
+    if (!is_mentioned("files", item["interface"])) return
+    if (IsApply) print item["text"]
+    else IsHeldDown[item["interface"]] = 1
+}
+
+# A port stays in its bridge or bond, unless only the old files put it there.
+function carry_port(item,    name) {
+    name = item["interface"]
+    if (is_mentioned_as_port("old", name) && !is_mentioned_as_port("new", name)) return
+    print item["text"]
+    if (name in IsUp) print "ip link set", name, "up"
+}
+
+# An unusual MTU stays, and the heir gets it too. Stacked interfaces follow their parent'\''s
+# MTU, and any undescribed interface may have to follow a described MTU.
+function carry_mtu(item,    name, heir) {
+    name = item["interface"]
+    if (item["value"] == 1500 || name == "lo" || (name in IsStacked)) return
+    if (HasDescribedMtu && !is_ours(name)) return
+    if (!((name, "has_mtu") in Described)) print item["text"]
+    heir = find_heir(name)
+    if (heir != name && !((heir, "has_mtu") in Described) && !(name in IsPort))
+        print "ip link set", heir, "mtu", item["value"]
+}
+
+# A setting is carried over if it differs from conf/default, which every new
+# interface starts with. The lines for conf/default come before those of interfaces.
+function carry_sysctl(item,    name, part, setting, heir) {
+    name = item["interface"]
+    split(item["key"], part, "/")
+    setting = part[2] "/" part[5]
+    if (name == "") {
+        DefaultValue[setting] = item["value"]
+        if (part[4] == "all" && item["value"] != "0") print item["text"]
+        return
+    }
+    if (item["value"] == DefaultValue[setting]) {
+        # On a router, ifupdown2 turns forwarding off for an interface that gets a lease.
+        if (setting == "ipv4/forwarding" && item["value"] == "1") print item["text"]
+        return
+    }
+    # The settings of a port were made by the network manager when it became a port.
+    if (is_rolled_back(item) || (is_ours(name) && (name in IsPort))) return
+    heir = find_heir(name)
+    if (setting == "ipv6/disable_ipv6" && ((heir, "has_ipv6") in Described)) return
+    print "sysctl -q -w net/" part[2] "/conf/" heir "/" part[5] "=" item["value"]
+}
+'
+}
+
+# print_restorable_state: prints the running network and its kernel settings as state lines, without floating addresses.
+print_restorable_state() {
     {
         grep -r -s -h -e '' /etc/keepalived /etc/ucarp /etc/default/ucarp /var/lib/pacemaker/cib/cib.xml |
-            sed 's/^/wandering /'
+            sed 's/^/failover /'
         network_text | sed 's/^/files /'
-        what_runs | sed 's/^/running /'
-        what_is_set | sed 's/^/running /'
-    } | awk "$awk_names"'
-        { part = $1; sub(/^[a-z]+ /, "") }
-        $1 == "ucarp-vip" { is_shared[$2] }
-        part != "running" { note_words(part); next }
-        $2 == "address" && (bare($4) in is_shared) { next }
-        $2 == "address" && (("wandering", bare($4)) in has_word) && !(("files", bare($4)) in has_word) { next }
-        { print }'
+        { print_running_state && print_kernel_settings; } | sed 's/^/running /'
+    } | awk "$awk_common$awk_state_lines$awk_mentions$awk_floating"
 }
 
-# carried: prints what has to run after the switch, too, as commands for whoever has the address then: with an address
-# all that hangs on its interface goes to the one that gets it. Only what nobody but the old files says is let go, and
-# what comes by itself: leases, and the routes of daemons.
-carried() {
+# print_carried_state: prints the undescribed state lines that must still be in effect after the staged network change.
+print_carried_state() {
     {
         sed 's/^/described /' "$switch/state"
         grep -r -h -e '' "$switch/old" | sed 's/^/old /'
         grep -r -h -e '' "$switch/new" | sed 's/^/new /'
         network_text | sed 's/^/files /'
-        sed -n -e 's/^ip address/holders &/p' -e 's/^ip link add/holders &/p' -e 's/^ip link .* master/holders &/p' "$switch/before"
-        for made in $network_interfaces; do echo "/sys/class/net/$made"/upper_*; done |
-            sed 's/[^ ]*upper_//g; s/^/uppers /'
-        if [ "$call" = apply ]; then new_network addresses | sed 's/^/leaving /; s/=.*//'; fi
+        for name in $network_interfaces; do echo "/sys/class/net/$name"/upper_*; done |
+            sed 's/[^ ]*upper_//g; s/^/stacked /'
+        if [ "$call" = apply ]; then new_network addresses | sed 's/^/replaced /; s/=.*//'; fi
         sed 's/^/running /' "$switch/before"
-        if [ "$call" = rollback ]; then first_links | sed 's/^/first /'; fi
-    } 2>/dev/null | awk -v ours=" $network_interfaces " "$awk_names"'
-        { part = $1; sub(/^[a-z]+ /, "") }
-        part ~ /^(old|new|files)$/ {
-            note_words(part)
-            if (sub(/^[^#]* route (add|replace) /, "")) has_route[part, $1 $3 $5]
-            next
-        }
-        part == "leaving" { is_leaving[$1]; next }
-        part == "uppers" { for (i = 1; i <= NF; i++) if (!index(ours, " " $i " ")) is_stacked[$i]; next }
-        {
-            name = interface()
-            is_ours = index(ours, " " name " ")
-            is_way_out = $5 == "default" && !/ table /
-            place = bare($2 ~ /^(address|link)$/ || $5 == "lladdr" ? $4 : is_way_out ? $7 : $5)
-            comes_by_itself = / (valid_lft|expires) / || / proto / && !/ proto (boot|static|kernel)( |$)/
-        }
-        part == "described" { describe(); next }
-        part == "holders" {
-            nic = name
-            if ($2 == "address") note_address(place)
-            if (/ valid_lft / && place !~ /:/) is_leased[name]
-            if ($3 == "add") is_stacked[$4]
-            if ($5 == "master") is_port[$4]
-            next
-        }
-        part == "first" {
-            if (is_ours ? $1 == "sysctl" || $2 == "link" || is_still_by_hand() : ($0 in is_down)) print
-            next
-        }
-        { runs[place] }
-        $1 == "sysctl" { if (is_setting_carried()) print; next }
-        $2 == "link" { carry_link(); next }
-        # A rollback takes our interfaces back to what they were at first.
-        is_ours && !is_described && !is_commanded($5 $7 $9) { next }
-        # The first way out gives way to the described one, and that of a lease goes with it. Others have a metric.
-        is_ours && is_way_out {
-            is_first = !ways_out[$2]++ && ($2 in has_gateway)
-            if ($2 == "-6" && !/ metric 1024 / && !(("files", place) in has_word)) is_first = 0
-            if (!ways_out[$2, name]++ && $2 == "-4" && (name in is_leased) || is_first || !/ metric /) next
-        }
-        # Beside an address that gives way ifupdown2 may lose one, which its cache still has (addr_add in nlcache.py).
-        $2 == "address" && (place in holder || is_ours && place in is_leaving) { if (stays[name, $4]) print; next }
-        # Another router is described.
-        $3 == "route" && place != "" && (place in is_way) && !/ table / { next }
-        is_gone(place) || comes_by_itself { next }
-        # With an interface or an address goes its rule. A route goes on without it.
-        $3 == "rule" && match($0, / [io]if [^ ]+/) && is_gone(substr($0, RSTART + 5, RLENGTH - 5)) { next }
-        match($0, / (src|from) [^ ]+/) && is_gone(bare(substr($0, RSTART + 5, RLENGTH - 5))) {
-            if ($3 == "rule") next
-            sub(/ src [^ ]+/, "")
-        }
-        { print renamed($0, name, heir_of(name)) }
-
-        # is_gone(ADDRESS): only the old files have it.
-        function is_gone(place) {
-            sub(/^ /, "", place)
-            return place != "" && (("old", place) in has_word) && !(("new", place) in has_word)
-        }
-        # is_commanded(ROUTE): a command that stays makes it. If that is of another interface, it does not run again.
-        function is_commanded(route) {
-            if ($6 != "via" || !(("new", name) in has_word)) return 0
-            return ("new", route) in has_route || ("files", route) in has_route && !(("old", route) in has_route)
-        }
-        function is_still_by_hand() {
-            if (!(place in runs) || comes_by_itself) return 0
-            return / (lladdr|table) |^ip -4 .* metric / || !(("files", place) in has_word || ("new", place) in has_word)
-        }
-        function describe() {
-            is_described = 1
-            read_state()
-            # A bridge follows the MTU that its port gets back (br_mtu_auto_adjust in the kernel).
-            if ($5 == "mtu") { has_mtu[$4]; is_mtu_described = 1; print }
-            if ($2 == "address") stays[name, $4] = 1
-            if ($3 == "route" && $5 != "default") is_way[place]
-            if ($2 == "address" && place ~ /:/) has_ipv6[name]
-            # ifupdown2 cannot add it while another interface still has it (_add_delete_gateway in addons/address.py).
-            if (is_way_out) { has_gateway[$2]; print $0 ($2 == "-4" ? " onlink" : "") }
-        }
-        # A port stays one, unless only the old files say so. An MTU that is not the usual one stays, and goes with the
-        # address, too. What stands on an interface may have to follow a described one.
-        function carry_link(    to) {
-            # What somebody has taken down stays so, though its files bring it up; in a rollback if it was so at first.
-            if ($5 == "down" && !is_ours && ("files", place) in has_word) { if (is_described) print; else is_down[$0] }
-            if ($5 == "up") up[name] = "\n" $0
-            if ($5 == "master" && !is_ours)
-                if (!(("old-port", name) in has_word) || ("new-port", name) in has_word) print $0 up[name]
-            if (/ (promisc|qlen|stp_state|ageing_time|mcast_[a-z]*) / && (is_described || !is_ours)) print
-            if ($5 != "mtu" || $6 == 1500 || name in is_stacked || name == "lo" || is_ours && !is_described) return
-            if (!is_ours && is_mtu_described) return
-            to = heir_of(name)
-            if (!(name in has_mtu)) print
-            if (to != name && !(to in has_mtu) && !(name in is_port)) print "ip link set", to, "mtu", $6
-        }
-        # is_setting_carried: it is not what each interface begins with. A port has its own from whoever made it one.
-        function is_setting_carried(    setting, value) {
-            split($4, setting, "=")
-            value = setting[2]
-            sub(/conf\/[^\/]*\//, "conf/default/", setting[1])
-            if (name == "") usual[setting[1]] = value
-            if ($4 ~ /\/all\//) return value != 0
-            # Where the node is a router ifupdown2 lets go of that for one that gets a lease.
-            if ($4 ~ /ipv4.*\/forwarding=1/ && name != "" && usual[setting[1]] == 1) return 1
-            if (name == "" || value == usual[setting[1]] || is_ours && (!is_described || name in is_port)) return 0
-            if ($4 ~ /disable_ipv6/ && (heir_of(name) in has_ipv6)) return 0
-            $4 = renamed($4, name, heir_of(name))
-            return 1
-        }'
+        if [ "$call" = rollback ]; then print_original_state | sed 's/^/original /'; fi
+    } 2>/dev/null |
+        awk -v Ours="$network_interfaces" "$awk_common$awk_state_lines$awk_heirs$awk_mentions$awk_carry_over"
 }
 
-# first_links: prints how our interfaces were before our first switch, as far as no file says it.
-first_links() {
+# print_original_state: prints the state lines from before pvegen's first network change (see save_old_network), except
+# for the link attributes that the original files set.
+print_original_state() {
     grep -s -v -E -e '^ip link .* (up|down|mtu|master|vlan|vlan_filtering|bond)( |$)' "/run/pvegen/$cluster.ran"
-    # Classic ifupdown leaves an MTU that its file no longer has.
-    grep -s ' mtu ' "$state_dir/links" | while read -r named size; do
-        grep -r -h -e '' "$switch/new" | awk -v name="$named" '
-            $1 == "iface" { is_it = $2 == name }
-            is_it && /^([^#]*[ \t])?mtu[ \t]/ && ($1 == "mtu" || $0 ~ name "|IFACE") { has_mtu = 1 }
-            END { exit !has_mtu }' || printf 'ip link set %s %s\n' "$named" "$size"
+    # Classic ifupdown does not reset an MTU that has been removed from its file.
+    configured=$(print_configured_mtus "$switch/new" | tr '\n' ' ')
+    grep -s ' mtu ' "$state_dir/links" | while read -r name size; do
+        is_word "$name" "$configured" || printf 'ip link set %s %s\n' "$name" "$size"
     done
     grep -s ' down$' "$state_dir/links" | sed 's/^/ip link set /'
 }
 
-# --- Rules of the firewall, which commands and hooks of the network make, and may wipe out
+# --- Firewall and routing rules, which network hooks add and may wipe out
 
-# rules_in_force: prints those of routing and of the firewall; what nft shows of the chains of iptables only once.
-rules_in_force() {
-    { ip rule show; ip -6 rule show; filters_now | cut -d ' ' -f 2-; } 2>/dev/null | awk '
-        /^# Generated by/ { family = !/nf_tables/ ? "" : /ip6/ ? "ip6" : "ip" }
-        sub(/^[*]/, "") { table = $1 }
-        sub(/^:/, "") { is_shown[family, table, $1] }
-        $1 == "table" { family = $2; table = $3 }
-        /[{]$/ { is_twice = (family, table, $2) in is_shown }
-        !is_twice'
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+{
+    awk_firewall_rules='
+# --- awk/firewall/rules.awk
+# Comparing firewall and routing rules. An administrator writes the options of a
+# rule in another order and spelling than the kernel prints them.
+
+# RULES is a set of rules in the form that normalize_rule() returns.
+function is_rule_among(rule, rules,    other) {
+    rule = normalize_rule(rule)
+    for (other in rules)
+        if (has_every_word(other, rule) && has_every_word(rule, other)) return 1
+    return 0
 }
 
-# filters_now: prints the rules of iptables, ip6tables and nft, each line behind the name of its program.
-filters_now() {
+function has_every_word(text, words,    word, i) {
+    for (i = split(words, word, " "); i > 0; i--)
+        if (!has_word(text, word[i])) return 0
+    return 1
+}
+
+# Returns the rule in one spelling, with each option and its value joined into one word.
+function normalize_rule(rule,    word, count, i, normalized) {
+    rule = " " rule
+    sub(/ [0-9]?[|&;>].*/, "", rule)    # the rest of a shell command
+    gsub(/["'\'']| -[mt] [a-z]+| from all| pr[ie][a-z]* [0-9]+/, "", rule)
+    sub(/ table /, " lookup ", rule)
+    sub(/ --to-[a-z]+/, " --to", rule)
+    count = split(rule, word, " ")
+    normalized = ""
+    for (i = 1; i <= count; i++)
+        normalized = normalized normalize_rule_word(word[i]) (word[i] ~ /^(!|-[^=]*|from|to|[io]if)$/ ? "=" : " ")
+    return squeeze_spaces(normalized)
+}
+
+# An address gets its canonical form, with a prefix length.
+function normalize_rule_word(word,    cidr) {
+    cidr = word ~ /[.:]/ ? parse_cidr(word, "") : ""
+    return cidr != "" ? cidr : word
+}
+'
+    awk_without_duplicates='
+# --- awk/firewall/without_duplicates.awk
+# Copies the output of iptables-save, ip6tables-save and "nft list ruleset", in
+# this order. Where iptables uses the nftables backend, nft lists its chains a
+# second time; those are left out.
+
+BEGIN { Family = Table = ""; IsDuplicate = 0 }
+
+/^# Generated by/ { Family = !/nf_tables/ ? "" : /ip6/ ? "ip6" : "ip" }
+/^[*]/ { Table = substr($1, 2); next }
+/^:/ { IsIptablesChain[Family, Table, substr($1, 2)] = 1; next }
+$1 == "table" { Family = $2; Table = $3 }
+/[{]$/ { IsDuplicate = (Family, Table, $2) in IsIptablesChain }
+!IsDuplicate { print }
+'
+    awk_restore_lost='
+# --- awk/firewall/restore_lost.awk
+# Prints shell commands that restore the firewall rules that a network change has
+# wiped out, as a hook with "iptables -F" does. They restore whole nftables
+# tables, and each iptables rule at its old position. Rules that a hook of the old
+# files deletes on purpose stay deleted, and pve-firewall restores its own.
+#
+# Each input line starts with a tag; the lines of "before" come last:
+#   deleted RULE         a rule that the old files delete, as "-A CHAIN ..."
+#   now PROGRAM LINE     a line of the present ruleset; PROGRAM is iptables, ip6tables or nft
+#   before PROGRAM LINE  a line of the ruleset before the change
+
+BEGIN { Program = Heading = Table = ""; IsBlockOpen = 0 }
+
+$1 == "deleted" { Deleted[normalize_rule(strip_tag($0))] = 1; next }
+{
+    Program = $2
+    Text = strip_tag(strip_tag($0))
+}
+Text ~ /^([*]|table )/ { Heading = Text; Table = Program " " Text; record_table($1 == "now") }
+$1 == "now" { record_present_line(Text) }
+$1 == "before" && Program == "nft" { restore_nft_line(Text) }
+$1 == "before" && Program != "nft" { restore_iptables_line(Text) }
+
+# nft may list the tables of iptables too. Those are restored through iptables.
+function record_table(is_present) {
+    if (is_present) SkipsTable[Table] = 1
+    if (Program != "nft") SkipsTable["nft table " (Program == "ip6tables" ? "ip6 " : "ip ") substr(Heading, 2) " {"] = 1
+}
+
+function record_present_line(line,    word) {
+    split(line, word, " ")
+    if (line ~ /^:/) HasChain[Table, word[1]] = 1
+    if (word[1] == "-A") {
+        Copies[Table, line]++
+        ChainLength[Table, word[2]]++
+    }
+}
+
+function restore_nft_line(line) {
+    if (line ~ /^\t/ && !(Table in SkipsTable)) print_in_block(line)
+    if (line ~ /^[}]/) close_block(line)
+}
+
+function restore_iptables_line(line,    word) {
+    split(line, word, " ")
+    if (line ~ /PVEFW|PVESIG/ && !((Table, line) in Copies)) return
+    # ":CHAIN POLICY [COUNTERS]". A built-in chain that accepts everything needs no declaration.
+    if (line ~ /^:/ && !((Table, word[1]) in HasChain) && word[2] != "ACCEPT") print_in_block(line)
+    if (word[1] == "-A") restore_rule(line, word[2])
+    if (word[1] == "COMMIT") close_block(line)
+}
+
+function restore_rule(rule, chain,    key) {
+    key = Table SUBSEP chain
+    Position[key]++
+    if (Copies[Table, rule]-- > 0 || is_rule_among(rule, Deleted)) return
+    # iptables refuses a position beyond the end of the chain.
+    if (Position[key] > ++ChainLength[key]) Position[key] = ChainLength[key]
+    print_in_block("-I " chain " " Position[key] substr(rule, length("-A " chain) + 1))
+}
+
+# Each table is restored by one command, from a here-document.
+function print_in_block(line) {
+    if (!IsBlockOpen) {
+        print (Program == "nft" ? "nft -f -" : Program "-restore --noflush") " <<\"END\""
+        print Heading
+    }
+    IsBlockOpen = 1
+    print line
+}
+
+function close_block(line) {
+    if (IsBlockOpen) print line "\nEND"
+    IsBlockOpen = 0
+}
+'
+}
+
+# print_active_rules: prints the routing rules and the firewall rules in the kernel, each once.
+print_active_rules() {
+    { ip rule show; ip -6 rule show; } 2>/dev/null
+    print_firewall_rules | cut -d ' ' -f 2- | awk "$awk_without_duplicates"
+}
+
+# print_firewall_rules: prints the rules of iptables, ip6tables and nft, each line with its program's name in front.
+print_firewall_rules() {
     for filter in iptables ip6tables; do "$filter-save" | sed "s/^/$filter /"; done
     nft list ruleset | sed 's/^/nft /'
 } 2>/dev/null
 
-# repairs old|new: prints commands for when that network has come up. They delete the rules of routing that only the
-# other one's files make, which ifreload leaves; and they bring back lost rules of the firewall.
-repairs() {
-    grep -r -e '^[^#]* rule add ' "$switch/old" "$switch/new" 2>/dev/null | awk -v staying="$switch/$1/" '
-        match($0 ";", /ip (-[46] )?rule add [-A-Za-z0-9 .\/:_]*([;&|]| 2>)/) {
-            rule = substr($0, RSTART, RLENGTH - 1)
-            sub(/ 2$/, "", rule)
-            stays[rule] += index($0, staying) == 1
-        }
-        END { for (rule in stays) if (!stays[rule] && sub(/ add /, " del ", rule)) print rule }'
-    lost_filters
+# print_repair_commands old|new: prints the commands to run once this network is up. They delete the routing rules that
+# only the other network's hooks add, which ifreload leaves in place, and restore lost firewall rules.
+print_repair_commands() {
+    if [ "$1" = new ]; then outgoing=old; else outgoing=new; fi
+    # A shell runs the output, so a command with variables or other shell syntax is passed over.
+    print_rule_removals "$switch/$outgoing" | grep -x -e '[-A-Za-z0-9 ./:_]*' |
+        grep -v -x -F -e "$(print_rule_removals "$switch/$1")"
+    print_firewall_repairs
 }
 
-# lost_filters: prints commands that bring back what is gone since the switch began: whole tables of nft, and each rule
-# of iptables in its old place, unless the old files delete it or pve-firewall makes it.
-lost_filters() {
-    if [ ! -s "$switch/before" ]; then return 0; fi # a boot has come between
+# print_firewall_repairs: prints the commands that restore the firewall rules lost since the network change began.
+print_firewall_repairs() {
+    if [ ! -s "$switch/before" ]; then return 0; fi # the node has rebooted in between
     {
-        grep -r -h -e 'tables.* -D ' "$switch/old" | sed 's/.* -D /deleted - -A /'
-        filters_now | sed 's/^/now /'
+        # Each "iptables -D RULE" of the old files, outside comments.
+        grep -r -h -e 'tables.* -D ' "$switch/old" | sed '/^[[:blank:]]*#/d' | tr ';&|' '\n\n\n' |
+            sed -n 's/.*tables.* -D /deleted -A /p'
+        print_firewall_rules | sed 's/^/now /'
         sed 's/^/before /' "$switch/filters"
-    } 2>/dev/null | awk "$awk_names$awk_rules"'
-        { part = $1; filter = $2; sub(/^[^ ]+ [^ ]+ /, "") }
-        part == "deleted" { deleted[in_pairs($0)]; next }
-        /^([*]|table )/ { table = filter " " $0; heading = $0 }
-        # nft may show the tables of iptables, too.
-        /^[*]/ { runs["nft table " (filter ~ /6/ ? "ip6 " : "ip ") substr($0, 2) " {"] }
-        part == "now" { runs[table]; runs[table, /^:/ ? $1 : $0]++; size[table, $2]++; next }
-        /PVEFW|PVESIG/ && !runs[table, $0] { next }
-        /^:/ && !runs[table, $1] && $2 != "ACCEPT" || /^\t/ && !(table in runs) { put($0) }
-        /^-A / { at = ++place[table, $2] }
-        /^-A / && runs[table, $0]-- <= 0 && !is_among($0, deleted) {
-            if (at > ++size[table, $2]) at = place[table, $2] = size[table, $2]
-            put("-I " $2 " " at substr($0, length($2) + 4))
-        }
-        /^(COMMIT|})/ && is_begun { print $0 "\nEND"; is_begun = 0 }
-        function put(line) {
-            if (!is_begun++) print (filter == "nft" ? "nft -f -" : filter "-restore --noflush") " <<\"END\"\n" heading
-            print line
-        }'
+    } 2>/dev/null | awk "$awk_common$awk_state_lines$awk_firewall_rules$awk_restore_lost"
 }
-
-# shellcheck disable=SC2016
-awk_rules='
-    # is_among(RULE, RULES): one of these is the same. People write its words in another order than the kernel.
-    function is_among(rule, rules,    one) {
-        rule = in_pairs(rule)
-        for (one in rules) if (has_all(one, rule) && has_all(rule, one)) return 1
-        return 0
-    }
-    # in_pairs(RULE): in one spelling, with each option and its value as one word.
-    function in_pairs(rule) {
-        rule = " " rule
-        gsub(/["\047]|\/32| -[mt] [a-z]+| from all| pr[ie][a-z]* [0-9]+| [0-9]?[|&;>].*/, "", rule)
-        sub(/ table /, " lookup ", rule)
-        sub(/ --to-[a-z]+/, " --to", rule)
-        while (match(rule, / (!|-[^ =]*|from|to|[io]if) /))
-            rule = substr(rule, 1, RSTART + RLENGTH - 2) "=" substr(rule, RSTART + RLENGTH)
-        return rule " "
-    }
-'
 
 # --- Host names
 
@@ -6278,9 +7143,19 @@ stanzas_elsewhere() {
     done
 }
 
-# what_boots: prints the addresses and ports that the files bring up at boot, in the format of what_runs.
+# what_boots: prints the addresses and ports that the files bring up at boot, as state lines.
 what_boots() {
     query_interfaces boot
+}
+
+# print_configured_gateways DIR: prints the routers of the default routes in that copy.
+print_configured_gateways() {
+    query_interfaces gateways "$1/etc/network/interfaces" | cut -d ' ' -f 2
+}
+
+# print_rule_removals DIR: prints a command that deletes each routing rule that a hook in that copy adds.
+print_rule_removals() {
+    query_interfaces rule-removals "$1/etc/network/interfaces"
 }
 
 # files_of NIC HEIR: prints the commands in hooks that run a program which we do not know. If such a command names the

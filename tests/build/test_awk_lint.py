@@ -15,8 +15,27 @@ from pvegen.shell.awk import list_awk_files, quote_program, read_program
 
 MODEL = ("interfaces/model", "interfaces/options", "interfaces/parse", "interfaces/ports")
 EDITS = ("edit", "edit_lines", "edit_moves", "edit_addresses", "edit_routes", "edit_ports", "edit_mtu")
+STATE = (*COMMON, "running/state_lines")
+HEIRS, MENTIONS = "running/heirs", "running/mentions"
+ETCNET_MODEL = ("etcnet/model", "etcnet/parse")
+ETCNET_EDITS = ("edit", "edit_moves", "edit_addresses", "edit_options", "print", "main")
 # The files that form one program.
 PROGRAMS = {
+    "etcnet-merge": (*STATE, HEIRS, *ETCNET_MODEL, *(f"etcnet/{name}" for name in ETCNET_EDITS)),
+    "etcnet-queries": (*COMMON, *ETCNET_MODEL, "etcnet/queries"),
+    "read-ip-output": ("running/read_ip_output",),
+    "read-settings": ("running/read_settings",),
+    "missing": (*STATE, "running/missing"),
+    "floating": (*STATE, MENTIONS, "running/floating"),
+    "carry-over": (*STATE, HEIRS, MENTIONS, "running/carry_over", "running/carry_routes", "running/carry_links"),
+    "conflicts": (*STATE, HEIRS, "running/conflicts"),
+    "joined-networks": (*STATE, HEIRS, "running/joined_networks"),
+    "unreachable-routes": (*STATE, "running/unreachable_routes"),
+    "unconfigured": (*STATE, MENTIONS, "running/unconfigured"),
+    "dependents": (*COMMON, "running/dependents"),
+    "references": (*COMMON, "firewall/rules", "running/references"),
+    "without-duplicates": ("firewall/without_duplicates",),
+    "restore-lost": (*STATE, "firewall/rules", "firewall/restore_lost"),
     "interfaces-queries": (*COMMON, *MODEL, "interfaces/queries"),
     "interfaces-merge": (*COMMON, *MODEL, *(f"interfaces/{name}" for name in EDITS), "interfaces/merge"),
 }

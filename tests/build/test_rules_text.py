@@ -1,26 +1,17 @@
-"""Rules of a firewall and scripts that name a NIC: which are left behind, and which come back after a switch."""
+"""Firewall rules and scripts that name a NIC: which would break, and which are restored after a network change."""
 
 from __future__ import annotations
 
-import subprocess
 from pathlib import Path
 
 import pytest
-import workstation
-from test_etcnet_text import AWKS
+from awk_support import AWKS
+from runtime_support import mock_output, run_runtime
 
 
-def printed(awk: str, commands: str) -> str:
-    """What these print behind the runtime."""
-    program = f'awk() {{ command {awk}{" awk" if awk == "busybox" else ""} "$@"; }}\n'
-    shell = f"{workstation.renderer().get_runtime('ifupdown2').text}\n{program}{commands}\n"
-    done = subprocess.run(["sh", "-s"], input=shell, capture_output=True, text=True, check=False)
-    assert done.stderr == ""
-    return done.stdout
-
-
-def left_behind(awk: str, lines: str) -> str:
-    return printed(awk, f"lines_naming() {{ cat <<'END'\n{lines}\nEND\n}}\nleft_behind eth0 vmbr0")
+def find_broken(awk: str, lines: str, old: str = "eth0", new: str = "vmbr0") -> str:
+    commands = mock_output("print_references", f"{lines}\n") + f"print_broken_references {old} {new}"
+    return run_runtime(commands, "ifupdown2", awk)
 
 
 RULES = {
@@ -35,14 +26,14 @@ RULES = {
     "behind a number sign": ("-A IN -m comment --comment ticket #12 -i eth0 -j DROP", "-A IN -i vmbr0 -j DROP", True),
     "in a chain called as a program": ("-A logger -i eth0 -j DROP", "-A IN -i vmbr0 -j DROP", True),
 }
-"""{name: (a rule in force, one that the new file makes, whether the first is left behind)}."""
+"""{name: (a rule in force, one that the new file makes, whether the first breaks)}."""
 
 
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize("name", RULES)
 def test_rule_goes_along_only_if_the_file_makes_the_same(name: str, awk: str) -> None:
-    in_force, to_come, is_left = RULES[name]
-    assert left_behind(awk, f"to come: {to_come}\nin force: {in_force}") == f"in force: {in_force}\n" * is_left
+    in_force, to_come, is_broken = RULES[name]
+    assert find_broken(awk, f"to come: {to_come}\nin force: {in_force}") == f"in force: {in_force}\n" * is_broken
 
 
 SCRIPTS = {
@@ -53,7 +44,7 @@ SCRIPTS = {
     "LC_ALL=C ip route add 10.8.0.0/16 dev eth0": True,
     "said=$(iptables -A INPUT -i eth0 -j DROP)": True,
 }
-"""{a line of a script that also calls ethtool: whether it is left behind}."""
+"""{a line of a script that also calls ethtool: whether it breaks}."""
 
 
 @pytest.mark.parametrize("awk", AWKS)
@@ -61,7 +52,7 @@ SCRIPTS = {
 def test_script_that_only_sets_the_link_may_name_it(line: str, awk: str, tmp_path: Path) -> None:
     (tmp_path / "hook").write_text(f"#!/bin/sh\n{line}\n\nethtool -K $NIC tso off\n")
     found = f"{tmp_path}/hook: {line}"
-    assert left_behind(awk, found) == f"{found}\n" * SCRIPTS[line]
+    assert find_broken(awk, found) == f"{found}\n" * SCRIPTS[line]
 
 
 BEFORE = """\
@@ -114,4 +105,63 @@ def test_wiped_rules_come_back_in_their_places(now: str, ran: str, back: str, aw
     deleting = "post-down iptables -D INPUT -i eth0 -j ACCEPT\npost-down iptables -D INPUT -j DROP\n"
     for name, text in {"filters": BEFORE, "now": now, "before": ran, "old": deleting}.items():
         (tmp_path / name).write_text(text)
-    assert printed(awk, f"switch={tmp_path}\nfilters_now() {{ cat {tmp_path}/now; }}\nlost_filters") == back
+    commands = f"switch={tmp_path}\n{mock_output('print_firewall_rules', now)}print_firewall_repairs"
+    assert run_runtime(commands, "ifupdown2", awk) == back
+
+
+def test_each_deletion_on_a_line_counts(tmp_path: Path) -> None:
+    before = "iptables *filter\niptables -A INPUT -i eth0 -j DROP\niptables -A INPUT -j DROP\niptables COMMIT\n"
+    deleting = "post-down iptables -D INPUT -i eth0 -j DROP && iptables -D INPUT -j DROP\n"
+    for name, text in {"filters": before, "before": "ip link set lo up\n", "old": deleting}.items():
+        (tmp_path / name).write_text(text)
+    assert run_runtime(f"switch={tmp_path}\n{mock_output('print_firewall_rules', '')}print_firewall_repairs") == ""
+
+
+@pytest.mark.parametrize("awk", AWKS)
+def test_routing_rules_of_the_outgoing_files_are_deleted(awk: str, tmp_path: Path) -> None:
+    old, new = (tmp_path / name / "etc/network/interfaces" for name in ("old", "new"))
+    for path in (old, new):
+        path.parent.mkdir(parents=True)
+    old.write_text(
+        "iface eth0 inet manual\n"
+        "\tup ip rule add iif eth0 table 7 && ip -6 rule add iif eth0 table 7 2>/dev/null\n"
+        "\tup ip rule add from 10.9.0.0/16 table 9 || true\n"
+        "\tup ip rule add from $(hostname -i) table 8\n"
+        "\t# up ip rule add from 10.1.0.0/16 table 1\n"
+    )
+    new.write_text("iface vmbr0 inet manual\n\tup ip rule add from 10.9.0.0/16 table 9\n")
+    assert run_runtime(f"switch={tmp_path}\nprint_repair_commands new", "ifupdown2", awk).splitlines() == [
+        "ip rule del iif eth0 table 7",
+        "ip -6 rule del iif eth0 table 7",
+    ]
+
+
+REFERENCES = {
+    "/etc/dnsmasq.conf: interface=eth0": True,
+    "/etc/dnsmasq.conf: interface=eth0.5": False,
+    "/etc/rc.local: ip route add 10.8.0.0/16 dev eth1 # not eth0": False,
+    "/etc/rc.local: /usr/local/sbin/eth0.sh": False,
+    "/etc/sysctl.conf: net.ipv4.conf.eth0.proxy_arp = 1": True,
+    "/etc/systemd/system/tune.service: ExecStart=-/sbin/ethtool -K eth0 tso off": False,
+    "/etc/crontab: @reboot root /sbin/ethtool -s eth0 wol g": False,
+    "/etc/net/ifaces/eth0/ifup-post: ip route add 10.8.0.0/16 via 10.0.0.2": True,
+    "in force: -A INPUT -i eth+ -j DROP": True,
+    "in force: -A INPUT -i vnet+ -j DROP": False,
+}
+"""{a line: whether it breaks when vmbr0 takes the address of eth0}."""
+
+
+@pytest.mark.parametrize("awk", AWKS)
+def test_references_to_a_nic(awk: str) -> None:
+    assert find_broken(awk, "\n".join(REFERENCES)).splitlines() == [line for line in REFERENCES if REFERENCES[line]]
+
+
+@pytest.mark.parametrize("awk", AWKS)
+def test_references_to_an_address(awk: str) -> None:
+    broken = [
+        "in force: -A INPUT -d 10.0.0.25/32 -j DROP",
+        "/etc/dnsmasq.conf: address=/pve/10.0.0.25",
+        "/etc/rc.local: ip link add vx0 type vxlan id 1 local 10.0.0.25",
+    ]
+    harmless = ["/etc/ssh/sshd_config: ListenAddress " + address for address in ("10.0.0.25", "10.0.0.7", "10.0.0.251")]
+    assert find_broken(awk, "\n".join(broken + harmless), "10.0.0.25", "10.0.0.7").splitlines() == broken

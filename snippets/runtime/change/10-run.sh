@@ -34,7 +34,7 @@ begin_changes() {
     printf '\n# %s %s %s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$node" "$call${overwrite:+ --overwrite}" >&8
     # A run that includes the step "bridge" cancels a network change that is scheduled for the next boot.
     if [ -e "$switch/is-for-reboot" ] && comes_to bridge; then
-        end_switch
+        end_network_change
         remark {{ m("switch.cancelled") }}
     fi
     open_store

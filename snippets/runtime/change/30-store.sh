@@ -28,7 +28,7 @@ open_store() {
 # tidy: removes the temporary files of this run, or of a killed one.
 tidy() {
     # Before the log is open they may belong to another run. During a network change paths-before.new is still needed.
-    if [ -z "$log" ] || [ "$undo" = end_switch ]; then return 0; fi
+    if [ -z "$log" ] || [ "$undo" = end_network_change ]; then return 0; fi
     while read -r _ _ _ listed; do
         left=$(beside "$listed")
         rm -f "$left" "$left.pub" # ssh-keygen creates the .pub file

@@ -1,22 +1,22 @@
-# --- What a switch needs is written before it begins
+# --- Network change: preparing the transaction
 
-# prepare_switch ADMIN SECONDS: writes all that is needed later, while there is room and the network works. ADMIN is
-# the address from which somebody is logged in; the new network has SECONDS to pass its test.
-prepare_switch() {
+# prepare_network_change LOGIN-ADDRESS SECONDS: writes everything that the transaction needs later, while there is disk
+# space and the network works. The new network has SECONDS to pass its test.
+prepare_network_change() {
     (umask 077 && mkdir -p "$switch") || cannot_write "$switch"
-    # systemd runs a copy of this script. It has to be the very one that was checked at the start.
+    # systemd runs a copy of this script. It must be the same one that was checked at the start.
     cp "$script_file" "$switch/script.sh" || cannot_write "$switch"
     [ "$(sed 2d "$switch/script.sh" | sha256sum)" = "$digest  -" ] ||
         stop {{ m("switch.replaced", file=v("$script_file")) }} {{ m("switch.replaced_do") }}
     (cd "$switch" && touch paths state before log) || cannot_write "$switch"
     if [ "$confirm" = manual ]; then touch "$switch/manual" || cannot_write "$switch"; fi
-    keep_old_network
+    save_old_network
     if [ "$call" = apply ]; then
         keep_resolver first
         printf '%s\n' "$network_state" >"$switch/state" || cannot_write "$switch"
-        stage_described_files # calls stage_file for each that differs
+        stage_described_files # calls stage_file for each file that differs
     fi
-    carried >"$switch/carried" || cannot_write "$switch"
+    print_carried_state >"$switch/carried" || cannot_write "$switch"
     who_answers "$1" >"$switch/must-answer" || cannot_write "$switch"
     write_units "$2" || stop {{ m("switch.no_guard") }} {{ m("switch.unchanged_do") }}
     flush_all || cannot_write "$switch"
@@ -24,34 +24,34 @@ prepare_switch() {
     flush_all
 }
 
-# keep_old_network: writes down how the network is now, for the way back.
-keep_old_network() {
+# save_old_network: records the present network, so that it can be restored.
+save_old_network() {
     network_text >"$switch/old-text" || cannot_write "$switch"
     if [ -e /etc/resolv.conf ]; then cp -a /etc/resolv.conf "$switch" || cannot_write "$switch"; fi
-    # If the new network is not kept, the store gets this list back. The copy has its name only when it is whole.
+    # If the new network is not kept, the store gets this list back. The copy is renamed once it is complete.
     cp "$state_dir/paths" "$state_dir/copy.new" || cannot_write
     mv "$state_dir/copy.new" "$state_dir/paths-before.new" || cannot_write
-    all_that_runs >"$switch/before" || cannot_write "$switch"
-    filters_now >"$switch/filters" || cannot_write "$switch"
-    routes_behind "$network_interfaces" >"$switch/behind" || cannot_write "$switch"
-    # A rollback is to bring back the state before our first switch.
-    if is_first_switch; then
+    print_restorable_state >"$switch/before" || cannot_write "$switch"
+    print_firewall_rules >"$switch/filters" || cannot_write "$switch"
+    print_shadowed_routes "$network_interfaces" >"$switch/behind" || cannot_write "$switch"
+    # A rollback restores the state from before our first network change.
+    if is_first_network_change; then
         sed -n -E 's/^ip link set ([^ ]* (down|mtu .*))$/\1/p' "$switch/before" >"$state_dir/links" || cannot_write
-        # The whole state goes to /run: like settings that were made by hand, it is to end with the next boot.
+        # The complete state goes to /run: like manual settings, it must not outlast the next boot.
         cp "$switch/before" "/run/pvegen/$cluster.ran" || cannot_write /run/pvegen
     fi
-    # A boot brings up only what files say: there is nothing else to carry over or to bring back.
+    # A boot brings up only what the files configure, so there is nothing to carry over or restore.
     if [ "$activate" = reboot ]; then true >"$switch/before"; fi
 }
 
 # stage_file PATH CONTENT [edited]: keeps the original for a rollback, and stages the new content.
 stage_file() {
     keep "$@"
-    if [ ! -d "${1%/*}" ]; then keep "${1%/*}" ''; fi # a rollback is to remove the new directory, too
+    if [ ! -d "${1%/*}" ]; then keep "${1%/*}" ''; fi # a rollback must remove the new directory too
     stage "$1" "$2"
 }
 
-# stage PATH CONTENT: puts the file into old/, and with this content into new/. Without content the switch removes it.
+# stage PATH CONTENT: copies the file into old/, and writes the content into new/. Empty content removes the file.
 stage() {
     (umask 077 && mkdir -p "$switch/old${1%/*}" "$switch/new${1%/*}") || cannot_write "$switch"
     printf '%s\n' "$1" >>"$switch/paths" || cannot_write "$switch"
@@ -65,12 +65,12 @@ stage() {
     fi
 }
 
-# write_units SECONDS: writes the two units. The limit is RuntimeMaxSec, not a timeout of the start: up to systemd 232
-# a start that fails runs no ExecStopPost. network-back is there twice, in case it is killed once.
+# write_units SECONDS: writes the two units. The time limit is RuntimeMaxSec and not a start timeout, because up to
+# systemd 232 a failed start runs no ExecStopPost. network-back is listed twice, in case it is killed once.
 write_units() {
     cat >/etc/systemd/system/pvegen-switch.service <<END || return 1
 [Unit]
-Description=The switch of the network that pvegen began
+Description=pvegen network change
 [Service]
 ExecStart=/bin/sh $switch/script.sh network-try
 RuntimeMaxSec=$1
@@ -80,7 +80,7 @@ TimeoutStopSec=300
 END
     cat >/etc/systemd/system/pvegen-switch-boot.service <<END || return 1
 [Unit]
-Description=What is left of the switch of the network that pvegen began
+Description=Pending or interrupted pvegen network change
 DefaultDependencies=no
 After=local-fs.target
 Before=network.service networking.service ifupdown2.networking.service

@@ -60,7 +60,7 @@ interrupted() {
     trap '' HUP INT TERM
     tidy
     # The rollback may take a while, so report it right after Ctrl+C.
-    if [ "$undo" = end_switch ] && [ -e "$switch/is-trying" ]; then announce {{ m("text.coming_back") }}; fi
+    if [ "$undo" = end_network_change ] && [ -e "$switch/is-trying" ]; then announce {{ m("text.coming_back") }}; fi
     abort_run "$1" {{ m("end.interrupted", step=v("$step")) }}
 }
 

@@ -63,9 +63,19 @@ stanzas_elsewhere() {
     done
 }
 
-# what_boots: prints the addresses and ports that the files bring up at boot, in the format of what_runs.
+# what_boots: prints the addresses and ports that the files bring up at boot, as state lines.
 what_boots() {
     query_interfaces boot
+}
+
+# print_configured_gateways DIR: prints the routers of the default routes in that copy.
+print_configured_gateways() {
+    query_interfaces gateways "$1/etc/network/interfaces" | cut -d ' ' -f 2
+}
+
+# print_rule_removals DIR: prints a command that deletes each routing rule that a hook in that copy adds.
+print_rule_removals() {
+    query_interfaces rule-removals "$1/etc/network/interfaces"
 }
 
 # files_of NIC HEIR: prints the commands in hooks that run a program which we do not know. If such a command names the

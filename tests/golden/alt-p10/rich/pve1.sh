@@ -68,8 +68,7 @@ END
 step_bridge() {
     need --fault 'net.etcnet' 'etcnet is not installed (/etc/net/ifaces is missing)' \
         'etcnet is installed (/etc/net/ifaces)' 'This target configures its network with etcnet. Install the etcnet package, or set another target.' test -d /etc/net/ifaces
-    # need_not_disabled: etcnet can bring up our interfaces: it reads no file with Windows line ends
-    need_not_disabled
+    need_not_disabled # requires that the files of the described interfaces have no Windows line endings
     need --fault 'net.bridge_options' 'this etcnet version does not support BRIDGE_OPTIONS' \
         'etcnet supports BRIDGE_OPTIONS' 'Update etcnet (apt-get install etcnet), then run the script again. Without BRIDGE_OPTIONS, bridges would wait 15 seconds before they forward traffic.' \
         grep -r -q -s -F -w -e BRIDGE_OPTIONS /etc/net/scripts
@@ -87,7 +86,7 @@ step_bridge() {
     need_commands iptables # they are installed
     want_macs_of_ports # new bridges have their port's MAC address; a bridge in use keeps what it has
     on_change network # names the service to reload if one of the following files changes
-    switch_network # the files say what is described, and all of it runs
+    switch_network # ensures that the network files and the running network match the description
     # No profile has such a file, and no change of it asks for a switch.
     on_change ''
     want_file /etc/net/ifaces/vmbr10/ifup-post 755 <<'END' # the file has just this content

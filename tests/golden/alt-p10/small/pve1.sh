@@ -54,8 +54,7 @@ step_bridge() {
     # need [--fault ID TEXT] CONDITION ADVICE COMMAND...: requires that the command succeeds
     need --fault 'net.etcnet' 'etcnet is not installed (/etc/net/ifaces is missing)' \
         'etcnet is installed (/etc/net/ifaces)' 'This target configures its network with etcnet. Install the etcnet package, or set another target.' test -d /etc/net/ifaces
-    # need_not_disabled: etcnet can bring up our interfaces: it reads no file with Windows line ends
-    need_not_disabled
+    need_not_disabled # requires that the files of the described interfaces have no Windows line endings
     need --fault 'net.bridge_options' 'this etcnet version does not support BRIDGE_OPTIONS' \
         'etcnet supports BRIDGE_OPTIONS' 'Update etcnet (apt-get install etcnet), then run the script again. Without BRIDGE_OPTIONS, bridges would wait 15 seconds before they forward traffic.' \
         grep -r -q -s -F -w -e BRIDGE_OPTIONS /etc/net/scripts
@@ -66,7 +65,7 @@ step_bridge() {
     need_interface eth0 'vmbr0' # requires a wired NIC that only our bridges and bonds use
     want_macs_of_ports # new bridges have their port's MAC address; a bridge in use keeps what it has
     on_change network # names the service to reload if one of the following files changes
-    switch_network # the files say what is described, and all of it runs
+    switch_network # ensures that the network files and the running network match the description
     need_name_servers # requires that the DNS servers do not come from DHCP
     # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
     expect --fault 'net.gateway|gateway=10.0.0.1' 'gateway 10.0.0.1 does not respond' \

@@ -75,8 +75,7 @@ END
 step_bridge() {
     need --fault 'net.etcnet' 'etcnet is not installed (/etc/net/ifaces is missing)' \
         'etcnet is installed (/etc/net/ifaces)' 'This target configures its network with etcnet. Install the etcnet package, or set another target.' test -d /etc/net/ifaces
-    # need_not_disabled: etcnet can bring up our interfaces: it reads no file with Windows line ends
-    need_not_disabled
+    need_not_disabled # requires that the files of the described interfaces have no Windows line endings
     # Scripts up to 0.2.0 try a network in the profile "pvegen"; apply waits for the end of that.
     need --fault 'net.no_profile' 'etcnet uses a profile (/etc/net/profile)' \
         'etcnet uses no profile (/etc/net/profile)' 'A profile overrides the files that this script manages. Rename the profile'\''s files to the standard names, remove /etc/net/profile, then run the script again.' \
@@ -91,7 +90,7 @@ step_bridge() {
     need_free bond0.40 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_commands iptables
     on_change network # names the service to reload if one of the following files changes
-    switch_network # the files say what is described, and all of it runs
+    switch_network # ensures that the network files and the running network match the description
     # No profile has such a file, and no change of it asks for a switch.
     on_change ''
     want_file /etc/net/ifaces/vmbr10/ifup-post 755 <<'END'

@@ -54,8 +54,7 @@ step_bridge() {
     # need [--fault ID TEXT] CONDITION ADVICE COMMAND...: requires that the command succeeds
     need --fault 'net.etcnet' 'etcnet is not installed (/etc/net/ifaces is missing)' \
         'etcnet is installed (/etc/net/ifaces)' 'This target configures its network with etcnet. Install the etcnet package, or set another target.' test -d /etc/net/ifaces
-    # need_not_disabled: etcnet can bring up our interfaces: it reads no file with Windows line ends
-    need_not_disabled
+    need_not_disabled # requires that the files of the described interfaces have no Windows line endings
     # Scripts up to 0.2.0 try a network in the profile "pvegen"; apply waits for the end of that.
     need --fault 'net.no_profile' 'etcnet uses a profile (/etc/net/profile)' \
         'etcnet uses no profile (/etc/net/profile)' 'A profile overrides the files that this script manages. Rename the profile'\''s files to the standard names, remove /etc/net/profile, then run the script again.' \
@@ -64,7 +63,7 @@ step_bridge() {
     need_commands brctl # they are installed
     want_macs_of_ports # new bridges have their port's MAC address; a bridge in use keeps what it has
     on_change network # names the service to reload if one of the following files changes
-    switch_network # the files say what is described, and all of it runs
+    switch_network # ensures that the network files and the running network match the description
     need_name_servers # requires that the DNS servers do not come from DHCP
     # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
     expect --fault 'net.gateway|gateway=10.0.0.1' 'gateway 10.0.0.1 does not respond' \

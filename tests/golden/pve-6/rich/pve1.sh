@@ -85,7 +85,7 @@ step_bridge() {
     need_free bond0.40 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_commands iptables # they are installed
     on_change network # names the service to reload if one of the following files changes
-    switch_network # the files say what is described, and all of it runs
+    switch_network # ensures that the network files and the running network match the description
     need_leases_alone # requires that no interface gets a described address beside a DHCP lease
     # need_ipv6_on: whoever is to get an address of IPv6 has not turned it off
     need_ipv6_on

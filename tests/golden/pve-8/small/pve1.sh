@@ -55,7 +55,7 @@ step_bridge() {
     need --fault 'net.no_new' 'the web interface has pending network changes in /etc/network/interfaces.new' \
         'there are no pending network changes in /etc/network/interfaces.new' 'Apply or revert them in the web interface (Node > Network). Otherwise they would replace the described configuration at the next boot.' test ! -e /etc/network/interfaces.new
     on_change network # names the service to reload if one of the following files changes
-    switch_network # the files say what is described, and all of it runs
+    switch_network # ensures that the network files and the running network match the description
     need_name_servers # requires that the DNS servers do not come from DHCP
     # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
     expect --fault 'net.gateway|gateway=10.0.0.1' 'gateway 10.0.0.1 does not respond' \

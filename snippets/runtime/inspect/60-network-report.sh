@@ -1,7 +1,7 @@
-# --- What is said of a switch of the network
+# --- Network change: messages to the administrator
 
-# announce_switch ADMIN SECONDS: says what people have to know before their network is switched.
-announce_switch() {
+# announce_network_change LOGIN-ADDRESS SECONDS: prints what the administrator must know before the network changes.
+announce_network_change() {
     if [ "$2" -lt "$confirm_within" ]; then announce {{ m("switch.watchdog") }}; fi
     if [ -n "$1" ] && ! grep -q -x -F -e "$1" "$switch/must-answer"; then
         announce {{ m("switch.mute", address=v("$1")) }}
@@ -10,22 +10,23 @@ announce_switch() {
     if [ "$confirm" = manual ]; then announce {{ m("switch.confirm", seconds=v("$2"), again=v("$again")) }}; fi
 }
 
-# finish_before_boot SECONDS: ends a run whose later steps wait for the network of the next boot.
-finish_before_boot() {
+# end_until_reboot SECONDS: ends the run, because its remaining steps need the network of the next boot.
+end_until_reboot() {
     if [ "$confirm" = manual ]; then announce {{ m("switch.confirm_boot", seconds=v("$1"), again=v("$again")) }}; fi
     subtest_end
     out "1..$top"
     end 1 {{ m("switch.reboot_do", again=v("$again")) }}
 }
 
-# tell_switch SECONDS: says how the switch has ended. Unless it is kept an apply stops, and a rollback gets false.
-tell_switch() {
+# report_network_change SECONDS: reports the result of the network change. If the new network was not kept, an apply
+# stops, and a rollback gets status 1.
+report_network_change() {
     if [ -e "$switch/is-for-now" ]; then
         stop {{ m("switch.refused") }} {{ m("switch.unchanged_do") }} "$(cat "$switch/refusal")"
     fi
     while IFS= read -r log_line; do note "$log_line"; done <"$switch/log"
     if [ ! -e "$switch/is-kept" ]; then
-        why=$(why_not_kept)
+        why=$(print_revert_reason)
         if [ "$call" = apply ]; then stop {{ m("switch.reverted", seconds=v("$1")) }} {{ m("switch.reverted_do", why=v("$why"), again=v("$again")) }}; fi
         failed {{ fault("switch.not_first", seconds=v("$1")) }} help "$why"
         return 1
@@ -37,17 +38,17 @@ tell_switch() {
     done <"$switch/paths"
 }
 
-# say_switch: says how an earlier run's switch has ended, or is going.
-say_switch() {
-    why=$(why_not_kept)
+# report_earlier_network_change: reports the result or the progress of a network change that an earlier run began.
+report_earlier_network_change() {
+    why=$(print_revert_reason)
     if [ -e "$switch/is-for-reboot" ]; then remark {{ m("switch.reboot") }}; fi
     if [ -e "$switch/is-kept" ]; then remark {{ m("switch.was_kept") }}; fi
     if [ -e "$switch/is-restored" ]; then remark {{ m("switch.was_reverted", why=v("$why")) }}; fi
     if [ -e "$switch/is-trying" ]; then remark {{ m("switch.undecided", again=v("$again")) }}; fi
 }
 
-# why_not_kept: prints what was missing last, as sentences.
-why_not_kept() {
+# print_revert_reason: prints what the last test found missing, and what the revert could not restore.
+print_revert_reason() {
     why={{ m("switch.nothing_seen") }}
     lacked=$(tr '\n' ';' <"$(existing "$switch/missing")")
     if [ -n "$lacked" ]; then why={{ m("switch.seen", seen=v("${lacked%;}")) }}; fi

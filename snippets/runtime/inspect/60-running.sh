@@ -1,0 +1,95 @@
+# --- The running network
+# The functions here print "state lines": each is the command that creates one link attribute, address, route, rule or
+# kernel setting. $network_state holds the described network in the same format.
+
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+{
+    awk_state_lines={{ awk("running/state_lines") }}
+    awk_heirs={{ awk("running/heirs") }}
+    awk_mentions={{ awk("running/mentions") }}
+    awk_read_ip_output={{ awk("running/read_ip_output") }}
+    awk_read_settings={{ awk("running/read_settings") }}
+    awk_missing={{ awk("running/missing") }}
+}
+
+# print_running_state: prints links, addresses, routing rules and the routes of all tables, as state lines.
+print_running_state() {
+    {
+        ip -d -o link show
+        ip -o address show
+        for family in -4 -6; do
+            echo "$family"
+            ip "$family" rule show
+            ip -o "$family" route show table all
+        done
+    } 2>/dev/null | awk "$awk_read_ip_output"
+}
+
+# print_kernel_settings: prints, as state lines, permanent neighbour entries, the settings that make the node a router,
+# and all settings of the described interfaces and of conf/default.
+print_kernel_settings() {
+    {
+        ip neighbour show nud permanent
+        ip -4 neighbour show proxy
+        ip -6 neighbour show proxy
+        cd /proc/sys/net || return
+        # This setting changes others too, so it comes first (inet_forward_change in the kernel's devinet.c).
+        grep -H '' ipv[46]/conf/all/forwarding
+        for name in default $network_interfaces; do
+            grep -r '' "ipv4/conf/$name" "ipv6/conf/$name"
+        done
+        grep -H -v -x 0 ipv4/conf/*/rp_filter ipv[46]/conf/*/forwarding ipv[46]/conf/*/proxy_[an][rd]p
+    } 2>/dev/null | awk "$awk_read_settings"
+}
+
+# filter_missing [settings] <STATE-LINES: prints the commands that are needed to put these lines into effect. Without
+# "settings", the lines must include no kernel settings or neighbour entries.
+filter_missing() {
+    {
+        print_running_state
+        [ -z "${1:-}" ] || print_kernel_settings
+        echo wanted
+        cat
+    } | awk -v Ours="$network_interfaces" "$awk_common$awk_state_lines$awk_missing"
+}
+
+# print_missing_state FILE: prints the commands that are needed to put the state lines in the file into effect.
+print_missing_state() {
+    filter_missing settings <"$1"
+}
+
+# is_network_as_described: returns whether the described network is running. Sets $actual to the missing commands.
+is_network_as_described() {
+    actual=$(printf '%s\n' "$network_state" | filter_missing)
+    [ -z "$actual" ]
+}
+
+# print_shadowed_routes INTERFACES: prints the routes of undescribed interfaces to a network for which one of these
+# interfaces has an older route. Of two such routes, the kernel uses the older one.
+print_shadowed_routes() {
+    ip -4 route show proto kernel | awk -v these=" $1 " -v ours=" $network_interfaces $1 " '
+        !seen[$1]++ && index(these, " " $3 " ") { is_shadowed[$1] = 1 }
+        ($1 in is_shadowed) && !index(ours, " " $3 " ") && !/ metric / {
+            sub(/ linkdown/, "")
+            print $0, "proto kernel"
+        }'
+}
+
+# answers ADDRESS [INTERFACE]: returns whether the address answers a ping, or at least ARP or neighbour discovery. Some
+# gateways answer nothing else.
+answers() {
+    ping=ping
+    # Old systems need ping6 for IPv6, and new ones may not have it.
+    case $1 in *:*) ping=$(command -v ping6 || command -v ping) ;; *) ;; esac
+    if "$ping" -c 1 -w 3 ${2:+-I "$2"} "$1" >/dev/null 2>&1; then return 0; fi
+    # The kernel probes a stale entry after five seconds (delay_first_probe_time). Only verify does not retry anyway.
+    if [ "$call" = verify ] && has_neighbour_state 'DELAY|PROBE' "$@"; then
+        within 6 has_neighbour_state REACHABLE "$@"
+    fi
+    has_neighbour_state 'REACHABLE|PERMANENT' "$@"
+}
+
+# has_neighbour_state STATES ADDRESS [INTERFACE]: returns whether the neighbour entry is in one of the states "A|B".
+has_neighbour_state() {
+    ip neighbour show to "$2" ${3:+dev "$3"} | grep -q -E -e " ($1)"
+}

@@ -1,0 +1,45 @@
+# --- The running state that is carried over a network change
+
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+{
+    awk_floating={{ awk("running/floating") }}
+    awk_carry_over={{ awk("running/carry_over", "running/carry_routes", "running/carry_links") }}
+}
+
+# print_restorable_state: prints the running network and its kernel settings as state lines, without floating addresses.
+print_restorable_state() {
+    {
+        grep -r -s -h -e '' /etc/keepalived /etc/ucarp /etc/default/ucarp /var/lib/pacemaker/cib/cib.xml |
+            sed 's/^/failover /'
+        network_text | sed 's/^/files /'
+        { print_running_state && print_kernel_settings; } | sed 's/^/running /'
+    } | awk "$awk_common$awk_state_lines$awk_mentions$awk_floating"
+}
+
+# print_carried_state: prints the undescribed state lines that must still be in effect after the staged network change.
+print_carried_state() {
+    {
+        sed 's/^/described /' "$switch/state"
+        grep -r -h -e '' "$switch/old" | sed 's/^/old /'
+        grep -r -h -e '' "$switch/new" | sed 's/^/new /'
+        network_text | sed 's/^/files /'
+        for name in $network_interfaces; do echo "/sys/class/net/$name"/upper_*; done |
+            sed 's/[^ ]*upper_//g; s/^/stacked /'
+        if [ "$call" = apply ]; then new_network addresses | sed 's/^/replaced /; s/=.*//'; fi
+        sed 's/^/running /' "$switch/before"
+        if [ "$call" = rollback ]; then print_original_state | sed 's/^/original /'; fi
+    } 2>/dev/null |
+        awk -v Ours="$network_interfaces" "$awk_common$awk_state_lines$awk_heirs$awk_mentions$awk_carry_over"
+}
+
+# print_original_state: prints the state lines from before pvegen's first network change (see save_old_network), except
+# for the link attributes that the original files set.
+print_original_state() {
+    grep -s -v -E -e '^ip link .* (up|down|mtu|master|vlan|vlan_filtering|bond)( |$)' "/run/pvegen/$cluster.ran"
+    # Classic ifupdown does not reset an MTU that has been removed from its file.
+    configured=$(print_configured_mtus "$switch/new" | tr '\n' ' ')
+    grep -s ' mtu ' "$state_dir/links" | while read -r name size; do
+        is_word "$name" "$configured" || printf 'ip link set %s %s\n' "$name" "$size"
+    done
+    grep -s ' down$' "$state_dir/links" | sed 's/^/ip link set /'
+}
