@@ -1,4 +1,4 @@
-"""Load descriptions: read, convert, derive, check; every mistake of each, and what it comes to."""
+"""Loads descriptions by parsing, converting, deriving and checking them, and collects all diagnostics."""
 
 from __future__ import annotations
 
@@ -18,15 +18,15 @@ if TYPE_CHECKING:
 
 DEFAULT = "cluster.toml"
 MOST_NODES = 500
-"""In one cluster. Proxmox VE's own have some 32; every node knows all others, so work grows with their square."""
+"""The node limit. Real clusters have a few dozen nodes, and the build time grows with the square of the count."""
 
-# Codes of keys that their table does not have.
+# The codes for a key that is not valid in its table, which can mean that a header is missing.
 _OUT_OF_PLACE = ("PVE101", "PVE102", "PVE103", "PVE135", "PVE136")
 
 
 @dataclass(eq=False)
 class LoadResult:
-    """One description's file: view is None where a mistake of it is an error."""
+    """The result of loading one description file. `view` is None if the file has errors."""
 
     view: View | None
     mistakes: list[Diagnostic]
@@ -34,15 +34,15 @@ class LoadResult:
 
 
 def load_description(path: str | os.PathLike[str], targets: Targets | None = None) -> LoadResult:
-    """Load one description; "-" is standard input. Never raises for what a file holds.
+    """Load one description file ("-" is standard input). Invalid content is reported, never raised.
 
-    targets: those there are, by default pvegen's own.
+    `targets` defaults to the built-in targets.
     """
     return _load_with_reader(lambda: read_description_file(os.fspath(path)), targets)
 
 
 def load_description_text(name: str, text: str | bytes, targets: Targets | None = None) -> LoadResult:
-    """The same of a text, as if it stood in a file of that name."""
+    """Load a description from a string or bytes. Diagnostics use `name` as the file name."""
     return _load_with_reader(
         lambda: parse_description_bytes(name, text.encode() if isinstance(text, str) else text), targets
     )
@@ -50,44 +50,46 @@ def load_description_text(name: str, text: str | bytes, targets: Targets | None 
 
 def _load_with_reader(read: Callable[[], Read], targets: Targets | None) -> LoadResult:
     try:
-        source, data, mistakes = read()
+        source, data, diagnostics = read()
     except UnreadableDescription as unreadable:
-        return LoadResult(None, unreadable.mistakes, unreadable.mistakes[0].source)
+        return LoadResult(None, unreadable.diagnostics, unreadable.diagnostics[0].source)
     if isinstance(nodes := data.get("node"), list) and len(nodes) > MOST_NODES:
         facts = {"count": len(nodes), "most": MOST_NODES}
-        return LoadResult(None, [*mistakes, Diagnostic("PVE015", source, ("node", MOST_NODES), facts=facts)], source)
+        return LoadResult(None, [*diagnostics, Diagnostic("PVE015", source, ("node", MOST_NODES), facts=facts)], source)
     view, found = validate_description(source, data, targets)
-    if any(mistake.code in _OUT_OF_PLACE for mistake in found) and (
-        headed := _recover_missing_headers(source, mistakes)
+    if any(diagnostic.code in _OUT_OF_PLACE for diagnostic in found) and (
+        recovered := _recover_missing_headers(source, diagnostics)
     ):
-        view, found = validate_description(headed.source, headed.data or {}, targets)
-        source, mistakes = headed.source, headed.mistakes
-    mistakes += found
-    return LoadResult(None if has_errors(mistakes) else view, mistakes, source)
+        view, found = validate_description(recovered.source, recovered.data or {}, targets)
+        source, diagnostics = recovered.source, recovered.diagnostics
+    diagnostics += found
+    return LoadResult(None if has_errors(diagnostics) else view, diagnostics, source)
 
 
-def _recover_missing_headers(source: Source, mistakes: list[Diagnostic]) -> RecoveryResult | None:
-    """What a text states with the headers that it lacks; None where it lacks none, or where that is told already."""
+def _recover_missing_headers(source: Source, diagnostics: list[Diagnostic]) -> RecoveryResult | None:
+    """Parse the text again with forgotten table headers inserted. Return None if there are no more to insert."""
     from pvegen.describe.parsing.recovery import recover_missing_headers
 
-    headed = None if any(mistake.code == "PVE041" for mistake in mistakes) else recover_missing_headers(source)
-    return headed if headed and headed.data else None
+    recovered = (
+        None if any(diagnostic.code == "PVE041" for diagnostic in diagnostics) else recover_missing_headers(source)
+    )
+    return recovered if recovered and recovered.data else None
 
 
 def validate_description(
     source: Source, data: dict[str, Any], targets: Targets | None
 ) -> tuple[View, list[Diagnostic]]:
-    """What the data of a text come to, whatever is wrong with them, and all that is."""
+    """Convert and check TOML data. Return the derived view, even if it is invalid, and all diagnostics."""
     from pvegen.describe import checks
     from pvegen.describe.parsing.converter import convert_to_description
 
     converted = convert_to_description(source, data, targets)
     view = derive_view(converted.description)
-    return view, converted.mistakes + checks.run_checks(view, source, converted.bad, targets)
+    return view, converted.mistakes + checks.run_checks(view, source, converted.invalid_paths, targets)
 
 
 def load_descriptions(paths: Iterable[str | os.PathLike[str]], targets: Targets | None = None) -> list[LoadResult]:
-    """Load several descriptions, DEFAULT if none is named; two of the same cluster's name are a mistake."""
+    """Load several description files, or cluster.toml if none is given. Duplicate cluster names are an error."""
     names = [os.fspath(path) for path in paths]
     if not names and not os.path.exists(DEFAULT):
         source = Source(DEFAULT, None)

@@ -1,1 +1,1 @@
-"""What Proxmox VE itself knows, and since which version: plain data, for describing, checking and reading back."""
+"""Facts about Proxmox VE's configuration and the versions that introduced them, used to check, build and import."""

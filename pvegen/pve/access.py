@@ -1,6 +1,6 @@
-"""People and rights as Proxmox VE has them in /etc/pve/domains.cfg and /etc/pve/user.cfg.
+"""Facts about realms, users and permissions in /etc/pve/domains.cfg and /etc/pve/user.cfg.
 
-Read in pve-access-control: PVE::AccessControl ($privgroups, check_path) and PVE::Auth::*, all stable branches.
+Source: PVE::AccessControl ($privgroups, check_path) and PVE::Auth::* in all stable branches of pve-access-control.
 """
 
 from __future__ import annotations
@@ -12,8 +12,11 @@ from typing import Any, NamedTuple
 class Realm(NamedTuple):
     """One type of realm.
 
-    since: the version that brought it; needs: keys that PVE demands; fixed: what cannot be changed later;
-    takes: further keys, with the version that brought each; secret: the key that goes with a password.
+    since: the version that introduced it.
+    needs: its required keys.
+    fixed: the keys that cannot be changed later.
+    takes: its optional keys, with the version that introduced each.
+    secret: the key whose presence means that the realm needs a password.
     """
 
     since: str
@@ -39,22 +42,22 @@ REALMS: dict[str, Realm] = {
     ),
 }
 
-# `mode` came with this version; before, `secure` was 1 for ldaps and 0 for ldap.
+# The version that introduced `mode`. Earlier versions use `secure`: 1 for ldaps, 0 for ldap.
 MODE_SINCE = "6.2"
 TOKENS_SINCE = "6.2"
-# Before, PVE makes no user in a realm whose logins may be written large or small (lookup_username), and says nothing.
+# Earlier versions silently fail to create users in a case-insensitive realm (lookup_username).
 CASE_SINCE = "8.4"
 
-# Pools in pools (verify_poolname).
+# The version that introduced nested pools (verify_poolname).
 NESTED_SINCE = "8.1"
 
-# Keys that make up a job of its own.
+# The keys that configure a separate sync job.
 SYNC = ("sync_time", "sync_scope", "sync_removes")
 
-# Keys that PVE spells with a hyphen; the others have the underscore, too.
+# The keys that Proxmox VE spells with a hyphen. It uses the underscore for all others.
 HYPHENS = {"issuer_url", "client_id", "username_claim", "groups_claim", "case_sensitive"}
 
-# Every privilege, with the version that brought it and the one that dropped it ($privgroups).
+# All privileges, with the versions that introduced and removed each ($privgroups).
 PRIVILEGES: dict[str, tuple[str, str]] = {
     name: ("4.0", "")
     for name in (
@@ -96,7 +99,7 @@ PRIVILEGES: dict[str, tuple[str, str]] = {
     "VM.Config.Cloudinit": ("6.3", ""),
     "Pool.Audit": ("7.0", ""),
     "Sys.Incoming": ("7.3", ""),
-    # Also of the last updates of 7.4.
+    # Backported to the last updates of 7.4.
     "SDN.Use": ("7.4", ""),
     **dict.fromkeys(("Mapping.Audit", "Mapping.Modify", "Mapping.Use"), ("8.0", "")),
     "Sys.AccessNetwork": ("8.2", ""),
@@ -113,7 +116,7 @@ PRIVILEGES: dict[str, tuple[str, str]] = {
     ),
 }
 
-# Roles that PVE makes by itself, with the version that brought each (create_roles).
+# The built-in roles, with the version that introduced each (create_roles).
 ROLES: dict[str, str] = {
     **dict.fromkeys(
         (
@@ -140,14 +143,14 @@ ROLES: dict[str, str] = {
 }
 
 _NAME = r"[A-Za-z0-9._-]+"
-# Where rights can be given, with the versions that brought and dropped each form (check_path). Before PATHS_SINCE any
-# path was taken.
+# The valid ACL paths, with the versions that introduced and removed each form (check_path). Versions before PATHS_SINCE
+# accept any path.
 PATHS_SINCE = "6.4"
 PATHS: dict[str, tuple[str, str]] = {
     rf"/|/access(?:/groups|/realm)?|/(?:nodes|pool|storage)(?:/{_NAME})?|/sdn|/vms(?:/[1-9][0-9]{{2,}})?": ("4.0", ""),
     rf"/access/(?:groups|realm)/{_NAME}|/sdn/zones/{_NAME}": ("7.0", ""),
     rf"/sdn/vnets/{_NAME}": ("7.1", "8.0"),
-    # Also of the last updates of 7.4.
+    # Backported to the last updates of 7.4.
     rf"/sdn/zones(?:/{_NAME}/{_NAME}(?:/[1-9][0-9]{{0,3}})?)?": ("7.4", ""),
     rf"/mapping(?:/{_NAME}){{0,2}}": ("8.0", ""),
     rf"/pool/{_NAME}(?:/{_NAME}){{1,2}}": ("8.1", ""),
@@ -158,16 +161,16 @@ PATHS: dict[str, tuple[str, str]] = {
 
 
 def get_realm_key_min_version(realm: Any, name: str) -> str:
-    """The version that has a key of a realm with what is stated there."""
+    """Return the first Proxmox VE version that supports a realm's key with its current value."""
     kind = REALMS[realm.type]
     return MODE_SINCE if getattr(realm, name) == "ldap+starttls" else kind.takes.get(name, kind.since)
 
 
 def get_acl_path_versions(path: str) -> tuple[str, str]:
-    """The versions that brought and dropped rights on a path."""
+    """Return the Proxmox VE versions that introduced and removed an ACL path."""
     return next(versions for shape, versions in PATHS.items() if re.fullmatch(shape, path))
 
 
 def to_realm_option_name(key: str) -> str:
-    """What PVE calls a key of `[[realm]]`."""
+    """Return Proxmox VE's option name for a key of `[[realm]]`."""
     return key.replace("_", "-") if key in HYPHENS else key

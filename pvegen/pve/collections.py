@@ -1,4 +1,4 @@
-"""What Proxmox VE keeps for a whole cluster in files of sections: collections.toml, read."""
+"""Loads collections.toml, which describes the cluster-wide objects that Proxmox VE stores in section config files."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from pvegen.pve.versions import parse_version
 
 
 class Key(NamedTuple):
-    """A key of an object, as collections.toml has it; until: the release that dropped it, "" for none."""
+    """One key of a collection. `until` is the version that removed it, or ""."""
 
     kind: str
     example: str
@@ -26,7 +26,7 @@ class Key(NamedTuple):
 
 
 class Collection(NamedTuple):
-    """One kind of object. name: of its table, as "ha.rule"; the others: see collections.toml."""
+    """One kind of cluster-wide object. `name` is its table name, such as "ha.rule". See collections.toml."""
 
     name: str
     doc: str
@@ -36,7 +36,7 @@ class Collection(NamedTuple):
     since: str
     keys: dict[str, Key]
     type: str = ""
-    types: dict[str, dict[str, Any]] = {}  # noqa: RUF012 - nobody changes it
+    types: dict[str, dict[str, Any]] = {}  # noqa: RUF012 - never modified
     until: tuple[str, str] = ("", "")
     at: str = ""
     create: str = ""
@@ -48,23 +48,23 @@ class Collection(NamedTuple):
     secret: tuple[str, ...] = ()
     ask: str = ""
     built_in: tuple[str, ...] = ()
-    refers: dict[str, str] = {}  # noqa: RUF012 - nobody changes it
+    refers: dict[str, str] = {}  # noqa: RUF012 - never modified
 
     @property
     def group(self) -> str:
-        """What its step is called."""
+        """The first part of its name, which is also the name of its step."""
         return self.name.partition(".")[0]
 
     def list_keys_of_type(self, kind: str) -> set[str]:
-        """The keys that objects of a type may have."""
+        """Return the keys that are valid for objects of one type."""
         others = {key for one in self.types.values() for key in _list_type_specific_keys(one)}
         return (self.keys.keys() - others) | set(_list_type_specific_keys(self.types.get(kind, {})))
 
     def get_min_version(self, table: Any) -> str:
-        """The release that has all that a table states."""
-        came = [self.since, self.types.get(get_section_type(self, table), {}).get("since", "")]
+        """Return the first Proxmox VE version that supports an object's type and all keys that it sets."""
+        versions = [self.since, self.types.get(get_section_type(self, table), {}).get("since", "")]
         return max(
-            [*came, *(self.keys[name].since for name in table.list_explicit_keys() if name in self.keys)],
+            [*versions, *(self.keys[name].since for name in table.list_explicit_keys() if name in self.keys)],
             key=parse_version,
         )
 
@@ -75,13 +75,13 @@ def _list_type_specific_keys(one: dict[str, Any]) -> list[str]:
 
 @cache
 def load_collections() -> dict[str, Collection]:
-    """All there are, by the names of their tables."""
+    """Return all collections, indexed by table name."""
     with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "collections.toml"), "rb") as file:
         return {one.name: one for one in _parse_collections("", parse_toml_cached("collections", file.read()))}
 
 
 def _parse_collections(name: str, data: dict[str, Any]) -> Iterator[Collection]:
-    """A table of the file: a collection, or several below one name."""
+    """Yield the collection that a table of collections.toml defines, or those of its nested tables."""
     if "path" not in data:
         for inner, table in data.items():
             yield from _parse_collections(f"{name}.{inner}".lstrip("."), table)
@@ -97,9 +97,9 @@ def _parse_key(first: str, kind: str, example: str, doc: str, *more: str) -> Key
 
 
 def get_secret_option(one: Collection, table: Any) -> str:
-    """The option with the secret that an object has beside its table, "?" behind it where it can do without; or "".
+    """Return the name of the option that holds an object's secret, with "?" appended if it is optional, or "".
 
-    Of a webhook it is the one that its texts name, with this name: secret=NAME.
+    For a webhook the result is secret=NAME, where NAME is the one secret that its templates use.
     """
     option, _, key = str(one.types.get(get_section_type(one, table), {}).get("ask", one.ask)).partition(" ")
     if key == "named":
@@ -109,32 +109,32 @@ def get_secret_option(one: Collection, table: Any) -> str:
 
 
 def _list_webhook_secrets(table: Any) -> list[str]:
-    """The names of the secrets that a webhook's address, headers and text have a place for."""
-    packed = [table.body or "", *(header.partition("value=")[2] for header in table.header or ())]
+    """Return the names of the secrets that a webhook's URL, headers and body refer to."""
+    encoded = [table.body or "", *(header.partition("value=")[2] for header in table.header or ())]
     texts = [table.url or ""]
-    for text in packed:
+    for text in encoded:
         with suppress(ValueError):
             texts.append(b64decode(text).decode(errors="replace"))
     return sorted({name for text in texts for name in re.findall(r"\{\{\s*secrets\.([\w.-]+?)\s*\}\}", text)})
 
 
 def locate_object(one: Collection, table: Any, description: Any) -> str:
-    """Where an object stands: the file, and its id there."""
+    """Return the location of a described object in the form FILE/ID."""
     return locate_undescribed_object(one, get_object_name(one, table, description))
 
 
 def locate_undescribed_object(one: Collection, name: str) -> str:
-    """The same of an object that nobody describes."""
+    """Return the location of the object with this Proxmox VE name, in the form FILE/ID."""
     return f"{one.file}/{name.partition(':')[2] if one.type == 'of id' else name}"
 
 
 def list_collections_under(name: str) -> list[Collection]:
-    """What a reference may name: a collection, or all below one name."""
+    """Return the collection with this name, or all collections whose names have it as a prefix."""
     return [one for one in load_collections().values() if f"{one.name}.".startswith(f"{name}.")]
 
 
 def get_object_name(one: Collection, table: Any, description: Any) -> str:
-    """What PVE calls an object; a subnet by its zone and network, from when it is made."""
+    """Return Proxmox VE's name for an object. A subnet is named after its zone and its network."""
     name = str(getattr(table, one.id))
     if one.type != "subnet":
         return name
@@ -143,14 +143,14 @@ def get_object_name(one: Collection, table: Any, description: Any) -> str:
 
 
 def get_section_type(one: Collection, table: Any) -> str:
-    """What type an object's section has."""
+    """Return the type of an object's section in its configuration file."""
     if one.type == "of id":
         return str(getattr(table, one.id)).partition(":")[0]
     return one.type or str(table.type)
 
 
 def list_described_objects(description: Any, name: str) -> tuple[Any, ...]:
-    """The tables of a collection."""
+    """Return the tables that a description has for one collection."""
     found = description
     for part in name.split("."):
         found = getattr(found, part)

@@ -1,7 +1,7 @@
-"""The cluster's options in /etc/pve/datacenter.cfg, and its backup jobs.
+"""Facts about the options in /etc/pve/datacenter.cfg and about backup jobs.
 
-Read in PVE::DataCenterConfig of pve-cluster, PVE::API2::Backup of pve-manager and PVE::VZDump::Common of
-pve-guest-common, all stable branches.
+Source: PVE::DataCenterConfig (pve-cluster), PVE::API2::Backup (pve-manager) and PVE::VZDump::Common (pve-guest-common),
+in all stable branches.
 """
 
 from __future__ import annotations
@@ -13,7 +13,10 @@ from pvegen.pve.versions import get_required_version, parse_version
 
 
 class Option(NamedTuple):
-    """How PVE has a key: its option, the part of it (an option of several parts is replaced as a whole), since when."""
+    """The Proxmox VE option behind a key: its name, the property within it, and the version that introduced it.
+
+    Proxmox VE replaces an option with several properties as a whole.
+    """
 
     name: str
     part: str = ""
@@ -36,7 +39,7 @@ OPTIONS: dict[str, Option] = {
     "description": Option("description", "", "7.1"),
 }
 
-# As upstream has them; ALT's PVE is patched, and may have had more.
+# The upstream languages. ALT patches Proxmox VE and may support more.
 LANGUAGES = {
     **dict.fromkeys(("de", "en"), "4.0"),
     **dict.fromkeys(
@@ -46,7 +49,7 @@ LANGUAGES = {
     **dict.fromkeys(("da", "he"), "6.1"),
     **dict.fromkeys(("ar", "hr", "ka", "kr", "nl", "ukr"), "8.1"),
 }
-# Values that came later than their option, with the version of each.
+# Values that are newer than their option, with the version that introduced each.
 VALUES: dict[str, dict[str, str]] = {
     "language": LANGUAGES,
     "console": {"xtermjs": "5.2"},
@@ -57,7 +60,7 @@ KEYBOARDS = (
     "mk", "nl", "no", "pl", "pt", "pt-br", "sl", "sv", "tr",
 )  # fmt: skip
 
-# Jobs have names, in jobs.cfg, since this version; before, they are lines of vzdump.cron.
+# Since this version, jobs have IDs and are in jobs.cfg. Earlier versions store them as lines of vzdump.cron.
 NAMED_JOBS_SINCE = "7.1"
 ZSTD_SINCE = "6.2"
 _JOB = {"pool": "6.0", "comment": NAMED_JOBS_SINCE, "notes_template": "7.2"}
@@ -65,7 +68,7 @@ DAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 
 
 def choose_default_compression(target: Any) -> str:
-    """How a new job packs its backups where that is not stated: in the best way that every node of the target has."""
+    """Return the default compression for a new backup job: the best one that all versions of the target support."""
     return "lzo" if get_required_version(target, ZSTD_SINCE) else "zstd"
 
 
@@ -73,15 +76,15 @@ _JOB_ID = re.compile("[A-Za-z][A-Za-z0-9_-]{1,49}|[0-9A-Fa-f]{8}(-[0-9A-Fa-f]{4}
 
 
 def is_job_id(name: str) -> bool:
-    """Whether PVE takes it: pve-configid, or a UUID as create_job of PVE::API2::Backup makes where it gets none."""
+    """Return whether Proxmox VE accepts a job ID: a pve-configid, or a UUID from create_job in PVE::API2::Backup."""
     return _JOB_ID.fullmatch(name) is not None
 
 
 def get_job_key_min_version(job: Any, name: str) -> str:
-    """The version that has a key of a backup job with what is stated there."""
+    """Return the first Proxmox VE version that supports a backup job's key with its current value."""
     return ZSTD_SINCE if getattr(job, name) == "zstd" else _JOB.get(name, "4.0")
 
 
 def get_datacenter_key_min_version(name: str, value: object) -> str:
-    """The version that has an option of `[datacenter]` with this value."""
+    """Return the first Proxmox VE version that supports a `[datacenter]` key with this value."""
     return max(OPTIONS[name].since, VALUES.get(name, {}).get(str(value), "4.0"), key=parse_version)

@@ -1,4 +1,4 @@
-"""What Proxmox VE never changes of what is there: it would have to be removed, and made anew by a person."""
+"""Identifies settings that Proxmox VE cannot change on an existing object, which must be recreated manually."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ _TYPES: dict[str | int, dict[str, Any]] = {"storage": storage.TYPES, "realm": ac
 
 
 def is_immutable_key(description: Any, path: tuple[str | int, ...]) -> bool:
-    """Whether the key at a path of a description is such a one."""
+    """Return whether the key at `path` cannot be changed after its object has been created."""
     for one in load_collections().values():
         if path[: one.name.count(".") + 1] == tuple(one.name.split(".")):
             return path[-1] == "type" or path[-1] in one.fixed

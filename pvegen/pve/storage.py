@@ -1,8 +1,8 @@
-"""Storages as Proxmox VE has them in /etc/pve/storage.cfg: types, their options, since which version.
+"""Facts about the storage types and options in /etc/pve/storage.cfg.
 
-A key of `[[storage]]` is called as PVE's option, with "_" for "-"; the exceptions are keep_last and its
-like, which are one option, `prune-backups`, and `maxfiles` before. Read in PVE::Storage::*Plugin of
-pve-storage, all stable branches; versions are those of Proxmox VE that brought them.
+A key of `[[storage]]` has the name of Proxmox VE's option, with "_" for "-". The exceptions are the keep_* keys, which
+together form `prune-backups` (`maxfiles` in old versions). Source: PVE::Storage::*Plugin in all stable branches of
+pve-storage. Version numbers are those of Proxmox VE.
 """
 
 from __future__ import annotations
@@ -15,11 +15,14 @@ from pvegen.pve.versions import parse_version, target_lacks_feature
 class StorageType(NamedTuple):
     """One type of storage.
 
-    since, gone: the versions that brought and dropped it; needs: keys that PVE demands; fixed: those that
-    cannot be changed later; takes: further keys of the type alone, with the version that brought each;
-    content: what is kept there where nothing is said; can: what can be; tool: the command that a node
-    needs for it, and the package that has it, by the system's packages; secret: the key whose presence
-    means that there is a password (or a key) beside the description.
+    since, gone: the versions that introduced and removed it.
+    needs: its required keys.
+    fixed: the keys that cannot be changed later.
+    takes: its optional keys, with the version that introduced each.
+    content: its default content types.
+    can: all content types that it supports.
+    tool: the command that a node needs for it, and the package that provides it for each package manager.
+    secret: the key whose presence means that the storage needs a password or a keyring.
     """
 
     since: str
@@ -103,81 +106,82 @@ TYPES: dict[str, StorageType] = {
     ),
 }
 
-# Kinds of content that not every version has.
+# Content types that were added later, with the version that introduced each.
 CONTENT = {"snippets": "5.4", "import": "8.3"}
 
-# Values of smbversion that came later than the option.
+# Values of smbversion that are newer than the option.
 SMB_VERSIONS = dict.fromkeys(("3", "3.11", "default"), "7.1")
 
-# A path as is_mountpoint; rbd without monhost, which is the nodes' own Ceph.
+# The versions that introduced a path as is_mountpoint, and rbd without monhost (the cluster's own Ceph).
 MOUNTED_ABOVE_SINCE = "5.1"
 OWN_CEPH_SINCE = "5.1"
-# `pveceph mon create` and the like, and disks by ceph-volume.
+# The version that introduced `pveceph mon create` and OSDs prepared by ceph-volume.
 CEPH_MADE_SINCE = "6.0"
 # The size of a new pool (PVE/API2/Ceph.pm, init). Ceph's default CRUSH rule puts each copy on another host.
 CEPH_COPIES = 3
 
-# Keys that tell where a storage's data is: two storages that are alike in them are one place under two names.
+# The keys that locate a storage's data. Two storages that agree in all of them use the same location.
 PLACE = ("server", "export", "share", "path", "vgname", "thinpool", "portal", "target", "monhost", "pool",
          "datastore", "namespace", "subdir", "fs_name", "port")  # fmt: skip
 
-# Which backups are kept: `prune-backups` since this version, before that `maxfiles`, which is keep_last alone.
+# The retention keys. They map to `prune-backups` since PRUNE_SINCE; earlier, keep_last maps to `maxfiles`.
 KEEP = ("keep_last", "keep_hourly", "keep_daily", "keep_weekly", "keep_monthly", "keep_yearly")
 PRUNE_SINCE = "6.3"
-# From this version on `maxfiles` is passed over, so that all backups stay (libpve-storage-perl 9.0).
+# Since this version, `maxfiles` is ignored and all backups are kept (libpve-storage-perl 9.0).
 _MAXFILES_GONE = "9.0"
 
-# Storages that PVE has by itself; of those only content and what is kept can be wanted.
+# The built-in storages. Only their content types and retention can be configured.
 OWN = {"local": ("dir", "/var/lib/vz")}
 _INSTALLED = ("backup", "iso", "vztmpl")
 
 
 def to_storage_option_name(key: str) -> str:
-    """What PVE calls a key of the description."""
+    """Return Proxmox VE's option name for a key of `[[storage]]`."""
     return key if key in ("is_mountpoint",) else key.replace("_", "-")
 
 
 def list_legacy_options(target: Any) -> dict[str, str]:
-    """Options of earlier versions that the target's PVE still obeys, with the keys that say them."""
+    """Return the obsolete options that the target still honours, mapped to the keys that replace them."""
     return {} if target_lacks_feature(target, "4.0", _MAXFILES_GONE) else {"maxfiles": "keep_last"}
 
 
 def get_content_types(storage: Any) -> tuple[str, ...]:
-    """What a storage keeps: as it is stated, else what PVE takes for its type, or has installed it with."""
+    """Return a storage's content types as described, or else Proxmox VE's default for it."""
     return storage.content or (_INSTALLED if storage.id in OWN else TYPES[storage.type].content)
 
 
 def get_storage_key_min_version(storage: Any, name: str) -> str:
-    """The version that has a key of a storage with what is stated there."""
+    """Return the first Proxmox VE version that supports a storage's key with its current value."""
     kind, value = TYPES[storage.type], getattr(storage, name)
-    came = [kind.takes.get(name, kind.since)]
+    versions = [kind.takes.get(name, kind.since)]
     if name == "content":
-        came += [CONTENT[word] for word in value if word in CONTENT]
+        versions += [CONTENT[word] for word in value if word in CONTENT]
     elif name == "smbversion":
-        came.append(SMB_VERSIONS.get(value, "4.0"))
+        versions.append(SMB_VERSIONS.get(value, "4.0"))
     elif name == "is_mountpoint" and isinstance(value, str):
-        came.append(MOUNTED_ABOVE_SINCE)
-    return max(came, key=parse_version)
+        versions.append(MOUNTED_ABOVE_SINCE)
+    return max(versions, key=parse_version)
 
 
 def has_secret(storage: Any) -> bool:
-    """Whether a storage has a password or key of its own."""
+    """Return whether a storage needs a password or a keyring."""
     name = TYPES[storage.type].secret
     return name != "" and getattr(storage, name) not in (None, ()) and storage.keyring is not False
 
 
 def format_retention(table: Any, target: Any) -> list[str]:
-    """Which backups are kept, as the target's PVE has it: a word for the step; none where it is not said.
+    """Return the retention settings as a step argument in the target's syntax, or [] if none is set.
 
-    Counts of 0 alone mean that all are kept (validate_prune_backups of PVE::Storage::Plugin).
+    If all counts are 0, all backups are kept (validate_prune_backups in PVE::Storage::Plugin).
     """
-    kept = {name: getattr(table, name) for name in KEEP if getattr(table, name) is not None}
-    if not kept:
+    counts = {name: getattr(table, name) for name in KEEP if getattr(table, name) is not None}
+    if not counts:
         return []
     if target_lacks_feature(target, PRUNE_SINCE):
-        return [f"maxfiles={kept['keep_last']}"]
-    if not any(kept.values()):
+        return [f"maxfiles={counts['keep_last']}"]
+    if not any(counts.values()):
         return ["prune-backups=keep-all=1"]
     return [
-        "prune-backups+=" + ",".join(sorted(f"{to_storage_option_name(name)}={count}" for name, count in kept.items()))
+        "prune-backups+="
+        + ",".join(sorted(f"{to_storage_option_name(name)}={count}" for name, count in counts.items()))
     ]

@@ -1,4 +1,4 @@
-"""Versions of Proxmox VE: which of them a target's nodes may run, and what that means for a feature."""
+"""Compares Proxmox VE versions with the range of versions that a target covers."""
 
 from __future__ import annotations
 
@@ -7,21 +7,22 @@ from typing import Any
 
 Version = tuple[int, ...]
 
-# What a series' last release is taken for where the target does not say it.
+# The minor version assumed for the last release if the target does not give one.
 _NEWEST = 99
 
-# Before libpve-common-perl 8.2.0 __read_etc_network_interfaces of PVE/INotify.pm takes no other for a bridge.
+# Before libpve-common-perl 8.2.0, __read_etc_network_interfaces in PVE/INotify.pm recognizes only bridges that match
+# OLD_BRIDGE.
 ANY_BRIDGE_SINCE = "8.2"
 OLD_BRIDGE = re.compile(r"vmbr(0|[1-9]\d{0,2}|[1-3]\d{3}|40([0-8]\d|9[0-4]))")
 
 
 def parse_version(text: str) -> Version:
-    """ "7.1" as numbers to compare."""
+    """Convert a version such as "7.1" to a tuple of integers."""
     return tuple(int(number) for number in re.findall("[0-9]+", text))
 
 
 def get_version_range(target: Any) -> tuple[Version, Version]:
-    """The first and the last version that nodes of a target may run. ValueError for a target without any series."""
+    """Return the oldest and newest Proxmox VE version of a target. Raises ValueError if it lists no major version."""
     series = sorted(int(one) for one in target.pve["series"])
     if not series:
         raise ValueError("a target without a series")
@@ -30,12 +31,12 @@ def get_version_range(target: Any) -> tuple[Version, Version]:
 
 
 def target_lacks_feature(target: Any, since: str, gone: str = "") -> bool:
-    """Whether no node of a target can have what came with a version, or went with another one."""
+    """Return whether no version of the target has a feature that was added in `since` and removed in `gone`."""
     first, last = get_version_range(target)
     return parse_version(since) > last or (gone != "" and parse_version(gone) <= first)
 
 
 def get_required_version(target: Any, since: str) -> str:
-    """The version that a node must have for something, where not every node of the target has it; else nothing."""
+    """Return `since` if some versions of the target are older, so that the node must check it, or else ""."""
     first, _ = get_version_range(target)
     return since if parse_version(since) > first else ""

@@ -1,4 +1,4 @@
-"""Targets: the systems that nodes can run, each one TOML file of facts."""
+"""Targets are the systems that nodes can run. Each target is a TOML file of facts."""
 
 from __future__ import annotations
 
@@ -16,10 +16,11 @@ _FOLDER = os.path.dirname(__file__)
 
 @dataclass(eq=False, repr=False)
 class Target:
-    """One system.
+    """One system that nodes can run.
 
-    name: as the description states it; title: for people; data: the facts, by
-    section, as the file has them.
+    name: the value of `cluster.target` that selects it.
+    title: its human-readable name.
+    data: its facts, by section.
     """
 
     name: str
@@ -28,7 +29,7 @@ class Target:
 
     @property
     def may_be_classic(self) -> bool:
-        """Whether nodes may have classic ifupdown, which has no ifreload, in ifupdown2's place."""
+        """Whether nodes may use classic ifupdown, which has no ifreload, instead of ifupdown2."""
         return bool(self.network["manager"] == "ifupdown2") and "ifreload" not in self.release["commands"]
 
     def __getattr__(self, section: str) -> Any:
@@ -39,13 +40,13 @@ class Target:
 
 
 class Targets:
-    """All known targets: pvegen's own, and those of a site's folder, which replace ours of the same name.
+    """The built-in targets and those in a site's folder. A site's target replaces a built-in one of the same name.
 
-    All of a site's targets are checked before any is used.
+    All of a site's targets are validated before any of them is used.
     """
 
     def __init__(self, site: str | os.PathLike[str] | None = None) -> None:
-        """site: a folder of further targets. Raises Refused where one of them cannot be used."""
+        """Find the targets. `site` is a folder with additional ones; raises UserError if any of those is invalid."""
         self._paths = _find_target_files(_FOLDER)
         self._loaded: dict[str, Target] = {}
         if site is not None:
@@ -56,11 +57,11 @@ class Targets:
         self._names = sorted(self._paths, key=_get_release_sort_key)
 
     def list_names(self) -> list[str]:
-        """The names of all targets, sorted by system and release."""
+        """Return the names of all targets, sorted by system and release."""
         return self._names
 
     def load(self, name: str) -> Target:
-        """A target by its name; raises KeyError for an unknown one."""
+        """Return the target with this name. Raises KeyError if it is unknown."""
         if name not in self._loaded:
             data = tomllib.loads(self.read_text(name))
             for (section, key), unknown in LATER.items():
@@ -69,12 +70,12 @@ class Targets:
         return self._loaded[name]
 
     def read_text(self, name: str) -> str:
-        """The text of a target's file; raises KeyError for an unknown one."""
+        """Return the text of a target's file. Raises KeyError if the target is unknown."""
         return textfile.read_text_file(self._paths[name])
 
 
 def _find_target_files(folder: str) -> dict[str, str]:
-    """The files of targets in a folder, by the targets' names."""
+    """Map the name of each target in a folder to the path of its file."""
     return {name.removesuffix(FILE): os.path.join(folder, name) for name in list_target_files(folder)}
 
 
@@ -85,15 +86,15 @@ def _get_release_sort_key(name: str) -> tuple[str, int, str]:
 
 @cache
 def get_builtin_targets() -> Targets:
-    """The targets that come with pvegen."""
+    """Return the targets that are shipped with pvegen."""
     return Targets()
 
 
 def list_builtin_target_names() -> list[str]:
-    """The names of all targets that come with pvegen."""
+    """Return the names of the targets that are shipped with pvegen."""
     return get_builtin_targets().list_names()
 
 
 def load_builtin_target(name: str) -> Target:
-    """One of the targets that come with pvegen; raises KeyError for an unknown one."""
+    """Return the built-in target with this name. Raises KeyError if it is unknown."""
     return get_builtin_targets().load(name)

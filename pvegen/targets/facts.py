@@ -1,8 +1,7 @@
-"""A target's file as facts: what each says, how sure it is, and where it is from.
+"""Parses a target file into facts, each with its value, its sources and a confidence level.
 
-Every fact's line ends with a comment that has its source in brackets, such as
-`corosync = 3   # knet, unicast [read: ALT specs]`. What a fact is worth is the worst of
-its marks: one that rests on a guess is a guess.
+Each fact's line ends with a comment that cites its sources in brackets, such as `corosync = 3   # knet, unicast [read:
+ALT specs]`. A fact has the lowest confidence of its citations.
 """
 
 from __future__ import annotations
@@ -12,14 +11,14 @@ import os
 import re
 from typing import Any, NamedTuple
 
-# How sure a fact is, from the worst to the best: not seen anywhere, stated by a document,
-# read in the program's own source, tried on a real system.
+# The confidence levels, from lowest to highest: inferred, stated in a document, read in the program's source, tested on
+# a real system.
 CONFIDENCES = ("inferred", "doc", "read", "tried")
 
-# How the name of a target's file ends.
+# The extension of target files.
 FILE = ".toml"
 
-# The facts that a site's file may lack, since older versions did not ask for them, and what holds without them.
+# Facts that were added in later pvegen versions, with the defaults for site files that lack them.
 LATER: dict[tuple[str, str], Any] = {
     ("pve", "newest"): "", ("network", "any_nic"): True,
     ("release", "answers_from"): "", ("release", "answer_keys"): "-", ("release", "pins_nics_from"): "",
@@ -32,12 +31,12 @@ _PART = re.compile(rf";\s*(?=(?:{'|'.join(CONFIDENCES)})\b)")
 
 
 def list_target_files(folder: str) -> list[str]:
-    """The names of all files of targets in a folder; what else is kept there is its owner's affair."""
+    """Return the names of the target files in a folder. Other files are ignored."""
     return sorted(name for name in os.listdir(folder) if name.endswith(FILE) and not name.startswith("."))
 
 
 class Citation(NamedTuple):
-    """One source of a fact: how sure it makes it, and which it is ("" where none is named)."""
+    """One source of a fact, with its confidence level. `source` is "" if none is named."""
 
     confidence: str
     source: str
@@ -47,11 +46,7 @@ class Citation(NamedTuple):
 
 
 class Fact(NamedTuple):
-    """One fact.
-
-    line: where the file has it, 0 where that was not found; remark: what the comment says
-    beside the marks.
-    """
+    """One fact of a target. `line` is its line number (0 if unknown), and `remark` its comment without citations."""
 
     section: str
     key: str
@@ -62,22 +57,22 @@ class Fact(NamedTuple):
 
     @property
     def name(self) -> str:
-        """Section and key, as people write them."""
+        """The fact's name in the form section.key."""
         return f"{self.section}.{self.key}"
 
     @property
     def confidence(self) -> str:
-        """The worst of the marks; "" where there is none."""
+        """The lowest confidence level among the citations, or "" if there are none."""
         return min((mark.confidence for mark in self.marks), key=CONFIDENCES.index, default="")
 
     @property
     def source(self) -> str:
-        """All marks as one text."""
+        """All citations, joined with semicolons."""
         return "; ".join(map(str, self.marks))
 
 
 def parse_facts(text: str, data: dict[str, Any]) -> list[Fact]:
-    """The facts of a target's file, in its order; text: the file's, data: what TOML makes of it."""
+    """Return the facts of a target file in order, given its text and its parsed TOML data."""
     from pvegen.describe.document import positions
 
     places, comments = positions.index_positions(text), positions.collect_comments(text)
@@ -85,7 +80,7 @@ def parse_facts(text: str, data: dict[str, Any]) -> list[Fact]:
     for section, table in data.items():
         for key, value in table.items() if isinstance(table, dict) else ():
             (first, *_), (_, _, last, _) = places.get((section, key), ((-1, 0, 0, 0), (0, 0, -1, 0)))
-            # A value may go over several lines.
+            # A value can span several lines.
             comment = " ".join(comments.get(row, "").lstrip("# ") for row in range(first, last + 1))
             found.append(_parse_fact(section, key, value, first + 1, comment))
     return found
@@ -99,7 +94,7 @@ def _parse_fact(section: str, key: str, value: Any, line: int, comment: str) -> 
 
 
 def format_fact_value(value: Any) -> str:
-    """A value in one line, as TOML writes it."""
+    """Format a value as one line of TOML."""
     if isinstance(value, list):
         return f"[{', '.join(map(format_fact_value, value))}]"
     if isinstance(value, dict):

@@ -1,4 +1,4 @@
-"""The rules for a target's file, and the errors in a site's own files."""
+"""Validates a site's own target files."""
 
 from __future__ import annotations
 
@@ -14,15 +14,18 @@ from pvegen.describe.model import kinds
 from pvegen.diagnostic import VerbatimText
 from pvegen.targets import facts
 
-_told, _refused = partial(catalogue.format_message, "targets"), partial(catalogue.make_user_error, "targets")
+_format_message, _make_error = (
+    partial(catalogue.format_message, "targets"),
+    partial(catalogue.make_user_error, "targets"),
+)
 
-# The types of facts, each named in the catalogue. A tuple lists the values that a fact can have.
+# The types of facts. Each is also a message name in the catalogue. A tuple in SHAPE lists the allowed values.
 TEXT, WORDS, BOOLEAN, NUMBER, DATE, OPTION = "text", "words", "boolean", "number", "date", "option"
-# A table of time services, at least one, each with its file; those that snippets/files/ has a file of.
+# A non-empty table that maps time services to their configuration files. Each needs a template in snippets/files/.
 SERVICES = "services"
 TIME_SERVICES = {"chrony", "chronyd", "ntp", "ntpd", "ntpsec", "openntpd", "systemd-timesyncd"}
 
-# Every key that a target must have. Others are errors.
+# The keys that a target must have. Any other key is an error.
 SHAPE: dict[str, dict[str, Any]] = {
     "pve": {"series": WORDS, "newest": TEXT, "corosync": (2, 3), "released": DATE},
     "release": {
@@ -54,55 +57,55 @@ SHAPE: dict[str, dict[str, Any]] = {
 
 
 def validate_target_folder(folder: str) -> None:
-    """Check a site's folder of targets; raises Refused with all errors."""
+    """Validate a site's folder of targets. Raises UserError with all errors."""
     try:
         names = facts.list_target_files(folder)
     except OSError as error:
-        raise _refused("no_folder", path=folder, why=error) from error
-    said = [
+        raise _make_error("no_folder", path=folder, why=error) from error
+    errors = [
         f"  {catalogue.escape_unprintable(f'{name}{fault}')}"
         for name in names
         for fault in _validate_target_file(folder, name)
     ]
-    if said:
-        raise _refused("unusable", path=folder, faults=VerbatimText("\n".join(said)))
+    if errors:
+        raise _make_error("unusable", path=folder, faults=VerbatimText("\n".join(errors)))
     if not names:
-        raise _refused("none", path=folder)
+        raise _make_error("none", path=folder)
 
 
 def _validate_target_file(folder: str, name: str) -> Iterator[str]:
-    """The errors in one file, with their lines where known."""
+    """Yield the errors in one target file, with line numbers where they are known."""
     try:
         kinds.TARGET.parse(name.removesuffix(".toml"))
     except kinds.InvalidValue:
-        yield ": " + _told("name")
+        yield ": " + _format_message("name")
     try:
         text = textfile.read_text_file(os.path.join(folder, name))
     except (OSError, ValueError) as error:
-        yield ": " + _told("unreadable", why=error)
+        yield ": " + _format_message("unreadable", why=error)
         return
     try:
         data = tomllib.loads(text)
     except ValueError as error:
-        yield ": " + _told("no_toml", why=error)
+        yield ": " + _format_message("no_toml", why=error)
         return
     yield from validate_facts(text, data)
 
 
 def validate_facts(text: str, data: dict[str, Any]) -> Iterator[str]:
-    """The errors in a target's facts; text: of the file; data: the parsed TOML."""
+    """Yield the errors in a target's facts, given the text of its file and its parsed TOML data."""
     if not _has_required_type(TEXT, data.get("title")) or not data["title"]:
-        yield ": " + _told("title")
+        yield ": " + _format_message("title")
     for section, keys in SHAPE.items():
         table = data.get(section)
         if table is None and all((section, key) in facts.LATER for key in keys):
             continue
         if not isinstance(table, dict):
-            yield ": " + _told("missing", name=f"[{section}]")
+            yield ": " + _format_message("missing", name=f"[{section}]")
             continue
         for key in keys:
             if key not in table and (section, key) not in facts.LATER:
-                yield ": " + _told("missing", name=f"[{section}] {key}")
+                yield ": " + _format_message("missing", name=f"[{section}] {key}")
     for name, value in data.items():
         if name not in SHAPE and name != "title":
             yield ": " + _format_unknown_name(
@@ -116,17 +119,18 @@ def validate_facts(text: str, data: dict[str, Any]) -> Iterator[str]:
 
 
 def _check_fact_consistency(fact: facts.Fact, data: dict[str, Any]) -> Iterator[str]:
-    """What does not go with another fact.
+    """Yield errors for a fact that contradicts another one.
 
-    That is time services with a file that the script would never pick, and bridges that would let no VLAN through.
+    These are configuration files for unlisted time services, and VLAN-aware bridges with etcnet, which would pass no
+    VLANs.
     """
     name = fact.section, fact.key
     listed = data["time"].get("services")
     if name == ("time", "config") and _has_required_type(SERVICES, fact.value) and _has_required_type(WORDS, listed):
         for service in sorted(fact.value.keys() - set(listed)):
-            yield _told("unlisted", name=service)
+            yield _format_message("unlisted", name=service)
     if name == ("network", "vlan_aware") and fact.value is True and data["network"].get("manager") == "etcnet":
-        yield _told("filtered")
+        yield _format_message("filtered")
 
 
 def _validate_fact(fact: facts.Fact) -> Iterator[str]:
@@ -140,24 +144,24 @@ def _validate_fact(fact: facts.Fact) -> Iterator[str]:
         if isinstance(kind, tuple):
             text, wanted = "choice", ", ".join(map(facts.format_fact_value, kind))
         else:
-            wanted = _told(kind, services=", ".join(sorted(TIME_SERVICES)))
-        yield _told(text, name=name, value=value, wanted=wanted)
+            wanted = _format_message(kind, services=", ".join(sorted(TIME_SERVICES)))
+        yield _format_message(text, name=name, value=value, wanted=wanted)
     if not fact.marks:
-        yield _told("no_source", name=name)
+        yield _format_message("no_source", name=name)
 
 
 def _format_unknown_name(shown: str, name: str, known: dict[str, Any]) -> str:
-    return _told("unknown", name=shown, hint=catalogue.format_suggestion(name, list(known)))
+    return _format_message("unknown", name=shown, hint=catalogue.format_suggestion(name, list(known)))
 
 
 def _has_required_type(kind: str | tuple[Any, ...], value: object) -> bool:
-    """Whether a value has the type that the fact requires."""
+    """Return whether a value has the type that its fact requires."""
     if isinstance(kind, tuple):
         return value in kind and type(value) is type(kind[0])
     if kind == WORDS:
         return isinstance(value, list) and all(map(_is_word, value))
     if kind == SERVICES:
-        # Without any, a description's time servers have no place to go to.
+        # Without a time service, the description's time servers could not be configured.
         return (
             isinstance(value, dict)
             and value != {}
@@ -165,7 +169,7 @@ def _has_required_type(kind: str | tuple[Any, ...], value: object) -> bool:
             and all(map(_is_word, value.values()))
         )
     if kind == OPTION:
-        # The link's number stands where {} is; "" is no option.
+        # {} is replaced with the link number. "" means that there is no such option.
         return isinstance(value, str) and (value == "" or (_is_word(value) and value.count("{}") == 1))
     types = {TEXT: str, BOOLEAN: bool, NUMBER: int, DATE: date}
     return type(value) is types[kind] and (not isinstance(value, str) or value.isprintable())

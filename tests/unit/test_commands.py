@@ -258,7 +258,7 @@ def test_a_key_is_explained_as_messages_and_files_name_it(
     name: str, table: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     assert call("explain", name.replace(" ", ".")) == 0
-    assert capsys.readouterr().out.splitlines()[:2] == [f"id, in [[{table}]]", "  VLAN id."]
+    assert capsys.readouterr().out.splitlines()[:2] == [f"id, in [[{table}]]", "  The VLAN ID."]
 
 
 def test_everything_in_a_description_is_explained(capsys: pytest.CaptureFixture[str]) -> None:

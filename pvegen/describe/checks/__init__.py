@@ -1,4 +1,4 @@
-"""What must hold between the parts of a description; one module a field of it."""
+"""Checks the rules that involve several keys of a description, with one module for each topic."""
 
 from __future__ import annotations
 
@@ -32,33 +32,35 @@ from pvegen.diagnostic import Diagnostic
 from pvegen.targets import Targets, get_builtin_targets
 
 _CHECKS = (
-    names,
-    addresses,
-    gateways,
-    interfaces,
-    vlans,
-    mtu,
-    members,
-    qdevice,
-    links,
-    trust,
-    target_support,
-    storage,
-    access,
-    jobs,
-    firewall,
-    install,
-    packages,
-    web,
-    ceph,
-    collections,
-    sdn,
+    names.check_names,
+    addresses.check_addresses,
+    gateways.check_gateways,
+    interfaces.check_interfaces,
+    vlans.check_vlans,
+    mtu.check_mtus,
+    members.check_membership,
+    qdevice.check_qdevice,
+    links.check_corosync_links,
+    trust.check_node_trust,
+    target_support.check_target_support,
+    storage.check_storages,
+    access.check_access_control,
+    jobs.check_options_and_backup_jobs,
+    firewall.check_firewall,
+    install.check_installer_settings,
+    packages.check_apt_repositories,
+    web.check_web_access,
+    ceph.check_ceph,
+    collections.check_collections,
+    sdn.check_sdn,
 )
 
 
-def run_checks(view: View, source: Source, bad: set[Path], targets: Targets | None = None) -> list[Diagnostic]:
-    """All that is wrong with a description whose shape was read; bad: paths not to rely on."""
-    context = CheckContext(view, source, bad, targets or get_builtin_targets())
-    for module in _CHECKS:
-        module.check(context)
-    return context.mistakes
+def run_checks(
+    view: View, source: Source, invalid_paths: set[Path], targets: Targets | None = None
+) -> list[Diagnostic]:
+    """Run all checks on a converted description. Values at `invalid_paths` already have errors and are skipped."""
+    context = CheckContext(view, source, invalid_paths, targets or get_builtin_targets())
+    for check in _CHECKS:
+        check(context)
+    return context.diagnostics

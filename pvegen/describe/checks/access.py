@@ -1,4 +1,4 @@
-"""People and rights: that whoever is named is there, and that the target's PVE knows what is asked of it."""
+"""Checks users, realms, roles and permissions for unknown references and for features that the target lacks."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from pvegen.pve.versions import get_version_range, parse_version
 _TABLES = ("realm", "role", "group", "user", "pool")
 
 
-def check(context: CheckContext) -> None:
-    """Each table by itself, then what it names of the others."""
+def check_access_control(context: CheckContext) -> None:
+    """Check each access control table and its references to other tables."""
     for table in _TABLES:
         check_unique_names(
             context, table, (((table, i), one.name) for i, one in enumerate(getattr(context.description, table)))
@@ -39,7 +39,7 @@ def check(context: CheckContext) -> None:
 
 
 def _check_pool(context: CheckContext, here: Path, pool: Pool) -> None:
-    """Whether the target has pools in pools, and the outer one is there."""
+    """Check that the target supports nested pools and that the parent pool is described."""
     outer, path = pool.name.rpartition("/")[0], (*here, "name")
     if not outer or not context.is_valid(path):
         return
@@ -50,7 +50,7 @@ def _check_pool(context: CheckContext, here: Path, pool: Pool) -> None:
 
 
 def check_unique_names(context: CheckContext, table: str, named: Iterable[tuple[Path, str]], key: str = "name") -> None:
-    """Whether no two tables of a kind have one name."""
+    """Report tables of one kind that have the same name."""
     first: dict[str, Path] = {}
     for here, name in named:
         path = (*here, key)
@@ -61,7 +61,7 @@ def check_unique_names(context: CheckContext, table: str, named: Iterable[tuple[
 def warn_about_undescribed_names(
     context: CheckContext, path: Path, names: Iterable[str], described: set[str], table: str
 ) -> None:
-    """Warn of names that no table has: they may be there already, made by hand."""
+    """Warn about references to objects that are not described. They may have been created manually."""
     for number, name in enumerate(names):
         here = (*path, number)
         if name not in described and context.is_valid(here):
@@ -69,7 +69,7 @@ def warn_about_undescribed_names(
 
 
 def _check_realm(context: CheckContext, here: Path, realm: Realm) -> None:
-    """Whether it has what its type needs, and nothing else, and the target knows that."""
+    """Check that a realm has the required keys of its type and no others, and that the target supports them."""
     if not context.is_valid((*here, "type")):
         return
     kind = known.REALMS[realm.type]
@@ -86,7 +86,7 @@ def _check_realm(context: CheckContext, here: Path, realm: Realm) -> None:
     for name in known.SYNC[1:]:
         if getattr(realm, name) is not None and realm.sync_time is None and context.is_valid((*here, "sync_time")):
             context.report("PVE641", (*here, name), "key", key=name)
-    # Each of PVE's own is the one realm of the type of its name.
+    # The built-in realms pam and pve are each the only realm of their type.
     own = {"pam", "pve"} & {realm.name, realm.type}
     if own and realm.name != realm.type and context.is_valid((*here, "name")):
         context.report("PVE629", (*here, "name"), value=realm.name, type=realm.type)
@@ -100,7 +100,7 @@ def _check_realm(context: CheckContext, here: Path, realm: Realm) -> None:
 
 
 def _check_single_default_realm(context: CheckContext) -> None:
-    """Whether at most one realm is the default."""
+    """Check that at most one realm is the default."""
     first: Path | None = None
     for number, realm in enumerate(context.description.realm):
         path = ("realm", number, "default")
@@ -111,7 +111,7 @@ def _check_single_default_realm(context: CheckContext) -> None:
 
 
 def _check_roles(context: CheckContext) -> None:
-    """Whether roles are none of PVE's own, and their privileges those of the target."""
+    """Check that roles do not use reserved names, and that the target has their privileges."""
     for number, role in enumerate(context.description.role):
         here: Path = ("role", number)
         if context.is_valid((*here, "name")) and (role.name in known.ROLES or role.name.upper().startswith("PVE")):
@@ -132,7 +132,7 @@ def _list_known_realms(context: CheckContext) -> set[str]:
 
 
 def _check_user(context: CheckContext, here: Path, user: User) -> None:
-    """Whether the realm is there; PVE itself would take any, and could not take the user away again."""
+    """Check a user's realm and groups. Proxmox VE accepts an unknown realm but may then fail to delete the user."""
     if not context.is_valid((*here, "name")):
         return
     if user.name == "root@pam" and (user.groups or user.enable is False or user.expire):
@@ -154,7 +154,7 @@ def _check_user(context: CheckContext, here: Path, user: User) -> None:
 
 
 def _check_tokens(context: CheckContext) -> None:
-    """Whether the target has tokens, whose they are, and that each can do something."""
+    """Check that the target supports API tokens, and that each token has a user and effective permissions."""
     acls = [acl for acl in context.description.acl if _grants_access(acl)]
     described = {user.name: user for user in context.description.user}
     users = {*described, "root@pam"}
@@ -173,20 +173,22 @@ def _check_tokens(context: CheckContext) -> None:
             context.report("PVE637", here, "key", value=name)
         elif token.user in described and token.user != "root@pam":
             user = described[token.user]
-            whole = [acl for acl in acls if user.name in acl.users or set(user.groups or ()) & set(acl.groups)]
+            user_acls = [acl for acl in acls if user.name in acl.users or set(user.groups or ()) & set(acl.groups)]
             if not (
-                any(_do_acl_paths_overlap(a, b) for a in own for b in whole) if token.privsep is not False else whole
+                any(_do_acl_paths_overlap(a, b) for a in own for b in user_acls)
+                if token.privsep is not False
+                else user_acls
             ):
                 context.report("PVE952", here, "key", value=name, user=token.user)
 
 
 def _grants_access(acl: Acl) -> bool:
-    """Whether it gives anything: this role takes all away, whatever stands beside it (roles of PVE::AccessControl)."""
+    """Return whether an ACL grants anything. NoAccess cancels all other roles (roles in PVE::AccessControl)."""
     return "NoAccess" not in acl.roles
 
 
 def _do_acl_paths_overlap(one: Acl, other: Acl) -> bool:
-    """Whether rights on two paths apply to anything that is the same."""
+    """Return whether two ACLs apply to at least one common path."""
     upper, lower = sorted((one, other), key=lambda acl: len(acl.path))
     below = lower.path.startswith(upper.path.rstrip("/") + "/")
     return upper.path == lower.path or (below and upper.propagate is not False)
@@ -199,7 +201,7 @@ def _iter_acl_subjects(acl: Acl) -> Iterator[tuple[str, int, str]]:
 
 
 def _check_conflicting_propagation(context: CheckContext) -> None:
-    """Whether a role that somebody has on a path by two tables is to apply below it by both, or by none."""
+    """Report ACLs that give the same subject the same role on a path with different propagate settings."""
     first: dict[tuple[str, str, str, str], tuple[bool, Path]] = {}
     for number, acl in enumerate(context.description.acl):
         here = ("acl", number, "propagate")
@@ -212,7 +214,7 @@ def _check_conflicting_propagation(context: CheckContext) -> None:
 
 
 def _check_acl_path(context: CheckContext, here: Path, acl: Acl) -> None:
-    """Whether the target's PVE lets rights be given there."""
+    """Check that the target supports permissions on the ACL's path."""
     target, path = context.target, (*here, "path")
     if target is None or not context.is_valid(path) or get_version_range(target)[0] < parse_version(known.PATHS_SINCE):
         return
@@ -224,19 +226,19 @@ def _check_acl_path(context: CheckContext, here: Path, acl: Acl) -> None:
 
 
 def _check_acl(context: CheckContext, here: Path, acl: Acl) -> None:
-    """Whether it gives somebody something, and who that is can be given it."""
+    """Check that an ACL has at least one subject, and that its subjects and roles exist."""
     _check_acl_path(context, here, acl)
     if not any(True for _ in _iter_acl_subjects(acl)) and context.is_valid(
         *((*here, key) for key in ("groups", "users", "tokens"))
     ):
         context.report("PVE638", here, "key", where=acl.path)
     for key, number, name in _iter_acl_subjects(acl):
-        # A token of root's with rights of its own has those alone.
+        # Root's tokens are allowed: with privilege separation, a token has only its own permissions.
         if name == "root@pam":
             context.report("PVE639", (*here, key, number), value=name)
     description = context.description
     groups = {group.name for group in description.group}
-    # What a sync takes over from a directory is called NAME-REALM there.
+    # A directory sync names its groups NAME-REALM.
     synced = tuple(f"-{realm.name}" for realm in description.realm if realm.type in ("ad", "ldap", "openid"))
     warn_about_undescribed_names(
         context, (*here, "groups"), acl.groups, groups | {g for g in acl.groups if g.endswith(synced)}, "group"

@@ -1,4 +1,4 @@
-"""Addresses: that each can be a host's, that none is used twice, and how the nodes' networks lie."""
+"""Checks that addresses are valid host addresses, are unique, and are in consistent networks."""
 
 from __future__ import annotations
 
@@ -17,18 +17,18 @@ from pvegen.diagnostic import GlossaryTerm, LineReference
 Interfaces = ipaddress.IPv4Interface | ipaddress.IPv6Interface
 Address = ipaddress.IPv4Address | ipaddress.IPv6Address
 
-# A network larger than this is a slip of the pen (/2 for /24): it would take routes to half the world.
-_LARGEST = {4: 8, 6: 16}
+# A shorter prefix is a typo, such as /2 for /24.
+_MIN_PREFIX_LENGTH = {4: 8, 6: 16}
 
 
-def check(context: CheckContext) -> None:
-    """Whether every stated address can be a host's, once, and the nodes' networks fit together."""
+def check_addresses(context: CheckContext) -> None:
+    """Check the addresses of all nodes, DNS servers and time servers."""
     first: dict[Address, Path] = {}
     for node in context.view.nodes:
         for interface, path, address in iter_all_addresses(context, node):
             alone = path[-1] != "address" and path[-1] != "address6"
             if _check_host_address(context, path, address, alone=alone or has_onlink_gateway(interface, address)):
-                # What hides behind a node's own address is that node's affair, and may be the same on each.
+                # A masqueraded network is private to its node, so every node can use the same addresses in it.
                 _check_address_is_unique(
                     context, {} if interface.masquerade and address.version == 4 else first, path, address.ip
                 )
@@ -41,14 +41,14 @@ def check(context: CheckContext) -> None:
 
 
 def iter_primary_addresses(context: CheckContext, node: NodeView) -> Iterator[tuple[Path, Interfaces]]:
-    """The one address of each family that a node's interfaces state, with their places; the node's own come first."""
+    """Yield the path and value of each interface's primary IPv4 and IPv6 address, main interface first."""
     for _, path, address in iter_all_addresses(context, node):
         if not isinstance(path[-1], int):
             yield path, address
 
 
 def iter_all_addresses(context: CheckContext, node: NodeView) -> Iterator[tuple[Interface, Path, Interfaces]]:
-    """All addresses that a node's interfaces state, with their places; the node's own come first."""
+    """Yield the interface, path and value of each valid address of a node, main interface first."""
     for interface in sorted(node.interfaces, key=lambda i: not i.own):
         for key, address in (("address", interface.address), ("address6", interface.address6)):
             path = context.locate_interface_key(node, interface, key)
@@ -61,13 +61,13 @@ def iter_all_addresses(context: CheckContext, node: NodeView) -> Iterator[tuple[
 
 
 def has_onlink_gateway(interface: Interface, address: Interfaces) -> bool:
-    """Whether an address without a network has a router that is reached on the link all the same."""
+    """Return whether an address is /32 or /128 and has a gateway, which is then treated as on-link."""
     gateway = interface.gateway if address.version == 4 else interface.gateway6
     return address.network.prefixlen == address.max_prefixlen and gateway is not None
 
 
 def explain_unusable_address(address: Address) -> GlossaryTerm | None:
-    """Why an address can be no single machine's on a network: a word of the catalogue, or None."""
+    """Return the catalogue term for why an address cannot belong to a single host, or None if it can."""
     if address.is_loopback:
         return GlossaryTerm("loopback")
     if address.is_multicast:
@@ -88,12 +88,12 @@ _COMPATIBLE = ipaddress.ip_network("::/96")
 
 
 def _check_host_address(context: CheckContext, path: Path, address: Interfaces, *, alone: bool) -> bool:
-    """Whether an address with prefix can be a host's; says why not. alone: whether it needs no network."""
+    """Report an address that a host cannot have, and return whether it is usable. `alone` allows /32 and /128."""
     reason = explain_unusable_address(address.ip)
     network: Any = address.network
     if reason is not None:
         context.report("PVE303" if reason == "loopback" else "PVE304", path, value=address, reason=reason)
-    elif network.prefixlen < _LARGEST[address.version]:
+    elif network.prefixlen < _MIN_PREFIX_LENGTH[address.version]:
         context.report("PVE317", path, value=address, prefix=network.prefixlen)
     elif network.prefixlen == network.max_prefixlen and not alone:
         context.report("PVE318", path, value=address)
@@ -115,7 +115,7 @@ def _check_address_is_unique(context: CheckContext, first: dict[Address, Path], 
 
 
 def _check_hosts_file_address(context: CheckContext, node: NodeView, first: dict[Address, Path]) -> None:
-    """The address for /etc/hosts: known where it is needed, one of the node's, nobody else's."""
+    """Check that the address for /etc/hosts is known if needed, belongs to this node, and is unique."""
     path: Path = (*node.path, "hosts_address")
     stated_address = node.node.hosts_address
     keeps = node.node.address == "keep" and context.is_valid((*node.path, "address"))
@@ -129,7 +129,7 @@ def _check_hosts_file_address(context: CheckContext, node: NodeView, first: dict
     if reason := explain_unusable_address(stated_address):
         context.report("PVE303" if reason == "loopback" else "PVE304", path, value=stated_address, reason=reason)
     elif keeps:
-        # What the node states elsewhere may be the very address that it is known by.
+        # The node may also list this address on one of its own interfaces.
         if first.get(stated_address, ())[:2] != node.path:
             _check_address_is_unique(context, first, path, stated_address)
     elif stated_address not in {i.address.ip for i in node.interfaces if i.address is not None}:
@@ -137,29 +137,29 @@ def _check_hosts_file_address(context: CheckContext, node: NodeView, first: dict
 
 
 def _check_overlapping_networks(context: CheckContext, node: NodeView) -> None:
-    """Two interfaces of a node in one network: the kernel answers for both on either.
+    """Warn if two interfaces of a node are in the same network, because the kernel answers for both on either.
 
-    Of two networks one holds the other or they have nothing in common, so that in
-    order of their first addresses only those that are still open need be compared.
+    Two networks are either nested or disjoint. After sorting them by first address, each needs to be compared only with
+    the networks that still enclose it.
     """
     found = [(path, address.network) for path, address in iter_primary_addresses(context, node)]
     sized = [
         (n.version, int(n.network_address), n.prefixlen, number)
         for number, (_, n) in enumerate(found)
-        if _LARGEST[n.version] <= n.prefixlen < n.max_prefixlen
+        if _MIN_PREFIX_LENGTH[n.version] <= n.prefixlen < n.max_prefixlen
     ]
-    around: list[tuple[int, int, int]] = []
+    enclosing: list[tuple[int, int, int]] = []
     for version, first, _, number in sorted(sized):
-        while around and not (around[-1][0] == version and first <= around[-1][1]):
-            around.pop()
-        if around:
-            earlier, later = sorted((around[-1][2], number))
+        while enclosing and not (enclosing[-1][0] == version and first <= enclosing[-1][1]):
+            enclosing.pop()
+        if enclosing:
+            earlier, later = sorted((enclosing[-1][2], number))
             context.report("PVE910", found[later][0], value=found[later][1], first=LineReference(found[earlier][0]))
-        around.append((version, int(found[number][1].broadcast_address), number))
+        enclosing.append((version, int(found[number][1].broadcast_address), number))
 
 
 def _check_nodes_share_network(context: CheckContext, key: str) -> None:
-    """The nodes' own addresses of one IP version: one network, or at least not two that half cover one another."""
+    """Check that the nodes' main addresses are in one network. Overlapping networks are an error, others a warning."""
     found: list[tuple[Path, Interfaces]] = []
     for node in context.view.nodes:
         path: Path = (*node.path, key)
@@ -181,14 +181,14 @@ def _check_nodes_share_network(context: CheckContext, key: str) -> None:
 
 
 def _check_name_servers(context: CheckContext) -> None:
-    """Name servers: addresses that can answer; not more than the resolver asks (resolv.conf(5): MAXNS 3)."""
+    """Check that the DNS servers are host addresses, and that there are at most three (MAXNS in resolv.conf(5))."""
     servers = context.description.network.nameservers
     path: Path = ("network", "nameservers")
     if not context.is_valid(path):
         return
-    nobodys = _collect_reserved_addresses(context) if servers else {}
+    reserved = _collect_reserved_addresses(context) if servers else {}
     for number, server in enumerate(servers):
-        reason = explain_unusable_address(server) or nobodys.get(server)
+        reason = explain_unusable_address(server) or reserved.get(server)
         if reason is not None and reason != "loopback":
             context.report("PVE304", (*path, number), value=server, reason=reason)
     if len(servers) > 3:
@@ -199,22 +199,22 @@ def _check_name_servers(context: CheckContext) -> None:
 
 
 def _check_time_servers(context: CheckContext) -> None:
-    """Time servers given by their addresses: those of single machines, elsewhere."""
+    """Check that time servers given as IP addresses are usable host addresses."""
     servers = context.description.time.servers
-    nobodys = _collect_reserved_addresses(context) if servers else {}
+    reserved = _collect_reserved_addresses(context) if servers else {}
     for number, server in enumerate(servers):
         path: Path = ("time", "servers", number)
         if not context.is_valid(path) or not _is_address(server):
             continue
         address = ipaddress.ip_address(server)
-        reason = explain_unusable_address(address) or nobodys.get(address)
-        # Clouds have their time servers at 169.254.*.
+        reason = explain_unusable_address(address) or reserved.get(address)
+        # Cloud providers put their time servers at 169.254.*.
         if reason is not None and not (reason == "link_local" and address.version == 4):
             context.report("PVE303" if reason == "loopback" else "PVE304", path, value=server, reason=reason)
 
 
 def _collect_reserved_addresses(context: CheckContext) -> dict[Address, GlossaryTerm]:
-    """The first and last addresses of the nodes' networks, which no machine bears."""
+    """Return the network and broadcast addresses of the nodes' IPv4 networks, with their catalogue terms."""
     found: dict[Address, GlossaryTerm] = {}
     for node in context.view.nodes:
         for _, address in iter_primary_addresses(context, node):
@@ -226,5 +226,5 @@ def _collect_reserved_addresses(context: CheckContext) -> dict[Address, Glossary
 
 
 def _is_address(server: str) -> bool:
-    """Whether a server that could be read is given by its address."""
+    """Return whether a valid server value is an IP address and not a host name."""
     return ":" in server or is_numeric_label(server.split(".")[-1])

@@ -1,4 +1,4 @@
-"""Ceph on the nodes: that it is described whole, on nodes that there are."""
+"""Checks that the Ceph description is complete and refers only to described nodes."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ from pvegen.pve.storage import CEPH_COPIES
 from pvegen.pve.storage import CEPH_MADE_SINCE as SINCE
 
 
-def check(context: CheckContext) -> None:
-    """The table by itself, then what the nodes say of their disks."""
+def check_ceph(context: CheckContext) -> None:
+    """Check the [ceph] table and the nodes' Ceph disks."""
     ceph = context.description.ceph
     here: Path = ("ceph",)
     stated = ceph.list_explicit_keys()
@@ -36,7 +36,7 @@ def check(context: CheckContext) -> None:
 
 
 def _check_pools(context: CheckContext) -> None:
-    """Warns about pools that cannot get all their copies, and about storages on a pool that no script creates."""
+    """Warn about pools that cannot get all their copies, and about storages on a pool that no script creates."""
     pools = context.description.ceph.pools
     if not context.is_valid(("ceph", "pools")):
         return

@@ -1,4 +1,4 @@
-"""Objects that are data: that each has what its type needs, and that the target's PVE has all of it."""
+"""Checks the objects declared in collections.toml, such as HA rules, notification targets and SDN zones."""
 
 from __future__ import annotations
 
@@ -11,27 +11,30 @@ from pvegen.describe.document.source import Path
 from pvegen.pve.collections import Collection, Key, list_collections_under, list_described_objects, load_collections
 
 
-def check(context: CheckContext) -> None:
-    """All collections, object by object."""
-    for one in load_collections().values():
-        head: Path = tuple(one.name.split("."))
-        tables = list_described_objects(context.description, one.name)
+def check_collections(context: CheckContext) -> None:
+    """Check every object of every collection."""
+    for collection in load_collections().values():
+        head: Path = tuple(collection.name.split("."))
+        tables = list_described_objects(context.description, collection.name)
         check_unique_names(
-            context, one.name, (((*head, i), str(getattr(table, one.id))) for i, table in enumerate(tables)), one.id
+            context,
+            collection.name,
+            (((*head, i), str(getattr(table, collection.id))) for i, table in enumerate(tables)),
+            collection.id,
         )
         for number, table in enumerate(tables):
-            if _check_target_support(context, one, (*head, number), table):
-                _check_object_keys(context, one, (*head, number), table)
+            if _check_target_support(context, collection, (*head, number), table):
+                _check_object_keys(context, collection, (*head, number), table)
 
 
-def _check_target_support(context: CheckContext, one: Collection, here: Path, table: Any) -> bool:
-    """Whether the target has such objects, and this type of them."""
-    gone, instead = one.until
-    since = one.types.get(getattr(table, "type", ""), {}).get("since", one.since)
-    if gone and context.target_lacks_feature(one.since, gone):
-        context.report("PVE673", here, "key", key=f"[[{one.name}]]", gone=gone, instead=instead)
-    elif context.target_lacks_feature(one.since):
-        context.report("PVE606", here, "key", key=f"[[{one.name}]]", since=one.since)
+def _check_target_support(context: CheckContext, collection: Collection, here: Path, table: Any) -> bool:
+    """Report a collection or object type that the target lacks, and return whether the object is supported."""
+    gone, instead = collection.until
+    since = collection.types.get(getattr(table, "type", ""), {}).get("since", collection.since)
+    if gone and context.target_lacks_feature(collection.since, gone):
+        context.report("PVE673", here, "key", key=f"[[{collection.name}]]", gone=gone, instead=instead)
+    elif context.target_lacks_feature(collection.since):
+        context.report("PVE606", here, "key", key=f"[[{collection.name}]]", since=collection.since)
     elif context.target_lacks_feature(since):
         context.report("PVE606", (*here, "type"), key=table.type, since=since)
     else:
@@ -39,36 +42,40 @@ def _check_target_support(context: CheckContext, one: Collection, here: Path, ta
     return False
 
 
-def _check_object_keys(context: CheckContext, one: Collection, here: Path, table: Any) -> None:
-    """What it states, key by key; and what its type needs."""
+def _check_object_keys(context: CheckContext, collection: Collection, here: Path, table: Any) -> None:
+    """Check that each key is valid for the object's type and the target, and that no required key is missing."""
     kind = getattr(table, "type", "")
-    takes = one.list_keys_of_type(kind) if context.is_valid((*here, "type")) else one.keys.keys()
-    for name in (name for name in table.list_explicit_keys() if name in one.keys and context.is_valid((*here, name))):
-        known, path = one.keys[name], (*here, name)
+    takes = collection.list_keys_of_type(kind) if context.is_valid((*here, "type")) else collection.keys.keys()
+    for name in (
+        name for name in table.list_explicit_keys() if name in collection.keys and context.is_valid((*here, name))
+    ):
+        known, path = collection.keys[name], (*here, name)
         if name not in takes:
-            context.report("PVE671", path, "key", key=name, table=one.name, type=kind, takes=sorted(takes))
+            context.report("PVE671", path, "key", key=name, table=collection.name, type=kind, takes=sorted(takes))
         elif known.until and context.target_lacks_feature(known.since, known.until):
             context.report("PVE673", path, "key", key=name, gone=known.until, instead="[[ha.rule]]")
         elif context.target_lacks_feature(known.since):
             context.report("PVE606", path, "key", key=name, since=known.since)
         else:
-            _check_references(context, one, path, known, getattr(table, name))
-    needs = one.types.get(kind, {}).get("needs", [])
+            _check_references(context, collection, path, known, getattr(table, name))
+    needs = collection.types.get(kind, {}).get("needs", [])
     missing = [name for name in needs if getattr(table, name) is None and context.is_valid((*here, name))]
-    if one.any and all(getattr(table, name) is None and context.is_valid((*here, name)) for name in one.any):
-        missing.append(" or ".join(one.any))
+    if collection.any and all(
+        getattr(table, name) is None and context.is_valid((*here, name)) for name in collection.any
+    ):
+        missing.append(" or ".join(collection.any))
     if missing:
-        context.report("PVE672", here, "key", table=one.name, type=kind or one.type, keys=missing)
+        context.report("PVE672", here, "key", table=collection.name, type=kind or collection.type, keys=missing)
 
 
-def _check_references(context: CheckContext, one: Collection, path: Path, known: Key, value: Any) -> None:
-    """Whether the nodes and objects that a value names are described."""
+def _check_references(context: CheckContext, collection: Collection, path: Path, known: Key, value: Any) -> None:
+    """Check that the nodes and objects that a value refers to are described."""
     items = [((*path, i), item) for i, item in enumerate(value)] if isinstance(value, tuple) else [(path, value)]
-    refers = one.refers.get(str(path[-1]), "")
+    refers = collection.refers.get(str(path[-1]), "")
     names = set(_iter_referable_names(context, refers)) if refers else set()
     nodes = [node.name for node in context.view.nodes]
     for place, item in items:
-        if one.type == "subnet" and refers and item not in names:
+        if collection.type == "subnet" and refers and item not in names:
             context.report("PVE674", place, value=item)
         elif refers and item not in names:
             context.report("PVE951", place, value=item, table=refers)
@@ -77,7 +84,7 @@ def _check_references(context: CheckContext, one: Collection, path: Path, known:
 
 
 def _iter_referable_names(context: CheckContext, refers: str) -> Iterator[str]:
-    """What is described by a table or by those below its name, or always there."""
+    """Yield the names of the built-in and described objects in a collection or a group of collections."""
     for other in list_collections_under(refers):
         yield from other.built_in
         yield from (str(getattr(table, other.id)) for table in list_described_objects(context.description, other.name))

@@ -1,4 +1,4 @@
-"""What a check is given and how it tells what it finds."""
+"""The state that all checks share, and the methods that they use to report problems."""
 
 from __future__ import annotations
 
@@ -15,62 +15,66 @@ from pvegen.targets import Targets
 
 
 class CheckContext:
-    """One description under check.
+    """A description that is being checked.
 
-    view: everything derived; targets: those there are; target: the one that the nodes
-    run, None where that is not known; mistakes: those found so far.
+    view: the description with its derived settings.
+    targets: all known targets.
+    target: the description's target, or None if it is unknown.
+    diagnostics: the errors and warnings found so far.
     """
 
-    def __init__(self, view: View, source: Source, bad: set[Path], targets: Targets) -> None:
+    def __init__(self, view: View, source: Source, invalid_paths: set[Path], targets: Targets) -> None:
         self.view = view
         self.targets = targets
         name = view.description.cluster.target
         self.target = targets.load(name) if name in targets.list_names() else None
-        self.mistakes: list[Diagnostic] = []
+        self.diagnostics: list[Diagnostic] = []
         self._source = source
-        # A list with one bad item cannot be relied on either.
-        self._bad = bad | {path[:-1] for path in bad if path and isinstance(path[-1], int)}
-        self._said: set[tuple[str, Path]] = set()
+        # A list with an invalid item is unreliable too.
+        self._invalid_paths = invalid_paths | {
+            path[:-1] for path in invalid_paths if path and isinstance(path[-1], int)
+        }
+        self._reported: set[tuple[str, Path]] = set()
 
     @property
     def description(self) -> Description:
-        """The description as it is stated."""
+        """The description as written, without derived values."""
         return self.view.description
 
     def report(self, code: str, path: Path, part: str = "value", **facts: Any) -> None:
-        """Note a mistake at a path; the same one is noted there only once (nodes share what [network] says).
+        """Report a problem at `path`, at most once per code, because all nodes share the keys of [network].
 
-        facts: what its text needs; the target's name is among them.
+        `facts` are the values for the message. The target name is added automatically.
         """
-        if (code, path) not in self._said:
-            self._said.add((code, path))
+        if (code, path) not in self._reported:
+            self._reported.add((code, path))
             if self.target is not None:
                 facts.setdefault("target", self.target.name)
-            self.mistakes.append(Diagnostic(code, self._source, path, part, None, facts))
+            self.diagnostics.append(Diagnostic(code, self._source, path, part, None, facts))
 
     def check_unique(self, first: dict[Any, Path], value: Any, path: Path, code: str, /, **facts: Any) -> bool:
-        """Whether a value stands nowhere else yet; a second one is noted. first: each value with its first place."""
+        """Report a duplicate `value`, and return whether it is new. `first` maps each value to its first path."""
         there = first.setdefault(value, path)
         if there != path:
             self.report(code, path, **{"value": value, "first": LineReference(there), **facts})
         return there == path
 
     def target_lacks_feature(self, since: str, gone: str = "") -> bool:
-        """Whether no node can have what came with a version of PVE, or went with another one."""
+        """Return whether no version of the target has a feature that was added in `since` and removed in `gone`."""
         return self.target is not None and target_lacks_feature(self.target, since, gone)
 
     def is_valid(self, *paths: Path) -> bool:
-        """Whether what stands at all these paths was read as it is stated."""
-        if not self._bad:
+        """Return whether the values at all these paths were read without errors."""
+        if not self._invalid_paths:
             return True
-        return not any(path[:length] in self._bad for path in paths for length in range(len(path) + 1))
+        return not any(path[:length] in self._invalid_paths for path in paths for length in range(len(path) + 1))
 
     def mark_invalid(self, path: Path) -> None:
-        """Let no later check rest on what stands at a path: it is wrong in itself."""
-        self._bad.add(path)
+        """Mark the value at `path` as invalid, so that later checks do not report follow-up errors."""
+        self._invalid_paths.add(path)
 
     def locate_inherited_key(self, node: NodeView, key: str) -> Path:
-        """Where a node's value of a key stands that [network] can state for all nodes."""
+        """Return the path of a node's value for a key that it can inherit from [network]."""
         own: Path = (*node.path, key)
         shared: Path = ("network", key)
         if getattr(node.node, key) not in (None, ()) or not self.is_valid(own):
@@ -80,14 +84,14 @@ class CheckContext:
         return shared if stated or not self.is_valid(shared) else own
 
     def locate_interface_key(self, node: NodeView, interface: Interface, key: str) -> Path:
-        """Where an interface's key stands; some of the main bridge's and others' are the node's or [network]'s."""
+        """Return the path of an interface's key. The keys of the main bridge are in [[node]] or [network]."""
         if key not in interface.keys:
             return (*interface.path, key)
         key = interface.keys[key]
         return self.locate_inherited_key(node, key) if key in Network.KEYS else (*node.path, key)
 
     def locate_lower_interface(self, node: NodeView, interface: Interface, name: str) -> Path:
-        """Where an interface says that it stands on the one of that name."""
+        """Return the path where an interface refers to its port, member or parent `name`."""
         number = interface.lowers.index(name)
         if interface.kind == "bond":
             return (*interface.path, "nics", number)
@@ -98,5 +102,5 @@ class CheckContext:
 
 
 def truncate_names(nodes: list[NodeView]) -> list[str]:
-    """The names of nodes for a message: of many the first ones."""
+    """Return the names of the first five nodes for a message, followed by "..." if there are more."""
     return [node.name for node in nodes[:5]] + ["..."] * (len(nodes) > 5)

@@ -1,4 +1,4 @@
-"""Circles in what stands on what, or joins whom."""
+"""Finds cycles in dependency graphs, such as stacked interfaces or cluster joins."""
 
 from __future__ import annotations
 
@@ -7,13 +7,13 @@ from graphlib import CycleError, TopologicalSorter
 
 
 def find_cycles(below: Mapping[str, Sequence[str]]) -> Iterator[list[str]]:
-    """Each circle, downwards from the first of its names that the mapping has; names that are in two are told once."""
+    """Yield each cycle as a list of names, starting at its earliest key in `below`. No name is in two results."""
     left, order = dict(below), list(below)
     while True:
         try:
             return TopologicalSorter(left).prepare()
         except CycleError as error:
-            # Upwards, the first name once more at the end.
+            # graphlib lists the cycle in reverse order and repeats its first name at the end.
             found = error.args[1][:0:-1]
             at = found.index(min(found, key=order.index))
             yield [*found[at:], *found[:at]]

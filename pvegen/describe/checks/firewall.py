@@ -1,4 +1,4 @@
-"""The firewall: that whoever looks after the cluster stays in."""
+"""Checks that the firewall settings do not lock out the administrators."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.document.source import Path
 
 
-def check(context: CheckContext) -> None:
-    """Whether the networks that are let in are those of somebody."""
+def check_firewall(context: CheckContext) -> None:
+    """Check that management networks are set, include IPv4, and do not allow everyone."""
     firewall = context.description.firewall
     if not firewall.management:
         if firewall.allow and context.is_valid(("firewall",), ("firewall", "management")):

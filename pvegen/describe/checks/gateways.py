@@ -1,4 +1,4 @@
-"""Gateways and static routes: reachable from the node's own networks, and nobody's own address."""
+"""Checks that default gateways are reachable from each node's network and are not node addresses."""
 
 from __future__ import annotations
 
@@ -12,20 +12,20 @@ from pvegen.describe.document.source import Path
 from pvegen.diagnostic import LineReference
 
 
-def check(context: CheckContext) -> None:
-    """Whether each node's default gateways can be used from where it stands."""
+def check_gateways(context: CheckContext) -> None:
+    """Check the default gateways and the static routes of all nodes."""
     owners = _index_node_addresses(context)
     for key, address_key in (("gateway", "address"), ("gateway6", "address6")):
         found = [(node, _check_node_gateway(context, node, key, address_key, owners)) for node in context.view.nodes]
         outside = [node for node, is_outside in found if is_outside]
-        everybody = all(is_outside is not False for _, is_outside in found)
-        _report_gateway_outside_network(context, outside, key, address_key, everybody)
+        affects_all_nodes = all(is_outside is not False for _, is_outside in found)
+        _report_gateway_outside_network(context, outside, key, address_key, affects_all_nodes)
     _warn_about_missing_gateway(context)
-    static_routes.check(context)
+    static_routes.check_static_routes(context)
 
 
 def _index_node_addresses(context: CheckContext) -> dict[Any, Path]:
-    """The addresses of all nodes, those that are kept too where they are stated for /etc/hosts."""
+    """Map the addresses of all nodes, including each hosts_address, to the path where they are set."""
     owners: dict[Any, Path] = {}
     for node in context.view.nodes:
         for path, address in iter_primary_addresses(context, node):
@@ -39,7 +39,7 @@ def _index_node_addresses(context: CheckContext) -> dict[Any, Path]:
 def _check_node_gateway(
     context: CheckContext, node: NodeView, key: str, address_key: str, owners: dict[Any, Path]
 ) -> bool | None:
-    """Check one gateway of a node; whether it lies outside of the node's network, None where that is not known."""
+    """Check one gateway of a node. Return whether it is outside the node's network, or None if that is unknown."""
     gateway = getattr(node.main, key)
     path = context.locate_inherited_key(node, key)
     if gateway is None or not context.is_valid(path, (*node.path, address_key)):
@@ -69,7 +69,7 @@ def _check_node_gateway(
 
 
 def _check_gateway_is_host(context: CheckContext, path: Path, gateway: Any, network: Any) -> None:
-    """A gateway is a machine: not the network's own address nor its broadcast address."""
+    """Check that a gateway is neither the network address nor the broadcast address."""
     if network.max_prefixlen - network.prefixlen < 2:
         return
     if network.version == 4 and gateway in (network.network_address, network.broadcast_address):
@@ -77,27 +77,30 @@ def _check_gateway_is_host(context: CheckContext, path: Path, gateway: Any, netw
 
 
 def _report_gateway_outside_network(
-    context: CheckContext, nodes: list[NodeView], key: str, address_key: str, everybody: bool
+    context: CheckContext, nodes: list[NodeView], key: str, address_key: str, affects_all_nodes: bool
 ) -> None:
-    """Say it at the gateway where it is the node's own or wrong for all nodes, else at the nodes that differ."""
+    """Report a gateway outside a node's network.
+
+    The error points to the gateway if it is the node's own or is wrong for all nodes, and else to the node's address.
+    """
     for node in nodes:
         path = context.locate_inherited_key(node, key)
         address = getattr(node.main, address_key)
         facts = {"value": getattr(node.main, key), "address": address, "network": address.network}
         own: Path = (*node.path, address_key)
-        if everybody or path[0] == "node":
+        if affects_all_nodes or path[0] == "node":
             context.report("PVE311", path, first=LineReference(own), **facts)
         else:
             context.report("PVE315", own, first=LineReference(path), **facts)
 
 
 def _warn_about_missing_gateway(context: CheckContext) -> None:
-    """Nodes without any default route: legal, seldom meant."""
-    lonely = [
+    """Warn about nodes without a default route, which is valid but rarely intended."""
+    without_gateway = [
         node
         for node in context.view.nodes
         if not (node.main.gateway or node.main.gateway6 or node.main.keep)
         and context.is_valid(("network", "gateway"), (*node.path, "gateway"), (*node.path, "address"))
     ]
-    if lonely:
-        context.report("PVE917", lonely[0].path, nodes=truncate_names(lonely))
+    if without_gateway:
+        context.report("PVE917", without_gateway[0].path, nodes=truncate_names(without_gateway))

@@ -1,4 +1,4 @@
-"""Installation: that the installer is told all that it asks for, and nothing that it refuses."""
+"""Checks that the installer gets all the settings that it requires and none that it rejects."""
 
 from __future__ import annotations
 
@@ -23,12 +23,12 @@ from pvegen.describe.model.lookup import format_table_name
 from pvegen.describe.model.network import Network
 from pvegen.diagnostic import LineReference, VerbatimText
 
-# Those that a disk keeps in any machine; ID_PATH is the place where it is plugged in.
+# Properties that identify one physical disk. ID_PATH identifies a port, so nodes can share it.
 _SERIAL = ("ID_SERIAL", "ID_WWN")
 
 
-def check(context: CheckContext) -> None:
-    """Whether there is an installer for the target, and each node's answers suit it."""
+def check_installer_settings(context: CheckContext) -> None:
+    """Check that the target has an automated installer, and that each node's settings are valid for it."""
     view = context.view
     if not is_installation_described(view) or context.target is None:
         return
@@ -49,12 +49,12 @@ def check(context: CheckContext) -> None:
 
 
 def _are_install_keys_valid(context: CheckContext, node: NodeView, *names: str) -> bool:
-    """Whether these keys were read as they are stated, for all nodes and for this one."""
+    """Return whether these keys were read without errors, both in [install] and in the node's own table."""
     return context.is_valid(*((*table, name) for name in names for table in (("install",), (*node.path, "install"))))
 
 
 def _check_required_install_keys(context: CheckContext, node: NodeView, found: Installation) -> None:
-    """What the installer asks for and nobody has stated."""
+    """Report the settings that the installer requires and the description lacks."""
     wanted: list[tuple[Path, object]] = [
         (locate_install_key(context.view, node, name), getattr(found, name)) for name in ("country", "mailto", "disks")
     ]
@@ -74,7 +74,7 @@ def _report_missing_install_keys(context: CheckContext, path: Path) -> None:
 
 
 def _check_installer_network(context: CheckContext, node: NodeView) -> None:
-    """The installer puts one address on one NIC."""
+    """Check the node's network against the installer, which can only put one address on one plain NIC."""
     path: Path = (*node.path, "address")
     if node.main.keep and context.is_valid(path):
         context.report("PVE807", path, node=node.name)
@@ -104,7 +104,7 @@ def _check_install_disks(context: CheckContext, node: NodeView, found: Installat
 
 
 def _check_raid_disk_count(context: CheckContext, node: NodeView, found: Installation, disks: Path) -> None:
-    """Whether there are as many disks as the file system takes."""
+    """Check that the file system supports the RAID level and the number of disks."""
     path = locate_install_key(context.view, node, "raid")
     if not _are_install_keys_valid(context, node, "raid", "filesystem"):
         return
@@ -124,7 +124,7 @@ def _check_raid_disk_count(context: CheckContext, node: NodeView, found: Install
 
 
 def _check_nic_names(context: CheckContext, node: NodeView, found: Installation, macs: dict[str, Path]) -> None:
-    """Names for NICs: all of them, each once."""
+    """Check that nic_names covers every NIC that the node uses, with no duplicate names or MAC addresses."""
     path = locate_install_key(context.view, node, "nic_names")
     if not found.nic_names or not _are_install_keys_valid(context, node, "nic_names"):
         return

@@ -1,4 +1,4 @@
-"""Interfaces: what each is called and what stands on what."""
+"""Checks the names of interfaces and how they are stacked on each other."""
 
 from __future__ import annotations
 
@@ -12,19 +12,23 @@ from pvegen.describe.derivation.views import NodeView
 from pvegen.describe.document.source import Path
 from pvegen.diagnostic import GlossaryTerm, LineReference
 
-# Directories of /etc/net/ifaces that are no interface, and what the kernel's sysctl tree calls all of them.
+# Special directories in /etc/net/ifaces, and the sysctl names that mean all interfaces.
 _RESERVED = frozenset({"lo", "all", "default", "unknown"})
-# Made and removed by PVE with its guests (pve-common, Network.pm).
+# Interfaces that Proxmox VE creates and removes for guests (pve-common, Network.pm).
 _GUESTS = re.compile(r"(?:tap|veth|fwbr|fwpr|fwln)\d+[ip]\d+|fw(?:br|pr|ln)\d.*")
 _WIRELESS = re.compile(r"wl[a-z0-9]+")
-# What PVE and udev call wired NICs (systemd.net-naming-scheme(7)).
+# The names that Proxmox VE and udev give to wired NICs (systemd.net-naming-scheme(7)).
 _WIRED = re.compile(r"eth\d+|en[ops]\d\w*|enx[0-9a-f]{12}")
-_LIKE = ((re.compile(r"vmbr\d+"), "bridge"), (re.compile(r"bond\d+"), "bond"), (re.compile(r".+\.\d+"), "vlan"))
-_CAN_STAND_ON = {"bridge": {"nic", "bond", "vlan"}, "bond": {"nic"}, "vlan": {"nic", "bond", "bridge"}}
+_KIND_PATTERNS = (
+    (re.compile(r"vmbr\d+"), "bridge"),
+    (re.compile(r"bond\d+"), "bond"),
+    (re.compile(r".+\.\d+"), "vlan"),
+)
+_ALLOWED_LOWER_KINDS = {"bridge": {"nic", "bond", "vlan"}, "bond": {"nic"}, "vlan": {"nic", "bond", "bridge"}}
 
 
-def check(context: CheckContext) -> None:
-    """Whether every interface has a name of its own and stands on what can carry it."""
+def check_interfaces(context: CheckContext) -> None:
+    """Check that each interface has a unique name and suitable lower interfaces."""
     lonely = []
     for node in context.view.nodes:
         _check_interface_names(context, node)
@@ -37,11 +41,11 @@ def check(context: CheckContext) -> None:
     _check_mac_addresses_unique(context)
     if lonely:
         context.report("PVE339", lonely[0].path, nodes=truncate_names(lonely))
-    routed_guests.check(context)
+    routed_guests.check_main_address_and_routed_bridges(context)
 
 
 def _check_mac_addresses_unique(context: CheckContext) -> None:
-    """Whether a NIC that is named by its MAC address is one node's alone."""
+    """Check that a NIC given by its MAC address belongs to only one node."""
     owners: dict[str, NodeView] = {}
     for node in context.view.nodes:
         for interface in node.interfaces:
@@ -54,17 +58,17 @@ def _check_mac_addresses_unique(context: CheckContext) -> None:
 
 
 def _has_nic(node: NodeView) -> bool:
-    """Whether something leads from the node's own address to the world."""
+    """Return whether the node's main interface is connected to a physical network."""
     return node.base.kind != "bridge" or len(node.base.lowers) > node.base.further_ports
 
 
 def guess_interface_kind(name: str) -> GlossaryTerm | None:
-    """What an interface of that name looks like: "bridge", "bond", "vlan", or None for a NIC."""
-    return next((GlossaryTerm(kind) for pattern, kind in _LIKE if pattern.fullmatch(name)), None)
+    """Return "bridge", "bond" or "vlan" if the name has that form, or None for a NIC."""
+    return next((GlossaryTerm(kind) for pattern, kind in _KIND_PATTERNS if pattern.fullmatch(name)), None)
 
 
 def _has_valid_table(context: CheckContext, node: NodeView, interface: Interface) -> bool:
-    """Whether an interface has a table or key of its own that could be read, and is not only mentioned."""
+    """Return whether an interface is defined by its own table or key, with a valid name, and not just referred to."""
     if interface.kind == "nic" and "interface" not in interface.path and not interface.main:
         return False
     return context.is_valid(context.locate_interface_key(node, interface, "name"))
@@ -81,30 +85,30 @@ def _check_interface_names(context: CheckContext, node: NodeView) -> None:
 
 
 def _check_reserved_name(context: CheckContext, path: Path, interface: Interface) -> None:
-    """A name that means something else to the system or to PVE."""
-    seems = guess_interface_kind(interface.name)
+    """Report a name that is reserved, or that Proxmox VE would take for another kind of interface."""
+    apparent_kind = guess_interface_kind(interface.name)
     if interface.kind == "vlan" and _WIRED.fullmatch(interface.name):
-        seems = GlossaryTerm("nic")
+        apparent_kind = GlossaryTerm("nic")
     if interface.name in _RESERVED or _GUESTS.fullmatch(interface.name):
         context.report("PVE335", path, value=interface.name)
     elif interface.keep:
-        # Whatever it is, it stays so: Open vSwitch has bridges of its own.
+        # A kept interface is not changed, so it can be of any kind, such as an Open vSwitch bridge.
         return
-    elif interface.kind in ("nic", "vlan") and seems is not None and seems != interface.kind:
+    elif interface.kind in ("nic", "vlan") and apparent_kind is not None and apparent_kind != interface.kind:
         header = "[[node.interface]]" if interface.kind == "nic" else "[[node.vlan]]"
         context.report(
             "PVE336",
             path,
             value=interface.name,
-            kind=seems,
+            kind=apparent_kind,
             header=header,
-            right="[[node.interface]]" if seems == "nic" else f"[[node.{seems}]]",
+            right="[[node.interface]]" if apparent_kind == "nic" else f"[[node.{apparent_kind}]]",
         )
 
 
 def _check_lower_interfaces(context: CheckContext, node: NodeView) -> None:
-    """Each interface that something stands on: declared where it must be, and fit to carry it."""
-    whole = not _has_invalid_interface_name(context, node)
+    """Check that each port, bond member and VLAN parent is defined and can carry the interface above it."""
+    are_names_valid = not _has_invalid_interface_name(context, node)
     for upper in node.interfaces:
         for name in upper.lowers:
             path = context.locate_lower_interface(node, upper, name)
@@ -112,8 +116,8 @@ def _check_lower_interfaces(context: CheckContext, node: NodeView) -> None:
             if lower is None or not context.is_valid(path):
                 continue
             if lower.kind == "nic":
-                _check_nic(context, node, upper, lower, path, whole)
-            if lower.kind not in _CAN_STAND_ON[upper.kind]:
+                _check_nic(context, node, upper, lower, path, are_names_valid)
+            if lower.kind not in _ALLOWED_LOWER_KINDS[upper.kind]:
                 context.report(
                     "PVE326",
                     path,
@@ -127,28 +131,28 @@ def _check_lower_interfaces(context: CheckContext, node: NodeView) -> None:
 
 
 def _check_nic(
-    context: CheckContext, node: NodeView, upper: Interface, lower: Interface, path: Path, whole: bool
+    context: CheckContext, node: NodeView, upper: Interface, lower: Interface, path: Path, are_names_valid: bool
 ) -> None:
-    """A NIC, or what can only be taken for one; whole: whether all names of the node's interfaces could be read."""
+    """Check a lower interface that is treated as a NIC. `are_names_valid` is false if any interface name is invalid."""
     mentioned = "interface" not in lower.path
-    seems = guess_interface_kind(lower.name)
+    apparent_kind = guess_interface_kind(lower.name)
     hidden = [(*node.path, table) for table in ("bond", "vlan", "bridge")] + [("network", "bond")]
     if lower.name in _RESERVED or _GUESTS.fullmatch(lower.name):
         context.report("PVE335", path, value=lower.name)
-    elif mentioned and seems is not None and whole and context.is_valid(*hidden):
-        context.report("PVE323", path, value=lower.name, kind=seems, header=f"[[node.{seems}]]")
+    elif mentioned and apparent_kind is not None and are_names_valid and context.is_valid(*hidden):
+        context.report("PVE323", path, value=lower.name, kind=apparent_kind, header=f"[[node.{apparent_kind}]]")
     elif upper.kind in ("bridge", "bond") and _WIRELESS.fullmatch(lower.name):
         context.report("PVE337", path, value=lower.name)
 
 
 def _has_invalid_interface_name(context: CheckContext, node: NodeView) -> bool:
-    """Whether some interface's name could not be read, so that a missing one may be that."""
+    """Return whether any interface has an invalid name, in which case a missing interface may be that one."""
     made = [i for i in node.interfaces if not i.main and i.kind != "nic"]
     return any(not context.is_valid((*interface.path, "name")) for interface in made)
 
 
 def _check_port_has_no_address(context: CheckContext, node: NodeView, upper: Interface, lower: Interface) -> None:
-    """A port and a bonded NIC carry no address of their own: two owners of one network break ARP and routes."""
+    """Check that a bridge port or bond member has no address, which would break ARP and routing."""
     for key in ("address", "address6"):
         if getattr(lower, key) is not None:
             path = context.locate_interface_key(node, lower, key)
@@ -157,7 +161,7 @@ def _check_port_has_no_address(context: CheckContext, node: NodeView, upper: Int
 
 
 def _check_ports_not_shared(context: CheckContext, node: NodeView) -> None:
-    """One port, one bridge or bond; and a bonded NIC carries nothing else."""
+    """Check that an interface belongs to at most one bridge or bond, and that a bond member carries no VLAN."""
     first: dict[str, tuple[Path, str]] = {}
     uppers = [i for i in node.interfaces if i.kind in ("bridge", "bond")]
     uppers.sort(key=lambda i: (i.kind != "bond", not i.main))
@@ -175,7 +179,7 @@ def _check_ports_not_shared(context: CheckContext, node: NodeView) -> None:
 
 
 def _check_interface_cycles(context: CheckContext, node: NodeView) -> None:
-    """Bridges that stand on what stands on them, each circle told once."""
+    """Report each cycle of interfaces that are stacked on each other."""
     below: dict[str, tuple[str, ...]] = {}
     for interface in node.interfaces:
         below.setdefault(interface.name, interface.lowers)
@@ -184,7 +188,7 @@ def _check_interface_cycles(context: CheckContext, node: NodeView) -> None:
 
 
 def _report_interface_cycle(context: CheckContext, node: NodeView, names: list[str]) -> None:
-    """Tell a circle at its first bridge; without one, or of one interface only, something else is told."""
+    """Report a cycle at its first bridge. Other checks report cycles of one interface or without a bridge."""
     bridges = [i for i in map(node.interface, names) if i is not None and i.kind == "bridge"]
     if bridges and len(names) > 1:
         first = bridges[0]
@@ -218,7 +222,7 @@ def _check_bonds(context: CheckContext, node: NodeView) -> None:
 
 
 def _check_bond_primary(context: CheckContext, bond: Interface) -> None:
-    """The NIC that is to be used first: one of the bond's, where one at a time is used."""
+    """Check that a bond's primary NIC is one of its members, and that its mode is active-backup."""
     path = (*bond.path, "primary")
     if not bond.bond_primary or not context.is_valid(path, (*bond.path, "nics"), (*bond.path, "mode")):
         return

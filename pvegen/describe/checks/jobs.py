@@ -1,4 +1,4 @@
-"""Options and backup jobs: that the target's PVE has them, and that backups can be kept, and do not pile up."""
+"""Checks datacenter options and backup jobs, including their storage and retention."""
 
 from __future__ import annotations
 
@@ -12,14 +12,14 @@ from pvegen.diagnostic import LineReference
 from pvegen.pve import datacenter as known
 from pvegen.pve import storage as storages
 
-# Lines of vzdump.cron hold prune-backups since this version; the one before spoils them (command_line).
-_LINES_KEEP = "6.4"
-# What PVE 8.0.5 and later use by themselves, and never write down.
-_OWN_PREFIX = "BC:24:11"
+# vzdump.cron supports prune-backups since this version. Version 6.3 corrupts it (command_line).
+_CRON_RETENTION_SINCE = "6.4"
+# The default MAC prefix since Proxmox VE 8.0.5, which is never written to datacenter.cfg.
+_DEFAULT_MAC_PREFIX = "BC:24:11"
 
 
-def check(context: CheckContext) -> None:
-    """The options, then each job."""
+def check_options_and_backup_jobs(context: CheckContext) -> None:
+    """Check the datacenter options and each backup job."""
     _check_datacenter_options(context)
     jobs = context.description.backup
     check_unique_names(context, "backup", ((("backup", number), job.id) for number, job in enumerate(jobs)), "id")
@@ -43,8 +43,8 @@ def _check_datacenter_options(context: CheckContext) -> None:
         else:
             context.report("PVE606", ("datacenter", name), key=value, since=since)
     path: Path = ("datacenter", "mac_prefix")
-    if options.mac_prefix == _OWN_PREFIX and context.is_valid(path):
-        context.report("PVE663", path, value=_OWN_PREFIX)
+    if options.mac_prefix == _DEFAULT_MAC_PREFIX and context.is_valid(path):
+        context.report("PVE663", path, value=_DEFAULT_MAC_PREFIX)
     path = ("datacenter", "next_id_upper")
     lower = options.next_id_lower or 100
     if options.next_id_upper is not None and options.next_id_upper <= lower and context.is_valid(path):
@@ -63,7 +63,7 @@ def _check_datacenter_options(context: CheckContext) -> None:
 
 
 def _check_backup_job(context: CheckContext, here: Path, job: Backup) -> None:
-    """What of a job goes together, and what the target knows."""
+    """Check that a job's keys are consistent and that the target supports them."""
     chosen = [name for name in ("guests", "pool") if getattr(job, name)]
     if len(chosen) > 1:
         context.report("PVE666", (*here, "pool"), "key", other="guests")
@@ -76,10 +76,10 @@ def _check_backup_job(context: CheckContext, here: Path, job: Backup) -> None:
     if context.target is None:
         return
     for name in job.list_explicit_keys():
-        came = known.get_job_key_min_version(job, name)
-        if context.target_lacks_feature(came):
+        min_version = known.get_job_key_min_version(job, name)
+        if context.target_lacks_feature(min_version):
             shown, part = ("zstd", "value") if name == "compress" else (name, "key")
-            context.report("PVE606", (*here, name), part, key=shown, since=came)
+            context.report("PVE606", (*here, name), part, key=shown, since=min_version)
     if (
         not context.target_lacks_feature(known.NAMED_JOBS_SINCE)
         and context.is_valid((*here, "id"))
@@ -90,7 +90,7 @@ def _check_backup_job(context: CheckContext, here: Path, job: Backup) -> None:
     for name in storages.KEEP:
         if (
             getattr(job, name) is not None
-            and context.target_lacks_feature(_LINES_KEEP)
+            and context.target_lacks_feature(_CRON_RETENTION_SINCE)
             and not context.target_lacks_feature(storages.PRUNE_SINCE)
         ):
             context.report("PVE956", (*here, name), "key", key=name)
@@ -102,7 +102,7 @@ def _may_have_retention(context: CheckContext, here: Path, table: object) -> boo
 
 
 def _check_backup_storage(context: CheckContext, here: Path, job: Backup) -> None:
-    """Whether the storage can hold backups on every node that makes some, and whether old ones go."""
+    """Check that a job's storage accepts backups on all nodes that run the job, and that old backups are pruned."""
     path = (*here, "storage")
     if not context.is_valid(path, ("storage",)):
         return
@@ -121,7 +121,7 @@ def _check_backup_storage(context: CheckContext, here: Path, job: Backup) -> Non
         context.report("PVE667", path, value=job.storage, first=LineReference((*where, "id")))
     if not has_retention and not _may_have_retention(context, where, storage):
         context.report("PVE958", here, "key", value=job.storage)
-    makers = [job.node] if job.node else [node.name for node in context.view.nodes]
-    without = [name for name in makers if storage.nodes and name not in storage.nodes]
+    job_nodes = [job.node] if job.node else [node.name for node in context.view.nodes]
+    without = [name for name in job_nodes if storage.nodes and name not in storage.nodes]
     if without:
         context.report("PVE669", path, value=job.storage, nodes=without[:10])

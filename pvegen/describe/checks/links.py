@@ -1,4 +1,4 @@
-"""Cluster links: each node has exactly one end in each, and no network carries two."""
+"""Checks that each corosync link has its own network and exactly one address on each node."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ from pvegen.describe.document.source import Path
 from pvegen.diagnostic import LineReference
 
 
-def check(context: CheckContext) -> None:
-    """Whether every link can be given to pvecm on every node."""
+def check_corosync_links(context: CheckContext) -> None:
+    """Check that every link can be passed to pvecm on every node."""
     if not context.description.link or not context.view.is_cluster:
         return
     numbers = assign_link_numbers(context.description)
@@ -51,7 +51,7 @@ def _check_link_networks(context: CheckContext) -> None:
 
 
 def _check_link_addresses(context: CheckContext, path: Path, index: int) -> None:
-    """Exactly one address of each node lies in the link's network."""
+    """Check that each node has exactly one address in the link's network."""
     network = context.description.link[index].network
     without = []
     found: list[tuple[Path, Any]] = []
@@ -68,14 +68,14 @@ def _check_link_addresses(context: CheckContext, path: Path, index: int) -> None
         found += ends[:1]
     if without:
         context.report("PVE408", path, value=network, nodes=without[:10])
-    # The nodes' own addresses are compared with one another, and may lie behind routers.
+    # Main addresses have their own check, and may be separated by routers.
     _check_link_prefix_length(
         context, path, network, [end for end in found if end[0][2:] not in (("address",), ("address6",))]
     )
 
 
 def _check_link_prefix_length(context: CheckContext, path: Path, network: Any, ends: list[tuple[Path, Any]]) -> None:
-    """The ends' own networks are the link's; where they agree with one another, the link's width is only misstated."""
+    """Check that the link addresses have the link's prefix length. If they all agree on another one, only warn."""
     odd = [(place, address) for place, address in ends if address.network != network]
     if odd and len({address.network for _, address in ends}) == 1:
         context.report("PVE921", path, value=network, right=odd[0][1].network, first=LineReference(odd[0][0]))
@@ -85,7 +85,7 @@ def _check_link_prefix_length(context: CheckContext, path: Path, network: Any, e
 
 
 def _has_invalid_address(context: CheckContext, index: int) -> bool:
-    """Whether some address of a node could not be read, so that a missing end may be that."""
+    """Return whether any address of a node is invalid, in which case a missing link address may be that one."""
     node = context.view.nodes[index]
     paths = [context.locate_interface_key(node, i, key) for i in node.interfaces for key in ("address", "address6")]
     tables: list[Path] = [(*node.path, table) for table in ("interface", "bridge", "vlan")]
@@ -93,7 +93,7 @@ def _has_invalid_address(context: CheckContext, index: int) -> bool:
 
 
 def _check_link_differs_from_link0(context: CheckContext, path: Path, index: int, number: int) -> None:
-    """A further link through the nodes' own addresses would be link 0 twice."""
+    """Check that an additional link does not use the main addresses, which already form link 0."""
     network = context.description.link[index].network
     for node in context.view.nodes:
         if node.host_address is not None and node.host_address in find_addresses_in_network(node, network)[:1]:

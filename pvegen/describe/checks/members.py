@@ -1,4 +1,4 @@
-"""Membership: who joins whom, node ids, votes, and how many nodes."""
+"""Checks cluster membership: join order, node IDs, votes and the number of nodes."""
 
 from __future__ import annotations
 
@@ -7,12 +7,12 @@ from pvegen.describe.checks.cycles import find_cycles
 from pvegen.describe.derivation.views import NodeView, sort_nodes_in_run_order
 from pvegen.describe.document.source import Path
 
-# What Proxmox' manual named as the limit until 2021 (facts: names and limits).
-_DOCUMENTED = 32
+# The node limit that the Proxmox VE manual gave until 2021.
+_DOCUMENTED_NODE_LIMIT = 32
 
 
-def check(context: CheckContext) -> None:
-    """Whether the cluster can be formed in some order, with the ids and votes that are stated."""
+def check_membership(context: CheckContext) -> None:
+    """Check that the cluster can be formed with the described joins, node IDs and votes."""
     nodes = context.view.nodes
     if not context.is_valid(("node",)) or not nodes:
         return
@@ -23,12 +23,12 @@ def check(context: CheckContext) -> None:
         _check_standalone_node(context, nodes[0])
     elif len(nodes) == 2:
         _check_two_node_quorum(context, nodes)
-    elif len(nodes) > _DOCUMENTED:
-        context.report("PVE902", nodes[_DOCUMENTED].path, count=len(nodes))
+    elif len(nodes) > _DOCUMENTED_NODE_LIMIT:
+        context.report("PVE902", nodes[_DOCUMENTED_NODE_LIMIT].path, count=len(nodes))
 
 
 def _check_two_node_quorum(context: CheckContext, nodes: list[NodeView]) -> None:
-    """Two nodes: neither has quorum alone, or one has and the other never."""
+    """Warn that a two-node cluster without a QDevice loses quorum when one node is down."""
     votes = _list_vote_counts(nodes)
     if votes[0] == votes[1] or not context.is_valid(*((*node.path, "votes") for node in nodes)):
         if context.description.qdevice.address is None and context.is_valid(("qdevice",)):
@@ -45,8 +45,8 @@ def _list_vote_counts(nodes: list[NodeView]) -> list[int]:
 def _check_join_targets(context: CheckContext) -> None:
     nodes = context.view.nodes
     by_name = {node.name: node for node in nodes}
-    # Any of those whose names cannot be read may be the one that is meant, but none its own member.
-    unread = [node for node in nodes if not context.is_valid((*node.path, "name"))]
+    # A node with an invalid name may be the intended member, unless it is the joining node itself.
+    unnamed = [node for node in nodes if not context.is_valid((*node.path, "name"))]
     for node in nodes:
         path: Path = (*node.path, "joins")
         member = node.node.joins
@@ -56,7 +56,7 @@ def _check_join_targets(context: CheckContext) -> None:
             context.report("PVE406", path, "key", value=node.name)
         elif member.lower() == node.name.lower():
             context.report("PVE403", path, value=node.name)
-        elif member not in by_name and all(other is node for other in unread):
+        elif member not in by_name and all(other is node for other in unnamed):
             _report_unknown_member(context, path, member, [one.name for one in nodes if one is not node])
     _check_join_cycles(context, by_name)
 
@@ -72,7 +72,7 @@ def _report_unknown_member(context: CheckContext, path: Path, member: str, names
 
 
 def _check_join_cycles(context: CheckContext, by_name: dict[str, NodeView]) -> None:
-    """Joins that lead back to where they began, each circle told once."""
+    """Report each cycle of nodes that join through each other."""
     for names in find_cycles(
         {name: [node.member] for name, node in by_name.items() if node.member and not node.creates}
     ):
@@ -82,7 +82,7 @@ def _check_join_cycles(context: CheckContext, by_name: dict[str, NodeView]) -> N
 
 
 def _check_node_ids(context: CheckContext) -> None:
-    """Stated ids: none twice, and none that pvecm will already have given away (the first free number)."""
+    """Check that explicit node IDs are unique, and that pvecm will not have assigned them to an earlier node."""
     first: dict[int, Path] = {}
     paths: list[Path] = [(*node.path, "nodeid") for node in context.view.nodes]
     for node, path in zip(context.view.nodes, paths, strict=True):
@@ -124,7 +124,7 @@ def _check_votes(context: CheckContext) -> None:
 
 
 def _check_standalone_node(context: CheckContext, node: NodeView) -> None:
-    """What only a cluster has a use for, where there is one node."""
+    """Warn about cluster settings in a description with a single node."""
     for key in ("nodeid", "votes", "ssh_user_key", "ssh_host_keys", "fingerprint"):
         if getattr(node.node, key) not in (None, ()) and context.is_valid((*node.path, key)):
             context.report("PVE915", (*node.path, key), "key", key=key)

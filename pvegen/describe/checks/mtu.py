@@ -1,4 +1,4 @@
-"""MTU: nothing larger on top than what it stands on, and one size in a network."""
+"""Checks that each MTU fits the lower interfaces, and that all nodes in a network use the same MTU."""
 
 from __future__ import annotations
 
@@ -10,12 +10,12 @@ from pvegen.describe.derivation.interface_view import ETHERNET_MTU, Interface
 from pvegen.describe.derivation.views import NodeView
 from pvegen.diagnostic import LineReference
 
-# By an interface's name: the interface that limits what fits through it, and that one's MTU in bytes.
+# Maps an interface name to the interface that limits its packet size, and that interface's MTU in bytes.
 Limits = dict[str, tuple[Interface, int]]
 
 
-def check(context: CheckContext) -> None:
-    """Whether every MTU, stated or derived, fits through the interfaces below, and the nodes agree in each network."""
+def check_mtus(context: CheckContext) -> None:
+    """Check explicit and derived MTUs against the lower interfaces and against the other nodes."""
     limits = [_compute_mtu_limits(node) for node in context.view.nodes]
     for node, limit in zip(context.view.nodes, limits, strict=True):
         for upper in node.interfaces:
@@ -44,7 +44,7 @@ def _check_mtu_fits(context: CheckContext, node: NodeView, upper: Interface, lim
 
 
 def _compute_mtu_limits(node: NodeView) -> Limits:
-    """What limits each interface of a node, each looked at once; a circle ends where it began."""
+    """Find the limiting interface and MTU for each interface of a node. Visits each once, even in a cycle."""
     found: Limits = {}
     waiting: set[str] = set()
     stack = [*node.interfaces]
@@ -63,10 +63,10 @@ def _compute_mtu_limits(node: NodeView) -> Limits:
 
 
 def _compute_mtu_limit(interface: Interface, below: list[tuple[Interface, int]]) -> tuple[Interface, int]:
-    """What limits an interface, given what limits those that it stands on.
+    """Return the limiting interface and MTU of an interface, given those of its lower interfaces.
 
-    Where a bridge or VLAN says nothing it takes what it stands on; a bridge must
-    state what is to be more than the system's, and is named then.
+    A bridge or VLAN without an MTU inherits it from below. If no MTU is set at all, a bridge is named as the limit,
+    because that is where a larger one must be set.
     """
     if interface.mtu is not None:
         return interface, interface.mtu
@@ -77,7 +77,7 @@ def _compute_mtu_limit(interface: Interface, below: list[tuple[Interface, int]])
 def _group_mtus_by_network(
     context: CheckContext, limits: list[Limits]
 ) -> dict[Any, list[tuple[NodeView, Interface, int]]]:
-    """For each network the interfaces that stand in it with an address, and the bytes that each lets through."""
+    """Map each network to the nodes and interfaces that have an address in it, with their effective MTUs."""
     found: dict[Any, list[tuple[NodeView, Interface, int]]] = {}
     for node, limit in zip(context.view.nodes, limits, strict=True):
         for interface in node.interfaces:
@@ -92,7 +92,7 @@ def _group_mtus_by_network(
 
 
 def _check_mtus_agree(context: CheckContext, network: Any, found: list[tuple[NodeView, Interface, int]]) -> None:
-    """Tell each that differs from what most in its network have."""
+    """Warn about each interface whose MTU differs from the most common one in its network."""
     sizes = Counter(mtu for _, _, mtu in found)
     if len(sizes) == 1:
         return

@@ -1,4 +1,4 @@
-"""Names: nodes and their machines, domain, time zone."""
+"""Checks node names, machine identifiers, domains and the time zone."""
 
 from __future__ import annotations
 
@@ -9,17 +9,19 @@ from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.kinds import is_numeric_label
 
-# Names that /etc/hosts or the resolver gives to the machine itself or to groups (hosts(5), RFC 6761).
-_TAKEN = frozenset({"localhost", "localdomain", "ip6-localhost", "ip6-loopback", "broadcasthost", "loghost"})
+# Reserved names for the local machine or for groups of machines (hosts(5), RFC 6761).
+_RESERVED_NAMES = frozenset({"localhost", "localdomain", "ip6-localhost", "ip6-loopback", "broadcasthost", "loghost"})
 
-# Devices of Windows, with whatever ending ("Naming Files, Paths, and Namespaces" of its documentation).
-_DEVICES = frozenset({"con", "prn", "aux", "nul", *(f"{port}{one}" for port in ("com", "lpt") for one in range(10))})
+# Windows device names, which are reserved with any extension (Microsoft: "Naming Files, Paths, and Namespaces").
+_WINDOWS_DEVICES = frozenset(
+    {"con", "prn", "aux", "nul", *(f"{port}{one}" for port in ("com", "lpt") for one in range(10))}
+)
 
 _ZONES = os.path.join(os.path.dirname(__file__), os.pardir, os.pardir, "timezones.txt")
 
 
-def check(context: CheckContext) -> None:
-    """Whether every node and domain can bear its name, no machine stands for two nodes, and the time zone exists."""
+def check_names(context: CheckContext) -> None:
+    """Check that names and domains are usable, machines are distinct, and the time zone exists."""
     _check_node_names(context)
     _check_machine_identifiers(context)
     _check_domain(context)
@@ -29,7 +31,7 @@ def check(context: CheckContext) -> None:
 
 def _check_node_names(context: CheckContext) -> None:
     cluster: Path = ("cluster", "name")
-    if context.description.cluster.name.lower() in _DEVICES and context.is_valid(cluster):
+    if context.description.cluster.name.lower() in _WINDOWS_DEVICES and context.is_valid(cluster):
         context.report("PVE929", cluster, value=context.description.cluster.name)
     first: dict[str, Path] = {}
     for node in context.view.nodes:
@@ -39,18 +41,18 @@ def _check_node_names(context: CheckContext) -> None:
         folded = node.name.lower()
         if not context.check_unique(first, folded, path, "PVE401", value=node.name):
             continue
-        if folded in _TAKEN:
+        if folded in _RESERVED_NAMES:
             context.report("PVE421", path, value=node.name)
         elif is_numeric_label(folded):
             context.report("PVE420", path, value=node.name)
-        elif folded in _DEVICES:
+        elif folded in _WINDOWS_DEVICES:
             context.report("PVE929", path, value=node.name)
         elif folded != node.name:
             context.report("PVE905", path, value=node.name, right=folded)
 
 
 def _check_machine_identifiers(context: CheckContext) -> None:
-    """MAC addresses and machine ids: those of a clone are the original's."""
+    """Check that MAC addresses and machine IDs are unique. A cloned machine has those of its original."""
     for key in ("mac", "machine_id"):
         first: dict[str, Path] = {}
         for node in context.view.nodes:
@@ -66,11 +68,11 @@ def _check_domain(context: CheckContext) -> None:
     if not context.is_valid(path):
         return
     labels = cluster.domain.lower().split(".")
-    # A node alone need not be found by others.
-    is_asked = cluster.names == "dns" and len(context.view.nodes) > 1
+    # Nothing needs to resolve the name of a standalone node.
+    needs_dns = cluster.names == "dns" and len(context.view.nodes) > 1
     if is_numeric_label(labels[-1]):
         context.report("PVE423", path, value=cluster.domain)
-    elif "localdomain" in labels and is_asked and context.is_valid(("cluster", "names")):
+    elif "localdomain" in labels and needs_dns and context.is_valid(("cluster", "names")):
         context.report("PVE419", path, value=cluster.domain)
     elif labels[-1] in ("localdomain", "localhost"):
         context.report("PVE903", path, value=cluster.domain)
@@ -97,9 +99,9 @@ def _check_timezone(context: CheckContext) -> None:
 
 
 def _suggest_timezone(zone: str) -> str | None:
-    """The time zone that was probably meant; None for what names no place, since similar letters mean another hour.
+    """Return the time zone that was probably meant, or None if the value does not name a place.
 
-    Signs are the other way round in the database, too: its Etc/GMT+3 is three hours behind.
+    Abbreviations and offsets get no suggestion, because a similar name can have another offset: Etc/GMT+3 is UTC-3.
     """
     from pvegen.spelling import find_closest_match
 
@@ -112,12 +114,12 @@ def _suggest_timezone(zone: str) -> str | None:
 
 @cache
 def list_timezones() -> frozenset[str]:
-    """The names of the IANA time zone database, old ones too: a file, so that every desk knows the same."""
+    """Return all IANA time zone names, including old ones, from a bundled file so that all workstations agree."""
     return frozenset(line.rstrip(" *") for line in _read_timezone_file())
 
 
 def is_installer_timezone(zone: str) -> bool:
-    """Whether Proxmox VE's installer takes a time zone (verify_locale_settings of proxmox-auto-installer)."""
+    """Return whether the Proxmox VE installer accepts a time zone (proxmox-auto-installer: verify_locale_settings)."""
     return zone in _read_timezone_file()
 
 

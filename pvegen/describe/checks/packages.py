@@ -1,4 +1,4 @@
-"""Sources of packages: that the target has them."""
+"""Checks that the target has the described APT repositories."""
 
 from __future__ import annotations
 
@@ -6,8 +6,8 @@ from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.document.source import Path
 
 
-def check(context: CheckContext) -> None:
-    """Whether each stated source is one for the system, and Ceph's release is known."""
+def check_apt_repositories(context: CheckContext) -> None:
+    """Check that each repository applies to the target, and that the Ceph release is available for it."""
     stated = context.description.packages
     if context.target is None:
         return

@@ -1,4 +1,4 @@
-"""The quorum device: that its host can be one, and what its vote comes to with this number of nodes."""
+"""Checks the QDevice's address and its effect on quorum."""
 
 from __future__ import annotations
 
@@ -7,11 +7,11 @@ from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.document.source import Path
 
 _SINCE = "5.4"
-"""The first Proxmox VE whose pvecm knows of quorum devices (pve-cluster 5.0-35)."""
+"""The first Proxmox VE version whose pvecm supports a QDevice (pve-cluster 5.0-35)."""
 
 
-def check(context: CheckContext) -> None:
-    """Whether the device is outside of the cluster, and the target has it."""
+def check_qdevice(context: CheckContext) -> None:
+    """Check that the target supports a QDevice and that it is outside the cluster. Warn about an odd node count."""
     path: Path = ("qdevice", "address")
     address = context.description.qdevice.address
     if address is None or not context.is_valid(path):

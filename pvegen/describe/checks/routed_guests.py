@@ -1,4 +1,4 @@
-"""What carries the node's own address, and bridges whose guests the node routes for."""
+"""Checks the interface of each node's main address, and bridges that are routed or masqueraded."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ from pvegen.describe.derivation.interface_view import Interface
 from pvegen.describe.derivation.views import NodeView
 
 
-def check(context: CheckContext) -> None:
-    """Whether the own address can stand where it is to, and each routed bridge can be a gateway."""
+def check_main_address_and_routed_bridges(context: CheckContext) -> None:
+    """Check the placement of each main address, and that each routed bridge can act as a gateway."""
     for node in context.view.nodes:
         _check_address_placement(context, node)
         for bridge in node.interfaces:
@@ -19,7 +19,7 @@ def check(context: CheckContext) -> None:
 
 
 def _check_address_placement(context: CheckContext, node: NodeView) -> None:
-    """The place of the node's own address, and keys that have no use where there is no main bridge."""
+    """Check the interface that carries the main address, and report main bridge keys if there is no main bridge."""
     own, main = node.main, node.base
     address_on, vlan = (
         context.locate_inherited_key(node, "address_on"),
@@ -45,7 +45,7 @@ def _check_address_placement(context: CheckContext, node: NodeView) -> None:
 
 
 def _get_interface_table(context: CheckContext, interface: Interface) -> object:
-    """The table of the description that an interface comes from."""
+    """Return the description table that defines an interface."""
     found: Any = context.description
     for part in interface.path:
         found = found[part] if isinstance(part, int) else getattr(found, part)
@@ -53,7 +53,7 @@ def _get_interface_table(context: CheckContext, interface: Interface) -> object:
 
 
 def _check_routed_bridge(context: CheckContext, node: NodeView, bridge: Interface) -> None:
-    """A bridge between whose guests and the world the node routes."""
+    """Check that a routed or masqueraded bridge has an address and no port, and a gateway if it routes IPv6."""
     key = "masquerade" if bridge.masquerade else "routed"
     path = context.locate_interface_key(node, bridge, key)
     if not context.is_valid(

@@ -1,4 +1,4 @@
-"""Software-defined networks: what a vnet and its subnets may have depends on the zone (PVE::Network::SDN::Zones::*)."""
+"""Checks SDN VNets and subnets against the type of their zone (PVE::Network::SDN::Zones::*)."""
 
 from __future__ import annotations
 
@@ -9,12 +9,12 @@ from typing import Any
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.document.source import Path
 
-# vnet_update_hook of each plugin.
+# The zone types whose VNets need a tag (vnet_update_hook of each plugin).
 _TAGGED = ("vlan", "vxlan", "evpn")
 
 
-def check(context: CheckContext) -> None:
-    """All vnets, and their subnets."""
+def check_sdn(context: CheckContext) -> None:
+    """Check all VNets and subnets."""
     sdn = context.description.sdn
     zones = {zone.zone: zone.type for zone in sdn.zone}
     vnets = {vnet.vnet: vnet for vnet in sdn.vnet}
@@ -31,7 +31,7 @@ def check(context: CheckContext) -> None:
 
 
 def _check_vnet_tag(context: CheckContext, here: Path, vnet: Any, kind: str) -> None:
-    """Whether it has a tag where its zone wants one, and none elsewhere."""
+    """Check that a VNet's tag and vlanaware settings are valid for its zone type."""
     if kind in _TAGGED and vnet.tag is None:
         context.report("PVE672", here, "key", table="sdn.vnet", type=kind, keys=["tag"])
     if kind == "simple" and vnet.tag is not None:
@@ -41,7 +41,7 @@ def _check_vnet_tag(context: CheckContext, here: Path, vnet: Any, kind: str) -> 
 
 
 def _check_subnet_addresses(context: CheckContext, here: Path, subnet: Any) -> None:
-    """Whether the gateway and what DHCP gives are addresses of the subnet."""
+    """Check that a subnet's gateway and DHCP ranges are inside the subnet."""
     network = ip_network(subnet.subnet, strict=False)
     stated = [((*here, "gateway"), subnet.gateway)] if subnet.gateway and network.num_addresses > 1 else []
     for number, text in enumerate(getattr(subnet, "dhcp-range") or ()):

@@ -1,4 +1,4 @@
-"""Static routes: each by a router that the node can reach, to where no other one leads."""
+"""Checks that static routes are unique and have a reachable router."""
 
 from __future__ import annotations
 
@@ -12,20 +12,20 @@ from pvegen.describe.document.source import Path
 from pvegen.describe.model.network import Route
 
 
-def check(context: CheckContext) -> None:
-    """Whether every node can have the static routes that are stated for it."""
+def check_static_routes(context: CheckContext) -> None:
+    """Check the static routes of each node."""
     for node in context.view.nodes:
         first: dict[Any, Path] = {}
         for path, route in list_static_routes(context.description, node.index, node.interfaces):
             if not context.is_valid((*path, "to"), (*path, "via"), (*path, "metric")):
                 continue
-            alone = context.check_unique(first, (route.to, route.metric), (*path, "to"), "PVE348", value=route.to)
-            if alone and _check_route_destination(context, node, path, route):
+            is_unique = context.check_unique(first, (route.to, route.metric), (*path, "to"), "PVE348", value=route.to)
+            if is_unique and _check_route_destination(context, node, path, route):
                 _check_route_next_hop(context, node, path, route)
 
 
 def _check_route_destination(context: CheckContext, node: NodeView, path: Path, route: Route) -> bool:
-    """Whether a route leads elsewhere than to everything, or to where the node stands itself."""
+    """Report a default route or a route to a connected network, and return whether the destination is valid."""
     here: Path = (*path, "to")
     if route.to.prefixlen == 0:
         context.report("PVE349", here, value=route.to, key="gateway" if route.to.version == 4 else "gateway6")
@@ -37,7 +37,7 @@ def _check_route_destination(context: CheckContext, node: NodeView, path: Path, 
 
 
 def _check_route_next_hop(context: CheckContext, node: NodeView, path: Path, route: Route) -> None:
-    """The router, or the interface."""
+    """Check that a route's router is reachable, or that its interface exists."""
     here: Path = (*path, "via")
     if isinstance(route.via, str):
         if node.interface(route.via) is None:
@@ -55,8 +55,10 @@ def _check_route_next_hop(context: CheckContext, node: NodeView, path: Path, rou
 
 
 def _is_router_reachable(node: NodeView, route: Route) -> bool:
-    """Whether a router is a neighbour; where the node's own address is alone in its network, it may be anyone on the
-    link, and of an address that is kept nothing is known here."""
+    """Return whether a route's router may be directly reachable from the node.
+
+    With a /32 or /128 main address any router is on-link, and the network of a kept address is unknown.
+    """
     return (
         route.via.is_link_local
         or node.main.is_alone(route.via.version)

@@ -1,4 +1,4 @@
-"""Storages: that each has what its type needs and nothing else, and that the target's PVE has it."""
+"""Checks that each storage has the right keys for its type and is supported by the target."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ from pvegen.describe.model.storage import Storage
 from pvegen.diagnostic import LineReference
 from pvegen.pve import storage as known
 
-# What every type has.
+# The keys that all storage types accept.
 _COMMON = {"id", "type", "content", "nodes", "disable", *known.KEEP}
 
 
-def check(context: CheckContext) -> None:
-    """Each storage by itself, then all of them side by side."""
+def check_storages(context: CheckContext) -> None:
+    """Check each storage, and check for duplicate IDs and locations."""
     ids: dict[str, Path] = {}
     places: dict[tuple[object, ...], Path] = {}
     for number, storage in enumerate(context.description.storage):
@@ -36,14 +36,14 @@ def check(context: CheckContext) -> None:
 
 
 def check_node_is_described(context: CheckContext, path: Path, name: str) -> None:
-    """Whether a node that is named is described."""
+    """Report a reference to a node that is not described."""
     names = [node.name for node in context.view.nodes]
     if names and context.is_valid(path) and context.view.node(name) is None:
         context.report("PVE609", path, value=name, known=names[:20])
 
 
 def _check_storage_keys(context: CheckContext, here: Path, storage: Storage) -> None:
-    """Whether it states what its type needs, and nothing that its type does not know."""
+    """Check that a storage has the required keys of its type, and no keys of other types."""
     kind = known.TYPES[storage.type]
     if storage.id in known.OWN and context.is_valid((*here, "id")):
         own, path = known.OWN[storage.id]
@@ -68,23 +68,23 @@ def _check_storage_keys(context: CheckContext, here: Path, storage: Storage) -> 
 
 
 def _check_target_support(context: CheckContext, here: Path, storage: Storage) -> None:
-    """Whether the target's PVE has the type, and all that is stated of it."""
+    """Check that the target supports the storage's type, keys and values."""
     kind = known.TYPES[storage.type]
     if context.target_lacks_feature(kind.since, kind.gone):
         context.report("PVE605", (*here, "type"), value=storage.type, since=kind.since)
         return
     for name in storage.list_explicit_keys():
-        # What came later than its key is told by itself: a kind of content at its word.
-        since, came = known.get_storage_key_min_version(storage, name), kind.takes.get(name, kind.since)
-        if context.target_lacks_feature(came):
-            context.report("PVE606", (*here, name), "key", key=name, since=came)
+        # Report a value separately if it is newer than its key. Content types have their own check.
+        since, key_since = known.get_storage_key_min_version(storage, name), kind.takes.get(name, kind.since)
+        if context.target_lacks_feature(key_since):
+            context.report("PVE606", (*here, name), "key", key=name, since=key_since)
         elif name != "content" and context.target_lacks_feature(since):
             context.report("PVE606", (*here, name), key=getattr(storage, name), since=since)
     check_retention_support(context, here, storage)
 
 
 def check_retention_support(context: CheckContext, here: Path, table: object) -> None:
-    """Before PVE had `prune-backups`, only the last backups could be counted."""
+    """Check that only keep_last is used on a target that predates `prune-backups`."""
     if not context.target_lacks_feature(known.PRUNE_SINCE):
         return
     for name in known.KEEP[1:]:
@@ -93,7 +93,7 @@ def check_retention_support(context: CheckContext, here: Path, table: object) ->
 
 
 def _check_content_types(context: CheckContext, here: Path, storage: Storage) -> None:
-    """Whether the type can hold what is to be kept there."""
+    """Check that the storage type and the target support each content type."""
     kind = known.TYPES[storage.type]
     for number, content in enumerate(storage.content):
         path = (*here, "content", number)
@@ -109,7 +109,7 @@ def _check_content_types(context: CheckContext, here: Path, storage: Storage) ->
 def _check_storage_location_unique(
     context: CheckContext, here: Path, storage: Storage, places: dict[tuple[object, ...], Path]
 ) -> None:
-    """Whether another storage has data of the same kind at the same place, on a node that both are on."""
+    """Report a storage that holds the same content type in the same location as another one on a shared node."""
     nodes = storage.nodes or tuple(node.name for node in context.view.nodes)
     for place in product(_iter_storage_locations(storage), nodes, known.get_content_types(storage)):
         first = places.setdefault(place, here)
@@ -120,7 +120,7 @@ def _check_storage_location_unique(
 
 
 def _iter_storage_locations(storage: Storage) -> Iterator[tuple[object, ...]]:
-    """Where a storage has its data, in one spelling; by each of Ceph's monitors, and where PVE mounts a share."""
+    """Yield the normalized locations of a storage's data, including one for each Ceph monitor and its mount point."""
     if storage.id in known.OWN:
         yield known.OWN[storage.id]
         return
@@ -129,7 +129,7 @@ def _iter_storage_locations(storage: Storage) -> Iterator[tuple[object, ...]]:
         return
     place = {name: getattr(storage, name) for name in known.PLACE}
     place["server"] = str(storage.server).lower()
-    # The names of shares are alike in any case.
+    # Share names are not case-sensitive.
     place["share"] = str(storage.share).lower()
     if storage.portal:
         place["portal"] = split_host_and_port(storage.portal.lower(), 3260)

@@ -1,4 +1,4 @@
-"""The target: that it is known, and can do what the description asks of it."""
+"""Checks that the target exists and supports the described network and cluster settings."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from pvegen.describe.document.source import Path
 from pvegen.pve.versions import ANY_BRIDGE_SINCE, OLD_BRIDGE
 
 
-def check(context: CheckContext) -> None:
-    """Whether the target is known and honours every key that is stated."""
+def check_target_support(context: CheckContext) -> None:
+    """Check that the target is known and supports the described links, bridges, bonds and NIC names."""
     path: Path = ("cluster", "target")
     if not context.is_valid(path):
         return
@@ -68,7 +68,7 @@ def _check_token_coefficient(context: CheckContext) -> None:
 
 
 def _check_bridge_support(context: CheckContext) -> None:
-    """Names of bridges, and VLAN-aware ones."""
+    """Check that the target supports each bridge's name and VLAN awareness."""
     assert context.target is not None
     if context.target_lacks_feature(ANY_BRIDGE_SINCE):
         for node in context.view.nodes:
@@ -100,7 +100,7 @@ _KNOWN_NIC = re.compile(r"eth\d+|en[^:.]+|ib[^:.]+")
 
 
 def _check_nic_name_support(context: CheckContext) -> None:
-    """NICs that PVE's web interface does not take for such, where it would have to save a bond or VLAN on them."""
+    """Warn about bonds and VLANs on NICs whose names the target's web interface does not recognize."""
     assert context.target is not None
     if context.target.network["any_nic"]:
         return

@@ -1,4 +1,4 @@
-"""What nodes know one another by: ssh keys, whole and each node's own; the way of joining, and its fingerprints."""
+"""Checks how nodes authenticate each other: SSH keys, the join method and certificate fingerprints."""
 
 from __future__ import annotations
 
@@ -12,8 +12,8 @@ from pvegen.describe.document.source import Path
 from pvegen.diagnostic import LineReference
 
 
-def check(context: CheckContext) -> None:
-    """Whether the stated keys can do what ssh.trust asks of them."""
+def check_node_trust(context: CheckContext) -> None:
+    """Check that the SSH keys are valid, unique and consistent with ssh.trust."""
     if not context.view.is_cluster:
         return
     _check_join_method(context)
@@ -30,7 +30,7 @@ def check(context: CheckContext) -> None:
 
 
 def _check_join_method(context: CheckContext) -> None:
-    """The way of joining, which the target must have, and fingerprints without use."""
+    """Check that the target supports the join method, and warn about unused fingerprints."""
     path: Path = ("cluster", "join")
     if not context.is_valid(path):
         return
@@ -46,7 +46,7 @@ def _check_join_method(context: CheckContext) -> None:
 
 
 def _iter_valid_ssh_keys(context: CheckContext, node: NodeView) -> Iterator[tuple[Path, str]]:
-    """A node's keys that could be read, with their places."""
+    """Yield the path and value of each SSH key of a node that was read without errors."""
     path: Path = (*node.path, "ssh_user_key")
     if node.node.ssh_user_key is not None and context.is_valid(path):
         yield path, node.node.ssh_user_key
@@ -68,7 +68,7 @@ def _check_ssh_key(context: CheckContext, path: Path, key: str, first: dict[str,
 
 
 def is_valid_public_key(kind: str, body: str) -> bool:
-    """Whether a public key is complete: fields of stated length, the first naming its kind (RFC 4253, 6.6)."""
+    """Return whether a public key consists of complete fields and starts with its key type (RFC 4253, 6.6)."""
     try:
         blob = base64.b64decode(body, validate=True)
     except (binascii.Error, ValueError):
@@ -84,7 +84,7 @@ def is_valid_public_key(kind: str, body: str) -> bool:
 
 
 def _check_missing_ssh_keys(context: CheckContext) -> None:
-    """Nodes whose keys are still to be pasted, and those without the RSA host key that pvecm looks for."""
+    """Warn about nodes without SSH keys, and nodes without the RSA host key that pvecm requires."""
     nodes = [n for n in context.view.nodes if context.is_valid((*n.path, "ssh_user_key"), (*n.path, "ssh_host_keys"))]
     without = [n.name for n in nodes if n.node.ssh_user_key is None or not n.node.ssh_host_keys]
     if without:

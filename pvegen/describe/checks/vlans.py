@@ -1,4 +1,4 @@
-"""VLANs: ids, ranges and names of VLAN interfaces, and what VLAN-aware bridges let through."""
+"""Checks VLAN interfaces and the VLAN lists of VLAN-aware bridges."""
 
 from __future__ import annotations
 
@@ -11,18 +11,18 @@ from pvegen.describe.derivation.views import NodeView
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.kinds import ALL_VLANS
 
-# IFNAMSIZ of the kernel, less the ending zero.
+# The kernel's IFNAMSIZ, minus the terminating NUL.
 _LONGEST_NAME = 15
 _LAST_ID = 4094
-# What guests lose: by the mistake's code, the bridge and its VLANs, the parent and the VLAN, each node that has it.
-Lost = dict[tuple[str, str, str, str, str], list[tuple[NodeView, Interface, Interface]]]
+# VLANs that conflict with guest traffic. Maps (code, bridge, its VLANs, parent, VLAN) to the affected nodes.
+Conflicts = dict[tuple[str, str, str, str, str], list[tuple[NodeView, Interface, Interface]]]
 _DOTTED = re.compile(r"(.+)\.(\d+)")
 _NUMBERED = re.compile(r"vlan0*(\d+)")
 
 
-def check(context: CheckContext) -> None:
-    """Whether VLAN interfaces and the VLANs of bridges can be as they are stated."""
-    lost: Lost = {}
+def check_vlans(context: CheckContext) -> None:
+    """Check each node's VLAN interfaces and the VLAN lists of its bridges."""
+    conflicts: Conflicts = {}
     for node in context.view.nodes:
         first: dict[tuple[str, int | None], Path] = {}
         bridges = [interface for interface in reversed(node.interfaces) if interface.kind == "bridge"]
@@ -32,13 +32,13 @@ def check(context: CheckContext) -> None:
                 _check_vlan_ranges(context, node, interface)
             elif interface.kind == "vlan":
                 _check_vlan_interface(context, node, interface, first)
-                _check_vlan_on_bridge_port(context, node, interface, bridge_on.get(interface.lowers[0]), lost)
-    for (code, *_), found in lost.items():
+                _check_vlan_on_bridge_port(context, node, interface, bridge_on.get(interface.lowers[0]), conflicts)
+    for (code, *_), found in conflicts.items():
         _report_vlan_once(context, code, found)
 
 
 def parse_vlan_ranges(text: str) -> list[tuple[int, int]]:
-    """ "10 20-29" as first and last ids."""
+    """Parse a VLAN list such as "10 20-29" into pairs of first and last IDs."""
     found = []
     for part in text.split():
         low, _, high = part.partition("-")
@@ -65,7 +65,7 @@ def _check_vlan_ranges(context: CheckContext, node: NodeView, bridge: Interface)
 
 
 def _check_duplicate_vlans(context: CheckContext, path: Path, vlans: str) -> None:
-    """Ids and ranges of a list that say the same VLAN twice; the first pair is told."""
+    """Report the first pair of overlapping IDs or ranges in a VLAN list."""
     found = sorted(zip(parse_vlan_ranges(vlans), vlans.split(), strict=True))
     for ((_, last), first), ((start, _), second) in pairwise(found):
         if start <= last:
@@ -94,7 +94,7 @@ def _check_vlan_interface(
 
 
 def _check_bridge_allows_vlan(context: CheckContext, node: NodeView, vlan: Interface, parent: str) -> None:
-    """A node's own VLAN on a VLAN-aware bridge must be one of those that the bridge lets through."""
+    """Check that a VLAN interface on a VLAN-aware bridge uses a VLAN that the bridge allows."""
     bridge = node.interface(parent)
     if bridge is None or bridge.kind != "bridge" or not bridge.vlan_aware:
         return
@@ -106,9 +106,9 @@ def _check_bridge_allows_vlan(context: CheckContext, node: NodeView, vlan: Inter
 
 
 def _check_vlan_on_bridge_port(
-    context: CheckContext, node: NodeView, vlan: Interface, bridge: Interface | None, lost: Lost
+    context: CheckContext, node: NodeView, vlan: Interface, bridge: Interface | None, conflicts: Conflicts
 ) -> None:
-    """A node's own VLAN on the port of a bridge, if there is one: guests on the bridge cannot be in it, too."""
+    """Record a VLAN interface on a bridge port in `conflicts`, because guests on the bridge cannot use that VLAN."""
     if not context.is_valid((*vlan.path, "parent"), (*vlan.path, "id"), (*vlan.path, "name")):
         return
     if bridge is None or not context.is_valid(
@@ -118,11 +118,13 @@ def _check_vlan_on_bridge_port(
     taken = _is_vlan_allowed(bridge, vlan) if bridge.vlan_aware else vlan.address or vlan.address6
     if taken:
         code = "PVE926" if bridge.vlan_aware else "PVE927"
-        lost.setdefault((code, bridge.name, bridge.vlans, vlan.lowers[0], vlan.name), []).append((node, bridge, vlan))
+        conflicts.setdefault((code, bridge.name, bridge.vlans, vlan.lowers[0], vlan.name), []).append(
+            (node, bridge, vlan)
+        )
 
 
 def _report_vlan_once(context: CheckContext, code: str, found: list[tuple[NodeView, Interface, Interface]]) -> None:
-    """Tell of a VLAN once, at the first of the nodes that all have it alike."""
+    """Report a VLAN conflict once, at the first of the nodes that have it."""
     _, bridge, vlan = found[0]
     context.report(
         code,
@@ -137,14 +139,14 @@ def _report_vlan_once(context: CheckContext, code: str, found: list[tuple[NodeVi
 
 
 def _format_vlans_without(bridge: Interface, vlan: Interface) -> str:
-    """The VLANs of a bridge but for that one, as `vlans` has them."""
+    """Return the bridge's VLAN list without the given VLAN, in the format of the `vlans` key."""
     number, rest = vlan.vlan_id or 0, []
     for low, high in parse_vlan_ranges(bridge.vlans):
         parts = [(low, min(high, number - 1)), (max(low, number + 1), high)] if low <= number <= high else [(low, high)]
         rest += [f"{first}-{last}" if first < last else str(first) for first, last in parts if first <= last]
-    return " ".join(rest) or "1"  # where there was no other: that of frames without a tag
+    return " ".join(rest) or "1"  # if none is left: the VLAN of untagged frames
 
 
 def _is_vlan_allowed(bridge: Interface, vlan: Interface) -> bool:
-    """Whether a VLAN-aware bridge lets a VLAN through."""
+    """Return whether a VLAN-aware bridge allows a VLAN."""
     return any(low <= (vlan.vlan_id or 0) <= high for low, high in parse_vlan_ranges(bridge.vlans))

@@ -1,4 +1,4 @@
-"""Who reaches the web interface: the nodes have to."""
+"""Checks the access rules of the web interface."""
 
 from __future__ import annotations
 
@@ -6,8 +6,8 @@ from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.document.source import Path
 
 
-def check(context: CheckContext) -> None:
-    """Whether no node is shut out."""
+def check_web_access(context: CheckContext) -> None:
+    """Check that no deny rule blocks a node, because the nodes proxy requests to each other."""
     stated = context.description.web
     for number, network in enumerate(stated.deny):
         path: Path = ("web", "deny", number)

@@ -1,4 +1,4 @@
-"""How a node is installed: `[install]` with what the node's own table states instead, and what follows from both."""
+"""Derives a node's installer settings from `[install]` and the node's own `[node.install]` table."""
 
 from __future__ import annotations
 
@@ -15,20 +15,21 @@ LEAST_DISKS = {"raid0": 1, "raid1": 2, "raid10": 4, "raidz-1": 3, "raidz-2": 4, 
 
 
 def has_install_settings(table: Install | None) -> bool:
-    """Whether a table says anything."""
+    """Return whether an install table sets any key."""
     return table is not None and bool(table.list_explicit_keys())
 
 
 def is_installation_described(view: View) -> bool:
-    """Whether the description says how nodes are installed."""
+    """Return whether the description has installer settings for any node."""
     return any(map(has_install_settings, (view.description.install, *(node.node.install for node in view.nodes))))
 
 
 class Installation(NamedTuple):
-    """What the installer is told of one node.
+    """The installer settings of one node.
 
-    nic: the NIC that has the address until the node's script has run, by its name or its MAC address; disks: names, or
-    PROPERTY=VALUE; raid: None where it has to be stated, "" where the file system has none.
+    nic: the name or MAC address of the NIC that has the address until the node script has run.
+    disks: device names or PROPERTY=VALUE filters.
+    raid: the RAID level; None if the description must set it, and "" if the file system has none.
     """
 
     country: str | None
@@ -43,7 +44,7 @@ class Installation(NamedTuple):
 
 
 def derive_installation(view: View, node: NodeView) -> Installation:
-    """What is stated for a node, and what holds where nothing is."""
+    """Return a node's installer settings with the defaults filled in."""
     found = {name: _get_install_value(view, node, name) for name in Install.KEYS}
     filesystem = found["filesystem"] or "ext4"
     usual = "" if filesystem in LVM else {1: "raid0", 2: "raid1"}.get(len(found["disks"]))
@@ -61,7 +62,7 @@ def derive_installation(view: View, node: NodeView) -> Installation:
 
 
 def locate_install_key(view: View, node: NodeView, key: str) -> Path:
-    """Where a node's value of a key stands, or should."""
+    """Return the path where an installer key is set for a node, or where it should be added."""
     own = node.node.install
     if has_install_settings(own) and (
         getattr(own, key) not in (None, ()) or not has_install_settings(view.description.install)
@@ -76,9 +77,9 @@ def _get_install_value(view: View, node: NodeView, key: str) -> Any:
 
 
 def list_lower_interfaces(node: NodeView) -> list[Interface]:
-    """What the node's own address stands on, from above: the first NIC is the last of them.
+    """Return the chain of interfaces from the node's main address down to its first NIC.
 
-    In a wrong description it may stand on itself.
+    The chain stops at a cycle, which an invalid description can contain.
     """
     found: list[Interface] = []
     interface: Interface | None = node.main
@@ -90,7 +91,7 @@ def list_lower_interfaces(node: NodeView) -> list[Interface]:
 
 
 def _select_installer_nic(node: NodeView, names: tuple[Any, ...]) -> str:
-    """By its MAC address where one is stated: names may be others in the installer."""
+    """Return the installer's NIC, preferably as a MAC address because the installer may use other names."""
     if node.node.mac:
         return node.node.mac
     name = list_lower_interfaces(node)[-1].name

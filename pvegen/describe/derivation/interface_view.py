@@ -1,4 +1,4 @@
-"""One interface of a node with all that a description says of it, or leaves to be derived."""
+"""The derived view of one network interface of a node."""
 
 from __future__ import annotations
 
@@ -11,15 +11,16 @@ from pvegen.describe.document.source import Path
 # Bond modes that spread traffic by a hash (Documentation/networking/bonding: xmit_hash_policy).
 HASHING_MODES = frozenset({"802.3ad", "balance-xor", "balance-tlb"})
 
-# What an interface has that nobody gave another, in bytes.
+# The default MTU, in bytes.
 ETHERNET_MTU = 1500
 
 
 class InterfaceRoute(NamedTuple):
-    """A static route of an interface.
+    """A static route over an interface.
 
-    via: the router's address, None where the destination answers on the interface itself;
-    onlink: whether the router lies outside of the interface's networks; path: its table.
+    via: the router's address, or None if the destination is directly on the link.
+    onlink: whether the router is outside the interface's networks.
+    path: the route's table in the description.
     """
 
     to: Any
@@ -31,18 +32,18 @@ class InterfaceRoute(NamedTuple):
 
 @dataclass(eq=False, repr=False)
 class Interface:
-    """One interface of a node, as it will be.
+    """The desired state of one interface of a node.
 
-    kind: "nic", "bond", "vlan" or "bridge"; path: its table in the description
-    (a NIC that is only mentioned has the path of the mention); keys: those of its
-    keys that stand in the node's own table or in [network], and how they are called
-    there. mtu: bytes, None where the system's stays; mtu_stated: whether the
-    description says it. lowers: names of the interfaces below it (ports, bonded
-    NICs, a VLAN's parent); further_ports: how many of them, at the end, `ports` names.
-    main: the main bridge, or what stands in its place; own: it carries the node's
-    own address. ways: the static routes over it. stated: of the keys that have a
-    value for new interfaces those that the description states; what it does not
-    state stays on an interface that is there.
+    kind: "nic", "bond", "vlan" or "bridge".
+    path: its table in the description; for a NIC without a table, the table that refers to it.
+    keys: maps those of its keys that are set in [[node]] or [network] to their names there.
+    mtu: the MTU in bytes, or None to leave it unchanged. `mtu_stated` is false if it was derived.
+    lowers: the names of its ports, bond members or VLAN parent. The last `further_ports` of them come from `ports`.
+    main: whether it is the main bridge, or the interface that replaces it.
+    own: whether it carries the node's main address.
+    ways: its static routes.
+    stated: the keys with a default for new interfaces that the description sets. The others are left unchanged on an
+    existing interface.
     """
 
     kind: str
@@ -75,24 +76,24 @@ class Interface:
 
     @property
     def first_addresses(self) -> list[Any]:
-        """The one address of each family, with its prefix."""
+        """The primary IPv4 and IPv6 addresses, with their prefix lengths."""
         return [address for address in (self.address, self.address6) if address is not None]
 
     @property
     def all_addresses(self) -> list[Any]:
-        """Every address with its prefix, the first ones first."""
+        """All addresses with their prefix lengths, starting with the primary ones."""
         return [*self.first_addresses, *self.addresses]
 
     @property
     def is_table(self) -> bool:
-        """Whether it has a table of its own, or is a NIC that is only mentioned: the node's own table says no name."""
+        """Whether it is defined by an interface table or a reference to it, and not by the keys of [[node]]."""
         return "name" not in self.keys
 
     def is_alone(self, version: int) -> bool:
-        """Whether its addresses of one IP version have no network (/32, /128): any router is one on the link then."""
+        """Return whether all its addresses of an IP version are /32 or /128, which makes every router on-link."""
         own = [address for address in self.all_addresses if address.version == version]
         return bool(own) and all(address.network.prefixlen == address.max_prefixlen for address in own)
 
     def reaches(self, address: Any) -> bool:
-        """Whether an address lies in a network of the interface, or is one on any link."""
+        """Return whether an address is in one of the interface's networks."""
         return any(address.version == own.version and address in own.network for own in self.all_addresses)

@@ -1,4 +1,4 @@
-"""A node's interfaces and routes, as they follow from a description."""
+"""Derives a node's interfaces and routes from the description."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ from pvegen.describe.model.kinds import ALL_VLANS
 from pvegen.describe.model.network import Bond, Bridge, CommonVlan, Route, Vlan
 from pvegen.describe.model.node import Node
 
-# The keys of an interface that carries the node's own address, by those of [[node]] and [network] that say them.
+# Maps the address keys of the main interface to the keys of [[node]] and [network] that set them.
 _OWN = {key: key for key in ("address", "address6", "addresses", "gateway", "gateway6")}
 
 
 def derive_interfaces(description: Description, index: int, node: Node) -> list[Interface]:
-    """All interfaces of a node, lower ones first."""
+    """Return all interfaces of a node, with lower interfaces before those on top of them."""
     found = list(_build_interfaces(description, index, node))
     own = next(interface for interface in found if interface.own)
     for path, route in list_static_routes(description, index, found):
@@ -28,7 +28,7 @@ def derive_interfaces(description: Description, index: int, node: Node) -> list[
 
 
 def merge_network_tables(description: Description, index: int, name: str) -> Iterator[tuple[Path, Any]]:
-    """The tables of one kind that [network] has for all nodes, then the node's own, which win by their names."""
+    """Yield the paths and tables of one kind for a node: those of [network], unless overridden, then its own."""
     own = getattr(description.node[index], name)
     names = {_get_table_identity(table) for table in own}
     for i, table in enumerate(getattr(description.network, name)):
@@ -39,22 +39,24 @@ def merge_network_tables(description: Description, index: int, name: str) -> Ite
 
 
 def _get_table_identity(table: Any) -> Any:
-    """What tells a table from others of its kind."""
+    """Return the name or route destination by which a node's table overrides one in [network]."""
     if isinstance(table, Route):
         return table.to
     return table.name or f"{table.parent}.{table.id}"
 
 
 def list_static_routes(description: Description, index: int, interfaces: list[Interface]) -> list[tuple[Path, Route]]:
-    """The static routes of a node, with their tables; of those of all nodes not the ones by which it is the router."""
+    """Return the paths and tables of a node's static routes, skipping shared routes whose router is this node."""
     own = {address.ip for interface in interfaces for address in interface.all_addresses}
     every = merge_network_tables(description, index, "route")
     return [(path, route) for path, route in every if path[0] == "node" or route.via not in own]
 
 
 def find_route_interface(route: Route, interfaces: list[Interface], own: Interface) -> Interface | None:
-    """The interface that a route goes over: the one that it names, else that with the router in its narrowest network,
-    else the one with the node's own address. None where it names one that is not there."""
+    """Return the interface of a route, or None if the route names an unknown interface.
+
+    For a router address, this is the interface with the narrowest network that contains it, or else `own`.
+    """
     if isinstance(route.via, str):
         return next((interface for interface in interfaces if interface.name == route.via), None)
     near = [
@@ -69,7 +71,7 @@ def find_route_interface(route: Route, interfaces: list[Interface], own: Interfa
 def _derive_route(path: Path, route: Route, carrier: Interface) -> InterfaceRoute:
     if isinstance(route.via, str):
         return InterfaceRoute(route.to, None, route.metric, False, path)
-    # An address that is kept has a network, whatever is described beside it.
+    # A kept IPv4 address has a network, even if the additional addresses are all /32.
     is_alone = carrier.is_alone(route.via.version) and not (carrier.keep and route.via.version == 4)
     outside = is_alone and not (route.via.is_link_local or carrier.reaches(route.via))
     return InterfaceRoute(route.to, route.via, route.metric, outside, path)
@@ -102,7 +104,7 @@ def _build_interfaces(description: Description, index: int, node: Node) -> Itera
 def _build_main_interfaces(
     description: Description, here: Path, node: Node, tables: list[Interface]
 ) -> tuple[Interface, Interface | None]:
-    """The main bridge or what stands in its place, and the VLAN on it with the node's own address, if there is one."""
+    """Return the main bridge (or the interface that replaces it) and the VLAN with the main address, if any."""
     network = description.network
     nic = node.nic or network.nic
     mtu = node.mtu or network.mtu
@@ -166,7 +168,7 @@ def _build_main_bridge(description: Description, here: Path, node: Node, nic: st
 
 
 def _derive_bridge_vlans(aware: bool | None, vlans: str | None) -> dict[str, Any]:
-    """What a bridge does with VLANs."""
+    """Return the VLAN fields of a bridge's Interface."""
     return {
         "vlan_aware": bool(aware),
         "vlans": vlans or ALL_VLANS,
@@ -175,7 +177,7 @@ def _derive_bridge_vlans(aware: bool | None, vlans: str | None) -> dict[str, Any
 
 
 def _collect_explicit_keys(**values: object) -> frozenset[str]:
-    """The names of those values that the description has."""
+    """Return the names of the arguments that are not None."""
     return frozenset(name for name, value in values.items() if value is not None)
 
 
@@ -231,7 +233,7 @@ def _build_bond(path: Path, bond: Bond) -> Interface:
 
 
 def _index_upper_interfaces(interfaces: list[Interface]) -> dict[str, list[Interface]]:
-    """What stands on each interface, by its name."""
+    """Map each interface name to the interfaces directly on top of it."""
     above: dict[str, list[Interface]] = {}
     for interface in interfaces:
         for lower in interface.lowers:
@@ -240,10 +242,10 @@ def _index_upper_interfaces(interfaces: list[Interface]) -> dict[str, list[Inter
 
 
 def _inherit_mtu(lower: Interface, above: dict[str, list[Interface]]) -> None:
-    """Let an interface that states no MTU have what the largest of those on it needs, if that is more than usual.
+    """Raise the MTU of an interface without one to the largest MTU above 1500 that its upper interfaces need.
 
-    It is never lowered for one of them. A bridge or VLAN without an MTU takes that of what it stands on, so that the
-    others, which are not to change with it, get the one that they have.
+    Bridges and VLANs without an MTU inherit that of their lower interface, so the other upper interfaces get an
+    explicit MTU that keeps them unchanged. The MTU is never lowered.
     """
     uppers = above.get(lower.name, ())
     largest = max((_compute_needed_mtu(upper, above) or 0 for upper in uppers), default=0)
@@ -255,9 +257,9 @@ def _inherit_mtu(lower: Interface, above: dict[str, list[Interface]]) -> None:
 
 
 def _compute_needed_mtu(interface: Interface, above: dict[str, list[Interface]]) -> int | None:
-    """The MTU that an interface states, or what stands on it where it is a VLAN that only passes frames on."""
+    """Return the MTU of an interface or, for a VLAN without one, the largest MTU on top of it."""
     stated = []
-    # A wrong description can hold a circle.
+    # An invalid description can contain a cycle.
     seen = set()
     todo = [interface]
     for current in todo:
@@ -270,8 +272,7 @@ def _compute_needed_mtu(interface: Interface, above: dict[str, list[Interface]])
 
 
 def _build_nics(here: Path, node: Node, nics: list[Interface], others: list[Interface]) -> Iterator[Interface]:
-    """The plain NICs: the one with the node's own address, those with a table of their own, and those that something
-    stands on."""
+    """Yield a node's plain NICs: the one with the main address, those with a table, and those that others use."""
     nics += [
         Interface(
             "nic",

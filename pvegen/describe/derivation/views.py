@@ -1,8 +1,7 @@
-"""What follows from a description: every node with all that it leaves unsaid filled in.
+"""Derives the complete settings of each node from a description.
 
-Runs on any description that could be read, right or wrong: the checks look at
-what is derived here, and so see what the scripts would be made of. Each part
-carries the path of the table that it comes from, for messages that point there.
+This also runs on invalid descriptions, because the checks inspect the derived values that the scripts would use. Each
+object keeps the path of its table, so that messages can point to it.
 """
 
 from __future__ import annotations
@@ -19,13 +18,13 @@ from pvegen.describe.document.source import Path
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.node import Node
 
-# corosync has links 0 to 7 (facts: names and limits); what is beyond is refused by the target.
+# Corosync supports links 0 to 7. Higher numbers are reported by the target checks.
 MOST_LINKS = 8
 
 
 @dataclass(eq=False, repr=False)
 class Link:
-    """A node's end of a corosync link: number, own address, priority or None."""
+    """A node's end of a corosync link: the link number, the node's address and an optional priority."""
 
     number: int
     address: Any
@@ -34,13 +33,14 @@ class Link:
 
 @dataclass(eq=False, repr=False)
 class NodeView:
-    """One node with everything derived.
+    """One node with all derived settings.
 
-    interfaces: lower ones before those that stand on them; creates: whether the
-    node creates the cluster; member: the name of the node it joins, else None;
-    joined_by: the names of those that join it; host_address: what names resolve
-    to (None where only DNS knows it); links: empty where the node's own address
-    is the only link.
+    interfaces: lower interfaces come before those on top of them.
+    creates: whether the node creates the cluster.
+    member: the name of the node that it joins through, or None.
+    joined_by: the names of the nodes that join through it.
+    host_address: the address that its name resolves to, or None if only DNS knows it.
+    links: its corosync links; empty if the main address is the only link.
     """
 
     index: int
@@ -57,17 +57,17 @@ class NodeView:
 
     @property
     def base(self) -> Interface:
-        """The main bridge, or what stands in its place where the node's own address stays on `nic`."""
+        """The main bridge, or the interface that replaces it with address_on = "nic"."""
         return next(i for i in self.interfaces if i.main)
 
     @property
     def main(self) -> Interface:
-        """What carries the node's own address: the main bridge, where nothing else is said."""
+        """The interface that carries the node's main address; by default the main bridge."""
         return next(i for i in self.interfaces if i.own)
 
     @cached_property
     def host(self) -> str:
-        """What names resolve to, as text; "" where only DNS knows it. Every other node's script has it."""
+        """`host_address` as a string, or "" if only DNS knows it. Cached because every script contains it."""
         return "" if self.host_address is None else str(self.host_address)
 
     @cached_property
@@ -78,7 +78,7 @@ class NodeView:
         return [str(one.ip) for one in found if one.ip != self.host_address and any(one.ip in net for net in networks)]
 
     def interface(self, name: str) -> Interface | None:
-        """The interface of that name, if the node has one."""
+        """Return the interface with this name, or None."""
         return self._by_name.get(name)
 
     @cached_property
@@ -88,23 +88,23 @@ class NodeView:
 
 @dataclass(eq=False, repr=False)
 class View:
-    """A description with everything derived: the source of the plan and of `pvegen show`."""
+    """A description with all derived settings, from which the scripts and `pvegen show` are generated."""
 
     description: Description
     nodes: list[NodeView]
 
     @property
     def is_cluster(self) -> bool:
-        """Whether there is a cluster to form: one node alone is a local installation."""
+        """Whether the nodes form a cluster. A single node is a standalone installation."""
         return len(self.nodes) > 1
 
     def node(self, name: str) -> NodeView | None:
-        """The node of that name, if there is one."""
+        """Return the node with this name, or None."""
         return next((n for n in self.nodes if n.name == name), None)
 
 
 def derive_view(description: Description) -> View:
-    """Fill in all that the description leaves unsaid."""
+    """Derive the complete settings of every node in a description."""
     first = description.node[0].name if description.node else ""
     numbers = assign_link_numbers(description)
     nodes = []
@@ -135,7 +135,7 @@ def derive_view(description: Description) -> View:
 
 
 def sort_nodes_in_run_order(nodes: list[NodeView]) -> list[NodeView]:
-    """The nodes in an order in which each joins a member that is there; what cannot join comes last."""
+    """Sort the nodes so that each comes after the member it joins through. Nodes that cannot join come last."""
     joiners: dict[str | None, list[NodeView]] = {}
     for node in nodes:
         joiners.setdefault(None if node.creates else node.member, []).append(node)
@@ -146,20 +146,20 @@ def sort_nodes_in_run_order(nodes: list[NodeView]) -> list[NodeView]:
 
 
 def assign_link_numbers(description: Description) -> list[int]:
-    """The number of each `[[link]]`: as stated, else the next free one from 1."""
+    """Return the number of each `[[link]]`: its explicit number, or else the next free one from 1."""
     taken = {link.number for link in description.link}
     free = (number for number in count(1) if number not in taken)
     return [next(free) if link.number is None else link.number for link in description.link]
 
 
 def find_addresses_in_network(view: NodeView, network: Any) -> list[Any]:
-    """The node's own addresses (without prefix) that lie in a network."""
+    """Return the node's primary interface addresses that are in a network, without prefix lengths."""
     every = (address for interface in view.interfaces for address in interface.first_addresses)
     return [address.ip for address in every if address.version == network.version and address.ip in network]
 
 
 def _derive_node_links(description: Description, numbers: list[int], view: NodeView) -> list[Link]:
-    """The node's ends of all links; nothing where there is only the node's own address."""
+    """Return the node's end of each corosync link, or an empty list if there are no [[link]] tables."""
     if not description.link:
         return []
     links = []

@@ -1,4 +1,4 @@
-"""Examples that suit a description: whoever follows them makes no next mistake."""
+"""Generates example values that fit the rest of a description, so that following a hint causes no new error."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ from pvegen.describe.model.kinds import Kind, ListOf, is_value_of_kind
 from pvegen.describe.model.network import Network
 from pvegen.describe.model.placeholders import BROKEN
 
-# A longer value is not worth repeating.
+# Longer values are not repeated in hints.
 _LONGEST_VALUE = 200
-_TRUTH = {"true": True, "yes": True, "on": True, "1": True, "false": False, "no": False, "off": False, "0": False}
+_BOOLEANS = {"true": True, "yes": True, "on": True, "1": True, "false": False, "no": False, "off": False, "0": False}
 
 
 def suggest_example_value(key: Key, path: Path, data: dict[str, Any]) -> str:
-    """A value of a key, as TOML has it; path: where it is to stand in the data of a whole description."""
+    """Return an example value in TOML syntax for the key at `path`. `data` is the entire description."""
     nodes = [node for node in _as_table_list(data.get("node")) if isinstance(node, dict)]
     network = data.get("network")
     found = None
@@ -29,16 +29,17 @@ def suggest_example_value(key: Key, path: Path, data: dict[str, Any]) -> str:
     elif path[0] == "node" and path[2:] == ("address",):
         found = _suggest_node_address(nodes, network if isinstance(network, dict) else {})
     elif path[-1] == "parent":
-        # What every node has.
+        # The main bridge exists on every node.
         stated = network.get("bridge_name") if isinstance(network, dict) else None
         found = stated or Network.KEYS["bridge_name"].default
     return f'"{found}"' if isinstance(found, str) and re.fullmatch("[A-Za-z0-9./-]+", found) else key.example
 
 
 def suggest_table_lines(kind: type[Table], value: Any, path: Path, data: dict[str, Any]) -> list[str]:
-    """The lines of a table that was stated by one value: its required keys, or its first, with the value if it fits.
+    """Return the lines of a table for which the user gave a single value.
 
-    path: where the table is to stand in the data of a whole description.
+    The lines set the required keys (or else the first key), and use the value for the first key that accepts it. `path`
+    is the table's path in `data`, the entire description.
     """
     required = [name for name, key in kind.KEYS.items() if key.default is REQUIRED and not isinstance(key.kind, type)]
     plain = bool(required) and (not isinstance(value, str) or (value.isascii() and value.isprintable()))
@@ -60,10 +61,7 @@ def suggest_table_lines(kind: type[Table], value: Any, path: Path, data: dict[st
 
 
 def suggest_key_line(key: Key, path: Path, value: Any, data: dict[str, Any]) -> str:
-    """The line that states by a key what was stated by another one, as its kind wants it; an example where it cannot.
-
-    path: where the key is to stand in the data of a whole description.
-    """
+    """Return a line that sets the key at `path` to `value`, converted as needed, or else to an example."""
     if isinstance(key.kind, ListOf):
         items = re.split(r"[,;\s]+", value.strip()) if isinstance(value, str) else value
         meant = [_coerce_to_kind(key.kind.item, item, data) for item in (items if isinstance(items, list) else [items])]
@@ -76,7 +74,7 @@ def suggest_key_line(key: Key, path: Path, value: Any, data: dict[str, Any]) -> 
 
 
 def could_accept_value(key: Key, value: Any, data: dict[str, Any]) -> bool:
-    """Whether a key may have been meant by a value: it has the right type, or comes to one of the key's kind."""
+    """Return whether a value has the key's type or can be converted to a valid value for it."""
     if isinstance(key.kind, type) or value == BROKEN:
         return True
     of = key.kind.item if isinstance(key.kind, ListOf) else key.kind
@@ -88,7 +86,7 @@ def could_accept_value(key: Key, value: Any, data: dict[str, Any]) -> bool:
 
 
 def _coerce_to_kind(kind: Kind, value: Any, data: dict[str, Any]) -> str | None:
-    """A value as TOML has it, also one of another type or without its prefix; None where it is none of that kind."""
+    """Return a value in TOML syntax, converting its type or adding a prefix length as needed, or None if invalid."""
     guesses: list[Any] = [value, parse_bool(value)]
     if isinstance(value, str):
         prefix = 64 if ":" in value else _guess_prefix_length(data)
@@ -100,12 +98,12 @@ def _coerce_to_kind(kind: Kind, value: Any, data: dict[str, Any]) -> str | None:
 
 
 def parse_bool(value: Any) -> bool | None:
-    """What another language's yes or no means; None where a value is neither."""
-    return _TRUTH.get(str(value).strip().lower()) if isinstance(value, str | int) else None
+    """Interpret yes/no, on/off, 1/0 and true/false. Return None for any other value."""
+    return _BOOLEANS.get(str(value).strip().lower()) if isinstance(value, str | int) else None
 
 
 def _guess_prefix_length(data: dict[str, Any]) -> int:
-    """The length of the prefix that nodes' addresses have, or most networks."""
+    """Return the prefix length of the first node address that has one, or else 24."""
     nodes = [node.get("address") for node in _as_table_list(data.get("node")) if isinstance(node, dict)]
     stated = list(_parse_ipv4_addresses([address for address in nodes if "/" in str(address)]))
     return stated[0].network.prefixlen if stated else 24
@@ -116,13 +114,13 @@ def _as_table_list(value: object) -> list[Any]:
 
 
 def _suggest_node_name(nodes: list[dict[str, Any]]) -> str:
-    """The next of the names pve1, pve2 ..."""
+    """Return the first of the names pve1, pve2 and so on that no node uses."""
     taken = {str(node.get("name")).lower() for node in nodes}
     return next(name for number in range(1, len(nodes) + 2) if (name := f"pve{number}") not in taken)
 
 
 def _suggest_node_address(nodes: list[dict[str, Any]], network: dict[str, Any]) -> str | None:
-    """An address that no node has, in the network of the others; None where there is none."""
+    """Return an unused address in the network of the other nodes, or None if there is none."""
     stated = list(_parse_ipv4_addresses([node.get("address") for node in nodes]))
     if not stated:
         return None

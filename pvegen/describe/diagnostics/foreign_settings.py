@@ -1,6 +1,6 @@
-"""What people state as other programs have it, and what that is in a description.
+"""Recognizes settings written in the style of other programs, and translates them to description keys.
 
-Each is told in its own words, since the name of a similar key would lead on to the next mistake.
+Each case has its own message, because suggesting a similar key name would only lead to another error.
 """
 
 from __future__ import annotations
@@ -18,13 +18,13 @@ from pvegen.diagnostic import GlossaryTerm, VerbatimText
 
 _MASKS = ("netmask", "mask", "prefix", "prefixlen", "prefix_length")
 _SEVERAL_NICS = ("nic", "nics", "port", "slaves", "members", "interfaces", "bond")
-# An interface's name is no longer, and nobody has a bond of more.
+# Limits on what a hint repeats: the kernel's name length and a realistic bond size.
 _LONGEST_NAME, _MOST_NICS = 15, 8
 _NO_ADDRESS = frozenset({"dhcp", "auto", "automatic", "dynamic", "slaac", "static", "manual"})
 
 
 class ForeignSetting(NamedTuple):
-    """A mistake's code and facts, the key that states it, and the key that was meant."""
+    """A setting in another program's style: the error code, the key used, the key meant, and the message values."""
 
     code: str
     key: str
@@ -35,9 +35,9 @@ class ForeignSetting(NamedTuple):
 def correct_foreign_settings(
     kind: type[Table], table: str, data: dict[str, Any], bonds: Callable[[], set[str]] = set
 ) -> Iterator[ForeignSetting]:
-    """Those in a table's data; they are taken out of it, and what they certainly mean put in.
+    """Yield the foreign settings in a table, and replace each in `data` with its equivalent if that is certain.
 
-    table: its name, as "node.bond"; bonds: finds the names that another one cannot have.
+    `table` is the table name, such as "node.bond". `bonds` returns the bond names that are already taken.
     """
     keys = kind.KEYS
     for name in [name for name in _MASKS if name in data and name not in keys]:
@@ -67,8 +67,7 @@ def correct_foreign_settings(
 
 
 def correct_nodes_listed_by_name(data: dict[str, Any]) -> ForeignSetting | None:
-    """Nodes that one table lists with their addresses, pve1 = "10.0.0.251/24"; they become tables of their own, behind
-    those that there are."""
+    """Convert a table of lines such as pve1 = "10.0.0.251/24" to [[node]] tables after the existing ones."""
     there = data.get("node", [])
     for name in ("node", "nodes", "hosts"):
         table = data.get(name)
@@ -105,7 +104,7 @@ def _is_address(value: Any) -> bool:
 
 
 def is_address_method(value: Any) -> bool:
-    """Whether a value says how an address is come by, and is none."""
+    """Return whether a value names a way to get an address, such as "dhcp", instead of an address."""
     return isinstance(value, str) and value.strip().lower() in _NO_ADDRESS
 
 
@@ -114,7 +113,7 @@ def _is_nic(value: str) -> bool:
 
 
 def _merge_netmask_into_address(name: str, data: dict[str, Any]) -> ForeignSetting:
-    """A netmask beside an address that then belongs behind it."""
+    """Remove a separate netmask key from `data`, and add its prefix length to the address."""
     mask, address = data.pop(name), data.get("address")
     right = "10.0.0.251/24"
     if isinstance(address, str) and "/" not in address:
@@ -130,13 +129,13 @@ def _merge_netmask_into_address(name: str, data: dict[str, Any]) -> ForeignSetti
 
 
 def _parse_integer(value: Any) -> int | None:
-    """A whole number, also in quotes."""
+    """Return a positive integer of up to four digits, which may be quoted, or None."""
     text = str(value) if isinstance(value, int | str) and not isinstance(value, bool) else ""
     return int(text) if re.fullmatch("[1-9][0-9]{0,3}", text) else None
 
 
 def _split_interface_names(value: Any) -> list[str]:
-    """The interfaces that a list names, or a text of several names; none where it is something else."""
+    """Return the interface names in a list or in a string of several names, or else an empty list."""
     if isinstance(value, str):
         value = re.split(r"[,;\s]+", value.strip())
         return value if len(value) > 1 and all(is_value_of_kind(NIC, nic) for nic in value) else []
@@ -146,7 +145,7 @@ def _split_interface_names(value: Any) -> list[str]:
 def _convert_nics_to_bond(
     name: str, meant: str, table: str, nics: list[str], bonds: set[str], data: dict[str, Any]
 ) -> ForeignSetting:
-    """Several NICs where one interface is to stand: they are a bond's. meant: the key that is to name it."""
+    """Suggest a bond for a list of NICs given where one interface is expected. `meant` is the key to use."""
     from pvegen.catalogue import escape_unprintable
 
     shown = ", ".join(escape_unprintable(f'"{nic[:_LONGEST_NAME]}"') for nic in nics[:_MOST_NICS])

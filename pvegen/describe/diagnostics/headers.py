@@ -1,4 +1,4 @@
-"""Headers that are forgotten, or written as other languages have them."""
+"""Detects table headers that are missing, misnamed, or written in another language's syntax."""
 
 from __future__ import annotations
 
@@ -13,15 +13,15 @@ from pvegen.spelling import find_closest_match
 
 _HEADER = re.compile(r"\s*\[{1,2}\s*([\w.-]+)\s*\]{1,2}\s*(?:#.*)?")
 _KEY = re.compile(r"\s*([\w-]+)\s*=")
-# Lines; the largest table has some 40 keys.
+# The number of lines to examine. The largest table has about 40 keys.
 _LONGEST_RUN = 100
 # network:   network   <network>   (network)   network {   - nodes:
-_OTHERWISE = re.compile(r"\s*(?:-\s+)?[<({\"']*([\w.-]+)[>)}\"']*\s*[:={(\[]*\s*(?:#.*)?")
+_FOREIGN_HEADER = re.compile(r"\s*(?:-\s+)?[<({\"']*([\w.-]+)[>)}\"']*\s*[:={(\[]*\s*(?:#.*)?")
 
 
 def guess_intended_header(line: str) -> str | None:
-    """The header that a line is meant to be, which has another one's brackets or none; None where it is no header."""
-    found = _OTHERWISE.fullmatch(line)
+    """Return the TOML header that a line such as `network:` or `network {` stands for, or None."""
+    found = _FOREIGN_HEADER.fullmatch(line)
     if found is None:
         return None
     name = found[1].lower()
@@ -30,8 +30,11 @@ def guess_intended_header(line: str) -> str | None:
 
 
 def find_missing_headers(lines: list[str]) -> dict[int, str]:
-    """Rows above which a header is missing, and that header: there keys begin that make a whole table, and the table
-    that they are in has no such keys, or has them already."""
+    """Map each row that needs a header above it to that header.
+
+    A header is missing where consecutive keys form a complete table, and the current table either does not accept them
+    or already has them.
+    """
     kinds = {header.strip("[]"): (header, kind) for header, kind, _ in list_tables()}
     there = {found[1] for line in lines if (found := _HEADER.fullmatch(line))}
     found_rows = {}
@@ -52,7 +55,7 @@ def find_missing_headers(lines: list[str]) -> dict[int, str]:
 
 
 def find_misnamed_headers(lines: list[str]) -> dict[int, str]:
-    """Rows of headers that name one of several, as [pve1], [[node.pve1]] or [storage.nas], and what is right there."""
+    """Map the rows of headers that name an object, such as [pve1] or [storage.nas], to the corrected lines."""
     kinds = {header.strip("[]"): kind for header, kind, _ in list_tables()}
     known = [name.rpartition(".")[2] for name in kinds if name]
     outer = {name for name in kinds if name in Description.KEYS} - {"node"}
@@ -78,7 +81,7 @@ def find_misnamed_headers(lines: list[str]) -> dict[int, str]:
 
 
 def _rewrite_named_header(table: str, kind: type[Table], name: str, keys: set[str]) -> str | None:
-    """The lines for a table whose header has its name or id, as [storage.nas]; None for one that has neither."""
+    """Return the corrected lines for a header such as [storage.nas], or None if the table has no name or id key."""
     first = next(iter(kind.KEYS))
     if first not in ("name", "id") or find_closest_match(name, list(kind.KEYS), 0.8):
         return None
@@ -87,14 +90,14 @@ def _rewrite_named_header(table: str, kind: type[Table], name: str, keys: set[st
 
 
 def find_plural_headers(lines: list[str]) -> dict[int, str]:
-    """Rows of [[nodes]] and the like, where tables of the right name follow that belong to them, and what is right."""
+    """Map the rows of plural headers such as [[nodes]] to the singular, if nested tables use the singular."""
     headers = {row: found[1] for row, line in enumerate(lines) if (found := _HEADER.fullmatch(line))}
     owners = {name.partition(".")[0] for name in headers.values() if "." in name} & SEVERAL
     return {row: f"[[{name[:-1].lower()}]]" for row, name in headers.items() if name[:-1].lower() in owners - {name}}
 
 
 def _iter_consecutive_keys(lines: list[str], row: int) -> Iterator[str]:
-    """The keys from a row on, up to the next empty line, header, or key that was there; no more than tables have."""
+    """Yield the keys from `row` up to the next empty line, header or repeated key."""
     seen = set[str]()
     for line in lines[row : row + _LONGEST_RUN]:
         key = _KEY.match(line)
@@ -106,7 +109,7 @@ def _iter_consecutive_keys(lines: list[str], row: int) -> Iterator[str]:
 
 
 def _find_tables_accepting_keys(keys: set[str], there: set[str]) -> Iterator[tuple[str, type[Table]]]:
-    """The tables that have all of some keys, and need no others; those that may stand once only if they do not yet."""
+    """Yield the tables that accept all of `keys` and require no others, except single tables already in `there`."""
     for name, is_single, kind, needed in _list_required_keys_by_table() if len(keys) > 1 else ():
         if needed <= keys and keys <= kind.KEYS.keys() and not (is_single and name in there):
             yield name, kind
@@ -114,15 +117,14 @@ def _find_tables_accepting_keys(keys: set[str], there: set[str]) -> Iterator[tup
 
 @cache
 def _list_required_keys_by_table() -> list[tuple[str, bool, type[Table], set[str]]]:
-    """Of each table its name, whether it may stand once only, its class, and the keys that it needs."""
+    """Return each table's name, whether it can appear only once, its class and its required keys."""
     needed = [{name for name, key in kind.KEYS.items() if key.default is REQUIRED} for _, kind, _ in list_tables()]
     found = zip(list_tables(), needed, strict=True)
     return [(header.strip("[]"), header[1] != "[", kind, keys) for (header, kind, _), keys in found if header]
 
 
 def _pick_likeliest_table(current: str, candidates: dict[str, type[Table]]) -> str | None:
-    """Which of several tables is meant: another one of the kind above, else the only one at the top of the file, or a
-    node; None where that is uncertain."""
+    """Choose among candidate tables: the current kind, a node, or the only top-level one. None if uncertain."""
     outer = [name for name in candidates if name in Description.KEYS]
     if current in candidates and outer in ([], [current]):
         return current

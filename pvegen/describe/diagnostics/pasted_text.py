@@ -1,4 +1,4 @@
-"""What was copied into a description: another language, settings of an interface, commands, marks before each line."""
+"""Detects pasted text that is not TOML: other formats, interface configuration, commands and line prefixes."""
 
 from __future__ import annotations
 
@@ -9,16 +9,16 @@ from pvegen.describe.document.source import Place, Source
 from pvegen.describe.model.lookup import find_tables_with_key
 from pvegen.diagnostic import Diagnostic, VerbatimText
 
-# A longer line is not looked at.
+# Longer lines are not examined.
 _LONGEST = 1000
 _TOML = re.compile(r"""\s*(?:\[{1,2}[\w.-]+\]{1,2}\s*(?:#.*)?$|["\w.-]+\s*=)""")
 _YAML = re.compile(r"\s*(?:- +)?[\w-]+:(?: |$)|\s*- |---")
-# What stands before each line of a numbered listing, a quoted mail or a console.
+# The line prefix of a numbered listing, a quoted mail or a console.
 _MARK = re.compile(r"\s*(?:\d+(?:[:.|]|\s|$)\s?|[>|+](?:\s|$))")
 _STANZA = re.compile(r"\s*(?:auto|allow-[\w-]+|iface)\s+(\S+).*")
 _OPTION = re.compile(r"\s*([a-z][\w-]*)\s+([^\s=:].*)")
 _VARIABLE = re.compile(r"\s*([A-Z][A-Z0-9_]+)=(.*)")
-# A prompt, a word that begins a command where no key has that name, or a variable that is set.
+# A shell prompt, a command name that is not also a key, or a variable assignment.
 _COMMAND = re.compile(
     r"""
     \s*(?:
@@ -36,17 +36,17 @@ _COMMAND = re.compile(
 )
 _COMMENT = re.compile(r"\s*(?://+|--(?!-)|;+|/?\*+/?|<!--|(?i:rem)\s)\s*(.*?)\s*(?:\*/|-->)?\s*")
 _HEADER = re.compile(r"\s*\[{1,2}([\w.-]+)\]{1,2}\s*(?:#.*)?")
-# What the settings of an interface call a description's keys; the name of an interface itself is "iface".
+# Maps description keys to their names in interface configuration files. "iface" is the interface name.
 _KEYS = {
     "nic": ("bridge-ports", "host", "iface"), "address": ("address", "ipaddr"), "gateway": ("gateway",),
 }  # fmt: skip
 _MASKS = ("netmask", "prefix")
-# What else the files of an interface say.
+# Other settings that occur in interface configuration files.
 _OTHERS = ("type", "device", "bootproto", "onboot", "disabled", "hwaddr", "vid", "config-ipv4", "nm-controlled", "name")
 
 
 def detect_foreign_format(text: str) -> str | None:
-    """What a text is that has no line of TOML; None where it has one, or may be anything."""
+    """Return the name of the format of a text that is not TOML at all, such as "YAML", or None if unsure."""
     if text.startswith("#!") and not re.search(r"(?m)^\[+(cluster|network|node)\b", text):
         return "a script"
     lines = [line for line in text.split("\n") if line.strip() and not line.lstrip().startswith("#")]
@@ -58,7 +58,7 @@ def detect_foreign_format(text: str) -> str | None:
 
 
 def diagnose_line_prefixes(source: Source) -> Diagnostic | None:
-    """The mistake of a text with a number, or the mark of a quotation, before each line."""
+    """Return an error if every line starts with a line number or a quote mark."""
     lines = [line for line in source.lines if line.strip()]
     if len(lines) < 3 or not all(map(_MARK.match, lines)):
         return None
@@ -70,12 +70,12 @@ def diagnose_line_prefixes(source: Source) -> Diagnostic | None:
 
 
 def strip_line_prefixes(lines: list[str]) -> dict[int, str]:
-    """The rows of such a text, and their lines without the marks."""
+    """Map the rows that have a line number or a quote mark to their text without it."""
     return {row: line[found.end() :] for row, line in enumerate(lines) if (found := _MARK.match(line))}
 
 
 def diagnose_pasted_interface(source: Source, place: Place) -> Diagnostic | None:
-    """The mistake of settings of a network interface, as Debian's or etcnet's files have them."""
+    """Return an error if `place` starts an interface configuration in ifupdown or etcnet syntax."""
     rows = _find_interface_block(source.lines, place.line - 1)
     if not rows:
         return None
@@ -92,14 +92,14 @@ def diagnose_pasted_interface(source: Source, place: Place) -> Diagnostic | None
 
 
 def _are_interface_variables(lines: list[str]) -> bool:
-    """Whether variables are an interface's, and not just any."""
+    """Return whether shell-style variable assignments include settings of a network interface."""
     known = {*_MASKS, *_OTHERS, *(name for names in _KEYS.values() for name in names)}
     names = (found[1].lower().replace("_", "-") for line in lines if (found := _VARIABLE.fullmatch(line)))
     return any(name in known for name in names)
 
 
 def diagnose_pasted_commands(source: Source, place: Place) -> Diagnostic | None:
-    """The mistake of lines for a shell."""
+    """Return an error if the line at `place` is a shell command."""
     row = place.line - 1
     line = source.lines[row]
     if len(line) > _LONGEST or not _COMMAND.fullmatch(line) or _is_description_key_line(line):
@@ -110,7 +110,7 @@ def diagnose_pasted_commands(source: Source, place: Place) -> Diagnostic | None:
 
 
 def find_last_command_row(lines: list[str], row: int) -> int:
-    """The last row of commands that begin in one."""
+    """Return the last row of the consecutive shell commands that start at `row`."""
     while (
         row + 1 < len(lines)
         and _COMMAND.fullmatch(lines[row + 1][:_LONGEST])
@@ -121,12 +121,12 @@ def find_last_command_row(lines: list[str], row: int) -> int:
 
 
 def _is_description_key_line(line: str) -> bool:
-    """Whether a line states a key of a description, be it without a blank or without quotes."""
+    """Return whether a line assigns to a description key, even if its value is not valid TOML."""
     return bool(find_tables_with_key(line.partition("=")[0].strip()))
 
 
 def diagnose_foreign_comment(source: Source, place: Place) -> Diagnostic | None:
-    """The mistake of a line that is a comment in another language."""
+    """Return an error if the line at `place` is a comment in another language's syntax."""
     line = source.lines[place.line - 1]
     found = _COMMENT.fullmatch(line[:_LONGEST])
     if found is None:
@@ -136,7 +136,7 @@ def diagnose_foreign_comment(source: Source, place: Place) -> Diagnostic | None:
 
 
 def translate_pasted_interface(lines: list[str], row: int) -> tuple[list[int], list[str]]:
-    """The rows of such settings from one on, and the keys that they stand for in the table that they are in."""
+    """Return the rows of the interface configuration at `row`, and the keys it replaces in the current table."""
     rows = _find_interface_block(lines, row)
     headers = [(number, found[1]) for number, line in enumerate(lines) if (found := _HEADER.fullmatch(line))]
     above = [(number, name) for number, name in headers if number < row]
@@ -148,7 +148,7 @@ def translate_pasted_interface(lines: list[str], row: int) -> tuple[list[int], l
 
 
 def _find_interface_block(lines: list[str], row: int) -> list[int]:
-    """The rows of settings that begin in one; none where they do not."""
+    """Return the rows of the interface configuration that starts at `row`, or an empty list."""
     if _VARIABLE.fullmatch(lines[row]):
         kinds: tuple[re.Pattern[str], ...] = (_VARIABLE,)
     elif _STANZA.fullmatch(lines[row]):
@@ -165,18 +165,18 @@ def _find_interface_block(lines: list[str], row: int) -> list[int]:
 
 
 def _translate_interface_settings(lines: list[str]) -> dict[str, str]:
-    """The description's keys for what such settings say, as far as they are sound."""
-    said: dict[str, str] = {}
+    """Translate interface configuration lines to description keys, skipping invalid values."""
+    settings: dict[str, str] = {}
     for line in lines:
         if stanza := _STANZA.fullmatch(line):
-            said.setdefault("iface", stanza[1]) if stanza[1] != "lo" else None
+            settings.setdefault("iface", stanza[1]) if stanza[1] != "lo" else None
         elif option := _VARIABLE.fullmatch(line) or _OPTION.fullmatch(line):
-            said[option[1].lower().replace("_", "-")] = option[2].partition("#")[0].strip(" \t\"'")
+            settings[option[1].lower().replace("_", "-")] = option[2].partition("#")[0].strip(" \t\"'")
     found = {}
     for key, names in _KEYS.items():
-        value = next((said[name].split()[0] for name in names if said.get(name)), "")
+        value = next((settings[name].split()[0] for name in names if settings.get(name)), "")
         if key == "address" and value and "/" not in value:
-            value += f"/{next((said[mask] for mask in _MASKS if said.get(mask)), 24)}"
+            value += f"/{next((settings[mask] for mask in _MASKS if settings.get(mask)), 24)}"
         if key == "address" and value:
             try:
                 value = ipaddress.ip_interface(value).with_prefixlen

@@ -1,4 +1,4 @@
-"""Texts whose quotes or backslashes are wrong, as mistakes that say what to write."""
+"""Diagnoses strings with wrong quotes or backslashes, and suggests the corrected line."""
 
 from __future__ import annotations
 
@@ -10,18 +10,18 @@ from pvegen.describe.model.kinds import Kind
 from pvegen.describe.model.lookup import collect_key_types, find_tables_with_key
 from pvegen.diagnostic import Diagnostic
 
-# What word processors and phones make of a quote.
+# The characters that word processors and phones substitute for plain quotes.
 _TYPOGRAPHIC = "“”„‟‘’‚‛«»‹›"
 _TO_PLAIN = str.maketrans(dict.fromkeys(_TYPOGRAPHIC, '"'))
-# Texts and comments; a quote that closes nowhere is "open".
+# Matches strings and comments. The groups "open" and "one" match quotes that are never closed.
 _QUOTED = r"""#[^\n]*|\"{3}.*?\"{3}|'{3}.*?'{3}|(?P<open>\"{3}|'{3})|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|(?P<one>["'])"""
 _QUOTES = "\"'"
 ANY_PAIR = 'key = "text"'
-"""What is right of a line that nobody can put right."""
+"""The generic hint for a line that cannot be corrected automatically."""
 
 
 def diagnose_unclosed_string(source: Source, place: Place) -> Diagnostic:
-    """The mistake of a text that is not closed: where it begins, and its line put right where one quote does that."""
+    """Return the error for an unclosed string, with the corrected line if adding one quote fixes it."""
     text = source.text or ""
     found = (quoted for quoted in re.finditer(_QUOTED, text, re.DOTALL) if quoted["open"] or quoted["one"])
     opening = next((quoted.start() for quoted in found), None)
@@ -41,7 +41,7 @@ def diagnose_unclosed_string(source: Source, place: Place) -> Diagnostic:
 
 
 def diagnose_typographic_quotes(source: Source, place: Place) -> Diagnostic | None:
-    """The mistake of a line whose quotes are typographic ones, and what it is with plain ones."""
+    """Return an error if the character at `place` is a typographic quote, with the line in plain quotes."""
     line = source.lines[place.line - 1]
     if line[place.column - 1 : place.column] not in tuple(_TYPOGRAPHIC) or len(line) > 1000:
         return None
@@ -50,7 +50,7 @@ def diagnose_typographic_quotes(source: Source, place: Place) -> Diagnostic | No
 
 
 def diagnose_backslash(source: Source, place: Place) -> Diagnostic:
-    """The mistake of a backslash in text, and what the line is without: before a prefix a slash was meant."""
+    """Return the error for an invalid escape, with the backslash removed, doubled or changed to a slash."""
     line = source.lines[place.line - 1]
     at = line.rfind("\\", 0, place.column)
     right = re.sub(r"\\", "", re.sub(r"(?<=\d)\\(?=\d+[\"'])", "/", line)).strip()

@@ -1,4 +1,4 @@
-"""What a description should state instead of what it does, as facts of the mistakes that advise it."""
+"""Builds the suggestions that error messages offer for missing keys and invalid values."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ from pvegen.describe.model.lookup import format_table_name, render_required_keys
 from pvegen.diagnostic import VerbatimText
 from pvegen.targets import Targets, suggestions
 
-# So many tables are written out for whoever states them as values.
+# The maximum number of tables in one suggestion.
 _MOST_TABLES = 4
 
 
 def diagnose_missing_key(key: Key, path: Path, data: dict[str, Any], targets: Targets) -> tuple[str, dict[str, Any]]:
-    """The code and the facts of a required key or table that is left out; data: the whole description's."""
+    """Return the error code and message values for a missing key or table. `data` is the entire description."""
     if isinstance(key.kind, type):
         lines = render_required_keys(key.kind)
         if key.many:
@@ -41,11 +41,11 @@ def diagnose_missing_key(key: Key, path: Path, data: dict[str, Any], targets: Ta
 
 
 def suggest_tables_for_value(key: Key, path: Path, value: Any, data: dict[str, Any]) -> VerbatimText:
-    """The lines of the tables that a value stands for, or each item of a list."""
+    """Return the lines of the table that should replace a value, or of one table for each item of a list."""
     assert isinstance(key.kind, type)
     kind: type[Table] = key.kind
     name, first = next(iter(kind.KEYS.items()))
-    if isinstance(first.kind, type):  # it holds nothing but tables
+    if isinstance(first.kind, type):  # it contains only other tables
         return suggest_tables_for_value(first, (*path, name), value, data)
     header = f"[[{format_table_name(path)}]]" if key.many else f"[{format_table_name(path)}]"
     lines: list[str] = []
@@ -58,12 +58,12 @@ def suggest_tables_for_value(key: Key, path: Path, value: Any, data: dict[str, A
 
 
 def suggest_target(value: str, targets: Targets) -> dict[str, Any]:
-    """The facts of a text that is no target's name, but means one; none where it means nothing."""
+    """Return the message values that suggest a target for an invalid target name, or {} if none is close."""
     meant = suggestions.guess_target_name(value, targets)
     return {"nearest": meant, "known": targets.list_names()} if meant else {}
 
 
-# What others call a choice: the modes of a bond by their numbers, types of storages by their names.
+# Synonyms that other programs use for choices, such as bond mode numbers and storage type names.
 _CHOICES = {
     "0": "balance-rr", "1": "active-backup", "2": "balance-xor", "3": "broadcast", "4": "802.3ad", "5": "balance-tlb",
     "6": "balance-alb", "lacp": "802.3ad",
@@ -74,14 +74,16 @@ _CHOICES = {
 
 
 def suggest_choice(value: str, words: Sequence[str]) -> str | None:
-    """Which of a few words one means that is none of them; None where it means none."""
+    """Return the valid choice for which `value` is a synonym or a different case, or None."""
     meant = _CHOICES.get(value.lower(), value.lower())
     return meant if meant in words else None
 
 
 def suggest_host_name(value: str, data: dict[str, Any]) -> str:
-    """The name of a host that a text comes to, without its domain and what no name may have; of an address that of its
-    node. data: the whole description's."""
+    """Return a valid host name for `value`, without its domain and invalid characters.
+
+    For an IP address, return the name of the node that has it. `data` is the entire description.
+    """
     if re.fullmatch(r"[0-9.]+(?:/[0-9]+)?|[0-9A-Fa-f:]*:[0-9A-Fa-f:]*", value):
         nodes = [node for node in data.get("node") or () if isinstance(node, dict)]
         address = value.partition("/")[0]
@@ -93,7 +95,7 @@ def suggest_host_name(value: str, data: dict[str, Any]) -> str:
 
 
 def iter_bond_names(path: Path, data: dict[str, Any]) -> Iterator[str]:
-    """The names of the bonds that a table can use, as they are stated: its node's, and those of all nodes."""
+    """Yield the names of the bonds available to the table at `path`: those of [network] and of its node."""
     tables = [data.get("network")]
     nodes = data.get("node")
     if path[:1] == ("node",) and isinstance(nodes, list):
@@ -104,7 +106,7 @@ def iter_bond_names(path: Path, data: dict[str, Any]) -> Iterator[str]:
 
 
 def split_into_list_items(kind: Kind, value: Any) -> list[str]:
-    """What was meant by one value for a list: the parts of a text where each is an item, and the whole is none."""
+    """Return the list items meant by a single value. A string is split only if that makes all parts valid."""
     if not isinstance(value, str):
         return [str(value)]
     parts = re.split(r"[,;\s]+", value.strip())

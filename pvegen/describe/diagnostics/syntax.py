@@ -1,7 +1,7 @@
-"""What tomllib says of a text that is no TOML, as mistakes that say what to do.
+"""Turns tomllib's exceptions into diagnostics that say how to fix the line.
 
-tomllib's message ends in the place; its words decide the code, and for two
-frequent slips (text without quotes, a key stated twice) the line itself does.
+The end of tomllib's message gives the position, and its first words select the error code. For frequent errors, such as
+an unquoted string or a duplicate key, the line itself is examined too.
 """
 
 from __future__ import annotations
@@ -49,33 +49,33 @@ _CODES = (
     ("Expected newline", "PVE031"),
 )
 _PLACE = re.compile(r" \(at (?:line (\d+), column (\d+)|end of document)\)\Z")
-# key = text without quotes, or without the first of them, up to a comment
+# Matches `key = text` with no quotes or no opening quote, up to an optional comment.
 _BARE = re.compile(r"""\s*"?([\w-]+)"?\s*=\s*([^\s"'\[{#=][^"'#=]*?)["']?\s*(?:\#.*)?\Z""")
-_TRUTH = {"true": "true", "yes": "true", "on": "true", "false": "false", "no": "false", "off": "false"}
-# What other languages have for no value.
-_NOTHING = ("none", "null", "nil", "undefined", "~")
+_BOOLEANS = {"true": "true", "yes": "true", "on": "true", "false": "false", "no": "false", "off": "false"}
+# The null values of other languages.
+_NULL_WORDS = ("none", "null", "nil", "undefined", "~")
 BLANK = re.compile("[\u00a0\u2000-\u200b\u202f\u205f\u2060\u3000\ufeff]")
-"""Characters that look like a blank or like nothing."""
+"""Matches characters that look like a space or are invisible."""
 FRAME = re.compile(r"\s*(?:```|~~~)")
-"""How Markdown frames code."""
+"""Matches a Markdown code fence."""
 CONFLICT = re.compile(r"(?:<{7}|={7}|>{7})(?: |$)")
-"""How git divides two versions of lines that it could not merge."""
+"""Matches a git conflict marker."""
 _ENDS_IN_COMMA = re.compile(r"([,;])[\s,;]*(?:#.*)?\Z")
 _OTHER_COMMENT = re.compile(r"(//|--|;)\s*([^\s,;].*)")
 _HEADER = re.compile(r"\s*\[\s*([A-Za-z0-9_.-]+)\s*\]\s*(?:\#.*)?")
-# What begins something new, so that a list above it was left open.
+# Matches the start of a key or header, which shows that a list above it was not closed.
 _BEGINS = re.compile(r"\s*(?:[A-Za-z0-9_-]+\s*=|\[{1,2}\s*[A-Za-z_][A-Za-z0-9_.-]*\s*\])")
 _PAIR = r"""[\w-]+\s*=\s*(?:"(?:[^"\\]|\\.)*"|'[^']*'|\[[^\[\]]*\]|[^\s"'\[\]{},;=#]+)"""
 _PAIRS = rf"\s*(?P<header>\[+[\w.-]+\]+)?\s*(?P<pairs>{_PAIR}(?:(?:\s+|\s*[,;]\s*){_PAIR})*)\s*(?:\#.*)?"
 _NO_EQUALS = re.compile(r"""\s*(["']?)([A-Za-z0-9_-]+)\1\s*:?[=-]*>?\s*([^\s:=].*)""")
-# A key that is written as several words.
+# Matches a key written as several words.
 _WORDS = re.compile(r"\s*([A-Za-z]\w*(?: +[A-Za-z0-9]\w*)+)\s*[=:]\s*(\S.*)")
 _TWO_EQUALS = re.compile(r"\s*[\w-]+\s*=[=>]")
 _STRINGS_AND_COMMENTS = re.compile(r""""(?:[^"\\]|\\.)*"|'[^']*'|\#.*""")
 
 
 def diagnose_syntax_error(source: Source, error: Exception) -> Diagnostic:
-    """The mistake behind an exception of tomllib's (ValueError, RecursionError) for this text."""
+    """Return the diagnostic for the ValueError or RecursionError that tomllib raised for this text."""
     if isinstance(error, RecursionError) or "nested" in str(error):
         return Diagnostic("PVE029", source, part="file")
     words = str(error)
@@ -130,7 +130,7 @@ def diagnose_syntax_error(source: Source, error: Exception) -> Diagnostic:
 
 
 def _locate_parser_error(source: Source, found: re.Match[str]) -> Place:
-    """One character, as tomllib names it; past the end it is the end of the last line with something on it."""
+    """Return the position in tomllib's message. The end of the document becomes the end of the last non-blank line."""
     if found[1]:
         return Place(int(found[1]), int(found[2]), int(found[1]), int(found[2]) + 1)
     lines = (source.text or "").rstrip().split("\n")
@@ -138,7 +138,7 @@ def _locate_parser_error(source: Source, found: re.Match[str]) -> Place:
 
 
 def _find_opening_bracket(source: Source, place: Place) -> Place:
-    """The bracket that opens the value in which a place is."""
+    """Return the position of the bracket that opens the list or inline table around `place`."""
     for row in range(place.line - 1, -1, -1):
         line = source.lines[row] if row < place.line - 1 else source.lines[row][: place.column - 1]
         if found := re.search(r"=\s*([\[{])", line):
@@ -147,21 +147,21 @@ def _find_opening_bracket(source: Source, place: Place) -> Place:
 
 
 def _diagnose_unquoted_string(source: Source, place: Place) -> Diagnostic | None:
-    """The mistake of a line whose value only lacks its quotes."""
+    """Return an error if the line's value is an unquoted word, such as a string, a boolean or a number with a unit."""
     line = source.lines[place.line - 1]
     bare = _BARE.match(line)
     if bare is None or len(line) > 1000:
         return None
     key, value = bare[1], bare[2]
-    if value.lower() in _NOTHING and not _is_choice(key, value.lower()):
+    if value.lower() in _NULL_WORDS and not _is_choice(key, value.lower()):
         return Diagnostic("PVE132", source, place=place, facts={"key": key})
     start, end = bare.span(2)
     end += line[end : end + 1] in ('"', "'")
     place = Place(place.line, start + 1, place.line, end + 1)
     types = collect_key_types(key)
-    truth = _TRUTH.get(value.lower())
-    if truth and (value.lower() in ("true", "false") or "boolean" in types):
-        return Diagnostic("PVE033", source, place=place, facts={"key": key, "value": value, "right": truth})
+    boolean = _BOOLEANS.get(value.lower())
+    if boolean and (value.lower() in ("true", "false") or "boolean" in types):
+        return Diagnostic("PVE033", source, place=place, facts={"key": key, "value": value, "right": boolean})
     if types == {"integer"}:
         return Diagnostic("PVE034", source, place=place, facts={"key": key, "value": value})
     right = f'["{value}"]' if types == {"array"} else f'"{value}"'
@@ -169,7 +169,7 @@ def _diagnose_unquoted_string(source: Source, place: Place) -> Diagnostic | None
 
 
 def _is_choice(key: str, word: str) -> bool:
-    """Whether a word is one of those that a key takes."""
+    """Return whether `word` is a valid choice for any key with this name."""
     kinds = (
         known.kind.item if isinstance(known.kind, ListOf) else known.kind for _, known in find_tables_with_key(key)
     )
@@ -177,7 +177,7 @@ def _is_choice(key: str, word: str) -> bool:
 
 
 def _diagnose_copy_artifacts(source: Source, place: Place) -> Diagnostic | None:
-    """The mistake of what came along from a page or a chat: its blanks, or the frame around the text."""
+    """Return an error for a non-ASCII space, a git conflict marker or a Markdown code fence."""
     line = source.lines[place.line - 1]
     if BLANK.match(line, place.column - 1):
         return Diagnostic("PVE038", source, place=place, facts={"count": len(BLANK.findall(source.text or ""))})
@@ -187,7 +187,7 @@ def _diagnose_copy_artifacts(source: Source, place: Place) -> Diagnostic | None:
 
 
 def _diagnose_trailing_text(source: Source, place: Place) -> Diagnostic | None:
-    """The mistake of a line that ends like an item of a list, or in another language's comment, and what is right."""
+    """Return an error if a value is followed by a comma, a semicolon or a foreign comment."""
     line, right = source.lines[place.line - 1], source.lines[place.line - 1][: place.column - 1].strip()
     found = _ENDS_IN_COMMA.match(line, place.column - 1)
     if found is None and (found := _OTHER_COMMENT.match(line, place.column - 1)):
@@ -198,7 +198,7 @@ def _diagnose_trailing_text(source: Source, place: Place) -> Diagnostic | None:
 
 
 def _diagnose_several_statements(source: Source, place: Place) -> Diagnostic | None:
-    """The mistake of a line that states several things, and the lines that are right."""
+    """Return an error if a line sets several keys, with a suggestion that has one line for each."""
     line = source.lines[place.line - 1]
     if len(line) > 1000 or not line.isprintable() or not (found := re.fullmatch(_PAIRS, line)):
         return None
@@ -208,7 +208,7 @@ def _diagnose_several_statements(source: Source, place: Place) -> Diagnostic | N
 
 
 def _diagnose_missing_equals_sign(source: Source, place: Place) -> Diagnostic:
-    """The mistake of a key without its equals sign, and the line put right if its value can be told."""
+    """Return the error for a key without an equals sign, with the corrected line if it can be inferred."""
     right = ANY_PAIR
     line = source.lines[place.line - 1][:1000]
     if (words := _WORDS.match(line)) and find_tables_with_key("_".join(words[1].lower().split())):
@@ -222,7 +222,7 @@ def _diagnose_missing_equals_sign(source: Source, place: Place) -> Diagnostic:
 
 
 def _diagnose_unclosed_header(source: Source, place: Place) -> Diagnostic:
-    """The mistake of a header without its closing bracket, and the header that is right."""
+    """Return the error for a header without its closing bracket, with the corrected header."""
     line = source.lines[place.line - 1]
     name = re.sub(r"[^\w.-]", "", line.partition("#")[0])
     brackets = 2 if name.partition(".")[0] in SEVERAL and "." not in name else min(2, line.count("["))
@@ -231,7 +231,7 @@ def _diagnose_unclosed_header(source: Source, place: Place) -> Diagnostic:
 
 
 def _diagnose_inline_table(source: Source, place: Place) -> Diagnostic | None:
-    """The mistake of a table in braces that goes on after a line's end, or after its last comma."""
+    """Return an error if an inline table spans several lines or has a trailing comma."""
     for row in range(place.line - 1, -1, -1):
         bare = _STRINGS_AND_COMMENTS.sub("", source.lines[row])
         if bare.count("{") > bare.count("}") or (row == place.line - 1 and re.search(r"\{.*,\s*\}", bare)):
@@ -246,7 +246,7 @@ def _diagnose_inline_table(source: Source, place: Place) -> Diagnostic | None:
 
 
 def _find_unclosed_list(source: Source, place: Place) -> Place | None:
-    """The bracket of a list above that is still open where something else begins."""
+    """Return the opening bracket of a list that is still open where a new key or header starts, or None."""
     if not _BEGINS.match(source.lines[place.line - 1]):
         return None
     depth = 0
@@ -262,7 +262,7 @@ def _find_unclosed_list(source: Source, place: Place) -> Place | None:
 
 
 def _diagnose_single_brackets(source: Source, place: Place) -> Diagnostic | None:
-    """The mistake of a [table] beside [[table]]s of its name."""
+    """Return an error if a table appears both as [name] and as [[name]]."""
     row = place.line - 1
     above = [line.split("#")[0].strip() for line in source.lines[:row]]
     here = source.lines[row].split("#")[0].strip()
@@ -278,7 +278,7 @@ def _diagnose_single_brackets(source: Source, place: Place) -> Diagnostic | None
 
 
 def _diagnose_repeated_key(source: Source, place: Place) -> Diagnostic:
-    """A key or table that stands twice: where it does so, and where it stands first."""
+    """Return the error for a duplicate key or table, with the line of its first occurrence."""
     from pvegen.describe.document import positions
 
     again = positions.find_repeated_key(source.text or "")

@@ -1,4 +1,4 @@
-"""Keys that their table does not have: what to say of each, and which key was probably meant."""
+"""Explains unknown keys, and finds the key that was probably meant."""
 
 from __future__ import annotations
 
@@ -19,16 +19,16 @@ from pvegen.diagnostic import GlossaryTerm, VerbatimText
 from pvegen.pve.collections import load_collections
 from pvegen.targets import Targets
 
-# Looking for the nearest name takes time, and nobody reads the thousandth suggestion.
-_SUGGESTIONS = 100
+# Finding the closest name is slow, so only this many unknown keys get a suggestion.
+_MAX_SUGGESTIONS = 100
 _LONGEST_NAME = 60
-# Two keys as alike as this differ by a typing error, even where the word is a key of another table.
-_SLIP = 0.8
-# The tables that a message names at most.
-_MOST_HOMES = 4
+# Keys with this similarity are treated as typos, even if the word is a valid key of another table.
+_TYPO_SIMILARITY = 0.8
+# The maximum number of tables that a message lists.
+_MAX_TABLES_LISTED = 4
 
-# What other programs call a key of ours; of several keys the first that the table has.
-_ALSO_CALLED = {
+# Maps names used by other programs to description keys. The first key that the table has is suggested.
+_KEY_SYNONYMS = {
     "addr": "address", "bond-slaves": "nics", "bridge-ports": "nic", "bridge-vids": "vlans",
     "bridge-vlan-aware": "vlan_aware", "bridge_ports": "nic", "cidr": "address", "cron": "time", "dev": "nic",
     "device": "nic", "distribution": "target", "distro": "target", "dns": "nameservers",
@@ -41,13 +41,13 @@ _ALSO_CALLED = {
     "repository": "proxmox", "resolver": "nameservers", "router": "via", "schedule": "time every", "slaves": "nics",
     "system": "target", "tag": "id", "tz": "timezone", "version": "target format", "vid": "id", "zone": "timezone",
 }  # fmt: skip
-# The same of tables.
-_TABLES_ALSO_CALLED = {"dns": "network", "ntp": "time", "hosts": "node", "servers": "node"}
+# Maps names used by other programs to description tables.
+_TABLE_SYNONYMS = {"dns": "network", "ntp": "time", "hosts": "node", "servers": "node"}
 
-# How keys and values of Open vSwitch begin (PVE/Network/Interfaces.pm: ovs_ports, OVSBridge).
+# The prefixes of Open vSwitch keys and values (PVE/Network/Interfaces.pm: ovs_ports, OVSBridge).
 _OPEN_VSWITCH = ("ovs", "openvswitch", "open_vswitch")
 
-# Names of secrets, for which no known key is suggested.
+# Names of secrets, for which no other key is suggested.
 _SECRETS = frozenset({
     "bind_password", "client_key", "client_secret", "encryption_key", "pass", "passphrase", "passwd", "password", "pwd",
     "root_password", "secret",
@@ -55,7 +55,7 @@ _SECRETS = frozenset({
 
 
 def _suggest_dotted_key_line(table: dict[str, Any]) -> VerbatimText | None:
-    """The line of a table that states one text: cluster.domain = "example.org" below [cluster]."""
+    """Return the plain line for a redundant dotted key, such as cluster.domain = "example.org" in [cluster]."""
     if len(table) != 1:
         return None
     name, value = next(iter(table.items()))
@@ -65,21 +65,21 @@ def _suggest_dotted_key_line(table: dict[str, Any]) -> VerbatimText | None:
 
 
 def _header_to_path(header: str) -> Path:
-    """Where a table is in the data of a description: the first one, if there may be several."""
+    """Return the path of the table with this header. For an array of tables, return that of its first item."""
     if isinstance(header, GlossaryTerm):
         return ()
     return (*header.strip("[]").split("."), *([0] if header.startswith("[[") else []))
 
 
 def _is_cluster_table_array(path: Path) -> bool:
-    """Whether a table is one of a list of the whole cluster's, as storages and users, whose header nobody forgets."""
+    """Return whether a path is in a cluster-wide array of tables, such as storages or users."""
     top = str(path[0]) if path else ""
     is_list = top in SEVERAL - {"node", "link"}
     return is_list or any(name.startswith(f"{top}.") for name in load_collections())
 
 
 class UnknownKeyExplainer:
-    """The unknown keys of one description; it suggests names for so many of them. data: the whole description's."""
+    """Explains the unknown keys of one description, whose TOML data is `data`. The number of suggestions is limited."""
 
     def __init__(self, data: dict[str, Any], targets: Targets) -> None:
         self._suggestions = 0
@@ -89,7 +89,7 @@ class UnknownKeyExplainer:
     def explain_key(
         self, kind: type[Table], path: Path, name: str, data: dict[str, Any]
     ) -> tuple[list[Fault], str | None]:
-        """What is wrong with one key, and the key that was probably meant, if any; path, data: the table's."""
+        """Return the errors for the unknown key `name` in the table `data`, and the key that was meant, if known."""
         if not name or name.lower() in (*_SECRETS, *getattr(kind, "SECRETS", ())):
             return [Fault("PVE134" if name else "PVE133", {})], None
         if any(isinstance(word, str) and word.lower().startswith(_OPEN_VSWITCH) for word in (name, data[name])):
@@ -114,7 +114,7 @@ class UnknownKeyExplainer:
         ], meant
 
     def _diagnose_tables_listed_as_key(self, kind: type[Table], path: Path, name: str, value: Any) -> Fault | None:
-        """What is wrong where nodes, storages and others that have tables of their own are listed by one key."""
+        """Return an error if a key lists objects that need their own tables, such as nodes or storages."""
         if get_toml_type_name(value) in ("table", "tables"):
             return None
         known = Description.KEYS.get(name)
@@ -135,7 +135,7 @@ class UnknownKeyExplainer:
         return Fault("PVE147", {"header": f"[[{table}]]", "lines": lines})
 
     def _suggest_replacement_line(self, key: Key, path: Path, name: str, value: Any) -> VerbatimText:
-        """The line that is right in the place of an unknown key's, or its header."""
+        """Return the key/value line or table header that should replace an unknown key."""
         if isinstance(key.kind, type):
             header = format_table_name((*path, name))
             return VerbatimText(f"[[{header}]]" if key.many else f"[{header}]")
@@ -144,25 +144,25 @@ class UnknownKeyExplainer:
     def _diagnose_similar_key(
         self, kind: type[Table], path: Path, name: str, data: dict[str, Any]
     ) -> tuple[Fault | None, str | None]:
-        """The same of a key with a sound name: a key of this table that is like it, or of another table."""
+        """Look for a similar key in this table or another one. Return the error and the key meant, or None for each."""
         value = data[name]
-        # A table is never a misspelt value, nor the other way round.
+        # Never suggest a table for a value, or a value for a table.
         is_table = get_toml_type_name(value) in ("table", "tables")
-        called = (_TABLES_ALSO_CALLED if is_table else _ALSO_CALLED).get(name.lower(), "").split()
-        also = next((key for key in called if key in kind.KEYS), called[0] if called else None)
-        if also == "target":  # a system, which is to come to one that there is
+        synonyms = (_TABLE_SYNONYMS if is_table else _KEY_SYNONYMS).get(name.lower(), "").split()
+        synonym = next((key for key in synonyms if key in kind.KEYS), synonyms[0] if synonyms else None)
+        if synonym == "target":  # suggest this key only if the value resembles a target
             if not (system := suggestions.suggest_target(str(value), self._targets)):
                 return None, None
             value = system["nearest"]
         elsewhere = [header for header, key in find_tables_with_key(name) if isinstance(key.kind, type) == is_table]
-        if also:
-            # Few look for networks of guests where they state the nodes' own.
+        if synonym:
+            # Prefer the nodes' own network to SDN tables with the same key.
             elsewhere = [header for header in elsewhere if header.strip("[]") not in load_collections()]
         free = [key for key in kind.KEYS if key not in data]
-        nearest = also if also in free else self._find_nearest_name(name, free, _SLIP)
-        if nearest is None and also in kind.KEYS:
-            nearest = also
-        if nearest is None and not elsewhere and not also:
+        nearest = synonym if synonym in free else self._find_nearest_name(name, free, _TYPO_SIMILARITY)
+        if nearest is None and synonym in kind.KEYS:
+            nearest = synonym
+        if nearest is None and not elsewhere and not synonym:
             if isinstance(value, dict) and (fault := self._diagnose_key_written_as_table(name, value)):
                 return fault, None
             alike = [key for key, known in kind.KEYS.items() if isinstance(known.kind, type) == is_table]
@@ -171,8 +171,8 @@ class UnknownKeyExplainer:
             return self._diagnose_misspelt_key(kind.KEYS[nearest], (*path, nearest), value, nearest in free)
         if elsewhere:
             return self._diagnose_misplaced_key(kind, path, name, value, elsewhere)
-        if also and (
-            found := [home for home in find_tables_with_key(also) if isinstance(home[1].kind, type) == is_table]
+        if synonym and (
+            found := [home for home in find_tables_with_key(synonym) if isinstance(home[1].kind, type) == is_table]
         ):
             header, key = found[0]
             there = _header_to_path(header)
@@ -181,12 +181,12 @@ class UnknownKeyExplainer:
                 for home, _ in found
                 if _is_cluster_table_array(path) or not _is_cluster_table_array(_header_to_path(home))
             ] or [header]
-            facts = {"nearest": also, "homes": near[:_MOST_HOMES]}
-            return Fault("PVE136", {**facts, "right": self._suggest_replacement_line(key, there, also, value)}), None
+            facts = {"nearest": synonym, "homes": near[:_MAX_TABLES_LISTED]}
+            return Fault("PVE136", {**facts, "right": self._suggest_replacement_line(key, there, synonym, value)}), None
         return None, None
 
     def _diagnose_key_written_as_table(self, name: str, value: dict[str, Any]) -> Fault | None:
-        """What is wrong where a key has a table of its own, as [timezone]."""
+        """Return an error if a key was written as a table, such as [timezone]."""
         if not (found := find_tables_with_key(name)):
             return None
         header, key = found[0]
@@ -200,7 +200,7 @@ class UnknownKeyExplainer:
         )
 
     def _diagnose_misspelt_key(self, key: Key, path: Path, value: Any, is_free: bool) -> tuple[Fault, str | None]:
-        """The fault of a key beside which its table has one that is like it; path: the latter's."""
+        """Return the error for a misspelling of the key at `path`. `is_free` is false if that key is already set."""
         nearest = str(path[-1])
         if not is_free and not key.many:
             return Fault("PVE135", {"nearest": nearest}), nearest
@@ -212,31 +212,31 @@ class UnknownKeyExplainer:
     def _diagnose_misplaced_key(
         self, kind: type[Table], path: Path, name: str, value: Any, elsewhere: list[str]
     ) -> tuple[Fault, str | None]:
-        """The fault of a key that only other tables have; elsewhere: their headers."""
+        """Return the error for a key that is valid only in the tables whose headers are in `elsewhere`."""
         if get_toml_type_name(value) in ("table", "tables"):
-            if path == (name,) and isinstance(value, dict) and (said := _suggest_dotted_key_line(value)):
-                return Fault("PVE101", {"right": said}), next((key for key in value if key in kind.KEYS), None)
+            if path == (name,) and isinstance(value, dict) and (line := _suggest_dotted_key_line(value)):
+                return Fault("PVE101", {"right": line}), next((key for key in value if key in kind.KEYS), None)
             if name in Description.KEYS:
                 return Fault("PVE139", {"header": f"[[{name}]]" if Description.KEYS[name].many else f"[{name}]"}), None
             if kind is Description:
                 return Fault("PVE140", {"headers": [f"[[{header.strip('[]')}.{name}]]" for header in elsewhere]}), None
-        fitting = [
+        accepting = [
             header
             for header, key in find_tables_with_key(name)
             if header in elsewhere and could_accept_value(key, value, self._data)
         ]
         near = [
             header
-            for header in fitting or elsewhere
+            for header in accepting or elsewhere
             if _is_cluster_table_array(path) or not _is_cluster_table_array(_header_to_path(header))
         ]
         if near:
-            return Fault("PVE102", {"homes": near[:_MOST_HOMES]}), None
-        return Fault("PVE155", {"homes": elsewhere[:_MOST_HOMES], "known": list(kind.KEYS)}), None
+            return Fault("PVE102", {"homes": near[:_MAX_TABLES_LISTED]}), None
+        return Fault("PVE155", {"homes": elsewhere[:_MAX_TABLES_LISTED], "known": list(kind.KEYS)}), None
 
     def _find_nearest_name(self, name: str, known: list[str], likeness: float = 0.6) -> str | None:
         self._suggestions += 1
-        if self._suggestions > _SUGGESTIONS or len(name) > _LONGEST_NAME:
+        if self._suggestions > _MAX_SUGGESTIONS or len(name) > _LONGEST_NAME:
             return None
         from pvegen.spelling import find_closest_match
 

@@ -1,4 +1,4 @@
-"""Settings that people look for where a description has none, and what they do instead."""
+"""Gives advice for keys that users expect but that a description deliberately does not have."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ from pvegen.diagnostic import GlossaryTerm, VerbatimText
 
 _GUESTS = "vm vms guest guests ct cts container containers lxc qemu kvm"
 _NOTES = "comment comments description note notes"
-# Table -> names of keys, with what the catalogue's [words] have to say of them.
-_INSTEAD = {
+# Maps each table to key names and the name of their advice in the catalogue's [words].
+_ADVICE = {
     "": ((_GUESTS, "no_guests"), ("include includes import", "no_include"), ("hosts", "no_hosts")),
     "cluster": ((_GUESTS, "no_guests"), ("master primary leader", "no_master")),
     "network": (("dhcp", "no_dhcp"), (_NOTES, "no_comment")),
@@ -30,24 +30,24 @@ _INSTEAD = {
     "web": (("port ports", "no_web_port"),),
 }  # fmt: skip
 _MAIL = ("email", "mail", "mailto", "to", "recipient", "recipients", "notify", "address")
-_IN_FORCE = ("enable", "enabled", "active", "on")
+_ENABLE_KEYS = ("enable", "enabled", "active", "on")
 
 
 def diagnose_unsupported_key(path: Path, name: str, value: Any, data: dict[str, Any]) -> Fault | None:
-    """What to say of a key that many expect in a table; None for all others. data: the whole description's."""
-    table, called = format_table_name(path).lstrip(AGAIN), name.lower()
-    if table == "watch" and called in _MAIL:
+    """Return the error for a commonly expected but unsupported key, or None. `data` is the entire description."""
+    table, lower_name = format_table_name(path).lstrip(AGAIN), name.lower()
+    if table == "watch" and lower_name in _MAIL:
         return Fault("PVE153", {"lines": _build_root_email_sample(value, data)})
-    if called in _IN_FORCE and isinstance(value, bool) and len(path) == 1 and table not in SEVERAL:
+    if lower_name in _ENABLE_KEYS and isinstance(value, bool) and len(path) == 1 and table not in SEVERAL:
         return Fault("PVE152", {"advice": GlossaryTerm("in_force" if value else "not_in_force")})
-    said = next((text for names, text in _INSTEAD.get(table, ()) if called in names.split()), None)
-    if said is None or (said == "no_hosts" and not data.get("node")):
+    advice = next((text for names, text in _ADVICE.get(table, ()) if lower_name in names.split()), None)
+    if advice is None or (advice == "no_hosts" and not data.get("node")):
         return None
-    return Fault("PVE152", {"advice": GlossaryTerm(said)})
+    return Fault("PVE152", {"advice": GlossaryTerm(advice)})
 
 
 def _build_root_email_sample(value: Any, data: dict[str, Any]) -> VerbatimText:
-    """The lines that state root's address, without a header where root is described already."""
+    """Return the lines that set root's mail address, without a header if root@pam is already described."""
     address = value[0] if isinstance(value, list) and value else value
     stated = (
         format_toml_value(address)

@@ -1,4 +1,4 @@
-"""Where each key and value of a TOML text stands. tomllib has the values but not their places."""
+"""Finds the position of each key and value in a TOML text. tomllib returns values without positions."""
 
 from __future__ import annotations
 
@@ -9,30 +9,30 @@ import tree_sitter_toml
 from tree_sitter import Language, Node, Parser
 
 Path = tuple[str | int, ...]
-Stretch = tuple[int, int, int, int]
-Index = dict[Path, tuple[Stretch, Stretch]]
+Span = tuple[int, int, int, int]
+Index = dict[Path, tuple[Span, Span]]
 
 _KEYS = frozenset({"bare_key", "quoted_key", "dotted_key"})
 _HEADERS = frozenset({"table", "table_array_element"})
 
 
 def index_positions(text: str) -> Index:
-    """Path -> (where its key stands, where its value stands); rows from 0, columns in bytes.
+    """Map each path to the spans of its key and its value. Rows count from 0, and columns are in bytes.
 
-    A table's value is its header. What stands twice keeps its first place.
+    The value span of a table is its header. A repeated key keeps its first position.
     """
     return _PositionIndexer().build_index(text)
 
 
-def find_repeated_key(text: str) -> tuple[Path, Stretch, Stretch] | None:
-    """The first key or table that stands a second time: its path, where it does so, and where its key stands first."""
-    walk = _PositionIndexer()
-    found = walk.build_index(text)
-    return next(((path, again, found[path][0]) for path, again in walk.repeats), None)
+def find_repeated_key(text: str) -> tuple[Path, Span, Span] | None:
+    """Return the path of the first repeated key or table, the span of the repetition, and that of the original."""
+    indexer = _PositionIndexer()
+    found = indexer.build_index(text)
+    return next(((path, again, found[path][0]) for path, again in indexer.repeats), None)
 
 
 def collect_comments(text: str) -> dict[int, str]:
-    """The comments of a text, by their rows."""
+    """Return the comments of a TOML text, indexed by row."""
     found, todo = {}, [_parse_syntax_tree(text)]
     while todo:
         node = todo.pop()
@@ -47,11 +47,11 @@ def _parse_syntax_tree(text: str) -> Node:
 
 
 class _PositionIndexer:
-    """One pass over a text; found, repeats: what it came upon."""
+    """Walks the syntax tree once, collecting positions in `found` and duplicate keys in `repeats`."""
 
     def __init__(self) -> None:
         self.found: Index = {}
-        self.repeats: list[tuple[Path, Stretch]] = []
+        self.repeats: list[tuple[Path, Span]] = []
         self._lengths: dict[Path, int] = {}
         self._headers: set[Path] = set()
         self._values: set[Path] = set()
@@ -66,7 +66,7 @@ class _PositionIndexer:
         return self.found
 
     def _record_header(self, table: Node) -> Path:
-        """Note a [table] or [[table]]; its path."""
+        """Record the position of a [table] or [[table]] header, and return the table's path."""
         key = next((c for c in table.children if c.type in _KEYS), None)
         closing = next((c for c in table.children if c.type in ("]", "]]")), None)
         if key is None:
@@ -94,7 +94,7 @@ class _PositionIndexer:
         return here
 
     def _record_pairs(self, pairs: list[tuple[Path, Node]]) -> None:
-        """Note pairs and what their values hold. A list of work instead of recursion: nesting may be deep."""
+        """Record key/value pairs and their nested values. Uses a work list because nesting can exhaust the stack."""
         todo = list(reversed(pairs))
         while todo:
             here, pair = todo.pop()
@@ -115,7 +115,7 @@ class _PositionIndexer:
             todo.extend(reversed(self._record_value(here, value)))
 
     def _record_value(self, here: Path, value: Node) -> list[tuple[Path, Node]]:
-        """Note the items of arrays; the pairs of inline tables, still to be noted."""
+        """Record the items of an array, and return the pairs of inline tables for the caller to record."""
         pairs: list[tuple[Path, Node]] = []
         todo = [(here, value)]
         while todo:
@@ -130,12 +130,12 @@ class _PositionIndexer:
         return pairs
 
 
-def _get_span(node: Node) -> Stretch:
+def _get_span(node: Node) -> Span:
     return (*node.start_point, *node.end_point)
 
 
 def _split_dotted_key(key: Node) -> Iterator[tuple[str, Node]]:
-    """The parts of a key that may be dotted: name, node."""
+    """Yield the name and the syntax node of each part of a dotted key."""
     stack = [key]
     while stack:
         node = stack.pop()

@@ -1,4 +1,4 @@
-"""The text of a description, and where in it each key and value stands."""
+"""The text of a description, with the position of each key and value."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ Path = tuple[str | int, ...]
 
 
 class Place(NamedTuple):
-    """A stretch of the text: lines and columns from 1, columns in characters, the end not included."""
+    """A range in the text. Lines and columns count from 1, columns are in characters, and the end is exclusive."""
 
     line: int
     column: int
@@ -19,12 +19,13 @@ class Place(NamedTuple):
 
 
 class Source:
-    """One description's text.
+    """The text of one description file.
 
-    name: how messages call the file; text: None where the file could not be read;
-    parsed: what was parsed in its place; rows: for each of its lines the row of the text that it
-    stands for, where they are not one for one; mended: its lines that are not the text's, from 1, and where in the text
-    the values on them stand.
+    name: the file name shown in messages.
+    text: the content, or None if the file could not be read.
+    parsed: the text that was parsed, if syntax errors were repaired first.
+    repaired: for each repaired line of `parsed` (from 1), the position of its value in `text`.
+    rows: for each line of `parsed`, the corresponding row of `text`, if the two differ.
     """
 
     def __init__(
@@ -32,32 +33,31 @@ class Source:
         name: str,
         text: str | None,
         parsed: str | None = None,
-        mended: Mapping[int, Place] | None = None,
+        repaired: Mapping[int, Place] | None = None,
         rows: list[int] | None = None,
     ) -> None:
         self.name = name
         self.text = text
         self._parsed = text if parsed is None else parsed
-        self._mended = mended or {}
+        self._repaired = repaired or {}
         self._rows = rows
-        self._stated: dict[Path, tuple[Path, Path]] = {}
+        self._aliases: dict[Path, tuple[Path, Path]] = {}
 
     @property
     def is_repaired(self) -> bool:
-        """Whether what was parsed is not quite the text, so that there is a mistake already."""
-        return bool(self._mended)
+        """Whether syntax errors were repaired before parsing. They have already been reported."""
+        return bool(self._repaired)
 
     @cached_property
     def lines(self) -> list[str]:
-        """The lines without their ends."""
+        """The lines of the text, without line endings."""
         return (self.text or "").split("\n")
 
     def locate(self, path: Path, part: str = "value", inside: tuple[int, int] | None = None) -> Place:
-        """Where a key or value stands; for a table that is its header.
+        """Return the position of a key or value. The position of a table is its header.
 
-        part: "key" or "value"; inside: the characters of a string's value that are
-        meant, from 0, the end not included. What stands nowhere (a key that is left
-        out) is looked for in the tables around it, at last at the file's start.
+        `part` is "key" or "value". `inside` narrows a string value to a range of characters (from 0, end exclusive).
+        For an omitted key, the result is the nearest enclosing table, or else the start of the file.
         """
         path = self._resolve_path_alias(path)
         while path not in self._positions:
@@ -65,36 +65,36 @@ class Source:
                 return Place(1, 1, 1, 1)
             path, part, inside = path[:-1], "value", None
         key, value = self._positions[path]
-        if part == "value" and value[0] + 1 in self._mended:
-            return self._mended[value[0] + 1]
+        if part == "value" and value[0] + 1 in self._repaired:
+            return self._repaired[value[0] + 1]
         place = self._convert_span_to_place(key if part == "key" else value)
         return place if inside is None else self._narrow_to_substring(place, inside)
 
     def has_path(self, path: Path) -> bool:
-        """Whether a key or table stands in the text."""
+        """Return whether a key or table appears in the text."""
         return self._resolve_path_alias(path) in self._positions
 
     def add_path_alias(self, meant: Path, table: Path, *parts: str | int) -> None:
-        """Let a path mean what stands elsewhere in a table that it is in: there at these parts."""
-        self._stated[meant] = table, parts
+        """Make the path `meant` resolve to the position of `parts` in `table`, as for a misspelled header."""
+        self._aliases[meant] = table, parts
 
     def _resolve_path_alias(self, path: Path) -> Path:
-        for length in range(len(path), 0, -1) if self._stated else ():
-            if found := self._stated.get(path[:length]):
+        for length in range(len(path), 0, -1) if self._aliases else ():
+            if found := self._aliases.get(path[:length]):
                 table, parts = found
                 return (*self._resolve_path_alias(table), *parts, *path[length:])
         return path
 
     @cached_property
     def _positions(self) -> dict[Path, tuple[tuple[int, int, int, int], tuple[int, int, int, int]]]:
-        # Only a mistake needs positions, and only they need the second parser.
+        # Import the second parser lazily: positions are needed only to report an error.
         from pvegen.describe.document import positions
 
         return positions.index_positions(self._parsed or "")
 
-    def _convert_span_to_place(self, stretch: tuple[int, int, int, int]) -> Place:
-        """Rows from 0 and columns in bytes, as the parser counts, to a Place."""
-        row, start, end_row, end = stretch
+    def _convert_span_to_place(self, span: tuple[int, int, int, int]) -> Place:
+        """Convert a parser span (rows from 0, columns in bytes) to a Place."""
+        row, start, end_row, end = span
         if self._rows is not None:
             row, end_row = self._rows[row], self._rows[end_row]
         return Place(row + 1, self._byte_to_column(row, start), end_row + 1, self._byte_to_column(end_row, end))
@@ -104,7 +104,7 @@ class Source:
         return len(line[:byte].decode(errors="replace")) + 1
 
     def _narrow_to_substring(self, place: Place, inside: tuple[int, int]) -> Place:
-        """A part of a string; the whole one where its spelling is not its value (escapes, several lines)."""
+        """Return the position of a substring, or of the entire string if it has escapes or several lines."""
         raw = self.lines[place.line - 1][place.column - 1 : place.end_column - 1]
         if place.line != place.end_line or "\\" in raw or raw.startswith(('"""', "'''")):
             return place

@@ -1,8 +1,7 @@
-"""TOML 1.0, which descriptions of format 1 are written in, whichever version the desk's Python reads.
+"""Parses and formats TOML 1.0, the syntax of format 1 descriptions, on every Python version.
 
-Python's own parser takes TOML 1.1 from 3.15 on. A description that only some desks can
-read would be no help to the others, so what is new in it is refused on all of them, in
-the words that the older parser has for it.
+tomllib accepts TOML 1.1 from Python 3.15 on. A description must work on every workstation, so the new syntax is
+rejected everywhere, with the same messages that older versions of tomllib give.
 """
 
 from __future__ import annotations
@@ -14,8 +13,8 @@ import sys
 import tomllib
 from typing import Any
 
-_TAKES_NEWER = sys.version_info >= (3, 15)
-# Compiled where it is used, which is on newer Pythons alone.
+_ACCEPTS_TOML_1_1 = sys.version_info >= (3, 15)
+# Compiled on first use, because only newer Python versions need it.
 _TOKEN = r'''
     (?P<comment>\#[^\n]*)
     | (?P<text>"""(?:[^"\\]|\\.|"(?!""))*"{3,5} | "(?!"")(?:[^"\\\n]|\\.)*")
@@ -40,28 +39,28 @@ _TYPES: tuple[tuple[type, str], ...] = (
 
 
 def get_toml_type_name(value: object) -> str:
-    """What TOML calls a value's type; "tables" for an array of tables."""
+    """Return the TOML name of a value's type, or "tables" for an array of tables."""
     if isinstance(value, list) and value and all(isinstance(item, dict) for item in value):
         return "tables"
     return next(name for kind, name in _TYPES if isinstance(value, kind))
 
 
 def to_plain_value(value: object) -> Any:
-    """A value of the model as TOML and JSON have it."""
+    """Convert a model value to the plain types of TOML and JSON."""
     if isinstance(value, tuple):
         return [to_plain_value(item) for item in value]
     return value if value is None or isinstance(value, bool | int | str) else str(value)
 
 
 def format_toml_value(value: str | int | bool) -> str:
-    """A single value as TOML has it; its basic strings have all that JSON's have."""
+    """Format a scalar as TOML. JSON string escapes are valid in TOML basic strings."""
     return json.dumps(value, ensure_ascii=False)
 
 
 def parse_toml(text: str) -> dict[str, Any]:
-    """The data; ValueError or RecursionError as tomllib raises them."""
+    """Parse TOML 1.0. Raises ValueError or RecursionError, like tomllib."""
     data = tomllib.loads(text)
-    if _TAKES_NEWER and (found := find_toml_1_1_syntax(text)):
+    if _ACCEPTS_TOML_1_1 and (found := find_toml_1_1_syntax(text)):
         why, at = found
         line = text.count("\n", 0, at) + 1
         raise ValueError(f"{why} (at line {line}, column {at - text.rfind(chr(10), 0, at)})")
@@ -69,7 +68,7 @@ def parse_toml(text: str) -> dict[str, Any]:
 
 
 def is_toml_statement(line: str) -> bool:
-    """Whether a line states something by itself."""
+    """Return whether a line on its own is valid TOML that defines a key or a table."""
     try:
         return bool(parse_toml(line))
     except (ValueError, RecursionError):
@@ -77,7 +76,7 @@ def is_toml_statement(line: str) -> bool:
 
 
 def find_toml_1_1_syntax(text: str) -> tuple[str, int] | None:
-    """What in a text that is TOML 1.1 is no TOML 1.0: why, and at which character; None where all of it is."""
+    """Return the error message and offset of the first construct that requires TOML 1.1, or None."""
     inside: list[str] = []
     before = ""
     for token in re.finditer(_TOKEN, text, re.VERBOSE | re.DOTALL):

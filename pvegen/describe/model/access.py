@@ -1,4 +1,4 @@
-"""The description's tables of people and rights."""
+"""The tables for realms, users and permissions."""
 
 from __future__ import annotations
 
@@ -10,20 +10,20 @@ from pvegen.pve import access as known
 
 
 class Realm(Table):
-    """Where users are authenticated: a domain, a directory, the nodes' own accounts."""
+    """An authentication source, such as Active Directory, LDAP or the nodes' system accounts."""
 
     FILE = "`/etc/pve/domains.cfg`: "
 
-    name: str = declare_key(own.REALM_NAME, "Its name; users log in as name@realm.", "`<type>: <name>`", '"corp"')
+    name: str = declare_key(own.REALM_NAME, "The realm name. Users log in as name@realm.", "`<type>: <name>`", '"corp"')
     type: str = declare_key(
         kinds.make_choice_kind(*known.REALMS),
-        "Its type: Active Directory, LDAP, OpenID Connect, or one of the built-in realms `pam` and `pve`, which "
-        "always exist.",
+        "The realm type: Active Directory, LDAP, OpenID Connect, or one of the built-in realms `pam` and `pve`, "
+        "which always exist.",
         "`<type>: <name>`",
         '"ad"',
     )
-    comment: str | None = declare_option(own.TEXT, "Its name in the login dialog.", '"Our domain"')
-    default: bool | None = declare_option(kinds.BOOLEAN, "Whether the login dialog selects it.", "true")
+    comment: str | None = declare_option(own.TEXT, "The name shown in the login dialog.", '"Our domain"')
+    default: bool | None = declare_option(kinds.BOOLEAN, "Whether the login dialog preselects this realm.", "true")
     domain: str | None = declare_option(kinds.DOMAIN, "`ad`: the domain.", '"corp.example.org"', unmanaged=False)
     server1: str | None = declare_option(
         kinds.SERVER, "`ad`, `ldap`: the server.", '"dc1.corp.example.org"', unmanaged=False
@@ -81,8 +81,8 @@ class Realm(Table):
     )
     sync_removes: tuple[str, ...] | None = declare_option(
         ListOf(kinds.make_choice_kind("acl", "entry", "properties")),
-        "`ad`, `ldap`: what to remove of users and groups that vanished from the directory: permissions (`acl`), the "
-        "entry itself (`entry`), properties changed here (`properties`).",
+        "`ad`, `ldap`: what to remove for users and groups that no longer exist in the directory: their "
+        "permissions (`acl`), the entry itself (`entry`), or locally changed properties (`properties`).",
         '["acl", "entry"]',
         "`/etc/pve/jobs.cfg`: `remove-vanished`",
         derived="a new sync removes nothing",
@@ -127,10 +127,10 @@ class Role(Table):
 
     FILE = "`/etc/pve/user.cfg`: "
 
-    name: str = declare_key(own.GROUP_NAME, "Its name.", "`role:`", '"Operator"')
+    name: str = declare_key(own.GROUP_NAME, "The name.", "`role:`", '"Operator"')
     privileges: tuple[str, ...] = declare_key(
         ListOf(own.PRIVILEGE, at_least=1),
-        "Its privileges.",
+        "The privileges that the role grants.",
         "`role:`",
         '["VM.Audit", "VM.Console", "VM.PowerMgmt"]',
     )
@@ -141,12 +141,12 @@ class Group(Table):
 
     FILE = "`/etc/pve/user.cfg`: "
 
-    name: str = declare_key(own.GROUP_NAME, "Its name.", "`group:`", '"admins"')
-    comment: str | None = declare_option(own.TEXT, "What it is for.", '"Who runs the cluster"', "`group:`")
+    name: str = declare_key(own.GROUP_NAME, "The name.", "`group:`", '"admins"')
+    comment: str | None = declare_option(own.TEXT, "A comment.", '"Who runs the cluster"', "`group:`")
 
 
 class User(Table):
-    """A person or program that may log in."""
+    """A person or program that can log in."""
 
     FILE = "`/etc/pve/user.cfg`: "
 
@@ -162,11 +162,11 @@ class User(Table):
         "Whether the user may log in.",
         "true",
         "`user:`",
-        derived="a new one may",
+        derived="a new user is enabled",
     )
     expire: str | None = declare_option(
         own.MOMENT,
-        "Day or moment from which the user may no longer log in.",
+        "The date or UTC timestamp at which the account expires.",
         '"2027-01-31"',
         "`user:`",
     )
@@ -181,39 +181,42 @@ class Token(Table):
 
     FILE = "`/etc/pve/user.cfg`: "
 
-    user: str = declare_key(own.USER_NAME, "The user it belongs to.", "`token:`", '"monitor@pve"')
-    name: str = declare_key(own.TOKEN_NAME, "Its name, two characters or more.", "`token:`", '"prometheus"')
+    user: str = declare_key(own.USER_NAME, "The user that owns the token.", "`token:`", '"monitor@pve"')
+    name: str = declare_key(own.TOKEN_NAME, "The token name, at least two characters long.", "`token:`", '"prometheus"')
     privsep: bool | None = declare_option(
         kinds.BOOLEAN,
-        "Whether it has its own permissions, limited by those of its user; if false, it has all of its user's.",
+        "Privilege separation: whether the token has its own permissions, limited by those of its user. If false, "
+        "it has all permissions of its user.",
         "false",
         "`token:`",
-        derived="a new one has its own",
+        derived="a new token has privilege separation",
     )
     expire: str | None = declare_option(
         own.MOMENT,
-        "Day or moment from which it is no longer valid.",
+        "The date or UTC timestamp at which the token expires.",
         '"2027-01-31"',
         "`token:`",
     )
-    comment: str | None = declare_option(own.TEXT, "What uses it.", '"Prometheus on mon1"', "`token:`")
+    comment: str | None = declare_option(
+        own.TEXT, "A comment, such as the program that uses the token.", '"Prometheus on mon1"', "`token:`"
+    )
 
 
 class Acl(Table):
-    """Permissions: who has which role on which path."""
+    """Permissions that grant roles on a path to groups, users or tokens."""
 
     FILE = "`/etc/pve/user.cfg`: "
 
     path: str = declare_key(own.RIGHTS_PATH, "The object path, such as `/vms` or `/storage/data`.", "`acl:`", '"/vms"')
     roles: tuple[str, ...] = declare_key(
         ListOf(own.GROUP_NAME, at_least=1),
-        "All roles that these groups, users and tokens have there.",
+        "All roles that the groups, users and tokens have on the path.",
         "`acl:`",
         '["PVEVMAdmin"]',
     )
     groups: tuple[str, ...] = declare_option(
         ListOf(own.GROUP_NAME),
-        "The groups that have them.",
+        "The groups that get the roles.",
         '["admins"]',
         "`acl:`",
         default=(),
@@ -221,7 +224,7 @@ class Acl(Table):
     )
     users: tuple[str, ...] = declare_option(
         ListOf(own.USER_NAME),
-        "The users who have them.",
+        "The users that get the roles.",
         '["ivan@corp"]',
         "`acl:`",
         default=(),
@@ -229,7 +232,7 @@ class Acl(Table):
     )
     tokens: tuple[str, ...] = declare_option(
         ListOf(own.TOKEN_ID),
-        "The tokens that have them.",
+        "The API tokens that get the roles.",
         '["monitor@pve!prometheus"]',
         "`acl:`",
         default=(),
@@ -237,10 +240,10 @@ class Acl(Table):
     )
     propagate: bool | None = declare_option(
         kinds.BOOLEAN,
-        "Whether it also applies to everything below the path.",
+        "Whether the permissions also apply to everything below the path.",
         "false",
         "`acl:`",
-        derived="new permissions do",
+        derived="new permissions propagate",
     )
 
 
@@ -249,11 +252,13 @@ class Pool(Table):
 
     FILE = "`/etc/pve/user.cfg`: "
 
-    name: str = declare_key(own.POOL_NAME, "Its name; `web/shop` is a pool in the pool `web`.", "`pool:`", '"web"')
-    comment: str | None = declare_option(own.TEXT, "What it is for.", '"The web shop"', "`pool:`")
+    name: str = declare_key(
+        own.POOL_NAME, "The pool name. `web/shop` is a pool nested in the pool `web`.", "`pool:`", '"web"'
+    )
+    comment: str | None = declare_option(own.TEXT, "A comment.", '"The web shop"', "`pool:`")
     storages: tuple[str, ...] = declare_option(
         ListOf(own.STORAGE_ID),
-        "Storages in it; it may also have guests and other storages.",
+        "Storages to add to the pool. Its guests and other storages are left unchanged.",
         '["data"]',
         "`pool:`",
         default=(),

@@ -1,4 +1,4 @@
-"""The description's table of Ceph on the nodes themselves."""
+"""The [ceph] table."""
 
 from __future__ import annotations
 
@@ -13,34 +13,34 @@ _FILE = "`/etc/pve/ceph.conf`: "
 
 
 class Ceph(Table):
-    """Ceph on the nodes themselves: it is set up and grows as described, and nothing of it is ever removed."""
+    """Ceph on the cluster's own nodes. The scripts set it up and extend it, but never remove anything."""
 
     network: Any = declare_key(
         kinds.NETWORK,
-        "Network in which Ceph's services are reached. Each node with one of them has an address there.",
+        "The Ceph public network. Every node that runs a Ceph service needs an address in it.",
         _FILE + "`public_network`",
         '"10.10.10.0/24"',
         default=None,
     )
     cluster_network: Any = declare_key(
         kinds.NETWORK,
-        "Network over which disks copy their data to one another.",
+        "The network for replication between OSDs.",
         _FILE + "`cluster_network`",
         '"10.10.20.0/24"',
         default=None,
         unmanaged=True,
-        derived="`network` where Ceph is new",
+        derived="a new Ceph cluster uses `network`",
     )
     monitors: tuple[str, ...] = declare_key(
         ListOf(kinds.NODE_NAME),
-        "Nodes with a monitor: more than half of them have to be up, so take three.",
+        "The nodes that run a monitor. More than half of them must be up, so use at least three.",
         "`pveceph mon create` on each of them",
         '["pve1", "pve2", "pve3"]',
         default=(),
     )
     managers: tuple[str, ...] = declare_key(
         ListOf(kinds.NODE_NAME),
-        "Nodes with a manager: one works, the others stand by.",
+        "The nodes that run a manager. One is active, and the others are on standby.",
         "`pveceph mgr create` on each of them",
         '["pve1", "pve2"]',
         default=(),
@@ -48,7 +48,7 @@ class Ceph(Table):
     )
     pools: tuple[str, ...] = declare_key(
         ListOf(own.CEPH_POOL),
-        "Pools for guests' disks, which storages of type `rbd` name.",
+        "The pools for guest disks. Storages of type `rbd` refer to them.",
         "`pveceph pool create`",
         '["guests"]',
         default=(),

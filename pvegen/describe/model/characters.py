@@ -1,8 +1,7 @@
-"""Characters that no name, address or other text of a description can hold.
+"""Finds characters that are not allowed in a description's names, addresses and other strings.
 
-Every text lands in shell, in configuration files and in DNS, where only plain
-ASCII is safe. What looks right and is not (a Cyrillic letter in a Latin name)
-is told letter by letter.
+Values end up in shell scripts, configuration files and DNS, where only plain ASCII is safe. Characters that look
+correct but are not, such as a Cyrillic letter in a Latin name, are reported with their position.
 """
 
 from __future__ import annotations
@@ -11,11 +10,12 @@ import re
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-# No blank or hyphen first, no blank last, no quotes, dollar, back-tick or backslash, ASCII only.
+# Printable ASCII without quotes, dollar signs, backticks and backslashes. No leading hyphen, and no space at either
+# end.
 _PLAIN = re.compile(r"(?![ -])[ !#%&(-\[\]^_a-~]*(?<! )")
 
-# What is wrong in text for people, too.
-_OF_ANY_TEXT = frozenset({"PVE120", "PVE121", "PVE126", "PVE127", "PVE128", "PVE131", "PVE132"})
+# The errors that also apply to free text.
+_FREE_TEXT_CODES = frozenset({"PVE120", "PVE121", "PVE126", "PVE127", "PVE128", "PVE131", "PVE132"})
 
 # Letters that look like Latin ones. Cyrillic, then Greek.
 _LOOK_ALIKE = dict(
@@ -25,18 +25,18 @@ _LOOK_ALIKE = dict(
         strict=True,
     )
 )
-# Patterns that only a text with something wrong is looked through for are compiled then.
+# These patterns are compiled on first use, because only invalid strings need them.
 _INVISIBLE = (
     "[\u00a0\u00ad\u034f\u061c\u115f\u1160\u17b4\u17b5\u180b-\u180e\u2000-\u200f\u202a-\u202f"
     "\u205f-\u206f\u3000\u3164\ufe00-\ufe0f\ufeff\uffa0\ufff9-\ufffb\U000e0000-\U000e0fff]"
 )
 _LINE_BREAK = "[\n\r\v\f\x85\u2028\u2029]"
-# Line breaks are told as such.
+# Excludes line breaks, which have their own error code.
 _CONTROL = "[\x00-\x09\x0e-\x1f\x7f-\x84\x86-\x9f]"
 
 
 class Fault(NamedTuple):
-    """What is wrong with a text: code, facts for its message, and which characters, None for all of them."""
+    """A problem in a string: the error code, the message values, and the affected range (None for all of it)."""
 
     code: str
     facts: dict[str, Any]
@@ -44,7 +44,7 @@ class Fault(NamedTuple):
 
 
 def find_character_faults(text: str) -> list[Fault]:
-    """What is wrong with a text's characters, the first of each kind; the empty text is a fault too."""
+    """Return the first character fault of each kind in a string. An empty string is a fault too."""
     if text and _PLAIN.fullmatch(text) and "PRIVATE KEY" not in text:
         return []
     if not text:
@@ -59,15 +59,15 @@ def find_character_faults(text: str) -> list[Fault]:
 
 
 def find_latin1_text_faults(text: str) -> list[Fault]:
-    """What is wrong with text that may have the letters of Western Europe, each of which is one byte in Latin 1."""
+    """Return the character faults of a string in which Latin-1 letters are allowed."""
     return find_character_faults(re.sub("[À-ÖØ-öø-ÿ]", "a", text))
 
 
 def find_free_text_faults(text: str) -> list[Fault]:
-    """What is wrong with text for people, which may be in any alphabet: what cannot be seen, blanks at its ends."""
+    """Return the faults of a string that can use any alphabet, such as invisible characters and outer spaces."""
     if text and text.isprintable() and text == text.strip(" ") and not text.startswith("-"):
         return []
-    found = [fault for fault in find_character_faults(text) if fault.code in _OF_ANY_TEXT]
+    found = [fault for fault in find_character_faults(text) if fault.code in _FREE_TEXT_CODES]
     strange = next((i for i, c in enumerate(text) if not c.isprintable()), None)
     if strange is not None and not found:
         found.append(
@@ -82,7 +82,7 @@ def find_comment_faults(text: str) -> list[Fault]:
 
 
 def _find_shell_metacharacters(text: str) -> Iterator[Fault]:
-    """What means something to a shell or a program: quotes, $, back-ticks, backslashes, blanks, a hyphen first."""
+    """Yield faults for quotes, $, backticks, backslashes, a leading hyphen, and spaces at either end."""
     for code, characters in (("PVE123", "$"), ("PVE124", "`"), ("PVE125", "\\"), ("PVE122", "\"'")):
         place = next((place for place, character in enumerate(text) if character in characters), None)
         if place is not None:
@@ -97,7 +97,7 @@ def _find_shell_metacharacters(text: str) -> Iterator[Fault]:
 
 
 def _find_non_ascii_letters(text: str) -> Iterator[Fault]:
-    """Letters that are not ASCII: a name with look-alikes put right, or the first that has no likeness."""
+    """Yield a fault for the first non-ASCII letter, with the corrected name if all of them look like Latin ones."""
     foreign = [
         place
         for place, character in enumerate(text)
@@ -116,17 +116,17 @@ def _find_non_ascii_letters(text: str) -> Iterator[Fault]:
 
 
 def _is_reported_separately(character: str) -> bool:
-    """Whether it is one of those that are told as what they do rather than as letters."""
+    """Return whether a character is a line break, a control character or invisible. These have their own errors."""
     return any(re.match(pattern, character) for pattern in (_LINE_BREAK, _CONTROL, _INVISIBLE))
 
 
 def replace_lookalike_letters(text: str) -> str:
-    """The text with every letter that looks like a Latin one made that."""
+    """Replace Cyrillic and Greek letters with the Latin letters that they resemble."""
     return "".join(_LOOK_ALIKE.get(character, character) for character in text)
 
 
 def _describe_character(character: str) -> dict[str, Any]:
-    """A character for a message: itself, its number and its Unicode name."""
+    """Return the message values for a character: the character, its code point and its Unicode name."""
     import unicodedata
 
     point = f"U+{ord(character):04X}"

@@ -1,4 +1,4 @@
-"""The description's tables for what is data: `pvegen/pve/collections.toml` has their keys."""
+"""Builds description tables from the collections declared in `pvegen/pve/collections.toml`."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _KINDS = {
 
 
 def _resolve_kind_name(text: str) -> Kind | ListOf:
-    """What collections.toml calls a kind."""
+    """Return the value kind for a kind name in collections.toml."""
     first, _, rest = text.partition(" ")
     if first in ("list", "many"):
         item = _resolve_kind_name(rest)
@@ -33,13 +33,13 @@ def _resolve_kind_name(text: str) -> Kind | ListOf:
     return _KINDS[text] if text in _KINDS else kinds.make_choice_kind(*text.split("|"))
 
 
-def _build_collection_keys(one: Collection) -> dict[str, Key]:
-    """The keys of an object's table: its name, its type, and the others."""
-    lands = f"`/etc/pve/{one.file}`: "
+def _build_collection_keys(collection: Collection) -> dict[str, Key]:
+    """Return the keys of a collection's table, including `type` if it has several types."""
+    lands = f"`/etc/pve/{collection.file}`: "
     found = {}
-    for name, known in one.keys.items():
-        needed = known.is_needed or name == one.id
-        where = f"{lands}`{'<type>: <' + name + '>' if name == one.id else name}`"
+    for name, known in collection.keys.items():
+        needed = known.is_needed or name == collection.id
+        where = f"{lands}`{'<type>: <' + name + '>' if name == collection.id else name}`"
         found[name] = declare_key(
             _resolve_kind_name(known.kind),
             known.doc,
@@ -48,30 +48,30 @@ def _build_collection_keys(one: Collection) -> dict[str, Key]:
             default=REQUIRED if needed else None,
             unmanaged=not needed,
         )
-        if name == one.id and one.types:
-            example = f'"{next(iter(one.types))}"'
+        if name == collection.id and collection.types:
+            example = f'"{next(iter(collection.types))}"'
             found["type"] = Key(
-                kinds.make_choice_kind(*one.types), REQUIRED, "Its type.", f"{lands}`<type>: <{name}>`", example
+                kinds.make_choice_kind(*collection.types), REQUIRED, "The type.", f"{lands}`<type>: <{name}>`", example
             )
     return found
 
 
-def _build_collection_table(one: Collection) -> type[Table]:
+def _build_collection_table(collection: Collection) -> type[Table]:
     return type(
-        one.name.title().replace(".", ""),
+        collection.name.title().replace(".", ""),
         (Table,),
-        {"__doc__": one.doc, "SECRETS": one.secret, **_build_collection_keys(one)},
+        {"__doc__": collection.doc, "SECRETS": collection.secret, **_build_collection_keys(collection)},
     )
 
 
 def declare_collection_key(name: str, doc: str = "") -> Any:
-    """Declare the key of the description that holds a collection, or all below one name."""
-    every = load_collections()
-    if name in every:
-        return declare_table_array(_build_collection_table(every[name]), every[name].doc)
+    """Declare the description key that holds a collection, or a group of collections with a common prefix."""
+    collections = load_collections()
+    if name in collections:
+        return declare_table_array(_build_collection_table(collections[name]), collections[name].doc)
     below = {
-        one.name.partition(".")[2]: declare_table_array(_build_collection_table(one), one.doc)
-        for one in every.values()
-        if one.group == name
+        collection.name.partition(".")[2]: declare_table_array(_build_collection_table(collection), collection.doc)
+        for collection in collections.values()
+        if collection.group == name
     }
     return inner(type(name.title(), (Table,), {"__doc__": doc, **below}), doc)

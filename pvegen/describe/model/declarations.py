@@ -1,7 +1,4 @@
-"""What tables and keys of a description are made of.
-
-The tables themselves: `model` and what it imports.
-"""
+"""The base class of description tables, and the functions that declare their keys."""
 
 from __future__ import annotations
 
@@ -14,12 +11,15 @@ _UNMANAGED = "the current setting is left unchanged"
 
 
 class Key(NamedTuple):
-    """What is known of one key, beside its name.
+    """The declaration of one key.
 
-    kind: Kind, ListOf or a subclass of Table (many: an array of such tables);
-    default: the value when absent, REQUIRED where there is none;
-    derived: in words, where the value comes from when absent and default is None;
-    doc: what it says; lands: the file or command it ends up in; example: TOML.
+    kind: a Kind, a ListOf or a subclass of Table. With `many`, the key is an array of such tables.
+    default: the value if the key is omitted, or REQUIRED.
+    doc: the key's text in the reference.
+    lands: the file or command in which the value ends up.
+    example: an example value in TOML syntax.
+    derived: for the reference, what happens if the key is omitted and has no default value.
+    is_unmanaged_if_omitted: whether omitting the key leaves the current setting unchanged.
     """
 
     kind: Kind | ListOf | type
@@ -33,18 +33,18 @@ class Key(NamedTuple):
 
 
 class Table:
-    """One table of the description: its keys' values as attributes, not to be changed.
+    """One immutable table of a description, with its values as attributes.
 
-    A subclass declares its keys by key(), table() and tables(); KEYS holds them.
-    Plain classes, since making a frozen dataclass of each would cost more than
-    reading a description does. TypeError for an unknown key or a missing one.
+    A subclass declares its keys with the declare_* functions, and KEYS collects them. These are plain classes because
+    creating a frozen dataclass for each table would take longer than reading a description. The constructor raises
+    TypeError for unknown or missing keys.
     """
 
     KEYS: ClassVar[dict[str, Key]] = {}
     FILE: ClassVar[str] = ""
-    """The file where its values land; keys say what they are called there, or nothing if that is their name."""
+    """The file that stores the table's values. A key's `lands` then gives only the option name, if it differs."""
     ALONE: ClassVar[dict[str, Any]] = {}
-    """What the table states by being there, by its keys, unless they say something else."""
+    """The values that an empty table implies. Explicit keys override them."""
 
     def __init_subclass__(cls) -> None:
         cls.KEYS = {name: value for name, value in vars(cls).items() if isinstance(value, Key)}
@@ -62,7 +62,7 @@ class Table:
             raise TypeError(f"{type(self).__name__} has no {', '.join(values)}")
 
     def list_explicit_keys(self) -> list[str]:
-        """The keys that say something else than nothing does."""
+        """Return the keys whose values differ from their defaults."""
         return [name for name, key in self.KEYS.items() if getattr(self, name) != key.default]
 
     def __setattr__(self, name: str, value: object) -> None:

@@ -1,8 +1,7 @@
-"""The description, format 1: every key, its kind, its default and what becomes of it.
+"""The top-level tables of a format 1 description.
 
-The tables here and in the modules that are imported are the one place that knows
-the keys. Reading (`convert`), the JSON Schema (`schema`) and the reference page
-(`docs/description.md`, made by `reference`) are all made from them.
+The tables in this package are the only definition of the keys. The converter, the JSON Schema, `pvegen explain` and the
+reference in docs/ are all generated from them.
 """
 
 from __future__ import annotations
@@ -30,7 +29,7 @@ SECONDS = "seconds"
 
 
 class Cluster(Table):
-    """What is the same on every node."""
+    """Settings that are the same on every node."""
 
     name: str = declare_key(
         kinds.CLUSTER_NAME,
@@ -41,7 +40,7 @@ class Cluster(Table):
     target: str = declare_key(
         kinds.TARGET,
         "The system that the nodes run; `pvegen targets` lists them.",
-        "the facts and steps of the scripts",
+        "the paths, service names and steps of the scripts",
         '"alt-p8"',
     )
     domain: str = declare_key(
@@ -53,7 +52,7 @@ class Cluster(Table):
     )
     timezone: str | None = declare_key(
         kinds.TIMEZONE,
-        "Time zone of the nodes, with its name in the IANA database.",
+        "The time zone of the nodes, as an IANA name.",
         "`/etc/localtime`; `/etc/timezone` where the target reads it",
         '"Europe/Moscow"',
         default=None,
@@ -61,33 +60,33 @@ class Cluster(Table):
     )
     names: str = declare_key(
         kinds.make_choice_kind("hosts", "dns"),
-        'How nodes resolve one another\'s names: "hosts" writes a block of all nodes to `/etc/hosts`, '
-        '"dns" changes nothing and only checks the names. They must all resolve before a node enters the cluster. '
-        "On a member, another node's name that does not resolve is only noted, unless `corosync.conf` uses it.",
+        'How nodes resolve each other\'s names: "hosts" writes a block with all nodes to `/etc/hosts`, and "dns" '
+        "changes nothing and only checks the names. All names must resolve before a node enters the cluster. On an "
+        "existing member, another node's unresolvable name is only a note, unless `corosync.conf` uses it.",
         "`/etc/hosts`",
         '"dns"',
         default="hosts",
     )
     join: str = declare_key(
         kinds.make_choice_kind("ssh", "api"),
-        'How nodes join: "ssh" works everywhere; "api" needs no ssh between the nodes, but PVE 5.2 or later '
-        "and, for each join, root's password of the member.",
+        'How nodes join the cluster: "ssh" works on every target; "api" needs no SSH between the nodes, but '
+        "requires Proxmox VE 5.2 or later and the member's root password for each join.",
         "`pvecm add <member> --use_ssh 1`, or `pvecm add <member> --fingerprint <fingerprint>`",
         '"api"',
         default="ssh",
     )
     token_coefficient: int | None = declare_key(
         kinds.make_integer_kind(0, 10000, "milliseconds"),
-        "Time that corosync waits longer for a silent node, for each node beyond two.",
-        "`--token-coefficient` of `pvecm create`, from PVE 9.1 on",
+        "The time that corosync adds to its token timeout for each node beyond the second.",
+        "`--token-coefficient` of `pvecm create`, since Proxmox VE 9.1",
         "125",
         default=None,
-        derived="pvecm's own",
+        derived="the default of pvecm",
     )
 
 
 class Time(Table):
-    """Time service."""
+    """Time synchronization."""
 
     servers: tuple[str, ...] = declare_key(
         ListOf(kinds.SERVER),
@@ -100,88 +99,89 @@ class Time(Table):
 
 
 class Ssh(Table):
-    """How root logs in from node to node."""
+    """How root logs in from one node to another."""
 
     trust: str = declare_key(
         kinds.make_choice_kind("password", "keys"),
-        'How a joining node logs in to its member: "password" asks for root\'s password, '
-        '"keys" uses the public keys in the nodes\' tables.',
-        "`/root/.ssh/authorized_keys` and `/root/.ssh/known_hosts`, or a question at `pvecm add`",
+        'How a joining node logs in to its member: "password" prompts for the root password, and "keys" uses the '
+        "public keys in the [[node]] tables.",
+        "`/root/.ssh/authorized_keys` and `/root/.ssh/known_hosts`, or a prompt of `pvecm add`",
         '"keys"',
         default="password",
     )
     root_login: str = declare_key(
         kinds.make_choice_kind("keep", "prohibit-password", "yes"),
-        "sshd's PermitRootLogin after the cluster is formed (pvecm itself sets it to yes): "
-        '"keep" restores the previous value.',
+        'The PermitRootLogin setting of sshd after the cluster is formed. pvecm sets it to yes; "keep" restores '
+        "the previous value.",
         "`PermitRootLogin` in `sshd_config`",
         '"prohibit-password"',
         default="keep",
     )
     open_minutes: int = declare_key(
         kinds.make_integer_kind(1, 120, "minutes"),
-        "How long `sh <node>.sh admit` allows root's password login, so that others can join through this node.",
-        "a timer on the node that ends it",
+        "How long `sh <node>.sh admit` allows root to log in with a password, so that other nodes can join through "
+        "this one.",
+        "a systemd timer on the node",
         "15",
         default=15,
     )
 
 
 class Limits(Table):
-    """Time limits of the node scripts."""
+    """Timeouts of the node scripts."""
 
     unit: int = declare_key(
         kinds.make_integer_kind(1, 3600, SECONDS),
-        "Time limit for the start of a service.",
+        "The timeout for starting a service.",
         "`expect_*` of services",
         "60",
         default=60,
     )
     network: int = declare_key(
         kinds.make_integer_kind(1, 3600, SECONDS),
-        "Time limit for addresses, routes and neighbours after a restart of the network.",
+        "The timeout for addresses, routes and neighbours to appear after a network restart.",
         "the bridge step",
         "60",
         default=60,
     )
     quorum: int = declare_key(
         kinds.make_integer_kind(1, 3600, SECONDS),
-        "Time limit until the cluster has quorum and `/etc/pve` is writable.",
+        "The timeout for the cluster to reach quorum and for `/etc/pve` to become writable.",
         "the create and join steps",
         "120",
         default=120,
     )
     join: int = declare_key(
         kinds.make_integer_kind(30, 7200, SECONDS),
-        "Time limit for `pvecm add`; then it is stopped.",
+        "The timeout after which `pvecm add` is stopped.",
         "the join step: `timeout`",
         "600",
         default=600,
     )
     api: int = declare_key(
         kinds.make_integer_kind(1, 3600, SECONDS),
-        "Time limit for an answer of the web interface.",
+        "The timeout for a response from the web interface.",
         "the manager step",
         "90",
         default=90,
     )
     ssh: int = declare_key(
         kinds.make_integer_kind(1, 600, SECONDS),
-        "Time limit for an answer of another node's sshd.",
+        "The timeout for a response from another node's sshd.",
         "the trust, create and join steps: `ConnectTimeout` of ssh, `-T` of ssh-keyscan",
         "10",
         default=10,
     )
     clock: int = declare_key(
         kinds.make_integer_kind(1, 3600, SECONDS),
-        "Largest difference between the clocks of a joining node and its member.",
+        "The maximum clock difference between a joining node and its member.",
         "the join step",
         "30",
         default=30,
     )
     password: int = declare_key(
         kinds.make_integer_kind(10, 3600, SECONDS),
-        'Time limit for entering the password of the member\'s root, with `join = "api"`.',
+        'The timeout for entering the member\'s root password, with `join = "api"`.',
         "the join step",
         "300",
         default=300,
@@ -199,7 +199,7 @@ class Link(Table):
     )
     number: int | None = declare_key(
         kinds.make_integer_kind(0, 7),
-        "Number of the link; 0 replaces the link over the nodes' own addresses.",
+        "The link number. 0 replaces the default link over the nodes' main addresses.",
         "`--link<number>`",
         "1",
         default=None,
@@ -207,57 +207,59 @@ class Link(Table):
     )
     priority: int | None = declare_key(
         kinds.make_integer_kind(0, 255),
-        "Priority in passive mode: the highest one that works is used.",
+        "The priority in passive mode. The working link with the highest priority is used.",
         "`priority=<n>` of `pvecm create`",
         "20",
         default=None,
-        derived="corosync's",
+        derived="the default of corosync",
     )
 
 
 class Description(Table):
-    """A whole description, as the file states it (nothing derived yet)."""
+    """An entire description as written in the file, without derived values."""
 
     format: int = declare_key(
         kinds.make_integer_kind(1, 1, code="PVE111"), "Version of the description's format.", "the available keys", "1"
     )
-    cluster: Cluster = declare_table(Cluster, "What is the same on every node.", required=True)
-    network: Network = declare_table(Network, "What the nodes' networks have in common.")
-    time: Time = declare_table(Time, "Time service.")
-    ssh: Ssh = declare_table(Ssh, "How root logs in from node to node.")
-    limits: Limits = declare_table(Limits, "Time limits of the node scripts, in seconds.")
+    cluster: Cluster = declare_table(Cluster, "Settings that are the same on every node.", required=True)
+    network: Network = declare_table(Network, "Network settings that all nodes share.")
+    time: Time = declare_table(Time, "Time synchronization.")
+    ssh: Ssh = declare_table(Ssh, "How root logs in from one node to another.")
+    limits: Limits = declare_table(Limits, "Timeouts of the node scripts, in seconds.")
     link: tuple[Link, ...] = declare_table_array(
-        Link, "More cluster links (corosync), in addition to the nodes' own addresses."
+        Link, "Corosync links in addition to the one over the nodes' main addresses."
     )
     node: tuple[Node, ...] = declare_table_array(
         Node, "One table for each node. The first node creates the cluster.", required=True
     )
-    qdevice: Qdevice = declare_table(Qdevice, "The quorum device.")
-    install: Install = declare_table(Install, "What only Proxmox VE's installer asks for: `pvegen answer` tells it.")
-    packages: Packages = declare_table(Packages, "Where packages come from.")
-    web: Web = declare_table(Web, "Who reaches the web interface.")
-    watch: Watch = declare_table(Watch, "Nodes that say when they are no longer as described.")
-    ceph: Ceph = declare_table(Ceph, "Ceph on the nodes themselves; without this table it is left as it is.")
+    qdevice: Qdevice = declare_table(Qdevice, "The QDevice, an external vote for quorum.")
+    install: Install = declare_table(Install, "Settings for the Proxmox VE installer, used by `pvegen answer`.")
+    packages: Packages = declare_table(Packages, "APT repositories.")
+    web: Web = declare_table(Web, "Access rules for the web interface.")
+    watch: Watch = declare_table(
+        Watch, "Drift detection: scheduled checks that report when a node no longer matches the description."
+    )
+    ceph: Ceph = declare_table(Ceph, "Ceph on the cluster's own nodes. Without this table, Ceph is left unchanged.")
     storage: tuple[Storage, ...] = declare_table_array(
-        Storage, "Storages of the whole cluster. The available keys depend on the type."
+        Storage, "Cluster-wide storages. The available keys depend on the type."
     )
     realm: tuple[Realm, ...] = declare_table_array(
-        Realm, "Sources of users and their passwords, in addition to Proxmox VE's own `pam` and `pve`."
+        Realm, "Authentication realms, in addition to the built-in `pam` and `pve`."
     )
-    role: tuple[Role, ...] = declare_table_array(Role, "Your own sets of privileges.")
+    role: tuple[Role, ...] = declare_table_array(Role, "Custom roles.")
     group: tuple[Group, ...] = declare_table_array(Group, "Groups of users with the same permissions.")
     user: tuple[User, ...] = declare_table_array(User, "Users: people and programs that log in.")
-    token: tuple[Token, ...] = declare_table_array(Token, "Keys with which programs use the API.")
-    pool: tuple[Pool, ...] = declare_table_array(
-        Pool, "Groups of guests and storages, to give permissions on them together."
-    )
-    acl: tuple[Acl, ...] = declare_table_array(Acl, "Who may do what, and where.")
-    datacenter: Datacenter = declare_table(Datacenter, "Options of the whole cluster.")
+    token: tuple[Token, ...] = declare_table_array(Token, "API tokens.")
+    pool: tuple[Pool, ...] = declare_table_array(Pool, "Resource pools: guests and storages that share permissions.")
+    acl: tuple[Acl, ...] = declare_table_array(Acl, "Permissions.")
+    datacenter: Datacenter = declare_table(Datacenter, "Datacenter options.")
     backup: tuple[Backup, ...] = declare_table_array(Backup, "Backup jobs.")
-    firewall: Firewall = declare_table(Firewall, "The firewall of all nodes; without this table it is left as it is.")
-    mapping: Any = collection("mapping", "Devices and directories of nodes, for guests.")
-    metrics: Any = collection("metrics", "Where the cluster's measurements go.")
-    notifications: Any = collection("notifications", "Who is told what.")
+    firewall: Firewall = declare_table(
+        Firewall, "The host firewall of all nodes. Without this table, the firewall is left unchanged."
+    )
+    mapping: Any = collection("mapping", "Resource mappings: node devices and directories for guests.")
+    metrics: Any = collection("metrics", "External metric servers.")
+    notifications: Any = collection("notifications", "Notification targets and matchers.")
     ha: Any = collection("ha", "High availability: guests that the cluster keeps running.")
     replication: Any = collection("replication")
     sdn: Any = collection("sdn", "Software-defined networks, for guests.")

@@ -1,4 +1,4 @@
-"""The description's table of the cluster's firewall."""
+"""The [firewall] table."""
 
 from __future__ import annotations
 
@@ -13,11 +13,11 @@ _FILE = "`/etc/pve/firewall/cluster.fw`: "
 
 
 class Firewall(Table):
-    """The nodes' own firewall: it opens the ports that are named here and those that the cluster needs, no others."""
+    """The host firewall of the nodes. It allows only the listed ports and those that the cluster needs."""
 
     management: tuple[Any, ...] = declare_key(
         ListOf(kinds.NETWORK),
-        "Networks that may use ssh, the web interface and consoles.",
+        "The networks that can use SSH, the web interface and consoles.",
         _FILE + "`[IPSET management]`",
         '["10.0.0.0/24"]',
         default=(),
@@ -25,7 +25,7 @@ class Firewall(Table):
     )
     allow: tuple[Any, ...] | None = declare_key(
         ListOf(own.PORT),
-        "More open ports of the nodes, for everybody or for one network.",
+        "Additional open ports on the nodes, for all sources or for one network.",
         _FILE + "`[group pvegen]`",
         '["9100/tcp from 10.0.5.0/24"]',
         default=None,
@@ -34,10 +34,10 @@ class Firewall(Table):
     )
     enable: bool | None = declare_key(
         kinds.BOOLEAN,
-        "Whether the firewall is on.",
+        "Whether the firewall is enabled.",
         _FILE + "`enable`",
         "false",
         default=None,
         unmanaged=True,
-        derived="one that was never on or off is turned on",
+        derived="a firewall that was never configured is enabled",
     )

@@ -1,4 +1,4 @@
-"""The description's tables of what only Proxmox VE's installer asks for: `[install]` and `[node.install]`."""
+"""The [install] and [node.install] tables."""
 
 from __future__ import annotations
 
@@ -13,19 +13,19 @@ _ANSWER = "the answer file: "
 
 
 class Install(Table):
-    """What only Proxmox VE's installer asks for; `pvegen answer` writes the rest from the other tables."""
+    """Settings that only the Proxmox VE installer needs. `pvegen answer` takes the rest from the other tables."""
 
     country: str | None = declare_key(
         own.COUNTRY,
-        "The country where the nodes stand, by its two letters.",
+        "The two-letter code of the country where the nodes are located.",
         _ANSWER + "`country`",
         '"ru"',
         default=None,
-        derived="the installer needs one",
+        derived="required by the installer",
     )
     keyboard: str | None = declare_key(
         own.KEYBOARD,
-        "Keyboard of the nodes' own console.",
+        "The keyboard layout of the nodes' local console.",
         _ANSWER + "`keyboard`",
         '"en-us"',
         default=None,
@@ -33,15 +33,15 @@ class Install(Table):
     )
     mailto: str | None = declare_key(
         own.MAIL,
-        "Who gets root's mail.",
+        "The address that receives root's mail.",
         _ANSWER + "`mailto`",
         '"ops@example.org"',
         default=None,
-        derived="the installer needs one",
+        derived="required by the installer",
     )
     filesystem: str | None = declare_key(
         kinds.make_choice_kind("ext4", "xfs", "zfs", "btrfs"),
-        "File system of the system's disks.",
+        "The file system of the system disks.",
         _ANSWER + "`disk-setup.filesystem`",
         '"zfs"',
         default=None,
@@ -49,7 +49,7 @@ class Install(Table):
     )
     raid: str | None = declare_key(
         kinds.make_choice_kind("raid0", "raid1", "raid10", "raidz-1", "raidz-2", "raidz-3"),
-        "`zfs`, `btrfs`: how the disks work together; `raid1` is a mirror.",
+        "`zfs`, `btrfs`: the RAID level; `raid1` is a mirror.",
         _ANSWER + "`disk-setup.zfs.raid` or `btrfs.raid`",
         '"raid1"',
         default=None,
@@ -57,27 +57,28 @@ class Install(Table):
     )
     disks: tuple[str, ...] = declare_key(
         ListOf(own.DISK),
-        "The disks for the system, **which the installer erases**: by the kernel's names, or each by a property of "
-        "udev that no other disk of the machine has. `lsblk -o NAME,SIZE,MODEL,SERIAL` shows them.",
+        "The system disks, **which the installer erases**. Give either kernel names or, for each disk, a udev "
+        "property that is unique on the machine. `lsblk -o NAME,SIZE,MODEL,SERIAL` lists the disks.",
         _ANSWER + "`disk-setup.disk-list` or `filter`",
         '["ID_SERIAL=Samsung_SSD_870_S5RX01"]',
         default=(),
-        derived="the installer needs one",
+        derived="required by the installer",
     )
     nic_names: tuple[Any, ...] = declare_key(
         ListOf(own.NIC_NAME),
-        "Names for the NICs of one node, by their MAC addresses, which stay whatever is plugged in later. "
-        "All NICs that the description names need one.",
-        _ANSWER + "`network.interface-name-pinning`, from PVE 9.1 on",
+        "Persistent names for one node's NICs, assigned by MAC address. Every NIC that the description refers to "
+        "by name needs an entry.",
+        _ANSWER + "`network.interface-name-pinning`, since Proxmox VE 9.1",
         '["lan0=52:54:00:12:34:56", "lan1=52:54:00:12:34:57"]',
         default=(),
-        derived="the system's own names",
+        derived="the system's default names",
     )
     first_boot: str | None = declare_key(
         kinds.make_choice_kind("before-network", "network-online", "fully-up"),
-        "When the first boot runs a program of yours, which `prepare-iso --on-first-boot FILE` puts on the medium.",
+        "The stage of the first boot at which to run your program, which `prepare-iso --on-first-boot FILE` puts "
+        "on the medium.",
         _ANSWER + "`first-boot`",
         '"fully-up"',
         default=None,
-        derived="no such program",
+        derived="no first-boot program",
     )

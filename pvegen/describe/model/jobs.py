@@ -1,4 +1,4 @@
-"""The description's tables of the cluster's options and its backup jobs."""
+"""The [datacenter] and [[backup]] tables."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from pvegen.pve import datacenter as known
 
 
 class Datacenter(Table):
-    """Options of the whole cluster; what is not stated is left as it is."""
+    """Cluster-wide options. Options that you omit are left unchanged."""
 
     FILE = "`/etc/pve/datacenter.cfg`: "
 
@@ -20,7 +20,7 @@ class Datacenter(Table):
         kinds.make_choice_kind(*known.LANGUAGES), "Language of the web interface.", '"ru"'
     )
     keyboard: str | None = declare_option(
-        kinds.make_choice_kind(*known.KEYBOARDS), "Keyboard of the guests' consoles.", '"en-us"'
+        kinds.make_choice_kind(*known.KEYBOARDS), "The keyboard layout of the guest consoles.", '"en-us"'
     )
     console: str | None = declare_option(
         kinds.make_choice_kind("html5", "xtermjs", "vv"),
@@ -30,7 +30,7 @@ class Datacenter(Table):
     email_from: str | None = declare_option(own.MAIL, "Sender address of the cluster's mail.", '"pve@example.org"')
     http_proxy: str | None = declare_option(
         own.PROXY,
-        "HTTP proxy for downloads. Set one with a password in the web interface.",
+        "The HTTP proxy for downloads. If it needs a password, set it in the web interface instead.",
         '"http://10.0.0.3:3128"',
     )
     mac_prefix: str | None = declare_option(
@@ -38,7 +38,7 @@ class Datacenter(Table):
     )
     max_workers: int | None = declare_option(
         kinds.make_integer_kind(1, 64),
-        "How many guests a node starts, stops or moves at a time.",
+        "How many guests a node starts, stops or migrates in parallel.",
         "4",
     )
     migration_network: Any = declare_option(
@@ -49,10 +49,10 @@ class Datacenter(Table):
     )
     migration_type: str | None = declare_option(
         kinds.make_choice_kind("secure", "insecure"),
-        "Whether migration is encrypted by ssh. `insecure` is faster, for a private network.",
+        "Whether migration traffic is encrypted with SSH. `insecure` is faster, but safe only on a private network.",
         '"insecure"',
         "`migration`: `type`",
-        derived="secure where nothing is set",
+        derived="the Proxmox VE default is secure",
     )
     ha_shutdown_policy: str | None = declare_option(
         kinds.make_choice_kind("freeze", "failover", "conditional", "migrate"),
@@ -68,7 +68,7 @@ class Datacenter(Table):
     )
     next_id_upper: int | None = declare_option(
         kinds.make_integer_kind(100, 999999999),
-        "Upper end of the IDs for new guests; itself not used.",
+        "The upper limit of the IDs for new guests (exclusive).",
         "2000",
         "`next-id`: `upper`",
     )
@@ -81,64 +81,68 @@ class Datacenter(Table):
 
 
 class Backup(Table):
-    """A backup job: all guests, or some, at a time of the day."""
+    """A scheduled backup job for all guests or for a selection of them."""
 
     FILE = "`/etc/pve/jobs.cfg`, before PVE 7.1 `vzdump.cron`: "
 
-    id: str = declare_key(own.JOB_ID, "Its name; before PVE 7.1 jobs have none.", "`vzdump: <id>`", '"nightly"')
-    storage: str = declare_key(own.STORAGE_ID, "Where the backups go.", "`storage`", '"backup"')
-    time: str = declare_key(own.TIME, "Start time, by the nodes' clocks.", "`schedule`", '"21:00"')
+    id: str = declare_key(
+        own.JOB_ID, "The job ID. Before Proxmox VE 7.1, jobs have no ID.", "`vzdump: <id>`", '"nightly"'
+    )
+    storage: str = declare_key(own.STORAGE_ID, "The storage for the backups.", "`storage`", '"backup"')
+    time: str = declare_key(own.TIME, "The start time, in the nodes' local time.", "`schedule`", '"21:00"')
     days: tuple[str, ...] | None = declare_option(
         ListOf(kinds.make_choice_kind(*known.DAYS)),
-        "Days of the week on which it runs; `[]` for every day.",
+        "The days of the week on which the job runs; `[]` means every day.",
         '["sat"]',
         "`schedule`",
         derived="a new job runs every day",
     )
     guests: tuple[int, ...] = declare_option(
         ListOf(kinds.make_integer_kind(100, 999999999)),
-        "IDs of the guests.",
+        "The IDs of the guests to back up.",
         "[100, 101]",
         "`vmid`",
         default=(),
-        derived="a new job is for all guests, or those of `pool`",
+        derived="a new job backs up all guests, or those of `pool`",
     )
     pool: str | None = declare_option(own.GROUP_NAME, "Back up only the guests of this pool.", '"web"')
     exclude: tuple[int, ...] | None = declare_option(
         ListOf(kinds.make_integer_kind(100, 999999999)),
-        "IDs of guests to leave out when all are backed up.",
+        "The IDs of guests to exclude from a job for all guests.",
         "[900]",
     )
     mode: str | None = declare_option(
         kinds.make_choice_kind("snapshot", "suspend", "stop"),
         "Whether the guest keeps running, is suspended, or is stopped during the backup.",
         '"stop"',
-        derived="snapshot for a new job",
+        derived="a new job uses snapshot",
     )
     compress: str | None = declare_option(
         kinds.make_choice_kind("0", "gzip", "lzo", "zstd"),
-        "Compression; a Proxmox Backup Server compresses by itself.",
+        "The compression algorithm. Proxmox Backup Server applies its own compression.",
         '"zstd"',
-        derived="for a new job zstd, or lzo where a node may run PVE before 6.2",
+        derived="a new job uses zstd, or lzo if the target includes versions before 6.2",
     )
-    enabled: bool | None = declare_option(kinds.BOOLEAN, "Whether it runs.", "false", derived="a new job runs")
+    enabled: bool | None = declare_option(
+        kinds.BOOLEAN, "Whether the job is enabled.", "false", derived="a new job is enabled"
+    )
     node: str | None = declare_option(
         kinds.NODE_NAME,
         "Back up only the guests of this node.",
         '"pve1"',
         derived="a new job runs on every node, each for its own guests",
     )
-    mailto: str | None = declare_option(own.MAIL, "Who is told.", '"ops@example.org"')
-    comment: str | None = declare_option(own.TEXT, "What it is for.", '"Every night"')
+    mailto: str | None = declare_option(own.MAIL, "The mail address for notifications.", '"ops@example.org"')
+    comment: str | None = declare_option(own.TEXT, "A comment.", '"Every night"')
     notes_template: str | None = declare_option(
         own.LINE,
-        "What is noted beside each backup; `{{guestname}}` and its like are filled in.",
+        "The template for the notes of each backup. Variables such as `{{guestname}}` are expanded.",
         '"{{guestname}}, {{node}}"',
         "`notes-template`",
     )
-    keep_last: int | None = own.declare_retention_key("backups, the last ones,")
-    keep_hourly: int | None = own.declare_retention_key("backups of different hours")
-    keep_daily: int | None = own.declare_retention_key("backups of different days")
-    keep_weekly: int | None = own.declare_retention_key("backups of different weeks")
-    keep_monthly: int | None = own.declare_retention_key("backups of different months")
-    keep_yearly: int | None = own.declare_retention_key("backups of different years")
+    keep_last: int | None = own.declare_retention_key("most recent")
+    keep_hourly: int | None = own.declare_retention_key("hourly")
+    keep_daily: int | None = own.declare_retention_key("daily")
+    keep_weekly: int | None = own.declare_retention_key("weekly")
+    keep_monthly: int | None = own.declare_retention_key("monthly")
+    keep_yearly: int | None = own.declare_retention_key("yearly")

@@ -1,8 +1,7 @@
-"""Kinds of value that a description can hold: what each accepts, in one place.
+"""The kinds of values that a description can contain.
 
-A kind turns one TOML value into a Python value or says why it cannot. It also
-knows its JSON Schema and how the reference page names it, so that reading,
-`pvegen schema` and `docs/description.md` cannot disagree.
+A kind converts one TOML value to a Python value, or raises InvalidValue. It also holds its JSON Schema and its name in
+the reference, so that the converter, `pvegen schema` and the docs cannot disagree.
 """
 
 from __future__ import annotations
@@ -14,10 +13,7 @@ from typing import Any, NamedTuple
 
 
 class InvalidValue(Exception):
-    """A value is not of its kind.
-
-    code: the mistake's code in the catalogue; facts: what its message needs.
-    """
+    """Raised if a value is not valid for its kind. `code` is the error code, and `facts` has the message values."""
 
     def __init__(self, code: str, **facts: object) -> None:
         super().__init__(code)
@@ -28,22 +24,24 @@ class InvalidValue(Exception):
 class Kind(NamedTuple):
     """One kind of value.
 
-    name: how the reference page calls it; base: "string", "integer", "boolean", or two of them ("boolean or string");
-    parse: base value -> Python value, or Rejected; schema: JSON Schema of it;
-    free: whether it is text for people, in any alphabet; faults: what finds wrong characters where these are others
-    than usual (`characters`).
+    name: its name in the reference.
+    base: its TOML type: "string", "integer", "boolean", or a combination such as "boolean or string".
+    parse: converts a value of the base type, or raises InvalidValue.
+    schema: its JSON Schema.
+    free: whether it is free text in any alphabet, such as a comment.
+    faults: a replacement for the default character check (see `characters`).
     """
 
     name: str
     base: str
     parse: Callable[[Any], Any]
-    schema: dict[str, Any] = {}  # noqa: RUF012 - nobody changes it
+    schema: dict[str, Any] = {}  # noqa: RUF012 - never modified
     free: bool = False
     faults: Callable[[str], list[Any]] | None = None
 
 
 def is_value_of_kind(kind: Kind, value: Any) -> bool:
-    """Whether a value, of the type that a kind has, is one of that kind."""
+    """Return whether a value of the kind's base type is valid for that kind."""
     try:
         kind.parse(value)
     except InvalidValue:
@@ -66,9 +64,9 @@ def make_pattern_kind(
     make: Callable[[re.Match[str]], Any] = lambda found: found[0],
     **facts: object,
 ) -> Kind:
-    """A string kind given by a regular expression; a value that does not fit is mistake `code`, with these facts.
+    """Return a string kind that must match the regular expression `shape`.
 
-    make: what becomes of one that fits.
+    Other values are reported with the error `code` and the given message values. `make` converts a match to the result.
     """
 
     def parse(value: str) -> Any:
@@ -84,7 +82,7 @@ def make_pattern_kind(
 
 
 def make_choice_kind(*words: str) -> Kind:
-    """One of a few words."""
+    """Return a kind that accepts one of the given words."""
 
     def parse(value: str) -> str:
         if value not in words:
@@ -95,7 +93,7 @@ def make_choice_kind(*words: str) -> Kind:
 
 
 def make_integer_kind(low: int, high: int, unit: str = "", code: str = "PVE113") -> Kind:
-    """A whole number from low to high, both allowed."""
+    """Return a kind that accepts integers from `low` to `high`, inclusive."""
 
     def parse(value: int) -> int:
         if not low <= value <= high:
@@ -111,23 +109,22 @@ BOOLEAN = Kind("boolean", "boolean", lambda value: value, {"type": "boolean"})
 # A DNS label, at most 63 characters long (RFC 1035).
 _LABEL = "[A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?"
 
-# pve-node format of PVE's JSONSchema.pm; a cluster name is at most 15 characters long
-# (facts: "Names and limits"), a node name is a DNS label, 63.
+# The pve-node format in PVE::JSONSchema. A cluster name has at most 15 characters, and a node name at most 63.
 CLUSTER_NAME = make_pattern_kind("cluster name", _LABEL, "PVE201", 15)
 NODE_NAME = make_pattern_kind("node name", _LABEL, "PVE202", 63)
-# With a node's name and a dot before it a domain is still at most 253 characters long.
+# The limit leaves room for a node name and a dot within the 253 characters of a DNS name.
 DOMAIN = make_pattern_kind("DNS domain", rf"{_LABEL}(?:\.{_LABEL})*", "PVE203", 189)
 TARGET = make_pattern_kind("target", "[a-z0-9][a-z0-9-]*", "PVE204", 40)
 
-# IFNAMSIZ leaves 15 characters. PVE's own interface ids: letter first, then letters,
-# digits and underscores; a dot or colon only before a VLAN or alias number.
+# IFNAMSIZ allows 15 characters. Proxmox VE requires a letter followed by letters, digits and underscores, and allows a
+# dot only before a VLAN ID.
 _INTERFACE = "[A-Za-z][A-Za-z0-9_]*(?:[.][0-9]+)?"
 BOND = make_pattern_kind("bond name", "bond[0-9]{1,4}", "PVE222", 8)
-# BridgeName of PVE's web interface from 8.2 on; what older ones take is the target's matter (checks.platform).
+# BridgeName in the web interface since Proxmox VE 8.2. checks/target_support.py applies the older rule.
 BRIDGE = make_pattern_kind("bridge name", "[A-Za-z][A-Za-z0-9_]{1,9}", "PVE223", 10)
 VLAN_NAME = make_pattern_kind("VLAN interface name", _INTERFACE, "PVE221", 15)
 VLAN_ID = make_integer_kind(1, 4094, code="PVE224")
-# What a VLAN-aware bridge lets through unless something is stated: PVE's own default.
+# The VLANs that a VLAN-aware bridge allows by default in Proxmox VE.
 ALL_VLANS = "2-4094"
 _ID = "(?:0|[1-9][0-9]{0,3})"
 VLAN_RANGES = make_pattern_kind("VLAN ids", f"{_ID}(?:-{_ID})?(?: {_ID}(?:-{_ID})?)*", "PVE225", 200)
@@ -138,12 +135,12 @@ _MAC = f"{_PAIR}(?:[:-]{_PAIR}){{5}}"
 
 
 def _build_string_schema(*patterns: str) -> dict[str, Any]:
-    """The JSON Schema of a string of one of these shapes."""
+    """Return the JSON Schema of a string that matches one of the patterns."""
     return {"type": "string", "pattern": f"^(?:{'|'.join(patterns)})$"}
 
 
 def _parse_mac_address(value: str) -> str:
-    """A NIC's MAC address in the kernel's spelling; groups of NICs and nobody have addresses too, and are none."""
+    """Return a MAC address in the kernel's notation. Rejects multicast and all-zero addresses."""
     plain = value.lower().replace("-", ":")
     if not re.fullmatch(_MAC, value) or int(plain[:2], 16) & 1 or plain == "00:00:00:00:00:00":
         raise InvalidValue("PVE227", value=value)
@@ -151,7 +148,7 @@ def _parse_mac_address(value: str) -> str:
 
 
 def _parse_nic(value: str) -> str:
-    """An interface's name, or the MAC address of a NIC, which stands for the name that it has on the node."""
+    """Parse an interface name, or a MAC address that the node script resolves to a name."""
     if re.match(f"{_PAIR}[:-]{_PAIR}[:-]", value):
         return _parse_mac_address(value)
     if not re.fullmatch(_INTERFACE, value) or len(value) > 15:
@@ -175,7 +172,7 @@ SSH_PUBLIC_KEY = make_pattern_kind(
     "PVE241",
 )
 
-# Of a certificate as openssl prints it, in capitals as pvecm compares.
+# A certificate fingerprint as openssl prints it, converted to upper case because pvecm compares it that way.
 FINGERPRINT = make_pattern_kind(
     "SHA-256 fingerprint", f"{_PAIR}(?::{_PAIR}){{31}}", "PVE243", make=lambda found: found[0].upper()
 )
@@ -183,7 +180,7 @@ TIMEZONE = make_pattern_kind("time zone", r"[A-Za-z][A-Za-z0-9_+-]*(?:/[A-Za-z0-
 
 
 def _make_address_parser(version: int, prefix: bool) -> Callable[[str], Any]:
-    """Parser of an address of one IP version, with or without a prefix length."""
+    """Return a parser for addresses of one IP version. `prefix` says whether they must have a prefix length."""
 
     def parse(value: str) -> Any:
         has_prefix = "/" in value
@@ -214,7 +211,7 @@ def _make_address_parser(version: int, prefix: bool) -> Callable[[str], Any]:
 
 
 def _parse_address_with_netmask(value: str) -> ipaddress.IPv4Interface | None:
-    """What is meant by an address with a netmask, or with its prefix's length apart from it; None where none is."""
+    """Parse an IPv4 address followed by a netmask or a detached prefix length. Return None if that fails."""
     found = re.fullmatch(r"([0-9.]+)(?:\s*[/,;]\s*|\s+(?:(?:net)?mask\s+)?)/?([0-9.]+)", value)
     try:
         return ipaddress.IPv4Interface(f"{found[1]}/{found[2]}") if found else None
@@ -230,19 +227,19 @@ def _is_address(value: str, version: int) -> bool:
 
 
 def _reject_scope_id(value: str) -> None:
-    """ValueError if an address has a scope id: ipaddress takes any text at all for one, blanks included."""
+    """Raise ValueError if an address has a scope ID. The ipaddress module would accept any text there."""
     if "%" in value:
         raise ValueError
 
 
 def _require_prefix_length(value: str) -> None:
-    """ValueError if a network's size is given otherwise than by its prefix's length: by a netmask, or not at all."""
+    """Raise ValueError unless the value ends with a slash and a prefix length."""
     if not re.fullmatch(".*/[0-9]{1,3}", value):
         raise ValueError
 
 
 def _parse_ip_value(value: str, code: str, make: Callable[[str], Any] = ipaddress.ip_address) -> Any:
-    """An address of either IP version, or what else is made of the text; mistake `code` where it is none."""
+    """Parse an IPv4 or IPv6 value with `make`. Raises InvalidValue with the error `code` if it is invalid."""
     try:
         _reject_scope_id(value)
         return make(value)
@@ -251,14 +248,14 @@ def _parse_ip_value(value: str, code: str, make: Callable[[str], Any] = ipaddres
 
 
 def _parse_network(value: str) -> Any:
-    """A network in CIDR form whose host bits are zero."""
+    """Parse a network in CIDR notation whose host bits are zero."""
     if not re.fullmatch(".*/[0-9]{1,3}", value) and (meant := _parse_address_with_netmask(value)):
         raise InvalidValue("PVE219", value=value, right=meant.network)
     _parse_ip_value(value, "PVE214", _require_prefix_length)
     return _parse_ip_value(value, "PVE214", ipaddress.ip_network)
 
 
-# What an editor can tell of an address: more is let through than parse takes, and nothing less.
+# Address patterns for the JSON Schema. They accept everything that the parsers accept, and some more.
 _OCTET = "(?:25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])"
 _V4 = rf"{_OCTET}(?:\.{_OCTET}){{3}}"
 _V6 = rf"[0-9A-Fa-f:]*:[0-9A-Fa-f:]*(?::{_V4})?"
@@ -276,29 +273,29 @@ IPV4 = Kind("IPv4 address", "string", _make_address_parser(4, prefix=False), _bu
 IPV6 = Kind("IPv6 address", "string", _make_address_parser(6, prefix=False), _build_string_schema(_V6))
 
 
-# A network may also be written with a netmask, or bare where it is one address.
+# The schema also lets a netmask or a bare address through, so that the parser can give a precise error.
 NETWORK = Kind("network/prefix", "string", _parse_network, _build_string_schema(rf"{_V4}(?:/.*)?", rf"{_V6}(?:/.*)?"))
 
 
 def _parse_next_hop(value: str) -> Any:
-    """A router's address, or an interface's name."""
+    """Parse a router address or an interface name."""
     if re.fullmatch(_INTERFACE, value) and len(value) <= 15:
         return value
     return _parse_ip_value(value, "PVE231")
 
 
 def _parse_cidr_address(value: str) -> Any:
-    """An address of either family with its prefix."""
+    """Parse an IPv4 or IPv6 address with its prefix length."""
     return _make_address_parser(6 if ":" in value else 4, prefix=True)(value)
 
 
 def is_numeric_label(label: str) -> bool:
-    """Whether a name's label is a number to what reads addresses (inet_aton(3)): 10, 0x10."""
+    """Return whether inet_aton(3) would read a DNS label as a number, as it does 10 and 0x10."""
     return re.fullmatch("[0-9]+|0[xX][0-9A-Fa-f]*", label) is not None
 
 
 def _parse_server(value: str) -> str:
-    """A host name or an address, as one word; what ends in a number can only be an address."""
+    """Parse a host name or an IP address. A value that ends in a number must be an address."""
     named = re.fullmatch(rf"{_LABEL}(?:\.{_LABEL})*", value) and len(value) <= 253
     if named and not is_numeric_label(value.split(".")[-1]):
         return value
@@ -310,7 +307,7 @@ CIDR = Kind(
 )
 ROUTER = Kind("IP address or interface name", "string", _parse_next_hop, _build_string_schema(_V4, _V6, _INTERFACE))
 IP = Kind("IP address", "string", lambda value: _parse_ip_value(value, "PVE215"), _build_string_schema(_V4, _V6))
-# A host name: what ends in a number is read as an address.
+# A host name must not end in a number, because it would be read as an address.
 _NO_NUMBER_LAST = rf"(?:{_LABEL}\.)*(?!(?:[0-9]+|0[xX][0-9A-Fa-f]*)$){_LABEL}"
 SERVER = Kind("host name or IP address", "string", _parse_server, _build_string_schema(_NO_NUMBER_LAST, _V4, _V6))
 

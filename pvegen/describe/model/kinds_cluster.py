@@ -1,4 +1,4 @@
-"""Kinds of value that the tables of the whole cluster hold: storages, people, jobs, rules."""
+"""The value kinds of cluster-wide settings, such as storages, users, backup jobs and firewall rules."""
 
 from __future__ import annotations
 
@@ -22,28 +22,28 @@ from pvegen.pve.access import PATHS, PRIVILEGES
 
 _ID = "[A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]"
 
-# pve-storage-id of PVE::JSONSchema: two characters at least.
+# pve-storage-id in PVE::JSONSchema: at least two characters.
 STORAGE_ID = make_pattern_kind("storage id", _ID, "PVE600", 100)
-# What PVE::Storage::DirPlugin takes for a path, whose slashes at the end it cuts.
+# The paths that PVE::Storage::DirPlugin accepts, without the trailing slashes that it would strip.
 STORAGE_PATH = make_pattern_kind("absolute path", r"(?:/(?!\.{1,2}(?:/|$))[A-Za-z0-9_.@-]+)+", "PVE601", 200)
-# Names of volume groups, pools, shares, accounts: one word that no program reads anything into.
+# Names of pools, accounts and similar: one word without characters that are special to any program.
 WORD = make_pattern_kind("word", "[A-Za-z0-9_/][A-Za-z0-9_./:@!+%=,-]*", "PVE602", 200)
 # PVE::Storage::Plugin, parse_lvm_name; pve_verify_configid of PVE::JSONSchema: two characters at least.
 LVM_NAME = make_pattern_kind(
     "name of a volume group or thin pool", "[A-Za-z0-9][A-Za-z0-9_.-]*[A-Za-z0-9]", "PVE614", 127
 )
-CONFIG_ID = make_pattern_kind("Proxmox VE's id", "[A-Za-z][A-Za-z0-9_-]+", "PVE615", 50)
-# Windows ends the names of hidden shares with a dollar sign.
+CONFIG_ID = make_pattern_kind("Proxmox VE ID", "[A-Za-z][A-Za-z0-9_-]+", "PVE615", 50)
+# The names of hidden Windows shares end with a dollar sign.
 SHARE = make_pattern_kind("share", "[A-Za-z0-9_/][A-Za-z0-9_./:@!+%=,$-]*", "PVE602", 200)._replace(
     faults=find_free_text_faults
 )
-# What PVE takes as the id of a job from 7.1 on is checked with the target (is_job_id); before, it has none.
-JOB_ID = make_pattern_kind("id of a job", "[A-Za-z0-9][A-Za-z0-9_.-]+", "PVE615", 100)
+# Jobs have no ID before 7.1, so the stricter rule of later versions is a target check (is_job_id).
+JOB_ID = make_pattern_kind("job ID", "[A-Za-z0-9][A-Za-z0-9_.-]+", "PVE615", 100)
 _OPTIONS = make_pattern_kind("mount options", "[A-Za-z0-9_][A-Za-z0-9_=.,:/+-]*", "PVE602", 400)
 
 
 def _parse_mount_options(value: str) -> str:
-    """Mount options; those of a CIFS share could hold a password."""
+    """Parse mount options, rejecting a CIFS password in them."""
     if re.search("(?:^|,)pass(?:word)?2?=", value):
         raise InvalidValue("PVE134", value="")
     return str(_OPTIONS.parse(value))
@@ -53,7 +53,7 @@ MOUNT_OPTIONS = Kind("mount options", "string", _parse_mount_options, _OPTIONS.s
 
 
 def _parse_mountpoint(value: bool | str) -> Any:
-    """Whether a storage's own path has to be mounted, or what else has to be."""
+    """Parse is_mountpoint, which is either a boolean or the path that must be mounted."""
     return value if isinstance(value, bool) else STORAGE_PATH.parse(value)
 
 
@@ -69,7 +69,7 @@ MOUNTPOINT = Kind(
 
 
 def _parse_portal(value: str) -> str:
-    """A server, with its port where that is not the usual one: 10.0.0.9:3261, [fd00::9]:3261."""
+    """Parse a server with an optional port, such as 10.0.0.9:3261 or [fd00::9]:3261."""
     host, port = value, ""
     if value.startswith("["):
         host, _, port = value[1:].partition("]")
@@ -85,7 +85,7 @@ def _parse_portal(value: str) -> str:
 
 
 def split_host_and_port(portal: str, usual: int) -> tuple[str, int]:
-    """Both of a portal; the usual port where it has none."""
+    """Return the host and port of a portal. `usual` is the port to use if it has none."""
     if portal.startswith("["):
         host, _, port = portal[1:].partition("]:")
         return host.rstrip("]"), int(port or usual)
@@ -94,9 +94,9 @@ def split_host_and_port(portal: str, usual: int) -> tuple[str, int]:
 
 
 _NO_BLANK: dict[str, Any] = {"type": "string", "pattern": "^[^ ]+$"}
-PORTAL = Kind("host name or IP address, with a port after a colon or without", "string", _parse_portal, _NO_BLANK)
+PORTAL = Kind("host name or IP address, with an optional :port", "string", _parse_portal, _NO_BLANK)
 
-# ------------------------------------------------------------ people and rights
+# ------------------------------------------------------------ users and permissions
 
 _NAME = "[A-Za-z0-9._-]+"
 _REALM = "[A-Za-z][A-Za-z0-9._-]+"
@@ -104,31 +104,29 @@ _REALM = "[A-Za-z][A-Za-z0-9._-]+"
 REALM_NAME = make_pattern_kind("realm", _REALM, "PVE620", 32)
 GROUP_NAME = make_pattern_kind("name of a group or a role", _NAME, "PVE621", 100)
 # verify_poolname: up to three levels.
-POOL_NAME = make_pattern_kind("name of a pool, as web or web/shop", f"{_NAME}(?:/{_NAME}){{0,2}}", "PVE621", 100)
-# Of the realm and the name together 64 characters are taken, none of them a blank, ":" or "/".
-# Other letters than those of Latin 1 PVE writes in one way and reads in another (write_user_config).
+POOL_NAME = make_pattern_kind("pool name, such as web or web/shop", f"{_NAME}(?:/{_NAME}){{0,2}}", "PVE621", 100)
+# A user name has at most 64 characters including the realm, and no spaces, ":" or "/". Proxmox VE writes letters
+# outside Latin-1 in one encoding and reads them in another (write_user_config).
 _LOGIN = "[A-Za-z0-9._+À-ÖØ-öø-ÿ-][A-Za-z0-9._+@À-ÖØ-öø-ÿ-]*"
-USER_NAME = make_pattern_kind("user with the realm, as ivan@corp", f"{_LOGIN}@{_REALM}", "PVE622", 64)._replace(
+USER_NAME = make_pattern_kind("user name with realm, such as ivan@corp", f"{_LOGIN}@{_REALM}", "PVE622", 64)._replace(
     faults=find_latin1_text_faults
 )
 # pve-tokenid: two characters at least.
 TOKEN_NAME = make_pattern_kind("name of a token", "[A-Za-z][A-Za-z0-9._-]+", "PVE623", 64)
 TOKEN_ID = make_pattern_kind(
-    "token with its user, as monitor@pve!prometheus",
+    "token with its user, such as monitor@pve!prometheus",
     f"{_LOGIN}@{_REALM}![A-Za-z][A-Za-z0-9._-]+",
     "PVE623",
     129,
 )._replace(faults=find_latin1_text_faults)
-RIGHTS_PATH = make_pattern_kind("path that rights can be given on", "|".join(PATHS), "PVE624", 200)
+RIGHTS_PATH = make_pattern_kind("permission path", "|".join(PATHS), "PVE624", 200)
 PRIVILEGE = make_choice_kind(*sorted(PRIVILEGES))
 MAIL = make_pattern_kind("mail address", r"[A-Za-z0-9._%+-]+@[A-Za-z0-9.-]+", "PVE602", 254)
-# What other programs read may have blanks and commas; what people read may have any letters.
+# Values for other programs can contain spaces and commas. Human-readable text can use any alphabet.
 _FREE: dict[str, Any] = {"type": "string", "minLength": 1}
-LINE = make_pattern_kind("text of letters, digits and signs", "[ -~]+", "PVE602", 1000)
-# Names and filters of a directory, in any alphabet and with backslashes: cn=Doe\\, Jane
-DIRECTORY = make_pattern_kind("name or filter of a directory", ".+", "PVE602", 1000)._replace(
-    faults=find_free_text_faults
-)
+LINE = make_pattern_kind("printable ASCII text", "[ -~]+", "PVE602", 1000)
+# LDAP names and filters can use any alphabet and backslashes, as in cn=Doe\\, Jane.
+DIRECTORY = make_pattern_kind("LDAP name or filter", ".+", "PVE602", 1000)._replace(faults=find_free_text_faults)
 # user_attr of PVE::Auth::LDAP.
 ATTRIBUTE = make_pattern_kind("name of an attribute", "[A-Za-z0-9._;-]{2,}", "PVE602", 256)
 TEXT = Kind("text, in any alphabet", "string", lambda value: value, _FREE, free=True)
@@ -138,12 +136,12 @@ _MOMENT = "[0-9]{4}-[0-9]{2}-[0-9]{2}(?:T[0-9]{2}:[0-9]{2}:[0-9]{2}Z)?"
 
 
 def parse_epoch_seconds(moment: str) -> int:
-    """A day or a moment in UTC as seconds since 1970; ValueError for none."""
+    """Convert a date or UTC timestamp to seconds since 1970. Raises ValueError if it is invalid."""
     return int(datetime.fromisoformat(moment.removesuffix("Z")).replace(tzinfo=UTC).timestamp())
 
 
 def _parse_timestamp(value: str) -> str:
-    """A day, or a moment to the second."""
+    """Validate a date or a UTC timestamp after 1970, and return it unchanged."""
     try:
         if re.fullmatch(_MOMENT, value) and parse_epoch_seconds(value) > 0:
             return value
@@ -153,7 +151,7 @@ def _parse_timestamp(value: str) -> str:
 
 
 MOMENT = Kind(
-    "day, as 2027-01-31, or moment in UTC, as 2027-01-31T18:00:00Z",
+    "date, such as 2027-01-31, or UTC timestamp, such as 2027-01-31T18:00:00Z",
     "string",
     _parse_timestamp,
     {"type": "string", "pattern": f"^{_MOMENT}$"},
@@ -163,30 +161,32 @@ MOMENT = Kind(
 
 
 def _make_formatted_string_kind(name: str, shape: str) -> Kind:
-    """A string of a form that its name shows by an example."""
+    """Return a string kind whose error message shows `name` as the expected format."""
     return make_pattern_kind(name, shape, "PVE670", form=name)
 
 
 _NUMBER = "[1-9][0-9]{2,8}"
-GUEST = _make_formatted_string_kind("guest with its kind, as vm:100", f"(?:vm|ct):{_NUMBER}")
-REPLICATION = _make_formatted_string_kind("number of a guest and of a job, as 100-0", f"{_NUMBER}-[0-9]{{1,9}}")
-SHORT = _make_formatted_string_kind("two to eight letters and digits, a letter first", "[a-z][a-z0-9]{1,7}")
-NODE_PRIORITY = _make_formatted_string_kind("node, or with a priority, as pve1:2", "[A-Za-z0-9-]{1,63}(?::[0-9]{1,4})?")
+GUEST = _make_formatted_string_kind("guest type and ID, such as vm:100", f"(?:vm|ct):{_NUMBER}")
+REPLICATION = _make_formatted_string_kind("guest ID and job number, such as 100-0", f"{_NUMBER}-[0-9]{{1,9}}")
+SHORT = _make_formatted_string_kind(
+    "2 to 8 lower-case letters and digits, starting with a letter", "[a-z][a-z0-9]{1,7}"
+)
+NODE_PRIORITY = _make_formatted_string_kind(
+    "node name with an optional priority, such as pve1:2", "[A-Za-z0-9-]{1,63}(?::[0-9]{1,4})?"
+)
 
 # ------------------------------------------------------------ options and jobs
 
-TIME = make_pattern_kind("time of the day, as 21:00", "(?:[01][0-9]|2[0-3]):[0-5][0-9]", "PVE660", 5)
-# pve_verify_mac_prefix of PVE::DataCenterConfig: the first byte is even, for one NIC and no group of them.
-MAC_PREFIX = make_pattern_kind(
-    "beginning of a MAC address", "[0-9A-Fa-f][02468ACEace](?::[0-9A-Fa-f]{2}){0,2}:?", "PVE661", 9
-)
-# With a name and a password in it, it would be a secret in a description.
-PROXY = make_pattern_kind("http address of a proxy", "http://[A-Za-z0-9.:-]+/?", "PVE662", 200)
+TIME = make_pattern_kind("time of day, such as 21:00", "(?:[01][0-9]|2[0-3]):[0-5][0-9]", "PVE660", 5)
+# pve_verify_mac_prefix in PVE::DataCenterConfig: the first byte must be even (unicast).
+MAC_PREFIX = make_pattern_kind("MAC address prefix", "[0-9A-Fa-f][02468ACEace](?::[0-9A-Fa-f]{2}){0,2}:?", "PVE661", 9)
+# Credentials are not allowed, because a description must not contain secrets.
+PROXY = make_pattern_kind("HTTP proxy URL", "http://[A-Za-z0-9.:-]+/?", "PVE662", 200)
 
 
 def declare_retention_key(what: str) -> Any:
-    """Declare one of the keys that say which backups are kept."""
-    doc = f"How many {what} are kept of each guest; where only 0 is stated, all backups are."
+    """Declare one of the keep_* keys. `what` is the adjective for its backups, such as "daily"."""
+    doc = f"The number of {what} backups to keep for each guest. If every count is 0, all backups are kept."
     return declare_option(make_integer_kind(0, 10000), doc, "7", "`prune-backups`; before PVE 6.3 `maxfiles`")
 
 
@@ -197,7 +197,7 @@ _PORT = re.compile("([0-9]{1,5})(?::([0-9]{1,5}))?/(tcp|udp)(?: from ([^ ]+))?")
 
 @dataclass(frozen=True)
 class Port:
-    """Ports that are let in: first and last, the protocol, the network that they are let in from (None for all)."""
+    """An allowed port range: its first and last port, its protocol, and the source network (None for any)."""
 
     first: int
     last: int
@@ -220,7 +220,7 @@ def _parse_port_rule(value: str) -> Port:
 
 
 PORT = Kind(
-    "port, as 9100/tcp, 6800:7300/tcp or 9100/tcp from 10.0.5.0/24",
+    "port, such as 9100/tcp, 6800:7300/tcp or 9100/tcp from 10.0.5.0/24",
     "string",
     _parse_port_rule,
     {
@@ -231,33 +231,33 @@ PORT = Kind(
 
 # ------------------------------------------------------------ Ceph
 
-# The kernel's own names may change places at each boot.
+# Kernel names such as /dev/sdb can change at every boot.
 CEPH_DISK = make_pattern_kind(
-    "disk by a lasting name", "/dev/disk/by-(?:id|path)/(?!\\.{1,2}$)[A-Za-z0-9][A-Za-z0-9_.:+@=-]*", "PVE840", 250
+    "persistent disk path", "/dev/disk/by-(?:id|path)/(?!\\.{1,2}$)[A-Za-z0-9][A-Za-z0-9_.:+@=-]*", "PVE840", 250
 )
-CEPH_POOL = make_pattern_kind("name of a pool of Ceph", "[A-Za-z0-9][A-Za-z0-9_.-]*", "PVE602", 100)
+CEPH_POOL = make_pattern_kind("Ceph pool name", "[A-Za-z0-9][A-Za-z0-9_.-]*", "PVE602", 100)
 
-# ------------------------------------------------------------ the watch
+# ------------------------------------------------------------ drift detection
 
 _DAY = "(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)"
-# What systemd.time(7) takes, and people write: the rest of its words would be read by nobody but systemd.
+# The commonly used subset of the calendar syntax in systemd.time(7).
 CALENDAR = make_pattern_kind(
-    'time in systemd\'s words, as "daily" or "Sun 03:00"',
+    'schedule, such as "daily" or "Sun 03:00"',
     f"hourly|daily|weekly|(?:{_DAY} )?(?:[01][0-9]|2[0-3]):[0-5][0-9]",
     "PVE850",
     20,
 )
 
-# ------------------------------------------------------------ sources of packages
+# ------------------------------------------------------------ APT repositories
 
 _MIRROR = r"(?:https?://[A-Za-z0-9.-]+(?::[0-9]{1,5})?|file://)(?:/(?!\.{1,2}(?:/|$))[A-Za-z0-9_.:+~-]+)*/?"
 _COMPONENT = "[a-z][a-z0-9-]*"
-CEPH_RELEASE = make_pattern_kind("release of Ceph, as squid", "[a-z]{3,20}", "PVE820", 20)
+CEPH_RELEASE = make_pattern_kind("Ceph release, such as squid", "[a-z]{3,20}", "PVE820", 20)
 
 
 @dataclass(frozen=True)
 class PackageRepository:
-    """Where packages are: Proxmox's own server ("enterprise", "no-subscription"), or an address with its component."""
+    """An APT repository: "enterprise", "no-subscription", or a URL with an optional component."""
 
     at: str
     component: str = ""
@@ -284,7 +284,7 @@ def _parse_repository(value: str) -> PackageRepository:
 
 
 MIRROR = Kind(
-    "address of a mirror, or of a mounted medium",
+    "URL of a mirror or a mounted medium",
     "string",
     _parse_mirror_url,
     {
@@ -293,7 +293,7 @@ MIRROR = Kind(
     },
 )
 SOURCE = Kind(
-    '"enterprise", "no-subscription", or the address of a mirror or a mounted medium',
+    '"enterprise", "no-subscription", or the URL of a mirror or a mounted medium',
     "string",
     _parse_repository,
     {"type": "string", "pattern": f"^(?:enterprise|no-subscription|{_MIRROR}(?: {_COMPONENT})?)$"},

@@ -1,4 +1,4 @@
-"""Kinds of value that only Proxmox VE's installer asks for; it refuses an answer with any other."""
+"""The value kinds of installer settings. They accept only values that the Proxmox VE installer accepts."""
 
 from __future__ import annotations
 
@@ -24,25 +24,25 @@ KEYBOARDS = (
     "mk", "nl", "no", "pl", "pt", "pt-br", "se", "si", "tr",
 )  # fmt: skip
 
-# email_validate of proxmox-installer-common, without the signs that no description may have.
+# email_validate in proxmox-installer-common, minus the characters that no description can contain.
 _PART = "[A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?"
 _MAIL = rf"[A-Za-z0-9._%+-]+@{_PART}(?:\.{_PART})*"
 _PLACEHOLDER = "mail@example.invalid"
 
-# Properties of udev that one disk of a machine has, and no other. A value without the signs of a pattern is exact.
+# The udev properties that are unique for each disk of a machine. A value without wildcards matches exactly.
 DISK_PROPERTIES = ("ID_SERIAL", "ID_SERIAL_SHORT", "ID_WWN_WITH_EXTENSION", "ID_PATH")
 _DISK = (
     r"(?:sd|vd|hd|xvd)[a-z]{1,3}|nvme\d{1,3}n\d{1,3}|mmcblk\d{1,2}"
     rf"|(?:{'|'.join(DISK_PROPERTIES)})=[A-Za-z0-9_.:+@/#-]+"
 )
 
-# NetworkInterfacePinningOptions::verify of proxmox-installer-common; all other NICs are nic0 and so on by themselves.
+# NetworkInterfacePinningOptions::verify in proxmox-installer-common. Unnamed NICs become nic0, nic1 and so on.
 _NIC_NAME = f"((?!nic[0-9])[A-Za-z][A-Za-z0-9_]{{1,14}})=({MAC.schema['pattern'].strip('^$')})"
 
 
 @dataclass(frozen=True)
 class NicName:
-    """The name that the NIC with a MAC address gets."""
+    """The name to assign to the NIC with a given MAC address."""
 
     name: str
     mac: str
@@ -52,7 +52,7 @@ class NicName:
 
 
 def _make_installer_choice_kind(name: str, words: tuple[str, ...], code: str, example: str) -> Kind:
-    """One of some words, in whatever letters, with a mistake of its own."""
+    """Return a kind that accepts one of `words` in any case, and reports other values with the error `code`."""
 
     def parse(value: str) -> str:
         if value.lower() not in words:
@@ -62,14 +62,14 @@ def _make_installer_choice_kind(name: str, words: tuple[str, ...], code: str, ex
     return Kind(name, "string", parse, {"type": "string", "pattern": f"^(?:{example})$"})
 
 
-COUNTRY = _make_installer_choice_kind("country, as ru", COUNTRIES, "PVE801", "[A-Za-z]{2}")
+COUNTRY = _make_installer_choice_kind("country code, such as ru", COUNTRIES, "PVE801", "[A-Za-z]{2}")
 KEYBOARD = _make_installer_choice_kind(
     "one of " + ", ".join(f'"{one}"' for one in KEYBOARDS), KEYBOARDS, "PVE802", "[A-Za-z]{2}(?:-[A-Za-z]{2})?"
 )
 MAIL = make_pattern_kind("mail address", rf"(?!{_PLACEHOLDER}$)(?:{_MAIL})", "PVE803")
-DISK = make_pattern_kind("disk, as sda or ID_SERIAL=QEMU_HARDDISK_1", _DISK, "PVE804", properties=DISK_PROPERTIES)
+DISK = make_pattern_kind("disk, such as sda or ID_SERIAL=QEMU_HARDDISK_1", _DISK, "PVE804", properties=DISK_PROPERTIES)
 NIC_NAME = make_pattern_kind(
-    "name=MAC address, as lan0=52:54:00:12:34:56",
+    "name=MAC address, such as lan0=52:54:00:12:34:56",
     _NIC_NAME,
     "PVE805",
     make=lambda found: NicName(found[1], str(MAC.parse(found[2]))),

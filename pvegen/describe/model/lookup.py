@@ -1,4 +1,4 @@
-"""The tables of the model by their headers, and what can be looked up in them."""
+"""Looks up the model's tables and keys by header or by name."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ from pvegen.describe.model.kinds import ListOf
 from pvegen.diagnostic import GlossaryTerm
 
 SEVERAL = frozenset(name for name, key in Description.KEYS.items() if key.many)
-"""The tables that may stand several times, at the top of the file."""
+"""The top-level tables that can be repeated."""
 
 
 @cache
 def list_tables() -> tuple[tuple[str, type[Table], str], ...]:
-    """Every table in order, each followed by those inside it: header, class, what it is."""
+    """Return the header, class and reference text of every table, each followed by its nested tables."""
     found = []
-    todo: list[tuple[str, str, type[Table], str]] = [("", "", Description, "Above the first header.")]
+    todo: list[tuple[str, str, type[Table], str]] = [("", "", Description, "Keys above the first table header.")]
     while todo:
         header, name, kind, doc = todo.pop(0)
         found.append((header, kind, doc))
@@ -32,19 +32,19 @@ def list_tables() -> tuple[tuple[str, type[Table], str], ...]:
 
 
 def find_tables_with_key(key: str) -> list[tuple[str, Key]]:
-    """The tables that have a key of this name, by their headers (a word of the catalogue for the top of the file)."""
+    """Return the header and declaration of each table that has this key. The top level is a GlossaryTerm."""
     found = [(header or GlossaryTerm("top"), kind.KEYS[key]) for header, kind, _ in list_tables() if key in kind.KEYS]
     return sorted(found, key=lambda home: home[0].count("."))
 
 
 def collect_key_types(name: str) -> set[str]:
-    """What TOML calls the types that keys of a name take, whichever table they are in."""
+    """Return the TOML type names that keys with this name accept in any table."""
     kinds = [key.kind for _, key in find_tables_with_key(name)]
     return {"table" if isinstance(k, type) else "array" if isinstance(k, ListOf) else k.base for k in kinds}
 
 
 def render_required_keys(kind: type[Table]) -> list[str]:
-    """The lines that state a table's required keys, by their examples."""
+    """Return example lines for the required keys of a table."""
     return [
         f"{name} = {key.example}"
         for name, key in kind.KEYS.items()
@@ -53,5 +53,5 @@ def render_required_keys(kind: type[Table]) -> list[str]:
 
 
 def format_table_name(path: Path) -> str:
-    """What a table is called in its header, such as "node.bond"; "" for the top of the file."""
+    """Return the name that a table has in its header, such as "node.bond", or "" for the top level."""
     return ".".join(part for part in path if isinstance(part, str))

@@ -1,4 +1,4 @@
-"""The tables of a network: what every node has in common, and each kind of interface."""
+"""The [network] table and the tables for interfaces and routes."""
 
 from __future__ import annotations
 
@@ -9,26 +9,26 @@ from pvegen.describe.model import kinds
 from pvegen.describe.model.declarations import Table, declare_key, declare_table_array
 from pvegen.describe.model.kinds import ListOf
 
-# Where the values land, for the keys that several tables have.
+# Reference texts that several tables share: the files and options in which their values end up.
 ETCNET_OPTIONS = "etcnet: `/etc/net/ifaces/<interface>/options`"
 ETCNET_ADDRESS = "etcnet: `ipv4address` of the interface; ifupdown2: `address` in `/etc/network/interfaces`"
 ETCNET_ADDRESS6 = "etcnet: `ipv6address` of the interface; ifupdown2: `iface ... inet6`, `address`"
 ETCNET_ROUTE = "etcnet: `ipv4route` of the interface; ifupdown2: `gateway` in `/etc/network/interfaces`"
 ETCNET_ROUTE6 = "etcnet: `ipv6route` of the interface; ifupdown2: `gateway` of the `inet6` stanza"
 ETCNET_MORE = (
-    "etcnet: `ipv4address` or `ipv6address` of the interface; ifupdown2: `post-up ip address replace ...`, for the web "
-    "interface keeps one `address` alone"
+    "etcnet: `ipv4address` or `ipv6address` of the interface; ifupdown2: `post-up ip address replace ...`, "
+    "because the web interface keeps only one `address`"
 )
 MTU = "etcnet: `mtu` in `iplink` of the interface; ifupdown2: `mtu` in `/etc/network/interfaces`"
 PORTS = "etcnet: `HOST` in `options` of the bridge; ifupdown2: `bridge-ports`"
-OWN_MTU = "the system's; 1500 where its port or parent has more for the sake of another"
+OWN_MTU = "the system default, or 1500 if another interface raises the MTU of its port or parent"
 
 
 def declare_extra_addresses_key(where: str) -> Any:
-    """The key for what an interface has beside its one address of each family; where: the interface, in words."""
+    """Declare the key for an interface's additional addresses. `where` names the interface in the reference text."""
     return declare_key(
         ListOf(kinds.CIDR),
-        f"More addresses of the node {where}, IPv4 or IPv6. Cluster links do not use them.",
+        f"Additional IPv4 or IPv6 addresses of the node {where}. Corosync links do not use them.",
         ETCNET_MORE,
         '["10.0.0.9/24", "fd00::9/64"]',
         default=(),
@@ -47,22 +47,22 @@ class Route(Table):
     )
     via: Any = declare_key(
         kinds.ROUTER,
-        "The address of the router; or an interface, if the destination is reached on it without a router.",
+        "The router's address, or an interface name if the destination is directly on that link.",
         "`via` or `dev` of `ip route`",
         '"10.0.0.2"',
     )
     metric: int | None = declare_key(
         kinds.make_integer_kind(1, 4294967295),
-        "Of several routes to one network the one with the lowest metric is used.",
+        "The route metric. Among routes to the same network, the one with the lowest metric is used.",
         "`metric` of `ip route`",
         "100",
         default=None,
-        derived="the kernel's: 0 for IPv4, 1024 for IPv6",
+        derived="the kernel default: 0 for IPv4, 1024 for IPv6",
     )
 
 
 class Bond(Table):
-    """Several NICs as one."""
+    """A bond, which combines several NICs into one interface."""
 
     name: str = declare_key(kinds.BOND, "Name of the bond.", ETCNET_OPTIONS + "; ifupdown2: `iface <name>`", '"bond0"')
     nics: tuple[str, ...] = declare_key(
@@ -83,11 +83,11 @@ class Bond(Table):
     )
     primary: str | None = declare_key(
         kinds.NIC,
-        'The NIC that is used as long as its link is up, for the mode "active-backup".',
+        'The preferred NIC in "active-backup" mode, used whenever its link is up.',
         "etcnet: `BONDOPTIONS`; ifupdown2: `bond-primary`",
         '"eth0"',
         default=None,
-        derived="the NIC in use stays in use until its link is lost",
+        derived="the active NIC stays active until its link goes down",
     )
     miimon: int | None = declare_key(
         kinds.make_integer_kind(10, 10000, "milliseconds"),
@@ -111,7 +111,7 @@ class Bond(Table):
         MTU,
         "9000",
         default=None,
-        derived="the largest MTU of what stands on it, if any is stated",
+        derived="the largest MTU set on the interfaces on top of it",
     )
 
 
@@ -124,7 +124,7 @@ class Vlan(Table):
         "etcnet: `HOST` in `options`; ifupdown2: `vlan-raw-device`",
         '"bond0"',
     )
-    id: int = declare_key(kinds.VLAN_ID, "VLAN id.", "etcnet: `VID` in `options`; ifupdown2: `vlan-id`", "10")
+    id: int = declare_key(kinds.VLAN_ID, "The VLAN ID.", "etcnet: `VID` in `options`; ifupdown2: `vlan-id`", "10")
     name: str | None = declare_key(
         kinds.VLAN_NAME,
         "Name of the interface.",
@@ -152,7 +152,7 @@ class Vlan(Table):
 
 
 class CommonVlan(Table):
-    """A tagged VLAN that every node has, for others to stand on: an address is a node's own affair."""
+    """A VLAN interface that every node has. It has no address, because addresses are specific to a node."""
 
     parent: str = Vlan.parent
     id: int = Vlan.id
@@ -161,18 +161,18 @@ class CommonVlan(Table):
 
 
 class Bridge(Table):
-    """Another bridge of the node, in addition to the main bridge."""
+    """A bridge in addition to the main bridge."""
 
     name: str = declare_key(
         kinds.BRIDGE,
-        "Name of the bridge. Before PVE 8.2 only `vmbr0` to `vmbr4094` are shown as bridges.",
+        "The bridge name. Before Proxmox VE 8.2, only `vmbr0` to `vmbr4094` are shown as bridges.",
         ETCNET_OPTIONS + "; ifupdown2: `iface <name>`",
         '"vmbr1"',
     )
     port: str | None = declare_key(
         kinds.NIC,
-        "The NIC, bond or VLAN that is the port of the bridge; without it the bridge has no port and "
-        "guests on it reach only one another and the node.",
+        "The NIC, bond or VLAN that is the port of the bridge. Without a port, guests on the bridge reach only "
+        "each other and the node.",
         "etcnet: `HOST` in `options`; ifupdown2: `bridge-ports`",
         '"eth1"',
         default=None,
@@ -180,7 +180,7 @@ class Bridge(Table):
     )
     ports: tuple[str, ...] = declare_key(
         ListOf(kinds.NIC),
-        "More ports of the bridge. Two ports to the same network make a loop.",
+        "Additional ports of the bridge. Two ports on the same network create a loop.",
         PORTS,
         '["eth2"]',
         default=(),
@@ -203,9 +203,10 @@ class Bridge(Table):
     addresses: tuple[Any, ...] = declare_extra_addresses_key("on the bridge")
     masquerade: bool = declare_key(
         kinds.BOOLEAN,
-        "Whether guests on the bridge reach other networks with the node's IPv4 address. The bridge "
-        "needs an `address`, which is the guests' gateway, and no port. IPv6 is routed, if there is an `address6`.",
-        "a rule of iptables and `net.ipv4.ip_forward`, etcnet: in `ifup-post` and `sysctl.conf` of the bridge; "
+        "Whether guests on the bridge reach other networks through NAT with the node's IPv4 address. The bridge "
+        "needs an `address`, which is the guests' gateway, and must have no port. IPv6 is routed if `address6` is "
+        "set.",
+        "an iptables rule and `net.ipv4.ip_forward`; etcnet: `ifup-post` and `sysctl.conf` of the bridge; "
         "ifupdown2: `post-up`",
         "true",
         default=False,
@@ -224,15 +225,15 @@ class Bridge(Table):
     )
     vlan_aware: bool | None = declare_key(
         kinds.BOOLEAN,
-        "Whether guests can be given VLANs on this bridge.",
+        "Whether the bridge is VLAN-aware, so that guests can use VLAN tags on it.",
         "ifupdown2: `bridge-vlan-aware yes`",
         "true",
         default=None,
-        derived="no for a new bridge",
+        derived="a new bridge is not VLAN-aware",
     )
     vlans: str | None = declare_key(
         kinds.VLAN_RANGES,
-        "The VLANs that a VLAN-aware bridge passes: ids and ranges, separated by blanks.",
+        "The VLANs that a VLAN-aware bridge allows: IDs and ranges, separated by spaces.",
         "ifupdown2: `bridge-vids`",
         '"10 20-29"',
         default=None,
@@ -241,7 +242,7 @@ class Bridge(Table):
 
 
 class Interface(Table):
-    """A NIC with its own address, for a cluster link or a storage network."""
+    """A NIC with its own address, for example for a corosync link or a storage network."""
 
     name: str = declare_key(kinds.NIC, "Name of the NIC.", ETCNET_OPTIONS + "; ifupdown2: `iface <name>`", '"eth2"')
     address: ipaddress.IPv4Interface | None = declare_key(
@@ -265,12 +266,12 @@ class Interface(Table):
         MTU,
         "9000",
         default=None,
-        derived="the largest MTU of what stands on it, if any is stated",
+        derived="the largest MTU set on the interfaces on top of it",
     )
 
 
 class Network(Table):
-    """What every node's network has in common; a node's own key of the same name wins."""
+    """Network settings that all nodes share. A key of the same name in a [[node]] table takes precedence."""
 
     gateway: ipaddress.IPv4Address | None = declare_key(
         kinds.IPV4,
@@ -290,8 +291,8 @@ class Network(Table):
     )
     nic: str | None = declare_key(
         kinds.NIC,
-        "The NIC, bond or VLAN below the main bridge. You can give a NIC by its MAC address, here and "
-        "everywhere else: scripts then find it whatever its name is.",
+        "The NIC, bond or VLAN that is the port of the main bridge. Here and in every other key, you can give a "
+        "NIC by its MAC address; the scripts then find it regardless of its name.",
         "etcnet: `HOST` in `options` of the bridge; ifupdown2: `bridge-ports`",
         '"eth0"',
         default=None,
@@ -299,7 +300,7 @@ class Network(Table):
     )
     ports: tuple[str, ...] = declare_key(
         ListOf(kinds.NIC),
-        "More ports of the main bridge, in addition to `nic`. Two ports to the same network make a loop.",
+        "Ports of the main bridge in addition to `nic`. Two ports on the same network create a loop.",
         PORTS,
         '["eth1"]',
         default=(),
@@ -307,15 +308,15 @@ class Network(Table):
     )
     address_on: str = declare_key(
         kinds.make_choice_kind("bridge", "nic"),
-        'Which interface has the nodes\' own addresses: "bridge" creates the main bridge over `nic`, "nic" uses `nic` '
-        "itself, without a main bridge. Guests then need their own bridges, masqueraded or routed.",
+        'The interface that carries each node\'s main address. "bridge" creates the main bridge on top of `nic`. '
+        '"nic" uses `nic` itself, without a main bridge; guests then need separate masqueraded or routed bridges.',
         "the interface that gets the address",
         '"nic"',
         default="bridge",
     )
     address_vlan: int | None = declare_key(
         kinds.VLAN_ID,
-        "The VLAN of the nodes' own addresses, on the main bridge, or on `nic` if there is none.",
+        "The VLAN of the nodes' main addresses, on top of the main bridge or, if there is none, on `nic`.",
         "an interface `<main bridge>.<id>` with the address",
         "10",
         default=None,
@@ -323,7 +324,7 @@ class Network(Table):
     )
     bridge_name: str = declare_key(
         kinds.BRIDGE,
-        "Name of the main bridge, which has the node's own address.",
+        "The name of the main bridge, which carries the node's main address.",
         ETCNET_OPTIONS + "; ifupdown2: `iface <name>`",
         '"vmbr0"',
         default="vmbr0",
@@ -333,15 +334,15 @@ class Network(Table):
     )
     vlan_aware: bool | None = declare_key(
         kinds.BOOLEAN,
-        "Whether guests can be given VLANs on the main bridge.",
+        "Whether the main bridge is VLAN-aware, so that guests can use VLAN tags on it.",
         "ifupdown2: `bridge-vlan-aware yes`",
         "true",
         default=None,
-        derived="no for a new bridge",
+        derived="a new bridge is not VLAN-aware",
     )
     vlans: str | None = declare_key(
         kinds.VLAN_RANGES,
-        "The VLANs that a VLAN-aware main bridge passes.",
+        "The VLANs that a VLAN-aware main bridge allows.",
         "ifupdown2: `bridge-vids`",
         '"10 20-29"',
         default=None,
@@ -349,7 +350,7 @@ class Network(Table):
     )
     nameservers: tuple[Any, ...] = declare_key(
         ListOf(kinds.IP),
-        "Name servers, in the order in which they are used.",
+        "The DNS servers, in the order in which they are queried.",
         "etcnet: `resolv.conf` of the bridge; ifupdown2: `dns-nameservers`",
         '["10.0.0.1"]',
         default=(),
@@ -357,21 +358,22 @@ class Network(Table):
     )
     search: tuple[str, ...] = declare_key(
         ListOf(kinds.DOMAIN),
-        "Domains in which short names are looked up.",
+        "The DNS search domains.",
         "etcnet: `resolv.conf` of the bridge; ifupdown2: `dns-search`",
         '["example.org"]',
         default=(),
-        derived="the cluster's domain, where `nameservers` are stated",
+        derived="the cluster's domain, if `nameservers` is set",
     )
     bond: tuple[Bond, ...] = declare_table_array(
-        Bond, "Bonds that every node has; a node's own bond of the same name wins."
+        Bond, "Bonds that every node has. A node's own bond with the same name takes precedence."
     )
     vlan: tuple[CommonVlan, ...] = declare_table_array(
-        CommonVlan, "VLAN interfaces that every node has; a node's own VLAN interface of the same name wins."
+        CommonVlan,
+        "VLAN interfaces that every node has. A node's own VLAN interface with the same name takes precedence.",
     )
     bridge: tuple[Bridge, ...] = declare_table_array(
-        Bridge, "More bridges that every node has; a node's own bridge of the same name wins."
+        Bridge, "Additional bridges that every node has. A node's own bridge with the same name takes precedence."
     )
     route: tuple[Route, ...] = declare_table_array(
-        Route, "Static routes that every node has; a node's own routes to the same network win."
+        Route, "Static routes that every node has. A node's own routes to the same network take precedence."
     )

@@ -1,4 +1,4 @@
-"""The table of one node."""
+"""The [[node]] table."""
 
 from __future__ import annotations
 
@@ -23,14 +23,14 @@ from pvegen.describe.model.network import (
 
 
 def declare_node_override(name: str, doc: str = "") -> Any:
-    """Declare a key that [network] has for all nodes; doc: where it is not the same."""
+    """Declare a node key that overrides the key of [network] with the same name. `doc` replaces its text."""
     known = Network.KEYS[name]
     nothing = () if known.default == () else None
     return known._replace(default=nothing, doc=doc or known.doc, derived=f"`network.{name}`")
 
 
 class Node(Table):
-    """One node, for which one script is built."""
+    """One node. pvegen builds one script for each node."""
 
     name: str = declare_key(
         kinds.NODE_NAME,
@@ -40,16 +40,16 @@ class Node(Table):
     )
     mac: str | None = declare_key(
         kinds.MAC,
-        "Permanent MAC address of the NIC below the main bridge; with a bond, of any of its NICs. "
-        "`cat /sys/class/net/<nic>/address` shows it.",
-        "the script refuses to run if the NIC has another one",
+        "The permanent MAC address of the main bridge's NIC, or of any member if that is a bond. `cat "
+        "/sys/class/net/<nic>/address` shows it.",
+        "the script refuses to run if the MAC address differs",
         '"52:54:00:12:34:56"',
         default=None,
         derived="not checked",
     )
     machine_id: str | None = declare_key(
         kinds.MACHINE_ID,
-        "The machine's own id, the content of `/etc/machine-id`.",
+        "The machine ID, from `/etc/machine-id`.",
         "the script refuses to run if `/etc/machine-id` differs",
         '"3c9a1f0e7b5d4826a1b2c3d4e5f60718"',
         default=None,
@@ -57,13 +57,14 @@ class Node(Table):
     )
     address: Any = declare_key(
         kinds.ADDRESS_OR_KEEP,
-        'The node\'s own IPv4 address, on the main bridge; "keep" keeps the present address of the NIC.',
+        'The node\'s main IPv4 address. "keep" keeps the current address of `nic`.',
         ETCNET_ADDRESS + "; `/etc/hosts`",
         '"10.0.0.251/24"',
     )
     hosts_address: ipaddress.IPv4Address | None = declare_key(
         kinds.IPV4,
-        'The node\'s IPv4 address for `/etc/hosts`, if `address` is "keep" and therefore unknown on the desk.',
+        'The node\'s IPv4 address for `/etc/hosts`. Needed if `address` is "keep", because pvegen then does not '
+        "know the address.",
         "`/etc/hosts` of all nodes",
         '"10.0.0.251"',
         default=None,
@@ -76,17 +77,18 @@ class Node(Table):
         '"fd00::251/64"',
         default=None,
     )
-    addresses: tuple[Any, ...] = declare_extra_addresses_key("beside these two")
+    addresses: tuple[Any, ...] = declare_extra_addresses_key("on its main interface")
     nic: str | None = declare_node_override(
-        "nic", "The NIC, bond or VLAN below the main bridge; a NIC by its name or its MAC address."
+        "nic",
+        "The NIC, bond or VLAN that is the port of the main bridge. A NIC can be given by its name or its MAC address.",
     )
-    ports: tuple[str, ...] = declare_node_override(
-        "ports", "More ports of this node's main bridge, in addition to `nic`."
-    )
+    ports: tuple[str, ...] = declare_node_override("ports", "Ports of this node's main bridge in addition to `nic`.")
     address_on: str | None = declare_node_override(
-        "address_on", 'Which interface has this node\'s own address: the main bridge, or "nic", `nic` itself.'
+        "address_on",
+        'The interface that carries this node\'s main address: "bridge" for the main bridge, or "nic" for `nic` '
+        "itself.",
     )
-    address_vlan: int | None = declare_node_override("address_vlan", "The VLAN that this node's own address is on.")
+    address_vlan: int | None = declare_node_override("address_vlan", "The VLAN of this node's main address.")
     gateway: ipaddress.IPv4Address | None = declare_node_override("gateway", "Default gateway of this node.")
     gateway6: ipaddress.IPv6Address | None = declare_node_override("gateway6", "Default gateway of this node for IPv6.")
     bridge_name: str | None = declare_node_override("bridge_name", "Name of this node's main bridge.")
@@ -103,7 +105,7 @@ class Node(Table):
     )
     nodeid: int | None = declare_key(
         kinds.make_integer_kind(1, 65535),
-        "corosync's number of the node.",
+        "The corosync node ID.",
         "`--nodeid`",
         "1",
         default=None,
@@ -111,11 +113,11 @@ class Node(Table):
     )
     votes: int | None = declare_key(
         kinds.make_integer_kind(0, 255),
-        "Votes of the node for quorum.",
+        "The node's number of quorum votes.",
         "`--votes`",
         "1",
         default=None,
-        derived="pvecm's, 1",
+        derived="one vote",
     )
     ssh_user_key: str | None = declare_key(
         kinds.SSH_PUBLIC_KEY,
@@ -138,21 +140,19 @@ class Node(Table):
         "`pvecm add <member> --fingerprint <fingerprint>`",
         '"' + ":".join(f"{n:02X}" for n in range(0x40, 0x60)) + '"',
         default=None,
-        derived="give it as `--fingerprint` when the other node joins",
+        derived="pass it with `--fingerprint` when the other node joins",
     )
     ceph_disks: tuple[str, ...] = declare_key(
         ListOf(kinds_cluster.CEPH_DISK),
-        "Disks of this node that keep Ceph's data, by names that last: `ls -l /dev/disk/by-id`. One that is not empty "
-        "is refused.",
+        "The disks to use as Ceph OSDs, by their persistent names (see `ls -l /dev/disk/by-id`). The script "
+        "refuses a disk that is not empty.",
         "`pveceph osd create` for each of them",
         '["/dev/disk/by-id/ata-ST4000NM0035_ZC1AB2CD"]',
         default=(),
     )
     bond: tuple[Bond, ...] = declare_table_array(Bond, "Bonds of this node.")
     vlan: tuple[Vlan, ...] = declare_table_array(Vlan, "VLAN interfaces of this node.")
-    bridge: tuple[Bridge, ...] = declare_table_array(Bridge, "More bridges of this node.")
-    interface: tuple[Interface, ...] = declare_table_array(Interface, "NICs of this node with an address of their own.")
+    bridge: tuple[Bridge, ...] = declare_table_array(Bridge, "Additional bridges of this node.")
+    interface: tuple[Interface, ...] = declare_table_array(Interface, "NICs of this node that have their own address.")
     route: tuple[Route, ...] = declare_table_array(Route, "Static routes of this node.")
-    install: Install = declare_table(
-        Install, "As `[install]`, for this node alone; what it leaves out is as stated there."
-    )
+    install: Install = declare_table(Install, "Installer settings for this node, which override those in `[install]`.")

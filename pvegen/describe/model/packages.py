@@ -1,4 +1,4 @@
-"""The description's table of where packages come from."""
+"""The [packages] table."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ _FILES = "`/etc/apt/sources.list.d/pvegen-"
 
 
 class Packages(Table):
-    """Where packages come from. Scripts install none; what offers the same packages from elsewhere is turned off."""
+    """APT repositories. The scripts install no packages, and disable other repositories that offer the same ones."""
 
     proxmox: Any = declare_key(
         own.SOURCE,
-        'Source of Proxmox VE: "enterprise", "no-subscription", or the address of a mirror of your own or of a mounted '
-        "medium (`file:///...`), with a component behind it if that is not `pve-no-subscription`.",
+        'The Proxmox VE repository: "enterprise", "no-subscription", or the URL of a mirror or a mounted medium '
+        "(`file:///...`). Add the component after the URL unless it is `pve-no-subscription`.",
         _FILES + "proxmox.list` or `.sources`",
         '"no-subscription"',
         default=None,
@@ -24,7 +24,7 @@ class Packages(Table):
     )
     ceph: Any = declare_key(
         own.SOURCE,
-        'Source of Ceph: as for `proxmox`. "enterprise" and "no-subscription" need `ceph_release`.',
+        'The Ceph repository, in the same format as `proxmox`. "enterprise" and "no-subscription" need `ceph_release`.',
         _FILES + "ceph.list` or `.sources`",
         '"http://10.0.0.9/debian/ceph-squid"',
         default=None,
@@ -32,14 +32,14 @@ class Packages(Table):
     )
     ceph_release: str | None = declare_key(
         own.CEPH_RELEASE,
-        "The release of Ceph that the cluster has, or is to have.",
+        "The Ceph release that the cluster runs or will run.",
         _FILES + "ceph.list` or `.sources`",
         '"squid"',
         default=None,
     )
     system: str | None = declare_key(
         own.MIRROR,
-        "Mirror or medium with the packages of the system itself: of Debian, or of the branch of ALT.",
+        "The mirror or medium for the base system: Debian, or the ALT branch.",
         _FILES + "system.list` or `.sources`",
         '"http://10.0.0.9/debian"',
         default=None,
@@ -47,7 +47,7 @@ class Packages(Table):
     )
     security: str | None = declare_key(
         own.MIRROR,
-        "Mirror or medium with Debian's security updates.",
+        "The mirror or medium for Debian's security updates.",
         _FILES + "security.list` or `.sources`",
         '"http://10.0.0.9/debian-security"',
         default=None,

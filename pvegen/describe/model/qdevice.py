@@ -1,4 +1,4 @@
-"""The description's table of the quorum device."""
+"""The [qdevice] table."""
 
 from __future__ import annotations
 
@@ -9,11 +9,11 @@ from pvegen.describe.model.declarations import Table, declare_key
 
 
 class Qdevice(Table):
-    """A vote from outside of the cluster: with it, half of the nodes may be off. Its host needs `qdevice_host.sh`."""
+    """An external vote that keeps quorum when half of the nodes are down. Run `qdevice_host.sh` on its host."""
 
     address: Any = declare_key(
         kinds.IP,
-        "The host that votes, too: any machine that is no node and no guest of this cluster.",
+        "The address of the QDevice host, which must not be a node or a guest of this cluster.",
         "`pvecm qdevice setup <address>`",
         '"10.0.0.9"',
         default=None,

@@ -1,4 +1,4 @@
-"""The description's tables of what belongs to the whole cluster; their keys are PVE's own words."""
+"""The [[storage]] table. Its keys are named after Proxmox VE's options."""
 
 from __future__ import annotations
 
@@ -10,37 +10,38 @@ from pvegen.pve import storage as known
 
 
 class Storage(Table):
-    """A storage of the cluster: defined once, used by every node or by those that are named."""
+    """A storage, which is defined once for the cluster and used by all nodes or by the listed ones."""
 
     FILE = "`/etc/pve/storage.cfg`: "
 
-    id: str = declare_key(own.STORAGE_ID, "Its name, for ever.", "`<type>: <id>`", '"backup"')
+    id: str = declare_key(own.STORAGE_ID, "The storage ID. It cannot be changed later.", "`<type>: <id>`", '"backup"')
     type: str = declare_key(
         kinds.make_choice_kind(*known.TYPES),
-        "What it is. `dir`, `lvm`, `lvmthin` and `zfspool` are disks of each node, the others servers.",
+        "The storage type. `dir`, `lvm`, `lvmthin` and `zfspool` are local to each node; the others are network "
+        "storage.",
         "`<type>: <id>`",
         '"nfs"',
     )
     content: tuple[str, ...] = declare_option(
         ListOf(kinds.make_choice_kind("images", "rootdir", "vztmpl", "iso", "backup", "snippets", "import", "none")),
-        "What it may hold: disks of virtual machines (`images`) and containers (`rootdir`), container templates "
-        "(`vztmpl`), installation media (`iso`), backups (`backup`), hook scripts (`snippets`), images to import.",
+        "The content types: VM disks (`images`), container volumes (`rootdir`), container templates (`vztmpl`), "
+        "ISO images (`iso`), backups (`backup`), hook scripts (`snippets`) and images to import (`import`).",
         '["backup", "iso"]',
         default=(),
-        derived="for a new one what PVE takes for its type",
+        derived="a new storage gets the Proxmox VE default for its type",
     )
     nodes: tuple[str, ...] | None = declare_option(
         ListOf(kinds.NODE_NAME),
-        "The nodes that have it; `[]` for all.",
+        "The nodes on which the storage is available; `[]` means all nodes.",
         '["pve1", "pve2"]',
-        derived="a new one is on all nodes",
+        derived="a new storage is available on all nodes",
     )
-    disable: bool | None = declare_option(kinds.BOOLEAN, "Whether it is defined but not used.", "true")
+    disable: bool | None = declare_option(kinds.BOOLEAN, "Whether the storage is disabled.", "true")
     path: str | None = declare_option(own.STORAGE_PATH, "`dir`: the directory.", '"/srv/data"', unmanaged=False)
     is_mountpoint: bool | str | None = declare_option(
         own.MOUNTPOINT,
-        "`dir`: whether `path` must be a mount point, or the path above it that must be one. Without it, a node whose "
-        "disk is not mounted fills up its system disk.",
+        "`dir`: whether `path` must be a mount point, or the parent directory that must be one. Without this key, "
+        "a node whose disk is not mounted fills up its system disk.",
         "true",
     )
     shared: bool | None = declare_option(
@@ -60,9 +61,7 @@ class Storage(Table):
         '"rpool/data"',
         unmanaged=False,
     )
-    sparse: bool | None = declare_option(
-        kinds.BOOLEAN, "`zfspool`: whether disks take only the space that they use.", "true"
-    )
+    sparse: bool | None = declare_option(kinds.BOOLEAN, "`zfspool`: whether disks are thin-provisioned.", "true")
     blocksize: str | None = declare_option(own.WORD, "`zfspool`: block size of disks.", '"16k"')
     server: str | None = declare_option(
         kinds.SERVER, "`nfs`, `cifs`, `pbs`: the server.", '"10.0.0.9"', unmanaged=False
@@ -87,7 +86,7 @@ class Storage(Table):
         kinds.make_integer_kind(1, 65535),
         "`pbs`: the server's port.",
         "8007",
-        derived="8007 for a new one",
+        derived="a new storage uses 8007",
     )
     fingerprint: str | None = declare_option(
         kinds.FINGERPRINT,
@@ -96,8 +95,8 @@ class Storage(Table):
     )
     username: str | None = declare_option(
         own.WORD,
-        "`cifs`, `pbs`, `rbd`, `cephfs`: the account on the server; for `pbs` with its realm, and with the token's "
-        "name, if it is a token. The password is not in the description.",
+        "`cifs`, `pbs`, `rbd`, `cephfs`: the account on the server. For `pbs`, include the realm and, for an API "
+        "token, the token name. The password is not part of the description.",
         '"pve@pbs"',
     )
     domain: str | None = declare_option(own.WORD, "`cifs`: the account's domain.", '"EXAMPLE"')
@@ -112,7 +111,7 @@ class Storage(Table):
         "`rbd`, `cephfs`: the monitors of an external Ceph cluster.",
         '["10.0.0.21", "10.0.0.22"]',
         default=(),
-        derived="a new one is on the cluster's own Ceph",
+        derived="a new storage uses the cluster's own Ceph",
     )
     keyring: bool | None = declare_option(
         kinds.BOOLEAN,
@@ -129,7 +128,7 @@ class Storage(Table):
     fuse: bool | None = declare_option(kinds.BOOLEAN, "`cephfs`: whether it is mounted through FUSE.", "true")
     fs_name: str | None = declare_option(
         own.CONFIG_ID,
-        "`cephfs`: the file system, where Ceph has several.",
+        "`cephfs`: the file system name, if Ceph has several.",
         '"cephfs"',
         "`fs-name`",
     )
@@ -140,9 +139,9 @@ class Storage(Table):
         '"data"',
         "`data-pool`",
     )
-    keep_last: int | None = own.declare_retention_key("backups, the last ones,")
-    keep_hourly: int | None = own.declare_retention_key("backups of different hours")
-    keep_daily: int | None = own.declare_retention_key("backups of different days")
-    keep_weekly: int | None = own.declare_retention_key("backups of different weeks")
-    keep_monthly: int | None = own.declare_retention_key("backups of different months")
-    keep_yearly: int | None = own.declare_retention_key("backups of different years")
+    keep_last: int | None = own.declare_retention_key("most recent")
+    keep_hourly: int | None = own.declare_retention_key("hourly")
+    keep_daily: int | None = own.declare_retention_key("daily")
+    keep_weekly: int | None = own.declare_retention_key("weekly")
+    keep_monthly: int | None = own.declare_retention_key("monthly")
+    keep_yearly: int | None = own.declare_retention_key("yearly")

@@ -1,4 +1,4 @@
-"""The description's table of the watch: how often nodes look at themselves, and who learns what they find."""
+"""The [watch] table, which configures drift detection."""
 
 from __future__ import annotations
 
@@ -10,54 +10,54 @@ from pvegen.describe.model.declarations import Table, declare_key
 
 _HOUR = 3600
 _DAY = 24 * _HOUR
-_LENGTHS = {"hourly": _HOUR, "daily": _DAY, "weekly": 7 * _DAY}
-_PATIENCE = 10
-# Where Debian's package looks for them.
-_PLACE = "/var/lib/prometheus/node-exporter"
+_INTERVALS = {"hourly": _HOUR, "daily": _DAY, "weekly": 7 * _DAY}
+_DEFAULT_PATIENCE = 10
+# The textfile directory of Debian's node_exporter package.
+_DEFAULT_TEXTFILE_DIRECTORY = "/var/lib/prometheus/node-exporter"
 
 
 class Watch(Table):
-    """Each node runs `verify` by itself, and mails root when something is no longer as described."""
+    """Drift detection: each node runs `verify` on a schedule and mails root if it no longer matches the description."""
 
     ALONE: ClassVar[dict[str, Any]] = {"every": "daily"}
 
     every: str | None = declare_key(
         own.CALENDAR,
-        'How often, in systemd\'s words: "hourly", "daily", "weekly", or a time, as "03:00" or "Sun 03:00".',
+        'The schedule, in systemd timer syntax: "hourly", "daily", "weekly", or a time such as "03:00" or "Sun 03:00".',
         "`/etc/systemd/system/pvegen-watch.timer`: `OnCalendar`",
         '"daily"',
         default=None,
-        derived='`"daily"`; no node looks if the description has no `[watch]`',
+        derived='`"daily"`; without a `[watch]` table there are no scheduled checks',
     )
     patience: int | None = declare_key(
         kinds.make_integer_kind(0, 120, "minutes"),
-        "What a look has found is told if it is still so after this time: a reboot or an update is nothing to tell.",
+        "How long a problem must persist before it is reported, so that a reboot or an update causes no alert.",
         "the nodes' scripts",
         "30",
         default=None,
-        derived=str(_PATIENCE),
+        derived=str(_DEFAULT_PATIENCE),
     )
     textfiles: str | None = declare_key(
         own.STORAGE_PATH,
-        "The directory that node_exporter's textfile collector reads. Nodes without it write nothing.",
+        "The directory that node_exporter's textfile collector reads. A node without this directory writes no metrics.",
         "`pvegen.prom` in this directory",
         '"/srv/metrics"',
         default=None,
-        derived=f'`"{_PLACE}"`',
+        derived=f'`"{_DEFAULT_TEXTFILE_DIRECTORY}"`',
     )
 
     @property
     def minutes(self) -> int:
-        """How long what was found has to last."""
-        return _PATIENCE if self.patience is None else self.patience
+        """How many minutes a problem must persist before it is reported."""
+        return _DEFAULT_PATIENCE if self.patience is None else self.patience
 
     @property
     def place(self) -> str:
-        """Where node_exporter finds what it is told."""
-        return self.textfiles or _PLACE
+        """The directory for node_exporter's metrics file."""
+        return self.textfiles or _DEFAULT_TEXTFILE_DIRECTORY
 
     @property
     def seconds(self) -> int:
-        """The longest time between two looks."""
+        """The longest interval between two scheduled checks, in seconds."""
         every = self.every or "daily"
-        return _LENGTHS.get(every, 7 * _DAY if " " in every else _DAY)
+        return _INTERVALS.get(every, 7 * _DAY if " " in every else _DAY)

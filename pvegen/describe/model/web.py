@@ -1,4 +1,4 @@
-"""The description's table of who reaches the web interface."""
+"""The [web] table."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ _FILE = "`/etc/default/pveproxy`: "
 
 
 class Web(Table):
-    """Who reaches the web interface and the API of the nodes; without this table that is left as it is."""
+    """Access rules for the web interface and the API. Without this table, they are left unchanged."""
 
     allow: tuple[Any, ...] = declare_key(
         ListOf(kinds.NETWORK),
-        "Networks that reach it. The nodes always do.",
+        "The networks that are allowed access. The nodes are always included.",
         _FILE + "`ALLOW_FROM`",
         '["10.0.0.0/24"]',
         default=(),
@@ -24,7 +24,7 @@ class Web(Table):
     )
     deny: tuple[Any, ...] = declare_key(
         ListOf(kinds.NETWORK),
-        "Networks that do not.",
+        "The networks that are denied access.",
         _FILE + "`DENY_FROM`",
         '["10.0.5.0/24"]',
         default=(),
@@ -32,14 +32,14 @@ class Web(Table):
     )
     policy: str | None = declare_key(
         kinds.make_choice_kind("allow", "deny"),
-        "What holds for whoever is in neither of these lists, or in both.",
+        "The policy for addresses that are in neither list or in both.",
         _FILE + "`POLICY`",
         '"deny"',
         default=None,
-        derived='`"deny"` if `allow` is stated, else `"allow"`',
+        derived='`"deny"` if `allow` is set, otherwise `"allow"`',
     )
 
     @property
     def decides(self) -> str:
-        """The policy: what holds for whoever is in neither list, or in both."""
+        """The effective policy for addresses that are in neither list or in both."""
         return self.policy or ("deny" if self.allow else "allow")

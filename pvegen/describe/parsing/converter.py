@@ -1,7 +1,7 @@
-"""Converts TOML data to a Description by the model, and reports all mistakes in types, keys and values at once.
+"""Converts TOML data to a Description, and reports all errors in keys, types and values in one pass.
 
-A wrong value is replaced by a harmless one and its path is noted, so that the checks can still
-run and report nothing further for it.
+An invalid value is replaced with a placeholder and its path is recorded, so that the checks can still run without
+reporting follow-up errors for it.
 """
 
 from __future__ import annotations
@@ -29,64 +29,66 @@ from pvegen.describe.model.placeholders import AGAIN, BROKEN, make_placeholder_t
 from pvegen.diagnostic import Diagnostic, GlossaryTerm, VerbatimText
 from pvegen.targets import Targets, get_builtin_targets
 
-# What is said of a required key that is left out.
+# The codes for a missing required key.
 _MISSING = ("PVE110", "PVE143", "PVE149")
-# What is said of a text that is no address.
+# The codes for a string that is not a valid address.
 _NO_ADDRESS = ("PVE210", "PVE211")
 
 
 class ConversionResult(NamedTuple):
-    """A description, its mistakes, and the paths whose values are replaced or uncertain."""
+    """A converted description, its diagnostics, and the paths whose values are placeholders or unreliable."""
 
     description: Description
     mistakes: list[Diagnostic]
-    bad: set[Path]
+    invalid_paths: set[Path]
 
 
 def convert_to_description(source: Source, data: dict[str, Any], targets: Targets | None = None) -> ConversionResult:
-    """The description that TOML data states; targets: those there are, by default pvegen's own."""
+    """Convert TOML data to a Description. `targets` defaults to the built-in targets."""
     converter = _Converter(source, data, targets)
     description = converter.convert_table(Description, (), data)
-    mistakes = [one for one in converter.mistakes if one.code not in _MISSING or one.path not in converter.elsewhere]
-    return ConversionResult(description, mistakes, converter.bad)
+    diagnostics = [
+        one for one in converter.diagnostics if one.code not in _MISSING or one.path not in converter.misplaced
+    ]
+    return ConversionResult(description, diagnostics, converter.invalid_paths)
 
 
 class _Converter:
-    """One conversion, with the mistakes and the bad paths found so far; elsewhere: keys that stand in a wrong table."""
+    """The state of one conversion. `misplaced` holds the paths of keys that were found in the wrong table."""
 
     def __init__(self, source: Source, data: dict[str, Any], targets: Targets | None = None) -> None:
         self.source = source
         self._targets = targets or get_builtin_targets()
         self._data = data
-        self.mistakes: list[Diagnostic] = []
-        self.bad: set[Path] = set()
+        self.diagnostics: list[Diagnostic] = []
+        self.invalid_paths: set[Path] = set()
         self._unknown = UnknownKeyExplainer(data, self._targets)
         self._new_bonds: set[tuple[Path, str]] = set()
-        self.elsewhere: set[Path] = set()
+        self.misplaced: set[Path] = set()
         self._excused: set[str] = set()
 
     def _reject_value(
         self, code: str, path: Path, part: str = "value", inside: tuple[int, int] | None = None, **facts: Any
     ) -> None:
-        """Report a mistake, and mark the path's value as bad."""
-        self.bad.add(path)
+        """Report an error, and mark the value at `path` as invalid."""
+        self.invalid_paths.add(path)
         self._report(code, path, part, inside, **facts)
 
     def _report(
         self, code: str, path: Path, part: str = "value", inside: tuple[int, int] | None = None, **facts: Any
     ) -> None:
-        """Report a mistake whose right value is known."""
+        """Report an error without marking the value as invalid, because the intended value is known."""
         named = next((part for part in reversed(path) if isinstance(part, str)), "")
-        self.mistakes.append(Diagnostic(code, self.source, path, part, inside, {"key": named} | facts))
+        self.diagnostics.append(Diagnostic(code, self.source, path, part, inside, {"key": named} | facts))
 
     def convert_table(self, kind: type[Table], path: Path, data: dict[str, Any]) -> Any:
-        """A table, as its class of the model; every key that is wrong or absent has a stand-in."""
+        """Convert a table to its model class, using placeholders for invalid and missing keys."""
         data = dict(data)
-        if not path and (slip := correct_nodes_listed_by_name(data)):
-            self._report(slip.code, (slip.key,), **slip.facts)
-            names = slip.facts["names"]
+        if not path and (setting := correct_nodes_listed_by_name(data)):
+            self._report(setting.code, (setting.key,), **setting.facts)
+            names = setting.facts["names"]
             for number, name in enumerate(names, len(data["node"]) - len(names)):
-                self.source.add_path_alias(("node", number), (), slip.key, name)
+                self.source.add_path_alias(("node", number), (), setting.key, name)
         self._correct_foreign_settings(kind, path, data)
         meant = self._report_unknown_keys(kind, path, data)
         values = {}
@@ -95,36 +97,36 @@ class _Converter:
             if name in data:
                 values[name] = self._convert_key(key, here, data[name])
             else:
-                values[name] = self._resolve_omitted_key(key, here, name in meant or here in self.bad)
+                values[name] = self._resolve_omitted_key(key, here, name in meant or here in self.invalid_paths)
         return kind(**values)
 
     def _correct_foreign_settings(self, kind: type[Table], path: Path, data: dict[str, Any]) -> None:
-        """Note what is stated as other programs have it, and go on with what it means."""
-        for slip in correct_foreign_settings(
+        """Report settings written in another program's style, and replace them in `data` with their equivalent."""
+        for setting in correct_foreign_settings(
             kind, format_table_name(path), data, partial(self._collect_bond_names, path)
         ):
-            if "bond" in slip.facts:
-                self._new_bonds.add((path[:2], slip.facts["bond"]))
-            self._report(slip.code, (*path, slip.key), "key", **slip.facts)
-            if slip.meant:
-                self.bad.add((*path, slip.meant))
+            if "bond" in setting.facts:
+                self._new_bonds.add((path[:2], setting.facts["bond"]))
+            self._report(setting.code, (*path, setting.key), "key", **setting.facts)
+            if setting.meant:
+                self.invalid_paths.add((*path, setting.meant))
 
     def _collect_bond_names(self, path: Path) -> set[str]:
-        """The names that another bond for a table cannot have."""
+        """Return the bond names that are already taken for the table at `path`."""
         new = {name for where, name in self._new_bonds if where in (("network",), path[:2])}
         return {*new, *suggestions.iter_bond_names(path, self._data)}
 
     def _report_unknown_keys(self, kind: type[Table], path: Path, data: dict[str, Any]) -> set[str]:
-        """Note the keys that the table does not have; which of its keys were probably meant.
+        """Report the unknown keys of a table, and return the keys that were probably meant.
 
-        A table whose header is misspelt is taken into the data as the one that was meant.
+        A nested table with a misspelled header is added to `data` under its correct name.
         """
         meant = set()
         for name in [name for name in data if name not in kind.KEYS]:
             if name.startswith(AGAIN) and self.source.is_repaired:
                 self._check_repeated_table(kind.KEYS.get(name.lstrip(AGAIN)), (*path, name), data[name])
                 if isinstance(first := data.get(name.lstrip(AGAIN)), dict) and isinstance(data[name], dict):
-                    # What is stated in the second piece is not missing in the first.
+                    # A key in the repeated table must not be reported as missing from the first one.
                     data[name.lstrip(AGAIN)] = {**dict.fromkeys(data[name], BROKEN), **first}
                 continue
             faults, likely = self._unknown.explain_key(kind, path, name, data)
@@ -137,18 +139,18 @@ class _Converter:
                 if fault.code in ("PVE102", "PVE139", "PVE140", "PVE154"):
                     self._suppress_missing_key(name)
                 if fault.code == "PVE147":
-                    self.bad.add((fault.facts["header"].strip("[]"),))
+                    self.invalid_paths.add((fault.facts["header"].strip("[]"),))
             if likely is None:
                 continue
             if isinstance(kind.KEYS[likely].kind, type) and isinstance(data[name], dict | list):
                 self._adopt_misspelt_table(kind.KEYS[likely], (*path, likely), name, data)
             elif likely not in data:
                 meant.add(likely)
-                self.bad.add((*path, likely))
+                self.invalid_paths.add((*path, likely))
         return meant
 
     def _suppress_missing_key(self, name: str) -> None:
-        """Let nobody miss a key where it belongs that stands in a wrong table."""
+        """Avoid reporting a key as missing from its proper table after it was found in the wrong one."""
         if name in self._excused:
             return
         self._excused.add(name)
@@ -161,19 +163,21 @@ class _Converter:
                 else {(table,) if header.startswith("[") else (): data}
             )
             lacking = {(*path, name) for path, one in tables.items() if isinstance(one, dict) and name not in one}
-            self.elsewhere |= lacking
-            self.bad |= lacking
+            self.misplaced |= lacking
+            self.invalid_paths |= lacking
 
     def _check_repeated_table(self, key: Key | None, path: Path, data: Any) -> None:
-        """Note what is wrong in a table that was stated before; what it lacks may stand there."""
+        """Report the errors in a repeated table, except for missing keys, which its first occurrence may have."""
         if key is None or not isinstance(key.kind, type) or key.many or not isinstance(data, dict):
             return
-        before = len(self.mistakes)
+        before = len(self.diagnostics)
         self.convert_table(key.kind, path, data)
-        self.mistakes[before:] = [mistake for mistake in self.mistakes[before:] if mistake.code not in _MISSING]
+        self.diagnostics[before:] = [
+            diagnostic for diagnostic in self.diagnostics[before:] if diagnostic.code not in _MISSING
+        ]
 
     def _adopt_misspelt_table(self, key: Key, meant: Path, name: str, data: dict[str, Any]) -> None:
-        """Take what a misspelt header states for the table that was meant, or add it to the known ones."""
+        """Use a table with a misspelled header as the intended table, or append it to that array of tables."""
         likely = str(meant[-1])
         value = data[name]
         if likely not in data:
@@ -185,11 +189,11 @@ class _Converter:
             data[likely] = data[likely] + value
 
     def _resolve_omitted_key(self, key: Key, path: Path, excused: bool) -> Any:
-        """The default of a key that is left out; a mistake if it has none, unless it was only misspelt."""
+        """Return the default of an omitted key. Report a required key, unless `excused` says it was misspelled."""
         if key.default is REQUIRED and not excused:
             self._report_missing_key(key, path)
         if key.default is REQUIRED:
-            self.bad.add(path)
+            self.invalid_paths.add(path)
         return make_placeholder_value(key, path)
 
     def _report_missing_key(self, key: Key, path: Path) -> None:
@@ -197,9 +201,9 @@ class _Converter:
         self._reject_value(code, path, **facts)
 
     def _convert_key(self, key: Key, path: Path, value: Any) -> Any:
-        """A stated key's value, or the stand-in where it is wrong."""
+        """Return the converted value of a key, or a placeholder if the value is invalid."""
         if value == BROKEN:
-            self.bad.add(path)
+            self.invalid_paths.add(path)
             return make_placeholder_value(key, path)
         if isinstance(key.kind, type):
             return (
@@ -231,7 +235,7 @@ class _Converter:
         self._reject_value("PVE105", path, found=GlossaryTerm(get_toml_type_name(value)), lines=lines)
 
     def _convert_table_array(self, key: Key, path: Path, value: Any) -> Any:
-        """An array of tables; items that are none are told one by one."""
+        """Convert an array of tables, reporting each item that is not a table."""
         assert isinstance(key.kind, type)
         header = f"[[{format_table_name(path)}]]"
         if isinstance(value, dict):
@@ -253,7 +257,7 @@ class _Converter:
         return tuple(items)
 
     def _convert_list(self, key: Key, kind: ListOf, path: Path, value: Any) -> Any:
-        """A list's good items; the whole list is marked when one is bad."""
+        """Convert a list, reporting invalid and duplicate items."""
         if not isinstance(value, list):
             if kind.item.base == get_toml_type_name(value):
                 self._reject_value("PVE108", path, items=suggestions.split_into_list_items(kind.item, value))
@@ -264,15 +268,15 @@ class _Converter:
             self._reject_value("PVE116", path, least=kind.at_least, example=VerbatimText(key.example))
         items: dict[Any, int] = {}
         for number, item in enumerate(value):
-            before = len(self.mistakes)
+            before = len(self.diagnostics)
             converted = self._convert_value(key, kind.item, (*path, number), item)
-            if len(self.mistakes) == before and items.setdefault(converted, number) != number:
+            if len(self.diagnostics) == before and items.setdefault(converted, number) != number:
                 self._reject_value("PVE119", (*path, number), value=item, first=items[converted] + 1)
         return tuple(items)
 
     def _convert_value(self, key: Key, kind: Kind, path: Path, value: Any) -> Any:
         if kind is kinds.TARGET and get_toml_type_name(value) in ("integer", "float"):
-            value = str(value)  # a release: its system's name is told with the others
+            value = str(value)  # a version number, for which a target is suggested below
         if get_toml_type_name(value) not in kind.base.split(" or "):
             if "enum" in kind.schema and get_toml_type_name(value) in ("integer", "boolean"):
                 self._report_invalid_choice(path, str(value).lower(), kind.schema["enum"])
@@ -304,14 +308,14 @@ class _Converter:
             return make_placeholder_value(key, path)
 
     def _report_invalid_choice(self, path: Path, value: str, words: Sequence[str]) -> None:
-        """A word that is none of those that a key takes, with the one that it means."""
+        """Report a value that is not among a key's choices, with a suggestion if it is a known synonym."""
         if right := suggestions.suggest_choice(value, words):
             self._reject_value("PVE151", path, value=value, right=right)
         else:
             self._reject_value("PVE112", path, value=value, words=words)
 
     def _report_wrong_type(self, wanted: GlossaryTerm, path: Path, value: Any) -> None:
-        """A value of another type than its key's, with the line put right where that can be told."""
+        """Report a value of the wrong type, with the corrected line if it can be inferred."""
         found = get_toml_type_name(value)
         if isinstance(value, str) and wanted == "integer" and value.strip().isascii() and value.strip().isdigit():
             self._reject_value("PVE106", path, value=value.strip())

@@ -1,4 +1,4 @@
-"""Read a description: file -> bytes -> text -> TOML data, or the mistake that stops it."""
+"""Reads a description file, decodes it and parses it as TOML."""
 
 from __future__ import annotations
 
@@ -13,25 +13,25 @@ from pvegen.describe.document.toml import parse_toml
 from pvegen.diagnostic import Diagnostic, GlossaryTerm
 
 LIMIT = 1024 * 1024
-# tomllib needs memory for the square of a dotted key's parts.
-_MOST_DOTS = 1000
+# The memory that tomllib needs grows with the square of the number of parts in a dotted key.
+_MAX_DOTS = 1000
 
 
 class UnreadableDescription(Exception):
-    """The file is no TOML text; mistakes: why, at least one."""
+    """Raised if a file cannot be read as TOML. `diagnostics` holds at least one reason."""
 
-    def __init__(self, *mistakes: Diagnostic) -> None:
-        super().__init__(*(mistake.code for mistake in mistakes))
-        self.mistakes = list(mistakes)
+    def __init__(self, *diagnostics: Diagnostic) -> None:
+        super().__init__(*(diagnostic.code for diagnostic in diagnostics))
+        self.diagnostics = list(diagnostics)
 
 
 Read = tuple[Source, dict[str, Any], list[Diagnostic]]
 
 
 def read_description_file(name: str) -> Read:
-    """The text, the data and the mistakes of grammar of a file; "-" is standard input.
+    """Return the source, the TOML data and the syntax errors of a file ("-" is standard input).
 
-    Unreadable if there is no text, or no data can be made of it.
+    Raises UnreadableDescription if no data can be recovered.
     """
     return (
         parse_description_bytes("<stdin>", _read_standard_input())
@@ -41,13 +41,13 @@ def read_description_file(name: str) -> Read:
 
 
 def parse_description_bytes(name: str, data: bytes) -> Read:
-    """The same of a file's bytes."""
+    """Return the source, the TOML data and the syntax errors of a file's content."""
     text = _decode_text(Source(name, None), data)
     return _parse_toml(Source(name, text), text)
 
 
 def _make_read_error(code: str, source: Source, place: Place | None = None, **facts: Any) -> UnreadableDescription:
-    """The exception for a mistake of the file, at a place of its text if it has one."""
+    """Return the exception for an unreadable file, with a position in its text if one is known."""
     return UnreadableDescription(Diagnostic(code, source, part="value" if place else "file", place=place, facts=facts))
 
 
@@ -65,7 +65,7 @@ def _read_standard_input() -> bytes:
 
 
 def _read_regular_file(name: str) -> bytes:
-    """The bytes of a regular file of at most LIMIT bytes; nothing else is opened, a FIFO would wait for ever."""
+    """Read a regular file of at most LIMIT bytes. Other file types are rejected, because a FIFO could block forever."""
     source = Source(name, None)
     try:
         mode = os.stat(name).st_mode
@@ -92,7 +92,7 @@ def _describe_file_type(mode: int) -> GlossaryTerm:
 
 
 def _decode_text(source: Source, data: bytes) -> str:
-    """The text, whatever marks and line ends the program has given it that saved it."""
+    """Decode the file, removing any byte order mark and normalizing line endings."""
     try:
         text = textfile.decode_text(data)
     except UnicodeDecodeError as error:
@@ -105,7 +105,7 @@ def _decode_text(source: Source, data: bytes) -> str:
 
 
 def _locate_first_character(text: str, wrong: str) -> Place:
-    """The first of some character, which is none of a line end."""
+    """Return the position of the first occurrence of a character other than a line feed."""
     before = text[: text.index(wrong)]
     line = before.count("\n") + 1
     column = len(before) - (before.rfind("\n") + 1) + 1
@@ -113,10 +113,10 @@ def _locate_first_character(text: str, wrong: str) -> Place:
 
 
 def _make_encoding_error(source: Source, data: bytes, error: UnicodeDecodeError) -> UnreadableDescription:
-    """The mistake of bytes that are none of the text's encoding, with the first of them."""
+    """Return the exception for invalid UTF-8 or UTF-16. For UTF-8 it points to the first invalid byte."""
     if error.encoding != "utf-8":
         return _make_read_error("PVE014", source, file=source.name)
-    # What is before it can be read, and counts as it is seen; error.object lacks a byte order mark.
+    # The bytes before the error are valid and give the position. error.object excludes the byte order mark.
     before = textfile.normalize_line_endings(error.object[: error.start].decode() + "\n").removesuffix("\n").split("\n")
     shown = Source(source.name, textfile.normalize_line_endings(error.object.decode(errors="backslashreplace")))
     line, column = len(before), len(before[-1]) + 1
@@ -131,12 +131,12 @@ def _make_encoding_error(source: Source, data: bytes, error: UnicodeDecodeError)
 
 
 def _has_overlong_key(line: str) -> bool:
-    return line.count(".") > _MOST_DOTS and not line.lstrip().startswith("#")
+    return line.count(".") > _MAX_DOTS and not line.lstrip().startswith("#")
 
 
 def _parse_toml(source: Source, text: str) -> tuple[Source, dict[str, Any], list[Diagnostic]]:
-    """The data; Unreadable for what is no TOML at all, and for what states nothing."""
-    if text.count(".") > _MOST_DOTS and any(_has_overlong_key(line) for line in text.split("\n")):
+    """Parse the text, recovering from syntax errors. Raises UnreadableDescription if that fails or it is empty."""
+    if text.count(".") > _MAX_DOTS and any(_has_overlong_key(line) for line in text.split("\n")):
         raise _make_read_error("PVE029", source)
     try:
         data = parse_toml(text)
@@ -149,8 +149,8 @@ def _parse_toml(source: Source, text: str) -> tuple[Source, dict[str, Any], list
 
         recovered = recover_from_syntax_errors(source)
         if recovered.data is None:
-            raise UnreadableDescription(*recovered.mistakes) from None
-        return recovered.source, recovered.data, recovered.mistakes
+            raise UnreadableDescription(*recovered.diagnostics) from None
+        return recovered.source, recovered.data, recovered.diagnostics
     if not data:
         raise _make_read_error("PVE009", source, file=source.name)
     return source, data, []

@@ -1,5 +1,4 @@
-"""TOML with comments: data as tomli_w writes it, below each table's header what is to be said of it, and behind
-all tables of a name what is to be said of others of the kind, which no table stands for."""
+"""Writes TOML with comments below table headers and after arrays of tables."""
 
 from __future__ import annotations
 
@@ -14,15 +13,15 @@ Notes = Mapping[Path, list[str]]
 
 
 def dump_commented_toml(data: Mapping[str, Any], notes: Notes) -> str:
-    """The text of a document; notes: path of a table, or of all tables of a name -> comments, each one line."""
+    """Format `data` as TOML. `notes` maps the path of a table or of an array of tables to its comment lines."""
     return "\n".join(_format_table((), "", data, notes)).strip("\n") + "\n"
 
 
 def _format_table(path: Path, header: str, data: Mapping[str, Any], notes: Notes) -> Iterator[str]:
-    """The lines of a table and of those in it."""
+    """Yield the lines of a table, followed by those of its nested tables."""
     inner = {name: value for name, value in data.items() if _contains_tables(value)}
     values = {name: value for name, value in data.items() if name not in inner}
-    # One that only holds others needs no header of its own.
+    # A table that contains only other tables needs no header.
     if header and (values or notes.get(path) or not inner or header.startswith("[[")):
         yield from ("", header)
     yield from (f"# {note}" for note in notes.get(path, ()))
@@ -42,7 +41,7 @@ def _format_table(path: Path, header: str, data: Mapping[str, Any], notes: Notes
 
 
 def _format_comment_paragraph(lines: Iterable[str]) -> Iterator[str]:
-    """A paragraph of comments."""
+    """Yield a blank line followed by the lines as comments, or nothing if there are no lines."""
     yield from ("", *(f"# {line}" for line in lines)) if lines else ()
 
 

@@ -1,7 +1,6 @@
-"""A description with everything derived filled in: a description again, which builds the same scripts.
+"""Expands a description with all derived values, for `pvegen show`. The result builds the same scripts.
 
-What has no key in the format (who creates the cluster, the order of running, the
-lines of /etc/hosts, what stands on an interface) is said in notes.
+Facts that have no key, such as the run order and the /etc/hosts entries, become comments.
 """
 
 from __future__ import annotations
@@ -20,54 +19,50 @@ from pvegen.targets import Targets, get_builtin_targets
 
 
 class ExpandedDescription:
-    """What is to be written.
-
-    data: the description's keys, in the order of writing; notes: a table's path ->
-    what is to be said of it.
-    """
+    """An expanded description: its keys in output order (`data`) and the comments of each table path (`notes`)."""
 
     def __init__(self) -> None:
         self.data: dict[str, Any] = {}
         self.notes: dict[Path, list[str]] = {}
 
     def add_comment(self, path: Path, name: str, /, **facts: object) -> None:
-        """Say something of a table, by its name in the catalogue."""
+        """Add the message `name` from the catalogue's [show] topic as a comment on the table at `path`."""
         self.notes.setdefault(path, []).append(catalogue.format_message("show", name, **facts))
 
 
 def expand_description(view: View, targets: Targets | None = None) -> ExpandedDescription:
-    """What a description comes to: what holds for all nodes, then node by node.
+    """Return the description with derived values filled in: cluster-wide tables first, then each node.
 
-    targets: those there are, by default pvegen's own.
+    `targets` defaults to the built-in targets.
     """
     stated = view.description
-    made = ExpandedDescription()
-    # What more is to be said of than stands in it; every other table of the model is shown as it is stated.
+    expanded = ExpandedDescription()
+    # These tables get derived values or comments. All others are shown as written.
     own: dict[str, Callable[[], Any]] = {
-        "cluster": lambda: _expand_cluster(made, view, targets or get_builtin_targets()),
-        "network": lambda: _expand_network(made, view),
-        "time": lambda: _expand_time(made, view),
+        "cluster": lambda: _expand_cluster(expanded, view, targets or get_builtin_targets()),
+        "network": lambda: _expand_network(expanded, view),
+        "time": lambda: _expand_time(expanded, view),
         "link": lambda: [
             _merge_derived_values(link, [("number", n)])
             for link, n in zip(stated.link, assign_link_numbers(stated), strict=True)
         ],
-        "node": lambda: [_expand_node(made, view, node) for node in view.nodes],
-        # Without its networks it is left as it is.
+        "node": lambda: [_expand_node(expanded, view, node) for node in view.nodes],
+        # Without management networks, the firewall is not managed.
         "firewall": lambda: (
             _dump_scalar_values(stated.firewall)
             if stated.firewall.management or stated.firewall.enable is False
             else {}
         ),
     }
-    made.add_comment((), "stays")
+    expanded.add_comment((), "stays")
     for name in stated.KEYS:
         if (data := own[name]() if name in own else _dump_explicit_values(getattr(stated, name))) or name == "time":
-            made.data[name] = data
-    return made
+            expanded.data[name] = data
+    return expanded
 
 
 def _dump_explicit_values(value: object) -> Any:
-    """A value, a table or several, as they are stated."""
+    """Convert a value, a table or an array of tables to TOML data, without deriving anything."""
     if isinstance(value, Table):
         inner = {
             name: _dump_explicit_values(getattr(value, name))
@@ -81,9 +76,9 @@ def _dump_explicit_values(value: object) -> Any:
 
 
 def _dump_scalar_values(table: Table) -> dict[str, Any]:
-    """A table's values, without those that have neither value nor default, and without the tables in it.
+    """Return the keys of a table that have a value or a default, without its nested tables.
 
-    An empty list stands where it says something else than nothing does.
+    An empty list is included only if it means something different from omitting the key.
     """
     keys = [(name, key, getattr(table, name)) for name, key in table.KEYS.items() if not isinstance(key.kind, type)]
     return {
@@ -94,56 +89,56 @@ def _dump_scalar_values(table: Table) -> dict[str, Any]:
 
 
 def _merge_derived_values(table: Table, derived: Iterable[tuple[str, object]]) -> dict[str, Any]:
-    """A table's values and derived ones, in the order of the model."""
+    """Return a table's values merged with derived ones, in the key order of the model."""
     found = _dump_scalar_values(table) | _to_toml_values(derived)
     return {name: found[name] for name in table.KEYS if name in found}
 
 
 def _to_toml_values(pairs: Iterable[tuple[str, object]]) -> dict[str, Any]:
-    """Keys with their values as TOML has them; nothing is None or an empty list."""
+    """Convert key/value pairs to TOML data, dropping None and empty lists."""
     return {name: to_plain_value(value) for name, value in pairs if value is not None and value != ()}
 
 
-def _expand_cluster(made: ExpandedDescription, view: View, targets: Targets) -> dict[str, Any]:
+def _expand_cluster(expanded: ExpandedDescription, view: View, targets: Targets) -> dict[str, Any]:
     here: Path = ("cluster",)
     cluster = view.description.cluster
-    made.add_comment(here, "target", target=cluster.target, title=targets.load(cluster.target).title)
-    made.add_comment(
+    expanded.add_comment(here, "target", target=cluster.target, title=targets.load(cluster.target).title)
+    expanded.add_comment(
         here, "order", scripts=", ".join(f"{node.name}.sh" for node in sort_nodes_in_run_order(view.nodes))
     )
     if cluster.names == "hosts":
-        made.add_comment(here, "hosts")
+        expanded.add_comment(here, "hosts")
         for node in view.nodes:
             if node.host_address:
-                made.add_comment(here, "host", address=node.host_address, fqdn=node.fqdn, name=node.name)
+                expanded.add_comment(here, "host", address=node.host_address, fqdn=node.fqdn, name=node.name)
     return _dump_scalar_values(cluster)
 
 
-def _expand_network(made: ExpandedDescription, view: View) -> dict[str, Any]:
-    """[network] as it is stated; its tables are shown with each node that has them."""
+def _expand_network(expanded: ExpandedDescription, view: View) -> dict[str, Any]:
+    """Return the scalar keys of [network]. Its nested tables are shown under each node that uses them."""
     network = _dump_scalar_values(view.description.network)
     if "nameservers" not in network:
-        made.add_comment(("network",), "resolver")
-    made.add_comment(("network",), "network")
+        expanded.add_comment(("network",), "resolver")
+    expanded.add_comment(("network",), "network")
     return network
 
 
-def _expand_time(made: ExpandedDescription, view: View) -> dict[str, Any]:
-    """[time], which is shown in any case: programs know it as a table that is always there."""
+def _expand_time(expanded: ExpandedDescription, view: View) -> dict[str, Any]:
+    """Return [time], which is always included because consumers of the JSON output expect it."""
     if not view.description.time.servers:
-        made.add_comment(("time",), "servers")
+        expanded.add_comment(("time",), "servers")
     return _dump_scalar_values(view.description.time)
 
 
-def _expand_node(made: ExpandedDescription, view: View, node: NodeView) -> dict[str, Any]:
-    """A node with its own keys, and a table for each of its interfaces."""
-    _annotate_cluster_role(made, view, node)
+def _expand_node(expanded: ExpandedDescription, view: View, node: NodeView) -> dict[str, Any]:
+    """Return a node's keys and a table for each of its interfaces."""
+    _annotate_cluster_role(expanded, view, node)
     main, base = node.main, node.base
     data = _merge_derived_values(
         node.node,
         [
             ("hosts_address", node.host_address),
-            # What a node takes over has its routes, and none can be stated beside it.
+            # A kept address keeps its routes, so it cannot have a gateway.
             ("gateway", None if main.keep else main.gateway),
             ("gateway6", main.gateway6),
             ("address_on", "bridge" if base.kind == "bridge" else "nic"),
@@ -156,11 +151,11 @@ def _expand_node(made: ExpandedDescription, view: View, node: NodeView) -> dict[
     for kind, name in (("bond", "bond"), ("vlan", "vlan"), ("bridge", "bridge"), ("nic", "interface")):
         tables = [interface for interface in node.interfaces if interface.kind == kind and interface.is_table]
         if kind == "vlan":
-            # In the order of the description, which is not that of the interfaces.
+            # Use the order of the description, which differs from the dependency order of the interfaces.
             tables.sort(key=lambda vlan: (vlan.path[0] == "node", vlan.path[-1]))
         for number, interface in enumerate(tables):
             data.setdefault(name, []).append(_expand_interface(interface))
-            _annotate_upper_interfaces(made, (*node.path, name, number), node, interface)
+            _annotate_upper_interfaces(expanded, (*node.path, name, number), node, interface)
     if found := [
         _dump_scalar_values(route) for _, route in list_static_routes(view.description, node.index, node.interfaces)
     ]:
@@ -171,7 +166,7 @@ def _expand_node(made: ExpandedDescription, view: View, node: NodeView) -> dict[
 
 
 def _list_main_bridge_keys(node: NodeView) -> list[tuple[str, object]]:
-    """The keys of a node that describe its main bridge."""
+    """Return the keys and values that describe a node's main bridge."""
     bridge = node.base
     first = len(bridge.lowers) - bridge.further_ports
     return [
@@ -182,41 +177,41 @@ def _list_main_bridge_keys(node: NodeView) -> list[tuple[str, object]]:
     ]
 
 
-def _annotate_cluster_role(made: ExpandedDescription, view: View, node: NodeView) -> None:
-    """What becomes of a node in the cluster, and what of its main bridge has no key."""
+def _annotate_cluster_role(expanded: ExpandedDescription, view: View, node: NodeView) -> None:
+    """Add comments on the node's role in the cluster and on the settings that are left unchanged."""
     here = node.path
     if not view.is_cluster:
-        made.add_comment(here, "alone", script=f"{node.name}.sh")
+        expanded.add_comment(here, "alone", script=f"{node.name}.sh")
     elif node.member:
-        made.add_comment(here, "joins", script=f"{node.name}.sh", member=node.member)
+        expanded.add_comment(here, "joins", script=f"{node.name}.sh", member=node.member)
     else:
-        made.add_comment(here, "creates", script=f"{node.name}.sh")
+        expanded.add_comment(here, "creates", script=f"{node.name}.sh")
     if node.joined_by:
-        made.add_comment(here, "joined", nodes=", ".join(node.joined_by))
+        expanded.add_comment(here, "joined", nodes=", ".join(node.joined_by))
     if view.is_cluster:
         for number, address in [(link.number, link.address) for link in node.links] or [(0, node.host_address)]:
             if address:
-                made.add_comment(here, "link", number=number, address=address)
+                expanded.add_comment(here, "link", number=number, address=address)
         chosen = [name for name in ("nodeid", "votes") if getattr(node.node, name) is None]
         if chosen:
-            made.add_comment(here, "chosen", keys=", ".join(chosen))
+            expanded.add_comment(here, "chosen", keys=", ".join(chosen))
     if node.main.keep:
-        made.add_comment(here, "keep", nic=", ".join(node.main.lowers) or node.main.name)
+        expanded.add_comment(here, "keep", nic=", ".join(node.main.lowers) or node.main.name)
     if node.base.mtu is None:
-        made.add_comment(here, "mtu")
+        expanded.add_comment(here, "mtu")
 
 
-def _annotate_upper_interfaces(made: ExpandedDescription, path: Path, node: NodeView, interface: Interface) -> None:
-    """What stands on an interface, and that its MTU stays."""
+def _annotate_upper_interfaces(expanded: ExpandedDescription, path: Path, node: NodeView, interface: Interface) -> None:
+    """Add comments that list the interfaces on top of this one and say if its MTU is left unchanged."""
     above = [upper.name for upper in node.interfaces if interface.name in upper.lowers]
     if above:
-        made.add_comment(path, "carries", name=interface.name, uppers=", ".join(above))
+        expanded.add_comment(path, "carries", name=interface.name, uppers=", ".join(above))
     if interface.mtu is None:
-        made.add_comment(path, "mtu")
+        expanded.add_comment(path, "mtu")
 
 
 def _expand_interface(interface: Interface) -> dict[str, Any]:
-    """The table of a bond, a VLAN, a further bridge or a plain NIC."""
+    """Return the table of a bond, a VLAN, an additional bridge or a plain NIC."""
     first = len(interface.lowers) - interface.further_ports
     lower = interface.lowers[0] if first else None
     own: dict[str, list[tuple[str, object]]] = {
@@ -243,5 +238,5 @@ def _expand_interface(interface: Interface) -> dict[str, Any]:
 
 
 def _filter_explicit_keys(interface: Interface, **values: object) -> list[tuple[str, object]]:
-    """Of these keys those that are stated: the others stay on an interface that is there."""
+    """Return only the values that the description sets. The others are left unchanged on an existing interface."""
     return [(name, value) for name, value in values.items() if name in interface.stated]

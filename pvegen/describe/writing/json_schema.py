@@ -1,4 +1,4 @@
-"""The JSON Schema (draft 2020-12) of a description, made from the model."""
+"""Generates the JSON Schema (draft 2020-12) of a description from the model."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ from pvegen.targets import Targets, get_builtin_targets
 
 
 def build_json_schema(targets: Targets | None = None) -> dict[str, Any]:
-    """The whole schema: what of a description can be told without looking at two keys at once.
+    """Return the JSON Schema, which covers every rule that involves only one key.
 
-    targets: those there are, by default pvegen's own.
+    `targets` defaults to the built-in targets.
     """
     made = {
         "$schema": "https://json-schema.org/draft/2020-12/schema",

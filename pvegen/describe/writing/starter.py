@@ -1,4 +1,4 @@
-"""The first description of a cluster, made of a few answers: what `pvegen init` writes."""
+"""Generates the starter description that `pvegen init` writes from a few answers."""
 
 from __future__ import annotations
 
@@ -15,16 +15,16 @@ from pvegen.errors import UserError
 from pvegen.targets import get_builtin_targets
 
 ANSWERS = ("target", "name", "network", "gateway", "nodes", "nic", "domain")
-"""What a terminal is asked, in this order."""
+"""The questions that are asked on a terminal, in order."""
 
-_USUAL = {"target": "pve-9", "name": "mypve", "nodes": "3", "network": "10.0.0.0/24", "domain": "example.org"}
-# Where pve1 stands in a network that is large enough, as many people have it: 10.0.0.11.
-_FIRST = 11
-_MOST = 32
+_DEFAULTS = {"target": "pve-9", "name": "mypve", "nodes": "3", "network": "10.0.0.0/24", "domain": "example.org"}
+# The host number of pve1 if the network is large enough, as in 10.0.0.11.
+_FIRST_HOST_NUMBER = 11
+_MAX_NODES = 32
 
 
 class InitAnswers:
-    """What is known of a cluster: what was answered, and for the rest what is usual."""
+    """The answers given to `pvegen init`, with defaults for the questions that were not answered."""
 
     def __init__(self, given: dict[str, str]) -> None:
         self._given = given
@@ -35,32 +35,32 @@ class InitAnswers:
         if name == "gateway":
             return str(self._derive_network()[1])
         if name == "nic":
-            # As the installers of the two systems name the first one.
+            # The name that each system's installer gives the first NIC.
             return "eth0" if self["target"].startswith("alt-") else "eno1"
-        return _detect_local_timezone() if name == "timezone" else _USUAL[name]
+        return _detect_local_timezone() if name == "timezone" else _DEFAULTS[name]
 
     def validate_answer(self, name: str) -> str | None:
-        """What is wrong with an answer, the ones before it being right; None where nothing is."""
+        """Return the error message for an answer, or None. The earlier answers must be valid."""
         texts = catalogue.load_catalogue()
         try:
             loaded = load_description_text(name, render_starter_description(self))
         except UserError as refused:
             return str(refused)
-        for mistake in loaded.mistakes:
-            if not mistake.is_warning:
-                entry = texts.get_entry(mistake.code)
-                # Whoever is asked sees no lines.
+        for diagnostic in loaded.mistakes:
+            if not diagnostic.is_warning:
+                entry = texts.get_entry(diagnostic.code)
+                # Line numbers mean nothing at a prompt.
                 return re.sub(
                     r" \(line \d+\)",
                     "",
-                    f"{texts.format_diagnostic(entry.what, mistake)} {texts.format_diagnostic(entry.do, mistake)}",
+                    " ".join(texts.format_diagnostic(text, diagnostic) for text in (entry.what, entry.do)),
                 )
         return None
 
     def list_nodes(self) -> list[tuple[str, str]]:
-        """Names and addresses with prefix; Refused where what was stated is neither names nor a number."""
+        """Return the name and CIDR address of each node. Raises UserError for an invalid answer."""
         stated = self._split_node_answer()
-        if len(stated) == 1 and stated[0].isdecimal() and 1 <= int(stated[0][:4]) <= _MOST:
+        if len(stated) == 1 and stated[0].isdecimal() and 1 <= int(stated[0][:4]) <= _MAX_NODES:
             stated = [f"pve{number}" for number in range(1, int(stated[0]) + 1)]
         found = [word.partition("=")[::2] for word in stated]
         if not found or any(not name or name.isdecimal() for name, _ in found):
@@ -73,7 +73,7 @@ class InitAnswers:
         return [word for word in re.split(r"[,;\s]+", self["nodes"]) if word]
 
     def _derive_network(self) -> ipaddress.IPv4Network:
-        """That of the nodes' addresses, also where they alone are stated."""
+        """Return the nodes' network, from its own answer or else from the first node address."""
         stated = self["network"]
         if "network" not in self._given:
             addresses = (word.partition("=")[2] for word in self._split_node_answer())
@@ -87,9 +87,9 @@ class InitAnswers:
         return network
 
     def _allocate_addresses(self, taken: set[str], count: int) -> Iterator[str]:
-        """Addresses for nodes that have none; Refused where the network has no more."""
+        """Yield free addresses for nodes that have none. Raises UserError when the network is full."""
         network = self._derive_network()
-        first = _FIRST if network.num_addresses > _FIRST + _MOST else 1
+        first = _FIRST_HOST_NUMBER if network.num_addresses > _FIRST_HOST_NUMBER + _MAX_NODES else 1
         for number in range(first, network.num_addresses - 1):
             address = str(network[number])
             if address != self["gateway"] and address not in taken:
@@ -102,7 +102,7 @@ def _add_prefix_length(address: str, length: int) -> str:
 
 
 def render_starter_description(answers: InitAnswers, file: str = DEFAULT) -> str:
-    """The description's text, with comments that lead on; Refused where an answer means nothing."""
+    """Return the text of the description, with explanatory comments. Raises UserError for an unusable answer."""
     words = catalogue.load_catalogue().get_topic("init")
     known = get_builtin_targets()
     title = known.load(answers["target"]).title if answers["target"] in known.list_names() else ""
@@ -126,12 +126,12 @@ def render_starter_description(answers: InitAnswers, file: str = DEFAULT) -> str
 
 
 def format_file_argument(file: str) -> str:
-    """How a file is named in a call, with a blank before it; nothing for the one that is taken by itself."""
+    """Return the file name as a command argument with a leading space, or "" for the default file."""
     return "" if file in (DEFAULT, "-") else f" {escape_unprintable(file)}"
 
 
 def _detect_local_timezone() -> str:
-    """The desk's own time zone, where it is known by its name."""
+    """Return the IANA name of the workstation's time zone, or "UTC" if it is unknown."""
     from pvegen.describe.checks.names import list_timezones
 
     try:
