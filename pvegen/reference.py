@@ -136,7 +136,7 @@ def render_functions_page() -> str:
     }
     shared = [text for name, text in ours.items() if name.startswith(("runtime/", "chapters/"))]
     # Some are there for steps of others alone.
-    of_steps = ("steps/", "chapters/by-name/")
+    of_steps = ("steps/", "chapters/custom-steps/")
     steps = {word for name, text in ours.items() if name.startswith(of_steps) for word in find_command_words(text)}
     rows = []
     for name, function in sorted(split_functions("\n".join(shared))):

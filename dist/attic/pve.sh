@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c11afe2b5a1774117760ff83b9721f3dafdfc0b902e3c6d5d10972ad7e120dee'
+digest='58c45a2ab696900c13ffe58f21f911ced57d48d176f19f0ccd85d652f66c4482'
 # Sets up node pve of the Proxmox VE cluster attic: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 #
@@ -25,33 +25,33 @@ digest='c11afe2b5a1774117760ff83b9721f3dafdfc0b902e3c6d5d10972ad7e120dee'
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LC_ALL=C TMPDIR=/run
 damaged='This script is damaged, was edited or has Windows line endings. Nothing was done.'
 damaged_do='Copy it again in binary mode, or change the description and build again.'
-# With Windows line ends this variable gets a carriage return. The "#" behind "fi" hides the one on that line.
+# With Windows line endings this variable gets a carriage return. The "#" after "fi" hides the one on that line.
 line_end=
 if [ -n "$line_end" ]; then printf '%s\n' "$damaged" "$damaged_do" >&2; exit 78; fi #
 
-# If 0, 1 or 2 were closed, a file that we open would get its number, and messages would be written into that file.
+# If descriptor 0, 1 or 2 were closed, the next file opened would take its number and receive our messages.
 if [ ! -e /proc/self/fd/0 ]; then exec </dev/null; fi
 if [ ! -e /proc/self/fd/1 ]; then exec >/dev/null; fi
 if [ ! -e /proc/self/fd/2 ]; then exec 2>/dev/null; fi
 copy=$0
 case $- in
     *s*)
-        # The script is read from a pipe. If that breaks, the shell ends too early: then this is said.
+        # The script is read from a pipe. If the pipe breaks, the shell exits early, and this trap reports it.
         copy=/proc/$$/fd/0
         trap 'echo "This script was truncated in transfer. Nothing was done." >&2; exit 78' EXIT
         ;;
     *)
-        # A pipe with the name of a file, as of "sh <(cat FILE)", can be read only once.
+        # A named pipe, as in "sh <(cat FILE)", can be read only once.
         if [ -p "$0" ]; then printf '%s\n' 'Run this script from a file (sh FILE COMMAND) or from standard input (sh -s COMMAND <FILE). Nothing was done.' >&2; exit 78; fi
-        # Begins anew without the caller's variables and functions: some could have names that are used here.
+        # Restart with an empty environment: the caller's variables and functions could clash with ours.
         if [ "${pvegen:-}" != clean ]; then
             exec env -i pvegen=clean SSH_CONNECTION="${SSH_CONNECTION:-}" /bin/sh "$0" "$@"
         fi
-        # The shell of busybox prefers its own cp, sed and others to the system's, which can do more.
+        # The busybox shell prefers its built-in cp, sed and others, which lack options that we need.
         if [ "$(command -v cp)" = cp ]; then exec /bin/bash --posix "$0" "$@"; fi
         ;;
 esac
-# Line 2 has the SHA-256 of all other lines: a copy that differs does nothing. From a pipe they cannot be read again.
+# Line 2 has the SHA-256 of all other lines, so that a modified copy refuses to run. A pipe cannot be checked.
 if { [ "$copy" = "$0" ] || [ -f "$copy" ]; } && [ "$(sed 2d "$copy" 2>/dev/null | sha256sum)" != "$digest  -" ]; then
     trap - EXIT
     printf '%s\n' "$damaged" "$damaged_do" >&2
@@ -70,13 +70,13 @@ target='alt-p8'
 other_nodes=''
 ssh_dir='/etc/openssh'
 sshd_config=$ssh_dir/sshd_config
-# All units that these steps are about: check asks systemd for them at once.
+# All units that the steps use, so that check can query systemd once.
 unit_names='NetworkManager systemd-networkd networking ntpd openntpd chronyd systemd-timesyncd network'
 unit_names=$unit_names' sshd syslogd rrdcached ksmtuned crond lxcfs cgmanager nfslock rpcbind pve-cluster corosync'
 unit_names=$unit_names' pvedaemon pveproxy pvestatd spiceproxy pve-firewall pvefw-logger pve-ha-lrm pve-ha-crm'
 unit_names=$unit_names' pve-manager'
 sshd_unit='sshd'
-root_by_key='without-password' # as this sshd says "by key alone"
+root_by_key='without-password' # this sshd's spelling of "keys only"
 
 # The steps, in order.
 step_names='host time bridge mirror names root-login rrdcached stub services manager'
@@ -95,7 +95,7 @@ each_step() {
 
 # Checks that this is the right host with the right system, and that it has enough disk space for a run.
 step_host() {
-    if [ "$phase" = want ]; then return 0; fi # all that follows are requirements
+    if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
     need_release /etc/altlinux-release 'ALT *' '4' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed
@@ -113,8 +113,9 @@ step_time() {
         'time zone Asia/Novosibirsk is installed' 'Install the tzdata package.' test -f /usr/share/zoneinfo/Asia/Novosibirsk
     # want_link PATH TARGET: ensures that PATH is a symbolic link to TARGET, or to an identical file
     want_link /etc/localtime /usr/share/zoneinfo/Asia/Novosibirsk
-    want_setting /etc/sysconfig/clock ZONE Asia/Novosibirsk # a NAME=VALUE line in a file that exists
-    want_file /etc/timezone <<'END' # the file has just this content
+    # want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE
+    want_setting /etc/sysconfig/clock ZONE Asia/Novosibirsk
+    want_file /etc/timezone <<'END' # ensures that the file has exactly this content
 Asia/Novosibirsk
 END
     # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs
@@ -132,15 +133,16 @@ step_bridge() {
     need --fault 'net.etcnet' 'etcnet is not installed (/etc/net/ifaces is missing)' \
         'etcnet is installed (/etc/net/ifaces)' 'This target configures its network with etcnet. Install the etcnet package, or set another target.' test -d /etc/net/ifaces
     need_not_disabled # requires that the files of the described interfaces have no Windows line endings
-    # Scripts up to 0.2.0 try a network in the profile "pvegen"; apply waits for the end of that.
+    # Scripts up to 0.2.0 test a new network in the profile "pvegen". apply waits until that has ended.
     need --fault 'net.no_profile' 'etcnet uses a profile (/etc/net/profile)' \
         'etcnet uses no profile (/etc/net/profile)' 'A profile overrides the files that this script manages. Rename the profile'\''s files to the standard names, remove /etc/net/profile, then run the script again.' \
         test -z "$(grep -s -v -x -e default -e pvegen /etc/net/profile)"
     need_interface enp2s0 'vmbr0 vmbr1' # requires a wired NIC that only our bridges and bonds use
-    need_commands brctl # they are installed
+    need_commands brctl # requires that these commands are installed
     on_change network # names the service to reload if one of the following files changes
     switch_network # ensures that the network files and the running network match the description
-    want_resolver vmbr0 # the system asks the name servers of its resolv.conf first
+    # want_resolver INTERFACE: ensures that /etc/resolv.conf lists the interface's DNS servers first
+    want_resolver vmbr0
     # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
     expect --fault 'net.gateway|gateway=192.168.7.1' 'gateway 192.168.7.1 does not respond' \
         'gateway 192.168.7.1 responds' "$limit_network" \
@@ -157,14 +159,14 @@ step_bridge() {
     want_units required boot network # ensures that the units are enabled and, with "run", running
 }
 
-# What the switch of the network has to know.
+# Settings for applying the network.
 network_unit=network
 network_bridges='vmbr0 vmbr1'
 network_interfaces='vmbr1 vmbr0 enp2s0'
 network_nics='enp2s0'
 network_peers=''
 
-# What runs then, as commands that would make it so.
+# The desired running network, as the commands that would create it.
 network_state='ip link set enp2s0 up
 ip link set enp2s0 master vmbr0
 ip link set vmbr0 up
@@ -173,8 +175,8 @@ ip -4 route add default via 192.168.7.1 dev vmbr0
 ip link set vmbr1 up
 ip address add 10.99.0.1/24 dev vmbr1'
 
-# What the files in /etc/net/ifaces are to say; all else in them stays. A line with "?" for ":" is for a file that is
-# made, and one with "~" also for one that says otherwise.
+# The described lines of the files in /etc/net/ifaces; all other lines are kept. A line with "?" in place of ":" applies
+# only to a new file, and one with "~" also to a file that sets another value.
 network_file() {
     cat <<'END'
 vmbr1/brctl?stp AUTO off
@@ -256,7 +258,7 @@ step_root_login() {
         'the sshd configuration is valid' \
         'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change sshd
-    want_root_login keep # sshd lets root in like this; "keep" is as before pvecm
+    want_root_login keep # ensures that PermitRootLogin has this value
     settle sshd systemctl reload-or-restart sshd # runs the command if the unit's files have changed
     expect --fault 'ssh.root_login' 'PermitRootLogin differs from the description' \
         'PermitRootLogin is as described' 5 \
@@ -267,10 +269,10 @@ step_root_login() {
 # where.
 step_rrdcached() {
     on_change rrdcached
-    # want_copy PATH SOURCE...: the file is a copy of the first source that exists
+    # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists
     want_copy /etc/sysconfig/rrdcached \
         /usr/share/doc/pve-cluster/rrdcached.sysconfig /usr/share/doc/pve-manager/rrdcached.sysconfig
-    want_directory /var/lib/rrdcached/db # the directory is there
+    want_directory /var/lib/rrdcached/db # ensures that the directory exists
     want_directory /var/lib/rrdcached/journal
     # look_at_unit UNIT: reads the unit's state into $unit, $unit_id, $unit_load, $unit_active
     look_at_unit rrdcached
@@ -280,7 +282,7 @@ step_rrdcached() {
 # The corosync package installs an example configuration. At its first start pve-cluster would treat that as a real
 # cluster, and pvecm create would then always refuse.
 step_stub() {
-    want_no_example # removes the example configuration of corosync's package
+    want_no_example # removes the example configuration of the corosync package
 }
 
 # Starts the services that Proxmox VE depends on, and pve-cluster, which provides /etc/pve. pvecm starts corosync
@@ -311,10 +313,10 @@ step_manager() {
 # prints it. Review it once; after that, compare the digest at the start of each part.
 
 # ---------------------------------------------------------------------------
-# Commands that few nodes need.
-# CHAPTER commands 3936be8408c0706b57d1288763f7187d1563d30388bc4ee0836cc13ae8a2822d
+# Required commands that only some descriptions need.
+# CHAPTER commands 436ee8f975c35f2b9aa372f380914da7fef6c320000d20436055811fd8148057
 
-# need_commands NAME...: they are installed.
+# need_commands NAME...: requires that these commands are installed.
 need_commands() {
     missing=''
     for needed in "$@"; do
@@ -325,16 +327,16 @@ need_commands() {
 }
 
 # ---------------------------------------------------------------------------
-# Files that are ours alone, and those that must not be there.
-# CHAPTER files 7356c264ca5f2102eb9edab44dc13640616eb563ae8175d8b32a28ca9e7da6a7
+# Files that pvegen manages entirely, and files that must not exist.
+# CHAPTER files 843b3e71d1727e1085db8a397a2c82ee9117ce227f778cb8eba5592490450f60
 
-# want_file PATH [MODE] <<END: the file has just this content.
+# want_file PATH [MODE] <<END: ensures that the file has exactly this content.
 want_file() {
     file_content=$(cat && printf x) || file_content=''
     want_content "$1" "$file_content" "${2:-}"
 }
 
-# want_absent PATH: there is no such file.
+# want_absent PATH: ensures that the file does not exist.
 want_absent() {
     if is_there "$1"; then
         path_differs "$1" 'remove' "$(difference "$1" /dev/null)" remove_file "$1"
@@ -343,14 +345,14 @@ want_absent() {
     fi
 }
 
-# remove_file PATH: removes it, once the store has it.
+# remove_file PATH: saves the original, then removes the file.
 remove_file() {
     keep "$1" ''
     rm -f "$1" || cannot_write "$1"
     flush "${1%/*}/" || cannot_write "$1"
 }
 
-# make_directory PATH: makes it, with those above it that are not there yet.
+# make_directory PATH: creates the directory and any missing parents.
 make_directory() {
     if [ ! -d "${1%/*}/" ]; then make_directory "${1%/*}"; fi
     keep "$1" ''
@@ -376,11 +378,11 @@ takes_nameservers() {
 }
 
 # ---------------------------------------------------------------------------
-# Name servers that the description states, where etcnet passes them on.
-# CHAPTER resolver a1038fa8a6646c39125c36e7dd3ff83e8071957198957dde2e185620509a11d2
+# Described DNS servers, with etcnet.
+# CHAPTER resolver be70f05f0b4fdffb90778d2d0a011a94bf31066239da21ccf9b0d3bcfc087811
 
-# want_resolver INTERFACE: the system asks the name servers of its resolv.conf first. etcnet passes them on only when it
-# brings the interface up, and that would cost guests their network.
+# want_resolver INTERFACE: ensures that /etc/resolv.conf lists the interface's DNS servers first. etcnet sets them only
+# when it brings the interface up, which would disconnect the guests.
 want_resolver() {
     if [ "$phase" = need ]; then return 0; fi
     resolver_file=/etc/net/ifaces/$1/resolv.conf
@@ -393,12 +395,12 @@ want_resolver() {
     esac
 }
 
-# name_servers FILE: prints those that it names, in one line.
+# name_servers FILE: prints the DNS servers in a resolv.conf file, on one line.
 name_servers() {
     awk '$1 == "nameserver" { printf "%s ", $2 }' "$(existing "$1")"
 }
 
-# lacks_servers: prints "yes" unless the resolver begins with the described ones.
+# lacks_servers: prints "yes" unless /etc/resolv.conf lists the described DNS servers first.
 lacks_servers() {
     case $(name_servers /etc/resolv.conf) in
         "$(network_file | sed -n 's|^[^/]*/resolv.conf.nameserver ||p' | tr '\n' ' ')"*) ;;
@@ -406,7 +408,8 @@ lacks_servers() {
     esac
 }
 
-# pass_on_name_servers INTERFACE FILE: does what etcnet does when it brings the interface up (ifup-common).
+# pass_on_name_servers INTERFACE FILE: installs the DNS servers as etcnet does when it brings the interface up
+# (ifup-common).
 pass_on_name_servers() {
     keep_resolver first
     if [ -x /sbin/resolvconf ]; then
@@ -418,29 +421,30 @@ pass_on_name_servers() {
 }
 
 # ---------------------------------------------------------------------------
-# How sshd lets root in.
-# CHAPTER root-login b1ce379843e6857e1ab333ca692018a5b6771f396b114bceeb0148d1ace119b3
+# Root login over SSH.
+# CHAPTER root-login a0f2a0057827a98fd140e694050b5f175a6b45d8339d0d7f971cd408bba8750f
 
-# sshd_says USER ADDRESS [OPTION VALUE]: prints what is in force for a login from there. It is given all that a
-# connection has: if a Match block asks for anything else, it prints nothing (match_cfg_line of OpenSSH 7.9).
-sshd_says() {
+# print_sshd_settings USER ADDRESS [OPTION VALUE]: prints the effective sshd settings for a login from that address. All
+# connection parameters are given, because sshd prints nothing if a Match block needs a missing one (match_cfg_line in
+# OpenSSH 7.9).
+print_sshd_settings() {
     reached_at=$(ip route get "$2" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
     /usr/sbin/sshd -T -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" ${3:+"$3" "$4"} 2>/dev/null
 }
 
-# root_login: prints sshd's PermitRootLogin for all whom no Match singles out, in the spelling of this system.
+# root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
-    sshd_says - 0.0.0.0 | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
+    print_sshd_settings - 0.0.0.0 | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
 }
 
-# has_root_login: tells whether PermitRootLogin is as described.
+# has_root_login: returns whether PermitRootLogin is as described.
 has_root_login() {
     actual=$(root_login)
     [ "$actual" = "$root_policy" ]
 }
 
-# want_root_login POLICY: sshd lets root in like this; "keep" is as before pvecm. That sets it to yes: our lines, which
-# are there before it runs, say what it was.
+# want_root_login POLICY: ensures that PermitRootLogin has this value. "keep" is the value from before pvecm, which sets
+# it to yes: our block is written first, and records that value.
 want_root_login() {
     if [ "$phase" = need ]; then
         root_policy=$1
@@ -454,16 +458,16 @@ want_root_login() {
     if [ "$1 ${root_policy:-yes}" = 'keep yes' ]; then
         want_no_block "$sshd_config" 'root login'
     else
-        # pvecm replaces lines that begin with PermitRootLogin, so this one is indented; and sshd takes the first.
+        # pvecm replaces lines that begin with PermitRootLogin, so this one is indented. sshd uses the first value.
         want_block "$sshd_config" 'root login' first has_root_login <<END
  PermitRootLogin $root_policy
 END
     fi
 }
 
-# need_root_let_in: requires that sshd lets root of the other nodes in by key: so they run commands on one another.
+# need_root_let_in: requires that root can log in by key from the other nodes, which Proxmox VE depends on.
 need_root_let_in() {
-    shut_out=$(what_keeps_root_out pubkey -o "PermitRootLogin=$root_policy")
+    shut_out=$(list_root_login_blockers pubkey -o "PermitRootLogin=$root_policy")
     root_from=$(printf '%s\n' "$other_nodes" | sed 's/[^ =]*=//g; s/ /,/g')
     need --fault 'ssh.root_let_in' 'sshd does not allow root to log in by key from the other nodes' \
         'sshd allows root to log in by key from the other nodes' "The cluster needs this login. It is blocked by: $shut_out. Add these lines, which apply only to root, to $sshd_config, before its first Match block or at its end, then run systemctl reload-or-restart $sshd_unit:""
@@ -478,24 +482,24 @@ Match User root Address $root_from
     DenyGroups nobody" test -z "$shut_out"
 }
 
-# what_keeps_root_out pubkey|password [OPTION VALUE]: prints the settings that shut out root of the other nodes, if sshd
-# is started with this option. Passwords are needed only by pvecm, which knows only port 22.
-what_keeps_root_out() {
+# list_root_login_blockers pubkey|password [OPTION VALUE]: prints the settings that would block root logins from the
+# other nodes if sshd ran with this option. Only pvecm needs passwords, and it supports only port 22.
+list_root_login_blockers() {
     root_groups=" $(id -Gn root) "
     for other in $other_nodes; do
-        sshd_says root "${other#*=}" ${2:+"$2" "$3"} |
+        print_sshd_settings root "${other#*=}" ${2:+"$2" "$3"} |
             awk -v by="$1" -v from="${other#*=}" -v groups="$root_groups" "$awk_names"'
             $0 == by "authentication no" { print }
             /^permitrootlogin / && $2 != "yes" && (by == "password" || $2 !~ /-password$/) { print }
             /^authenticationmethods / && $0 !~ (" (any|" (by == "password" ? by : "publickey") ")( |$)") { print }
             /^authorizedkeysfile / && by == "pubkey" && !/[.]ssh\/authorized_keys( |$)|\/etc\/pve\// { print }
             /^allow(users|groups) / || by == "password" && /^listenaddress / { names[$1] = names[$1] " " $2 }
-            /^(allow|deny)(users|groups) / && means_root($2) { if (/^deny/) print; else lets_in[$1] }
-            /^listenaddress .*:22$/ { lets_in[$1] }
-            END { for (list in names) if (!(list in lets_in)) print list names[list] }
+            /^(allow|deny)(users|groups) / && means_root($2) { if (/^deny/) print; else allows_root[$1] }
+            /^listenaddress .*:22$/ { allows_root[$1] }
+            END { for (list in names) if (!(list in allows_root)) print list names[list] }
 
-            # means_root(USER[@HOST,...]): a name, or a network of IPv6, is taken to let root in
-            # (match_user in match.c of OpenSSH).
+            # means_root(USER[@HOST,...]): returns whether the entry matches root. A host name or an IPv6 network is
+            # assumed to allow the login (OpenSSH, match_user in match.c).
             function means_root(entry,    part, host, i, is_meant) {
                 split(entry, part, "@")
                 if ($1 ~ /groups$/ ? groups !~ " " pattern(entry) " " : "root" !~ "^" pattern(part[1]) "$") return 0
@@ -519,20 +523,20 @@ what_keeps_root_out() {
 
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health f7f5b4f6bc076b527f7d82c39aff3acfe33c3a2d4acff79d61d12051dd9a6219
+# CHAPTER storage-health 4367a83c35ab4e315f9ebed4533171358e713d5775c719e5e93e20c2cff4ed3c
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
 expect_usable_storage() {
-    if ! storage_is "$1" 'active|1|inactive|0'; then return 0; fi
+    if ! has_storage_state "$1" 'active|1|inactive|0'; then return 0; fi
     if ! is_word "$1" "${checked_storages:-}"; then
         checked_storages="${checked_storages:-} $1"
         actual=$(printf '%s\n' "$storages_now" | grep -w -F -e "$1")
         leave_to_people --fault "storage.active|id=$1" "storage $1 is not active on this node" \
         "storage $1 is active on this node" 'see pvesm status; the remaining steps continue without it' 'See: pvesm status. Check that the server is reachable and accepts this node, then run apply again.' \
-            storage_is "$1" 'active|1'
+            has_storage_state "$1" 'active|1'
     fi
-    if ! storage_is "$1" 'active|1' || is_word "$1" "${write_tested_storages:-}"; then return 0; fi
+    if ! has_storage_state "$1" 'active|1' || is_word "$1" "${write_tested_storages:-}"; then return 0; fi
     storage_directory=$(find_written_directory "$1" "${2:-}")
     if [ -z "$storage_directory" ]; then return 0; fi
     write_tested_storages="${write_tested_storages:-} $1"
@@ -541,12 +545,12 @@ expect_usable_storage() {
         accepts_writes "$storage_directory"
 }
 
-# expect_backup_storages ID...: has verify test the storages that the described backup jobs of this node write to.
+# expect_backup_storages ID...: makes verify test the storages that this node's described backup jobs write to.
 expect_backup_storages() {
     if [ "$phase $call" != 'want verify' ]; then return 0; fi
     if [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
     for storage_id in "$@"; do
-        if storage_is "$storage_id" 'active|1|inactive|0'; then
+        if has_storage_state "$storage_id" 'active|1|inactive|0'; then
             expect_usable_storage "$storage_id" is-written
         elif grep -q -s -E -e "^[a-z0-9]+: *$storage_id\$" /etc/pve/storage.cfg; then
             # A hook script may enable it for the job, or this node may have no guests.
@@ -557,8 +561,8 @@ expect_backup_storages() {
     done
 }
 
-# report_other_storages: has verify name the inactive storages that are not described. Such a storage is a failure if a
-# guest that starts at boot uses it, and otherwise a note: it may be a removable disk, or belong to other nodes.
+# report_other_storages: makes verify list the inactive storages that are not described. Such a storage is a failure if
+# a guest that starts at boot uses it, and otherwise a note: it may be a removable disk, or belong to other nodes.
 report_other_storages() {
     if [ "$phase $call" != 'want verify' ] || [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
     # shellcheck disable=SC2046 # IDs have no blanks
@@ -566,7 +570,7 @@ report_other_storages() {
         /^[a-z][a-z0-9]*:/ && !index(described, " storage/" $2 " ") { print $2 }' /etc/pve/storage.cfg)
     if [ "$#" -gt 0 ] && [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
     for storage_id in "$@"; do
-        if ! storage_is "$storage_id" 'inactive|0'; then continue; fi
+        if ! has_storage_state "$storage_id" 'inactive|0'; then continue; fi
         storage_guests=$(list_boot_guests "$storage_id")
         if [ -z "$storage_guests" ]; then
             note "also: ""storage $storage_id is inactive on this node; see: pvesm status. If only other nodes have it, restrict it to them: pvesm set $storage_id --nodes NODE,NODE"
@@ -590,7 +594,8 @@ list_boot_guests() {
     done
 }
 
-# storages_are_active ID...: asks PVE, which tries all in one call. Nothing else here touches them: a dead server hangs.
+# storages_are_active ID...: returns whether they all are, and sets $storages_now. One pvesm call with a time limit
+# tests them, because direct access would hang on a dead server.
 storages_are_active() {
     if storages_now=$(timeout -k 10 300 pvesm status 2>&1); then
         has_storage_status=yes
@@ -598,12 +603,12 @@ storages_are_active() {
         storages_now=$storages_now$line_break$(printf '%s ? inactive \n' "$@")
     fi
     for storage_id in "$@"; do
-        if storage_is "$storage_id" 'inactive|0'; then return 1; fi
+        if has_storage_state "$storage_id" 'inactive|0'; then return 1; fi
     done
 }
 
-# storage_is ID STATES: returns whether pvesm listed one of these. An unused storage is "disabled" or not listed.
-storage_is() {
+# has_storage_state ID STATES: returns whether pvesm listed one of these. An unused storage is "disabled" or not listed.
+has_storage_state() {
     printf '%s\n' "$storages_now" 2>/dev/null | grep -q -E -e "^$1 +[^ ]+ +($2) "
 }
 
@@ -657,10 +662,10 @@ accepts_writes() {
 }
 
 # ---------------------------------------------------------------------------
-# What only ALT has: settings in /etc/sysconfig, and corosync's example in the place of its configuration.
-# CHAPTER sysconfig 64113a390e22a11fff09288a7df1bb16b300715f1988fa5fdb8404c51585476f
+# ALT only: settings in /etc/sysconfig, and corosync's example configuration.
+# CHAPTER sysconfig c4292a245c9b3c72525d5273f91fb2f158dba0ddf2b5e5bdf1d46b28a687b627
 
-# want_copy PATH SOURCE...: the file is a copy of the first source that exists.
+# want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.
 want_copy() {
     copied=$1
     shift
@@ -675,7 +680,7 @@ want_copy() {
     fi
 }
 
-# want_setting PATH NAME VALUE: a NAME=VALUE line in a file that exists.
+# want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE.
 want_setting() {
     if [ ! -e "$1" ]; then return 0; fi
     setting_content=$(awk -v name="$2" -v value="$3" '
@@ -690,7 +695,7 @@ want_setting() {
     want_content "$1" "$setting_content" '' edited
 }
 
-# want_directory PATH: the directory is there.
+# want_directory PATH: ensures that the directory exists.
 want_directory() {
     if [ ! -d "$1" ]; then
         path_differs "$1/" 'create' '' make_directory "$1"
@@ -699,8 +704,9 @@ want_directory() {
     fi
 }
 
-# want_no_example: removes the example configuration of corosync's package. pve-cluster would take it for a cluster's when
-# it first starts. Any other is somebody's, whose cluster a new one would end.
+# want_no_example: removes the example configuration of the corosync package. At its first start pve-cluster would treat
+# it as a real cluster. Any other corosync.conf is refused, because a new cluster would destroy the one that it belongs
+# to.
 want_no_example() {
     example=/etc/corosync/corosync.conf
     if [ ! -e "$example" ] || [ -e /etc/corosync/authkey ] || is_member; then
@@ -712,7 +718,7 @@ want_no_example() {
     fi
 }
 
-# is_as_packaged FILE: tells whether it is a package's, and nobody has changed it since.
+# is_as_packaged FILE: returns whether the file belongs to an RPM package and is unmodified.
 is_as_packaged() {
     rpm -q -f "$1" >/dev/null 2>&1 && ! rpm -V --nodeps -f "$1" 2>/dev/null | grep -q -e "^..5.* $1\$"
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f68d30460b498ac323d2c134609565944b1809515dcf70abf8c78a14c78cc714'
+digest='0fd689f097863a942350c78c1eecc66fbeeac1eca6ceeef9634e9655541a673b'
 # Sets up node pve3 of the Proxmox VE cluster company: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -31,33 +31,33 @@ digest='f68d30460b498ac323d2c134609565944b1809515dcf70abf8c78a14c78cc714'
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LC_ALL=C TMPDIR=/run
 damaged='This script is damaged, was edited or has Windows line endings. Nothing was done.'
 damaged_do='Copy it again in binary mode, or change the description and build again.'
-# With Windows line ends this variable gets a carriage return. The "#" behind "fi" hides the one on that line.
+# With Windows line endings this variable gets a carriage return. The "#" after "fi" hides the one on that line.
 line_end=
 if [ -n "$line_end" ]; then printf '%s\n' "$damaged" "$damaged_do" >&2; exit 78; fi #
 
-# If 0, 1 or 2 were closed, a file that we open would get its number, and messages would be written into that file.
+# If descriptor 0, 1 or 2 were closed, the next file opened would take its number and receive our messages.
 if [ ! -e /proc/self/fd/0 ]; then exec </dev/null; fi
 if [ ! -e /proc/self/fd/1 ]; then exec >/dev/null; fi
 if [ ! -e /proc/self/fd/2 ]; then exec 2>/dev/null; fi
 copy=$0
 case $- in
     *s*)
-        # The script is read from a pipe. If that breaks, the shell ends too early: then this is said.
+        # The script is read from a pipe. If the pipe breaks, the shell exits early, and this trap reports it.
         copy=/proc/$$/fd/0
         trap 'echo "This script was truncated in transfer. Nothing was done." >&2; exit 78' EXIT
         ;;
     *)
-        # A pipe with the name of a file, as of "sh <(cat FILE)", can be read only once.
+        # A named pipe, as in "sh <(cat FILE)", can be read only once.
         if [ -p "$0" ]; then printf '%s\n' 'Run this script from a file (sh FILE COMMAND) or from standard input (sh -s COMMAND <FILE). Nothing was done.' >&2; exit 78; fi
-        # Begins anew without the caller's variables and functions: some could have names that are used here.
+        # Restart with an empty environment: the caller's variables and functions could clash with ours.
         if [ "${pvegen:-}" != clean ]; then
             exec env -i pvegen=clean SSH_CONNECTION="${SSH_CONNECTION:-}" /bin/sh "$0" "$@"
         fi
-        # The shell of busybox prefers its own cp, sed and others to the system's, which can do more.
+        # The busybox shell prefers its built-in cp, sed and others, which lack options that we need.
         if [ "$(command -v cp)" = cp ]; then exec /bin/bash --posix "$0" "$@"; fi
         ;;
 esac
-# Line 2 has the SHA-256 of all other lines: a copy that differs does nothing. From a pipe they cannot be read again.
+# Line 2 has the SHA-256 of all other lines, so that a modified copy refuses to run. A pipe cannot be checked.
 if { [ "$copy" = "$0" ] || [ -f "$copy" ]; } && [ "$(sed 2d "$copy" 2>/dev/null | sha256sum)" != "$digest  -" ]; then
     trap - EXIT
     printf '%s\n' "$damaged" "$damaged_do" >&2
@@ -75,16 +75,16 @@ cluster='company'
 target='pve-9'
 other_nodes='pve1=10.0.0.11 pve2=10.0.0.12'
 trust='password'
-open_minutes=15 # so long "admit" lets root log in by password
+open_minutes=15 # how long "admit" allows root password login
 ssh_dir='/etc/ssh'
 sshd_config=$ssh_dir/sshd_config
-# All units that these steps are about: check asks systemd for them at once.
+# All units that the steps use, so that check can query systemd once.
 unit_names='NetworkManager systemd-networkd connman dhcpcd chrony ntpsec ntp openntpd'
 unit_names=$unit_names' systemd-timesyncd networking ssh rrdcached ksmtuned cron lxcfs pve-cluster corosync'
 unit_names=$unit_names' pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-firewall pvefw-logger pve-ha-lrm'
 unit_names=$unit_names' pve-ha-crm qmeventd pve-lxc-syscalld pve-guests'
 sshd_unit='ssh'
-root_by_key='prohibit-password' # as this sshd says "by key alone"
+root_by_key='prohibit-password' # this sshd's spelling of "keys only"
 secret_names='storage/pbs user/monitor@pve token/monitor@pve!prometheus'
 
 # The steps, in order.
@@ -109,7 +109,7 @@ each_step() {
 
 # Checks that this is the right host with the right system, and that it has enough disk space for a run.
 step_host() {
-    if [ "$phase" = want ]; then return 0; fi # all that follows are requirements
+    if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
     need_release /etc/debian_version '13.*' '9' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed
@@ -172,13 +172,13 @@ step_bridge() {
     want_units required boot networking # ensures that the units are enabled and, with "run", running
 }
 
-# What the switch of the network has to know.
+# Settings for applying the network.
 network_bridges='vmbr0'
 network_interfaces='vmbr0 bond0 eno2 eno1 eno3'
 network_nics='eno1 eno2'
 network_peers='10.0.0.11 10.0.0.12'
 
-# What runs then, as commands that would make it so.
+# The desired running network, as the commands that would create it.
 network_state='ip link set eno3 up
 ip link set eno3 mtu 9000
 ip address add 10.10.10.13/24 dev eno3
@@ -193,7 +193,7 @@ ip link set vmbr0 up
 ip address add 10.0.0.13/24 dev vmbr0
 ip -4 route add default via 10.0.0.1 dev vmbr0'
 
-# These lines of /etc/network/interfaces are described; all others stay.
+# The described lines of /etc/network/interfaces. All other lines are kept.
 network_files() {
     want_interfaces <<'END' # ensures that /etc/network/interfaces has these stanzas
 auto eno3
@@ -241,7 +241,7 @@ step_root_login() {
         'the sshd configuration is valid' \
         'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change ssh
-    want_root_login keep # sshd lets root in like this; "keep" is as before pvecm
+    want_root_login keep # ensures that PermitRootLogin has this value
     settle ssh systemctl reload-or-restart ssh # runs the command if the unit's files have changed
     expect --fault 'ssh.root_login' 'PermitRootLogin differs from the description' \
         'PermitRootLogin is as described' 5 \
@@ -259,7 +259,7 @@ step_services() {
 # Proxmox VE runs commands on other nodes as root, with SSH keys. pvecm creates these keys, but a joining node needs
 # its key earlier.
 step_trust() {
-    want_root_key # root has a key pair, as pvecm itself makes one where there is none
+    want_root_key # ensures that root has an SSH key pair
     # want_no_block PATH TAG: removes our block with this tag, which an earlier description may have added
     want_no_block /root/.ssh/known_hosts keys
 }
@@ -269,16 +269,17 @@ step_trust() {
 # with 0 even if it fails, so the result is read from pmxcfs.
 step_join() {
     need_own_cluster 10.0.0.13 # requires that a member is in the described cluster
-    need_earlier_steps 10.0.0.13 # what pvecm needs of steps that --only or --from leaves out
-    # What its member is to know of this node.
+    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done
+    need_earlier_steps 10.0.0.13
+    # These are compared with the member's data before the join.
     own_address='10.0.0.13' own_links='0 1'
-    # want_joined ADDRESS MEMBER [OPTION...]: has this node in the cluster; it gets there through that member
+    # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster
     want_joined 10.0.0.11 pve1 --use_ssh 1 --link0 10.0.0.13 --link1 10.10.10.13
     if is_member; then want_units required run corosync; fi
-    expect_quorum # waits until this node is in the cluster, with quorum; then copies what can bring back a dead one
-    want_join_finished # brings this node's join to its end: while something of it is left, no other node can join
-    want_links '0=10.0.0.13 1=10.10.10.13' # corosync.conf has these for this node
-    expect_links # tells of each link of corosync that does not work
+    expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve
+    want_join_finished # completes the cleanup after this node's join
+    want_links '0=10.0.0.13 1=10.10.10.13' # checks that corosync.conf has these links for this node
+    expect_links # reports each corosync link that is down
 }
 
 # Makes sure that the web interface and its services run with a valid certificate, and that guests start at boot.
@@ -293,14 +294,14 @@ step_manager() {
     expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
         'the web interface presents the certificate that the other nodes expect' "$limit_api" \
         'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.0.0.13
-    expect_logins # has verify log in to every node that is up, as Proxmox VE does
+    expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi
 }
 
 # Each storage is defined once for all nodes. The options before -- cannot be changed later; KEY+=VALUE sets one part
 # of an option.
 step_storage() {
-    made_by pve1 # sets $makes where this script makes what the step describes
+    made_by pve1 # names the node whose script applies this step
     if is_new_storage guests; then
         need --fault 'storage.tool|tool=mount.nfs|id=guests' 'mount.nfs is not installed, but storage guests needs it' \
         'mount.nfs is installed, for storage guests' 'Install it: apt-get update && apt-get install nfs-common. If the node'\''s APT repositories do not have it, set another repository in [packages] in the description.' works command -v mount.nfs
@@ -309,23 +310,24 @@ step_storage() {
         need --fault 'storage.tool|tool=proxmox-backup-client|id=pbs' 'proxmox-backup-client is not installed, but storage pbs needs it' \
         'proxmox-backup-client is installed, for storage pbs' 'Install it: apt-get update && apt-get install proxmox-backup-client. If the node'\''s APT repositories do not have it, set another repository in [packages] in the description.' works command -v proxmox-backup-client
     fi
-    # want_storage TYPE ID FIXED... -- KEY=VALUE...: makes a storage; see want_thing
+    # want_storage TYPE ID FIXED... -- KEY=VALUE...: ensures that the storage exists with these options
     want_storage nfs guests server=10.10.10.9 export=/srv/guests \
         -- content=images,iso,rootdir,vztmpl
-    # want_secret_storage TYPE ID FIXED... -- WORD...: does the same as want_storage; the call for its secret makes it
+    # want_secret_storage TYPE ID FIXED... -- WORD...: like want_storage, for a storage that needs a password or key
     want_secret_storage pbs pbs server=10.10.10.8 datastore=company \
         -- fingerprint=40:41:42:43:44:45:46:47:48:49:4A:4B:4C:4D:4E:4F:50:51:52:53:54:55:56:57:58:59:5A:5B:5C:5D:5E:5F username=pve@pbs prune-backups+=keep-daily=7,keep-monthly=6,keep-weekly=4
-    tell_others storage # has verify name what of these kinds is not described
-    # expect_storages ID...: proves that each is active on this node, and writable if it holds backups or guest disks
+    # tell_others KIND...: makes verify list up to twenty objects of these kinds that are not described
+    tell_others storage
+    # expect_storages ID...: checks that each storage is active on this node
     expect_storages guests pbs
-    report_other_storages # has verify name the inactive storages that are not described
+    report_other_storages # makes verify list the inactive storages that are not described
 }
 
 # Manages realms, groups, users, API tokens and permissions. Passwords are set separately, with the secret command.
 step_access() {
     made_by pve1
     other_do='Proxmox VE cannot change this setting of a realm. Put the current value in the description, or use another name. To recreate the realm manually: pveum realm delete corp, then apply. Its users are kept, but cannot log in until then; its bind password is deleted.'
-    # want_thing THING CREATE CHANGE [FIXED... --] WORD...: it is there, and each word holds
+    # want_thing OBJECT CREATE CHANGE [FIXED... --] WORD...: ensures that the cluster object exists with these options
     want_thing realm/corp 'pvesh create /access/domains --realm corp --type ad' 'pvesh set /access/domains/corp' \
         type=ad \
         -- default=1 domain=corp.example.org server1=dc1.corp.example.org server2=dc2.corp.example.org mode=ldaps
@@ -336,9 +338,9 @@ step_access() {
     want_thing user/anna@corp 'pveum useradd anna@corp' 'pveum usermod anna@corp' groups=admins
     want_thing user/ivan@corp 'pveum useradd ivan@corp' 'pveum usermod ivan@corp' groups=operators
     want_thing user/monitor@pve 'pveum useradd monitor@pve' 'pveum usermod monitor@pve'
-    want_secret user/monitor@pve optional # has the password or key in PVE
-    want_token monitor@pve prometheus # has the token there
-    want_rights / groups admins Administrator # these roles there, and no others
+    want_secret user/monitor@pve optional # ensures that the password or key is set in Proxmox VE
+    want_token monitor@pve prometheus # ensures that the API token exists
+    want_rights / groups admins Administrator # ensures that WHO has exactly these roles on the path
     want_rights / groups operators Operator
     want_rights / users monitor@pve Monitor
     want_rights / tokens 'monitor@pve!prometheus' Monitor
@@ -348,15 +350,16 @@ step_access() {
 # Sets cluster-wide options in /etc/pve/datacenter.cfg. Options that are not listed here are left unchanged.
 step_datacenter() {
     made_by pve1
-    want_cluster_options migration+=network=10.10.10.0/24 # sets options, which are always there; see want_thing
+    want_cluster_options migration+=network=10.10.10.0/24 # ensures that the datacenter options have these values
 }
 
 # Each node backs up its own guests. KEY?=VALUE applies only to a new job; KEY+=VALUE sets one part of an option.
 step_backup() {
     made_by pve1
-    want_job nightly schedule+=21:00 storage=pbs 'all?=1' 'compress?=zstd' # makes a backup job; see want_thing
+    # want_job ID WORD...: ensures that the backup job exists with these options
+    want_job nightly schedule+=21:00 storage=pbs 'all?=1' 'compress?=zstd'
     tell_others job
-    # expect_backup_storages ID...: has verify test the storages that the described backup jobs of this node write to
+    # expect_backup_storages ID...: makes verify test the storages that this node's described backup jobs write to
     expect_backup_storages pbs
 }
 
@@ -366,11 +369,12 @@ step_firewall() {
     made_by pve1
     need --fault 'firewall.ceph' 'the firewall would block Ceph, which runs on these nodes (/etc/pve/ceph.conf)' \
         'the firewall would not block Ceph' 'Open the Ceph ports for the networks in ceph.conf: allow = ["3300/tcp from NETWORK", "6789/tcp from NETWORK", "6800:7300/tcp from NETWORK"].' keeps_no_ceph unless-off
-    # want_let_in NETWORK...: lets these in to ssh, the web interface and consoles
+    # want_let_in NETWORK...: allows these networks to use SSH, the web interface and consoles
     want_let_in 10.0.5.0/24 10.0.0.11 10.0.0.12 10.0.0.13 10.10.10.11 10.10.10.12 10.10.10.13
-    # want_only_ports RULE...: the same, and the group has no others
+    # want_only_ports RULE...: ensures that the security group "pvegen" has exactly these rules
     want_only_ports 'IN ACCEPT -source 10.10.10.0/24 -p udp -dport 5404:5412' 'IN ACCEPT -source 10.0.0.20 -p tcp -dport 9100'
-    want_firewall 1 unless-off # off, or on once it has let somebody in
+    # want_firewall 0|1 [unless-off]: disables the firewall, or enables it once a new login has confirmed it
+    want_firewall 1 unless-off
 }
 
 # ===========================================================================
@@ -399,34 +403,34 @@ have_bond_ports_link() {
 }
 
 # ---------------------------------------------------------------------------
-# What belongs to the whole cluster: one node's script makes it, by PVE's own commands, and removes nothing.
-# CHAPTER cluster 1cda5b71a38a55d194baa82a3cd611287fca95dca301844b197faca1eb062882
+# Cluster-wide settings. One node's script applies them with Proxmox VE's own commands, and deletes no objects.
+# CHAPTER cluster 9ccbf4b21fe43c8119760bb1dd195fd366fff6e60fee22a291f14d656fccd21b
 
-# stop_without_quorum: ends the run where nobody can write to /etc/pve. PVE looks at the owner's bit of this link, too.
+# stop_without_quorum: ends the run if /etc/pve is read-only. Proxmox VE tests the same permission bit of this link.
 stop_without_quorum() {
     if [ -z "$(find /etc/pve/local -prune -type l -perm -200 2>/dev/null)" ]; then
         stop 'cannot write to /etc/pve: the cluster has no quorum' 'No change was attempted. Start the missing nodes (pvecm status), then run apply again.'
     fi
 }
 
-# made_by NODE: sets $makes where this script makes what the step describes. It is that node's, or any with --only.
+# made_by NODE: names the node whose script applies this step. Sets $makes on that node, and on any node with --only.
 made_by() {
     maker=$1 makes=''
     described=' storage/local realm/pam realm/pve user/root@pam notifications.cfg/mail-to-root '
-    described=$described'notifications.cfg/default-matcher ' # PVE has these by itself
+    described=$described'notifications.cfg/default-matcher ' # built into Proxmox VE
     if [ "$node" = "$maker" ] || [ "$only" = "$step" ]; then makes=yes; fi
 }
 
-# in_its_cluster THING: tells whether what /etc/pve holds here is the cluster's, or will be.
+# in_its_cluster OBJECT: returns whether the local /etc/pve is the cluster's, or will become it.
 in_its_cluster() {
-    # The call "secret" looks at nothing but what it is for.
+    # The "secret" command handles only the object that it names.
     if [ -n "${secret:-}" ] && [ "$secret" != "$1" ]; then return 1; fi
     if [ "$node" = "$maker" ] || is_member; then return 0; fi
     if [ "$call" != verify ]; then point ok "$1" 'SKIP checked when this node has joined the cluster'; fi
     return 1
 }
 
-# is_made_here: tells whether this run changes $thing, or as a check tells the change; verify does on each node.
+# is_made_here: returns whether this run handles a difference in $thing. verify reports it on every node.
 is_made_here() {
     if [ "$call" != verify ] && [ -z "$makes" ]; then
         point ok "$thing" "SKIP not as described; apply the script of $maker, or this one with --only $step"
@@ -436,7 +440,8 @@ is_made_here() {
     if [ "$call" = apply ]; then stop_without_quorum; fi
 }
 
-# change_thing COMMAND...: runs it for $thing; false where this run only looks.
+# change_thing COMMAND...: handles a difference in $thing, which the command fixes. Succeeds only if it has run the
+# command.
 change_thing() {
     is_made_here || return 1
     thing_ran=$(in_letters "$(as_typed "$@")") thing_lacks=$(in_letters "$thing_lacks") thing_had=$thing_lacks
@@ -455,17 +460,17 @@ make_so() {
     fi
     so_test=$1 thing_lacks=''
     shift
-    # shellcheck disable=SC2086 # words
-    if $so_test; then same "$thing"; elif change_thing "$@"; then tell_outcome $so_test; fi
+    # shellcheck disable=SC2086 # split into words on purpose
+    if $so_test; then same "$thing"; elif change_thing "$@"; then report_outcome $so_test; fi
 }
 
-# is_false COMMAND...: tells whether it fails.
+# is_false COMMAND...: returns whether the command fails.
 is_false() {
     ! "$@"
 }
 
-# tell_outcome COMMAND...: says what came of a change of $thing: it is made if the command succeeds.
-tell_outcome() {
+# report_outcome COMMAND...: reports the change of $thing as done if the command succeeds, and otherwise as failed.
+report_outcome() {
     if "$@"; then
         changed "$thing" "run $thing_ran"
         detail diff "$thing_had"
@@ -474,7 +479,7 @@ tell_outcome() {
     fi
 }
 
-# in_letters TEXT: prints it for people, with letters in place of the %XX of in_utf8.
+# in_letters TEXT: prints the text for display, with the %XX escapes of in_utf8 decoded.
 in_letters() {
     printf '%s\n' "$1" | perl -pe '
         sub letters { my ($text, $which) = @_; $text =~ s/%($which)/chr hex $1/ge; $text }
@@ -483,22 +488,23 @@ in_letters() {
         $_ = letters($_, "[89A-F][0-9A-F]")'
 }
 
-# section_lines FILE SECTION: prints that line of a file of PVE's, such as [RULES], and those below it, evenly spaced.
-section_lines() {
+# print_section FILE SECTION: prints a section, such as [RULES], of a file in /etc/pve, with its header and normalized
+# spaces.
+print_section() {
     awk -v section="$2" '
         { sub(/#.*/, ""); $1 = $1 }
         /^\[/ { inside = tolower($0) == tolower(section) }
         inside && /./' "$(existing "/etc/pve/$1")"
 }
 
-# works COMMAND...: tells whether it succeeds, by its status alone.
+# works COMMAND...: returns whether the command succeeds, and discards its output.
 works() {
     "$@" >/dev/null 2>&1
 }
 
-# nodes_without COMMAND [STATUS]: prints this node and other members where it does not succeed, nor end with that
-# status: 255 is one that cannot be asked. Where nothing is changed, a look at this node alone is enough.
-nodes_without() {
+# list_failing_nodes COMMAND [STATUS]: prints the members on which the command fails. An exit with STATUS does not count
+# as a failure; ssh uses 255 for an unreachable node. A run that changes nothing tests only this node.
+list_failing_nodes() {
     sh -c "$1" >/dev/null 2>&1 || printf '%s ' "$node"
     if [ "$call-$makes" != apply-yes ]; then return 0; fi
     look_member
@@ -509,17 +515,18 @@ nodes_without() {
     done
 }
 
-# --- What changes the cluster
+# --- State-changing functions for cluster-wide settings
 
-# run_in_cluster COMMAND...: runs one of PVE's own commands, by $thing_by where it needs a secret. Its status is no
-# proof: who wants the change reads PVE's files again, and says what came of it.
+# run_in_cluster COMMAND...: runs a Proxmox VE command, through $thing_by if it needs a secret. Its exit status is
+# unreliable, so the caller reads the configuration again and reports the result.
 run_in_cluster() {
     run "$thing" "${thing_by:-in_utf8}" "$@"
     differs_how='' differs_shown=''
 }
 
-# in_utf8 COMMAND...: runs it with letters in place of %XX, as which they stand in scripts, for not every shell can read
-# them: in text for people any character, elsewhere those that are not ASCII. Under the locale C PVE would lose them.
+# in_utf8 COMMAND...: runs the command in a UTF-8 locale, with %XX escapes decoded. Scripts contain escapes because not
+# every shell can read other characters. In comments and names any escape is decoded, elsewhere only non-ASCII ones. In
+# the C locale Proxmox VE would lose those characters.
 in_utf8() {
     # shellcheck disable=SC2016 # for perl
     env LC_ALL="$(locale -a | grep -i -m 1 -e 'utf-*8')" perl -e '
@@ -534,52 +541,54 @@ in_utf8() {
 }
 
 # ---------------------------------------------------------------------------
-# The cluster's firewall. It stays on only if somebody comes in anew: 60 seconds after "enable 2" PVE turns it off.
-# CHAPTER firewall df43d8acf31811cf99ca233e96a872239f739a69cb11a0f421cdb71cad9db725
+# The cluster firewall. It stays enabled only if a new login confirms it: Proxmox VE disables it 60 seconds after
+# "enable 2".
+# CHAPTER firewall 07f1c39adc9b16822c27783fb4abe531280dd64926524fd05691ad30fda0cdbb
 
-# look_firewall: sets $enabled to 0 or 1, while it is on trial to the time at which that began, or to nothing.
-look_firewall() {
-    enabled=$(section_lines firewall/cluster.fw '[OPTIONS]' | sed -n 's/^enable: *//p')
+# read_firewall_state: sets $enabled to 0, 1, the start time of a running trial, or nothing if the option is unset.
+read_firewall_state() {
+    enabled=$(print_section firewall/cluster.fw '[OPTIONS]' | sed -n 's/^enable: *//p')
 }
 
-# is_turned_on: tells whether it is on for good.
-is_turned_on() {
-    look_firewall
+# is_firewall_enabled: returns whether the firewall is permanently enabled.
+is_firewall_enabled() {
+    read_firewall_state
     [ "$enabled" = 1 ]
 }
 
-# want_line SECTION LINE WHAT COMMAND...: runs the command unless the section has the line.
+# want_line SECTION LINE WHAT COMMAND...: runs the command unless that section of cluster.fw has the line.
 want_line() {
     wanted_section=$1 wanted_line=$2 thing=$3
     shift 3
     make_so has_line "$@"
 }
 
-# has_line: tells whether $wanted_section has $wanted_line.
+# has_line: returns whether $wanted_section has $wanted_line.
 has_line() {
-    section_lines firewall/cluster.fw "$wanted_section" | grep -q -x -F -e "$wanted_line"
+    print_section firewall/cluster.fw "$wanted_section" | grep -q -x -F -e "$wanted_line"
 }
 
-# want_let_in NETWORK...: lets these in to ssh, the web interface and consoles. What else is there stays.
+# want_let_in NETWORK...: allows these networks to use SSH, the web interface and consoles. Existing entries are kept.
 want_let_in() {
     if [ "$phase" = need ] || ! in_its_cluster ipset/management; then return 0; fi
     want_line '[IPSET management]' '[IPSET management]' ipset/management \
         pvesh create /cluster/firewall/ipset --name management
     for network in "$@"; do
         thing="management access from $network"
-        make_so lets_in pvesh create /cluster/firewall/ipset/management --cidr "$network"
+        make_so has_management_network pvesh create /cluster/firewall/ipset/management --cidr "$network"
     done
-    others=$(section_lines firewall/cluster.fw '[IPSET management]' |
+    others=$(print_section firewall/cluster.fw '[IPSET management]' |
         grep -v -x -F -e "$(printf '%s\n' '[IPSET management]' "$@")" | tr '\n' ' ')
     if [ "$call" = verify ] && [ -n "$others" ]; then note "also: ""not in the description, but also allowed management access: ${others% }"; fi
 }
 
-# lets_in: tells whether the IP set has $network, be it by an alias or by one of its addresses: with the same network
-# twice no node could load any rules (generate_ipset_chains of PVE::Firewall, ipset restore).
-lets_in() {
+# has_management_network: returns whether the management IP set has $network, also as an alias or with host bits set.
+# With the same network listed twice, no node could load any rules (generate_ipset_chains in PVE::Firewall, ipset
+# restore).
+has_management_network() {
     {
-        section_lines firewall/cluster.fw '[ALIASES]'
-        section_lines firewall/cluster.fw '[IPSET management]'
+        print_section firewall/cluster.fw '[ALIASES]'
+        print_section firewall/cluster.fw '[IPSET management]'
     } | perl -e '
         use Socket qw(inet_pton AF_INET AF_INET6);
         sub network {
@@ -598,15 +607,16 @@ lets_in() {
         exit 1' "$network"
 }
 
-# want_ports RULE...: the group "pvegen" has them: "IN ACCEPT -source NETWORK -p PROTOCOL -dport PORTS", as PVE writes.
+# want_ports RULE...: ensures that the security group "pvegen" has these rules. They are in Proxmox VE's format: "IN
+# ACCEPT -source NETWORK -p PROTOCOL -dport PORTS".
 want_ports() {
     if [ "$phase" = need ] || ! in_its_cluster rules/pvegen; then return 0; fi
     port_rules='[group pvegen]'
-    if [ "$#" = 0 ] && [ -z "$(section_lines firewall/cluster.fw "$port_rules")" ]; then return 0; fi
+    if [ "$#" = 0 ] && [ -z "$(print_section firewall/cluster.fw "$port_rules")" ]; then return 0; fi
     want_line "$port_rules" "$port_rules" rules/pvegen pvesh create /cluster/firewall/groups --group pvegen
     for rule in "$@"; do
         port_rules=$port_rules$line_break$rule
-        # shellcheck disable=SC2046 # words without blanks
+        # shellcheck disable=SC2046 # split into words on purpose
         want_line '[group pvegen]' "$rule" "firewall rule ${rule#IN ACCEPT }" \
             pvesh create /cluster/firewall/groups/pvegen --type in --enable 1 \
             $(printf '%s' "${rule#IN}" | sed 's/ ACCEPT/--action ACCEPT/; s/ -p / --proto /; s/ -\([sd]\)/ --\1/g')
@@ -615,50 +625,51 @@ want_ports() {
     make_so has_group pvesh create /cluster/firewall/rules --type group --action pvegen --enable 1
 }
 
-# has_group: tells whether the group "pvegen" is in force, be it for one interface.
+# has_group: returns whether a cluster rule uses the security group "pvegen", even if only for one interface.
 has_group() {
-    section_lines firewall/cluster.fw '[RULES]' | grep -q -E -e '^GROUP pvegen( |$)'
+    print_section firewall/cluster.fw '[RULES]' | grep -q -E -e '^GROUP pvegen( |$)'
 }
 
-# want_only_ports RULE...: the same, and the group has no others.
+# want_only_ports RULE...: ensures that the security group "pvegen" has exactly these rules.
 want_only_ports() {
     want_ports "$@"
     if [ "$phase" = need ] || ! in_its_cluster rules/pvegen; then return 0; fi
-    # PVE knows a rule by its number, from 0: the last one first, or the others would get new ones.
-    for number in $(rules_of_pve | grep -n -v -x -F -e "$port_rules" | cut -d : -f 1 | sort -rn); do
-        thing=$(rules_of_pve | sed -n "${number}p")
+    # Rules are addressed by position, from 0. Delete the last one first, so that the others keep theirs.
+    for number in $(list_group_rules | grep -n -v -x -F -e "$port_rules" | cut -d : -f 1 | sort -rn); do
+        thing=$(list_group_rules | sed -n "${number}p")
         wanted_section='[group pvegen]' wanted_line=$thing
         make_so --fault "firewall.extra_rule|rule=$thing" "security group pvegen has a rule that is not in the description: $thing" \
             'is_false has_line' pvesh delete "/cluster/firewall/groups/pvegen/$((number - 1))"
     done
 }
 
-# rules_of_pve: prints those of the group that PVE counts (parse_fw_rule): it passes over what it cannot read.
-rules_of_pve() {
-    section_lines firewall/cluster.fw '[group pvegen]' |
+# list_group_rules: prints the group's rules that Proxmox VE counts. It skips those that it cannot parse
+# (parse_fw_rule).
+list_group_rules() {
+    print_section firewall/cluster.fw '[group pvegen]' |
         grep -x -E -e '[|]?[A-Za-z]+ [^ ]+( (-[ip]|--?(proto|source|dest|[ds]port|log|icmp-type)) [^ ]+)*'
 }
 
-# keeps_no_ceph [unless-off]: tells whether no Ceph would be stopped by turning the firewall on.
+# keeps_no_ceph [unless-off]: returns whether this run can avoid blocking Ceph with the firewall.
 keeps_no_ceph() {
-    [ ! -s /etc/pve/ceph.conf ] || ! is_to_be_tried 1 "$@"
+    [ ! -s /etc/pve/ceph.conf ] || ! will_enable_firewall 1 "$@"
 }
 
-# is_to_be_tried 0|1 [unless-off]: tells whether this script is to turn the firewall on; see want_firewall.
-is_to_be_tried() {
-    look_firewall
+# will_enable_firewall 0|1 [unless-off]: returns whether this script will enable the firewall. See want_firewall.
+will_enable_firewall() {
+    read_firewall_state
     [ "$makes-$1" = yes-1 ] && [ "$enabled" != 1 ] && [ "${2:-}$enabled" != unless-off0 ]
 }
 
-# want_firewall 0|1 [unless-off]: off, or on once it has let somebody in. With unless-off it stays off where it was
-# turned off.
+# want_firewall 0|1 [unless-off]: disables the firewall, or enables it once a new login has confirmed it. With
+# unless-off, a firewall that was disabled manually stays disabled.
 want_firewall() {
     if [ "$phase" = need ]; then
-        if is_to_be_tried "$@"; then need_iptables; fi
+        if will_enable_firewall "$@"; then need_iptables; fi
         return 0
     fi
     in_its_cluster firewall || return 0
-    look_firewall
+    read_firewall_state
     thing=firewall
     if [ "${enabled:-0}" = "$1" ]; then
         same "$thing"
@@ -668,14 +679,14 @@ want_firewall() {
         wanted_section='[OPTIONS]' wanted_line='enable: 0'
         make_so --fault 'firewall.enabled' 'the cluster firewall is enabled, but the description disables it' has_line pvesh set /cluster/firewall/options --enable 0
     elif [ "$call-$only-$makes" = apply--yes ] && ! { true </dev/tty; } 2>/dev/null; then
-        # Nobody could confirm it, and the rest is not to wait for that.
+        # Nobody could confirm it without a terminal, and the remaining steps must not wait.
         point 'not ok' "$thing" "TODO confirming it needs a terminal: run sh $again apply --only $step, and confirm it from a new login"
     elif is_made_here; then
         differs --fault 'firewall.disabled' 'the cluster firewall is not enabled' "$thing" 'enable it; confirm it from a new login' "-enable: $enabled" try_firewall
     fi
 }
 
-# need_iptables: requires that no node filters by nftables, where "enable 2" lets everything in (proxmox-firewall).
+# need_iptables: requires that no node uses the nftables firewall, where "enable 2" filters nothing (proxmox-firewall).
 need_iptables() {
     nftables=$(grep -l -s -i -e '^nftables: *1' /etc/pve/nodes/*/host.fw | cut -d / -f 5 | tr '\n' ' ')
     if [ -n "$nftables" ]; then
@@ -683,9 +694,9 @@ need_iptables() {
     fi
 }
 
-# login_age: prints for how many seconds there has been this login; without sshd, whoever leads the session. Windows of
-# tmux and the like are as old as the program: it outlives logins.
-login_age() {
+# get_login_age: prints the age of this login in seconds; without sshd, that of the session leader. A window of tmux or
+# a similar program counts as old as that program, which outlives logins.
+get_login_age() {
     ps -A -o pid= -o ppid= -o sid= -o etimes= -o comm= | awk -v pid=$$ '
         { above[$1] = $2; leader[$1] = $3; age[$1] = $4; is_login[$1] = $5 ~ /^(sshd|tmux|screen|zellij|dtach|mosh)/ }
         END {
@@ -695,30 +706,30 @@ login_age() {
         }'
 }
 
-# --- What turns the firewall on
+# --- State-changing functions of the firewall
 
-# try_firewall: turns it on for a minute, and asks for a new login meanwhile. It is pve-firewall that shuts and opens:
-# where that does not run, the trial would prove nothing, and the next boot shut everybody out.
+# try_firewall: enables the firewall for a minute, and waits for confirmation from a new login. pve-firewall loads the
+# rules: on a node where it does not run, the trial would prove nothing, and the next boot could lock everybody out.
 try_firewall() {
-    not_running=$(nodes_without 'systemctl is-active pve-firewall' 255)
+    not_running=$(list_failing_nodes 'systemctl is-active pve-firewall' 255)
     if [ -n "$not_running" ]; then stop "pve-firewall is not running on: ${not_running% }" 'Start it there: systemctl enable --now pve-firewall. Otherwise the rules would take effect untested at the next boot.'; fi
     run firewall pvesh set /cluster/firewall/options --enable 2
     # The prompt comes only now: "confirm" accepts no login that is older than the trial.
-    look_firewall
+    read_firewall_state
     if [ "${enabled:-0}" = 0 ]; then return 1; fi
     announce "The firewall is enabled for 60 seconds. Open a new login now, and run there: sh $again confirm"
-    if within 55 is_turned_on; then return 0; fi
+    if within 55 is_firewall_enabled; then return 0; fi
     run firewall pvesh set /cluster/firewall/options --delete enable
     run_output="The firewall was not confirmed from a new login, so it is disabled again. If you could not log in, add your network to management in the description. Then run apply again, and in a new login: sh $again confirm"
     return 1
 }
 
-# keep_firewall: the call "confirm" where no network waits for it: leaves the firewall on that is on trial. Connections
-# that were there before pass in any case: only a login that began after it proves anything.
+# keep_firewall: implements "confirm" for a firewall on trial. Established connections always pass, so only a login that
+# began during the trial counts.
 keep_firewall() {
-    if [ "$(id -u)" != 0 ] || is_turned_on; then return 0; fi
+    if [ "$(id -u)" != 0 ] || is_firewall_enabled; then return 0; fi
     # The login is measured first, so that it cannot seem older than a trial that began just before it.
-    login_seconds=$(login_age)
+    login_seconds=$(get_login_age)
     firewall_tried=$(($(date +%s) - ${enabled:-0}))
     if [ "$firewall_tried" -ge 60 ]; then
         end_call 1 "Too late: nothing is waiting for confirmation. To try the firewall again: sh $again apply --only firewall; then, within a minute, open a new login and run there: sh $again confirm"
@@ -726,7 +737,7 @@ keep_firewall() {
         end_call 1 "This login began before the firewall was enabled, so it does not test the rules. Open a new login, and run there: sh $again confirm"
     fi
     pvesh set /cluster/firewall/options --enable 1 >/dev/null 2>&1
-    is_turned_on || end_call 1 'Proxmox VE did not save the confirmation; the firewall will be disabled within a minute.'
+    is_firewall_enabled || end_call 1 'Proxmox VE did not save the confirmation; the firewall will be disabled within a minute.'
     say 'The firewall stays enabled.'
     exit 0
 }
@@ -734,7 +745,7 @@ keep_firewall() {
 # ---------------------------------------------------------------------------
 # A join replaces this node's storage.cfg with the cluster's. That matters if the nodes were installed on different
 # file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
-# CHAPTER join-storages 48f08b5f7eb27e210b5fb667547a292422fddbee315a99ad66c94279a552631a
+# CHAPTER join-storages 2a29a3f1ead63b97a84430cab8ac8ac84226c3c32bed333bc785714928ca315d
 
 # warn_of_storages_at_risk: names the installer's storages that a join may remove. It is for check, which does not ask
 # the member.
@@ -751,7 +762,7 @@ warn_of_storage_changes() {
     own_storages=$(list_installer_storages)
     for storage_id in $own_storages; do
         if is_word "$storage_id" "${described_storages:-}"; then continue; fi
-        storage_nodes=$(member_says "storage $storage_id")
+        storage_nodes=$(get_member_value "storage $storage_id")
         case ,$storage_nodes, in
             ,-, | *",$node,"*) ;;
             ,,) advise_keeping_storage "$storage_id" "Joining removes storage $storage_id from this node; its data stays on the disks." ;;
@@ -760,8 +771,8 @@ warn_of_storage_changes() {
     done
     for storage_id in local-lvm local-zfs local-btrfs; do
         if is_word "$storage_id" "$own_storages ${described_storages:-}"; then continue; fi
-        if [ "$(member_says "storage $storage_id")" != - ]; then continue; fi
-        storage_nodes=$(member_says members | grep -o -E -e '"[^"]*":[{]"(id|online)"' |
+        if [ "$(get_member_value "storage $storage_id")" != - ]; then continue; fi
+        storage_nodes=$(get_member_value members | grep -o -E -e '"[^"]*":[{]"(id|online)"' |
             cut -d '"' -f 2 | paste -s -d , -)
         note "also: ""The cluster has storage $storage_id on all nodes, but this node was installed without it, so it will be inactive here. To restrict it: pvesm set $storage_id --nodes $storage_nodes"
     done
@@ -812,16 +823,17 @@ format_pvesm_add() {
 }
 
 # ---------------------------------------------------------------------------
-# Joining a cluster through one of its members: that is asked first, and only one node joins at a time.
-# CHAPTER joining f1bc4386afb4ec040e1328e11eb12c32e7e769d12ce41694e4fb27435ff06f60
+# Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
+# CHAPTER joining 42dd5e5bbd6e2a8477464aab30a426d60113d1f63ea56ffbdd99ccc56c3a9d4d
 
-# want_joined ADDRESS MEMBER [OPTION...]: has this node in the cluster; it gets there through that member, over ssh.
+# want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
+# SSH.
 want_joined() {
     join_address=$1 join_member=$2
     shift 2
     if [ "$phase" = need ]; then
         need_joinable
-        # What a join that was broken off has left is told once: the member would tell of the same.
+        # Report the remains of an interrupted join only once: the member's answer would show the same fault.
         if [ ! -e /etc/corosync/authkey ]; then need_member; fi
     elif is_member; then
         same "this node is in cluster $cluster"
@@ -832,35 +844,35 @@ want_joined() {
     fi
 }
 
-# need_joinable: requires that nothing on this node is in the way of a join.
+# need_joinable: requires that nothing on this node prevents a join.
 need_joinable() {
     if is_member; then return 0; fi
     need --fault 'join.nothing_left' 'an interrupted join has left files on this node' \
         'no interrupted join has left files on this node' "/etc/corosync/authkey exists, but the node is in no cluster. On a member, see: pvecm nodes. If $node is listed, run there: pvecm delnode $node. Then move the remaining files away here: systemctl stop corosync; mv /etc/corosync/authkey /root/; rm -f /etc/corosync/corosync.conf" test ! -e /etc/corosync/authkey
-    valuables=$(valuables)
+    valuables=$(list_data_lost_by_join)
     need --fault 'cluster.nothing_to_lose' 'joining would delete guests or settings from /etc/pve' \
         'joining would delete nothing important from /etc/pve' "Back up guests and remove them here, then restore them after joining. If another node also uses a guest's disks, only move its .conf file away. Other settings are replaced by the cluster's: note them down and remove them here. Found in /etc/pve: $valuables" test -z "$valuables"
 }
 
-# valuables: prints what of /etc/pve a join would throw away: guests, storages, people, rules.
-valuables() {
+# list_data_lost_by_join: prints the contents of /etc/pve that a join would discard: guests, storages, users and rules.
+list_data_lost_by_join() {
     cd /etc/pve 2>/dev/null || return 0
     find . -type f -size +0 '(' \
         -path './nodes/*.conf' -o -path '*/virtual-guest/*' -o -path '*/acme/*' -o -path '*/ceph*' -o \
         -name config -o -name 'pveproxy-ssl.*' -o -name '*.fw' -o \
         -name '*.cfg' ! -name datacenter.cfg ! -name storage.cfg ! -name user.cfg ')' 2>/dev/null
-    # An installation has a keyboard, local storages, root, and an empty schedule of backups.
+    # A fresh installation has a keyboard layout, local storages, the root user and an empty backup schedule.
     grep -s -H -v -E -e '^(keyboard:|#|[[:blank:]]*$)' datacenter.cfg
     grep -s -H -E -e '^[a-z]+:' storage.cfg | grep -v -E -e ': *local(-lvm|-zfs|-btrfs)?$'
     grep -s -H -E -e '^[a-z]+:' user.cfg | grep -v -e ':user:root@pam:'
     grep -s -H -E -e '^[^#[:blank:]=]+[[:blank:]].* root ' vzdump.cron
 }
 
-# need_member: requires that this node may join through the member; it is asked as soon as this node has its address.
+# need_member: requires that this node may join through the member, once this node has its described address.
 need_member() {
     if [ "$call" != apply ] || is_member || ! has_own_address; then return 0; fi
     within 2 ask_member
-    # A key that the description states may be put right by this very run.
+    # This run may still install a host key from the description.
     if [ "$answer" = out ] || [ "$answer-$trust" = other-keys ] || judge_member; then
         point ok "$step: ""member $join_member responds"
     else
@@ -868,16 +880,16 @@ need_member() {
     fi
 }
 
-# has_own_address: tells whether an interface has the described address of this node.
+# has_own_address: returns whether an interface has the described address of this node.
 has_own_address() {
     ip -o address show | grep -q -F -e " $own_address/"
 }
 
-# ask_member: puts what the member says of itself, as lines "WORD VALUE", into $member_said, and into $answer whether
-# root gets in there by key: in, out, or other (another machine's key); false where it is silent, as for a moment after
-# a reload of its sshd. Nothing else is asked twice: sshd shuts out who has failed too often (OpenSSH 9.8).
+# ask_member: sets $member_said to the member's state, as "KEY VALUE" lines, and $answer to the result of root's key
+# login: in, out (denied), other (unexpected host key) or silent. Fails only if the member is silent, as it briefly is
+# after sshd reloads. Nothing else is retried, because OpenSSH 9.8 blocks clients that fail too often.
 ask_member() {
-    if member_said=$(ssh_to "$join_address" "$(member_is_asked)" 2>&1); then
+    if member_said=$(ssh_to "$join_address" "$(print_member_query)" 2>&1); then
         answer=in
         return 0
     fi
@@ -898,8 +910,8 @@ ask_member() {
     esac
 }
 
-# member_is_asked: prints the commands that the member is to run for ask_member.
-member_is_asked() {
+# print_member_query: prints the commands that ask_member runs on the member.
+print_member_query() {
     cat <<END
 echo
 date '+time %s'
@@ -915,34 +927,35 @@ cat /etc/machine-id $ssh_dir/ssh_host_*_key.pub
 END
 }
 
-# judge_member: tells whether this node may join through it. If not, $wrong says why, and $wrong_do what to do.
+# judge_member: returns whether this node may join through the member. If not, sets $wrong to the fault, and $wrong_do
+# to the fix.
 judge_member() {
     if [ "$answer" != in ]; then return 1; fi
-    version_there=$(member_says version)
+    version_there=$(get_member_value version)
     version_here=$(pveversion | sed 's/^pve-manager.//')
     links_there=$(printf '%s\n' "$member_said" | sed -n 's/^ring\([0-9]\) .*/\1/p' | sort -u | paste -s -d ' ' -)
-    seconds=$(member_says time)
+    seconds=$(get_member_value time)
     seconds=$(($(date +%s) - ${seconds:-0}))
     ids_here=$(grep -h -o -E -e '^[0-9a-f]{32}$|AAAA[^ ]+' /etc/machine-id "$ssh_dir"/ssh_host_*_key.pub)
     wrong=''
-    if ! member_has "\"cluster\":{\"name\":\"$cluster\""; then
+    if ! member_state_matches "\"cluster\":{\"name\":\"$cluster\""; then
         wrong="$join_member is not in cluster $cluster" wrong_do="Apply the script of $join_member first: it creates or joins the cluster."
-    elif ! member_has '"quorate":1'; then
+    elif ! member_state_matches '"quorate":1'; then
         wrong="$join_member has no quorum, so it cannot add a node" wrong_do="See on $join_member: pvecm status. If it is waiting for $node after an interrupted join: pvecm expected 1; sleep 3; pvecm delnode $node; then run apply here again."
-    elif member_has "\"$node\":{[^}]*\"online\":1"; then
+    elif member_state_matches "\"$node\":{[^}]*\"online\":1"; then
         wrong="the cluster already lists $node as online, but this node is not a member" wrong_do="Another machine may have this name. To see its address, run on $join_member: cat /etc/pve/.members. In that case rename one of the two, and remove nothing from the cluster. If $node has only just been powered off, wait until the cluster shows it as offline, then run apply here again."
-    elif member_has "\"$node\":{"; then
+    elif member_state_matches "\"$node\":{"; then
         wrong="the cluster already lists $node, but this node is not a member" wrong_do="If this machine replaces a dead node, save that node's guests first: pvegen diff --runbook DIR --replaced $node. If an earlier join was interrupted, run on $join_member: pvecm delnode $node; then run apply here again. (Ignore \"Could not kill node\": the node is removed anyway.)"
-    elif member_has "/etc/pve/nodes/$node/.*conf"; then
+    elif member_state_matches "/etc/pve/nodes/$node/.*conf"; then
         wrong="$join_member still has guests of an earlier $node" wrong_do="This node would take them over without their disks. On $join_member, move their configuration files to a node that has the disks, or out of /etc/pve: /etc/pve/nodes/$node/*/*.conf. If this machine replaces a dead node: pvegen diff --runbook DIR --replaced $node"
-    elif [ -n "$own_address" ] && member_has "$own_address"; then
+    elif [ -n "$own_address" ] && member_state_matches "$own_address"; then
         wrong="a node of the cluster already has the address $own_address" wrong_do="Two nodes with the same address break the cluster. See on $join_member: cat /etc/pve/.members. If this node is a clone, give it its own address. If it replaces that node, first remove the old one from the cluster (pvecm delnode)."
-    # pvecm refuses this only when the member may have let the node in.
+    # pvecm detects this only after the member may already have added the node.
     elif [ "${links_there:-$own_links}" != "$own_links" ]; then
         wrong="the cluster of $join_member has the links $links_there, but this node has $own_links" wrong_do='The links of a running cluster must be changed in a separate procedure, for all nodes at once, after every node has its new addresses. To generate its script: pvegen diff --runbook DIR. Alternatively, describe the current links.'
-    elif member_has '"online":0'; then
+    elif member_state_matches '"online":0'; then
         wrong='a node of the cluster is offline' wrong_do='Only one node can join at a time: wait until the other join has finished, or start the missing node first. See on the member: pvecm nodes'
-    elif member_has 'qdevice yes'; then
+    elif member_state_matches 'qdevice yes'; then
         wrong="the cluster of $join_member has a QDevice, which must be removed before a node joins" wrong_do="Run on $join_member: pvecm qdevice remove; then run apply here again. After the last join: pvecm qdevice setup, with the same address as before."
     elif [ "${version_there%%.*}" != "${version_here%%.*}" ]; then
         wrong="$join_member runs Proxmox VE ${version_there%%/*}, but this node runs ${version_here%%/*}" wrong_do='All nodes of a cluster must run the same major version: upgrade the older node first.'
@@ -954,32 +967,33 @@ judge_member() {
     [ -z "$wrong" ]
 }
 
-# member_says WORD: prints the value of its line.
-member_says() {
+# get_member_value KEY: prints the value of that line of $member_said.
+get_member_value() {
     printf '%s\n' "$member_said" | sed -n "s/^$1 //p"
 }
 
-# member_has PATTERN: tells whether it has said this. bash would complain of a reader that has heard enough.
-member_has() {
+# member_state_matches PATTERN: returns whether $member_said matches. Errors are discarded, because bash reports a
+# closed pipe.
+member_state_matches() {
     printf '%s\n' "$member_said" 2>/dev/null | grep -q -w -e "$1"
 }
 
-# want_join_finished: brings this node's join to its end: while something of it is left, no other node can join.
+# want_join_finished: completes the cleanup after this node's join. Until then, no other node can join.
 want_join_finished() {
-    if [ "$phase" = want ] && { has_lock || [ -e /root/.ssh/authorized_keys.pvegen ]; }; then
+    if [ "$phase" = want ] && { holds_join_lock || [ -e /root/.ssh/authorized_keys.pvegen ]; }; then
         differs --fault 'join.unfinished' 'the join of this node is unfinished, which blocks other joins; to fix: run apply' \
             'cleanup after the join' 'run pvecm updatecerts' '' finish_join
     fi
 }
 
-# has_lock: tells whether this node's lock is in /etc/pve, of a join over ssh or through the API.
-has_lock() {
+# holds_join_lock: returns whether this node holds the join lock, for a join over SSH or through the API.
+holds_join_lock() {
     grep -q -s -E -e "^($node|group:pvegen-join:[^:]*:$node:.*)\$" /etc/pve/priv/pvegen-join/node /etc/pve/user.cfg
 }
 
-# What a join changes, here and on the member.
+# --- State-changing functions of a join, on this node and on the member
 
-# join_cluster [OPTION...]: joins through the member, which is asked first.
+# join_cluster [OPTION...]: checks the member, then joins through it over SSH.
 join_cluster() {
     prepare_join
     within "$limit_ssh" ask_member
@@ -990,16 +1004,17 @@ join_cluster() {
     add_node ask_member "$@"
 }
 
-# prepare_join: stops where a join cannot begin, or would throw away what pmxcfs, if it was down before, shows only now.
+# prepare_join: stops if the join cannot begin or would discard data. /etc/pve is checked again, because pmxcfs may have
+# been down during the requirements.
 prepare_join() {
     before_pvecm stop 'names root-login'
     within "$limit_unit" pmxcfs_is_up ||
         stop 'pmxcfs is not running: /etc/pve/.members is missing' 'To find the cause: systemctl status pve-cluster; journalctl -b -u pve-cluster'
-    valuables=$(valuables)
+    valuables=$(list_data_lost_by_join)
     if [ -n "$valuables" ]; then stop 'joining would delete configuration from /etc/pve' "Back up guests and remove them here, then restore them after joining. If another node also uses a guest's disks, only move its .conf file away. Other settings are replaced by the cluster's: note them down and remove them here. Found in /etc/pve: $valuables"; fi
 }
 
-# send_key: sends root's public key to the member; its password is asked for by ssh itself, on the terminal.
+# send_key: copies root's public key to the member. ssh itself asks for the password on the terminal.
 send_key() {
     announce "Root's public key will be copied to $join_member: ssh asks you to confirm the host key, then for the root password of that node. $join_member must allow password login; after its own apply, run there: sh $join_member.sh admit"
     # shellcheck disable=SC2016 # for the member's shell
@@ -1012,16 +1027,16 @@ send_key() {
     case $? in
         0) ask_member ;;
         255) wrong_do="Run this on a terminal, and enter the root password of $join_member, not that of this node. If the password was correct, password login is not allowed yet; run on $join_member: sh $join_member.sh admit (valid for $open_minutes minutes)" ;;
-        # Its authorized_keys are the cluster's, and cannot be written.
+        # The member's authorized_keys is in /etc/pve, which is read-only without quorum.
         *)
             stop "$join_member has no quorum, so it cannot add a node" "See on $join_member: pvecm status. If it is waiting for $node after an interrupted join: pvecm expected 1; sleep 3; pvecm delnode $node; then run apply here again."
             ;;
     esac
 }
 
-# lock_join: keeps other nodes from joining: two that join at once hang both, whichever members they join through. A
-# folder in /etc/pve, which all members share, names the one that joins; one that is older than a join can take holds
-# nobody.
+# lock_join: takes the cluster-wide join lock, because two simultaneous joins both hang, even through different members.
+# The lock is a directory in /etc/pve that names the joining node. It expires after the longest time that a join can
+# take.
 lock_join() {
     minutes=$(((limit_join + limit_quorum) / 60 + 1))
     undo=unlock_join
@@ -1035,7 +1050,7 @@ lock_join() {
             exit 1
         fi
         echo $node >pvegen-join/node" 2>/dev/null); then
-        # The member would count this node in, and rsync then fail at the text (compat.c: setup_protocol).
+        # The member would add this node, and rsync would then fail on that text (compat.c: setup_protocol).
         if [ -n "$holder" ]; then stop "root's login on $join_member prints text, which would make the join fail halfway" "It prints: $holder; make root's .bashrc on that node print only on terminals: sed -i '1i [ -t 1 ] || return' /root/.bashrc; then run apply here again."; fi
         return 0
     fi
@@ -1046,18 +1061,19 @@ lock_join() {
     stop "$holder is joining the cluster right now" "Only one node can join at a time: wait until that join has finished, then run apply here again. If it was interrupted, its lock expires after $minutes minutes; or remove the lock on $join_member: rm -r /etc/pve/priv/pvegen-join"
 }
 
-# unlock_join: lets others join, for this node did not get into the cluster.
+# unlock_join: releases the join lock after a failed join.
 unlock_join() {
     undo=''
     ssh_to "$join_address" "cd /etc/pve/priv && grep -q -x $node pvegen-join/node && rm -r pvegen-join" >/dev/null 2>&1
 }
 
-# add_node ASK [OPTION...]: runs pvecm, whose exit status and words are no proof: the state is.
+# add_node QUERY-FUNCTION [OPTION...]: runs pvecm add. The result is read from the cluster state, because pvecm's status
+# and output are unreliable.
 add_node() {
     join_ask=$1
     shift
-    # A join puts the cluster's keys in place of those that /etc/pve has here. While that is away, sshd finds them
-    # by the second name that it looks for.
+    # A join replaces the keys in /etc/pve with the cluster's. While /etc/pve is unmounted, sshd finds a copy of them
+    # under its second default name, authorized_keys2.
     keys=/root/.ssh/authorized_keys
     if [ -L "$keys" ] && [ -s "$keys" ] && [ ! -e "$keys.pvegen" ]; then
         (umask 077 && cat "$keys" >"$keys.pvegen") || cannot_write /root/.ssh
@@ -1068,8 +1084,8 @@ add_node() {
         undo=''
         return 0
     fi
-    if [ -s "$keys" ]; then drop_keys; fi
-    # What is wrong now may be what a join leaves that was broken off half way.
+    if [ -s "$keys" ]; then remove_key_backup; fi
+    # Query the member again: a partial join may have left a state that needs its own advice.
     "$join_ask"
     if judge_member; then
         wrong='pvecm add did not add this node to the cluster' wrong_do="Fix the cause, then run apply here again. pvecm printed: $run_output"
@@ -1077,21 +1093,21 @@ add_node() {
     stop "$wrong" "$wrong_do"
 }
 
-# finish_join: has Proxmox VE add the keys in authorized_keys.org to the cluster's, and lets the next node join.
+# finish_join: makes Proxmox VE merge authorized_keys.org into the cluster's keys, and releases the join lock.
 finish_join() {
     if [ -e /root/.ssh/authorized_keys.pvegen ]; then
         cp /root/.ssh/authorized_keys.pvegen /root/.ssh/authorized_keys.org || return 1
     fi
     run pvecm pvecm updatecerts && run pveproxy systemctl try-restart pveproxy || return 1
-    drop_keys
+    remove_key_backup
     if [ "$(cat /etc/pve/priv/pvegen-join/node 2>/dev/null)" = "$node" ]; then
         rm -r /etc/pve/priv/pvegen-join
     fi
-    if has_lock; then run pvesh pvesh delete /access/groups/pvegen-join; fi
+    if holds_join_lock; then run pvesh pvesh delete /access/groups/pvegen-join; fi
 }
 
-# drop_keys: removes the copy of root's keys that sshd looked at while /etc/pve was away.
-drop_keys() {
+# remove_key_backup: removes the copy of root's authorized keys that sshd used during the join.
+remove_key_backup() {
     rm -f /root/.ssh/authorized_keys.pvegen
     if [ "$(readlink /root/.ssh/authorized_keys2)" = authorized_keys.pvegen ]; then
         rm -f /root/.ssh/authorized_keys2
@@ -1099,17 +1115,18 @@ drop_keys() {
 }
 
 # ---------------------------------------------------------------------------
-# The links of corosync between the nodes of a cluster.
-# CHAPTER links cb4264ac0209435365dd2e4d2442a2f760ab0ee07d41c3e0eaf492769da9b0a4
+# Corosync links.
+# CHAPTER links b5a316cb12ad83457fceb1535f6b2ef433c62047196368031b7285cdd097210d
 
-# want_links "NUMBER=ADDRESS ...": corosync.conf has these for this node. Only people change that.
+# want_links "NUMBER=ADDRESS ...": checks that corosync.conf has these links for this node. Changing them is a manual
+# task.
 want_links() {
     if [ "$phase" = need ] || ! is_member; then return 0; fi
     actual=''
     member_text=$(awk -v RS='}' "/name: *${node}[ \t]*\n/" "$member_file" | tr -d ' \t')$line_break
     for link in $1; do
         link_end=$(printf '%s' "$member_text" | sed -n "s/^ring${link%%=*}_addr://p")
-        # PVE 4 and 5 wrote the first by the node's name; people write other names of /etc/hosts.
+        # Proxmox VE 4 and 5 used the node's name for the first link, and administrators use other host names.
         if [ "$link_end" != "$node" ] && ! getent ahosts "$link_end" | grep -q "^${link#*=}[[:blank:]]"; then
             actual="$actual $link"
         fi
@@ -1118,15 +1135,16 @@ want_links() {
         "corosync.conf has the links $1 for this node" 'change this manually, for all nodes at once' 'The links of a running cluster must be changed in a separate procedure, for all nodes at once, after every node has its new addresses. To generate its script: pvegen diff --runbook DIR. Alternatively, describe the current links.' test -z "$actual"
 }
 
-# expect_links: tells of each link of corosync that does not work. Over the others the cluster goes on.
+# expect_links: reports each corosync link that is down. The cluster keeps running on the others.
 expect_links() {
     if [ "$phase" = need ] || [ "$call" = check ]; then return 0; fi
     leave_to_people --fault 'links.work' 'a corosync link is down' \
-        'every corosync link reaches all online nodes' 'repair it; the cluster runs on the remaining links. See: corosync-cfgtool -s' 'Check the cable, and that UDP ports 5405-5412 are open on that network. See on both nodes: corosync-cfgtool -s; ip addr' within 5 links_work
+        'every corosync link reaches all online nodes' 'repair it; the cluster runs on the remaining links. See: corosync-cfgtool -s' 'Check the cable, and that UDP ports 5405-5412 are open on that network. See on both nodes: corosync-cfgtool -s; ip addr' within 5 are_links_up
 }
 
-# links_work: tells whether each link reaches all members that are up, as far as corosync counts them (stats.c: knet).
-links_work() {
+# are_links_up: returns whether every link reaches all online members, according to corosync's statistics (stats.c:
+# knet).
+are_links_up() {
     actual=$(corosync-cmapctl -m stats 2>&1) || return 1
     actual=$(printf '%s\n' "$actual" |
         sed -n 's/^stats.knet.node\([0-9]*\)[.]link\([0-9]*\)[.]connected .* = 0$/\1 \2/p' |
@@ -1137,17 +1155,17 @@ links_work() {
 }
 
 # ---------------------------------------------------------------------------
-# A member of a cluster: root of one node gets into the others, corosync connects them, and pmxcfs may write.
-# CHAPTER membership cda592cb0b8556c61ef30186fb22f4eff4e7c0ad0a981e0abb9b577f519e2d52
+# Cluster membership: root logins between the nodes, corosync connections, and quorum.
+# CHAPTER membership cc364bdc5e958f77e96f7b8661edddf3c1c7853b57b7553a2ad6420114b01bfd
 
-# need_earlier_steps [ADDRESS]: what pvecm needs of steps that --only or --from leaves out.
+# need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
 need_earlier_steps() {
     if [ "$phase" = want ] || is_member; then return 0; fi
     before_pvecm need_failed "${step_names%%"$only$from"*}" "${1:-}"
 }
 
-# before_pvecm need_failed|stop STEPS [ADDRESS]: calls need_failed or stop if one of these steps has not done its work:
-# pvecm writes down for good which address the node's name has, and opens root's login.
+# before_pvecm need_failed|stop STEPS [ADDRESS]: calls need_failed or stop if one of these steps is not done. pvecm
+# permanently records the address of the node's name, and sets PermitRootLogin to yes.
 before_pvecm() {
     if is_word names "$2" && ! { resolves_to_own "$node" && [ "$actual" = "${3:-$actual}" ]; }; then
         too_early="$node resolves to \"$actual\", which is not its address; pvecm would record that permanently"
@@ -1160,16 +1178,16 @@ before_pvecm() {
     "$1" "$too_early" "Earlier steps fix this: run sh $again apply, without --only and --from."
 }
 
-# in_quorum: tells whether pmxcfs has this node in the cluster and may write, and the next boot finds corosync's files.
+# in_quorum: returns whether this node is a quorate member, and has the corosync files for the next boot.
 in_quorum() {
     actual=$(members)
     case $actual in *"\"cluster\":{\"name\":\"$cluster\""*'"quorate":1'*"\"$node\":{"*) ;; *) return 1 ;; esac
     actual=$(diff /etc/pve/corosync.conf /etc/corosync/corosync.conf 2>&1) && [ -s /etc/corosync/authkey ]
 }
 
-# expect_quorum: waits until this node is in the cluster, with quorum; then copies what can bring back a dead one.
+# expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve.
 expect_quorum() {
-    # For some seconds after a boot pmxcfs has not found corosync, says version 0 and knows of no cluster.
+    # For a few seconds after a boot pmxcfs has not connected to corosync, and shows version 0 and no cluster.
     if [ "$call $phase" = 'verify want' ] && members | grep -q -e '"version":0}'; then within 15 in_quorum; fi
     expect --fault "cluster.in_quorum|node=$node|cluster=$cluster" "$node has no quorum in cluster $cluster, or its files in /etc/corosync are missing or outdated" \
         "$node is in cluster $cluster, with quorum, and can write to /etc/pve" "$limit_quorum" \
@@ -1191,8 +1209,8 @@ has_configured_votes() {
     [ -z "$actual" ] || [ "${actual##* }" -ge "$votes_configured" ]
 }
 
-# shows_own_certificate ADDRESS: tells whether the web interface there shows the one that the other nodes
-# accept, or nothing at all. A custom certificate takes precedence (PVE/Cluster.pm, get_node_fingerprint).
+# shows_own_certificate ADDRESS: returns whether the web interface presents the certificate that the other nodes expect.
+# It also succeeds if none is presented. A custom certificate takes precedence (PVE/Cluster.pm, get_node_fingerprint).
 shows_own_certificate() {
     certificate_there=$(timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>/dev/null |
         openssl x509 2>/dev/null | tr -d '\n')
@@ -1201,7 +1219,7 @@ shows_own_certificate() {
     tr -d '\r\n' 2>/dev/null <"$certificate" | grep -F -e "$certificate_there" >/dev/null
 }
 
-# expect_logins: has verify log in to every node that is up, as Proxmox VE does.
+# expect_logins: makes verify log in to every online node, as Proxmox VE does.
 expect_logins() {
     if [ "$call $phase" != 'verify want' ]; then return 0; fi
     for other in $other_nodes; do
@@ -1209,17 +1227,18 @@ expect_logins() {
         name_to_ssh "$other"
         expect --fault "ssh.reaches|name=${other%%=*}" "root cannot log in to ${other%%=*} by key, or that login drops LC_PVE_TICKET or prints extra text" \
         "root can log in to ${other%%=*} by key, with LC_PVE_TICKET" 0 \
-            "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the login fails, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" logs_in "$other"
+            "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the login fails, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
     done
 }
 
-# logs_in NAME=ADDRESS: tells whether the consoles' ticket arrives, and no other text: migrations would fail of that.
-logs_in() {
+# can_log_in NAME=ADDRESS: returns whether the login forwards the console ticket and prints no other text, which would
+# break migrations.
+can_log_in() {
     actual=$(ssh_to "$1" printenv LC_PVE_TICKET 2>/dev/null)
     [ "$actual" = pvegen ]
 }
 
-# call_keys: prints this node's public keys, as lines for its table in the description.
+# call_keys: prints this node's public keys, as lines for its [[node]] table in the description.
 call_keys() {
     need_this_host
     if [ ! -r /root/.ssh/id_rsa.pub ]; then end_call 1 'root has no SSH key on this node yet; to create one: pvecm updatecerts'; fi
@@ -1229,19 +1248,21 @@ call_keys() {
     printf ']\n'
 }
 
-# --- What makes a node a member
+# --- State-changing functions of cluster membership
 
-# run_pvecm WORD...: copies /etc/pve, then runs pvecm; ^C does not reach it, as timeout gives it its own process group.
+# run_pvecm WORD...: backs up /etc/pve, then runs pvecm. ^C does not reach pvecm, because timeout gives it its own
+# process group.
 run_pvecm() {
     copy_cluster
     run pvecm ${password:+with_password} timeout -k 10 "$limit_join" pvecm "$@"
 }
 
-# copy_cluster: keeps /etc/pve, with corosync's key and configuration, as copies/DATE: the last five that differ.
+# copy_cluster: backs up /etc/pve and corosync's key and configuration to copies/DATE. The last five distinct copies are
+# kept.
 copy_cluster() {
     copies=$state_dir/copies
     new_copy=$copies/$(date -u +%Y-%m-%dT%H%M%SZ)
-    last_copy=$(copies_by_age "$new_copy" | head -n 1)
+    last_copy=$(list_copies_by_age "$new_copy" | head -n 1)
     umask 077
     { rm -rf "$copies/.new" && mkdir -p "$copies/.new"; } || cannot_write "$copies"
     run sqlite3 copy_database /var/lib/pve-cluster/config.db "$copies/.new/config.db" ||
@@ -1250,15 +1271,16 @@ copy_cluster() {
     flush_all
     { rm -rf "$new_copy" && mv "$copies/.new" "$new_copy"; } || cannot_write "$copies"
     umask 022
-    # The new copy takes the place of the last one if they are alike; within one second they have the same name.
+    # An identical copy replaces the previous one. Within one second, both have the same name.
     if [ "$new_copy" != "$last_copy" ] && diff -r -q "$new_copy" "$last_copy" >/dev/null 2>&1; then
         rm -r "$last_copy"
     fi
-    copies_by_age "$new_copy" | tail -n +6 | xargs -r rm -r
+    list_copies_by_age "$new_copy" | tail -n +6 | xargs -r rm -r
 }
 
-# copy_database PATH COPY: copies the database of pmxcfs, with its log, as it is at one moment. Never open the one in
-# use with SQLite: pmxcfs holds no locks (main in pmxcfs.c), so SQLite would remove the log and later changes.
+# copy_database PATH COPY: makes a consistent copy of the pmxcfs database and its write-ahead log. Never open the live
+# database with SQLite: pmxcfs holds no locks (main in pmxcfs.c), so SQLite would delete the log, and later changes
+# would be lost.
 copy_database() {
     # The copy is good if neither file has changed meanwhile.
     for _ in 1 2 3 4 5 6 7 8 9 10; do
@@ -1273,9 +1295,10 @@ copy_database() {
     return 1
 }
 
-# copies_by_age NEW: prints all copies, the last one first. Those dated later than NEW had a wrong clock: they are old.
-copies_by_age() {
-    # They are sorted by a 0 before the name of these, and a 1 before all others.
+# list_copies_by_age NEW: prints all copies, newest first. Those dated later than NEW were made with a wrong clock, and
+# count as old.
+list_copies_by_age() {
+    # A temporary prefix sorts them: 0 for those, 1 for all others.
     find "${1%/*}" -maxdepth 1 -name '2*' 2>/dev/null | awk -v new="$1" '{ print ($0 <= new) $0 }' | sort -r | cut -c 2-
 }
 
@@ -1298,22 +1321,309 @@ takes_nameservers() {
 }
 
 # ---------------------------------------------------------------------------
-# Passwords: asked for once. They are in this shell's memory and in pipes, in no word of a command and in no file.
-# CHAPTER password 7b595bd717cc20a50cf3836678133e2534328ce4c3d5dd138cb007de56298c8c
+# Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
+# CHAPTER objects 8df880614d456487cd4fb2e8613de3a2e884c1d99c338ef27867a8e849115047
 
-# with_password COMMAND...: its standard input is the password.
+# want_thing OBJECT CREATE CHANGE [FIXED... --] WORD...: ensures that the cluster object exists with these options. Each
+# WORD is one of:
+#   KEY=VALUE   the option has this value; a list may be in any order
+#   KEY+=PARTS  the list or property string contains these parts; its other parts are kept
+#   KEY?=VALUE  the value for a new object; an existing one may have any value
+#   whole       an update also passes all existing options, because Proxmox VE would drop them or reject it
+#   KEY         with "whole": do not pass this option, because it is already in the command
+# CREATE and CHANGE are Proxmox VE commands, and get the differing options. They are equal for a built-in object. FIXED
+# are options that Proxmox VE cannot change: if one differs, the run is refused with the advice in $other_do.
+want_thing() {
+    thing=$1 thing_create=$2 thing_change=$3 thing_before='' thing_do=${other_do:-} other_do=''
+    shift 3
+    if [ "$phase" = need ]; then
+        if [ -z "$makes" ] || ! is_word -- "$*" || thing_is "$@" || [ -z "$other_is" ]; then return 0; fi
+        thing_delete=${thing_change%% --*}
+        if [ -z "$thing_do" ]; then thing_do="Proxmox VE cannot change these settings. Choose another name, or remove the existing object manually and run apply again: pvesh delete ${thing_delete#pvesh set }"; fi
+        need_failed --fault "thing.other|thing=$thing|found=$other_is" "$thing already exists with settings that cannot be changed: $other_is" "$thing_do"
+        return 0
+    fi
+    in_its_cluster "$thing" || return 0
+    described="$described$thing "
+    # Compare again after a change: another administrator may have just created the object with other options.
+    until thing_is "$@"; do
+        if [ -n "$other_is" ]; then
+            # The script that manages the object has already reported this as a failed requirement.
+            if [ -z "$makes" ] && is_made_here; then
+                failed --fault "thing.other|thing=$thing|found=$other_is" "$thing already exists with settings that cannot be changed: $other_is"
+            fi
+            return 0
+        elif [ "$thing_differs" = "$thing_before" ]; then
+            report_outcome false
+            return 0
+        fi
+        thing_before=$thing_differs
+        make_thing || return 0
+    done
+    if [ -n "$thing_before" ]; then report_outcome true; else same "$thing"; fi
+}
+
+# make_thing: calls change_thing with the options that thing_is has found, and $thing_more.
+make_thing() {
+    # shellcheck disable=SC2086 # split into words on purpose
+    case $thing_differs in new*) set -- $thing_create ;; *) set -- $thing_change ;; esac
+    while IFS= read -r thing_line; do
+        case $thing_line in --*) set -- "$@" "${thing_line%% *}" "${thing_line#* }" ;; esac
+    done <<END
+$thing_differs
+END
+    # shellcheck disable=SC2086 # split into words on purpose
+    change_thing "$@" ${thing_more:-}
+}
+
+# value_of OBJECT KEY: sets $value to the value of the option. Fails if it is not set.
+value_of() {
+    value=$(cluster_values "$1" "$2")
+    [ -n "$value" ]
+}
+
+# want_cluster_options WORD...: ensures that the datacenter options have these values. See want_thing.
+want_cluster_options() {
+    want_thing options 'pvesh set /cluster/options' 'pvesh set /cluster/options' "$@"
+    described=$described$(printf ' options/%s ' "$@" | sed 's/[+?]*=[^ ]* / /g')
+    tell_others options
+}
+
+# want_job ID WORD...: ensures that the backup job exists with these options. Some updates also require the schedule and
+# the storage.
+want_job() {
+    thing_always='schedule storage' thing=$1
+    shift
+    want_thing "job/$thing" "pvesh create /cluster/backup --id $thing" "pvesh set /cluster/backup/$thing" "$@"
+    thing_always=''
+}
+
+# tell_others KIND...: makes verify list up to twenty objects of these kinds that are not described.
+tell_others() {
+    if [ "$phase $call" != 'want verify' ] || ! in_its_cluster ''; then return 0; fi
+    # The list of described objects may be too long for a command-line argument.
+    others=$({ printf '%s\n' "$described"; for others_kind in "$@"; do cluster_values "$others_kind"; done; } | awk '
+        NR == 1 { for (i = 1; i <= NF; i++) described[$i]; next }
+        # List each option, and each permission unless its user, group or token is already listed.
+        $1 ~ /^acl:/ {
+            who = $2
+            sub(/:[^:]*$/, "", who)
+            kind = who ~ /^@/ ? "group/" substr(who, 2) : who ~ /!/ ? "token/" who : "user/" who
+            $1 = "acl/" substr($1, 5) ":" $2
+            $2 = kind in strays ? "" : "type"
+        }
+        $1 ~ /^token/ {
+            owner = $1
+            sub(/^token/, "user", owner)
+            sub(/!.*/, "", owner)
+            if (owner in strays) { strays[$1]; next }
+        }
+        $1 == "options" { $1 = "options/" $2; $2 = "type" }
+        $2 != "type" || $1 in described || $1 in strays { next }
+        { strays[$1] }
+        ++count <= 20 { names = names " " $1 }
+        END { print substr(names, 2) (count > 20 ? " (+" count - 20 ")" : "") }')
+    if [ -n "$others" ]; then note "also: ""not in the description, left unchanged: $others"; fi
+}
+
+# thing_is [FIXED... --] WORD...: returns whether $thing exists with these options. If not, $thing_differs has "new" or
+# the differences ("-KEY=VALUE" and "+KEY=VALUE", also in $thing_lacks), then the options to pass ("--KEY VALUE"). These
+# include the keys in $thing_always, which may be "all". If a fixed option differs, $other_is has its current value.
+thing_is() {
+    thing_there='' other_is=''
+    if [ "${thing_create:-}" = "${thing_change:-}" ]; then thing_there=yes; fi
+    thing_differs=$(cluster_values "$thing" | perl -e '
+        my ($there, $always, @words) = @ARGV;
+        my (%has, %wants, @lacks, @options);
+        for (<STDIN>) { push @{$has{$1}}, $2 if /^\S+ (\S+) (.*)/ }
+        my ($type) = @{$has{type} || []};
+        $there ||= $type;
+        # Default values (schemas of PVE::VZDump::Common, HA::Resources, Auth::*, Status::*).
+        my %usual = (state => "started", "username-claim" => "sub", mode => ($type || "") eq "vzdump" && "snapshot",
+            map { $_ => 1 } qw(enabled failback max_restart max_relocate case-sensitive timeout),
+            qw(verify-certificate otel-verify-ssl));
+        sub evened { join "\n", sort map { join ",", sort split /[,; ]+/, $_ || 0 } @_ }
+
+        # An option with several values is repeated.
+        for (@words) { push @{$wants{$1}}, $2 if /^(.+?)=(.*)/ }
+        my ($whole) = grep { $_ eq "whole" } @words;
+        my %described = map { /^([^+?=]+)/ => 1 } @words;
+        for (@words) {
+            if ($_ eq "--") {
+                if ($type && @lacks) { print "other ", join(", ", map { /^-(.*)/ } @lacks), "\n"; exit }
+                # A built-in object may be missing from the file.
+                @lacks = @options = () if $there;
+            }
+            my ($key, $how) = /^(.+?)([+?]?)=/ or next;
+            my $wanted = delete $wants{"$key$how"} or next;
+            my ($value, $actual) = ($$wanted[0], join "\n", @{$has{$key} || [$usual{$key} || ""]});
+            # A boolean has several spellings.
+            if ($value =~ /^[01]$/) { $actual =~ s/^(on|yes|true)$/1/; $actual =~ s/^(off|no|false)$/0/ }
+            my $holds = $how eq "?" || evened(split /\n/, $actual || 0) eq evened(@$wanted);
+            $holds = $actual eq $value if $key =~ /^(comment|.*name|description|notes-template|maxfiles|.*_dn|filter)$/;
+            if ($how eq "+") {
+                my @parts = split /,/, $value;
+                my %there = map { $_ => 1 } split /[,; ]+/, $actual;
+                my %named = map { /^([^=]*)/ => 1 } @parts, "keep-all";
+                $holds = !grep { !$there{$_} } @parts;
+                # The migration option requires a type. In a schedule, the time follows the days.
+                $actual ||= "type=secure" if $key eq "migration";
+                my @others = grep { /^([^=]*)/ && !$named{$1} } split /,/, $actual;
+                $$wanted[0] = join ",", @parts, @others;
+                $$wanted[0] = $actual =~ /^(.* )/ ? "$1$value" : $value if $key eq "schedule";
+            }
+            push @lacks, "-$key=$actual", "+$key=" . join ",", @$wanted if !$holds;
+            # The type is in the command.
+            next if $key eq "type" || ($there ? $holds && !$whole && " $always " !~ / ($key|all) / : $value eq "");
+            # update_rule in PVE::API2::HA::Rules ignores "--disable 0".
+            ($key, $$wanted[0]) = ("delete", $key) if $there && "$type $key $value" =~ /-affinity disable 0$/;
+            push @options, map { "--$key $_" } @$wanted;
+        }
+        # Headers may be secret, and PVE keeps them (update in API2::Cluster::MetricServer).
+        for my $key ($there && $whole ? sort keys %has : ()) {
+            push @options, map { "--$key $_" } @{$has{$key}} if !$described{$key} && $key !~ /^(type|otel-headers)$/;
+        }
+        print map { "$_\n" } $there ? @lacks : "new", @options if !$there || @lacks || $always eq "all"' \
+        "$thing_there" "${thing_always:-}" "$@")
+    case $thing_differs in other*) other_is=${thing_differs#other } ;; esac
+    thing_lacks=${thing_differs:+$(printf '%s\n' "$thing_differs" | sed -n '/^[-+][^-]/p')}
+    [ -z "$thing_differs" ]
+}
+
+# cluster_values OBJECT [KEY]: prints "OBJECT KEY VALUE" for each option of an object ("storage/local"), or of all
+# objects of a kind ("storage"). With KEY it prints only that value. Non-ASCII characters are escaped as %XX. An object
+# in any other section file is named by file and ID: "ha/groups.cfg/web".
+cluster_values() {
+    "${old_jobs:-true}" | perl -e '
+        my ($root, $version, $wanted, $only) = @ARGV;
+        my ($kind, $name) = $wanted =~ m{^(.*?\.cfg|[^/:]+)(?:[/:](.*))?};
+        my %files = (storage => "storage.cfg", realm => "domains.cfg", job => "jobs.cfg", sync => "jobs.cfg",
+            options => "datacenter.cfg");
+        my $file = $files{$kind} || ($kind =~ /\.cfg|^cron/ ? $kind : "user.cfg");
+        # The fields that follow "user:NAME:" and similar prefixes.
+        my %fields = (user => [qw(enable expire firstname lastname email comment)], role => ["privs"],
+            token => [qw(expire privsep comment)], group => [qw(members comment)], pool => [qw(comment vms storage)]);
+        my @week = qw(mon tue wed thu fri sat sun);
+        my ($section, $path, $notes, $moded, %groups) = ("", "", "", "");
+
+        sub tells {
+            my ($thing, $key, $value) = @_;
+            return if $value eq "" || $wanted ne $kind && $wanted ne $thing;
+            if ($key =~ /^(comment|firstname|lastname|description)$/) {
+                # Before Proxmox VE 8.3 a literal "%" is stored as it is, later as %25.
+                $value =~ s/%([0-9A-F]{2})/chr hex $1/ge;
+                $value =~ s/([^ -~]|[%:])/sprintf "%%%02X", ord $1/ge;
+            }
+            print defined $only ? $only eq $key ? "$value\n" : "" : "$thing $key $value\n";
+        }
+        # Converts "1,2", "1-2" or "mon..tue" to "mon,tue", and all seven days to an empty string.
+        sub days {
+            my $text = shift;
+            my %number = map { $week[$_] => $_ } 0 .. 6;
+            $text =~ s/([0-7])/$week[$1 - 1]/g;
+            $text =~ s/([a-z]+)(?:\.\.|-)([a-z]+)/join ",", @week[$number{$1} .. $number{$2}]/ge;
+            return $text eq "*" || $text eq join(",", @week) ? "" : $text;
+        }
+        # Prints an option of a section or job, with its spelling normalized.
+        sub option {
+            my ($thing, $key, $value) = @_;
+            $value = uc $value if $key eq "fingerprint";
+            $value = lc $value if $key eq "mac";
+            # Up to Proxmox VE 6 a path keeps its trailing slash (check_config in DirPlugin).
+            if ($file eq "storage.cfg" && $key =~ /^(path|export|is_mountpoint)$/) {
+                $value =~ s{/+}{/}g;
+                $value =~ s{(.)/$}{$1};
+            }
+            # "secure" is the older form of "mode", and applies only if that is unset (PVE::Auth::LDAP).
+            $moded = $thing if $key eq "mode";
+            if ($file eq "domains.cfg" && $key eq "secure" && $version >= 6.2) {
+                return if $moded eq $thing;
+                ($key, $value) = ("mode", $value =~ /^(1|on|yes|true)$/i ? "ldaps" : "ldap");
+            }
+            $value = days($value) if $key eq "dow";
+            if ($key eq "schedule" && $file eq "jobs.cfg") {
+                $value =~ s/^([a-z]\S*) /days($1) . " "/e;
+                $value =~ s/^ //;
+                $value =~ s/(^| )(\d:\d\d)$/${1}0$2/;
+            }
+            # "maxfiles" is the older form of "prune-backups"; Proxmox VE 9 ignores it. 0 means no limit.
+            return if $key eq "maxfiles" && $value && $version >= 9;
+            ($key, $value) = ("prune-backups", "keep-last=$value") if $key eq "maxfiles";
+            $value = "keep-all=1" if $key eq "prune-backups" && $value !~ /-[^a][a-z]*=[1-9]/;
+            tells($thing, "maxfiles", $1 || 0) if $value =~ /^keep-(?:last=(\d+)|all=1)$/;
+            # In DirPlugin, "yes" means the path of the storage. For a secret, print only that it is set.
+            $path = $value if $key eq "path";
+            $value = 1 if $key =~ /^(client-key|key|token)$/ || $key eq "is_mountpoint" && $value eq $path;
+            tells($thing, $key, $value);
+        }
+
+        # Jobs from before Proxmox VE 7.1 still run alongside the newer ones (PVE::API2::Backup, index).
+        if ($wanted eq "job" && open my $old, "<", "$root/vzdump.cron") {
+            while (<$old>) { tells("job/vzdump.cron:$.", "type", "vzdump") if m{^\d.*[ /]vzdump } }
+        }
+        # On older versions, $old_jobs provides them on standard input.
+        open my $lines, "<", $kind eq "cron" ? "/dev/stdin" : "$root/$file" or exit;
+        while (<$lines>) {
+            chomp;
+            if (/[^\t -~]/) {
+                # Proxmox VE stores the names of users in Latin-1.
+                utf8::decode($_);
+                utf8::encode($_);
+                s/([^\t -~])/sprintf "%%%02X", ord $1/ge;
+            }
+            # A section without an ID is named after its type (parse_section_header in PVE::Status::Plugin).
+            s/^(\w+):\s*$/$1: $1/ if $file eq "status.cfg";
+            if ($file eq "user.cfg") {
+                # The file may have thousands of lines, so skip those that do not contain the name.
+                next if defined $name && index($_, $name) < 0;
+                my ($type, $id, @values) = (split(/:/), ("") x 8);
+                my $names = $fields{$type} || [];
+                tells("$type/$id", "type", $type) if @$names;
+                tells("$type/$id", $$names[$_], $values[$_]) for 0 .. $#$names;
+                for my $one ($type eq "group" ? split /,/, $values[0] : ()) { $groups{$one} .= ",$id" }
+                # Users with the same roles share a line: "acl:1:/vms:@admins,anna@pve:PVEAdmin,Ops:".
+                for my $who ($type eq "acl" ? split /,/, $values[1] : ()) {
+                    tells("acl:$values[0]", "$who:$_", $id) for split /,/, $values[2];
+                }
+            } elsif ($file eq "datacenter.cfg") {
+                $notes .= "\\n$1" if /^#(.*)/;
+                my ($key, $value) = /^\s*([a-z_-]+):\s*(.*?)\s*$/ or next;
+                # The Proxmox VE 4 form of this option (read in PVE::DataCenterConfig).
+                ($key, $value) = ("migration", $value ? "insecure" : "secure") if $key eq "migration_unsecure";
+                tells("options", $key, $key eq "migration" && $value !~ /^[^,]*=/ ? "type=$value" : $value);
+            } elsif (/^(?:([^\s#:]+):\s*)?([^\s#]\S*)\s*$/) {
+                # A section header: "dir: data", or in some files only the ID. Realm syncs are in jobs.cfg.
+                my ($type, $id) = (lc($1 || "id"), $2);
+                $section = "$kind/$id";
+                $section = "" if defined $name && $name ne $id || ($type eq "realm-sync" xor $kind eq "sync");
+                tells($section, "type", $type) if $section;
+            } elsif ($section && /^\s+(\S+)\s*(.*?)\s*$/) {
+                # An option: "<TAB>path /srv/data". A key without a value is a boolean that is set.
+                option($section, $1, $2 eq "" ? 1 : $2);
+            }
+        }
+        tells("user/$_", "groups", substr $groups{$_}, 1) for keys %groups;
+        tells("options", "description", substr $notes, 2) if $notes' /etc/pve "${pve_version:-0}" "$@"
+}
+
+# ---------------------------------------------------------------------------
+# Passwords are requested once. They stay in this shell's memory and in pipes, never in a command line or a file.
+# CHAPTER password ef0902696cb1a25cd12d7627c0df9c9bf49a63615ec14eda76613d6b6c42b2d4
+
+# with_password COMMAND...: runs the command with the password on its standard input.
 with_password() {
     printf '%s\n' "$password" 2>/dev/null | "$@"
 }
 
-# read_line: sets $password to the line that comes on standard input within $limit_password seconds.
+# read_line: reads $password from standard input, and waits at most $limit_password seconds.
 read_line() {
-    # shellcheck disable=SC3045 # all that are in use have it
-    ulimit -c 0 # this shell is to leave no core file
+    # shellcheck disable=SC3045 # all supported shells have it
+    ulimit -c 0 # a core file would contain the password
     password=$(timeout --foreground "$limit_password" head -n 1 2>/dev/null)
 }
 
-# read_password: reads it from the descriptor that --password-fd names. A terminal would show it.
+# read_password: reads the password from the descriptor of --password-fd. A terminal is refused, because it would echo
+# it.
 read_password() {
     if [ -t "$password_fd" ]; then refuse "descriptor $password_fd is a terminal, which would echo the password: omit --password-fd to get a hidden prompt"; fi
     { read_line <&"$password_fd"; } 2>/dev/null
@@ -1322,7 +1632,7 @@ read_password() {
     fi
 }
 
-# ask_password WHAT PROMPT: asks for it on the terminal, which does not show it.
+# ask_password NOTICE PROMPT: prompts for the password on the terminal, with echo turned off.
 ask_password() {
     if [ -n "${password:+known}" ]; then return 0; fi
     announce "$1"
@@ -1337,7 +1647,7 @@ ask_password() {
     fi
 }
 
-# show_typing: has the terminal be again as ask_password found it.
+# show_typing: restores the terminal settings that ask_password changed.
 show_typing() {
     undo=''
     stty "$terminal_was" </dev/tty
@@ -1346,18 +1656,18 @@ show_typing() {
 
 password=''
 
-# option_password_fd N: names the descriptor that the password comes from.
+# option_password_fd N: parses --password-fd, the descriptor from which the password is read.
 option_password_fd() {
     password_fd=$1
     is_word "$1" '0 3 4 5 6 7'
 }
 
 # ---------------------------------------------------------------------------
-# What people and tokens may do.
-# CHAPTER people 0bde40ca548aae36dfe3134f6d1e6cde88b6d9f720858c82bc8b0aba0b899c3e
+# Permissions of users, groups and API tokens.
+# CHAPTER permissions 03c94310fb28185a1c68388e6fd316239794c32a4bf4622da238b2131863991f
 
-# want_rights PATH groups|users|tokens WHO ROLE...: these roles there, and no others. ROLE=1 applies to what is below
-# the path, too, ROLE=0 does not; a ROLE alone stays as it is, and a new one applies.
+# want_rights PATH groups|users|tokens WHO ROLE...: ensures that WHO has exactly these roles on the path. ROLE=1
+# propagates to subpaths, and ROLE=0 does not. A plain ROLE keeps its current setting, and propagates if it is new.
 want_rights() {
     if [ "$phase" = need ] || ! in_its_cluster "${2%s}/$3"; then return 0; fi
     rights_path=$1 rights_of=$2 rights_who=$3 rights_key=$3
@@ -1374,34 +1684,34 @@ want_rights() {
         described="$described""acl/$rights_path:$rights_key:${rights_role%=*} "
         thing="role ${rights_role%=1} for $rights_who on $rights_path"
         case $rights_role in *=0) rights_below=0 ;; *) rights_below=1 ;; esac
-        make_so has_right pveum aclmod "$rights_path" "--$rights_of" "$rights_who" \
+        make_so has_assigned_role pveum aclmod "$rights_path" "--$rights_of" "$rights_who" \
             --roles "${rights_role%=*}" --propagate "$rights_below"
     done
-    for rights_role in $(roles_there); do
+    for rights_role in $(list_assigned_roles); do
         case " $* " in *" $rights_role "* | *" $rights_role="*) continue ;; esac
         thing="removal of role $rights_role for $rights_who on $rights_path"
         make_so --fault "rights.extra|who=$rights_who|role=$rights_role|path=$rights_path" "$rights_who has the role $rights_role on $rights_path, which is not in the description" \
-            'is_false has_right' pveum acldel "$rights_path" "--$rights_of" "$rights_who" --roles "$rights_role"
+            'is_false has_assigned_role' pveum acldel "$rights_path" "--$rights_of" "$rights_who" --roles "$rights_role"
     done
 }
 
-# has_right: tells whether $rights_role is there, as it is to be.
-has_right() {
+# has_assigned_role: returns whether $rights_role is assigned, with the described propagation.
+has_assigned_role() {
     value_of "acl:$rights_path" "$rights_key:${rights_role%=*}" || return 1
     case $rights_role in *=*) [ "$value" = "${rights_role#*=}" ] ;; esac
 }
 
-# roles_there: prints all that $rights_key has on $rights_path.
-roles_there() {
+# list_assigned_roles: prints the roles that $rights_key has on $rights_path.
+list_assigned_roles() {
     cluster_values "acl:$rights_path" |
         awk -v who="$rights_key:" 'index($2, who) == 1 { print substr($2, length(who) + 1) }'
 }
 
 # ---------------------------------------------------------------------------
-# Root's key, with which a node logs in to others before it is in their cluster.
-# CHAPTER root-key c40b78714173ebd95d310d72e3df4537db3ae3258dcf36e8418bd8da0214b949
+# Root's SSH key, which a node needs to log in to a member before it has joined.
+# CHAPTER root-key 7170b08996d56d4aec5e729bf16938b50e801c94145b98880276f5270fb31aab
 
-# want_root_key: root has a key pair, as pvecm itself makes one where there is none.
+# want_root_key: ensures that root has an SSH key pair. It is of the kind that pvecm would create.
 want_root_key() {
     if [ -s /root/.ssh/id_rsa ] && [ -s /root/.ssh/id_rsa.pub ]; then
         if [ "$phase" = want ]; then same /root/.ssh/id_rsa; fi
@@ -1413,8 +1723,8 @@ want_root_key() {
     fi
 }
 
-# make_root_key: has ssh-keygen make a key pair. The public half gets its name before the private one: a run that is cut
-# short leaves a whole pair or none.
+# make_root_key: generates the key pair. The public key is put in place first, so that an interrupted run never leaves a
+# private key without it.
 make_root_key() {
     new_key=$(beside /root/.ssh/id_rsa)
     if [ ! -d /root/.ssh ]; then
@@ -1425,7 +1735,7 @@ make_root_key() {
     keep /root/.ssh/id_rsa ''
     rm -f "$new_key" "$new_key.pub"
     run ssh-keygen ssh-keygen -q -t rsa -b 4096 -N '' -C "root@$node" -f "$new_key" || cannot_write /root/.ssh/id_rsa
-    # The store has the digests alone.
+    # Only the checksums of the keys are stored.
     add_line paths "$step - $(sum_of "$new_key") /root/.ssh/id_rsa"
     add_line paths "$step - $(sum_of "$new_key.pub") /root/.ssh/id_rsa.pub"
     replace "$new_key.pub" /root/.ssh/id_rsa.pub || cannot_write /root/.ssh/id_rsa.pub
@@ -1433,29 +1743,30 @@ make_root_key() {
 }
 
 # ---------------------------------------------------------------------------
-# How sshd lets root in.
-# CHAPTER root-login b1ce379843e6857e1ab333ca692018a5b6771f396b114bceeb0148d1ace119b3
+# Root login over SSH.
+# CHAPTER root-login a0f2a0057827a98fd140e694050b5f175a6b45d8339d0d7f971cd408bba8750f
 
-# sshd_says USER ADDRESS [OPTION VALUE]: prints what is in force for a login from there. It is given all that a
-# connection has: if a Match block asks for anything else, it prints nothing (match_cfg_line of OpenSSH 7.9).
-sshd_says() {
+# print_sshd_settings USER ADDRESS [OPTION VALUE]: prints the effective sshd settings for a login from that address. All
+# connection parameters are given, because sshd prints nothing if a Match block needs a missing one (match_cfg_line in
+# OpenSSH 7.9).
+print_sshd_settings() {
     reached_at=$(ip route get "$2" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
     /usr/sbin/sshd -T -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" ${3:+"$3" "$4"} 2>/dev/null
 }
 
-# root_login: prints sshd's PermitRootLogin for all whom no Match singles out, in the spelling of this system.
+# root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
-    sshd_says - 0.0.0.0 | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
+    print_sshd_settings - 0.0.0.0 | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
 }
 
-# has_root_login: tells whether PermitRootLogin is as described.
+# has_root_login: returns whether PermitRootLogin is as described.
 has_root_login() {
     actual=$(root_login)
     [ "$actual" = "$root_policy" ]
 }
 
-# want_root_login POLICY: sshd lets root in like this; "keep" is as before pvecm. That sets it to yes: our lines, which
-# are there before it runs, say what it was.
+# want_root_login POLICY: ensures that PermitRootLogin has this value. "keep" is the value from before pvecm, which sets
+# it to yes: our block is written first, and records that value.
 want_root_login() {
     if [ "$phase" = need ]; then
         root_policy=$1
@@ -1469,16 +1780,16 @@ want_root_login() {
     if [ "$1 ${root_policy:-yes}" = 'keep yes' ]; then
         want_no_block "$sshd_config" 'root login'
     else
-        # pvecm replaces lines that begin with PermitRootLogin, so this one is indented; and sshd takes the first.
+        # pvecm replaces lines that begin with PermitRootLogin, so this one is indented. sshd uses the first value.
         want_block "$sshd_config" 'root login' first has_root_login <<END
  PermitRootLogin $root_policy
 END
     fi
 }
 
-# need_root_let_in: requires that sshd lets root of the other nodes in by key: so they run commands on one another.
+# need_root_let_in: requires that root can log in by key from the other nodes, which Proxmox VE depends on.
 need_root_let_in() {
-    shut_out=$(what_keeps_root_out pubkey -o "PermitRootLogin=$root_policy")
+    shut_out=$(list_root_login_blockers pubkey -o "PermitRootLogin=$root_policy")
     root_from=$(printf '%s\n' "$other_nodes" | sed 's/[^ =]*=//g; s/ /,/g')
     need --fault 'ssh.root_let_in' 'sshd does not allow root to log in by key from the other nodes' \
         'sshd allows root to log in by key from the other nodes' "The cluster needs this login. It is blocked by: $shut_out. Add these lines, which apply only to root, to $sshd_config, before its first Match block or at its end, then run systemctl reload-or-restart $sshd_unit:""
@@ -1493,24 +1804,24 @@ Match User root Address $root_from
     DenyGroups nobody" test -z "$shut_out"
 }
 
-# what_keeps_root_out pubkey|password [OPTION VALUE]: prints the settings that shut out root of the other nodes, if sshd
-# is started with this option. Passwords are needed only by pvecm, which knows only port 22.
-what_keeps_root_out() {
+# list_root_login_blockers pubkey|password [OPTION VALUE]: prints the settings that would block root logins from the
+# other nodes if sshd ran with this option. Only pvecm needs passwords, and it supports only port 22.
+list_root_login_blockers() {
     root_groups=" $(id -Gn root) "
     for other in $other_nodes; do
-        sshd_says root "${other#*=}" ${2:+"$2" "$3"} |
+        print_sshd_settings root "${other#*=}" ${2:+"$2" "$3"} |
             awk -v by="$1" -v from="${other#*=}" -v groups="$root_groups" "$awk_names"'
             $0 == by "authentication no" { print }
             /^permitrootlogin / && $2 != "yes" && (by == "password" || $2 !~ /-password$/) { print }
             /^authenticationmethods / && $0 !~ (" (any|" (by == "password" ? by : "publickey") ")( |$)") { print }
             /^authorizedkeysfile / && by == "pubkey" && !/[.]ssh\/authorized_keys( |$)|\/etc\/pve\// { print }
             /^allow(users|groups) / || by == "password" && /^listenaddress / { names[$1] = names[$1] " " $2 }
-            /^(allow|deny)(users|groups) / && means_root($2) { if (/^deny/) print; else lets_in[$1] }
-            /^listenaddress .*:22$/ { lets_in[$1] }
-            END { for (list in names) if (!(list in lets_in)) print list names[list] }
+            /^(allow|deny)(users|groups) / && means_root($2) { if (/^deny/) print; else allows_root[$1] }
+            /^listenaddress .*:22$/ { allows_root[$1] }
+            END { for (list in names) if (!(list in allows_root)) print list names[list] }
 
-            # means_root(USER[@HOST,...]): a name, or a network of IPv6, is taken to let root in
-            # (match_user in match.c of OpenSSH).
+            # means_root(USER[@HOST,...]): returns whether the entry matches root. A host name or an IPv6 network is
+            # assumed to allow the login (OpenSSH, match_user in match.c).
             function means_root(entry,    part, host, i, is_meant) {
                 split(entry, part, "@")
                 if ($1 ~ /groups$/ ? groups !~ " " pattern(entry) " " : "root" !~ "^" pattern(part[1]) "$") return 0
@@ -1533,57 +1844,11 @@ what_keeps_root_out() {
 }
 
 # ---------------------------------------------------------------------------
-# Passwords and keys of storages.
-# CHAPTER secret-storages 51b793467971e19701ee15db20432de0bcaf42e14f28e59b76b2db5dfbb6a58b
+# Passwords, Ceph keys and API tokens. The "secret" command is an apply for one object. It passes the secret to Proxmox
+# VE on standard input, because all users of a node can read command lines.
+# CHAPTER secrets debaf6ef542e847843fb9ed9682425459e0454f79dca3f30bc76a6304f294b74
 
-# want_secret_storage TYPE ID FIXED... -- WORD...: does the same as want_storage; the call for its secret makes it.
-want_secret_storage() {
-    if [ "$phase-${secret:-}" = "want-storage/$2" ]; then
-        ask_secret
-        give_storage_secret "$@"
-    # An "add" that has failed may have left its password behind, which the next one would remove.
-    elif [ "$phase" = want ] && ! { has_secret "storage/$2" && value_of "storage/$2" type; }; then
-        wait_for_secret "storage/$2"
-        return 0
-    fi
-    want_storage "$@"
-    thing_more='' thing_by=''
-}
-
-# give_storage_secret TYPE ID WORD...: gives it at once to a storage that is there, else has want_storage give it.
-give_storage_secret() {
-    storage_option=--password
-    secret_file=/etc/pve/priv/ceph/$2.secret
-    case $1 in rbd | cephfs) storage_option='--keyring /dev/stdin' ;; esac
-    if [ "$1" = rbd ]; then
-        secret_file=/etc/pve/priv/ceph/$2.keyring
-        ceph_user=$(printf '%s\n' "$@" | sed -n 's/^username=//p')
-        password=$(printf '[client.%s]\n\tkey = ' "${ceph_user:-admin}")$password
-    # PVE reads letters, and writes each of Western Europe as one byte (file_set_contents of PVE::Tools). So it is
-    # given each byte as such a letter. For backup servers this is mended in 9.
-    elif [ "$1" = cifs ] || { [ "$1" = pbs ] && package_older pve-manager 9; }; then
-        # shellcheck disable=SC2016 # for perl
-        password=$(with_password perl -p -e 'utf8::encode($_)')
-    fi
-    if [ "$storage_option" != --password ] && package_older pve-manager 7.1; then
-        # It takes no keys of Ceph, but finds them there (PVE::CephConfig).
-        hand_over keep_secret "$secret_file"
-    elif value_of "storage/$2" type; then
-        # Without the user PVE says that it ignores the password, and does not.
-        value_of "storage/$2" username
-        # shellcheck disable=SC2086 # words
-        hand_over pvesm set "$2" ${value:+--username "$value"} $storage_option
-    else
-        thing_more=$storage_option thing_by=with_secret
-    fi
-}
-
-# ---------------------------------------------------------------------------
-# Passwords, Ceph's keys, the values of tokens: each is asked for by the call "secret", which is an apply for that one
-# thing, and goes to Proxmox VE by standard input: all users of a node can read the words of a command.
-# CHAPTER secrets 77db1ca6429da779ab38107c00ceec3cad5d19c0e4439a381d74488665f17571
-
-# wait_for_secret THING: tells which call brings what is missing.
+# wait_for_secret OBJECT: reports a missing secret, and the command that sets it.
 wait_for_secret() {
     if [ "$phase" = need ] || ! in_its_cluster "$1"; then return 0; fi
     thing=$1 actual=''
@@ -1593,11 +1858,11 @@ wait_for_secret() {
         "$1" "run $secret_do" "$secret_do" false
 }
 
-# has_secret THING: tells whether PVE has one; what it is cannot be compared with anything.
+# has_secret OBJECT: returns whether Proxmox VE has a secret for the object. Its value cannot be checked.
 has_secret() {
     secret_of=${1#*/}
     if [ "$1" = "user/$secret_of" ]; then
-        # A letter that is not ASCII is one byte there.
+        # A non-ASCII character is stored there as one byte.
         set -- "^$(printf '%s' "${secret_of%@pve}" | sed 's/%C[23]%../[^ -~]/g'):" shadow.cfg
     elif [ "$1" = "storage/$secret_of" ]; then
         set -- . "storage/$secret_of.pw" "$secret_of.cred" "ceph/$secret_of.keyring" "ceph/$secret_of.secret"
@@ -1609,18 +1874,18 @@ has_secret() {
     (cd /etc/pve/priv 2>/dev/null && grep -q -s -e "$@")
 }
 
-# want_secret realm/NAME|user/NAME [optional]: has the password or key in PVE.
+# want_secret realm/NAME|user/NAME [optional]: ensures that the password or key is set in Proxmox VE.
 want_secret() {
     if [ "$phase" = need ] || ! in_its_cluster "$1"; then return 0; fi
     secret_of=${1#*/}
     if [ "${secret:-}" = "$1" ]; then
         ask_secret
         if [ "$1" = "user/$secret_of" ]; then
-            password=$password$line_break$password # it asks twice
+            password=$password$line_break$password # pveum asks twice
             hand_over pveum passwd "$secret_of"
         elif value_of "$1" client-id; then
             hand_over with_option client-key set "/access/domains/$secret_of"
-        # PVE has no way to be given this one that does not show it: so it is written where PVE itself keeps it.
+        # Proxmox VE accepts this one only on the command line, so it is written directly to its file.
         elif package_older pve-manager 6.2; then
             hand_over keep_secret "/etc/pve/priv/ldap/$secret_of.pw"
         else
@@ -1633,19 +1898,19 @@ want_secret() {
     fi
 }
 
-# ask_secret: puts what $secret asks for into $password, from the terminal or from --password-fd.
+# ask_secret: reads the secret for $secret into $password, from the terminal or from --password-fd.
 ask_secret() {
     stop_without_quorum
     ask_password "You will be asked once for the password or key of $secret." "Password or key of $secret: "
 }
 
-# hand_over COMMAND...: gives it $password.
+# hand_over COMMAND...: sets the secret by running the command with $password as its input.
 hand_over() {
     differs "the password or key of $secret" 'set in Proxmox VE' '' give_secret "$@"
 }
 
-# want_token USER NAME WORD...: has the token there. PVE shows its value once, when it makes it: that gets to the
-# terminal or into the file of --token-file, and into no output of a run.
+# want_token USER NAME WORD...: ensures that the API token exists. Proxmox VE shows its value once, on creation. The
+# value goes to the terminal or to --token-file, never to the output or the log.
 want_token() {
     token=token/$1!$2 token_of="$1 $2"
     shift 2
@@ -1670,9 +1935,10 @@ want_token() {
     fi
 }
 
-# --- What gives secrets to Proxmox VE
+# --- State-changing functions of secrets
 
-# give_secret COMMAND...: has it read $password for $secret; false where Proxmox VE has none then.
+# give_secret COMMAND...: runs the command with $password as its input. Fails unless Proxmox VE then has a secret for
+# $secret.
 give_secret() {
     run "$secret" with_secret "$@"
     [ "$run_status" -eq 0 ] && has_secret "$secret"
@@ -1683,7 +1949,8 @@ with_secret() {
     case $1 in keep_secret | with_option) with_password "$@" ;; *) with_password in_utf8 "$@" ;; esac
 }
 
-# with_option OPTION CALL PATH [WORD...]: has pvesh, a program in Perl, get the option with the secret once it runs.
+# with_option OPTION CALL PATH [WORD...]: runs pvesh with the secret from standard input as that option. It is added
+# inside the Perl process, so it never appears in a command line.
 with_option() {
     # shellcheck disable=SC2016 # for perl
     in_utf8 perl -e '
@@ -1694,7 +1961,8 @@ with_option() {
         die $@ if $@' "$(command -v pvesh)" "$@"
 }
 
-# keep_secret FILE: writes what it reads to the file, whole, for root alone. A file for which there is nothing goes.
+# keep_secret FILE: atomically writes its input to a file that only root can read. With empty input it removes the file,
+# and fails.
 keep_secret() {
     case $1 in /etc/pve/*) mkdir -p "${1%/*}" ;; esac
     rm -f "$1.new"
@@ -1706,20 +1974,21 @@ keep_secret() {
     return 1
 }
 
-# need_place_for_token: stops where a token's value could get neither to a terminal nor into a new file.
+# need_place_for_token: stops unless the token's value can be written to a terminal or to a new file.
 need_place_for_token() {
     secret_do=$(as_typed sh "$again" secret "$token")
     if [ -z "$token_file" ] && ! { true >/dev/tty; } 2>/dev/null; then
         stop 'cannot show the token'\''s value: there is no terminal' "The value is shown only once, and is not logged. Run this on a terminal, or write the value to a new file: $secret_do --token-file FILE"
     fi
     if [ -z "$token_file" ]; then return 0; fi
-    # Its disk has room for more than the value.
+    # Test that the disk has more than enough space for the value.
     if is_there "$token_file" || ! printf '%0200d\n' 0 | keep_secret "$token_file"; then
         stop "$token_file already exists, or cannot be created" '--token-file never overwrites a file. Give it a new file name, in a directory that exists and has free space.'
     fi
 }
 
-# show_token COMMAND...: runs it, and shows or keeps the token that it prints, as programs send it to the API.
+# show_token COMMAND...: runs the command that creates a token, and shows or saves the token in the form that API
+# clients send.
 show_token() {
     in_utf8 "$@" --output-format json | sed -n "s/.*\"value\" *: *\"\([^\"]*\)\".*/${token#*/}=\1/p" |
         if [ -n "$token_file" ]; then keep_secret "$token_file"; else cat >/dev/tty; fi
@@ -1728,19 +1997,19 @@ show_token() {
 secret=''
 token_file=''
 
-# option_secret NAME: the call "secret" names what it is for.
+# option_secret NAME: parses the "secret" command and the name of its object.
 option_secret() {
     is_word "$1" "$secret_names" || wrong_call "secret needs one of these names: $secret_names"
     call=secret
     secret=$1
 }
 
-# option_token_file FILE: a token that is made gets into this new file.
+# option_token_file FILE: parses --token-file, the new file that receives a token's value.
 option_token_file() {
     case $1 in '' | -* | */) false ;; /*) token_file=$1 ;; *) token_file=$PWD/$1 ;; esac
 }
 
-# call_secret: it is an apply for that one thing.
+# call_secret: runs apply for the one object that "secret" names.
 call_secret() {
     call_typed="secret $(as_typed "$secret")"
     call=apply
@@ -1751,20 +2020,20 @@ call_secret() {
 
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health f7f5b4f6bc076b527f7d82c39aff3acfe33c3a2d4acff79d61d12051dd9a6219
+# CHAPTER storage-health 4367a83c35ab4e315f9ebed4533171358e713d5775c719e5e93e20c2cff4ed3c
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
 expect_usable_storage() {
-    if ! storage_is "$1" 'active|1|inactive|0'; then return 0; fi
+    if ! has_storage_state "$1" 'active|1|inactive|0'; then return 0; fi
     if ! is_word "$1" "${checked_storages:-}"; then
         checked_storages="${checked_storages:-} $1"
         actual=$(printf '%s\n' "$storages_now" | grep -w -F -e "$1")
         leave_to_people --fault "storage.active|id=$1" "storage $1 is not active on this node" \
         "storage $1 is active on this node" 'see pvesm status; the remaining steps continue without it' 'See: pvesm status. Check that the server is reachable and accepts this node, then run apply again.' \
-            storage_is "$1" 'active|1'
+            has_storage_state "$1" 'active|1'
     fi
-    if ! storage_is "$1" 'active|1' || is_word "$1" "${write_tested_storages:-}"; then return 0; fi
+    if ! has_storage_state "$1" 'active|1' || is_word "$1" "${write_tested_storages:-}"; then return 0; fi
     storage_directory=$(find_written_directory "$1" "${2:-}")
     if [ -z "$storage_directory" ]; then return 0; fi
     write_tested_storages="${write_tested_storages:-} $1"
@@ -1773,12 +2042,12 @@ expect_usable_storage() {
         accepts_writes "$storage_directory"
 }
 
-# expect_backup_storages ID...: has verify test the storages that the described backup jobs of this node write to.
+# expect_backup_storages ID...: makes verify test the storages that this node's described backup jobs write to.
 expect_backup_storages() {
     if [ "$phase $call" != 'want verify' ]; then return 0; fi
     if [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
     for storage_id in "$@"; do
-        if storage_is "$storage_id" 'active|1|inactive|0'; then
+        if has_storage_state "$storage_id" 'active|1|inactive|0'; then
             expect_usable_storage "$storage_id" is-written
         elif grep -q -s -E -e "^[a-z0-9]+: *$storage_id\$" /etc/pve/storage.cfg; then
             # A hook script may enable it for the job, or this node may have no guests.
@@ -1789,8 +2058,8 @@ expect_backup_storages() {
     done
 }
 
-# report_other_storages: has verify name the inactive storages that are not described. Such a storage is a failure if a
-# guest that starts at boot uses it, and otherwise a note: it may be a removable disk, or belong to other nodes.
+# report_other_storages: makes verify list the inactive storages that are not described. Such a storage is a failure if
+# a guest that starts at boot uses it, and otherwise a note: it may be a removable disk, or belong to other nodes.
 report_other_storages() {
     if [ "$phase $call" != 'want verify' ] || [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
     # shellcheck disable=SC2046 # IDs have no blanks
@@ -1798,7 +2067,7 @@ report_other_storages() {
         /^[a-z][a-z0-9]*:/ && !index(described, " storage/" $2 " ") { print $2 }' /etc/pve/storage.cfg)
     if [ "$#" -gt 0 ] && [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
     for storage_id in "$@"; do
-        if ! storage_is "$storage_id" 'inactive|0'; then continue; fi
+        if ! has_storage_state "$storage_id" 'inactive|0'; then continue; fi
         storage_guests=$(list_boot_guests "$storage_id")
         if [ -z "$storage_guests" ]; then
             note "also: ""storage $storage_id is inactive on this node; see: pvesm status. If only other nodes have it, restrict it to them: pvesm set $storage_id --nodes NODE,NODE"
@@ -1822,7 +2091,8 @@ list_boot_guests() {
     done
 }
 
-# storages_are_active ID...: asks PVE, which tries all in one call. Nothing else here touches them: a dead server hangs.
+# storages_are_active ID...: returns whether they all are, and sets $storages_now. One pvesm call with a time limit
+# tests them, because direct access would hang on a dead server.
 storages_are_active() {
     if storages_now=$(timeout -k 10 300 pvesm status 2>&1); then
         has_storage_status=yes
@@ -1830,12 +2100,12 @@ storages_are_active() {
         storages_now=$storages_now$line_break$(printf '%s ? inactive \n' "$@")
     fi
     for storage_id in "$@"; do
-        if storage_is "$storage_id" 'inactive|0'; then return 1; fi
+        if has_storage_state "$storage_id" 'inactive|0'; then return 1; fi
     done
 }
 
-# storage_is ID STATES: returns whether pvesm listed one of these. An unused storage is "disabled" or not listed.
-storage_is() {
+# has_storage_state ID STATES: returns whether pvesm listed one of these. An unused storage is "disabled" or not listed.
+has_storage_state() {
     printf '%s\n' "$storages_now" 2>/dev/null | grep -q -E -e "^$1 +[^ ]+ +($2) "
 }
 
@@ -1889,314 +2159,78 @@ accepts_writes() {
 }
 
 # ---------------------------------------------------------------------------
-# Storages: defined once for the whole cluster, used by each node with what that node has.
-# CHAPTER storages 0617d75a68c92ab2c105f79b7ac585f76e93e35ecf0ad67b3e443315e3043bf2
+# Passwords and keys of storages.
+# CHAPTER storage-secrets 5e2312a1aae03b715bc9d06b6b23ea97402d7dec77b2885be275dd9776118d53
 
-# want_storage TYPE ID FIXED... -- KEY=VALUE...: makes a storage; see want_thing.
+# want_secret_storage TYPE ID FIXED... -- WORD...: like want_storage, for a storage that needs a password or key. The
+# "secret" command creates it.
+want_secret_storage() {
+    if [ "$phase-${secret:-}" = "want-storage/$2" ]; then
+        ask_secret
+        give_storage_secret "$@"
+    # A failed "pvesm add" may have left its password behind, which the next attempt would remove.
+    elif [ "$phase" = want ] && ! { has_secret "storage/$2" && value_of "storage/$2" type; }; then
+        wait_for_secret "storage/$2"
+        return 0
+    fi
+    want_storage "$@"
+    thing_more='' thing_by=''
+}
+
+# give_storage_secret TYPE ID WORD...: sets the secret of an existing storage, or arranges for want_storage to pass it
+# on creation.
+give_storage_secret() {
+    storage_option=--password
+    secret_file=/etc/pve/priv/ceph/$2.secret
+    case $1 in rbd | cephfs) storage_option='--keyring /dev/stdin' ;; esac
+    if [ "$1" = rbd ]; then
+        secret_file=/etc/pve/priv/ceph/$2.keyring
+        ceph_user=$(printf '%s\n' "$@" | sed -n 's/^username=//p')
+        password=$(printf '[client.%s]\n\tkey = ' "${ceph_user:-admin}")$password
+    # Proxmox VE decodes UTF-8, and writes each Latin-1 character as one byte (file_set_contents in PVE::Tools). So each
+    # byte is passed as such a character. Version 9 fixes this for backup servers.
+    elif [ "$1" = cifs ] || { [ "$1" = pbs ] && package_older pve-manager 9; }; then
+        # shellcheck disable=SC2016 # for perl
+        password=$(with_password perl -p -e 'utf8::encode($_)')
+    fi
+    if [ "$storage_option" != --password ] && package_older pve-manager 7.1; then
+        # These versions accept no Ceph key as an option, but read it from this file (PVE::CephConfig).
+        hand_over keep_secret "$secret_file"
+    elif value_of "storage/$2" type; then
+        # Without the user name, Proxmox VE claims to ignore the password, although it does not.
+        value_of "storage/$2" username
+        # shellcheck disable=SC2086 # split into words on purpose
+        hand_over pvesm set "$2" ${value:+--username "$value"} $storage_option
+    else
+        thing_more=$storage_option thing_by=with_secret
+    fi
+}
+
+# ---------------------------------------------------------------------------
+# Storages. They are defined once for the cluster, and each node activates them itself.
+# CHAPTER storages a4878b950a6c497358af8ebf114b33a41efecff9fe87b1e72e63754d15faf7cc
+
+# want_storage TYPE ID FIXED... -- KEY=VALUE...: ensures that the storage exists with these options. See want_thing.
 want_storage() {
     storage_type=$1 storage_id=$2 storage_add="pvesm add $1 $2"
     shift 2
-    # PVE has it by itself, also where its file does not say so yet.
+    # This storage is built in, even if storage.cfg does not list it yet.
     if [ "$storage_id" = local ]; then storage_add='pvesm set local'; fi
     other_do="Proxmox VE cannot change where a storage keeps its data. Put the current values in the description, or use another ID. To recreate the storage once no guest uses it: pvesm remove $storage_id, then apply. That keeps the data, but removes the permissions, pool memberships and password of $storage_id. It also removes a backup server's encryption key, without which old backups cannot be read: copy /etc/pve/priv/storage/$storage_id.enc first."
     want_thing "storage/$storage_id" "$storage_add" "pvesm set $storage_id" "type=$storage_type" "$@"
 }
 
-# is_new_storage ID: tells whether it is yet to be made. What else it lacks on this node is told by expect_storages.
+# is_new_storage ID: returns whether the storage does not exist yet. expect_storages checks an existing one.
 is_new_storage() {
     ! value_of "storage/$1" type
 }
 
-# expect_storages ID...: proves that each is active on this node, and writable if it holds backups or guest disks.
-# One that is not keeps nobody from the rest.
+# expect_storages ID...: checks that each storage is active on this node, and writable if it holds backups or guest
+# disks. A failure does not stop the remaining steps.
 expect_storages() {
     if [ "$phase" = need ] || [ "$call" = check ] || { [ "$node" != "$maker" ] && ! is_member; }; then return 0; fi
     if [ "$call" = apply ]; then within 10 storages_are_active "$@"; else storages_are_active "$@"; fi
     for storage_id in "$@"; do expect_usable_storage "$storage_id"; done
-}
-
-# ---------------------------------------------------------------------------
-# Storages, people, options, jobs: what PVE keeps in files of the whole cluster, compared as values.
-# CHAPTER tables 0b8e55db3ef3efb29bd176d301ff7ff62ab2dd75bd7d74fae31ce399bc67163e
-
-# want_thing THING CREATE CHANGE [FIXED... --] WORD...: it is there, and each word holds. A WORD is
-#   KEY=VALUE   it has this value; of a list, in any order;
-#   KEY+=PARTS  of a list, or of several options in one, it has these; its others are as they are;
-#   KEY?=VALUE  only what is made anew gets it: what is there may have any value.
-#   whole       a change gets all keys that are there, too: PVE would drop them, or refuse it;
-#   KEY         but for this one, which is in the command.
-# CREATE and CHANGE are commands of PVE's, and get what differs as options; what is always there has one for both.
-# FIXED are words of what PVE never changes: one that does not hold is another thing's, and people's affair ($other_do).
-want_thing() {
-    thing=$1 thing_create=$2 thing_change=$3 thing_before='' thing_do=${other_do:-} other_do=''
-    shift 3
-    if [ "$phase" = need ]; then
-        if [ -z "$makes" ] || ! is_word -- "$*" || thing_is "$@" || [ -z "$other_is" ]; then return 0; fi
-        thing_delete=${thing_change%% --*}
-        if [ -z "$thing_do" ]; then thing_do="Proxmox VE cannot change these settings. Choose another name, or remove the existing object manually and run apply again: pvesh delete ${thing_delete#pvesh set }"; fi
-        need_failed --fault "thing.other|thing=$thing|found=$other_is" "$thing already exists with settings that cannot be changed: $other_is" "$thing_do"
-        return 0
-    fi
-    in_its_cluster "$thing" || return 0
-    described="$described$thing "
-    # After a change it is looked at again. Another administrator may have made it at the same moment, otherwise.
-    until thing_is "$@"; do
-        if [ -n "$other_is" ]; then
-            # The script that makes it has said so with the requirements.
-            if [ -z "$makes" ] && is_made_here; then
-                failed --fault "thing.other|thing=$thing|found=$other_is" "$thing already exists with settings that cannot be changed: $other_is"
-            fi
-            return 0
-        elif [ "$thing_differs" = "$thing_before" ]; then
-            tell_outcome false
-            return 0
-        fi
-        thing_before=$thing_differs
-        make_thing || return 0
-    done
-    if [ -n "$thing_before" ]; then tell_outcome true; else same "$thing"; fi
-}
-
-# make_thing: runs PVE's command with the options that thing_is has found, and $thing_more; false in a run that looks.
-make_thing() {
-    # shellcheck disable=SC2086 # words without blanks
-    case $thing_differs in new*) set -- $thing_create ;; *) set -- $thing_change ;; esac
-    while IFS= read -r thing_line; do
-        case $thing_line in --*) set -- "$@" "${thing_line%% *}" "${thing_line#* }" ;; esac
-    done <<END
-$thing_differs
-END
-    # shellcheck disable=SC2086 # words
-    change_thing "$@" ${thing_more:-}
-}
-
-# value_of THING KEY: sets $value to it; false where the files do not say it.
-value_of() {
-    value=$(cluster_values "$1" "$2")
-    [ -n "$value" ]
-}
-
-# want_cluster_options WORD...: sets options, which are always there; see want_thing.
-want_cluster_options() {
-    want_thing options 'pvesh set /cluster/options' 'pvesh set /cluster/options' "$@"
-    described=$described$(printf ' options/%s ' "$@" | sed 's/[+?]*=[^ ]* / /g')
-    tell_others options
-}
-
-# want_job ID WORD...: makes a backup job; see want_thing. PVE takes a change of some keys only together with these.
-want_job() {
-    thing_always='schedule storage' thing=$1
-    shift
-    want_thing "job/$thing" "pvesh create /cluster/backup --id $thing" "pvesh set /cluster/backup/$thing" "$@"
-    thing_always=''
-}
-
-# tell_others KIND...: has verify name what of these kinds is not described. It stays; twenty are named at most.
-tell_others() {
-    if [ "$phase $call" != 'want verify' ] || ! in_its_cluster ''; then return 0; fi
-    # There may be more described than fits into a word of a command.
-    others=$({ printf '%s\n' "$described"; for others_kind in "$@"; do cluster_values "$others_kind"; done; } | awk '
-        NR == 1 { for (i = 1; i <= NF; i++) described[$i]; next }
-        # Of rights, who has what where, unless he is named himself; of the options, each.
-        $1 ~ /^acl:/ {
-            who = $2
-            sub(/:[^:]*$/, "", who)
-            kind = who ~ /^@/ ? "group/" substr(who, 2) : who ~ /!/ ? "token/" who : "user/" who
-            $1 = "acl/" substr($1, 5) ":" $2
-            $2 = kind in strays ? "" : "type"
-        }
-        $1 ~ /^token/ {
-            owner = $1
-            sub(/^token/, "user", owner)
-            sub(/!.*/, "", owner)
-            if (owner in strays) { strays[$1]; next }
-        }
-        $1 == "options" { $1 = "options/" $2; $2 = "type" }
-        $2 != "type" || $1 in described || $1 in strays { next }
-        { strays[$1] }
-        ++count <= 20 { names = names " " $1 }
-        END { print substr(names, 2) (count > 20 ? " (+" count - 20 ")" : "") }')
-    if [ -n "$others" ]; then note "also: ""not in the description, left unchanged: $others"; fi
-}
-
-# thing_is [FIXED... --] WORD...: $thing is there, and each word holds. Else $thing_differs says "new", what is there
-# instead ("-KEY=VALUE" and "+KEY=VALUE", in $thing_lacks, too), and the options that PVE is to get ("--KEY VALUE"):
-# always those that $thing_always names, or "all". Of another thing of this name $other_is says what it is.
-thing_is() {
-    thing_there='' other_is=''
-    if [ "${thing_create:-}" = "${thing_change:-}" ]; then thing_there=yes; fi
-    thing_differs=$(cluster_values "$thing" | perl -e '
-        my ($there, $always, @words) = @ARGV;
-        my (%has, %wants, @lacks, @options);
-        for (<STDIN>) { push @{$has{$1}}, $2 if /^\S+ (\S+) (.*)/ }
-        my ($type) = @{$has{type} || []};
-        $there ||= $type;
-        # What is so where a file does not say it (schemas of PVE::VZDump::Common, HA::Resources, Auth::*, Status::*).
-        my %usual = (state => "started", "username-claim" => "sub", mode => ($type || "") eq "vzdump" && "snapshot",
-            map { $_ => 1 } qw(enabled failback max_restart max_relocate case-sensitive timeout),
-            qw(verify-certificate otel-verify-ssl));
-        sub evened { join "\n", sort map { join ",", sort split /[,; ]+/, $_ || 0 } @_ }
-
-        # An option that has several values comes as often.
-        for (@words) { push @{$wants{$1}}, $2 if /^(.+?)=(.*)/ }
-        my ($whole) = grep { $_ eq "whole" } @words;
-        my %described = map { /^([^+?=]+)/ => 1 } @words;
-        for (@words) {
-            if ($_ eq "--") {
-                if ($type && @lacks) { print "other ", join(", ", map { /^-(.*)/ } @lacks), "\n"; exit }
-                # What is always there need not stand in the file.
-                @lacks = @options = () if $there;
-            }
-            my ($key, $how) = /^(.+?)([+?]?)=/ or next;
-            my $wanted = delete $wants{"$key$how"} or next;
-            my ($value, $actual) = ($$wanted[0], join "\n", @{$has{$key} || [$usual{$key} || ""]});
-            # A switch is kept in several words.
-            if ($value =~ /^[01]$/) { $actual =~ s/^(on|yes|true)$/1/; $actual =~ s/^(off|no|false)$/0/ }
-            my $holds = $how eq "?" || evened(split /\n/, $actual || 0) eq evened(@$wanted);
-            $holds = $actual eq $value if $key =~ /^(comment|.*name|description|notes-template|maxfiles|.*_dn|filter)$/;
-            if ($how eq "+") {
-                my @parts = split /,/, $value;
-                my %there = map { $_ => 1 } split /[,; ]+/, $actual;
-                my %named = map { /^([^=]*)/ => 1 } @parts, "keep-all";
-                $holds = !grep { !$there{$_} } @parts;
-                # PVE takes no migration without its type. A time comes after its days.
-                $actual ||= "type=secure" if $key eq "migration";
-                my @others = grep { /^([^=]*)/ && !$named{$1} } split /,/, $actual;
-                $$wanted[0] = join ",", @parts, @others;
-                $$wanted[0] = $actual =~ /^(.* )/ ? "$1$value" : $value if $key eq "schedule";
-            }
-            push @lacks, "-$key=$actual", "+$key=" . join ",", @$wanted if !$holds;
-            # The type is in the command.
-            next if $key eq "type" || ($there ? $holds && !$whole && " $always " !~ / ($key|all) / : $value eq "");
-            # PVE::API2::HA::Rules, update_rule, takes no notice of "--disable 0".
-            ($key, $$wanted[0]) = ("delete", $key) if $there && "$type $key $value" =~ /-affinity disable 0$/;
-            push @options, map { "--$key $_" } @$wanted;
-        }
-        # Headers may be secret, and PVE keeps them (update in API2::Cluster::MetricServer).
-        for my $key ($there && $whole ? sort keys %has : ()) {
-            push @options, map { "--$key $_" } @{$has{$key}} if !$described{$key} && $key !~ /^(type|otel-headers)$/;
-        }
-        print map { "$_\n" } $there ? @lacks : "new", @options if !$there || @lacks || $always eq "all"' \
-        "$thing_there" "${thing_always:-}" "$@")
-    case $thing_differs in other*) other_is=${thing_differs#other } ;; esac
-    thing_lacks=${thing_differs:+$(printf '%s\n' "$thing_differs" | sed -n '/^[-+][^-]/p')}
-    [ -z "$thing_differs" ]
-}
-
-# cluster_values THING [KEY]: what PVE's files say of it ("storage/local"), or of all of a kind ("storage"), a line
-# each: "THING KEY VALUE"; of a KEY the value alone. Letters that are not ASCII are %XX. A thing of any other file
-# with sections is called as they are: "ha/groups.cfg/web".
-cluster_values() {
-    "${old_jobs:-true}" | perl -e '
-        my ($root, $version, $wanted, $only) = @ARGV;
-        my ($kind, $name) = $wanted =~ m{^(.*?\.cfg|[^/:]+)(?:[/:](.*))?};
-        my %files = (storage => "storage.cfg", realm => "domains.cfg", job => "jobs.cfg", sync => "jobs.cfg",
-            options => "datacenter.cfg");
-        my $file = $files{$kind} || ($kind =~ /\.cfg|^cron/ ? $kind : "user.cfg");
-        # What stands behind "user:NAME:" and its like.
-        my %fields = (user => [qw(enable expire firstname lastname email comment)], role => ["privs"],
-            token => [qw(expire privsep comment)], group => [qw(members comment)], pool => [qw(comment vms storage)]);
-        my @week = qw(mon tue wed thu fri sat sun);
-        my ($section, $path, $notes, $moded, %groups) = ("", "", "", "");
-
-        sub tells {
-            my ($thing, $key, $value) = @_;
-            return if $value eq "" || $wanted ne $kind && $wanted ne $thing;
-            if ($key =~ /^(comment|firstname|lastname|description)$/) {
-                # Before PVE 8.3 a "%" that people write stands there as it is, after that as %25.
-                $value =~ s/%([0-9A-F]{2})/chr hex $1/ge;
-                $value =~ s/([^ -~]|[%:])/sprintf "%%%02X", ord $1/ge;
-            }
-            print defined $only ? $only eq $key ? "$value\n" : "" : "$thing $key $value\n";
-        }
-        # "1,2", "1-2" or "mon..tue" as "mon,tue"; nothing for the whole week.
-        sub days {
-            my $text = shift;
-            my %number = map { $week[$_] => $_ } 0 .. 6;
-            $text =~ s/([0-7])/$week[$1 - 1]/g;
-            $text =~ s/([a-z]+)(?:\.\.|-)([a-z]+)/join ",", @week[$number{$1} .. $number{$2}]/ge;
-            return $text eq "*" || $text eq join(",", @week) ? "" : $text;
-        }
-        # An option of a section or of a job; where several spellings mean the same, always the same one.
-        sub option {
-            my ($thing, $key, $value) = @_;
-            $value = uc $value if $key eq "fingerprint";
-            $value = lc $value if $key eq "mac";
-            # Up to PVE 6 a path is kept with the slash that people end it with (check_config of DirPlugin).
-            if ($file eq "storage.cfg" && $key =~ /^(path|export|is_mountpoint)$/) {
-                $value =~ s{/+}{/}g;
-                $value =~ s{(.)/$}{$1};
-            }
-            # The older word for the same: it counts where the newer one is not said (PVE::Auth::LDAP).
-            $moded = $thing if $key eq "mode";
-            if ($file eq "domains.cfg" && $key eq "secure" && $version >= 6.2) {
-                return if $moded eq $thing;
-                ($key, $value) = ("mode", $value =~ /^(1|on|yes|true)$/i ? "ldaps" : "ldap");
-            }
-            $value = days($value) if $key eq "dow";
-            if ($key eq "schedule" && $file eq "jobs.cfg") {
-                $value =~ s/^([a-z]\S*) /days($1) . " "/e;
-                $value =~ s/^ //;
-                $value =~ s/(^| )(\d:\d\d)$/${1}0$2/;
-            }
-            # The older word for the same, which PVE 9 passes over. A count of 0 alone is no limit.
-            return if $key eq "maxfiles" && $value && $version >= 9;
-            ($key, $value) = ("prune-backups", "keep-last=$value") if $key eq "maxfiles";
-            $value = "keep-all=1" if $key eq "prune-backups" && $value !~ /-[^a][a-z]*=[1-9]/;
-            tells($thing, "maxfiles", $1 || 0) if $value =~ /^keep-(?:last=(\d+)|all=1)$/;
-            # DirPlugin: "yes" is short for the very path. Of a secret, that it is there.
-            $path = $value if $key eq "path";
-            $value = 1 if $key =~ /^(client-key|key|token)$/ || $key eq "is_mountpoint" && $value eq $path;
-            tells($thing, $key, $value);
-        }
-
-        # Jobs from before PVE 7.1 run on beside the others (PVE::API2::Backup, index).
-        if ($wanted eq "job" && open my $old, "<", "$root/vzdump.cron") {
-            while (<$old>) { tells("job/vzdump.cron:$.", "type", "vzdump") if m{^\d.*[ /]vzdump } }
-        }
-        # Where PVE is older than that, they come from $old_jobs.
-        open my $lines, "<", $kind eq "cron" ? "/dev/stdin" : "$root/$file" or exit;
-        while (<$lines>) {
-            chomp;
-            if (/[^\t -~]/) {
-                # PVE has names of people in Latin 1.
-                utf8::decode($_);
-                utf8::encode($_);
-                s/([^\t -~])/sprintf "%%%02X", ord $1/ge;
-            }
-            # A type alone is the name, too (parse_section_header of PVE::Status::Plugin).
-            s/^(\w+):\s*$/$1: $1/ if $file eq "status.cfg";
-            if ($file eq "user.cfg") {
-                # There may be thousands of lines; those of one thing have its name.
-                next if defined $name && index($_, $name) < 0;
-                my ($type, $id, @values) = (split(/:/), ("") x 8);
-                my $names = $fields{$type} || [];
-                tells("$type/$id", "type", $type) if @$names;
-                tells("$type/$id", $$names[$_], $values[$_]) for 0 .. $#$names;
-                for my $one ($type eq "group" ? split /,/, $values[0] : ()) { $groups{$one} .= ",$id" }
-                # Those who have the same rights share a line: "acl:1:/vms:@admins,anna@pve:PVEAdmin,Ops:".
-                for my $who ($type eq "acl" ? split /,/, $values[1] : ()) {
-                    tells("acl:$values[0]", "$who:$_", $id) for split /,/, $values[2];
-                }
-            } elsif ($file eq "datacenter.cfg") {
-                $notes .= "\\n$1" if /^#(.*)/;
-                my ($key, $value) = /^\s*([a-z_-]+):\s*(.*?)\s*$/ or next;
-                # The option of PVE 4 for the same (read of PVE::DataCenterConfig).
-                ($key, $value) = ("migration", $value ? "insecure" : "secure") if $key eq "migration_unsecure";
-                tells("options", $key, $key eq "migration" && $value !~ /^[^,]*=/ ? "type=$value" : $value);
-            } elsif (/^(?:([^\s#:]+):\s*)?([^\s#]\S*)\s*$/) {
-                # "dir: data", in some files the id alone. Syncs of realms are among the jobs.
-                my ($type, $id) = (lc($1 || "id"), $2);
-                $section = "$kind/$id";
-                $section = "" if defined $name && $name ne $id || ($type eq "realm-sync" xor $kind eq "sync");
-                tells($section, "type", $type) if $section;
-            } elsif ($section && /^\s+(\S+)\s*(.*?)\s*$/) {
-                # "<TAB>path /srv/data"; a word alone is a switch that is on.
-                option($section, $1, $2 eq "" ? 1 : $2);
-            }
-        }
-        tells("user/$_", "groups", substr $groups{$_}, 1) for keys %groups;
-        tells("options", "description", substr $notes, 2) if $notes' /etc/pve "${pve_version:-0}" "$@"
 }
 
 # ---------------------------------------------------------------------------

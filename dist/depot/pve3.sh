@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='bab205c339bae801368bbd80f3a2b3014156942cb3111163798d263175622993'
+digest='e79d7d1c7238380780d1c6fc86b45c299fb2c1c02d02932efc82269d23872112'
 # Sets up node pve3 of the Proxmox VE cluster depot: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -28,33 +28,33 @@ digest='bab205c339bae801368bbd80f3a2b3014156942cb3111163798d263175622993'
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LC_ALL=C TMPDIR=/run
 damaged='This script is damaged, was edited or has Windows line endings. Nothing was done.'
 damaged_do='Copy it again in binary mode, or change the description and build again.'
-# With Windows line ends this variable gets a carriage return. The "#" behind "fi" hides the one on that line.
+# With Windows line endings this variable gets a carriage return. The "#" after "fi" hides the one on that line.
 line_end=
 if [ -n "$line_end" ]; then printf '%s\n' "$damaged" "$damaged_do" >&2; exit 78; fi #
 
-# If 0, 1 or 2 were closed, a file that we open would get its number, and messages would be written into that file.
+# If descriptor 0, 1 or 2 were closed, the next file opened would take its number and receive our messages.
 if [ ! -e /proc/self/fd/0 ]; then exec </dev/null; fi
 if [ ! -e /proc/self/fd/1 ]; then exec >/dev/null; fi
 if [ ! -e /proc/self/fd/2 ]; then exec 2>/dev/null; fi
 copy=$0
 case $- in
     *s*)
-        # The script is read from a pipe. If that breaks, the shell ends too early: then this is said.
+        # The script is read from a pipe. If the pipe breaks, the shell exits early, and this trap reports it.
         copy=/proc/$$/fd/0
         trap 'echo "This script was truncated in transfer. Nothing was done." >&2; exit 78' EXIT
         ;;
     *)
-        # A pipe with the name of a file, as of "sh <(cat FILE)", can be read only once.
+        # A named pipe, as in "sh <(cat FILE)", can be read only once.
         if [ -p "$0" ]; then printf '%s\n' 'Run this script from a file (sh FILE COMMAND) or from standard input (sh -s COMMAND <FILE). Nothing was done.' >&2; exit 78; fi
-        # Begins anew without the caller's variables and functions: some could have names that are used here.
+        # Restart with an empty environment: the caller's variables and functions could clash with ours.
         if [ "${pvegen:-}" != clean ]; then
             exec env -i pvegen=clean SSH_CONNECTION="${SSH_CONNECTION:-}" /bin/sh "$0" "$@"
         fi
-        # The shell of busybox prefers its own cp, sed and others to the system's, which can do more.
+        # The busybox shell prefers its built-in cp, sed and others, which lack options that we need.
         if [ "$(command -v cp)" = cp ]; then exec /bin/bash --posix "$0" "$@"; fi
         ;;
 esac
-# Line 2 has the SHA-256 of all other lines: a copy that differs does nothing. From a pipe they cannot be read again.
+# Line 2 has the SHA-256 of all other lines, so that a modified copy refuses to run. A pipe cannot be checked.
 if { [ "$copy" = "$0" ] || [ -f "$copy" ]; } && [ "$(sed 2d "$copy" 2>/dev/null | sha256sum)" != "$digest  -" ]; then
     trap - EXIT
     printf '%s\n' "$damaged" "$damaged_do" >&2
@@ -72,16 +72,16 @@ cluster='depot'
 target='alt-p11'
 other_nodes='pve1=10.0.0.11 pve2=10.0.0.12'
 trust='password'
-open_minutes=15 # so long "admit" lets root log in by password
+open_minutes=15 # how long "admit" allows root password login
 ssh_dir='/etc/openssh'
 sshd_config=$ssh_dir/sshd_config
-# All units that these steps are about: check asks systemd for them at once.
+# All units that the steps use, so that check can query systemd once.
 unit_names='NetworkManager systemd-networkd network chronyd ntpd systemd-timesyncd networking'
 unit_names=$unit_names' ifupdown2.networking sshd rrdcached ksmtuned crond lxcfs lxc lxc-net lxc-monitord'
 unit_names=$unit_names' pve-cluster corosync pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-firewall'
 unit_names=$unit_names' pvefw-logger pve-ha-lrm pve-ha-crm qmeventd pve-lxc-syscalld pve-guests'
 sshd_unit='sshd'
-root_by_key='prohibit-password' # as this sshd says "by key alone"
+root_by_key='prohibit-password' # this sshd's spelling of "keys only"
 
 # The steps, in order.
 step_names='host time bridge names ssh root-login services trust join manager'
@@ -100,7 +100,7 @@ each_step() {
 
 # Checks that this is the right host with the right system, and that it has enough disk space for a run.
 step_host() {
-    if [ "$phase" = want ]; then return 0; fi # all that follows are requirements
+    if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
     need_release /etc/altlinux-release 'ALT *' '8 9' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed
@@ -118,7 +118,8 @@ step_time() {
         'time zone Europe/Moscow is installed' 'Install the tzdata package.' test -f /usr/share/zoneinfo/Europe/Moscow
     # want_link PATH TARGET: ensures that PATH is a symbolic link to TARGET, or to an identical file
     want_link /etc/localtime /usr/share/zoneinfo/Europe/Moscow
-    want_setting /etc/sysconfig/clock ZONE Europe/Moscow # a NAME=VALUE line in a file that exists
+    # want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE
+    want_setting /etc/sysconfig/clock ZONE Europe/Moscow
     # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs
     want_time_service '' chronyd ntpd systemd-timesyncd </dev/null
 }
@@ -141,20 +142,20 @@ step_bridge() {
     want_units present boot networking ifupdown2.networking
 }
 
-# What the switch of the network has to know.
+# Settings for applying the network.
 network_bridges='vmbr0'
 network_interfaces='vmbr0 eth0'
 network_nics='eth0'
 network_peers='10.0.0.11 10.0.0.12'
 
-# What runs then, as commands that would make it so.
+# The desired running network, as the commands that would create it.
 network_state='ip link set eth0 up
 ip link set eth0 master vmbr0
 ip link set vmbr0 up
 ip address add 10.0.0.13/24 dev vmbr0
 ip -4 route add default via 10.0.0.1 dev vmbr0'
 
-# These lines of /etc/network/interfaces are described; all others stay.
+# The described lines of /etc/network/interfaces. All other lines are kept.
 network_files() {
     want_interfaces <<'END' # ensures that /etc/network/interfaces has these stanzas
 auto vmbr0
@@ -182,7 +183,7 @@ step_ssh() {
         'the sshd configuration is valid' \
         'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change sshd
-    # A member that was set up by hand may have such a line already.
+    # A member that was set up manually may already have such a line.
     # want_block PATH TAG first|last|end [COMMAND...] <<END
     want_block /etc/openssh/sshd_config environment first \
         grep -q -E -e 'LC_(PVE_|[*])' /etc/openssh/sshd_config <<'END'
@@ -204,7 +205,7 @@ step_root_login() {
         'the sshd configuration is valid' \
         'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change sshd
-    want_root_login prohibit-password # sshd lets root in like this; "keep" is as before pvecm
+    want_root_login prohibit-password # ensures that PermitRootLogin has this value
     settle sshd systemctl reload-or-restart sshd
     expect --fault 'ssh.root_login' 'PermitRootLogin differs from the description' \
         'PermitRootLogin is as described' 5 \
@@ -215,7 +216,7 @@ step_root_login() {
 # later.
 step_services() {
     need_bare_mountpoint # requires that /etc/pve is empty while it is unmounted
-    want_no_example # removes the example configuration of corosync's package
+    want_no_example # removes the example configuration of the corosync package
     want_units present run rrdcached ksmtuned crond lxcfs lxc lxc-net lxc-monitord
     want_units required run pve-cluster
 }
@@ -223,7 +224,7 @@ step_services() {
 # Proxmox VE runs commands on other nodes as root, with SSH keys. pvecm creates these keys, but a joining node needs
 # its key earlier.
 step_trust() {
-    want_root_key # root has a key pair, as pvecm itself makes one where there is none
+    want_root_key # ensures that root has an SSH key pair
     # want_no_block PATH TAG: removes our block with this tag, which an earlier description may have added
     want_no_block /root/.ssh/known_hosts keys
 }
@@ -233,15 +234,16 @@ step_trust() {
 # with 0 even if it fails, so the result is read from pmxcfs.
 step_join() {
     need_own_cluster 10.0.0.13 # requires that a member is in the described cluster
-    need_earlier_steps 10.0.0.13 # what pvecm needs of steps that --only or --from leaves out
-    # What its member is to know of this node.
+    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done
+    need_earlier_steps 10.0.0.13
+    # These are compared with the member's data before the join.
     own_address='10.0.0.13' own_links='0'
-    # want_joined ADDRESS MEMBER [OPTION...]: has this node in the cluster; it gets there through that member
+    # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster
     want_joined 10.0.0.11 pve1 --use_ssh 1 --link0 10.0.0.13
     if is_member; then want_units required run corosync; fi
-    expect_quorum # waits until this node is in the cluster, with quorum; then copies what can bring back a dead one
-    want_join_finished # brings this node's join to its end: while something of it is left, no other node can join
-    expect_links # tells of each link of corosync that does not work
+    expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve
+    want_join_finished # completes the cleanup after this node's join
+    expect_links # reports each corosync link that is down
 }
 
 # Makes sure that the web interface and its services run with a valid certificate, and that guests start at boot.
@@ -256,7 +258,7 @@ step_manager() {
     expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
         'the web interface presents the certificate that the other nodes expect' "$limit_api" \
         'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.0.0.13
-    expect_logins # has verify log in to every node that is up, as Proxmox VE does
+    expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi
 }
 
@@ -265,16 +267,30 @@ step_manager() {
 # prints it. Review it once; after that, compare the digest at the start of each part.
 
 # ---------------------------------------------------------------------------
-# Files that are ours alone, and those that must not be there.
-# CHAPTER files 7356c264ca5f2102eb9edab44dc13640616eb563ae8175d8b32a28ca9e7da6a7
+# DNS servers that the description does not specify.
+# CHAPTER dhcp-nameservers 9411a6badb6f14c2c33da12441fc9baa890b6a806a1e1f3a79e525091f372e17
 
-# want_file PATH [MODE] <<END: the file has just this content.
+# need_name_servers: requires that the DNS servers do not come from DHCP. The lease is dropped when a static gateway
+# is set.
+need_name_servers() {
+    if [ "$phase$overwrite" != need ] || [ -z "$network_differs$network_lacks" ]; then return 0; fi
+    case $network_state in *' route add default '*) ;; *) return 0 ;; esac
+    # resolvconf stores the servers from a DHCP client as eth0.dhclient or eth0.dhcp.
+    lent=$(sed -n 's/^nameserver //p' /run/resolvconf/interface*/*.dhc* 2>/dev/null | sort -u | paste -s -d ' ' -)
+    [ -z "$lent" ] || need_failed --fault "net.servers_lent|servers=$lent" "the DNS servers $lent come from DHCP, and would be lost with the lease" "Add them to [network] in the description: nameservers = [\"...\"]. To continue without DNS servers: sh $again apply --overwrite"
+}
+
+# ---------------------------------------------------------------------------
+# Files that pvegen manages entirely, and files that must not exist.
+# CHAPTER files 843b3e71d1727e1085db8a397a2c82ee9117ce227f778cb8eba5592490450f60
+
+# want_file PATH [MODE] <<END: ensures that the file has exactly this content.
 want_file() {
     file_content=$(cat && printf x) || file_content=''
     want_content "$1" "$file_content" "${2:-}"
 }
 
-# want_absent PATH: there is no such file.
+# want_absent PATH: ensures that the file does not exist.
 want_absent() {
     if is_there "$1"; then
         path_differs "$1" 'remove' "$(difference "$1" /dev/null)" remove_file "$1"
@@ -283,14 +299,14 @@ want_absent() {
     fi
 }
 
-# remove_file PATH: removes it, once the store has it.
+# remove_file PATH: saves the original, then removes the file.
 remove_file() {
     keep "$1" ''
     rm -f "$1" || cannot_write "$1"
     flush "${1%/*}/" || cannot_write "$1"
 }
 
-# make_directory PATH: makes it, with those above it that are not there yet.
+# make_directory PATH: creates the directory and any missing parents.
 make_directory() {
     if [ ! -d "${1%/*}/" ]; then make_directory "${1%/*}"; fi
     keep "$1" ''
@@ -300,7 +316,7 @@ make_directory() {
 # ---------------------------------------------------------------------------
 # A join replaces this node's storage.cfg with the cluster's. That matters if the nodes were installed on different
 # file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
-# CHAPTER join-storages 48f08b5f7eb27e210b5fb667547a292422fddbee315a99ad66c94279a552631a
+# CHAPTER join-storages 2a29a3f1ead63b97a84430cab8ac8ac84226c3c32bed333bc785714928ca315d
 
 # warn_of_storages_at_risk: names the installer's storages that a join may remove. It is for check, which does not ask
 # the member.
@@ -317,7 +333,7 @@ warn_of_storage_changes() {
     own_storages=$(list_installer_storages)
     for storage_id in $own_storages; do
         if is_word "$storage_id" "${described_storages:-}"; then continue; fi
-        storage_nodes=$(member_says "storage $storage_id")
+        storage_nodes=$(get_member_value "storage $storage_id")
         case ,$storage_nodes, in
             ,-, | *",$node,"*) ;;
             ,,) advise_keeping_storage "$storage_id" "Joining removes storage $storage_id from this node; its data stays on the disks." ;;
@@ -326,8 +342,8 @@ warn_of_storage_changes() {
     done
     for storage_id in local-lvm local-zfs local-btrfs; do
         if is_word "$storage_id" "$own_storages ${described_storages:-}"; then continue; fi
-        if [ "$(member_says "storage $storage_id")" != - ]; then continue; fi
-        storage_nodes=$(member_says members | grep -o -E -e '"[^"]*":[{]"(id|online)"' |
+        if [ "$(get_member_value "storage $storage_id")" != - ]; then continue; fi
+        storage_nodes=$(get_member_value members | grep -o -E -e '"[^"]*":[{]"(id|online)"' |
             cut -d '"' -f 2 | paste -s -d , -)
         note "also: ""The cluster has storage $storage_id on all nodes, but this node was installed without it, so it will be inactive here. To restrict it: pvesm set $storage_id --nodes $storage_nodes"
     done
@@ -378,16 +394,17 @@ format_pvesm_add() {
 }
 
 # ---------------------------------------------------------------------------
-# Joining a cluster through one of its members: that is asked first, and only one node joins at a time.
-# CHAPTER joining f1bc4386afb4ec040e1328e11eb12c32e7e769d12ce41694e4fb27435ff06f60
+# Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
+# CHAPTER joining 42dd5e5bbd6e2a8477464aab30a426d60113d1f63ea56ffbdd99ccc56c3a9d4d
 
-# want_joined ADDRESS MEMBER [OPTION...]: has this node in the cluster; it gets there through that member, over ssh.
+# want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
+# SSH.
 want_joined() {
     join_address=$1 join_member=$2
     shift 2
     if [ "$phase" = need ]; then
         need_joinable
-        # What a join that was broken off has left is told once: the member would tell of the same.
+        # Report the remains of an interrupted join only once: the member's answer would show the same fault.
         if [ ! -e /etc/corosync/authkey ]; then need_member; fi
     elif is_member; then
         same "this node is in cluster $cluster"
@@ -398,35 +415,35 @@ want_joined() {
     fi
 }
 
-# need_joinable: requires that nothing on this node is in the way of a join.
+# need_joinable: requires that nothing on this node prevents a join.
 need_joinable() {
     if is_member; then return 0; fi
     need --fault 'join.nothing_left' 'an interrupted join has left files on this node' \
         'no interrupted join has left files on this node' "/etc/corosync/authkey exists, but the node is in no cluster. On a member, see: pvecm nodes. If $node is listed, run there: pvecm delnode $node. Then move the remaining files away here: systemctl stop corosync; mv /etc/corosync/authkey /root/; rm -f /etc/corosync/corosync.conf" test ! -e /etc/corosync/authkey
-    valuables=$(valuables)
+    valuables=$(list_data_lost_by_join)
     need --fault 'cluster.nothing_to_lose' 'joining would delete guests or settings from /etc/pve' \
         'joining would delete nothing important from /etc/pve' "Back up guests and remove them here, then restore them after joining. If another node also uses a guest's disks, only move its .conf file away. Other settings are replaced by the cluster's: note them down and remove them here. Found in /etc/pve: $valuables" test -z "$valuables"
 }
 
-# valuables: prints what of /etc/pve a join would throw away: guests, storages, people, rules.
-valuables() {
+# list_data_lost_by_join: prints the contents of /etc/pve that a join would discard: guests, storages, users and rules.
+list_data_lost_by_join() {
     cd /etc/pve 2>/dev/null || return 0
     find . -type f -size +0 '(' \
         -path './nodes/*.conf' -o -path '*/virtual-guest/*' -o -path '*/acme/*' -o -path '*/ceph*' -o \
         -name config -o -name 'pveproxy-ssl.*' -o -name '*.fw' -o \
         -name '*.cfg' ! -name datacenter.cfg ! -name storage.cfg ! -name user.cfg ')' 2>/dev/null
-    # An installation has a keyboard, local storages, root, and an empty schedule of backups.
+    # A fresh installation has a keyboard layout, local storages, the root user and an empty backup schedule.
     grep -s -H -v -E -e '^(keyboard:|#|[[:blank:]]*$)' datacenter.cfg
     grep -s -H -E -e '^[a-z]+:' storage.cfg | grep -v -E -e ': *local(-lvm|-zfs|-btrfs)?$'
     grep -s -H -E -e '^[a-z]+:' user.cfg | grep -v -e ':user:root@pam:'
     grep -s -H -E -e '^[^#[:blank:]=]+[[:blank:]].* root ' vzdump.cron
 }
 
-# need_member: requires that this node may join through the member; it is asked as soon as this node has its address.
+# need_member: requires that this node may join through the member, once this node has its described address.
 need_member() {
     if [ "$call" != apply ] || is_member || ! has_own_address; then return 0; fi
     within 2 ask_member
-    # A key that the description states may be put right by this very run.
+    # This run may still install a host key from the description.
     if [ "$answer" = out ] || [ "$answer-$trust" = other-keys ] || judge_member; then
         point ok "$step: ""member $join_member responds"
     else
@@ -434,16 +451,16 @@ need_member() {
     fi
 }
 
-# has_own_address: tells whether an interface has the described address of this node.
+# has_own_address: returns whether an interface has the described address of this node.
 has_own_address() {
     ip -o address show | grep -q -F -e " $own_address/"
 }
 
-# ask_member: puts what the member says of itself, as lines "WORD VALUE", into $member_said, and into $answer whether
-# root gets in there by key: in, out, or other (another machine's key); false where it is silent, as for a moment after
-# a reload of its sshd. Nothing else is asked twice: sshd shuts out who has failed too often (OpenSSH 9.8).
+# ask_member: sets $member_said to the member's state, as "KEY VALUE" lines, and $answer to the result of root's key
+# login: in, out (denied), other (unexpected host key) or silent. Fails only if the member is silent, as it briefly is
+# after sshd reloads. Nothing else is retried, because OpenSSH 9.8 blocks clients that fail too often.
 ask_member() {
-    if member_said=$(ssh_to "$join_address" "$(member_is_asked)" 2>&1); then
+    if member_said=$(ssh_to "$join_address" "$(print_member_query)" 2>&1); then
         answer=in
         return 0
     fi
@@ -464,8 +481,8 @@ ask_member() {
     esac
 }
 
-# member_is_asked: prints the commands that the member is to run for ask_member.
-member_is_asked() {
+# print_member_query: prints the commands that ask_member runs on the member.
+print_member_query() {
     cat <<END
 echo
 date '+time %s'
@@ -481,34 +498,35 @@ cat /etc/machine-id $ssh_dir/ssh_host_*_key.pub
 END
 }
 
-# judge_member: tells whether this node may join through it. If not, $wrong says why, and $wrong_do what to do.
+# judge_member: returns whether this node may join through the member. If not, sets $wrong to the fault, and $wrong_do
+# to the fix.
 judge_member() {
     if [ "$answer" != in ]; then return 1; fi
-    version_there=$(member_says version)
+    version_there=$(get_member_value version)
     version_here=$(pveversion | sed 's/^pve-manager.//')
     links_there=$(printf '%s\n' "$member_said" | sed -n 's/^ring\([0-9]\) .*/\1/p' | sort -u | paste -s -d ' ' -)
-    seconds=$(member_says time)
+    seconds=$(get_member_value time)
     seconds=$(($(date +%s) - ${seconds:-0}))
     ids_here=$(grep -h -o -E -e '^[0-9a-f]{32}$|AAAA[^ ]+' /etc/machine-id "$ssh_dir"/ssh_host_*_key.pub)
     wrong=''
-    if ! member_has "\"cluster\":{\"name\":\"$cluster\""; then
+    if ! member_state_matches "\"cluster\":{\"name\":\"$cluster\""; then
         wrong="$join_member is not in cluster $cluster" wrong_do="Apply the script of $join_member first: it creates or joins the cluster."
-    elif ! member_has '"quorate":1'; then
+    elif ! member_state_matches '"quorate":1'; then
         wrong="$join_member has no quorum, so it cannot add a node" wrong_do="See on $join_member: pvecm status. If it is waiting for $node after an interrupted join: pvecm expected 1; sleep 3; pvecm delnode $node; then run apply here again."
-    elif member_has "\"$node\":{[^}]*\"online\":1"; then
+    elif member_state_matches "\"$node\":{[^}]*\"online\":1"; then
         wrong="the cluster already lists $node as online, but this node is not a member" wrong_do="Another machine may have this name. To see its address, run on $join_member: cat /etc/pve/.members. In that case rename one of the two, and remove nothing from the cluster. If $node has only just been powered off, wait until the cluster shows it as offline, then run apply here again."
-    elif member_has "\"$node\":{"; then
+    elif member_state_matches "\"$node\":{"; then
         wrong="the cluster already lists $node, but this node is not a member" wrong_do="If this machine replaces a dead node, save that node's guests first: pvegen diff --runbook DIR --replaced $node. If an earlier join was interrupted, run on $join_member: pvecm delnode $node; then run apply here again. (Ignore \"Could not kill node\": the node is removed anyway.)"
-    elif member_has "/etc/pve/nodes/$node/.*conf"; then
+    elif member_state_matches "/etc/pve/nodes/$node/.*conf"; then
         wrong="$join_member still has guests of an earlier $node" wrong_do="This node would take them over without their disks. On $join_member, move their configuration files to a node that has the disks, or out of /etc/pve: /etc/pve/nodes/$node/*/*.conf. If this machine replaces a dead node: pvegen diff --runbook DIR --replaced $node"
-    elif [ -n "$own_address" ] && member_has "$own_address"; then
+    elif [ -n "$own_address" ] && member_state_matches "$own_address"; then
         wrong="a node of the cluster already has the address $own_address" wrong_do="Two nodes with the same address break the cluster. See on $join_member: cat /etc/pve/.members. If this node is a clone, give it its own address. If it replaces that node, first remove the old one from the cluster (pvecm delnode)."
-    # pvecm refuses this only when the member may have let the node in.
+    # pvecm detects this only after the member may already have added the node.
     elif [ "${links_there:-$own_links}" != "$own_links" ]; then
         wrong="the cluster of $join_member has the links $links_there, but this node has $own_links" wrong_do='The links of a running cluster must be changed in a separate procedure, for all nodes at once, after every node has its new addresses. To generate its script: pvegen diff --runbook DIR. Alternatively, describe the current links.'
-    elif member_has '"online":0'; then
+    elif member_state_matches '"online":0'; then
         wrong='a node of the cluster is offline' wrong_do='Only one node can join at a time: wait until the other join has finished, or start the missing node first. See on the member: pvecm nodes'
-    elif member_has 'qdevice yes'; then
+    elif member_state_matches 'qdevice yes'; then
         wrong="the cluster of $join_member has a QDevice, which must be removed before a node joins" wrong_do="Run on $join_member: pvecm qdevice remove; then run apply here again. After the last join: pvecm qdevice setup, with the same address as before."
     elif [ "${version_there%%.*}" != "${version_here%%.*}" ]; then
         wrong="$join_member runs Proxmox VE ${version_there%%/*}, but this node runs ${version_here%%/*}" wrong_do='All nodes of a cluster must run the same major version: upgrade the older node first.'
@@ -520,32 +538,33 @@ judge_member() {
     [ -z "$wrong" ]
 }
 
-# member_says WORD: prints the value of its line.
-member_says() {
+# get_member_value KEY: prints the value of that line of $member_said.
+get_member_value() {
     printf '%s\n' "$member_said" | sed -n "s/^$1 //p"
 }
 
-# member_has PATTERN: tells whether it has said this. bash would complain of a reader that has heard enough.
-member_has() {
+# member_state_matches PATTERN: returns whether $member_said matches. Errors are discarded, because bash reports a
+# closed pipe.
+member_state_matches() {
     printf '%s\n' "$member_said" 2>/dev/null | grep -q -w -e "$1"
 }
 
-# want_join_finished: brings this node's join to its end: while something of it is left, no other node can join.
+# want_join_finished: completes the cleanup after this node's join. Until then, no other node can join.
 want_join_finished() {
-    if [ "$phase" = want ] && { has_lock || [ -e /root/.ssh/authorized_keys.pvegen ]; }; then
+    if [ "$phase" = want ] && { holds_join_lock || [ -e /root/.ssh/authorized_keys.pvegen ]; }; then
         differs --fault 'join.unfinished' 'the join of this node is unfinished, which blocks other joins; to fix: run apply' \
             'cleanup after the join' 'run pvecm updatecerts' '' finish_join
     fi
 }
 
-# has_lock: tells whether this node's lock is in /etc/pve, of a join over ssh or through the API.
-has_lock() {
+# holds_join_lock: returns whether this node holds the join lock, for a join over SSH or through the API.
+holds_join_lock() {
     grep -q -s -E -e "^($node|group:pvegen-join:[^:]*:$node:.*)\$" /etc/pve/priv/pvegen-join/node /etc/pve/user.cfg
 }
 
-# What a join changes, here and on the member.
+# --- State-changing functions of a join, on this node and on the member
 
-# join_cluster [OPTION...]: joins through the member, which is asked first.
+# join_cluster [OPTION...]: checks the member, then joins through it over SSH.
 join_cluster() {
     prepare_join
     within "$limit_ssh" ask_member
@@ -556,16 +575,17 @@ join_cluster() {
     add_node ask_member "$@"
 }
 
-# prepare_join: stops where a join cannot begin, or would throw away what pmxcfs, if it was down before, shows only now.
+# prepare_join: stops if the join cannot begin or would discard data. /etc/pve is checked again, because pmxcfs may have
+# been down during the requirements.
 prepare_join() {
     before_pvecm stop 'names root-login'
     within "$limit_unit" pmxcfs_is_up ||
         stop 'pmxcfs is not running: /etc/pve/.members is missing' 'To find the cause: systemctl status pve-cluster; journalctl -b -u pve-cluster'
-    valuables=$(valuables)
+    valuables=$(list_data_lost_by_join)
     if [ -n "$valuables" ]; then stop 'joining would delete configuration from /etc/pve' "Back up guests and remove them here, then restore them after joining. If another node also uses a guest's disks, only move its .conf file away. Other settings are replaced by the cluster's: note them down and remove them here. Found in /etc/pve: $valuables"; fi
 }
 
-# send_key: sends root's public key to the member; its password is asked for by ssh itself, on the terminal.
+# send_key: copies root's public key to the member. ssh itself asks for the password on the terminal.
 send_key() {
     announce "Root's public key will be copied to $join_member: ssh asks you to confirm the host key, then for the root password of that node. $join_member must allow password login; after its own apply, run there: sh $join_member.sh admit"
     # shellcheck disable=SC2016 # for the member's shell
@@ -578,16 +598,16 @@ send_key() {
     case $? in
         0) ask_member ;;
         255) wrong_do="Run this on a terminal, and enter the root password of $join_member, not that of this node. If the password was correct, password login is not allowed yet; run on $join_member: sh $join_member.sh admit (valid for $open_minutes minutes)" ;;
-        # Its authorized_keys are the cluster's, and cannot be written.
+        # The member's authorized_keys is in /etc/pve, which is read-only without quorum.
         *)
             stop "$join_member has no quorum, so it cannot add a node" "See on $join_member: pvecm status. If it is waiting for $node after an interrupted join: pvecm expected 1; sleep 3; pvecm delnode $node; then run apply here again."
             ;;
     esac
 }
 
-# lock_join: keeps other nodes from joining: two that join at once hang both, whichever members they join through. A
-# folder in /etc/pve, which all members share, names the one that joins; one that is older than a join can take holds
-# nobody.
+# lock_join: takes the cluster-wide join lock, because two simultaneous joins both hang, even through different members.
+# The lock is a directory in /etc/pve that names the joining node. It expires after the longest time that a join can
+# take.
 lock_join() {
     minutes=$(((limit_join + limit_quorum) / 60 + 1))
     undo=unlock_join
@@ -601,7 +621,7 @@ lock_join() {
             exit 1
         fi
         echo $node >pvegen-join/node" 2>/dev/null); then
-        # The member would count this node in, and rsync then fail at the text (compat.c: setup_protocol).
+        # The member would add this node, and rsync would then fail on that text (compat.c: setup_protocol).
         if [ -n "$holder" ]; then stop "root's login on $join_member prints text, which would make the join fail halfway" "It prints: $holder; make root's .bashrc on that node print only on terminals: sed -i '1i [ -t 1 ] || return' /root/.bashrc; then run apply here again."; fi
         return 0
     fi
@@ -612,18 +632,19 @@ lock_join() {
     stop "$holder is joining the cluster right now" "Only one node can join at a time: wait until that join has finished, then run apply here again. If it was interrupted, its lock expires after $minutes minutes; or remove the lock on $join_member: rm -r /etc/pve/priv/pvegen-join"
 }
 
-# unlock_join: lets others join, for this node did not get into the cluster.
+# unlock_join: releases the join lock after a failed join.
 unlock_join() {
     undo=''
     ssh_to "$join_address" "cd /etc/pve/priv && grep -q -x $node pvegen-join/node && rm -r pvegen-join" >/dev/null 2>&1
 }
 
-# add_node ASK [OPTION...]: runs pvecm, whose exit status and words are no proof: the state is.
+# add_node QUERY-FUNCTION [OPTION...]: runs pvecm add. The result is read from the cluster state, because pvecm's status
+# and output are unreliable.
 add_node() {
     join_ask=$1
     shift
-    # A join puts the cluster's keys in place of those that /etc/pve has here. While that is away, sshd finds them
-    # by the second name that it looks for.
+    # A join replaces the keys in /etc/pve with the cluster's. While /etc/pve is unmounted, sshd finds a copy of them
+    # under its second default name, authorized_keys2.
     keys=/root/.ssh/authorized_keys
     if [ -L "$keys" ] && [ -s "$keys" ] && [ ! -e "$keys.pvegen" ]; then
         (umask 077 && cat "$keys" >"$keys.pvegen") || cannot_write /root/.ssh
@@ -634,8 +655,8 @@ add_node() {
         undo=''
         return 0
     fi
-    if [ -s "$keys" ]; then drop_keys; fi
-    # What is wrong now may be what a join leaves that was broken off half way.
+    if [ -s "$keys" ]; then remove_key_backup; fi
+    # Query the member again: a partial join may have left a state that needs its own advice.
     "$join_ask"
     if judge_member; then
         wrong='pvecm add did not add this node to the cluster' wrong_do="Fix the cause, then run apply here again. pvecm printed: $run_output"
@@ -643,21 +664,21 @@ add_node() {
     stop "$wrong" "$wrong_do"
 }
 
-# finish_join: has Proxmox VE add the keys in authorized_keys.org to the cluster's, and lets the next node join.
+# finish_join: makes Proxmox VE merge authorized_keys.org into the cluster's keys, and releases the join lock.
 finish_join() {
     if [ -e /root/.ssh/authorized_keys.pvegen ]; then
         cp /root/.ssh/authorized_keys.pvegen /root/.ssh/authorized_keys.org || return 1
     fi
     run pvecm pvecm updatecerts && run pveproxy systemctl try-restart pveproxy || return 1
-    drop_keys
+    remove_key_backup
     if [ "$(cat /etc/pve/priv/pvegen-join/node 2>/dev/null)" = "$node" ]; then
         rm -r /etc/pve/priv/pvegen-join
     fi
-    if has_lock; then run pvesh pvesh delete /access/groups/pvegen-join; fi
+    if holds_join_lock; then run pvesh pvesh delete /access/groups/pvegen-join; fi
 }
 
-# drop_keys: removes the copy of root's keys that sshd looked at while /etc/pve was away.
-drop_keys() {
+# remove_key_backup: removes the copy of root's authorized keys that sshd used during the join.
+remove_key_backup() {
     rm -f /root/.ssh/authorized_keys.pvegen
     if [ "$(readlink /root/.ssh/authorized_keys2)" = authorized_keys.pvegen ]; then
         rm -f /root/.ssh/authorized_keys2
@@ -665,31 +686,18 @@ drop_keys() {
 }
 
 # ---------------------------------------------------------------------------
-# DNS servers that the description does not specify.
-# CHAPTER lent-servers 9411a6badb6f14c2c33da12441fc9baa890b6a806a1e1f3a79e525091f372e17
+# Corosync links.
+# CHAPTER links b5a316cb12ad83457fceb1535f6b2ef433c62047196368031b7285cdd097210d
 
-# need_name_servers: requires that the DNS servers do not come from DHCP. The lease is dropped when a static gateway
-# is set.
-need_name_servers() {
-    if [ "$phase$overwrite" != need ] || [ -z "$network_differs$network_lacks" ]; then return 0; fi
-    case $network_state in *' route add default '*) ;; *) return 0 ;; esac
-    # resolvconf stores the servers from a DHCP client as eth0.dhclient or eth0.dhcp.
-    lent=$(sed -n 's/^nameserver //p' /run/resolvconf/interface*/*.dhc* 2>/dev/null | sort -u | paste -s -d ' ' -)
-    [ -z "$lent" ] || need_failed --fault "net.servers_lent|servers=$lent" "the DNS servers $lent come from DHCP, and would be lost with the lease" "Add them to [network] in the description: nameservers = [\"...\"]. To continue without DNS servers: sh $again apply --overwrite"
-}
-
-# ---------------------------------------------------------------------------
-# The links of corosync between the nodes of a cluster.
-# CHAPTER links cb4264ac0209435365dd2e4d2442a2f760ab0ee07d41c3e0eaf492769da9b0a4
-
-# want_links "NUMBER=ADDRESS ...": corosync.conf has these for this node. Only people change that.
+# want_links "NUMBER=ADDRESS ...": checks that corosync.conf has these links for this node. Changing them is a manual
+# task.
 want_links() {
     if [ "$phase" = need ] || ! is_member; then return 0; fi
     actual=''
     member_text=$(awk -v RS='}' "/name: *${node}[ \t]*\n/" "$member_file" | tr -d ' \t')$line_break
     for link in $1; do
         link_end=$(printf '%s' "$member_text" | sed -n "s/^ring${link%%=*}_addr://p")
-        # PVE 4 and 5 wrote the first by the node's name; people write other names of /etc/hosts.
+        # Proxmox VE 4 and 5 used the node's name for the first link, and administrators use other host names.
         if [ "$link_end" != "$node" ] && ! getent ahosts "$link_end" | grep -q "^${link#*=}[[:blank:]]"; then
             actual="$actual $link"
         fi
@@ -698,15 +706,16 @@ want_links() {
         "corosync.conf has the links $1 for this node" 'change this manually, for all nodes at once' 'The links of a running cluster must be changed in a separate procedure, for all nodes at once, after every node has its new addresses. To generate its script: pvegen diff --runbook DIR. Alternatively, describe the current links.' test -z "$actual"
 }
 
-# expect_links: tells of each link of corosync that does not work. Over the others the cluster goes on.
+# expect_links: reports each corosync link that is down. The cluster keeps running on the others.
 expect_links() {
     if [ "$phase" = need ] || [ "$call" = check ]; then return 0; fi
     leave_to_people --fault 'links.work' 'a corosync link is down' \
-        'every corosync link reaches all online nodes' 'repair it; the cluster runs on the remaining links. See: corosync-cfgtool -s' 'Check the cable, and that UDP ports 5405-5412 are open on that network. See on both nodes: corosync-cfgtool -s; ip addr' within 5 links_work
+        'every corosync link reaches all online nodes' 'repair it; the cluster runs on the remaining links. See: corosync-cfgtool -s' 'Check the cable, and that UDP ports 5405-5412 are open on that network. See on both nodes: corosync-cfgtool -s; ip addr' within 5 are_links_up
 }
 
-# links_work: tells whether each link reaches all members that are up, as far as corosync counts them (stats.c: knet).
-links_work() {
+# are_links_up: returns whether every link reaches all online members, according to corosync's statistics (stats.c:
+# knet).
+are_links_up() {
     actual=$(corosync-cmapctl -m stats 2>&1) || return 1
     actual=$(printf '%s\n' "$actual" |
         sed -n 's/^stats.knet.node\([0-9]*\)[.]link\([0-9]*\)[.]connected .* = 0$/\1 \2/p' |
@@ -717,17 +726,17 @@ links_work() {
 }
 
 # ---------------------------------------------------------------------------
-# A member of a cluster: root of one node gets into the others, corosync connects them, and pmxcfs may write.
-# CHAPTER membership cda592cb0b8556c61ef30186fb22f4eff4e7c0ad0a981e0abb9b577f519e2d52
+# Cluster membership: root logins between the nodes, corosync connections, and quorum.
+# CHAPTER membership cc364bdc5e958f77e96f7b8661edddf3c1c7853b57b7553a2ad6420114b01bfd
 
-# need_earlier_steps [ADDRESS]: what pvecm needs of steps that --only or --from leaves out.
+# need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
 need_earlier_steps() {
     if [ "$phase" = want ] || is_member; then return 0; fi
     before_pvecm need_failed "${step_names%%"$only$from"*}" "${1:-}"
 }
 
-# before_pvecm need_failed|stop STEPS [ADDRESS]: calls need_failed or stop if one of these steps has not done its work:
-# pvecm writes down for good which address the node's name has, and opens root's login.
+# before_pvecm need_failed|stop STEPS [ADDRESS]: calls need_failed or stop if one of these steps is not done. pvecm
+# permanently records the address of the node's name, and sets PermitRootLogin to yes.
 before_pvecm() {
     if is_word names "$2" && ! { resolves_to_own "$node" && [ "$actual" = "${3:-$actual}" ]; }; then
         too_early="$node resolves to \"$actual\", which is not its address; pvecm would record that permanently"
@@ -740,16 +749,16 @@ before_pvecm() {
     "$1" "$too_early" "Earlier steps fix this: run sh $again apply, without --only and --from."
 }
 
-# in_quorum: tells whether pmxcfs has this node in the cluster and may write, and the next boot finds corosync's files.
+# in_quorum: returns whether this node is a quorate member, and has the corosync files for the next boot.
 in_quorum() {
     actual=$(members)
     case $actual in *"\"cluster\":{\"name\":\"$cluster\""*'"quorate":1'*"\"$node\":{"*) ;; *) return 1 ;; esac
     actual=$(diff /etc/pve/corosync.conf /etc/corosync/corosync.conf 2>&1) && [ -s /etc/corosync/authkey ]
 }
 
-# expect_quorum: waits until this node is in the cluster, with quorum; then copies what can bring back a dead one.
+# expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve.
 expect_quorum() {
-    # For some seconds after a boot pmxcfs has not found corosync, says version 0 and knows of no cluster.
+    # For a few seconds after a boot pmxcfs has not connected to corosync, and shows version 0 and no cluster.
     if [ "$call $phase" = 'verify want' ] && members | grep -q -e '"version":0}'; then within 15 in_quorum; fi
     expect --fault "cluster.in_quorum|node=$node|cluster=$cluster" "$node has no quorum in cluster $cluster, or its files in /etc/corosync are missing or outdated" \
         "$node is in cluster $cluster, with quorum, and can write to /etc/pve" "$limit_quorum" \
@@ -771,8 +780,8 @@ has_configured_votes() {
     [ -z "$actual" ] || [ "${actual##* }" -ge "$votes_configured" ]
 }
 
-# shows_own_certificate ADDRESS: tells whether the web interface there shows the one that the other nodes
-# accept, or nothing at all. A custom certificate takes precedence (PVE/Cluster.pm, get_node_fingerprint).
+# shows_own_certificate ADDRESS: returns whether the web interface presents the certificate that the other nodes expect.
+# It also succeeds if none is presented. A custom certificate takes precedence (PVE/Cluster.pm, get_node_fingerprint).
 shows_own_certificate() {
     certificate_there=$(timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>/dev/null |
         openssl x509 2>/dev/null | tr -d '\n')
@@ -781,7 +790,7 @@ shows_own_certificate() {
     tr -d '\r\n' 2>/dev/null <"$certificate" | grep -F -e "$certificate_there" >/dev/null
 }
 
-# expect_logins: has verify log in to every node that is up, as Proxmox VE does.
+# expect_logins: makes verify log in to every online node, as Proxmox VE does.
 expect_logins() {
     if [ "$call $phase" != 'verify want' ]; then return 0; fi
     for other in $other_nodes; do
@@ -789,17 +798,18 @@ expect_logins() {
         name_to_ssh "$other"
         expect --fault "ssh.reaches|name=${other%%=*}" "root cannot log in to ${other%%=*} by key, or that login drops LC_PVE_TICKET or prints extra text" \
         "root can log in to ${other%%=*} by key, with LC_PVE_TICKET" 0 \
-            "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the login fails, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" logs_in "$other"
+            "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the login fails, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
     done
 }
 
-# logs_in NAME=ADDRESS: tells whether the consoles' ticket arrives, and no other text: migrations would fail of that.
-logs_in() {
+# can_log_in NAME=ADDRESS: returns whether the login forwards the console ticket and prints no other text, which would
+# break migrations.
+can_log_in() {
     actual=$(ssh_to "$1" printenv LC_PVE_TICKET 2>/dev/null)
     [ "$actual" = pvegen ]
 }
 
-# call_keys: prints this node's public keys, as lines for its table in the description.
+# call_keys: prints this node's public keys, as lines for its [[node]] table in the description.
 call_keys() {
     need_this_host
     if [ ! -r /root/.ssh/id_rsa.pub ]; then end_call 1 'root has no SSH key on this node yet; to create one: pvecm updatecerts'; fi
@@ -809,19 +819,21 @@ call_keys() {
     printf ']\n'
 }
 
-# --- What makes a node a member
+# --- State-changing functions of cluster membership
 
-# run_pvecm WORD...: copies /etc/pve, then runs pvecm; ^C does not reach it, as timeout gives it its own process group.
+# run_pvecm WORD...: backs up /etc/pve, then runs pvecm. ^C does not reach pvecm, because timeout gives it its own
+# process group.
 run_pvecm() {
     copy_cluster
     run pvecm ${password:+with_password} timeout -k 10 "$limit_join" pvecm "$@"
 }
 
-# copy_cluster: keeps /etc/pve, with corosync's key and configuration, as copies/DATE: the last five that differ.
+# copy_cluster: backs up /etc/pve and corosync's key and configuration to copies/DATE. The last five distinct copies are
+# kept.
 copy_cluster() {
     copies=$state_dir/copies
     new_copy=$copies/$(date -u +%Y-%m-%dT%H%M%SZ)
-    last_copy=$(copies_by_age "$new_copy" | head -n 1)
+    last_copy=$(list_copies_by_age "$new_copy" | head -n 1)
     umask 077
     { rm -rf "$copies/.new" && mkdir -p "$copies/.new"; } || cannot_write "$copies"
     run sqlite3 copy_database /var/lib/pve-cluster/config.db "$copies/.new/config.db" ||
@@ -830,15 +842,16 @@ copy_cluster() {
     flush_all
     { rm -rf "$new_copy" && mv "$copies/.new" "$new_copy"; } || cannot_write "$copies"
     umask 022
-    # The new copy takes the place of the last one if they are alike; within one second they have the same name.
+    # An identical copy replaces the previous one. Within one second, both have the same name.
     if [ "$new_copy" != "$last_copy" ] && diff -r -q "$new_copy" "$last_copy" >/dev/null 2>&1; then
         rm -r "$last_copy"
     fi
-    copies_by_age "$new_copy" | tail -n +6 | xargs -r rm -r
+    list_copies_by_age "$new_copy" | tail -n +6 | xargs -r rm -r
 }
 
-# copy_database PATH COPY: copies the database of pmxcfs, with its log, as it is at one moment. Never open the one in
-# use with SQLite: pmxcfs holds no locks (main in pmxcfs.c), so SQLite would remove the log and later changes.
+# copy_database PATH COPY: makes a consistent copy of the pmxcfs database and its write-ahead log. Never open the live
+# database with SQLite: pmxcfs holds no locks (main in pmxcfs.c), so SQLite would delete the log, and later changes
+# would be lost.
 copy_database() {
     # The copy is good if neither file has changed meanwhile.
     for _ in 1 2 3 4 5 6 7 8 9 10; do
@@ -853,17 +866,18 @@ copy_database() {
     return 1
 }
 
-# copies_by_age NEW: prints all copies, the last one first. Those dated later than NEW had a wrong clock: they are old.
-copies_by_age() {
-    # They are sorted by a 0 before the name of these, and a 1 before all others.
+# list_copies_by_age NEW: prints all copies, newest first. Those dated later than NEW were made with a wrong clock, and
+# count as old.
+list_copies_by_age() {
+    # A temporary prefix sorts them: 0 for those, 1 for all others.
     find "${1%/*}" -maxdepth 1 -name '2*' 2>/dev/null | awk -v new="$1" '{ print ($0 <= new) $0 }' | sort -r | cut -c 2-
 }
 
 # ---------------------------------------------------------------------------
-# Root's key, with which a node logs in to others before it is in their cluster.
-# CHAPTER root-key c40b78714173ebd95d310d72e3df4537db3ae3258dcf36e8418bd8da0214b949
+# Root's SSH key, which a node needs to log in to a member before it has joined.
+# CHAPTER root-key 7170b08996d56d4aec5e729bf16938b50e801c94145b98880276f5270fb31aab
 
-# want_root_key: root has a key pair, as pvecm itself makes one where there is none.
+# want_root_key: ensures that root has an SSH key pair. It is of the kind that pvecm would create.
 want_root_key() {
     if [ -s /root/.ssh/id_rsa ] && [ -s /root/.ssh/id_rsa.pub ]; then
         if [ "$phase" = want ]; then same /root/.ssh/id_rsa; fi
@@ -875,8 +889,8 @@ want_root_key() {
     fi
 }
 
-# make_root_key: has ssh-keygen make a key pair. The public half gets its name before the private one: a run that is cut
-# short leaves a whole pair or none.
+# make_root_key: generates the key pair. The public key is put in place first, so that an interrupted run never leaves a
+# private key without it.
 make_root_key() {
     new_key=$(beside /root/.ssh/id_rsa)
     if [ ! -d /root/.ssh ]; then
@@ -887,7 +901,7 @@ make_root_key() {
     keep /root/.ssh/id_rsa ''
     rm -f "$new_key" "$new_key.pub"
     run ssh-keygen ssh-keygen -q -t rsa -b 4096 -N '' -C "root@$node" -f "$new_key" || cannot_write /root/.ssh/id_rsa
-    # The store has the digests alone.
+    # Only the checksums of the keys are stored.
     add_line paths "$step - $(sum_of "$new_key") /root/.ssh/id_rsa"
     add_line paths "$step - $(sum_of "$new_key.pub") /root/.ssh/id_rsa.pub"
     replace "$new_key.pub" /root/.ssh/id_rsa.pub || cannot_write /root/.ssh/id_rsa.pub
@@ -895,29 +909,30 @@ make_root_key() {
 }
 
 # ---------------------------------------------------------------------------
-# How sshd lets root in.
-# CHAPTER root-login b1ce379843e6857e1ab333ca692018a5b6771f396b114bceeb0148d1ace119b3
+# Root login over SSH.
+# CHAPTER root-login a0f2a0057827a98fd140e694050b5f175a6b45d8339d0d7f971cd408bba8750f
 
-# sshd_says USER ADDRESS [OPTION VALUE]: prints what is in force for a login from there. It is given all that a
-# connection has: if a Match block asks for anything else, it prints nothing (match_cfg_line of OpenSSH 7.9).
-sshd_says() {
+# print_sshd_settings USER ADDRESS [OPTION VALUE]: prints the effective sshd settings for a login from that address. All
+# connection parameters are given, because sshd prints nothing if a Match block needs a missing one (match_cfg_line in
+# OpenSSH 7.9).
+print_sshd_settings() {
     reached_at=$(ip route get "$2" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
     /usr/sbin/sshd -T -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" ${3:+"$3" "$4"} 2>/dev/null
 }
 
-# root_login: prints sshd's PermitRootLogin for all whom no Match singles out, in the spelling of this system.
+# root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
-    sshd_says - 0.0.0.0 | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
+    print_sshd_settings - 0.0.0.0 | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
 }
 
-# has_root_login: tells whether PermitRootLogin is as described.
+# has_root_login: returns whether PermitRootLogin is as described.
 has_root_login() {
     actual=$(root_login)
     [ "$actual" = "$root_policy" ]
 }
 
-# want_root_login POLICY: sshd lets root in like this; "keep" is as before pvecm. That sets it to yes: our lines, which
-# are there before it runs, say what it was.
+# want_root_login POLICY: ensures that PermitRootLogin has this value. "keep" is the value from before pvecm, which sets
+# it to yes: our block is written first, and records that value.
 want_root_login() {
     if [ "$phase" = need ]; then
         root_policy=$1
@@ -931,16 +946,16 @@ want_root_login() {
     if [ "$1 ${root_policy:-yes}" = 'keep yes' ]; then
         want_no_block "$sshd_config" 'root login'
     else
-        # pvecm replaces lines that begin with PermitRootLogin, so this one is indented; and sshd takes the first.
+        # pvecm replaces lines that begin with PermitRootLogin, so this one is indented. sshd uses the first value.
         want_block "$sshd_config" 'root login' first has_root_login <<END
  PermitRootLogin $root_policy
 END
     fi
 }
 
-# need_root_let_in: requires that sshd lets root of the other nodes in by key: so they run commands on one another.
+# need_root_let_in: requires that root can log in by key from the other nodes, which Proxmox VE depends on.
 need_root_let_in() {
-    shut_out=$(what_keeps_root_out pubkey -o "PermitRootLogin=$root_policy")
+    shut_out=$(list_root_login_blockers pubkey -o "PermitRootLogin=$root_policy")
     root_from=$(printf '%s\n' "$other_nodes" | sed 's/[^ =]*=//g; s/ /,/g')
     need --fault 'ssh.root_let_in' 'sshd does not allow root to log in by key from the other nodes' \
         'sshd allows root to log in by key from the other nodes' "The cluster needs this login. It is blocked by: $shut_out. Add these lines, which apply only to root, to $sshd_config, before its first Match block or at its end, then run systemctl reload-or-restart $sshd_unit:""
@@ -955,24 +970,24 @@ Match User root Address $root_from
     DenyGroups nobody" test -z "$shut_out"
 }
 
-# what_keeps_root_out pubkey|password [OPTION VALUE]: prints the settings that shut out root of the other nodes, if sshd
-# is started with this option. Passwords are needed only by pvecm, which knows only port 22.
-what_keeps_root_out() {
+# list_root_login_blockers pubkey|password [OPTION VALUE]: prints the settings that would block root logins from the
+# other nodes if sshd ran with this option. Only pvecm needs passwords, and it supports only port 22.
+list_root_login_blockers() {
     root_groups=" $(id -Gn root) "
     for other in $other_nodes; do
-        sshd_says root "${other#*=}" ${2:+"$2" "$3"} |
+        print_sshd_settings root "${other#*=}" ${2:+"$2" "$3"} |
             awk -v by="$1" -v from="${other#*=}" -v groups="$root_groups" "$awk_names"'
             $0 == by "authentication no" { print }
             /^permitrootlogin / && $2 != "yes" && (by == "password" || $2 !~ /-password$/) { print }
             /^authenticationmethods / && $0 !~ (" (any|" (by == "password" ? by : "publickey") ")( |$)") { print }
             /^authorizedkeysfile / && by == "pubkey" && !/[.]ssh\/authorized_keys( |$)|\/etc\/pve\// { print }
             /^allow(users|groups) / || by == "password" && /^listenaddress / { names[$1] = names[$1] " " $2 }
-            /^(allow|deny)(users|groups) / && means_root($2) { if (/^deny/) print; else lets_in[$1] }
-            /^listenaddress .*:22$/ { lets_in[$1] }
-            END { for (list in names) if (!(list in lets_in)) print list names[list] }
+            /^(allow|deny)(users|groups) / && means_root($2) { if (/^deny/) print; else allows_root[$1] }
+            /^listenaddress .*:22$/ { allows_root[$1] }
+            END { for (list in names) if (!(list in allows_root)) print list names[list] }
 
-            # means_root(USER[@HOST,...]): a name, or a network of IPv6, is taken to let root in
-            # (match_user in match.c of OpenSSH).
+            # means_root(USER[@HOST,...]): returns whether the entry matches root. A host name or an IPv6 network is
+            # assumed to allow the login (OpenSSH, match_user in match.c).
             function means_root(entry,    part, host, i, is_meant) {
                 split(entry, part, "@")
                 if ($1 ~ /groups$/ ? groups !~ " " pattern(entry) " " : "root" !~ "^" pattern(part[1]) "$") return 0
@@ -996,20 +1011,20 @@ what_keeps_root_out() {
 
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health f7f5b4f6bc076b527f7d82c39aff3acfe33c3a2d4acff79d61d12051dd9a6219
+# CHAPTER storage-health 4367a83c35ab4e315f9ebed4533171358e713d5775c719e5e93e20c2cff4ed3c
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
 expect_usable_storage() {
-    if ! storage_is "$1" 'active|1|inactive|0'; then return 0; fi
+    if ! has_storage_state "$1" 'active|1|inactive|0'; then return 0; fi
     if ! is_word "$1" "${checked_storages:-}"; then
         checked_storages="${checked_storages:-} $1"
         actual=$(printf '%s\n' "$storages_now" | grep -w -F -e "$1")
         leave_to_people --fault "storage.active|id=$1" "storage $1 is not active on this node" \
         "storage $1 is active on this node" 'see pvesm status; the remaining steps continue without it' 'See: pvesm status. Check that the server is reachable and accepts this node, then run apply again.' \
-            storage_is "$1" 'active|1'
+            has_storage_state "$1" 'active|1'
     fi
-    if ! storage_is "$1" 'active|1' || is_word "$1" "${write_tested_storages:-}"; then return 0; fi
+    if ! has_storage_state "$1" 'active|1' || is_word "$1" "${write_tested_storages:-}"; then return 0; fi
     storage_directory=$(find_written_directory "$1" "${2:-}")
     if [ -z "$storage_directory" ]; then return 0; fi
     write_tested_storages="${write_tested_storages:-} $1"
@@ -1018,12 +1033,12 @@ expect_usable_storage() {
         accepts_writes "$storage_directory"
 }
 
-# expect_backup_storages ID...: has verify test the storages that the described backup jobs of this node write to.
+# expect_backup_storages ID...: makes verify test the storages that this node's described backup jobs write to.
 expect_backup_storages() {
     if [ "$phase $call" != 'want verify' ]; then return 0; fi
     if [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
     for storage_id in "$@"; do
-        if storage_is "$storage_id" 'active|1|inactive|0'; then
+        if has_storage_state "$storage_id" 'active|1|inactive|0'; then
             expect_usable_storage "$storage_id" is-written
         elif grep -q -s -E -e "^[a-z0-9]+: *$storage_id\$" /etc/pve/storage.cfg; then
             # A hook script may enable it for the job, or this node may have no guests.
@@ -1034,8 +1049,8 @@ expect_backup_storages() {
     done
 }
 
-# report_other_storages: has verify name the inactive storages that are not described. Such a storage is a failure if a
-# guest that starts at boot uses it, and otherwise a note: it may be a removable disk, or belong to other nodes.
+# report_other_storages: makes verify list the inactive storages that are not described. Such a storage is a failure if
+# a guest that starts at boot uses it, and otherwise a note: it may be a removable disk, or belong to other nodes.
 report_other_storages() {
     if [ "$phase $call" != 'want verify' ] || [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
     # shellcheck disable=SC2046 # IDs have no blanks
@@ -1043,7 +1058,7 @@ report_other_storages() {
         /^[a-z][a-z0-9]*:/ && !index(described, " storage/" $2 " ") { print $2 }' /etc/pve/storage.cfg)
     if [ "$#" -gt 0 ] && [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
     for storage_id in "$@"; do
-        if ! storage_is "$storage_id" 'inactive|0'; then continue; fi
+        if ! has_storage_state "$storage_id" 'inactive|0'; then continue; fi
         storage_guests=$(list_boot_guests "$storage_id")
         if [ -z "$storage_guests" ]; then
             note "also: ""storage $storage_id is inactive on this node; see: pvesm status. If only other nodes have it, restrict it to them: pvesm set $storage_id --nodes NODE,NODE"
@@ -1067,7 +1082,8 @@ list_boot_guests() {
     done
 }
 
-# storages_are_active ID...: asks PVE, which tries all in one call. Nothing else here touches them: a dead server hangs.
+# storages_are_active ID...: returns whether they all are, and sets $storages_now. One pvesm call with a time limit
+# tests them, because direct access would hang on a dead server.
 storages_are_active() {
     if storages_now=$(timeout -k 10 300 pvesm status 2>&1); then
         has_storage_status=yes
@@ -1075,12 +1091,12 @@ storages_are_active() {
         storages_now=$storages_now$line_break$(printf '%s ? inactive \n' "$@")
     fi
     for storage_id in "$@"; do
-        if storage_is "$storage_id" 'inactive|0'; then return 1; fi
+        if has_storage_state "$storage_id" 'inactive|0'; then return 1; fi
     done
 }
 
-# storage_is ID STATES: returns whether pvesm listed one of these. An unused storage is "disabled" or not listed.
-storage_is() {
+# has_storage_state ID STATES: returns whether pvesm listed one of these. An unused storage is "disabled" or not listed.
+has_storage_state() {
     printf '%s\n' "$storages_now" 2>/dev/null | grep -q -E -e "^$1 +[^ ]+ +($2) "
 }
 
@@ -1134,10 +1150,10 @@ accepts_writes() {
 }
 
 # ---------------------------------------------------------------------------
-# What only ALT has: settings in /etc/sysconfig, and corosync's example in the place of its configuration.
-# CHAPTER sysconfig 64113a390e22a11fff09288a7df1bb16b300715f1988fa5fdb8404c51585476f
+# ALT only: settings in /etc/sysconfig, and corosync's example configuration.
+# CHAPTER sysconfig c4292a245c9b3c72525d5273f91fb2f158dba0ddf2b5e5bdf1d46b28a687b627
 
-# want_copy PATH SOURCE...: the file is a copy of the first source that exists.
+# want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.
 want_copy() {
     copied=$1
     shift
@@ -1152,7 +1168,7 @@ want_copy() {
     fi
 }
 
-# want_setting PATH NAME VALUE: a NAME=VALUE line in a file that exists.
+# want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE.
 want_setting() {
     if [ ! -e "$1" ]; then return 0; fi
     setting_content=$(awk -v name="$2" -v value="$3" '
@@ -1167,7 +1183,7 @@ want_setting() {
     want_content "$1" "$setting_content" '' edited
 }
 
-# want_directory PATH: the directory is there.
+# want_directory PATH: ensures that the directory exists.
 want_directory() {
     if [ ! -d "$1" ]; then
         path_differs "$1/" 'create' '' make_directory "$1"
@@ -1176,8 +1192,9 @@ want_directory() {
     fi
 }
 
-# want_no_example: removes the example configuration of corosync's package. pve-cluster would take it for a cluster's when
-# it first starts. Any other is somebody's, whose cluster a new one would end.
+# want_no_example: removes the example configuration of the corosync package. At its first start pve-cluster would treat
+# it as a real cluster. Any other corosync.conf is refused, because a new cluster would destroy the one that it belongs
+# to.
 want_no_example() {
     example=/etc/corosync/corosync.conf
     if [ ! -e "$example" ] || [ -e /etc/corosync/authkey ] || is_member; then
@@ -1189,7 +1206,7 @@ want_no_example() {
     fi
 }
 
-# is_as_packaged FILE: tells whether it is a package's, and nobody has changed it since.
+# is_as_packaged FILE: returns whether the file belongs to an RPM package and is unmodified.
 is_as_packaged() {
     rpm -q -f "$1" >/dev/null 2>&1 && ! rpm -V --nodeps -f "$1" 2>/dev/null | grep -q -e "^..5.* $1\$"
 }

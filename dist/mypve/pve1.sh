@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='70971437846adf775ea58b8192c709968cd4374d58fd01383ded37b78455aaea'
+digest='2d89a75f1afe84cddad1961fb9ade2ea9fb2721942142bd555278f87bde62368'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -30,33 +30,33 @@ digest='70971437846adf775ea58b8192c709968cd4374d58fd01383ded37b78455aaea'
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LC_ALL=C TMPDIR=/run
 damaged='This script is damaged, was edited or has Windows line endings. Nothing was done.'
 damaged_do='Copy it again in binary mode, or change the description and build again.'
-# With Windows line ends this variable gets a carriage return. The "#" behind "fi" hides the one on that line.
+# With Windows line endings this variable gets a carriage return. The "#" after "fi" hides the one on that line.
 line_end=
 if [ -n "$line_end" ]; then printf '%s\n' "$damaged" "$damaged_do" >&2; exit 78; fi #
 
-# If 0, 1 or 2 were closed, a file that we open would get its number, and messages would be written into that file.
+# If descriptor 0, 1 or 2 were closed, the next file opened would take its number and receive our messages.
 if [ ! -e /proc/self/fd/0 ]; then exec </dev/null; fi
 if [ ! -e /proc/self/fd/1 ]; then exec >/dev/null; fi
 if [ ! -e /proc/self/fd/2 ]; then exec 2>/dev/null; fi
 copy=$0
 case $- in
     *s*)
-        # The script is read from a pipe. If that breaks, the shell ends too early: then this is said.
+        # The script is read from a pipe. If the pipe breaks, the shell exits early, and this trap reports it.
         copy=/proc/$$/fd/0
         trap 'echo "This script was truncated in transfer. Nothing was done." >&2; exit 78' EXIT
         ;;
     *)
-        # A pipe with the name of a file, as of "sh <(cat FILE)", can be read only once.
+        # A named pipe, as in "sh <(cat FILE)", can be read only once.
         if [ -p "$0" ]; then printf '%s\n' 'Run this script from a file (sh FILE COMMAND) or from standard input (sh -s COMMAND <FILE). Nothing was done.' >&2; exit 78; fi
-        # Begins anew without the caller's variables and functions: some could have names that are used here.
+        # Restart with an empty environment: the caller's variables and functions could clash with ours.
         if [ "${pvegen:-}" != clean ]; then
             exec env -i pvegen=clean SSH_CONNECTION="${SSH_CONNECTION:-}" /bin/sh "$0" "$@"
         fi
-        # The shell of busybox prefers its own cp, sed and others to the system's, which can do more.
+        # The busybox shell prefers its built-in cp, sed and others, which lack options that we need.
         if [ "$(command -v cp)" = cp ]; then exec /bin/bash --posix "$0" "$@"; fi
         ;;
 esac
-# Line 2 has the SHA-256 of all other lines: a copy that differs does nothing. From a pipe they cannot be read again.
+# Line 2 has the SHA-256 of all other lines, so that a modified copy refuses to run. A pipe cannot be checked.
 if { [ "$copy" = "$0" ] || [ -f "$copy" ]; } && [ "$(sed 2d "$copy" 2>/dev/null | sha256sum)" != "$digest  -" ]; then
     trap - EXIT
     printf '%s\n' "$damaged" "$damaged_do" >&2
@@ -73,16 +73,16 @@ node='pve1'
 cluster='mypve'
 target='alt-p8'
 other_nodes='pve2=10.0.0.252'
-open_minutes=15 # so long "admit" lets root log in by password
+open_minutes=15 # how long "admit" allows root password login
 ssh_dir='/etc/openssh'
 sshd_config=$ssh_dir/sshd_config
-# All units that these steps are about: check asks systemd for them at once.
+# All units that the steps use, so that check can query systemd once.
 unit_names='NetworkManager systemd-networkd networking ntpd openntpd chronyd systemd-timesyncd network'
 unit_names=$unit_names' sshd syslogd rrdcached ksmtuned crond lxcfs cgmanager nfslock rpcbind pve-cluster corosync'
 unit_names=$unit_names' pvedaemon pveproxy pvestatd spiceproxy pve-firewall pvefw-logger pve-ha-lrm pve-ha-crm'
 unit_names=$unit_names' pve-manager'
 sshd_unit='sshd'
-root_by_key='without-password' # as this sshd says "by key alone"
+root_by_key='without-password' # this sshd's spelling of "keys only"
 
 # The steps, in order.
 step_names='host time bridge mirror names ssh root-login rrdcached stub services trust create manager'
@@ -104,7 +104,7 @@ each_step() {
 
 # Checks that this is the right host with the right system, and that it has enough disk space for a run.
 step_host() {
-    if [ "$phase" = want ]; then return 0; fi # all that follows are requirements
+    if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
     need_release /etc/altlinux-release 'ALT *' '4' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed
@@ -122,8 +122,9 @@ step_time() {
         'time zone Europe/Moscow is installed' 'Install the tzdata package.' test -f /usr/share/zoneinfo/Europe/Moscow
     # want_link PATH TARGET: ensures that PATH is a symbolic link to TARGET, or to an identical file
     want_link /etc/localtime /usr/share/zoneinfo/Europe/Moscow
-    want_setting /etc/sysconfig/clock ZONE Europe/Moscow # a NAME=VALUE line in a file that exists
-    want_file /etc/timezone <<'END' # the file has just this content
+    # want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE
+    want_setting /etc/sysconfig/clock ZONE Europe/Moscow
+    want_file /etc/timezone <<'END' # ensures that the file has exactly this content
 Europe/Moscow
 END
     # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs
@@ -137,12 +138,12 @@ step_bridge() {
     need --fault 'net.etcnet' 'etcnet is not installed (/etc/net/ifaces is missing)' \
         'etcnet is installed (/etc/net/ifaces)' 'This target configures its network with etcnet. Install the etcnet package, or set another target.' test -d /etc/net/ifaces
     need_not_disabled # requires that the files of the described interfaces have no Windows line endings
-    # Scripts up to 0.2.0 try a network in the profile "pvegen"; apply waits for the end of that.
+    # Scripts up to 0.2.0 test a new network in the profile "pvegen". apply waits until that has ended.
     need --fault 'net.no_profile' 'etcnet uses a profile (/etc/net/profile)' \
         'etcnet uses no profile (/etc/net/profile)' 'A profile overrides the files that this script manages. Rename the profile'\''s files to the standard names, remove /etc/net/profile, then run the script again.' \
         test -z "$(grep -s -v -x -e default -e pvegen /etc/net/profile)"
     need_interface eth0 'vmbr0' # requires a wired NIC that only our bridges and bonds use
-    need_commands brctl # they are installed
+    need_commands brctl # requires that these commands are installed
     on_change network # names the service to reload if one of the following files changes
     switch_network # ensures that the network files and the running network match the description
     need_name_servers # requires that the DNS servers do not come from DHCP
@@ -154,22 +155,22 @@ step_bridge() {
     want_units required boot network # ensures that the units are enabled and, with "run", running
 }
 
-# What the switch of the network has to know.
+# Settings for applying the network.
 network_unit=network
 network_bridges='vmbr0'
 network_interfaces='vmbr0 eth0'
 network_nics='eth0'
 network_peers='10.0.0.252'
 
-# What runs then, as commands that would make it so.
+# The desired running network, as the commands that would create it.
 network_state='ip link set eth0 up
 ip link set eth0 master vmbr0
 ip link set vmbr0 up
 ip address add 10.0.0.251/24 dev vmbr0
 ip -4 route add default via 10.0.0.1 dev vmbr0'
 
-# What the files in /etc/net/ifaces are to say; all else in them stays. A line with "?" for ":" is for a file that is
-# made, and one with "~" also for one that says otherwise.
+# The described lines of the files in /etc/net/ifaces; all other lines are kept. A line with "?" in place of ":" applies
+# only to a new file, and one with "~" also to a file that sets another value.
 network_file() {
     cat <<'END'
 vmbr0/brctl?stp AUTO off
@@ -229,7 +230,7 @@ step_ssh() {
         'the sshd configuration is valid' \
         'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change sshd
-    # A member that was set up by hand may have such a line already.
+    # A member that was set up manually may already have such a line.
     # want_block PATH TAG first|last|end [COMMAND...] <<END
     want_block /etc/openssh/sshd_config environment first \
         grep -q -E -e 'LC_(PVE_|[*])' /etc/openssh/sshd_config <<'END'
@@ -251,7 +252,7 @@ step_root_login() {
         'the sshd configuration is valid' \
         'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change sshd
-    want_root_login keep # sshd lets root in like this; "keep" is as before pvecm
+    want_root_login keep # ensures that PermitRootLogin has this value
     settle sshd systemctl reload-or-restart sshd
     expect --fault 'ssh.root_login' 'PermitRootLogin differs from the description' \
         'PermitRootLogin is as described' 5 \
@@ -262,10 +263,10 @@ step_root_login() {
 # where.
 step_rrdcached() {
     on_change rrdcached
-    # want_copy PATH SOURCE...: the file is a copy of the first source that exists
+    # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists
     want_copy /etc/sysconfig/rrdcached \
         /usr/share/doc/pve-cluster/rrdcached.sysconfig /usr/share/doc/pve-manager/rrdcached.sysconfig
-    want_directory /var/lib/rrdcached/db # the directory is there
+    want_directory /var/lib/rrdcached/db # ensures that the directory exists
     want_directory /var/lib/rrdcached/journal
     # look_at_unit UNIT: reads the unit's state into $unit, $unit_id, $unit_load, $unit_active
     look_at_unit rrdcached
@@ -275,7 +276,7 @@ step_rrdcached() {
 # The corosync package installs an example configuration. At its first start pve-cluster would treat that as a real
 # cluster, and pvecm create would then always refuse.
 step_stub() {
-    want_no_example # removes the example configuration of corosync's package
+    want_no_example # removes the example configuration of the corosync package
 }
 
 # Starts the services that Proxmox VE depends on, and pve-cluster, which provides /etc/pve. pvecm starts corosync
@@ -296,10 +297,11 @@ step_trust() {
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
     need_own_cluster 10.0.0.251 # requires that a member is in the described cluster
-    need_earlier_steps 10.0.0.251 # what pvecm needs of steps that --only or --from leaves out
-    want_cluster mypve # this node creates the cluster
+    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done
+    need_earlier_steps 10.0.0.251
+    want_cluster mypve # creates the cluster, unless this node is already a member
     if is_member; then want_units required run corosync; fi
-    expect_quorum # waits until this node is in the cluster, with quorum; then copies what can bring back a dead one
+    expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve
 }
 
 # Makes sure that the web interface and its services run with a valid certificate, and that guests start at boot.
@@ -313,7 +315,7 @@ step_manager() {
     expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
         'the web interface presents the certificate that the other nodes expect' "$limit_api" \
         'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.0.0.251
-    expect_logins # has verify log in to every node that is up, as Proxmox VE does
+    expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi
 }
 
@@ -322,15 +324,15 @@ step_manager() {
 # prints it. Review it once; after that, compare the digest at the start of each part.
 
 # ---------------------------------------------------------------------------
-# "admit" lets root log in by password for a while, so that others can join this node; "close" ends that.
-# CHAPTER admission 7d4b55777b52cb6a74904c94420e7b87a7ff9a1f2ceed72ca14b01e13eb5b309
+# "admit" temporarily allows root password login, so that other nodes can join this one. "close" ends it.
+# CHAPTER admission 975cda71553e49ede8878c79d93401d89d77d5dfbf6447f81f0fa56e86a012b7
 
-# For that time sshd reads a copy of its file with some lines more. All of it is below /run: no boot leaves it there.
+# Meanwhile sshd reads an extended copy of its configuration. All these files are in /run, so a reboot removes them.
 admission=/run/pvegen/sshd_config
 admission_unit=/run/systemd/system/$sshd_unit.service.d/pvegen.conf
 admission_ends=/run/pvegen/close # a script
 
-# call_admit: lets root log in by password, and has systemd end that when the time is over.
+# call_admit: allows root password login, and starts a systemd timer that ends it.
 call_admit() {
     begin_call admission
     if ! is_member; then end_call 78 "this node is not in cluster $cluster yet, so no node can join through it: run apply first"; fi
@@ -344,9 +346,10 @@ Match User root
  PermitRootLogin yes
  PasswordAuthentication yes
 END
-    shut_out=$(what_keeps_root_out password -f "$admission")
+    shut_out=$(list_root_login_blockers password -f "$admission")
     if [ -n "$shut_out" ]; then stop "the sshd configuration blocks root logins from the joining nodes; nothing was changed. Blocked by: $shut_out" 'Let the nodes join with SSH keys (ssh.trust), or remove these settings until the nodes have joined.'; fi
-    # If sshd rejects its own file by then, it goes on with the copy, without our lines: people can still log in.
+    # If the regular configuration has become invalid by then, sshd keeps using the copy, without our lines, so that
+    # administrators can still log in.
     cat >"$admission_ends" <<END || cannot_write "$admission_ends"
 sed -i '/^# pvegen\$/,\$d' $admission
 rm -f $admission_unit
@@ -367,32 +370,32 @@ END
     systemctl daemon-reload
     run sshd systemctl restart "$sshd_unit" || stop "systemctl restart $sshd_unit failed"
     say "Root may log in by password for $open_minutes minutes: now run apply on the joining node. To end this earlier: sh $again close"
-    if [ -z "$(what_keeps_root_out password)" ]; then say 'Root password login was already allowed, and stays allowed afterwards: the Proxmox installer sets PermitRootLogin yes. To disable it, set ssh.root_login = "prohibit-password" in the description, build again, and run apply.'; fi
+    if [ -z "$(list_root_login_blockers password)" ]; then say 'Root password login was already allowed, and stays allowed afterwards: the Proxmox installer sets PermitRootLogin yes. To disable it, set ssh.root_login = "prohibit-password" in the description, build again, and run apply.'; fi
 }
 
-# call_close: ends at once what admit has begun.
+# call_close: ends the password login that admit allowed.
 call_close() {
     begin_call admission
     take_lock 60
     end_admission
     if [ -e "$admission_ends" ]; then end_call 1 "sshd does not start with its regular configuration, so it still uses the temporary copy from admit. See: sshd -t; systemctl status $sshd_unit"; fi
-    open_store # refuses where a script up to 0.2.0 has let root in, and says how to end that
+    open_store # refuses if a script up to 0.2.0 has allowed root login, and explains how to end that
     say 'Root login is restored to its state before admit.'
 }
 
-# end_admission: ends it, if there is one.
+# end_admission: ends the temporary password login, if it is active.
 end_admission() {
     if [ -e "$admission_ends" ]; then /bin/sh "$admission_ends" >/dev/null 2>&1; else rm -f "$admission"; fi
     systemctl stop pvegen-close.timer >/dev/null 2>&1
-    # systemd keeps the name of what has failed.
+    # The name of a failed unit cannot be reused until it is reset.
     systemctl reset-failed pvegen-close.service >/dev/null 2>&1
 }
 
 # ---------------------------------------------------------------------------
-# Commands that few nodes need.
-# CHAPTER commands 3936be8408c0706b57d1288763f7187d1563d30388bc4ee0836cc13ae8a2822d
+# Required commands that only some descriptions need.
+# CHAPTER commands 436ee8f975c35f2b9aa372f380914da7fef6c320000d20436055811fd8148057
 
-# need_commands NAME...: they are installed.
+# need_commands NAME...: requires that these commands are installed.
 need_commands() {
     missing=''
     for needed in "$@"; do
@@ -403,10 +406,10 @@ need_commands() {
 }
 
 # ---------------------------------------------------------------------------
-# Creating a cluster. The other nodes are asked first: two clusters can never be merged.
-# CHAPTER creating 732c5c81da2db131a2899d502e7dfedf892b63e386381323ef7dc5fc0dadb62c
+# Cluster creation. The other nodes are queried first, because two clusters can never be merged.
+# CHAPTER creating 9b5f4ec72953a1e157ca8d18c792efc951f72ea3a6250e338f9db199ade20f72
 
-# want_cluster NAME [OPTION...]: this node creates the cluster. In one that it is in already nothing is done.
+# want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
     if [ "$phase" = need ]; then return 0; fi
     if is_member; then
@@ -417,12 +420,13 @@ want_cluster() {
     fi
 }
 
-# ask_others NAME=ADDRESS...: stops if one of these is in the cluster, and names those that are up but do not say.
+# ask_others NAME=ADDRESS...: stops if one of these nodes is already in the cluster, and lists those whose state is
+# unknown.
 ask_others() {
-    # All at once, for one that is down is waited for.
+    # Query them in parallel, because a node that is down takes until the timeout.
     others_say=$(
         for other in "$@"; do
-            printf '%s %s\n' "$(cluster_at "${other#*=}")" "${other%%=*}" &
+            printf '%s %s\n' "$(get_remote_cluster_state "${other#*=}")" "${other%%=*}" &
         done
         wait
     )
@@ -432,14 +436,14 @@ ask_others() {
         stop "already in a cluster: $others_in. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, run on a member: pvecm delnode $node; then put one of $others_in before $node in the description, so that $node joins, and build again. If $others_in is standalone (a renewed certificate looks like a cluster's), or you do want a separate cluster: sh $again apply --new-cluster"
     elif [ -n "$others_silent" ]; then
         announce "cannot tell whether these nodes are in a cluster: $others_silent. If $node was a member of cluster $cluster and has been reinstalled, press ^C within 15 s, and check on those nodes: pvecm status"
-        if [ -t 0 ] || [ -t 1 ]; then sleep 15; fi # without a terminal nobody can press it
+        if [ -t 0 ] || [ -t 1 ]; then sleep 15; fi # without a terminal nobody can press ^C
     fi
 }
 
-# cluster_at ADDRESS: prints whether that node is "in" the cluster, "out" of it, "down", or "silent". Where root does
-# not get in by key, its certificate tells: if its authority is not this node's and has signed several, it is a
-# cluster's.
-cluster_at() {
+# get_remote_cluster_state ADDRESS: prints the state of that node: "in" the cluster, "out" of it, "down", or "silent"
+# (unknown). If root cannot log in by key, the certificate decides: a CA that is not this node's and has signed several
+# certificates belongs to a cluster.
+get_remote_cluster_state() {
     if by_login=$(ssh_to "$1" 'cat /etc/pve/corosync.conf /etc/corosync/corosync.conf; :' 2>&1); then
         case $by_login in *"cluster_name: $cluster$line_break"*) echo in ;; *) echo out ;; esac
         return 0
@@ -449,7 +453,7 @@ cluster_at() {
     own_authority=$(openssl x509 -noout -subject_hash -in /etc/pve/pve-root-ca.pem 2>/dev/null)
     case $by_web$by_login in
         *'PVE Cluster Manager CA'*serial=01' '*) echo out ;;
-        # A clone has it, too, and so has a cluster that this node was taken out of.
+        # A clone has the same CA, but so does a cluster that this node was removed from.
         *'PVE Cluster Manager CA'*" ${own_authority:-none} "*) echo silent ;;
         *'PVE Cluster Manager CA'*) echo in ;;
         *'connect to host'*) echo down ;;
@@ -457,11 +461,12 @@ cluster_at() {
     esac
 }
 
-# create_cluster NAME [OPTION...]: creates the cluster. What pvecm says is no proof: the state is.
+# create_cluster NAME [OPTION...]: runs pvecm create. The result is read from the cluster state, because pvecm's status
+# is unreliable.
 create_cluster() {
     before_pvecm stop 'names root-login'
     if [ -z "$new_cluster" ]; then
-        # shellcheck disable=SC2086 # they are words
+        # shellcheck disable=SC2086 # split into words on purpose
         ask_others $other_nodes
     fi
     run_pvecm create "$@"
@@ -471,41 +476,8 @@ create_cluster() {
 }
 
 # ---------------------------------------------------------------------------
-# Files that are ours alone, and those that must not be there.
-# CHAPTER files 7356c264ca5f2102eb9edab44dc13640616eb563ae8175d8b32a28ca9e7da6a7
-
-# want_file PATH [MODE] <<END: the file has just this content.
-want_file() {
-    file_content=$(cat && printf x) || file_content=''
-    want_content "$1" "$file_content" "${2:-}"
-}
-
-# want_absent PATH: there is no such file.
-want_absent() {
-    if is_there "$1"; then
-        path_differs "$1" 'remove' "$(difference "$1" /dev/null)" remove_file "$1"
-    elif [ "$phase" = want ]; then
-        same "$1 is absent"
-    fi
-}
-
-# remove_file PATH: removes it, once the store has it.
-remove_file() {
-    keep "$1" ''
-    rm -f "$1" || cannot_write "$1"
-    flush "${1%/*}/" || cannot_write "$1"
-}
-
-# make_directory PATH: makes it, with those above it that are not there yet.
-make_directory() {
-    if [ ! -d "${1%/*}/" ]; then make_directory "${1%/*}"; fi
-    keep "$1" ''
-    mkdir "$1" || cannot_write "$1"
-}
-
-# ---------------------------------------------------------------------------
 # DNS servers that the description does not specify.
-# CHAPTER lent-servers 9411a6badb6f14c2c33da12441fc9baa890b6a806a1e1f3a79e525091f372e17
+# CHAPTER dhcp-nameservers 9411a6badb6f14c2c33da12441fc9baa890b6a806a1e1f3a79e525091f372e17
 
 # need_name_servers: requires that the DNS servers do not come from DHCP. The lease is dropped when a static gateway
 # is set.
@@ -518,17 +490,50 @@ need_name_servers() {
 }
 
 # ---------------------------------------------------------------------------
-# A member of a cluster: root of one node gets into the others, corosync connects them, and pmxcfs may write.
-# CHAPTER membership cda592cb0b8556c61ef30186fb22f4eff4e7c0ad0a981e0abb9b577f519e2d52
+# Files that pvegen manages entirely, and files that must not exist.
+# CHAPTER files 843b3e71d1727e1085db8a397a2c82ee9117ce227f778cb8eba5592490450f60
 
-# need_earlier_steps [ADDRESS]: what pvecm needs of steps that --only or --from leaves out.
+# want_file PATH [MODE] <<END: ensures that the file has exactly this content.
+want_file() {
+    file_content=$(cat && printf x) || file_content=''
+    want_content "$1" "$file_content" "${2:-}"
+}
+
+# want_absent PATH: ensures that the file does not exist.
+want_absent() {
+    if is_there "$1"; then
+        path_differs "$1" 'remove' "$(difference "$1" /dev/null)" remove_file "$1"
+    elif [ "$phase" = want ]; then
+        same "$1 is absent"
+    fi
+}
+
+# remove_file PATH: saves the original, then removes the file.
+remove_file() {
+    keep "$1" ''
+    rm -f "$1" || cannot_write "$1"
+    flush "${1%/*}/" || cannot_write "$1"
+}
+
+# make_directory PATH: creates the directory and any missing parents.
+make_directory() {
+    if [ ! -d "${1%/*}/" ]; then make_directory "${1%/*}"; fi
+    keep "$1" ''
+    mkdir "$1" || cannot_write "$1"
+}
+
+# ---------------------------------------------------------------------------
+# Cluster membership: root logins between the nodes, corosync connections, and quorum.
+# CHAPTER membership cc364bdc5e958f77e96f7b8661edddf3c1c7853b57b7553a2ad6420114b01bfd
+
+# need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
 need_earlier_steps() {
     if [ "$phase" = want ] || is_member; then return 0; fi
     before_pvecm need_failed "${step_names%%"$only$from"*}" "${1:-}"
 }
 
-# before_pvecm need_failed|stop STEPS [ADDRESS]: calls need_failed or stop if one of these steps has not done its work:
-# pvecm writes down for good which address the node's name has, and opens root's login.
+# before_pvecm need_failed|stop STEPS [ADDRESS]: calls need_failed or stop if one of these steps is not done. pvecm
+# permanently records the address of the node's name, and sets PermitRootLogin to yes.
 before_pvecm() {
     if is_word names "$2" && ! { resolves_to_own "$node" && [ "$actual" = "${3:-$actual}" ]; }; then
         too_early="$node resolves to \"$actual\", which is not its address; pvecm would record that permanently"
@@ -541,16 +546,16 @@ before_pvecm() {
     "$1" "$too_early" "Earlier steps fix this: run sh $again apply, without --only and --from."
 }
 
-# in_quorum: tells whether pmxcfs has this node in the cluster and may write, and the next boot finds corosync's files.
+# in_quorum: returns whether this node is a quorate member, and has the corosync files for the next boot.
 in_quorum() {
     actual=$(members)
     case $actual in *"\"cluster\":{\"name\":\"$cluster\""*'"quorate":1'*"\"$node\":{"*) ;; *) return 1 ;; esac
     actual=$(diff /etc/pve/corosync.conf /etc/corosync/corosync.conf 2>&1) && [ -s /etc/corosync/authkey ]
 }
 
-# expect_quorum: waits until this node is in the cluster, with quorum; then copies what can bring back a dead one.
+# expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve.
 expect_quorum() {
-    # For some seconds after a boot pmxcfs has not found corosync, says version 0 and knows of no cluster.
+    # For a few seconds after a boot pmxcfs has not connected to corosync, and shows version 0 and no cluster.
     if [ "$call $phase" = 'verify want' ] && members | grep -q -e '"version":0}'; then within 15 in_quorum; fi
     expect --fault "cluster.in_quorum|node=$node|cluster=$cluster" "$node has no quorum in cluster $cluster, or its files in /etc/corosync are missing or outdated" \
         "$node is in cluster $cluster, with quorum, and can write to /etc/pve" "$limit_quorum" \
@@ -572,8 +577,8 @@ has_configured_votes() {
     [ -z "$actual" ] || [ "${actual##* }" -ge "$votes_configured" ]
 }
 
-# shows_own_certificate ADDRESS: tells whether the web interface there shows the one that the other nodes
-# accept, or nothing at all. A custom certificate takes precedence (PVE/Cluster.pm, get_node_fingerprint).
+# shows_own_certificate ADDRESS: returns whether the web interface presents the certificate that the other nodes expect.
+# It also succeeds if none is presented. A custom certificate takes precedence (PVE/Cluster.pm, get_node_fingerprint).
 shows_own_certificate() {
     certificate_there=$(timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>/dev/null |
         openssl x509 2>/dev/null | tr -d '\n')
@@ -582,7 +587,7 @@ shows_own_certificate() {
     tr -d '\r\n' 2>/dev/null <"$certificate" | grep -F -e "$certificate_there" >/dev/null
 }
 
-# expect_logins: has verify log in to every node that is up, as Proxmox VE does.
+# expect_logins: makes verify log in to every online node, as Proxmox VE does.
 expect_logins() {
     if [ "$call $phase" != 'verify want' ]; then return 0; fi
     for other in $other_nodes; do
@@ -590,17 +595,18 @@ expect_logins() {
         name_to_ssh "$other"
         expect --fault "ssh.reaches|name=${other%%=*}" "root cannot log in to ${other%%=*} by key, or that login drops LC_PVE_TICKET or prints extra text" \
         "root can log in to ${other%%=*} by key, with LC_PVE_TICKET" 0 \
-            "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the login fails, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" logs_in "$other"
+            "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the login fails, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
     done
 }
 
-# logs_in NAME=ADDRESS: tells whether the consoles' ticket arrives, and no other text: migrations would fail of that.
-logs_in() {
+# can_log_in NAME=ADDRESS: returns whether the login forwards the console ticket and prints no other text, which would
+# break migrations.
+can_log_in() {
     actual=$(ssh_to "$1" printenv LC_PVE_TICKET 2>/dev/null)
     [ "$actual" = pvegen ]
 }
 
-# call_keys: prints this node's public keys, as lines for its table in the description.
+# call_keys: prints this node's public keys, as lines for its [[node]] table in the description.
 call_keys() {
     need_this_host
     if [ ! -r /root/.ssh/id_rsa.pub ]; then end_call 1 'root has no SSH key on this node yet; to create one: pvecm updatecerts'; fi
@@ -610,19 +616,21 @@ call_keys() {
     printf ']\n'
 }
 
-# --- What makes a node a member
+# --- State-changing functions of cluster membership
 
-# run_pvecm WORD...: copies /etc/pve, then runs pvecm; ^C does not reach it, as timeout gives it its own process group.
+# run_pvecm WORD...: backs up /etc/pve, then runs pvecm. ^C does not reach pvecm, because timeout gives it its own
+# process group.
 run_pvecm() {
     copy_cluster
     run pvecm ${password:+with_password} timeout -k 10 "$limit_join" pvecm "$@"
 }
 
-# copy_cluster: keeps /etc/pve, with corosync's key and configuration, as copies/DATE: the last five that differ.
+# copy_cluster: backs up /etc/pve and corosync's key and configuration to copies/DATE. The last five distinct copies are
+# kept.
 copy_cluster() {
     copies=$state_dir/copies
     new_copy=$copies/$(date -u +%Y-%m-%dT%H%M%SZ)
-    last_copy=$(copies_by_age "$new_copy" | head -n 1)
+    last_copy=$(list_copies_by_age "$new_copy" | head -n 1)
     umask 077
     { rm -rf "$copies/.new" && mkdir -p "$copies/.new"; } || cannot_write "$copies"
     run sqlite3 copy_database /var/lib/pve-cluster/config.db "$copies/.new/config.db" ||
@@ -631,15 +639,16 @@ copy_cluster() {
     flush_all
     { rm -rf "$new_copy" && mv "$copies/.new" "$new_copy"; } || cannot_write "$copies"
     umask 022
-    # The new copy takes the place of the last one if they are alike; within one second they have the same name.
+    # An identical copy replaces the previous one. Within one second, both have the same name.
     if [ "$new_copy" != "$last_copy" ] && diff -r -q "$new_copy" "$last_copy" >/dev/null 2>&1; then
         rm -r "$last_copy"
     fi
-    copies_by_age "$new_copy" | tail -n +6 | xargs -r rm -r
+    list_copies_by_age "$new_copy" | tail -n +6 | xargs -r rm -r
 }
 
-# copy_database PATH COPY: copies the database of pmxcfs, with its log, as it is at one moment. Never open the one in
-# use with SQLite: pmxcfs holds no locks (main in pmxcfs.c), so SQLite would remove the log and later changes.
+# copy_database PATH COPY: makes a consistent copy of the pmxcfs database and its write-ahead log. Never open the live
+# database with SQLite: pmxcfs holds no locks (main in pmxcfs.c), so SQLite would delete the log, and later changes
+# would be lost.
 copy_database() {
     # The copy is good if neither file has changed meanwhile.
     for _ in 1 2 3 4 5 6 7 8 9 10; do
@@ -654,36 +663,38 @@ copy_database() {
     return 1
 }
 
-# copies_by_age NEW: prints all copies, the last one first. Those dated later than NEW had a wrong clock: they are old.
-copies_by_age() {
-    # They are sorted by a 0 before the name of these, and a 1 before all others.
+# list_copies_by_age NEW: prints all copies, newest first. Those dated later than NEW were made with a wrong clock, and
+# count as old.
+list_copies_by_age() {
+    # A temporary prefix sorts them: 0 for those, 1 for all others.
     find "${1%/*}" -maxdepth 1 -name '2*' 2>/dev/null | awk -v new="$1" '{ print ($0 <= new) $0 }' | sort -r | cut -c 2-
 }
 
 # ---------------------------------------------------------------------------
-# How sshd lets root in.
-# CHAPTER root-login b1ce379843e6857e1ab333ca692018a5b6771f396b114bceeb0148d1ace119b3
+# Root login over SSH.
+# CHAPTER root-login a0f2a0057827a98fd140e694050b5f175a6b45d8339d0d7f971cd408bba8750f
 
-# sshd_says USER ADDRESS [OPTION VALUE]: prints what is in force for a login from there. It is given all that a
-# connection has: if a Match block asks for anything else, it prints nothing (match_cfg_line of OpenSSH 7.9).
-sshd_says() {
+# print_sshd_settings USER ADDRESS [OPTION VALUE]: prints the effective sshd settings for a login from that address. All
+# connection parameters are given, because sshd prints nothing if a Match block needs a missing one (match_cfg_line in
+# OpenSSH 7.9).
+print_sshd_settings() {
     reached_at=$(ip route get "$2" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
     /usr/sbin/sshd -T -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" ${3:+"$3" "$4"} 2>/dev/null
 }
 
-# root_login: prints sshd's PermitRootLogin for all whom no Match singles out, in the spelling of this system.
+# root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
-    sshd_says - 0.0.0.0 | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
+    print_sshd_settings - 0.0.0.0 | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
 }
 
-# has_root_login: tells whether PermitRootLogin is as described.
+# has_root_login: returns whether PermitRootLogin is as described.
 has_root_login() {
     actual=$(root_login)
     [ "$actual" = "$root_policy" ]
 }
 
-# want_root_login POLICY: sshd lets root in like this; "keep" is as before pvecm. That sets it to yes: our lines, which
-# are there before it runs, say what it was.
+# want_root_login POLICY: ensures that PermitRootLogin has this value. "keep" is the value from before pvecm, which sets
+# it to yes: our block is written first, and records that value.
 want_root_login() {
     if [ "$phase" = need ]; then
         root_policy=$1
@@ -697,16 +708,16 @@ want_root_login() {
     if [ "$1 ${root_policy:-yes}" = 'keep yes' ]; then
         want_no_block "$sshd_config" 'root login'
     else
-        # pvecm replaces lines that begin with PermitRootLogin, so this one is indented; and sshd takes the first.
+        # pvecm replaces lines that begin with PermitRootLogin, so this one is indented. sshd uses the first value.
         want_block "$sshd_config" 'root login' first has_root_login <<END
  PermitRootLogin $root_policy
 END
     fi
 }
 
-# need_root_let_in: requires that sshd lets root of the other nodes in by key: so they run commands on one another.
+# need_root_let_in: requires that root can log in by key from the other nodes, which Proxmox VE depends on.
 need_root_let_in() {
-    shut_out=$(what_keeps_root_out pubkey -o "PermitRootLogin=$root_policy")
+    shut_out=$(list_root_login_blockers pubkey -o "PermitRootLogin=$root_policy")
     root_from=$(printf '%s\n' "$other_nodes" | sed 's/[^ =]*=//g; s/ /,/g')
     need --fault 'ssh.root_let_in' 'sshd does not allow root to log in by key from the other nodes' \
         'sshd allows root to log in by key from the other nodes' "The cluster needs this login. It is blocked by: $shut_out. Add these lines, which apply only to root, to $sshd_config, before its first Match block or at its end, then run systemctl reload-or-restart $sshd_unit:""
@@ -721,24 +732,24 @@ Match User root Address $root_from
     DenyGroups nobody" test -z "$shut_out"
 }
 
-# what_keeps_root_out pubkey|password [OPTION VALUE]: prints the settings that shut out root of the other nodes, if sshd
-# is started with this option. Passwords are needed only by pvecm, which knows only port 22.
-what_keeps_root_out() {
+# list_root_login_blockers pubkey|password [OPTION VALUE]: prints the settings that would block root logins from the
+# other nodes if sshd ran with this option. Only pvecm needs passwords, and it supports only port 22.
+list_root_login_blockers() {
     root_groups=" $(id -Gn root) "
     for other in $other_nodes; do
-        sshd_says root "${other#*=}" ${2:+"$2" "$3"} |
+        print_sshd_settings root "${other#*=}" ${2:+"$2" "$3"} |
             awk -v by="$1" -v from="${other#*=}" -v groups="$root_groups" "$awk_names"'
             $0 == by "authentication no" { print }
             /^permitrootlogin / && $2 != "yes" && (by == "password" || $2 !~ /-password$/) { print }
             /^authenticationmethods / && $0 !~ (" (any|" (by == "password" ? by : "publickey") ")( |$)") { print }
             /^authorizedkeysfile / && by == "pubkey" && !/[.]ssh\/authorized_keys( |$)|\/etc\/pve\// { print }
             /^allow(users|groups) / || by == "password" && /^listenaddress / { names[$1] = names[$1] " " $2 }
-            /^(allow|deny)(users|groups) / && means_root($2) { if (/^deny/) print; else lets_in[$1] }
-            /^listenaddress .*:22$/ { lets_in[$1] }
-            END { for (list in names) if (!(list in lets_in)) print list names[list] }
+            /^(allow|deny)(users|groups) / && means_root($2) { if (/^deny/) print; else allows_root[$1] }
+            /^listenaddress .*:22$/ { allows_root[$1] }
+            END { for (list in names) if (!(list in allows_root)) print list names[list] }
 
-            # means_root(USER[@HOST,...]): a name, or a network of IPv6, is taken to let root in
-            # (match_user in match.c of OpenSSH).
+            # means_root(USER[@HOST,...]): returns whether the entry matches root. A host name or an IPv6 network is
+            # assumed to allow the login (OpenSSH, match_user in match.c).
             function means_root(entry,    part, host, i, is_meant) {
                 split(entry, part, "@")
                 if ($1 ~ /groups$/ ? groups !~ " " pattern(entry) " " : "root" !~ "^" pattern(part[1]) "$") return 0
@@ -762,20 +773,20 @@ what_keeps_root_out() {
 
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health f7f5b4f6bc076b527f7d82c39aff3acfe33c3a2d4acff79d61d12051dd9a6219
+# CHAPTER storage-health 4367a83c35ab4e315f9ebed4533171358e713d5775c719e5e93e20c2cff4ed3c
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
 expect_usable_storage() {
-    if ! storage_is "$1" 'active|1|inactive|0'; then return 0; fi
+    if ! has_storage_state "$1" 'active|1|inactive|0'; then return 0; fi
     if ! is_word "$1" "${checked_storages:-}"; then
         checked_storages="${checked_storages:-} $1"
         actual=$(printf '%s\n' "$storages_now" | grep -w -F -e "$1")
         leave_to_people --fault "storage.active|id=$1" "storage $1 is not active on this node" \
         "storage $1 is active on this node" 'see pvesm status; the remaining steps continue without it' 'See: pvesm status. Check that the server is reachable and accepts this node, then run apply again.' \
-            storage_is "$1" 'active|1'
+            has_storage_state "$1" 'active|1'
     fi
-    if ! storage_is "$1" 'active|1' || is_word "$1" "${write_tested_storages:-}"; then return 0; fi
+    if ! has_storage_state "$1" 'active|1' || is_word "$1" "${write_tested_storages:-}"; then return 0; fi
     storage_directory=$(find_written_directory "$1" "${2:-}")
     if [ -z "$storage_directory" ]; then return 0; fi
     write_tested_storages="${write_tested_storages:-} $1"
@@ -784,12 +795,12 @@ expect_usable_storage() {
         accepts_writes "$storage_directory"
 }
 
-# expect_backup_storages ID...: has verify test the storages that the described backup jobs of this node write to.
+# expect_backup_storages ID...: makes verify test the storages that this node's described backup jobs write to.
 expect_backup_storages() {
     if [ "$phase $call" != 'want verify' ]; then return 0; fi
     if [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
     for storage_id in "$@"; do
-        if storage_is "$storage_id" 'active|1|inactive|0'; then
+        if has_storage_state "$storage_id" 'active|1|inactive|0'; then
             expect_usable_storage "$storage_id" is-written
         elif grep -q -s -E -e "^[a-z0-9]+: *$storage_id\$" /etc/pve/storage.cfg; then
             # A hook script may enable it for the job, or this node may have no guests.
@@ -800,8 +811,8 @@ expect_backup_storages() {
     done
 }
 
-# report_other_storages: has verify name the inactive storages that are not described. Such a storage is a failure if a
-# guest that starts at boot uses it, and otherwise a note: it may be a removable disk, or belong to other nodes.
+# report_other_storages: makes verify list the inactive storages that are not described. Such a storage is a failure if
+# a guest that starts at boot uses it, and otherwise a note: it may be a removable disk, or belong to other nodes.
 report_other_storages() {
     if [ "$phase $call" != 'want verify' ] || [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
     # shellcheck disable=SC2046 # IDs have no blanks
@@ -809,7 +820,7 @@ report_other_storages() {
         /^[a-z][a-z0-9]*:/ && !index(described, " storage/" $2 " ") { print $2 }' /etc/pve/storage.cfg)
     if [ "$#" -gt 0 ] && [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
     for storage_id in "$@"; do
-        if ! storage_is "$storage_id" 'inactive|0'; then continue; fi
+        if ! has_storage_state "$storage_id" 'inactive|0'; then continue; fi
         storage_guests=$(list_boot_guests "$storage_id")
         if [ -z "$storage_guests" ]; then
             note "also: ""storage $storage_id is inactive on this node; see: pvesm status. If only other nodes have it, restrict it to them: pvesm set $storage_id --nodes NODE,NODE"
@@ -833,7 +844,8 @@ list_boot_guests() {
     done
 }
 
-# storages_are_active ID...: asks PVE, which tries all in one call. Nothing else here touches them: a dead server hangs.
+# storages_are_active ID...: returns whether they all are, and sets $storages_now. One pvesm call with a time limit
+# tests them, because direct access would hang on a dead server.
 storages_are_active() {
     if storages_now=$(timeout -k 10 300 pvesm status 2>&1); then
         has_storage_status=yes
@@ -841,12 +853,12 @@ storages_are_active() {
         storages_now=$storages_now$line_break$(printf '%s ? inactive \n' "$@")
     fi
     for storage_id in "$@"; do
-        if storage_is "$storage_id" 'inactive|0'; then return 1; fi
+        if has_storage_state "$storage_id" 'inactive|0'; then return 1; fi
     done
 }
 
-# storage_is ID STATES: returns whether pvesm listed one of these. An unused storage is "disabled" or not listed.
-storage_is() {
+# has_storage_state ID STATES: returns whether pvesm listed one of these. An unused storage is "disabled" or not listed.
+has_storage_state() {
     printf '%s\n' "$storages_now" 2>/dev/null | grep -q -E -e "^$1 +[^ ]+ +($2) "
 }
 
@@ -900,10 +912,10 @@ accepts_writes() {
 }
 
 # ---------------------------------------------------------------------------
-# What only ALT has: settings in /etc/sysconfig, and corosync's example in the place of its configuration.
-# CHAPTER sysconfig 64113a390e22a11fff09288a7df1bb16b300715f1988fa5fdb8404c51585476f
+# ALT only: settings in /etc/sysconfig, and corosync's example configuration.
+# CHAPTER sysconfig c4292a245c9b3c72525d5273f91fb2f158dba0ddf2b5e5bdf1d46b28a687b627
 
-# want_copy PATH SOURCE...: the file is a copy of the first source that exists.
+# want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.
 want_copy() {
     copied=$1
     shift
@@ -918,7 +930,7 @@ want_copy() {
     fi
 }
 
-# want_setting PATH NAME VALUE: a NAME=VALUE line in a file that exists.
+# want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE.
 want_setting() {
     if [ ! -e "$1" ]; then return 0; fi
     setting_content=$(awk -v name="$2" -v value="$3" '
@@ -933,7 +945,7 @@ want_setting() {
     want_content "$1" "$setting_content" '' edited
 }
 
-# want_directory PATH: the directory is there.
+# want_directory PATH: ensures that the directory exists.
 want_directory() {
     if [ ! -d "$1" ]; then
         path_differs "$1/" 'create' '' make_directory "$1"
@@ -942,8 +954,9 @@ want_directory() {
     fi
 }
 
-# want_no_example: removes the example configuration of corosync's package. pve-cluster would take it for a cluster's when
-# it first starts. Any other is somebody's, whose cluster a new one would end.
+# want_no_example: removes the example configuration of the corosync package. At its first start pve-cluster would treat
+# it as a real cluster. Any other corosync.conf is refused, because a new cluster would destroy the one that it belongs
+# to.
 want_no_example() {
     example=/etc/corosync/corosync.conf
     if [ ! -e "$example" ] || [ -e /etc/corosync/authkey ] || is_member; then
@@ -955,7 +968,7 @@ want_no_example() {
     fi
 }
 
-# is_as_packaged FILE: tells whether it is a package's, and nobody has changed it since.
+# is_as_packaged FILE: returns whether the file belongs to an RPM package and is unmodified.
 is_as_packaged() {
     rpm -q -f "$1" >/dev/null 2>&1 && ! rpm -V --nodeps -f "$1" 2>/dev/null | grep -q -e "^..5.* $1\$"
 }

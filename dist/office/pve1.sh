@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='67264bd1ad6918693cd9021aa9693525c5b58f34e1e72369b8f348c32594ff40'
+digest='e82b5bb6cf1bbadc8bfe49c5d4b945ea988da0f1d017a396bfb6c167ea95aea3'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -30,33 +30,33 @@ digest='67264bd1ad6918693cd9021aa9693525c5b58f34e1e72369b8f348c32594ff40'
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LC_ALL=C TMPDIR=/run
 damaged='This script is damaged, was edited or has Windows line endings. Nothing was done.'
 damaged_do='Copy it again in binary mode, or change the description and build again.'
-# With Windows line ends this variable gets a carriage return. The "#" behind "fi" hides the one on that line.
+# With Windows line endings this variable gets a carriage return. The "#" after "fi" hides the one on that line.
 line_end=
 if [ -n "$line_end" ]; then printf '%s\n' "$damaged" "$damaged_do" >&2; exit 78; fi #
 
-# If 0, 1 or 2 were closed, a file that we open would get its number, and messages would be written into that file.
+# If descriptor 0, 1 or 2 were closed, the next file opened would take its number and receive our messages.
 if [ ! -e /proc/self/fd/0 ]; then exec </dev/null; fi
 if [ ! -e /proc/self/fd/1 ]; then exec >/dev/null; fi
 if [ ! -e /proc/self/fd/2 ]; then exec 2>/dev/null; fi
 copy=$0
 case $- in
     *s*)
-        # The script is read from a pipe. If that breaks, the shell ends too early: then this is said.
+        # The script is read from a pipe. If the pipe breaks, the shell exits early, and this trap reports it.
         copy=/proc/$$/fd/0
         trap 'echo "This script was truncated in transfer. Nothing was done." >&2; exit 78' EXIT
         ;;
     *)
-        # A pipe with the name of a file, as of "sh <(cat FILE)", can be read only once.
+        # A named pipe, as in "sh <(cat FILE)", can be read only once.
         if [ -p "$0" ]; then printf '%s\n' 'Run this script from a file (sh FILE COMMAND) or from standard input (sh -s COMMAND <FILE). Nothing was done.' >&2; exit 78; fi
-        # Begins anew without the caller's variables and functions: some could have names that are used here.
+        # Restart with an empty environment: the caller's variables and functions could clash with ours.
         if [ "${pvegen:-}" != clean ]; then
             exec env -i pvegen=clean SSH_CONNECTION="${SSH_CONNECTION:-}" /bin/sh "$0" "$@"
         fi
-        # The shell of busybox prefers its own cp, sed and others to the system's, which can do more.
+        # The busybox shell prefers its built-in cp, sed and others, which lack options that we need.
         if [ "$(command -v cp)" = cp ]; then exec /bin/bash --posix "$0" "$@"; fi
         ;;
 esac
-# Line 2 has the SHA-256 of all other lines: a copy that differs does nothing. From a pipe they cannot be read again.
+# Line 2 has the SHA-256 of all other lines, so that a modified copy refuses to run. A pipe cannot be checked.
 if { [ "$copy" = "$0" ] || [ -f "$copy" ]; } && [ "$(sed 2d "$copy" 2>/dev/null | sha256sum)" != "$digest  -" ]; then
     trap - EXIT
     printf '%s\n' "$damaged" "$damaged_do" >&2
@@ -73,16 +73,16 @@ node='pve1'
 cluster='office'
 target='pve-9'
 other_nodes='pve2=192.168.10.12 pve3=192.168.10.13'
-open_minutes=15 # so long "admit" lets root log in by password
+open_minutes=15 # how long "admit" allows root password login
 ssh_dir='/etc/ssh'
 sshd_config=$ssh_dir/sshd_config
-# All units that these steps are about: check asks systemd for them at once.
+# All units that the steps use, so that check can query systemd once.
 unit_names='NetworkManager systemd-networkd connman dhcpcd chrony ntpsec ntp openntpd'
 unit_names=$unit_names' systemd-timesyncd networking ssh rrdcached ksmtuned cron lxcfs pve-cluster corosync'
 unit_names=$unit_names' pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-firewall pvefw-logger pve-ha-lrm'
 unit_names=$unit_names' pve-ha-crm qmeventd pve-lxc-syscalld pve-guests'
 sshd_unit='ssh'
-root_by_key='prohibit-password' # as this sshd says "by key alone"
+root_by_key='prohibit-password' # this sshd's spelling of "keys only"
 
 # The steps, in order.
 step_names='host time bridge names ssh root-login services trust create manager'
@@ -101,7 +101,7 @@ each_step() {
 
 # Checks that this is the right host with the right system, and that it has enough disk space for a run.
 step_host() {
-    if [ "$phase" = want ]; then return 0; fi # all that follows are requirements
+    if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
     need_release /etc/debian_version '13.*' '9' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed
@@ -153,13 +153,13 @@ step_bridge() {
     want_units required boot networking # ensures that the units are enabled and, with "run", running
 }
 
-# What the switch of the network has to know.
+# Settings for applying the network.
 network_bridges='vmbr0'
 network_interfaces='vmbr0 nic0 nic1'
 network_nics='nic0'
 network_peers='192.168.10.12 192.168.10.13'
 
-# What runs then, as commands that would make it so.
+# The desired running network, as the commands that would create it.
 network_state='ip link set nic1 up
 ip address add 192.168.20.11/24 dev nic1
 ip link set nic0 up
@@ -169,7 +169,7 @@ ip link set vmbr0 type bridge vlan_filtering 1
 ip address add 192.168.10.11/24 dev vmbr0
 ip -4 route add default via 192.168.10.1 dev vmbr0'
 
-# These lines of /etc/network/interfaces are described; all others stay.
+# The described lines of /etc/network/interfaces. All other lines are kept.
 network_files() {
     want_interfaces <<'END' # ensures that /etc/network/interfaces has these stanzas
 auto nic1
@@ -211,7 +211,7 @@ step_root_login() {
         'the sshd configuration is valid' \
         'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change ssh
-    want_root_login keep # sshd lets root in like this; "keep" is as before pvecm
+    want_root_login keep # ensures that PermitRootLogin has this value
     settle ssh systemctl reload-or-restart ssh # runs the command if the unit's files have changed
     expect --fault 'ssh.root_login' 'PermitRootLogin differs from the description' \
         'PermitRootLogin is as described' 5 \
@@ -236,12 +236,14 @@ step_trust() {
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
     need_own_cluster 192.168.10.11 # requires that a member is in the described cluster
-    need_earlier_steps 192.168.10.11 # what pvecm needs of steps that --only or --from leaves out
-    want_cluster office --link0 192.168.10.11 --link1 192.168.20.11,priority=20 # this node creates the cluster
+    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done
+    need_earlier_steps 192.168.10.11
+    # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member
+    want_cluster office --link0 192.168.10.11 --link1 192.168.20.11,priority=20
     if is_member; then want_units required run corosync; fi
-    expect_quorum # waits until this node is in the cluster, with quorum; then copies what can bring back a dead one
-    want_links '0=192.168.10.11 1=192.168.20.11' # corosync.conf has these for this node
-    expect_links # tells of each link of corosync that does not work
+    expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve
+    want_links '0=192.168.10.11 1=192.168.20.11' # checks that corosync.conf has these links for this node
+    expect_links # reports each corosync link that is down
 }
 
 # Makes sure that the web interface and its services run with a valid certificate, and that guests start at boot.
@@ -256,7 +258,7 @@ step_manager() {
     expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
         'the web interface presents the certificate that the other nodes expect' "$limit_api" \
         'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 192.168.10.11
-    expect_logins # has verify log in to every node that is up, as Proxmox VE does
+    expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi
 }
 
@@ -265,15 +267,15 @@ step_manager() {
 # prints it. Review it once; after that, compare the digest at the start of each part.
 
 # ---------------------------------------------------------------------------
-# "admit" lets root log in by password for a while, so that others can join this node; "close" ends that.
-# CHAPTER admission 7d4b55777b52cb6a74904c94420e7b87a7ff9a1f2ceed72ca14b01e13eb5b309
+# "admit" temporarily allows root password login, so that other nodes can join this one. "close" ends it.
+# CHAPTER admission 975cda71553e49ede8878c79d93401d89d77d5dfbf6447f81f0fa56e86a012b7
 
-# For that time sshd reads a copy of its file with some lines more. All of it is below /run: no boot leaves it there.
+# Meanwhile sshd reads an extended copy of its configuration. All these files are in /run, so a reboot removes them.
 admission=/run/pvegen/sshd_config
 admission_unit=/run/systemd/system/$sshd_unit.service.d/pvegen.conf
 admission_ends=/run/pvegen/close # a script
 
-# call_admit: lets root log in by password, and has systemd end that when the time is over.
+# call_admit: allows root password login, and starts a systemd timer that ends it.
 call_admit() {
     begin_call admission
     if ! is_member; then end_call 78 "this node is not in cluster $cluster yet, so no node can join through it: run apply first"; fi
@@ -287,9 +289,10 @@ Match User root
  PermitRootLogin yes
  PasswordAuthentication yes
 END
-    shut_out=$(what_keeps_root_out password -f "$admission")
+    shut_out=$(list_root_login_blockers password -f "$admission")
     if [ -n "$shut_out" ]; then stop "the sshd configuration blocks root logins from the joining nodes; nothing was changed. Blocked by: $shut_out" 'Let the nodes join with SSH keys (ssh.trust), or remove these settings until the nodes have joined.'; fi
-    # If sshd rejects its own file by then, it goes on with the copy, without our lines: people can still log in.
+    # If the regular configuration has become invalid by then, sshd keeps using the copy, without our lines, so that
+    # administrators can still log in.
     cat >"$admission_ends" <<END || cannot_write "$admission_ends"
 sed -i '/^# pvegen\$/,\$d' $admission
 rm -f $admission_unit
@@ -310,32 +313,32 @@ END
     systemctl daemon-reload
     run sshd systemctl restart "$sshd_unit" || stop "systemctl restart $sshd_unit failed"
     say "Root may log in by password for $open_minutes minutes: now run apply on the joining node. To end this earlier: sh $again close"
-    if [ -z "$(what_keeps_root_out password)" ]; then say 'Root password login was already allowed, and stays allowed afterwards: the Proxmox installer sets PermitRootLogin yes. To disable it, set ssh.root_login = "prohibit-password" in the description, build again, and run apply.'; fi
+    if [ -z "$(list_root_login_blockers password)" ]; then say 'Root password login was already allowed, and stays allowed afterwards: the Proxmox installer sets PermitRootLogin yes. To disable it, set ssh.root_login = "prohibit-password" in the description, build again, and run apply.'; fi
 }
 
-# call_close: ends at once what admit has begun.
+# call_close: ends the password login that admit allowed.
 call_close() {
     begin_call admission
     take_lock 60
     end_admission
     if [ -e "$admission_ends" ]; then end_call 1 "sshd does not start with its regular configuration, so it still uses the temporary copy from admit. See: sshd -t; systemctl status $sshd_unit"; fi
-    open_store # refuses where a script up to 0.2.0 has let root in, and says how to end that
+    open_store # refuses if a script up to 0.2.0 has allowed root login, and explains how to end that
     say 'Root login is restored to its state before admit.'
 }
 
-# end_admission: ends it, if there is one.
+# end_admission: ends the temporary password login, if it is active.
 end_admission() {
     if [ -e "$admission_ends" ]; then /bin/sh "$admission_ends" >/dev/null 2>&1; else rm -f "$admission"; fi
     systemctl stop pvegen-close.timer >/dev/null 2>&1
-    # systemd keeps the name of what has failed.
+    # The name of a failed unit cannot be reused until it is reset.
     systemctl reset-failed pvegen-close.service >/dev/null 2>&1
 }
 
 # ---------------------------------------------------------------------------
-# Creating a cluster. The other nodes are asked first: two clusters can never be merged.
-# CHAPTER creating 732c5c81da2db131a2899d502e7dfedf892b63e386381323ef7dc5fc0dadb62c
+# Cluster creation. The other nodes are queried first, because two clusters can never be merged.
+# CHAPTER creating 9b5f4ec72953a1e157ca8d18c792efc951f72ea3a6250e338f9db199ade20f72
 
-# want_cluster NAME [OPTION...]: this node creates the cluster. In one that it is in already nothing is done.
+# want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
     if [ "$phase" = need ]; then return 0; fi
     if is_member; then
@@ -346,12 +349,13 @@ want_cluster() {
     fi
 }
 
-# ask_others NAME=ADDRESS...: stops if one of these is in the cluster, and names those that are up but do not say.
+# ask_others NAME=ADDRESS...: stops if one of these nodes is already in the cluster, and lists those whose state is
+# unknown.
 ask_others() {
-    # All at once, for one that is down is waited for.
+    # Query them in parallel, because a node that is down takes until the timeout.
     others_say=$(
         for other in "$@"; do
-            printf '%s %s\n' "$(cluster_at "${other#*=}")" "${other%%=*}" &
+            printf '%s %s\n' "$(get_remote_cluster_state "${other#*=}")" "${other%%=*}" &
         done
         wait
     )
@@ -361,14 +365,14 @@ ask_others() {
         stop "already in a cluster: $others_in. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, run on a member: pvecm delnode $node; then put one of $others_in before $node in the description, so that $node joins, and build again. If $others_in is standalone (a renewed certificate looks like a cluster's), or you do want a separate cluster: sh $again apply --new-cluster"
     elif [ -n "$others_silent" ]; then
         announce "cannot tell whether these nodes are in a cluster: $others_silent. If $node was a member of cluster $cluster and has been reinstalled, press ^C within 15 s, and check on those nodes: pvecm status"
-        if [ -t 0 ] || [ -t 1 ]; then sleep 15; fi # without a terminal nobody can press it
+        if [ -t 0 ] || [ -t 1 ]; then sleep 15; fi # without a terminal nobody can press ^C
     fi
 }
 
-# cluster_at ADDRESS: prints whether that node is "in" the cluster, "out" of it, "down", or "silent". Where root does
-# not get in by key, its certificate tells: if its authority is not this node's and has signed several, it is a
-# cluster's.
-cluster_at() {
+# get_remote_cluster_state ADDRESS: prints the state of that node: "in" the cluster, "out" of it, "down", or "silent"
+# (unknown). If root cannot log in by key, the certificate decides: a CA that is not this node's and has signed several
+# certificates belongs to a cluster.
+get_remote_cluster_state() {
     if by_login=$(ssh_to "$1" 'cat /etc/pve/corosync.conf /etc/corosync/corosync.conf; :' 2>&1); then
         case $by_login in *"cluster_name: $cluster$line_break"*) echo in ;; *) echo out ;; esac
         return 0
@@ -378,7 +382,7 @@ cluster_at() {
     own_authority=$(openssl x509 -noout -subject_hash -in /etc/pve/pve-root-ca.pem 2>/dev/null)
     case $by_web$by_login in
         *'PVE Cluster Manager CA'*serial=01' '*) echo out ;;
-        # A clone has it, too, and so has a cluster that this node was taken out of.
+        # A clone has the same CA, but so does a cluster that this node was removed from.
         *'PVE Cluster Manager CA'*" ${own_authority:-none} "*) echo silent ;;
         *'PVE Cluster Manager CA'*) echo in ;;
         *'connect to host'*) echo down ;;
@@ -386,11 +390,12 @@ cluster_at() {
     esac
 }
 
-# create_cluster NAME [OPTION...]: creates the cluster. What pvecm says is no proof: the state is.
+# create_cluster NAME [OPTION...]: runs pvecm create. The result is read from the cluster state, because pvecm's status
+# is unreliable.
 create_cluster() {
     before_pvecm stop 'names root-login'
     if [ -z "$new_cluster" ]; then
-        # shellcheck disable=SC2086 # they are words
+        # shellcheck disable=SC2086 # split into words on purpose
         ask_others $other_nodes
     fi
     run_pvecm create "$@"
@@ -400,17 +405,18 @@ create_cluster() {
 }
 
 # ---------------------------------------------------------------------------
-# The links of corosync between the nodes of a cluster.
-# CHAPTER links cb4264ac0209435365dd2e4d2442a2f760ab0ee07d41c3e0eaf492769da9b0a4
+# Corosync links.
+# CHAPTER links b5a316cb12ad83457fceb1535f6b2ef433c62047196368031b7285cdd097210d
 
-# want_links "NUMBER=ADDRESS ...": corosync.conf has these for this node. Only people change that.
+# want_links "NUMBER=ADDRESS ...": checks that corosync.conf has these links for this node. Changing them is a manual
+# task.
 want_links() {
     if [ "$phase" = need ] || ! is_member; then return 0; fi
     actual=''
     member_text=$(awk -v RS='}' "/name: *${node}[ \t]*\n/" "$member_file" | tr -d ' \t')$line_break
     for link in $1; do
         link_end=$(printf '%s' "$member_text" | sed -n "s/^ring${link%%=*}_addr://p")
-        # PVE 4 and 5 wrote the first by the node's name; people write other names of /etc/hosts.
+        # Proxmox VE 4 and 5 used the node's name for the first link, and administrators use other host names.
         if [ "$link_end" != "$node" ] && ! getent ahosts "$link_end" | grep -q "^${link#*=}[[:blank:]]"; then
             actual="$actual $link"
         fi
@@ -419,15 +425,16 @@ want_links() {
         "corosync.conf has the links $1 for this node" 'change this manually, for all nodes at once' 'The links of a running cluster must be changed in a separate procedure, for all nodes at once, after every node has its new addresses. To generate its script: pvegen diff --runbook DIR. Alternatively, describe the current links.' test -z "$actual"
 }
 
-# expect_links: tells of each link of corosync that does not work. Over the others the cluster goes on.
+# expect_links: reports each corosync link that is down. The cluster keeps running on the others.
 expect_links() {
     if [ "$phase" = need ] || [ "$call" = check ]; then return 0; fi
     leave_to_people --fault 'links.work' 'a corosync link is down' \
-        'every corosync link reaches all online nodes' 'repair it; the cluster runs on the remaining links. See: corosync-cfgtool -s' 'Check the cable, and that UDP ports 5405-5412 are open on that network. See on both nodes: corosync-cfgtool -s; ip addr' within 5 links_work
+        'every corosync link reaches all online nodes' 'repair it; the cluster runs on the remaining links. See: corosync-cfgtool -s' 'Check the cable, and that UDP ports 5405-5412 are open on that network. See on both nodes: corosync-cfgtool -s; ip addr' within 5 are_links_up
 }
 
-# links_work: tells whether each link reaches all members that are up, as far as corosync counts them (stats.c: knet).
-links_work() {
+# are_links_up: returns whether every link reaches all online members, according to corosync's statistics (stats.c:
+# knet).
+are_links_up() {
     actual=$(corosync-cmapctl -m stats 2>&1) || return 1
     actual=$(printf '%s\n' "$actual" |
         sed -n 's/^stats.knet.node\([0-9]*\)[.]link\([0-9]*\)[.]connected .* = 0$/\1 \2/p' |
@@ -438,17 +445,17 @@ links_work() {
 }
 
 # ---------------------------------------------------------------------------
-# A member of a cluster: root of one node gets into the others, corosync connects them, and pmxcfs may write.
-# CHAPTER membership cda592cb0b8556c61ef30186fb22f4eff4e7c0ad0a981e0abb9b577f519e2d52
+# Cluster membership: root logins between the nodes, corosync connections, and quorum.
+# CHAPTER membership cc364bdc5e958f77e96f7b8661edddf3c1c7853b57b7553a2ad6420114b01bfd
 
-# need_earlier_steps [ADDRESS]: what pvecm needs of steps that --only or --from leaves out.
+# need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
 need_earlier_steps() {
     if [ "$phase" = want ] || is_member; then return 0; fi
     before_pvecm need_failed "${step_names%%"$only$from"*}" "${1:-}"
 }
 
-# before_pvecm need_failed|stop STEPS [ADDRESS]: calls need_failed or stop if one of these steps has not done its work:
-# pvecm writes down for good which address the node's name has, and opens root's login.
+# before_pvecm need_failed|stop STEPS [ADDRESS]: calls need_failed or stop if one of these steps is not done. pvecm
+# permanently records the address of the node's name, and sets PermitRootLogin to yes.
 before_pvecm() {
     if is_word names "$2" && ! { resolves_to_own "$node" && [ "$actual" = "${3:-$actual}" ]; }; then
         too_early="$node resolves to \"$actual\", which is not its address; pvecm would record that permanently"
@@ -461,16 +468,16 @@ before_pvecm() {
     "$1" "$too_early" "Earlier steps fix this: run sh $again apply, without --only and --from."
 }
 
-# in_quorum: tells whether pmxcfs has this node in the cluster and may write, and the next boot finds corosync's files.
+# in_quorum: returns whether this node is a quorate member, and has the corosync files for the next boot.
 in_quorum() {
     actual=$(members)
     case $actual in *"\"cluster\":{\"name\":\"$cluster\""*'"quorate":1'*"\"$node\":{"*) ;; *) return 1 ;; esac
     actual=$(diff /etc/pve/corosync.conf /etc/corosync/corosync.conf 2>&1) && [ -s /etc/corosync/authkey ]
 }
 
-# expect_quorum: waits until this node is in the cluster, with quorum; then copies what can bring back a dead one.
+# expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve.
 expect_quorum() {
-    # For some seconds after a boot pmxcfs has not found corosync, says version 0 and knows of no cluster.
+    # For a few seconds after a boot pmxcfs has not connected to corosync, and shows version 0 and no cluster.
     if [ "$call $phase" = 'verify want' ] && members | grep -q -e '"version":0}'; then within 15 in_quorum; fi
     expect --fault "cluster.in_quorum|node=$node|cluster=$cluster" "$node has no quorum in cluster $cluster, or its files in /etc/corosync are missing or outdated" \
         "$node is in cluster $cluster, with quorum, and can write to /etc/pve" "$limit_quorum" \
@@ -492,8 +499,8 @@ has_configured_votes() {
     [ -z "$actual" ] || [ "${actual##* }" -ge "$votes_configured" ]
 }
 
-# shows_own_certificate ADDRESS: tells whether the web interface there shows the one that the other nodes
-# accept, or nothing at all. A custom certificate takes precedence (PVE/Cluster.pm, get_node_fingerprint).
+# shows_own_certificate ADDRESS: returns whether the web interface presents the certificate that the other nodes expect.
+# It also succeeds if none is presented. A custom certificate takes precedence (PVE/Cluster.pm, get_node_fingerprint).
 shows_own_certificate() {
     certificate_there=$(timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>/dev/null |
         openssl x509 2>/dev/null | tr -d '\n')
@@ -502,7 +509,7 @@ shows_own_certificate() {
     tr -d '\r\n' 2>/dev/null <"$certificate" | grep -F -e "$certificate_there" >/dev/null
 }
 
-# expect_logins: has verify log in to every node that is up, as Proxmox VE does.
+# expect_logins: makes verify log in to every online node, as Proxmox VE does.
 expect_logins() {
     if [ "$call $phase" != 'verify want' ]; then return 0; fi
     for other in $other_nodes; do
@@ -510,17 +517,18 @@ expect_logins() {
         name_to_ssh "$other"
         expect --fault "ssh.reaches|name=${other%%=*}" "root cannot log in to ${other%%=*} by key, or that login drops LC_PVE_TICKET or prints extra text" \
         "root can log in to ${other%%=*} by key, with LC_PVE_TICKET" 0 \
-            "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the login fails, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" logs_in "$other"
+            "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the login fails, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
     done
 }
 
-# logs_in NAME=ADDRESS: tells whether the consoles' ticket arrives, and no other text: migrations would fail of that.
-logs_in() {
+# can_log_in NAME=ADDRESS: returns whether the login forwards the console ticket and prints no other text, which would
+# break migrations.
+can_log_in() {
     actual=$(ssh_to "$1" printenv LC_PVE_TICKET 2>/dev/null)
     [ "$actual" = pvegen ]
 }
 
-# call_keys: prints this node's public keys, as lines for its table in the description.
+# call_keys: prints this node's public keys, as lines for its [[node]] table in the description.
 call_keys() {
     need_this_host
     if [ ! -r /root/.ssh/id_rsa.pub ]; then end_call 1 'root has no SSH key on this node yet; to create one: pvecm updatecerts'; fi
@@ -530,19 +538,21 @@ call_keys() {
     printf ']\n'
 }
 
-# --- What makes a node a member
+# --- State-changing functions of cluster membership
 
-# run_pvecm WORD...: copies /etc/pve, then runs pvecm; ^C does not reach it, as timeout gives it its own process group.
+# run_pvecm WORD...: backs up /etc/pve, then runs pvecm. ^C does not reach pvecm, because timeout gives it its own
+# process group.
 run_pvecm() {
     copy_cluster
     run pvecm ${password:+with_password} timeout -k 10 "$limit_join" pvecm "$@"
 }
 
-# copy_cluster: keeps /etc/pve, with corosync's key and configuration, as copies/DATE: the last five that differ.
+# copy_cluster: backs up /etc/pve and corosync's key and configuration to copies/DATE. The last five distinct copies are
+# kept.
 copy_cluster() {
     copies=$state_dir/copies
     new_copy=$copies/$(date -u +%Y-%m-%dT%H%M%SZ)
-    last_copy=$(copies_by_age "$new_copy" | head -n 1)
+    last_copy=$(list_copies_by_age "$new_copy" | head -n 1)
     umask 077
     { rm -rf "$copies/.new" && mkdir -p "$copies/.new"; } || cannot_write "$copies"
     run sqlite3 copy_database /var/lib/pve-cluster/config.db "$copies/.new/config.db" ||
@@ -551,15 +561,16 @@ copy_cluster() {
     flush_all
     { rm -rf "$new_copy" && mv "$copies/.new" "$new_copy"; } || cannot_write "$copies"
     umask 022
-    # The new copy takes the place of the last one if they are alike; within one second they have the same name.
+    # An identical copy replaces the previous one. Within one second, both have the same name.
     if [ "$new_copy" != "$last_copy" ] && diff -r -q "$new_copy" "$last_copy" >/dev/null 2>&1; then
         rm -r "$last_copy"
     fi
-    copies_by_age "$new_copy" | tail -n +6 | xargs -r rm -r
+    list_copies_by_age "$new_copy" | tail -n +6 | xargs -r rm -r
 }
 
-# copy_database PATH COPY: copies the database of pmxcfs, with its log, as it is at one moment. Never open the one in
-# use with SQLite: pmxcfs holds no locks (main in pmxcfs.c), so SQLite would remove the log and later changes.
+# copy_database PATH COPY: makes a consistent copy of the pmxcfs database and its write-ahead log. Never open the live
+# database with SQLite: pmxcfs holds no locks (main in pmxcfs.c), so SQLite would delete the log, and later changes
+# would be lost.
 copy_database() {
     # The copy is good if neither file has changed meanwhile.
     for _ in 1 2 3 4 5 6 7 8 9 10; do
@@ -574,9 +585,10 @@ copy_database() {
     return 1
 }
 
-# copies_by_age NEW: prints all copies, the last one first. Those dated later than NEW had a wrong clock: they are old.
-copies_by_age() {
-    # They are sorted by a 0 before the name of these, and a 1 before all others.
+# list_copies_by_age NEW: prints all copies, newest first. Those dated later than NEW were made with a wrong clock, and
+# count as old.
+list_copies_by_age() {
+    # A temporary prefix sorts them: 0 for those, 1 for all others.
     find "${1%/*}" -maxdepth 1 -name '2*' 2>/dev/null | awk -v new="$1" '{ print ($0 <= new) $0 }' | sort -r | cut -c 2-
 }
 
@@ -599,29 +611,30 @@ takes_nameservers() {
 }
 
 # ---------------------------------------------------------------------------
-# How sshd lets root in.
-# CHAPTER root-login b1ce379843e6857e1ab333ca692018a5b6771f396b114bceeb0148d1ace119b3
+# Root login over SSH.
+# CHAPTER root-login a0f2a0057827a98fd140e694050b5f175a6b45d8339d0d7f971cd408bba8750f
 
-# sshd_says USER ADDRESS [OPTION VALUE]: prints what is in force for a login from there. It is given all that a
-# connection has: if a Match block asks for anything else, it prints nothing (match_cfg_line of OpenSSH 7.9).
-sshd_says() {
+# print_sshd_settings USER ADDRESS [OPTION VALUE]: prints the effective sshd settings for a login from that address. All
+# connection parameters are given, because sshd prints nothing if a Match block needs a missing one (match_cfg_line in
+# OpenSSH 7.9).
+print_sshd_settings() {
     reached_at=$(ip route get "$2" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
     /usr/sbin/sshd -T -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" ${3:+"$3" "$4"} 2>/dev/null
 }
 
-# root_login: prints sshd's PermitRootLogin for all whom no Match singles out, in the spelling of this system.
+# root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
-    sshd_says - 0.0.0.0 | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
+    print_sshd_settings - 0.0.0.0 | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
 }
 
-# has_root_login: tells whether PermitRootLogin is as described.
+# has_root_login: returns whether PermitRootLogin is as described.
 has_root_login() {
     actual=$(root_login)
     [ "$actual" = "$root_policy" ]
 }
 
-# want_root_login POLICY: sshd lets root in like this; "keep" is as before pvecm. That sets it to yes: our lines, which
-# are there before it runs, say what it was.
+# want_root_login POLICY: ensures that PermitRootLogin has this value. "keep" is the value from before pvecm, which sets
+# it to yes: our block is written first, and records that value.
 want_root_login() {
     if [ "$phase" = need ]; then
         root_policy=$1
@@ -635,16 +648,16 @@ want_root_login() {
     if [ "$1 ${root_policy:-yes}" = 'keep yes' ]; then
         want_no_block "$sshd_config" 'root login'
     else
-        # pvecm replaces lines that begin with PermitRootLogin, so this one is indented; and sshd takes the first.
+        # pvecm replaces lines that begin with PermitRootLogin, so this one is indented. sshd uses the first value.
         want_block "$sshd_config" 'root login' first has_root_login <<END
  PermitRootLogin $root_policy
 END
     fi
 }
 
-# need_root_let_in: requires that sshd lets root of the other nodes in by key: so they run commands on one another.
+# need_root_let_in: requires that root can log in by key from the other nodes, which Proxmox VE depends on.
 need_root_let_in() {
-    shut_out=$(what_keeps_root_out pubkey -o "PermitRootLogin=$root_policy")
+    shut_out=$(list_root_login_blockers pubkey -o "PermitRootLogin=$root_policy")
     root_from=$(printf '%s\n' "$other_nodes" | sed 's/[^ =]*=//g; s/ /,/g')
     need --fault 'ssh.root_let_in' 'sshd does not allow root to log in by key from the other nodes' \
         'sshd allows root to log in by key from the other nodes' "The cluster needs this login. It is blocked by: $shut_out. Add these lines, which apply only to root, to $sshd_config, before its first Match block or at its end, then run systemctl reload-or-restart $sshd_unit:""
@@ -659,24 +672,24 @@ Match User root Address $root_from
     DenyGroups nobody" test -z "$shut_out"
 }
 
-# what_keeps_root_out pubkey|password [OPTION VALUE]: prints the settings that shut out root of the other nodes, if sshd
-# is started with this option. Passwords are needed only by pvecm, which knows only port 22.
-what_keeps_root_out() {
+# list_root_login_blockers pubkey|password [OPTION VALUE]: prints the settings that would block root logins from the
+# other nodes if sshd ran with this option. Only pvecm needs passwords, and it supports only port 22.
+list_root_login_blockers() {
     root_groups=" $(id -Gn root) "
     for other in $other_nodes; do
-        sshd_says root "${other#*=}" ${2:+"$2" "$3"} |
+        print_sshd_settings root "${other#*=}" ${2:+"$2" "$3"} |
             awk -v by="$1" -v from="${other#*=}" -v groups="$root_groups" "$awk_names"'
             $0 == by "authentication no" { print }
             /^permitrootlogin / && $2 != "yes" && (by == "password" || $2 !~ /-password$/) { print }
             /^authenticationmethods / && $0 !~ (" (any|" (by == "password" ? by : "publickey") ")( |$)") { print }
             /^authorizedkeysfile / && by == "pubkey" && !/[.]ssh\/authorized_keys( |$)|\/etc\/pve\// { print }
             /^allow(users|groups) / || by == "password" && /^listenaddress / { names[$1] = names[$1] " " $2 }
-            /^(allow|deny)(users|groups) / && means_root($2) { if (/^deny/) print; else lets_in[$1] }
-            /^listenaddress .*:22$/ { lets_in[$1] }
-            END { for (list in names) if (!(list in lets_in)) print list names[list] }
+            /^(allow|deny)(users|groups) / && means_root($2) { if (/^deny/) print; else allows_root[$1] }
+            /^listenaddress .*:22$/ { allows_root[$1] }
+            END { for (list in names) if (!(list in allows_root)) print list names[list] }
 
-            # means_root(USER[@HOST,...]): a name, or a network of IPv6, is taken to let root in
-            # (match_user in match.c of OpenSSH).
+            # means_root(USER[@HOST,...]): returns whether the entry matches root. A host name or an IPv6 network is
+            # assumed to allow the login (OpenSSH, match_user in match.c).
             function means_root(entry,    part, host, i, is_meant) {
                 split(entry, part, "@")
                 if ($1 ~ /groups$/ ? groups !~ " " pattern(entry) " " : "root" !~ "^" pattern(part[1]) "$") return 0
@@ -700,20 +713,20 @@ what_keeps_root_out() {
 
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health f7f5b4f6bc076b527f7d82c39aff3acfe33c3a2d4acff79d61d12051dd9a6219
+# CHAPTER storage-health 4367a83c35ab4e315f9ebed4533171358e713d5775c719e5e93e20c2cff4ed3c
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
 expect_usable_storage() {
-    if ! storage_is "$1" 'active|1|inactive|0'; then return 0; fi
+    if ! has_storage_state "$1" 'active|1|inactive|0'; then return 0; fi
     if ! is_word "$1" "${checked_storages:-}"; then
         checked_storages="${checked_storages:-} $1"
         actual=$(printf '%s\n' "$storages_now" | grep -w -F -e "$1")
         leave_to_people --fault "storage.active|id=$1" "storage $1 is not active on this node" \
         "storage $1 is active on this node" 'see pvesm status; the remaining steps continue without it' 'See: pvesm status. Check that the server is reachable and accepts this node, then run apply again.' \
-            storage_is "$1" 'active|1'
+            has_storage_state "$1" 'active|1'
     fi
-    if ! storage_is "$1" 'active|1' || is_word "$1" "${write_tested_storages:-}"; then return 0; fi
+    if ! has_storage_state "$1" 'active|1' || is_word "$1" "${write_tested_storages:-}"; then return 0; fi
     storage_directory=$(find_written_directory "$1" "${2:-}")
     if [ -z "$storage_directory" ]; then return 0; fi
     write_tested_storages="${write_tested_storages:-} $1"
@@ -722,12 +735,12 @@ expect_usable_storage() {
         accepts_writes "$storage_directory"
 }
 
-# expect_backup_storages ID...: has verify test the storages that the described backup jobs of this node write to.
+# expect_backup_storages ID...: makes verify test the storages that this node's described backup jobs write to.
 expect_backup_storages() {
     if [ "$phase $call" != 'want verify' ]; then return 0; fi
     if [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
     for storage_id in "$@"; do
-        if storage_is "$storage_id" 'active|1|inactive|0'; then
+        if has_storage_state "$storage_id" 'active|1|inactive|0'; then
             expect_usable_storage "$storage_id" is-written
         elif grep -q -s -E -e "^[a-z0-9]+: *$storage_id\$" /etc/pve/storage.cfg; then
             # A hook script may enable it for the job, or this node may have no guests.
@@ -738,8 +751,8 @@ expect_backup_storages() {
     done
 }
 
-# report_other_storages: has verify name the inactive storages that are not described. Such a storage is a failure if a
-# guest that starts at boot uses it, and otherwise a note: it may be a removable disk, or belong to other nodes.
+# report_other_storages: makes verify list the inactive storages that are not described. Such a storage is a failure if
+# a guest that starts at boot uses it, and otherwise a note: it may be a removable disk, or belong to other nodes.
 report_other_storages() {
     if [ "$phase $call" != 'want verify' ] || [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
     # shellcheck disable=SC2046 # IDs have no blanks
@@ -747,7 +760,7 @@ report_other_storages() {
         /^[a-z][a-z0-9]*:/ && !index(described, " storage/" $2 " ") { print $2 }' /etc/pve/storage.cfg)
     if [ "$#" -gt 0 ] && [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
     for storage_id in "$@"; do
-        if ! storage_is "$storage_id" 'inactive|0'; then continue; fi
+        if ! has_storage_state "$storage_id" 'inactive|0'; then continue; fi
         storage_guests=$(list_boot_guests "$storage_id")
         if [ -z "$storage_guests" ]; then
             note "also: ""storage $storage_id is inactive on this node; see: pvesm status. If only other nodes have it, restrict it to them: pvesm set $storage_id --nodes NODE,NODE"
@@ -771,7 +784,8 @@ list_boot_guests() {
     done
 }
 
-# storages_are_active ID...: asks PVE, which tries all in one call. Nothing else here touches them: a dead server hangs.
+# storages_are_active ID...: returns whether they all are, and sets $storages_now. One pvesm call with a time limit
+# tests them, because direct access would hang on a dead server.
 storages_are_active() {
     if storages_now=$(timeout -k 10 300 pvesm status 2>&1); then
         has_storage_status=yes
@@ -779,12 +793,12 @@ storages_are_active() {
         storages_now=$storages_now$line_break$(printf '%s ? inactive \n' "$@")
     fi
     for storage_id in "$@"; do
-        if storage_is "$storage_id" 'inactive|0'; then return 1; fi
+        if has_storage_state "$storage_id" 'inactive|0'; then return 1; fi
     done
 }
 
-# storage_is ID STATES: returns whether pvesm listed one of these. An unused storage is "disabled" or not listed.
-storage_is() {
+# has_storage_state ID STATES: returns whether pvesm listed one of these. An unused storage is "disabled" or not listed.
+has_storage_state() {
     printf '%s\n' "$storages_now" 2>/dev/null | grep -q -E -e "^$1 +[^ ]+ +($2) "
 }
 

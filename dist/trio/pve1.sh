@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='bc369a3e5c689cdd4db570a50b6618680b135c00fb43b8e35c8570237044bbd4'
+digest='7766fb0d1c0f14545111efe8f737380be5c89044dee647cc387e2c9b7fc94fa9'
 # Sets up node pve1 of the Proxmox VE cluster trio: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -31,33 +31,33 @@ digest='bc369a3e5c689cdd4db570a50b6618680b135c00fb43b8e35c8570237044bbd4'
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LC_ALL=C TMPDIR=/run
 damaged='This script is damaged, was edited or has Windows line endings. Nothing was done.'
 damaged_do='Copy it again in binary mode, or change the description and build again.'
-# With Windows line ends this variable gets a carriage return. The "#" behind "fi" hides the one on that line.
+# With Windows line endings this variable gets a carriage return. The "#" after "fi" hides the one on that line.
 line_end=
 if [ -n "$line_end" ]; then printf '%s\n' "$damaged" "$damaged_do" >&2; exit 78; fi #
 
-# If 0, 1 or 2 were closed, a file that we open would get its number, and messages would be written into that file.
+# If descriptor 0, 1 or 2 were closed, the next file opened would take its number and receive our messages.
 if [ ! -e /proc/self/fd/0 ]; then exec </dev/null; fi
 if [ ! -e /proc/self/fd/1 ]; then exec >/dev/null; fi
 if [ ! -e /proc/self/fd/2 ]; then exec 2>/dev/null; fi
 copy=$0
 case $- in
     *s*)
-        # The script is read from a pipe. If that breaks, the shell ends too early: then this is said.
+        # The script is read from a pipe. If the pipe breaks, the shell exits early, and this trap reports it.
         copy=/proc/$$/fd/0
         trap 'echo "This script was truncated in transfer. Nothing was done." >&2; exit 78' EXIT
         ;;
     *)
-        # A pipe with the name of a file, as of "sh <(cat FILE)", can be read only once.
+        # A named pipe, as in "sh <(cat FILE)", can be read only once.
         if [ -p "$0" ]; then printf '%s\n' 'Run this script from a file (sh FILE COMMAND) or from standard input (sh -s COMMAND <FILE). Nothing was done.' >&2; exit 78; fi
-        # Begins anew without the caller's variables and functions: some could have names that are used here.
+        # Restart with an empty environment: the caller's variables and functions could clash with ours.
         if [ "${pvegen:-}" != clean ]; then
             exec env -i pvegen=clean SSH_CONNECTION="${SSH_CONNECTION:-}" /bin/sh "$0" "$@"
         fi
-        # The shell of busybox prefers its own cp, sed and others to the system's, which can do more.
+        # The busybox shell prefers its built-in cp, sed and others, which lack options that we need.
         if [ "$(command -v cp)" = cp ]; then exec /bin/bash --posix "$0" "$@"; fi
         ;;
 esac
-# Line 2 has the SHA-256 of all other lines: a copy that differs does nothing. From a pipe they cannot be read again.
+# Line 2 has the SHA-256 of all other lines, so that a modified copy refuses to run. A pipe cannot be checked.
 if { [ "$copy" = "$0" ] || [ -f "$copy" ]; } && [ "$(sed 2d "$copy" 2>/dev/null | sha256sum)" != "$digest  -" ]; then
     trap - EXIT
     printf '%s\n' "$damaged" "$damaged_do" >&2
@@ -74,16 +74,16 @@ node='pve1'
 cluster='trio'
 target='alt-p11'
 other_nodes='pve2=10.20.0.12 pve3=10.20.0.13'
-open_minutes=10 # so long "admit" lets root log in by password
+open_minutes=10 # how long "admit" allows root password login
 ssh_dir='/etc/openssh'
 sshd_config=$ssh_dir/sshd_config
-# All units that these steps are about: check asks systemd for them at once.
+# All units that the steps use, so that check can query systemd once.
 unit_names='NetworkManager systemd-networkd network chronyd ntpd systemd-timesyncd networking'
 unit_names=$unit_names' ifupdown2.networking sshd rrdcached ksmtuned crond lxcfs lxc lxc-net lxc-monitord'
 unit_names=$unit_names' pve-cluster corosync pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-firewall'
 unit_names=$unit_names' pvefw-logger pve-ha-lrm pve-ha-crm qmeventd pve-lxc-syscalld pve-guests'
 sshd_unit='sshd'
-root_by_key='prohibit-password' # as this sshd says "by key alone"
+root_by_key='prohibit-password' # this sshd's spelling of "keys only"
 
 # The steps, in order.
 step_names='host time bridge names ssh root-login services trust create manager watch'
@@ -103,7 +103,7 @@ each_step() {
 
 # Checks that this is the right host with the right system, and that it has enough disk space for a run.
 step_host() {
-    if [ "$phase" = want ]; then return 0; fi # all that follows are requirements
+    if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
     need_release /etc/altlinux-release 'ALT *' '8 9' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed
@@ -121,7 +121,8 @@ step_time() {
         'time zone Europe/Moscow is installed' 'Install the tzdata package.' test -f /usr/share/zoneinfo/Europe/Moscow
     # want_link PATH TARGET: ensures that PATH is a symbolic link to TARGET, or to an identical file
     want_link /etc/localtime /usr/share/zoneinfo/Europe/Moscow
-    want_setting /etc/sysconfig/clock ZONE Europe/Moscow # a NAME=VALUE line in a file that exists
+    # want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE
+    want_setting /etc/sysconfig/clock ZONE Europe/Moscow
     # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs
     want_time_service '' chronyd ntpd systemd-timesyncd <<'END'
 chronyd /etc/chrony.conf server ntp1.example.org iburst
@@ -145,8 +146,7 @@ step_bridge() {
     on_change network # names the service to reload if one of the following files changes
     switch_network # ensures that the network files and the running network match the description
     need_leases_alone # requires that no interface gets a described address beside a DHCP lease
-    # need_ipv6_on: whoever is to get an address of IPv6 has not turned it off
-    need_ipv6_on
+    need_ipv6_on # requires that IPv6 is enabled on each interface that gets an IPv6 address
     expect_bond_ports # fails verify if a bond port has no link
     # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
     expect --fault 'net.gateway|gateway=10.20.0.1' 'gateway 10.20.0.1 does not respond' \
@@ -169,13 +169,13 @@ step_bridge() {
     want_units present boot networking ifupdown2.networking
 }
 
-# What the switch of the network has to know.
+# Settings for applying the network.
 network_bridges='vmbr0'
 network_interfaces='vmbr0 bond0 eno2 eno1 eno3'
 network_nics='eno1 eno2'
 network_peers='10.20.0.12 10.20.0.13'
 
-# What runs then, as commands that would make it so.
+# The desired running network, as the commands that would create it.
 network_state='ip link set eno3 up
 ip link set eno3 mtu 9000
 ip address add 10.30.0.11/24 dev eno3
@@ -193,7 +193,7 @@ ip address add 2001:db8:20::11/64 dev vmbr0
 ip -4 route add default via 10.20.0.1 dev vmbr0
 ip -6 route add default via 2001:db8:20::1 dev vmbr0'
 
-# These lines of /etc/network/interfaces are described; all others stay.
+# The described lines of /etc/network/interfaces. All other lines are kept.
 network_files() {
     want_interfaces <<'END' # ensures that /etc/network/interfaces has these stanzas
 auto eno3
@@ -241,7 +241,7 @@ step_ssh() {
         'the sshd configuration is valid' \
         'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change sshd
-    # A member that was set up by hand may have such a line already.
+    # A member that was set up manually may already have such a line.
     # want_block PATH TAG first|last|end [COMMAND...] <<END
     want_block /etc/openssh/sshd_config environment first \
         grep -q -E -e 'LC_(PVE_|[*])' /etc/openssh/sshd_config <<'END'
@@ -263,7 +263,7 @@ step_root_login() {
         'the sshd configuration is valid' \
         'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change sshd
-    want_root_login prohibit-password # sshd lets root in like this; "keep" is as before pvecm
+    want_root_login prohibit-password # ensures that PermitRootLogin has this value
     settle sshd systemctl reload-or-restart sshd
     expect --fault 'ssh.root_login' 'PermitRootLogin differs from the description' \
         'PermitRootLogin is as described' 5 \
@@ -274,7 +274,7 @@ step_root_login() {
 # later.
 step_services() {
     need_bare_mountpoint # requires that /etc/pve is empty while it is unmounted
-    want_no_example # removes the example configuration of corosync's package
+    want_no_example # removes the example configuration of the corosync package
     want_units present run rrdcached ksmtuned crond lxcfs lxc lxc-net lxc-monitord
     want_units required run pve-cluster
 }
@@ -289,12 +289,14 @@ step_trust() {
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
     need_own_cluster 10.20.0.11 # requires that a member is in the described cluster
-    need_earlier_steps 10.20.0.11 # what pvecm needs of steps that --only or --from leaves out
-    want_cluster trio --link0 10.20.0.11 --link1 10.30.0.11,priority=20 # this node creates the cluster
+    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done
+    need_earlier_steps 10.20.0.11
+    # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member
+    want_cluster trio --link0 10.20.0.11 --link1 10.30.0.11,priority=20
     if is_member; then want_units required run corosync; fi
-    expect_quorum # waits until this node is in the cluster, with quorum; then copies what can bring back a dead one
-    want_links '0=10.20.0.11 1=10.30.0.11' # corosync.conf has these for this node
-    expect_links # tells of each link of corosync that does not work
+    expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve
+    want_links '0=10.20.0.11 1=10.30.0.11' # checks that corosync.conf has these links for this node
+    expect_links # reports each corosync link that is down
 }
 
 # Makes sure that the web interface and its services run with a valid certificate, and that guests start at boot.
@@ -309,21 +311,20 @@ step_manager() {
     expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
         'the web interface presents the certificate that the other nodes expect' "$limit_api" \
         'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.20.0.11
-    expect_logins # has verify log in to every node that is up, as Proxmox VE does
+    expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi
 }
 
 # A systemd timer runs verify (daily) to detect manual edits, package changes, failed services and expiring
 # certificates. Root gets one mail when the node drifts from the description, and one when that is resolved.
 step_watch() {
-    # want_watch EVERY: asks for a timer of systemd that has the newest script look that often
-    want_watch 'daily'
-    expect_lasting_certificates # tells a look whether a certificate of the web interface ends soon
-    expect_others_up # tells a look which members are off, or have lost the cluster
+    want_watch 'daily' # ensures that a systemd timer runs verify from the last applied script
+    expect_lasting_certificates # makes a scheduled check detect a web interface certificate that expires soon
+    expect_others_up # makes a scheduled check detect the members that are offline
 }
 
-# What a look has to know: the seconds until the next one, the minutes that something has to last before it is told, the
-# nodes that speak before this one of what all of them see, and the directory that node_exporter reads.
+# Settings of the scheduled check: its interval in seconds, the minutes that a problem must persist before it is
+# reported, the nodes that take precedence in reporting shared problems, and node_exporter's textfile directory.
 watch_seconds=86400
 watch_minutes=10
 watch_before=''
@@ -334,15 +335,15 @@ watch_metrics='/var/lib/prometheus/node-exporter'
 # prints it. Review it once; after that, compare the digest at the start of each part.
 
 # ---------------------------------------------------------------------------
-# "admit" lets root log in by password for a while, so that others can join this node; "close" ends that.
-# CHAPTER admission 7d4b55777b52cb6a74904c94420e7b87a7ff9a1f2ceed72ca14b01e13eb5b309
+# "admit" temporarily allows root password login, so that other nodes can join this one. "close" ends it.
+# CHAPTER admission 975cda71553e49ede8878c79d93401d89d77d5dfbf6447f81f0fa56e86a012b7
 
-# For that time sshd reads a copy of its file with some lines more. All of it is below /run: no boot leaves it there.
+# Meanwhile sshd reads an extended copy of its configuration. All these files are in /run, so a reboot removes them.
 admission=/run/pvegen/sshd_config
 admission_unit=/run/systemd/system/$sshd_unit.service.d/pvegen.conf
 admission_ends=/run/pvegen/close # a script
 
-# call_admit: lets root log in by password, and has systemd end that when the time is over.
+# call_admit: allows root password login, and starts a systemd timer that ends it.
 call_admit() {
     begin_call admission
     if ! is_member; then end_call 78 "this node is not in cluster $cluster yet, so no node can join through it: run apply first"; fi
@@ -356,9 +357,10 @@ Match User root
  PermitRootLogin yes
  PasswordAuthentication yes
 END
-    shut_out=$(what_keeps_root_out password -f "$admission")
+    shut_out=$(list_root_login_blockers password -f "$admission")
     if [ -n "$shut_out" ]; then stop "the sshd configuration blocks root logins from the joining nodes; nothing was changed. Blocked by: $shut_out" 'Let the nodes join with SSH keys (ssh.trust), or remove these settings until the nodes have joined.'; fi
-    # If sshd rejects its own file by then, it goes on with the copy, without our lines: people can still log in.
+    # If the regular configuration has become invalid by then, sshd keeps using the copy, without our lines, so that
+    # administrators can still log in.
     cat >"$admission_ends" <<END || cannot_write "$admission_ends"
 sed -i '/^# pvegen\$/,\$d' $admission
 rm -f $admission_unit
@@ -379,24 +381,24 @@ END
     systemctl daemon-reload
     run sshd systemctl restart "$sshd_unit" || stop "systemctl restart $sshd_unit failed"
     say "Root may log in by password for $open_minutes minutes: now run apply on the joining node. To end this earlier: sh $again close"
-    if [ -z "$(what_keeps_root_out password)" ]; then say 'Root password login was already allowed, and stays allowed afterwards: the Proxmox installer sets PermitRootLogin yes. To disable it, set ssh.root_login = "prohibit-password" in the description, build again, and run apply.'; fi
+    if [ -z "$(list_root_login_blockers password)" ]; then say 'Root password login was already allowed, and stays allowed afterwards: the Proxmox installer sets PermitRootLogin yes. To disable it, set ssh.root_login = "prohibit-password" in the description, build again, and run apply.'; fi
 }
 
-# call_close: ends at once what admit has begun.
+# call_close: ends the password login that admit allowed.
 call_close() {
     begin_call admission
     take_lock 60
     end_admission
     if [ -e "$admission_ends" ]; then end_call 1 "sshd does not start with its regular configuration, so it still uses the temporary copy from admit. See: sshd -t; systemctl status $sshd_unit"; fi
-    open_store # refuses where a script up to 0.2.0 has let root in, and says how to end that
+    open_store # refuses if a script up to 0.2.0 has allowed root login, and explains how to end that
     say 'Root login is restored to its state before admit.'
 }
 
-# end_admission: ends it, if there is one.
+# end_admission: ends the temporary password login, if it is active.
 end_admission() {
     if [ -e "$admission_ends" ]; then /bin/sh "$admission_ends" >/dev/null 2>&1; else rm -f "$admission"; fi
     systemctl stop pvegen-close.timer >/dev/null 2>&1
-    # systemd keeps the name of what has failed.
+    # The name of a failed unit cannot be reused until it is reset.
     systemctl reset-failed pvegen-close.service >/dev/null 2>&1
 }
 
@@ -422,10 +424,10 @@ have_bond_ports_link() {
 }
 
 # ---------------------------------------------------------------------------
-# Creating a cluster. The other nodes are asked first: two clusters can never be merged.
-# CHAPTER creating 732c5c81da2db131a2899d502e7dfedf892b63e386381323ef7dc5fc0dadb62c
+# Cluster creation. The other nodes are queried first, because two clusters can never be merged.
+# CHAPTER creating 9b5f4ec72953a1e157ca8d18c792efc951f72ea3a6250e338f9db199ade20f72
 
-# want_cluster NAME [OPTION...]: this node creates the cluster. In one that it is in already nothing is done.
+# want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
     if [ "$phase" = need ]; then return 0; fi
     if is_member; then
@@ -436,12 +438,13 @@ want_cluster() {
     fi
 }
 
-# ask_others NAME=ADDRESS...: stops if one of these is in the cluster, and names those that are up but do not say.
+# ask_others NAME=ADDRESS...: stops if one of these nodes is already in the cluster, and lists those whose state is
+# unknown.
 ask_others() {
-    # All at once, for one that is down is waited for.
+    # Query them in parallel, because a node that is down takes until the timeout.
     others_say=$(
         for other in "$@"; do
-            printf '%s %s\n' "$(cluster_at "${other#*=}")" "${other%%=*}" &
+            printf '%s %s\n' "$(get_remote_cluster_state "${other#*=}")" "${other%%=*}" &
         done
         wait
     )
@@ -451,14 +454,14 @@ ask_others() {
         stop "already in a cluster: $others_in. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, run on a member: pvecm delnode $node; then put one of $others_in before $node in the description, so that $node joins, and build again. If $others_in is standalone (a renewed certificate looks like a cluster's), or you do want a separate cluster: sh $again apply --new-cluster"
     elif [ -n "$others_silent" ]; then
         announce "cannot tell whether these nodes are in a cluster: $others_silent. If $node was a member of cluster $cluster and has been reinstalled, press ^C within 15 s, and check on those nodes: pvecm status"
-        if [ -t 0 ] || [ -t 1 ]; then sleep 15; fi # without a terminal nobody can press it
+        if [ -t 0 ] || [ -t 1 ]; then sleep 15; fi # without a terminal nobody can press ^C
     fi
 }
 
-# cluster_at ADDRESS: prints whether that node is "in" the cluster, "out" of it, "down", or "silent". Where root does
-# not get in by key, its certificate tells: if its authority is not this node's and has signed several, it is a
-# cluster's.
-cluster_at() {
+# get_remote_cluster_state ADDRESS: prints the state of that node: "in" the cluster, "out" of it, "down", or "silent"
+# (unknown). If root cannot log in by key, the certificate decides: a CA that is not this node's and has signed several
+# certificates belongs to a cluster.
+get_remote_cluster_state() {
     if by_login=$(ssh_to "$1" 'cat /etc/pve/corosync.conf /etc/corosync/corosync.conf; :' 2>&1); then
         case $by_login in *"cluster_name: $cluster$line_break"*) echo in ;; *) echo out ;; esac
         return 0
@@ -468,7 +471,7 @@ cluster_at() {
     own_authority=$(openssl x509 -noout -subject_hash -in /etc/pve/pve-root-ca.pem 2>/dev/null)
     case $by_web$by_login in
         *'PVE Cluster Manager CA'*serial=01' '*) echo out ;;
-        # A clone has it, too, and so has a cluster that this node was taken out of.
+        # A clone has the same CA, but so does a cluster that this node was removed from.
         *'PVE Cluster Manager CA'*" ${own_authority:-none} "*) echo silent ;;
         *'PVE Cluster Manager CA'*) echo in ;;
         *'connect to host'*) echo down ;;
@@ -476,11 +479,12 @@ cluster_at() {
     esac
 }
 
-# create_cluster NAME [OPTION...]: creates the cluster. What pvecm says is no proof: the state is.
+# create_cluster NAME [OPTION...]: runs pvecm create. The result is read from the cluster state, because pvecm's status
+# is unreliable.
 create_cluster() {
     before_pvecm stop 'names root-login'
     if [ -z "$new_cluster" ]; then
-        # shellcheck disable=SC2086 # they are words
+        # shellcheck disable=SC2086 # split into words on purpose
         ask_others $other_nodes
     fi
     run_pvecm create "$@"
@@ -490,16 +494,16 @@ create_cluster() {
 }
 
 # ---------------------------------------------------------------------------
-# Files that are ours alone, and those that must not be there.
-# CHAPTER files 7356c264ca5f2102eb9edab44dc13640616eb563ae8175d8b32a28ca9e7da6a7
+# Files that pvegen manages entirely, and files that must not exist.
+# CHAPTER files 843b3e71d1727e1085db8a397a2c82ee9117ce227f778cb8eba5592490450f60
 
-# want_file PATH [MODE] <<END: the file has just this content.
+# want_file PATH [MODE] <<END: ensures that the file has exactly this content.
 want_file() {
     file_content=$(cat && printf x) || file_content=''
     want_content "$1" "$file_content" "${2:-}"
 }
 
-# want_absent PATH: there is no such file.
+# want_absent PATH: ensures that the file does not exist.
 want_absent() {
     if is_there "$1"; then
         path_differs "$1" 'remove' "$(difference "$1" /dev/null)" remove_file "$1"
@@ -508,14 +512,14 @@ want_absent() {
     fi
 }
 
-# remove_file PATH: removes it, once the store has it.
+# remove_file PATH: saves the original, then removes the file.
 remove_file() {
     keep "$1" ''
     rm -f "$1" || cannot_write "$1"
     flush "${1%/*}/" || cannot_write "$1"
 }
 
-# make_directory PATH: makes it, with those above it that are not there yet.
+# make_directory PATH: creates the directory and any missing parents.
 make_directory() {
     if [ ! -d "${1%/*}/" ]; then make_directory "${1%/*}"; fi
     keep "$1" ''
@@ -523,11 +527,11 @@ make_directory() {
 }
 
 # ---------------------------------------------------------------------------
-# Addresses of IPv6 that the description states, for ifupdown.
-# CHAPTER ipv6 fedd0a738f3bfbbcb0e4e625c43b911e0c1085049c343b59b4ebaf502e1d5739
+# Described IPv6 addresses, with ifupdown.
+# CHAPTER ipv6 dffa367bee448c0bd6da54c5a7d95b2b19427afad9276b405d86d4793c999d0d
 
-# need_ipv6_on: whoever is to get an address of IPv6 has not turned it off, nor has the one that its address comes from.
-# A port has none anyway (_add_ports in addons/bridge.py).
+# need_ipv6_on: requires that IPv6 is enabled on each interface that gets an IPv6 address. That includes an interface
+# whose address moves, but not a bridge port, which never has IPv6 (_add_ports in addons/bridge.py).
 need_ipv6_on() {
     if [ "$phase" = want ]; then return 0; fi
     turned_off=$(printf '%s\n' "$network_lacks" | sed -n 's/^ip address add [^ ]*:[^ ]* dev \([^ ]*\).*/\1/p' |
@@ -560,17 +564,18 @@ print_leased_interfaces() {
 }
 
 # ---------------------------------------------------------------------------
-# The links of corosync between the nodes of a cluster.
-# CHAPTER links cb4264ac0209435365dd2e4d2442a2f760ab0ee07d41c3e0eaf492769da9b0a4
+# Corosync links.
+# CHAPTER links b5a316cb12ad83457fceb1535f6b2ef433c62047196368031b7285cdd097210d
 
-# want_links "NUMBER=ADDRESS ...": corosync.conf has these for this node. Only people change that.
+# want_links "NUMBER=ADDRESS ...": checks that corosync.conf has these links for this node. Changing them is a manual
+# task.
 want_links() {
     if [ "$phase" = need ] || ! is_member; then return 0; fi
     actual=''
     member_text=$(awk -v RS='}' "/name: *${node}[ \t]*\n/" "$member_file" | tr -d ' \t')$line_break
     for link in $1; do
         link_end=$(printf '%s' "$member_text" | sed -n "s/^ring${link%%=*}_addr://p")
-        # PVE 4 and 5 wrote the first by the node's name; people write other names of /etc/hosts.
+        # Proxmox VE 4 and 5 used the node's name for the first link, and administrators use other host names.
         if [ "$link_end" != "$node" ] && ! getent ahosts "$link_end" | grep -q "^${link#*=}[[:blank:]]"; then
             actual="$actual $link"
         fi
@@ -579,15 +584,16 @@ want_links() {
         "corosync.conf has the links $1 for this node" 'change this manually, for all nodes at once' 'The links of a running cluster must be changed in a separate procedure, for all nodes at once, after every node has its new addresses. To generate its script: pvegen diff --runbook DIR. Alternatively, describe the current links.' test -z "$actual"
 }
 
-# expect_links: tells of each link of corosync that does not work. Over the others the cluster goes on.
+# expect_links: reports each corosync link that is down. The cluster keeps running on the others.
 expect_links() {
     if [ "$phase" = need ] || [ "$call" = check ]; then return 0; fi
     leave_to_people --fault 'links.work' 'a corosync link is down' \
-        'every corosync link reaches all online nodes' 'repair it; the cluster runs on the remaining links. See: corosync-cfgtool -s' 'Check the cable, and that UDP ports 5405-5412 are open on that network. See on both nodes: corosync-cfgtool -s; ip addr' within 5 links_work
+        'every corosync link reaches all online nodes' 'repair it; the cluster runs on the remaining links. See: corosync-cfgtool -s' 'Check the cable, and that UDP ports 5405-5412 are open on that network. See on both nodes: corosync-cfgtool -s; ip addr' within 5 are_links_up
 }
 
-# links_work: tells whether each link reaches all members that are up, as far as corosync counts them (stats.c: knet).
-links_work() {
+# are_links_up: returns whether every link reaches all online members, according to corosync's statistics (stats.c:
+# knet).
+are_links_up() {
     actual=$(corosync-cmapctl -m stats 2>&1) || return 1
     actual=$(printf '%s\n' "$actual" |
         sed -n 's/^stats.knet.node\([0-9]*\)[.]link\([0-9]*\)[.]connected .* = 0$/\1 \2/p' |
@@ -598,17 +604,17 @@ links_work() {
 }
 
 # ---------------------------------------------------------------------------
-# A member of a cluster: root of one node gets into the others, corosync connects them, and pmxcfs may write.
-# CHAPTER membership cda592cb0b8556c61ef30186fb22f4eff4e7c0ad0a981e0abb9b577f519e2d52
+# Cluster membership: root logins between the nodes, corosync connections, and quorum.
+# CHAPTER membership cc364bdc5e958f77e96f7b8661edddf3c1c7853b57b7553a2ad6420114b01bfd
 
-# need_earlier_steps [ADDRESS]: what pvecm needs of steps that --only or --from leaves out.
+# need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
 need_earlier_steps() {
     if [ "$phase" = want ] || is_member; then return 0; fi
     before_pvecm need_failed "${step_names%%"$only$from"*}" "${1:-}"
 }
 
-# before_pvecm need_failed|stop STEPS [ADDRESS]: calls need_failed or stop if one of these steps has not done its work:
-# pvecm writes down for good which address the node's name has, and opens root's login.
+# before_pvecm need_failed|stop STEPS [ADDRESS]: calls need_failed or stop if one of these steps is not done. pvecm
+# permanently records the address of the node's name, and sets PermitRootLogin to yes.
 before_pvecm() {
     if is_word names "$2" && ! { resolves_to_own "$node" && [ "$actual" = "${3:-$actual}" ]; }; then
         too_early="$node resolves to \"$actual\", which is not its address; pvecm would record that permanently"
@@ -621,16 +627,16 @@ before_pvecm() {
     "$1" "$too_early" "Earlier steps fix this: run sh $again apply, without --only and --from."
 }
 
-# in_quorum: tells whether pmxcfs has this node in the cluster and may write, and the next boot finds corosync's files.
+# in_quorum: returns whether this node is a quorate member, and has the corosync files for the next boot.
 in_quorum() {
     actual=$(members)
     case $actual in *"\"cluster\":{\"name\":\"$cluster\""*'"quorate":1'*"\"$node\":{"*) ;; *) return 1 ;; esac
     actual=$(diff /etc/pve/corosync.conf /etc/corosync/corosync.conf 2>&1) && [ -s /etc/corosync/authkey ]
 }
 
-# expect_quorum: waits until this node is in the cluster, with quorum; then copies what can bring back a dead one.
+# expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve.
 expect_quorum() {
-    # For some seconds after a boot pmxcfs has not found corosync, says version 0 and knows of no cluster.
+    # For a few seconds after a boot pmxcfs has not connected to corosync, and shows version 0 and no cluster.
     if [ "$call $phase" = 'verify want' ] && members | grep -q -e '"version":0}'; then within 15 in_quorum; fi
     expect --fault "cluster.in_quorum|node=$node|cluster=$cluster" "$node has no quorum in cluster $cluster, or its files in /etc/corosync are missing or outdated" \
         "$node is in cluster $cluster, with quorum, and can write to /etc/pve" "$limit_quorum" \
@@ -652,8 +658,8 @@ has_configured_votes() {
     [ -z "$actual" ] || [ "${actual##* }" -ge "$votes_configured" ]
 }
 
-# shows_own_certificate ADDRESS: tells whether the web interface there shows the one that the other nodes
-# accept, or nothing at all. A custom certificate takes precedence (PVE/Cluster.pm, get_node_fingerprint).
+# shows_own_certificate ADDRESS: returns whether the web interface presents the certificate that the other nodes expect.
+# It also succeeds if none is presented. A custom certificate takes precedence (PVE/Cluster.pm, get_node_fingerprint).
 shows_own_certificate() {
     certificate_there=$(timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>/dev/null |
         openssl x509 2>/dev/null | tr -d '\n')
@@ -662,7 +668,7 @@ shows_own_certificate() {
     tr -d '\r\n' 2>/dev/null <"$certificate" | grep -F -e "$certificate_there" >/dev/null
 }
 
-# expect_logins: has verify log in to every node that is up, as Proxmox VE does.
+# expect_logins: makes verify log in to every online node, as Proxmox VE does.
 expect_logins() {
     if [ "$call $phase" != 'verify want' ]; then return 0; fi
     for other in $other_nodes; do
@@ -670,17 +676,18 @@ expect_logins() {
         name_to_ssh "$other"
         expect --fault "ssh.reaches|name=${other%%=*}" "root cannot log in to ${other%%=*} by key, or that login drops LC_PVE_TICKET or prints extra text" \
         "root can log in to ${other%%=*} by key, with LC_PVE_TICKET" 0 \
-            "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the login fails, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" logs_in "$other"
+            "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the login fails, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
     done
 }
 
-# logs_in NAME=ADDRESS: tells whether the consoles' ticket arrives, and no other text: migrations would fail of that.
-logs_in() {
+# can_log_in NAME=ADDRESS: returns whether the login forwards the console ticket and prints no other text, which would
+# break migrations.
+can_log_in() {
     actual=$(ssh_to "$1" printenv LC_PVE_TICKET 2>/dev/null)
     [ "$actual" = pvegen ]
 }
 
-# call_keys: prints this node's public keys, as lines for its table in the description.
+# call_keys: prints this node's public keys, as lines for its [[node]] table in the description.
 call_keys() {
     need_this_host
     if [ ! -r /root/.ssh/id_rsa.pub ]; then end_call 1 'root has no SSH key on this node yet; to create one: pvecm updatecerts'; fi
@@ -690,19 +697,21 @@ call_keys() {
     printf ']\n'
 }
 
-# --- What makes a node a member
+# --- State-changing functions of cluster membership
 
-# run_pvecm WORD...: copies /etc/pve, then runs pvecm; ^C does not reach it, as timeout gives it its own process group.
+# run_pvecm WORD...: backs up /etc/pve, then runs pvecm. ^C does not reach pvecm, because timeout gives it its own
+# process group.
 run_pvecm() {
     copy_cluster
     run pvecm ${password:+with_password} timeout -k 10 "$limit_join" pvecm "$@"
 }
 
-# copy_cluster: keeps /etc/pve, with corosync's key and configuration, as copies/DATE: the last five that differ.
+# copy_cluster: backs up /etc/pve and corosync's key and configuration to copies/DATE. The last five distinct copies are
+# kept.
 copy_cluster() {
     copies=$state_dir/copies
     new_copy=$copies/$(date -u +%Y-%m-%dT%H%M%SZ)
-    last_copy=$(copies_by_age "$new_copy" | head -n 1)
+    last_copy=$(list_copies_by_age "$new_copy" | head -n 1)
     umask 077
     { rm -rf "$copies/.new" && mkdir -p "$copies/.new"; } || cannot_write "$copies"
     run sqlite3 copy_database /var/lib/pve-cluster/config.db "$copies/.new/config.db" ||
@@ -711,15 +720,16 @@ copy_cluster() {
     flush_all
     { rm -rf "$new_copy" && mv "$copies/.new" "$new_copy"; } || cannot_write "$copies"
     umask 022
-    # The new copy takes the place of the last one if they are alike; within one second they have the same name.
+    # An identical copy replaces the previous one. Within one second, both have the same name.
     if [ "$new_copy" != "$last_copy" ] && diff -r -q "$new_copy" "$last_copy" >/dev/null 2>&1; then
         rm -r "$last_copy"
     fi
-    copies_by_age "$new_copy" | tail -n +6 | xargs -r rm -r
+    list_copies_by_age "$new_copy" | tail -n +6 | xargs -r rm -r
 }
 
-# copy_database PATH COPY: copies the database of pmxcfs, with its log, as it is at one moment. Never open the one in
-# use with SQLite: pmxcfs holds no locks (main in pmxcfs.c), so SQLite would remove the log and later changes.
+# copy_database PATH COPY: makes a consistent copy of the pmxcfs database and its write-ahead log. Never open the live
+# database with SQLite: pmxcfs holds no locks (main in pmxcfs.c), so SQLite would delete the log, and later changes
+# would be lost.
 copy_database() {
     # The copy is good if neither file has changed meanwhile.
     for _ in 1 2 3 4 5 6 7 8 9 10; do
@@ -734,9 +744,10 @@ copy_database() {
     return 1
 }
 
-# copies_by_age NEW: prints all copies, the last one first. Those dated later than NEW had a wrong clock: they are old.
-copies_by_age() {
-    # They are sorted by a 0 before the name of these, and a 1 before all others.
+# list_copies_by_age NEW: prints all copies, newest first. Those dated later than NEW were made with a wrong clock, and
+# count as old.
+list_copies_by_age() {
+    # A temporary prefix sorts them: 0 for those, 1 for all others.
     find "${1%/*}" -maxdepth 1 -name '2*' 2>/dev/null | awk -v new="$1" '{ print ($0 <= new) $0 }' | sort -r | cut -c 2-
 }
 
@@ -759,29 +770,30 @@ takes_nameservers() {
 }
 
 # ---------------------------------------------------------------------------
-# How sshd lets root in.
-# CHAPTER root-login b1ce379843e6857e1ab333ca692018a5b6771f396b114bceeb0148d1ace119b3
+# Root login over SSH.
+# CHAPTER root-login a0f2a0057827a98fd140e694050b5f175a6b45d8339d0d7f971cd408bba8750f
 
-# sshd_says USER ADDRESS [OPTION VALUE]: prints what is in force for a login from there. It is given all that a
-# connection has: if a Match block asks for anything else, it prints nothing (match_cfg_line of OpenSSH 7.9).
-sshd_says() {
+# print_sshd_settings USER ADDRESS [OPTION VALUE]: prints the effective sshd settings for a login from that address. All
+# connection parameters are given, because sshd prints nothing if a Match block needs a missing one (match_cfg_line in
+# OpenSSH 7.9).
+print_sshd_settings() {
     reached_at=$(ip route get "$2" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
     /usr/sbin/sshd -T -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" ${3:+"$3" "$4"} 2>/dev/null
 }
 
-# root_login: prints sshd's PermitRootLogin for all whom no Match singles out, in the spelling of this system.
+# root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
-    sshd_says - 0.0.0.0 | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
+    print_sshd_settings - 0.0.0.0 | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
 }
 
-# has_root_login: tells whether PermitRootLogin is as described.
+# has_root_login: returns whether PermitRootLogin is as described.
 has_root_login() {
     actual=$(root_login)
     [ "$actual" = "$root_policy" ]
 }
 
-# want_root_login POLICY: sshd lets root in like this; "keep" is as before pvecm. That sets it to yes: our lines, which
-# are there before it runs, say what it was.
+# want_root_login POLICY: ensures that PermitRootLogin has this value. "keep" is the value from before pvecm, which sets
+# it to yes: our block is written first, and records that value.
 want_root_login() {
     if [ "$phase" = need ]; then
         root_policy=$1
@@ -795,16 +807,16 @@ want_root_login() {
     if [ "$1 ${root_policy:-yes}" = 'keep yes' ]; then
         want_no_block "$sshd_config" 'root login'
     else
-        # pvecm replaces lines that begin with PermitRootLogin, so this one is indented; and sshd takes the first.
+        # pvecm replaces lines that begin with PermitRootLogin, so this one is indented. sshd uses the first value.
         want_block "$sshd_config" 'root login' first has_root_login <<END
  PermitRootLogin $root_policy
 END
     fi
 }
 
-# need_root_let_in: requires that sshd lets root of the other nodes in by key: so they run commands on one another.
+# need_root_let_in: requires that root can log in by key from the other nodes, which Proxmox VE depends on.
 need_root_let_in() {
-    shut_out=$(what_keeps_root_out pubkey -o "PermitRootLogin=$root_policy")
+    shut_out=$(list_root_login_blockers pubkey -o "PermitRootLogin=$root_policy")
     root_from=$(printf '%s\n' "$other_nodes" | sed 's/[^ =]*=//g; s/ /,/g')
     need --fault 'ssh.root_let_in' 'sshd does not allow root to log in by key from the other nodes' \
         'sshd allows root to log in by key from the other nodes' "The cluster needs this login. It is blocked by: $shut_out. Add these lines, which apply only to root, to $sshd_config, before its first Match block or at its end, then run systemctl reload-or-restart $sshd_unit:""
@@ -819,24 +831,24 @@ Match User root Address $root_from
     DenyGroups nobody" test -z "$shut_out"
 }
 
-# what_keeps_root_out pubkey|password [OPTION VALUE]: prints the settings that shut out root of the other nodes, if sshd
-# is started with this option. Passwords are needed only by pvecm, which knows only port 22.
-what_keeps_root_out() {
+# list_root_login_blockers pubkey|password [OPTION VALUE]: prints the settings that would block root logins from the
+# other nodes if sshd ran with this option. Only pvecm needs passwords, and it supports only port 22.
+list_root_login_blockers() {
     root_groups=" $(id -Gn root) "
     for other in $other_nodes; do
-        sshd_says root "${other#*=}" ${2:+"$2" "$3"} |
+        print_sshd_settings root "${other#*=}" ${2:+"$2" "$3"} |
             awk -v by="$1" -v from="${other#*=}" -v groups="$root_groups" "$awk_names"'
             $0 == by "authentication no" { print }
             /^permitrootlogin / && $2 != "yes" && (by == "password" || $2 !~ /-password$/) { print }
             /^authenticationmethods / && $0 !~ (" (any|" (by == "password" ? by : "publickey") ")( |$)") { print }
             /^authorizedkeysfile / && by == "pubkey" && !/[.]ssh\/authorized_keys( |$)|\/etc\/pve\// { print }
             /^allow(users|groups) / || by == "password" && /^listenaddress / { names[$1] = names[$1] " " $2 }
-            /^(allow|deny)(users|groups) / && means_root($2) { if (/^deny/) print; else lets_in[$1] }
-            /^listenaddress .*:22$/ { lets_in[$1] }
-            END { for (list in names) if (!(list in lets_in)) print list names[list] }
+            /^(allow|deny)(users|groups) / && means_root($2) { if (/^deny/) print; else allows_root[$1] }
+            /^listenaddress .*:22$/ { allows_root[$1] }
+            END { for (list in names) if (!(list in allows_root)) print list names[list] }
 
-            # means_root(USER[@HOST,...]): a name, or a network of IPv6, is taken to let root in
-            # (match_user in match.c of OpenSSH).
+            # means_root(USER[@HOST,...]): returns whether the entry matches root. A host name or an IPv6 network is
+            # assumed to allow the login (OpenSSH, match_user in match.c).
             function means_root(entry,    part, host, i, is_meant) {
                 split(entry, part, "@")
                 if ($1 ~ /groups$/ ? groups !~ " " pattern(entry) " " : "root" !~ "^" pattern(part[1]) "$") return 0
@@ -860,20 +872,20 @@ what_keeps_root_out() {
 
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health f7f5b4f6bc076b527f7d82c39aff3acfe33c3a2d4acff79d61d12051dd9a6219
+# CHAPTER storage-health 4367a83c35ab4e315f9ebed4533171358e713d5775c719e5e93e20c2cff4ed3c
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
 expect_usable_storage() {
-    if ! storage_is "$1" 'active|1|inactive|0'; then return 0; fi
+    if ! has_storage_state "$1" 'active|1|inactive|0'; then return 0; fi
     if ! is_word "$1" "${checked_storages:-}"; then
         checked_storages="${checked_storages:-} $1"
         actual=$(printf '%s\n' "$storages_now" | grep -w -F -e "$1")
         leave_to_people --fault "storage.active|id=$1" "storage $1 is not active on this node" \
         "storage $1 is active on this node" 'see pvesm status; the remaining steps continue without it' 'See: pvesm status. Check that the server is reachable and accepts this node, then run apply again.' \
-            storage_is "$1" 'active|1'
+            has_storage_state "$1" 'active|1'
     fi
-    if ! storage_is "$1" 'active|1' || is_word "$1" "${write_tested_storages:-}"; then return 0; fi
+    if ! has_storage_state "$1" 'active|1' || is_word "$1" "${write_tested_storages:-}"; then return 0; fi
     storage_directory=$(find_written_directory "$1" "${2:-}")
     if [ -z "$storage_directory" ]; then return 0; fi
     write_tested_storages="${write_tested_storages:-} $1"
@@ -882,12 +894,12 @@ expect_usable_storage() {
         accepts_writes "$storage_directory"
 }
 
-# expect_backup_storages ID...: has verify test the storages that the described backup jobs of this node write to.
+# expect_backup_storages ID...: makes verify test the storages that this node's described backup jobs write to.
 expect_backup_storages() {
     if [ "$phase $call" != 'want verify' ]; then return 0; fi
     if [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
     for storage_id in "$@"; do
-        if storage_is "$storage_id" 'active|1|inactive|0'; then
+        if has_storage_state "$storage_id" 'active|1|inactive|0'; then
             expect_usable_storage "$storage_id" is-written
         elif grep -q -s -E -e "^[a-z0-9]+: *$storage_id\$" /etc/pve/storage.cfg; then
             # A hook script may enable it for the job, or this node may have no guests.
@@ -898,8 +910,8 @@ expect_backup_storages() {
     done
 }
 
-# report_other_storages: has verify name the inactive storages that are not described. Such a storage is a failure if a
-# guest that starts at boot uses it, and otherwise a note: it may be a removable disk, or belong to other nodes.
+# report_other_storages: makes verify list the inactive storages that are not described. Such a storage is a failure if
+# a guest that starts at boot uses it, and otherwise a note: it may be a removable disk, or belong to other nodes.
 report_other_storages() {
     if [ "$phase $call" != 'want verify' ] || [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
     # shellcheck disable=SC2046 # IDs have no blanks
@@ -907,7 +919,7 @@ report_other_storages() {
         /^[a-z][a-z0-9]*:/ && !index(described, " storage/" $2 " ") { print $2 }' /etc/pve/storage.cfg)
     if [ "$#" -gt 0 ] && [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
     for storage_id in "$@"; do
-        if ! storage_is "$storage_id" 'inactive|0'; then continue; fi
+        if ! has_storage_state "$storage_id" 'inactive|0'; then continue; fi
         storage_guests=$(list_boot_guests "$storage_id")
         if [ -z "$storage_guests" ]; then
             note "also: ""storage $storage_id is inactive on this node; see: pvesm status. If only other nodes have it, restrict it to them: pvesm set $storage_id --nodes NODE,NODE"
@@ -931,7 +943,8 @@ list_boot_guests() {
     done
 }
 
-# storages_are_active ID...: asks PVE, which tries all in one call. Nothing else here touches them: a dead server hangs.
+# storages_are_active ID...: returns whether they all are, and sets $storages_now. One pvesm call with a time limit
+# tests them, because direct access would hang on a dead server.
 storages_are_active() {
     if storages_now=$(timeout -k 10 300 pvesm status 2>&1); then
         has_storage_status=yes
@@ -939,12 +952,12 @@ storages_are_active() {
         storages_now=$storages_now$line_break$(printf '%s ? inactive \n' "$@")
     fi
     for storage_id in "$@"; do
-        if storage_is "$storage_id" 'inactive|0'; then return 1; fi
+        if has_storage_state "$storage_id" 'inactive|0'; then return 1; fi
     done
 }
 
-# storage_is ID STATES: returns whether pvesm listed one of these. An unused storage is "disabled" or not listed.
-storage_is() {
+# has_storage_state ID STATES: returns whether pvesm listed one of these. An unused storage is "disabled" or not listed.
+has_storage_state() {
     printf '%s\n' "$storages_now" 2>/dev/null | grep -q -E -e "^$1 +[^ ]+ +($2) "
 }
 
@@ -998,10 +1011,10 @@ accepts_writes() {
 }
 
 # ---------------------------------------------------------------------------
-# What only ALT has: settings in /etc/sysconfig, and corosync's example in the place of its configuration.
-# CHAPTER sysconfig 64113a390e22a11fff09288a7df1bb16b300715f1988fa5fdb8404c51585476f
+# ALT only: settings in /etc/sysconfig, and corosync's example configuration.
+# CHAPTER sysconfig c4292a245c9b3c72525d5273f91fb2f158dba0ddf2b5e5bdf1d46b28a687b627
 
-# want_copy PATH SOURCE...: the file is a copy of the first source that exists.
+# want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.
 want_copy() {
     copied=$1
     shift
@@ -1016,7 +1029,7 @@ want_copy() {
     fi
 }
 
-# want_setting PATH NAME VALUE: a NAME=VALUE line in a file that exists.
+# want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE.
 want_setting() {
     if [ ! -e "$1" ]; then return 0; fi
     setting_content=$(awk -v name="$2" -v value="$3" '
@@ -1031,7 +1044,7 @@ want_setting() {
     want_content "$1" "$setting_content" '' edited
 }
 
-# want_directory PATH: the directory is there.
+# want_directory PATH: ensures that the directory exists.
 want_directory() {
     if [ ! -d "$1" ]; then
         path_differs "$1/" 'create' '' make_directory "$1"
@@ -1040,8 +1053,9 @@ want_directory() {
     fi
 }
 
-# want_no_example: removes the example configuration of corosync's package. pve-cluster would take it for a cluster's when
-# it first starts. Any other is somebody's, whose cluster a new one would end.
+# want_no_example: removes the example configuration of the corosync package. At its first start pve-cluster would treat
+# it as a real cluster. Any other corosync.conf is refused, because a new cluster would destroy the one that it belongs
+# to.
 want_no_example() {
     example=/etc/corosync/corosync.conf
     if [ ! -e "$example" ] || [ -e /etc/corosync/authkey ] || is_member; then
@@ -1053,17 +1067,17 @@ want_no_example() {
     fi
 }
 
-# is_as_packaged FILE: tells whether it is a package's, and nobody has changed it since.
+# is_as_packaged FILE: returns whether the file belongs to an RPM package and is unmodified.
 is_as_packaged() {
     rpm -q -f "$1" >/dev/null 2>&1 && ! rpm -V --nodeps -f "$1" 2>/dev/null | grep -q -e "^..5.* $1\$"
 }
 
 # ---------------------------------------------------------------------------
-# "watch": this node runs verify by itself. It says once when something is no longer as described, and once when all is
-# well again. Of what several nodes see one speaks.
-# CHAPTER watch aecd68ae61f8ab1fe5f16bff4d8c127e309b5bf9ab182d28abf92098bb01a13d
+# Drift detection ("watch"): a timer runs verify on this node. Root gets one mail when the node drifts from the
+# description, and one when that is resolved. A problem that several nodes see is reported by one of them.
+# CHAPTER watch 511f8cb21da122213fade764728c5caaf2eb44369dc6af8491d75f9b7715758c
 
-# want_watch EVERY: asks for a timer of systemd that has the newest script look that often.
+# want_watch SCHEDULE: ensures that a systemd timer runs verify from the last applied script.
 want_watch() {
     if [ "$phase" = need ]; then
         if [ "$call" = apply ] && [ ! -e "$state_dir/watch" ]; then
@@ -1077,7 +1091,7 @@ want_watch() {
             "scheduled drift check ($1), with mail to root" 'enable' '' begin_watch
     fi
     on_change pvegen-watch.timer
-    # The x at the end of a content gets lost, see want_content.
+    # want_content removes the final x.
     want_content /etc/systemd/system/pvegen-watch.service "[Unit]
 Description=Is this node as described?
 
@@ -1097,14 +1111,14 @@ Persistent=true
 WantedBy=timers.target
 x" 644
     settle pvegen-watch.timer systemctl daemon-reload
-    # Where a check has told that the timer is yet to come, it cannot run.
+    # In check the timer may not be installed yet.
     if [ "$phase" = want ] && [ -e /etc/systemd/system/pvegen-watch.timer ]; then
         want_units required run pvegen-watch.timer
     fi
 }
 
-# expect_lasting_certificates: tells a look whether a certificate of the web interface ends soon. Proxmox VE renews its
-# own 14 days before that (bin/pveupdate of pve-manager), one of ACME 30 days before.
+# expect_lasting_certificates: makes a scheduled check detect a web interface certificate that expires soon. Proxmox VE
+# renews its own 14 days before expiry (bin/pveupdate in pve-manager), and an ACME certificate 30 days before.
 expect_lasting_certificates() {
     if [ -z "${watching:-}" ] || [ "$phase" = need ]; then return 0; fi
     actual=''
@@ -1118,13 +1132,13 @@ expect_lasting_certificates() {
     done
 }
 
-# expect_others_up: tells a look which members are off, or have lost the cluster.
+# expect_others_up: makes a scheduled check detect the members that are offline.
 expect_others_up() {
     if [ -z "${watching:-}" ] || [ "$phase" = need ]; then return 0; fi
     actual=''
     for other in $other_nodes; do
         other=${other%%=*}
-        # Another one has yet to join.
+        # Skip a node that has not joined yet.
         if members | grep -q -F -e "\"$other\":{"; then
             expect --fault "watch.up|name=$other" "$other is offline" \
         "node $other is online" 0 "Is $other powered on? If so, see there: pvecm status; journalctl -b -u corosync -u pve-cluster. If it is permanently gone, remove it from the description, and from the cluster as the Proxmox VE manual describes." is_up "$other"
@@ -1132,12 +1146,12 @@ expect_others_up() {
     done
 }
 
-# is_up NODE: tells whether this node sees it in the cluster.
+# is_up NODE: returns whether this node sees that member online.
 is_up() {
     members | grep -q -e "\"$1\":{[^}]*\"online\":1"
 }
 
-# has_quorum: tells whether this node is in the cluster's majority, and can write to /etc/pve.
+# has_quorum: returns whether this node has quorum, and so can write to /etc/pve.
 has_quorum() {
     members | grep -q -F -e '"quorate":1'
 }
@@ -1322,63 +1336,63 @@ awk_is_same_failure='
 #   accepted  accepted by an administrator
 # KIND is "aborted" if verify did not finish, and otherwise empty.
 
-# look_now: looks, and tells what has changed. Its status is 1 while something that was told is not put right.
-look_now() {
-    wait_for_turn
-    watch_last=$(last_look)
-    look_here
-    watch_first=$(found_as new shared)
-    # What a reboot or an update brings with it is gone by then. Whoever waits at a terminal wants to know it now.
+# run_watch_check: runs a check, and reports what has changed. Exits with 1 while a reported finding is unresolved.
+run_watch_check() {
+    wait_for_other_runs
+    watch_last=$(get_last_check_time)
+    collect_findings
+    watch_first=$(list_findings new shared)
+    # Wait and check again, so that a reboot or an update raises no alert. On a terminal, report at once.
     if [ -n "$watch_first" ] && [ ! -t 1 ]; then
         say "Something has changed. It will be reported if it persists for $watch_minutes minutes."
         exec 7>&-
         sleep "${watch_minutes}m"
-        wait_for_turn
-        look_here
+        wait_for_other_runs
+        collect_findings
     fi
-    if [ -n "$(found_as shared)" ]; then
+    if [ -n "$(list_findings shared)" ]; then
         if begin_sharing; then
-            share_out new told
-        elif others_tell; then
-            share_out left left
+            assign_shared_findings new told
+        elif does_peer_report; then
+            assign_shared_findings left left
         else
-            share_out new left
+            assign_shared_findings new left
         fi
     fi
-    tell_change
-    keep_found
-    keep_receipt
-    if [ -n "$(found_as told)$(kept_text error)" ]; then exit 1; fi
+    report_findings
+    save_findings
+    save_watch_receipt
+    if [ -n "$(list_findings told)$(read_watch_state error)" ]; then exit 1; fi
     exit 0
 }
 
-# look_here [STEP]: verifies all, or this step. What is not so gets into $watch_found.
-look_here() {
-    watch_had=$(kept_text found)
-    # What hangs is ended, and so gets told.
+# collect_findings [STEP]: runs verify, for all steps or for one, and sets $watch_found to the findings.
+collect_findings() {
+    watch_had=$(read_watch_state found)
+    # The time limit turns a hang into a finding.
     watch_found=$(
         printf '%s\n' "${watch_first:-}" "$watch_had"
         watching=yes timeout -k 60 30m /bin/sh "$script_file" verify --tap ${1:+--only "$1"} \
             --receipt "/run/pvegen/watch.receipt${1:+.$1}" 7>&-
     )
-    watch_found=$(printf '%s\n' "$watch_found" | not_so)
-    # While /etc/pve hangs, a node speaks for itself alone.
-    if pve_answers 10 7>&-; then share_out shared shared; else other_nodes=''; fi
+    watch_found=$(printf '%s\n' "$watch_found" | parse_findings)
+    # While /etc/pve hangs, the node cannot coordinate with the others.
+    if pve_answers 10 7>&-; then assign_shared_findings shared shared; else other_nodes=''; fi
 }
 
-# kept_text NAME: prints what an earlier look has kept under it.
-kept_text() {
+# read_watch_state NAME: prints the text that an earlier check has stored under this name.
+read_watch_state() {
     if [ -e "/run/pvegen/watch.$1" ]; then cat "/run/pvegen/watch.$1"; else cat "$(existing "$state_dir/watch/$1")"; fi
 }
 
-# found_as HOW...: prints those lines of $watch_found.
-found_as() {
+# list_findings STATE...: prints the findings in $watch_found that have one of these states.
+list_findings() {
     printf '%s\n' "$watch_found" | awk -F '\t' -v how=" $* " 'index(how, " " $2 " ")'
 }
 
-# not_so <FINDINGS-AND-TAP: prints a finding for each failure in the TAP. An earlier finding keeps its state, unless its
-# diff has changed. A repeated check adds no findings, and an aborted one removes none.
-not_so() {
+# parse_findings <FINDINGS-AND-TAP: prints a finding for each failure in the TAP. An earlier finding keeps its state,
+# unless its diff has changed. A repeated check adds no findings, and an aborted one removes none.
+parse_findings() {
     old_texts=$texts_without_ids \
         awk -F '\t' -v OFS='\t' -v now="$(date '+%Y-%m-%d %H:%M')" -v is_repeated="${watch_first:+yes}" \
         -v others="$(printf '%s\n' "$other_nodes" | sed 's/=[^ ]*//g; s/ /|/g')" \
@@ -1444,9 +1458,9 @@ not_so() {
         }'
 }
 
-# share_out NEW GONE: what several nodes see is left to the one that tells it, as it says in /etc/pve. What nobody tells
-# becomes NEW; what one has told without which the cluster goes on, GONE.
-share_out() {
+# assign_shared_findings UNREPORTED OFFLINE: sets the state of the shared findings from the lists in /etc/pve. A finding
+# that another node has reported becomes "left", or OFFLINE if that node is offline. All others become UNREPORTED.
+assign_shared_findings() {
     watch_here='' watch_gone=''
     for other in $other_nodes; do
         watch_tells=$(existing "/etc/pve/nodes/${other%%=*}/pvegen-watch")
@@ -1456,7 +1470,7 @@ share_out() {
             watch_here="$watch_here $watch_tells"
         fi
     done
-    # shellcheck disable=SC2086 # they are words
+    # shellcheck disable=SC2086 # split into words on purpose
     watch_found=$(printf '%s\n' "$watch_found" | old_texts=$texts_without_ids \
         awk -F '\t' -v OFS='\t' -v unreported="$1" "$awk_is_same_failure"'
         how != "" { reported[++count] = $0; state[count] = how; next }
@@ -1467,9 +1481,9 @@ share_out() {
         { print }' how="$2" $watch_gone how=left $watch_here how= -)
 }
 
-# others_tell: tells whether another node speaks for this one, which has no quorum: one that has it or, where none has,
-# one that comes first.
-others_tell() {
+# does_peer_report: returns whether another node reports for this one, which has no quorum. That is a node with quorum
+# or, if there is none, an earlier node of the description.
+does_peer_report() {
     for other in $other_nodes; do
         case $(ssh_to "$other" timeout 9 cat /etc/pve/.members 2>/dev/null 7>&- | tr -d ' \t\n') in
             *'"quorate":1'*) return 0 ;;
@@ -1492,7 +1506,7 @@ mark_outages() {
             gsub(/@LINK@/, link, text)
             return text
         }
-        # links_work finds "pve2: link 1; pve3: link 1".
+        # are_links_up finds "pve2: link 1; pve3: link 1".
         function describe_links(found,    count, i, links, parts, text) {
             count = split(found, links, "; ")
             for (i = 1; i <= count; i++) {
@@ -1513,25 +1527,25 @@ summarize_outages() {
     awk -F '\t' '$8 == "outage" { print $4 }' | paste -s -d , - | sed -E 's/, ?/, /g; s/^(([^,]*, ){3}).*/\1.../'
 }
 
-# --- What a look says: to its journal, to root by mail, and to node_exporter
+# --- The output of a check: to the journal, by mail to root, and for node_exporter
 
-# tell_change: says what was found. Root hears once of what is new, and once that all is well again.
-tell_change() {
-    watch_steps=$(found_as new | mark_outages | awk -F '\t' '$8 != "outage" { print $3 }' | sort -u | paste -s -d ' ' -)
-    watch_outages=$(found_as new | mark_outages | summarize_outages)
+# report_findings: prints the findings. Root gets one mail about new ones, and one when all are resolved.
+report_findings() {
+    watch_steps=$(list_findings new | mark_outages | awk -F '\t' '$8 != "outage" { print $3 }' | sort -u | paste -s -d ' ' -)
+    watch_outages=$(list_findings new | mark_outages | summarize_outages)
     watch_subject='' watch_remark='' watch_shown=$watch_found
     watch_title="Node $node, cluster $cluster: watch"
     if [ -n "$watch_steps$watch_outages" ]; then
         set_alert_headings
         if [ -n "$watch_last" ]; then watch_remark="The previous check, at $watch_last, did not find this."; fi
         watch_found=$(printf '%s\n' "$watch_found" | sed 's/\tnew\t/\ttold\t/')
-        watch_shown=$(found_as told)
-    elif [ -z "$(found_as told)" ] && printf '%s\n' "$watch_had" | cut -f 2 | grep -q -x told; then
+        watch_shown=$(list_findings told)
+    elif [ -z "$(list_findings told)" ] && printf '%s\n' "$watch_had" | cut -f 2 | grep -q -x told; then
         watch_subject="$node ($cluster): as described again"
         watch_title="Node $node of cluster $cluster is as described again"
         watch_shown=$(printf '%s\n' "$watch_had" | sed -n 's/\ttold\t/\tgone\t/p')
     fi
-    watch_text=$(report "$watch_title" "$watch_shown" "$watch_remark")
+    watch_text=$(print_watch_report "$watch_title" "$watch_shown" "$watch_remark")
     printf '%s\n' "$watch_text"
     mail_root "$watch_subject" "$watch_text"
 }
@@ -1551,29 +1565,29 @@ set_alert_headings() {
 
 # can_apply_help: returns whether apply corrects a reported finding. All other findings carry their own advice.
 can_apply_help() {
-    found_as told | awk -F '\t' '
+    list_findings told | awk -F '\t' '
         $7 $8 == "" || $9 == "net.runs" { found = 1 }
         END { exit !found }'
 }
 
-# last_look: prints when the last look has ended; nothing where apply has run since.
-last_look() {
+# get_last_check_time: prints when the last check ended; nothing if apply has run since.
+get_last_check_time() {
     watch_ended=$(cat "/var/log/pvegen/$cluster.watch.receipt" /run/pvegen/watch.receipt 2>/dev/null |
         sed -n 's/^ended \([0-9]*\) .*/@\1/p' | head -n 1)
     if [ -n "$watch_ended" ]; then date -d "$watch_ended" '+%Y-%m-%d %H:%M'; fi
 }
 
-# report TITLE LINES [REMARK]: prints what was found, and what to type, as a terminal would show it.
-report() {
+# print_watch_report TITLE FINDINGS [REMARK]: prints the findings and the commands to run, formatted for a terminal.
+print_watch_report() {
     call=verify text=screen quiet=yes
     {
         printf 'TAP version 14\n# %s\n' "$1"
-        printf '%s\n' "$2" | mark_outages | as_tap
+        printf '%s\n' "$2" | mark_outages | format_findings_as_tap
         if [ -n "${3:-}" ]; then printf '# %s\n' "$3"; fi
         if can_apply_help; then
             printf '# %s\n' "To see the differences: sh $again check --text" "To fix them: sh $again apply"
         fi
-        if [ -n "$(found_as told)" ]; then
+        if [ -n "$(list_findings told)" ]; then
             printf '# %s\n' "To accept the current state of a step: sh $again watch accept STEP" 'This is reported once. Root gets the next mail when a new problem appears, or when all problems are resolved.'
         elif [ -n "$watch_found" ]; then
             printf '# %s\n' 'Everything else is as described.'
@@ -1583,8 +1597,8 @@ report() {
     } | people
 }
 
-# as_tap <LINES: prints TAP of things as they are kept. What files hold is not shown.
-as_tap() {
+# format_findings_as_tap <FINDINGS: prints the findings as TAP. Diffs are left out, because they contain file contents.
+format_findings_as_tap() {
     awk -F '\t' -v accepted='accepted' -v left='reported by another node' \
         -v resolved='resolved' '
         function detail(key, text) { if (text != "") print "      " key ": |2\n        " text }
@@ -1595,31 +1609,31 @@ as_tap() {
         $2 == "told" { print "    not ok 1 - " $4 " (since " $1 ")"; detail("found", $6); detail("help", $7) }'
 }
 
-# tell_watch: says what the last look has found.
-tell_watch() {
-    watch_last=$(last_look)
+# print_watch_status: prints the result of the last check, and exits.
+print_watch_status() {
+    watch_last=$(get_last_check_time)
     if [ ! -e "$state_dir/watch" ]; then
         say "Drift detection is off. To enable it: sh $again apply --only watch"
     elif [ -z "$watch_last" ]; then
         say "No scheduled check has run since the last apply. To check now: sh $again watch now"
     else
-        watch_found=$(kept_text found)
-        watch_error=$(kept_text error)
-        report "Node $node, cluster $cluster: watch" "$watch_found" \
+        watch_found=$(read_watch_state found)
+        watch_error=$(read_watch_state error)
+        print_watch_report "Node $node, cluster $cluster: watch" "$watch_found" \
             "The last check ended at $watch_last."
         if [ -n "$watch_error" ]; then say "The mail to root was not sent: $watch_error. See: mailq; journalctl -u postfix -u postfix@-. Each scheduled check tries again."; fi
-        if [ -z "$(found_as told)$watch_error" ]; then exit 0; fi
+        if [ -z "$(list_findings told)$watch_error" ]; then exit 0; fi
     fi
     exit 1
 }
 
-# accept_step STEP: takes what of the step is not as described now for right, until it is so in another way.
+# accept_step STEP: accepts the step's current findings, until they change.
 accept_step() {
-    wait_for_turn
-    look_here "$1"
+    wait_for_other_runs
+    collect_findings "$1"
     watch_accepted=$(printf '%s\n' "$watch_found" | awk -F '\t' -v OFS='\t' -v step="$1" '
         $3 == step { $2 = "accepted"; print }')
-    watch_why=$(found_as new | awk -F '\t' '$3 == "watch" { print $4 }')
+    watch_why=$(list_findings new | awk -F '\t' '$3 == "watch" { print $4 }')
     if [ -z "$watch_accepted" ] && [ -n "$watch_why" ]; then
         say "Nothing was accepted, because the check was aborted: $watch_why"
         exit 1
@@ -1631,13 +1645,14 @@ accept_step() {
         printf '%s\n' "$watch_had" | awk -F '\t' -v step="$1" 'NF && $3 != step'
         printf '%s\n' "$watch_accepted"
     )
-    keep_found
-    report "Node $node, cluster $cluster: watch" "$watch_found"
+    save_findings
+    print_watch_report "Node $node, cluster $cluster: watch" "$watch_found"
 }
 
-# metrics_text: prints what node_exporter is told. What a person has accepted, or another node tells, is no fault here.
-metrics_text() {
-    watch_bad=$(found_as told | cut -f 3 | tr '\n' ' ')
+# format_metrics: prints the metrics for node_exporter. Findings that are accepted, or left to another node, do not
+# count.
+format_metrics() {
+    watch_bad=$(list_findings told | cut -f 3 | tr '\n' ' ')
     if [ -n "$watch_bad" ]; then watch_as=0; else watch_as=1; fi
     printf 'pvegen_as_described{cluster="%s"} %s\n' "$cluster" "$watch_as"
     printf 'pvegen_last_look_seconds{cluster="%s"} %s\n' "$cluster" "$(date +%s)"
@@ -1653,13 +1668,13 @@ metrics_text() {
     done
 }
 
-# --- What a look writes: what it has found, a receipt, a mail, a file for node_exporter
+# --- State-changing functions of drift detection: findings, receipt, mail and metrics
 
-# begin_watch: puts into the store what the timer runs, and what ends the watch when that is rolled back.
+# begin_watch: installs the script that the timer runs, and the one that removes the watch in a rollback.
 begin_watch() {
     (umask 077 && mkdir -p "$state_dir/watch") || cannot_write "$state_dir"
     cat >"$state_dir/watch/look" <<END || cannot_write "$state_dir"
-# The script that apply has run here last looks. Where that has no watch any more, it ends.
+# Run the check with the last applied script. If that has no watch, remove the watch.
 grep -q '^# CHAPTER watch ' $state_dir/newest.sh
 if [ \$? != 1 ]; then exec /bin/sh $state_dir/newest.sh watch \${*:-now}; fi
 echo 'The script that was applied last has no [watch], so drift detection is now disabled.'
@@ -1677,28 +1692,29 @@ rm -rf $state_dir/watch
 END
 }
 
-# wait_for_turn: lets another look, and whatever changes this node, come to its end first. That may have ended the
-# watch, or be another build, which looks from then on.
-wait_for_turn() {
+# wait_for_other_runs: waits for a running check, apply or rollback. That run may have removed the watch, or installed a
+# newer script, which then takes over this check.
+wait_for_other_runs() {
     private_directories /run/pvegen /var/log/pvegen
     exec 7>>/run/pvegen/watch 9>>/run/pvegen/lock
     flock 7
     flock 9
     exec 9>&-
-    if [ ! -e "$state_dir/watch" ]; then tell_watch; fi
+    if [ ! -e "$state_dir/watch" ]; then print_watch_status; fi
     if [ ! -f "$script_file" ] || ! grep -q -F -x "digest='$digest'" "$state_dir/newest.sh"; then
         # shellcheck disable=SC2086 # there may be no step
         exec /bin/sh "$state_dir/watch/look" "$watch_word" $accepted_step
     fi
 }
 
-# begin_sharing: has one node at a time decide what it tells of what several see. False without quorum.
+# begin_sharing: takes the cluster-wide lock under which a node decides which shared findings it reports. Fails without
+# quorum.
 begin_sharing() {
     has_quorum && within 300 lock_sharing 2>/dev/null && watch_shares=yes
 }
 
-# lock_sharing: takes the lock, as cfs_lock in PVE/Cluster.pm does: only one node can make the folder. This time of 1970
-# asks pmxcfs to end the lock of a node that has had it for two minutes, and so was killed.
+# lock_sharing: tries to take the lock like cfs_lock in PVE/Cluster.pm: only one node can create the directory. Setting
+# its time to 0 asks pmxcfs to break a lock older than two minutes, whose holder must have been killed.
 lock_sharing() {
     mkdir /etc/pve/priv/lock
     if mkdir /etc/pve/priv/lock/pvegen-watch; then return 0; fi
@@ -1706,10 +1722,10 @@ lock_sharing() {
     return 1
 }
 
-# end_sharing: leaves in /etc/pve what this node tells, and lets the next one decide. What nodes that are off had told
-# it has looked through by then.
+# end_sharing: publishes this node's reported findings in /etc/pve, and releases the lock. It removes the lists of
+# offline nodes, which assign_shared_findings has already taken into account.
 end_sharing() {
-    found_as told accepted | awk -F '\t' '{ print $9 == "" ? $4 : $9 }' >/etc/pve/local/pvegen-watch
+    list_findings told accepted | awk -F '\t' '{ print $9 == "" ? $4 : $9 }' >/etc/pve/local/pvegen-watch
     if [ -z "${watch_shares:-}" ]; then return 0; fi
     for other in $other_nodes; do
         if ! is_up "${other%%=*}"; then rm -f "/etc/pve/nodes/${other%%=*}/pvegen-watch"; fi
@@ -1717,29 +1733,30 @@ end_sharing() {
     rmdir /etc/pve/priv/lock/pvegen-watch
 }
 
-# keep_found: keeps $watch_found, and tells other nodes and node_exporter.
-keep_found() {
-    keep_text found "$watch_found"
-    if [ -z "$(found_as told)" ]; then systemctl reset-failed pvegen-watch.service 2>/dev/null; fi
+# save_findings: stores $watch_found, and publishes it to the other nodes and to node_exporter.
+save_findings() {
+    save_watch_state found "$watch_found"
+    if [ -z "$(list_findings told)" ]; then systemctl reset-failed pvegen-watch.service 2>/dev/null; fi
     if [ -n "$other_nodes" ] && [ -n "$watch_had$watch_found" ]; then end_sharing 2>/dev/null; fi
     # The description may have named another directory before.
-    watch_file=$(kept_text metrics)
+    watch_file=$(read_watch_state metrics)
     if [ "$watch_file" != "$watch_metrics/pvegen.prom" ]; then rm -f "$watch_file"; fi
-    keep_text metrics "$watch_metrics/pvegen.prom"
+    save_watch_state metrics "$watch_metrics/pvegen.prom"
     if [ ! -d "$watch_metrics" ]; then return 0; fi
-    # Others may write there: nothing of theirs is followed.
+    # Other users may write to this directory, so never follow their links.
     rm -f "$watch_metrics/pvegen.new"
-    if (umask 022 && set -C && metrics_text >"$watch_metrics/pvegen.new") 2>/dev/null; then
+    if (umask 022 && set -C && format_metrics >"$watch_metrics/pvegen.new") 2>/dev/null; then
         mv -fT "$watch_metrics/pvegen.new" "$watch_metrics/pvegen.prom"
     else
         rm -f "$watch_metrics/pvegen.new"
     fi
 }
 
-# keep_text NAME TEXT: keeps it in the store; where that has no room, until the next boot. An empty one is removed.
-keep_text() {
+# save_watch_state NAME TEXT: stores the text in the state directory, or in /run if the disk is full. An empty text
+# removes the file.
+save_watch_state() {
     rm -f "/run/pvegen/watch.$1"
-    # Somebody may have ended the watch meanwhile.
+    # The watch may have been turned off meanwhile.
     if [ ! -d "$state_dir/watch" ]; then return 0; fi
     if [ -z "$2" ]; then
         rm -f "$state_dir/watch/$1"
@@ -1751,32 +1768,32 @@ keep_text() {
     fi
 }
 
-# mail_root SUBJECT TEXT: sends it; without a subject what an earlier look could not send.
+# mail_root SUBJECT TEXT: sends the mail. Without a subject, it retries a mail that an earlier check could not send.
 mail_root() {
-    watch_mail=$(kept_text mail)
+    watch_mail=$(read_watch_state mail)
     if [ -n "$1" ]; then
         watch_mail=$(printf '%s\n' 'To: root' "Subject: $1" 'Auto-Submitted: auto-generated' 'MIME-Version: 1.0' \
             'Content-Type: text/plain; charset=UTF-8' 'Content-Transfer-Encoding: 8bit' '' "$2")
     fi
-    watch_unsent=$watch_mail watch_error=$(kept_text error)
+    watch_unsent=$watch_mail watch_error=$(read_watch_state error)
     if [ -z "$watch_mail$watch_error" ]; then return 0; fi
-    # Where postfix cannot write its queue it tries for ever (mail_queue_enter).
+    # If postfix cannot write to its queue, it retries forever (mail_queue_enter).
     if [ -z "$watch_mail" ] ||
         watch_error=$(printf '%s\n' "$watch_mail" | timeout -k 5 20 sendmail -i root 2>&1 7>&-); then
-        # One that does not run has taken it, too, and keeps it until it does.
+        # A stopped postfix also accepts the mail, and queues it until it starts.
         watch_unsent='' watch_error=$(timeout 20 mailq 2>&1 7>&- | grep -F 'Mail system is down')
     fi
     if [ -n "$watch_unsent$watch_error" ]; then
         watch_error=$(printf '%s\n' "${watch_error:--}" | tail -n 1)
         say "The mail to root was not sent: $watch_error. See: mailq; journalctl -u postfix -u postfix@-. Each scheduled check tries again."
-        if [ -n "$watch_mail" ] && mail_by_others; then watch_unsent='' watch_error=''; fi
+        if [ -n "$watch_mail" ] && send_mail_through_peer; then watch_unsent='' watch_error=''; fi
     fi
-    keep_text mail "$watch_unsent"
-    keep_text error "$watch_error"
+    save_watch_state mail "$watch_unsent"
+    save_watch_state error "$watch_error"
 }
 
-# mail_by_others: has another node send $watch_mail, with the reason; false where none can.
-mail_by_others() {
+# send_mail_through_peer: sends $watch_mail through another node, with the reason. Fails if no node can send it.
+send_mail_through_peer() {
     watch_why="Another node sent this mail, because $node cannot send mail: $watch_error. See there: mailq; journalctl -u postfix -u postfix@-"
     watch_command="$(as_typed printf '%s\n' "$watch_mail" '' "$watch_why") | timeout -k 5 20 sendmail -i root"
     for other in $other_nodes; do
@@ -1785,8 +1802,8 @@ mail_by_others() {
     return 1
 }
 
-# keep_receipt: leaves the receipt of this look, with when the next one is due, and with what was accepted as such.
-keep_receipt() {
+# save_watch_receipt: writes the receipt of this check. It includes the check interval, and marks the accepted steps.
+save_watch_receipt() {
     watch_receipt=/var/log/pvegen/$cluster.watch.receipt
     rm -f "$watch_receipt"
     if [ ! -e /run/pvegen/watch.receipt ]; then return 0; fi
@@ -1808,7 +1825,7 @@ keep_receipt() {
 
 watch_word='' accepted_step=''
 
-# word_of_watch WORD: takes what stands behind the call: "now", "off", or "accept" and a step.
+# word_of_watch WORD: parses an argument of the "watch" command: "now", "off", or "accept" and a step.
 word_of_watch() {
     case $watch_word-$1 in
         -now | -off | -accept) watch_word=$1 ;;
@@ -1817,12 +1834,12 @@ word_of_watch() {
     esac
 }
 
-# call_watch: says how it stands, looks now, ends the watch, or takes a step as it is.
+# call_watch: implements the "watch" command: shows the status, checks now, turns the watch off, or accepts a step.
 call_watch() {
     need_this_host
     case $watch_word in
-        '') tell_watch ;;
-        now) look_now ;;
+        '') print_watch_status ;;
+        now) run_watch_check ;;
         off)
             say 'Drift detection is disabled until the next apply. To disable it permanently, remove [watch] from the description.'
             call=rollback only=watch call_typed='watch off'

@@ -5,7 +5,7 @@ step_bridge() {
     need {{ check("net.bridge_options") }} {{ m("net.bridge_options_do") }} \
         grep -r -q -s -F -w -e BRIDGE_OPTIONS /etc/net/scripts
 {% endif %}
-    # Scripts up to 0.2.0 try a network in the profile "pvegen"; apply waits for the end of that.
+    # Scripts up to 0.2.0 test a new network in the profile "pvegen". apply waits until that has ended.
     need {{ check("net.no_profile") }} {{ m("net.no_profile_do") }} \
         test -z "$(grep -s -v -x -e default -e pvegen /etc/net/profile)"
 {% for nic in nics %}
@@ -32,7 +32,7 @@ step_bridge() {
     need_leases_alone
 {% endif %}
 {% for hook in hooks %}
-    # No profile has such a file, and no change of it asks for a switch.
+    # This file belongs to no profile, and changing it needs no network restart.
     on_change ''
     want_file {{ hook.path }} 755 {{ hook.text | heredoc }}
 {% endfor %}
@@ -47,12 +47,12 @@ step_bridge() {
     want_units required boot {{ boot_units }}
 }
 
-# What the switch of the network has to know.
+# Settings for applying the network.
 network_unit={{ restart }}
 {% include 'steps/bridge/state.sh' %}
 
-# What the files in /etc/net/ifaces are to say; all else in them stays. A line with "?" for ":" is for a file that is
-# made, and one with "~" also for one that says otherwise.
+# The described lines of the files in /etc/net/ifaces; all other lines are kept. A line with "?" in place of ":" applies
+# only to a new file, and one with "~" also to a file that sets another value.
 network_file() {
     cat {{ files | heredoc }}
 }

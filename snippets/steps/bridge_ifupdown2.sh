@@ -42,10 +42,10 @@ step_bridge() {
     want_units {{ ("present" if boot_units | length > 1 else "required") | sh }} boot {{ boot_units }}
 }
 
-# What the switch of the network has to know.
+# Settings for applying the network.
 {% include 'steps/bridge/state.sh' %}
 
-# These lines of /etc/network/interfaces are described; all others stay.
+# The described lines of /etc/network/interfaces. All other lines are kept.
 network_files() {
     want_interfaces {{ described | heredoc }}
 }

@@ -6,7 +6,7 @@ step_ceph() {
     made_by {{ maker }}
     want_ceph {{ network }}{{ " " | sh if cluster_network }}{{ cluster_network if cluster_network else "" | sh }}
 {% if (daemons or disks) and node != maker %}
-    # Each node makes its own.
+    # Each node creates its own daemons and OSDs.
     made_by {{ node }}
 {% endif %}
 {% for daemon in daemons %}

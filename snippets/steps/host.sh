@@ -1,5 +1,5 @@
 step_host() {
-    if [ "$phase" = want ]; then return 0; fi # all that follows are requirements
+    if [ "$phase" = want ]; then return 0; fi # this step has only requirements
 {% if mac %}
     need_mac {{ mac }} {{ mac_nics }}
 {% endif %}

@@ -9,7 +9,7 @@ step_join() {
 {% if rsync_from and not by_api %}
     need_rsync_copies {{ rsync_from }}
 {% endif %}
-    # What its member is to know of this node.
+    # These are compared with the member's data before the join.
     own_address={{ (own_address or "") | string }} own_links={{ link_numbers | string }}
 {% if storages %}
     described_storages={{ storages | string }}

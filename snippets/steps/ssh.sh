@@ -3,7 +3,7 @@ step_ssh() {
     need {{ check("ssh.fine") }} \
         {{ m("ssh.fine_do") }} sshd_accepts
     on_change {{ unit }}
-    # A member that was set up by hand may have such a line already.
+    # A member that was set up manually may already have such a line.
     want_block {{ sshd_config }} environment first \
         grep -q -E -e 'LC_(PVE_|[*])' {{ sshd_config }} {{ "AcceptEnv LC_PVE_TICKET\n" | heredoc }}
     settle {{ unit }} systemctl reload-or-restart {{ unit }}

@@ -6,7 +6,7 @@ step_trust() {
     want_no_block /root/.ssh/known_hosts keys
 {% else %}
 {% if missing %}
-    # Only a run that makes the key which "keys" prints may go without the others'.
+    # Only "--only trust", which creates this node's key, may run without the keys of the other nodes.
     need {{ check("trust.missing", names=missing) }} \
         {{ m("trust.missing_do") }} test "$only" = trust
 {% endif %}

@@ -6,8 +6,8 @@ step_watch() {
 {% endif %}
 }
 
-# What a look has to know: the seconds until the next one, the minutes that something has to last before it is told, the
-# nodes that speak before this one of what all of them see, and the directory that node_exporter reads.
+# Settings of the scheduled check: its interval in seconds, the minutes that a problem must persist before it is
+# reported, the nodes that take precedence in reporting shared problems, and node_exporter's textfile directory.
 watch_seconds={{ seconds }}
 watch_minutes={{ minutes }}
 watch_before={{ before | string }}

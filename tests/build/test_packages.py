@@ -241,7 +241,7 @@ def test_only_what_offers_the_same_from_elsewhere_is_turned_off(
     given = f"'{kind}' '{uri}' '{suites}' '{components}' /"
     printed, tested = (
         subprocess.run(
-            ["sh", "-c", f"{chapter('source_entries')}source_entries {mode} {file} {given}"],
+            ["sh", "-c", f"{chapter('process_source_entries')}process_source_entries {mode} {file} {given}"],
             cwd=tmp_path,
             capture_output=True,
             text=True,
@@ -267,7 +267,7 @@ def test_without_a_subscription_all_sources_for_subscribers_are_turned_off(tmp_p
     """The installers of 8 and 9 turn on Ceph's, too."""
     (tmp_path / "a.list").write_text(LINES, "utf-8")
     stated = "source_kind=proxmox source_uri=http://10.0.0.9/pve source_suites=bookworm source_components=x source_shut=https://enterprise.\n"
-    words = ["sh", "-c", f"{chapter('source_entries')}{stated}source_entries print a.list"]
+    words = ["sh", "-c", f"{chapter('process_source_entries')}{stated}process_source_entries print a.list"]
     done = subprocess.run(words, cwd=tmp_path, capture_output=True, text=True, check=True)
     assert [line for line in done.stdout.splitlines() if "enterprise." in line and not line.startswith("# ")] == []
 
@@ -285,7 +285,7 @@ def test_a_mirror_answers_or_does_not(tmp_path: Path) -> None:
             f"file:{tmp_path}/dists/InRelease",
             f"file:{tmp_path}/other",
         ]
-        words = [["sh", "-c", f"{chapter('source_answers')}source_answers {one}"] for one in asked]
+        words = [["sh", "-c", f"{chapter('is_uri_available')}is_uri_available {one}"] for one in asked]
         assert [subprocess.run(one, check=False).returncode == 0 for one in words] == [True, False, True, False]
         server.shutdown()
     assert subprocess.run(words[0], check=False).returncode != 0

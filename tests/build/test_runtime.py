@@ -18,7 +18,7 @@ PART = "sed '1,/^# {} /d; /^# -----/,$d' SCRIPT | sha256sum"
 SHOWN = "sed '1,/^# RUNTIME /d' SCRIPT | sha256sum"
 LOCAL = workstation.ROOT / "examples/local.toml"
 # Words that only a site's own steps use.
-FOR_SITES = "by-name"
+FOR_SITES = "custom-steps"
 DEFINED = re.compile(r"^(\w+) ?\(\)", re.MULTILINE)
 
 

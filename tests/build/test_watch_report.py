@@ -19,8 +19,8 @@ members() { echo '{"cluster":{"quorate":QUORATE},"nodelist":{"pve1":{"id":1,"onl
 within() { shift; "$@"; }
 is_member() { false; }
 mail_root() { printf '%s\\n' "$1" "$2" >&3; }
-watch_found=$({ watching=yes; STEPS; subtest_end; out 1..1; } | not_so | sed 's/\\tshared\\t/\\tnew\\t/')
-tell_change 3>&1 >/dev/null
+watch_found=$({ watching=yes; STEPS; subtest_end; out 1..1; } | parse_findings | sed 's/\\tshared\\t/\\tnew\\t/')
+report_findings 3>&1 >/dev/null
 """
 OFFLINE = "subtest watch; expect_others_up"
 LINK_DOWN = "subtest create; expect_links"

@@ -20,7 +20,7 @@ TESTS = Path(__file__).resolve().parents[1]
 sys.path.append(str(TESTS / "standins" / "pve" / "usr" / "lib" / "standin"))
 
 FUNCTIONS = (
-    "jobs_of_cron", "cluster_values", "value_of", "thing_is", "has_right", "roles_there", "is_word", "has_job_line",
+    "list_cron_jobs", "cluster_values", "value_of", "thing_is", "has_assigned_role", "list_assigned_roles", "is_word", "has_job_line",
 )  # fmt: skip
 
 
@@ -57,7 +57,7 @@ def functions(text: str) -> str:
         .text
     )
     found = [re.search(rf"^{name}\(\) \{{\n.*?^\}}\n", script, re.M | re.S) for name in FUNCTIONS]
-    old = "old_jobs=jobs_of_cron\n" if found[0] else ""
+    old = "old_jobs=list_cron_jobs\n" if found[0] else ""
     return old + "".join(one[0] for one in found if one).replace("/etc/pve", "$folder")
 
 

@@ -103,10 +103,13 @@ def test_a_second_run_never_finds_a_difference(tmp_path: Path) -> None:
             who = ("@" if right["of"] == "groups" else "") + right["who"]
             lines.append(f"rights_path={right['path']} rights_key={who}")
             lines += [
-                f"rights_role={role}; has_right || echo $rights_path {who} $rights_role" for role in right["stated"]
+                f"rights_role={role}; has_assigned_role || echo $rights_path {who} $rights_role"
+                for role in right["stated"]
             ]
             roles = " ".join(sorted(role.partition("=")[0] for role in right["stated"]))
-            lines.append(f'[ "$(roles_there | sort | xargs)" = "{roles}" ] || echo $rights_path {who} has others')
+            lines.append(
+                f'[ "$(list_assigned_roles | sort | xargs)" = "{roles}" ] || echo $rights_path {who} has others'
+            )
     assert pve_values.differences(shell, cases) == []
     assert pve_values.said(shell, lines) == []
 
@@ -117,7 +120,7 @@ def test_rights_that_differ_are_found(tmp_path: Path) -> None:
     (tmp_path / "user.cfg").write_text(
         "acl:1:/:@g1,ivan@corp:PVEAuditor,PVEVMAdmin:\nacl:0:/:@g2:PVEAuditor:\n", "utf-8"
     )
-    look = "rights_path=/ rights_key=@{}; for rights_role in PVEAuditor PVEAuditor=1 Own; do has_right || echo $rights_role; done; roles_there"
+    look = "rights_path=/ rights_key=@{}; for rights_role in PVEAuditor PVEAuditor=1 Own; do has_assigned_role || echo $rights_role; done; list_assigned_roles"
     lines = [pve_values.look_at(tmp_path), *(look.format(group) for group in ("g1", "g2", "g3"))]
     lacks, more = ["PVEAuditor=1", "Own"], ["PVEAuditor", "PVEVMAdmin"]
     assert pve_values.said(shell, lines) == ["Own", *more, *lacks, "PVEAuditor", "PVEAuditor", *lacks]

@@ -1,4 +1,4 @@
-# call_admit: lets root log in by password, and has systemd end that when the time is over.
+# call_admit: allows root password login, and starts a systemd timer that ends it.
 call_admit() {
     begin_call admission
     if ! is_member; then end_call 78 {{ m("admit.no_cluster", cluster=v("$cluster")) }}; fi
@@ -12,9 +12,10 @@ Match User root
  PermitRootLogin yes
  PasswordAuthentication yes
 END
-    shut_out=$(what_keeps_root_out password -f "$admission")
+    shut_out=$(list_root_login_blockers password -f "$admission")
     if [ -n "$shut_out" ]; then stop {{ m("admit.forbidden", found=v("$shut_out")) }} {{ m("admit.forbidden_do") }}; fi
-    # If sshd rejects its own file by then, it goes on with the copy, without our lines: people can still log in.
+    # If the regular configuration has become invalid by then, sshd keeps using the copy, without our lines, so that
+    # administrators can still log in.
     cat >"$admission_ends" <<END || cannot_write "$admission_ends"
 sed -i '/^# pvegen\$/,\$d' $admission
 rm -f $admission_unit
@@ -35,23 +36,23 @@ END
     systemctl daemon-reload
     run sshd systemctl restart "$sshd_unit" || stop {{ m("unit.run_failed", command=v("systemctl restart $sshd_unit")) }}
     say {{ m("admit.opened", minutes=v("$open_minutes"), again=v("$again")) }}
-    if [ -z "$(what_keeps_root_out password)" ]; then say {{ m("admit.anyway") }}; fi
+    if [ -z "$(list_root_login_blockers password)" ]; then say {{ m("admit.anyway") }}; fi
 }
 
-# call_close: ends at once what admit has begun.
+# call_close: ends the password login that admit allowed.
 call_close() {
     begin_call admission
     take_lock 60
     end_admission
     if [ -e "$admission_ends" ]; then end_call 1 {{ m("admit.not_closed", unit=v("$sshd_unit")) }}; fi
-    open_store # refuses where a script up to 0.2.0 has let root in, and says how to end that
+    open_store # refuses if a script up to 0.2.0 has allowed root login, and explains how to end that
     say {{ m("admit.closed") }}
 }
 
-# end_admission: ends it, if there is one.
+# end_admission: ends the temporary password login, if it is active.
 end_admission() {
     if [ -e "$admission_ends" ]; then /bin/sh "$admission_ends" >/dev/null 2>&1; else rm -f "$admission"; fi
     systemctl stop pvegen-close.timer >/dev/null 2>&1
-    # systemd keeps the name of what has failed.
+    # The name of a failed unit cannot be reused until it is reset.
     systemctl reset-failed pvegen-close.service >/dev/null 2>&1
 }

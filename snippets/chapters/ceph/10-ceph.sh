@@ -1,13 +1,13 @@
 # ---------------------------------------------------------------------------
-# Ceph on the nodes, by pveceph. Nothing is removed, and no disk is taken that has anything on it: it would be erased.
+# Ceph, set up with pveceph. Nothing is removed, and only empty disks are used, because an OSD erases its disk.
 # CHAPTER ceph {{ digest }}
 
-# has_address_in NETWORK: tells whether this node has one there.
+# has_address_in NETWORK: returns whether this node has an address in the network.
 has_address_in() {
     [ -n "$(ip -o address show to "$1")" ]
 }
 
-# want_ceph NETWORK [CLUSTER-NETWORK]: gives the cluster Ceph, in these networks.
+# want_ceph NETWORK [CLUSTER-NETWORK]: ensures that Ceph is initialized with these networks.
 want_ceph() {
     ceph_maker=$maker
     if [ "$phase" = need ] || ! in_its_cluster ceph; then return 0; fi
@@ -18,27 +18,29 @@ want_ceph() {
     if [ -n "${2:-}" ]; then want_ceph_network cluster_network "$2"; fi
 }
 
-# has_ceph: tells whether the cluster has one.
+# has_ceph: returns whether Ceph has been initialized for the cluster.
 has_ceph() {
-    [ -n "$(ceph_setting fsid)" ]
+    [ -n "$(get_ceph_setting fsid)" ]
 }
 
-# ceph_setting NAME: prints it as all of Ceph has it; older files have blanks in names.
-ceph_setting() {
-    section_lines ceph.conf '[global]' | awk -F ' ?= ?' -v name="$1" '
+# get_ceph_setting NAME: prints a global setting from ceph.conf. Older files have spaces in the names.
+get_ceph_setting() {
+    print_section ceph.conf '[global]' | awk -F ' ?= ?' -v name="$1" '
         { gsub(/[ -]/, "_", $1) }
         $1 == name { print $2; exit }'
 }
 
-# want_ceph_network SETTING NETWORK: compares them; only people move a running Ceph.
+# want_ceph_network SETTING NETWORK: compares the setting with the network. Moving a running Ceph cluster is a manual
+# task.
 want_ceph_network() {
-    actual=$(ceph_setting "$1")
+    actual=$(get_ceph_setting "$1")
     leave_to_people {{ check("ceph.network", key=v("$1"), network=v("$2")) }} {{ m("ceph.network_hand", found=v("$actual")) }} \
-        {{ m("ceph.network_do") }} test "$(network_of "$actual")" = "$(network_of "$2")"
+        {{ m("ceph.network_do") }} test "$(get_network_address "$actual")" = "$(get_network_address "$2")"
 }
 
-# network_of ADDRESS/PREFIX: prints its network: the web interface writes down one of the node's addresses for that.
-network_of() {
+# get_network_address ADDRESS/PREFIX: prints the network of an address, because the web interface stores a node's
+# address in place of it.
+get_network_address() {
     printf '%s\n' "$1" | awk -F '[./]' '
         NF == 5 {
             address = (($1 * 256 + $2) * 256 + $3) * 256 + $4
@@ -47,7 +49,8 @@ network_of() {
         { print }'
 }
 
-# want_ceph_daemon mon|mgr: makes one on this node, and sees that it runs. The first monitor brings a manager along.
+# want_ceph_daemon mon|mgr: ensures that this node runs a Ceph monitor or manager. The first monitor also creates a
+# manager.
 want_ceph_daemon() {
     if [ "$phase" = need ]; then return 0; fi
     ceph_daemon=$1 thing={{ m("ceph.daemon", daemon=v("$1")) }}
@@ -57,7 +60,7 @@ want_ceph_daemon() {
     done
 }
 
-# has_ceph_daemon: tells whether this node has $ceph_daemon.
+# has_ceph_daemon: returns whether this node has a daemon of the kind $ceph_daemon.
 has_ceph_daemon() {
     [ -n "$(find "/var/lib/ceph/$ceph_daemon" -mindepth 1 -maxdepth 1 2>/dev/null)" ]
 }
@@ -66,14 +69,14 @@ has_ceph_daemon() {
 want_ceph_pool() {
     if [ "$phase" = need ] || ! can_use_ceph; then return 0; fi
     ceph_pool=$1 thing={{ m("ceph.pool", pool=v("$1")) }}
-    # Its own 128 placement groups are too many for a second pool on three disks; 32 are what Ceph itself begins with.
+    # pveceph's default of 128 placement groups is too many for a second pool on three disks. Ceph's default is 32.
     if package_older pve-manager 6.2-13; then set -- "$1"; else set -- "$1" --pg_autoscale_mode on; fi
     thing_lacks=''
     if has_ceph_pool; then
         same "$thing"
     elif change_thing pveceph pool create "$@" --pg_num 32; then
         read_osd_map
-        tell_outcome has_ceph_pool
+        report_outcome has_ceph_pool
     fi
 }
 
@@ -95,11 +98,11 @@ read_osd_map() {
 
 # has_ceph_monitor: returns whether any monitor has been created (PVE/API2/Ceph/MON.pm, createmon).
 has_ceph_monitor() {
-    [ -n "$(ceph_setting mon_host)" ] || grep -q -s -e '^[[:blank:]]*\[mon[.]' /etc/pve/ceph.conf
+    [ -n "$(get_ceph_setting mon_host)" ] || grep -q -s -e '^[[:blank:]]*\[mon[.]' /etc/pve/ceph.conf
 }
 
-# can_use_ceph: returns whether $osd_map shows what exists; it is empty for a Ceph without monitors. Otherwise it reports,
-# once, that Ceph does not answer. The caller must then neither create anything nor advise doing so.
+# can_use_ceph: returns whether $osd_map shows what exists; it is empty for a Ceph without monitors. Otherwise it
+# reports, once, that Ceph does not answer. The caller must then neither create anything nor advise doing so.
 can_use_ceph() {
     if [ -n "${ceph_is_silent:-}" ]; then return 1; fi
     if read_osd_map || ! has_ceph_monitor; then return 0; fi

@@ -45,7 +45,7 @@ need_usable_volume() {
         refuse_unfinished_osd "${osd_state%% *}"
     elif is_word new "$osd_state" && ! is_osd_formatted; then
         refuse_unfinished_osd "${osd_state%% *}"
-    elif [ "$osd_cluster" != "$(ceph_setting fsid)" ] || { [ -n "$osd_map" ] && [ -z "$osd_state" ]; }; then
+    elif [ "$osd_cluster" != "$(get_ceph_setting fsid)" ] || { [ -n "$osd_map" ] && [ -z "$osd_state" ]; }; then
         osd_help={{ m("ceph.old_osd_do", disk=v("$ceph_disk")) }}
         if [ "$node" != "${ceph_maker:-}" ] && ! is_member; then osd_help={{ m("ceph.old_osd_unjoined_do", disk=v("$ceph_disk")) }}; fi
         need_failed {{ fault("ceph.old_osd", disk=v("$ceph_disk"), id=v("$osd_id"), fsid=v("$osd_cluster")) }} "$osd_help"
@@ -55,7 +55,8 @@ need_usable_volume() {
     return 1
 }
 
-# refuse_unfinished_osd ID: names the repair for a volume that holds no usable OSD. ID is empty if Ceph does not know it.
+# refuse_unfinished_osd ID: names the repair for a volume that holds no usable OSD. ID is empty if Ceph does not know
+# it.
 refuse_unfinished_osd() {
     # Of an empty volume group, zap leaves the physical volume (ceph_volume/devices/lvm/zap.py, zap_lvm_member).
     osd_repair="${1:+ceph osd purge $1 --yes-i-really-mean-it; }ceph-volume lvm zap --destroy $ceph_disk; wipefs -a $ceph_disk"
@@ -102,7 +103,8 @@ has_unused_ceph_group() {
     pvs --noheadings -o vg_name,lv_count "$ceph_disk" 2>/dev/null | grep -q -E -e '^ *ceph-[0-9a-f-]{36} +0 *$'
 }
 
-# has_ceph_partition: returns whether $ceph_disk has a partition of the older ceph-disk, on a node that is part of a Ceph.
+# has_ceph_partition: returns whether $ceph_disk has a partition of the older ceph-disk, on a node that is part of a
+# Ceph.
 has_ceph_partition() {
     has_ceph && lsblk -n -l -o PARTLABEL "$ceph_disk" 2>/dev/null | grep -q -e 'ceph data'
 }

@@ -20,7 +20,7 @@ expect_ceph() {
     ceph_health=$(get_ceph_status /health/status)
     ceph_summary=$ceph_health$(get_health_message '[A-Z_]*' | awk '{ printf "%s%s", NR == 1 ? " " : "; ", $0 }')
     if [ "$bad" = "$ceph_failures" ] || [ "$ceph_health" = HEALTH_ERR ]; then
-        expect {{ check("ceph.healthy") }} 0 {{ m("ceph.healthy_do") }} ceph_works
+        expect {{ check("ceph.healthy") }} 0 {{ m("ceph.healthy_do") }} is_ceph_operational
     fi
     if [ "$ceph_health" = HEALTH_WARN ]; then note "also: $ceph_summary"; fi
     for osd_id in $(printf '%s\n' "$osd_map" | sed -n 's/^osd[.]\([0-9]*\) down .*[ ,]new[ ,].*/\1/p'); do
@@ -35,8 +35,8 @@ has_ceph_settled() {
     [ -z "$(list_pgs 'inactive|degraded')" ] || [ -n "$(get_health_message '[A-Z]*_DOWN')" ] || ! have_all_nodes_joined
 }
 
-# ceph_works: returns whether Ceph rates itself better than HEALTH_ERR.
-ceph_works() {
+# is_ceph_operational: returns whether Ceph rates itself better than HEALTH_ERR.
+is_ceph_operational() {
     actual=$ceph_summary
     is_word "${ceph_health:--}" 'HEALTH_OK HEALTH_WARN'
 }

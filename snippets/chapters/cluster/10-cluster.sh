@@ -1,32 +1,32 @@
 # ---------------------------------------------------------------------------
-# What belongs to the whole cluster: one node's script makes it, by PVE's own commands, and removes nothing.
+# Cluster-wide settings. One node's script applies them with Proxmox VE's own commands, and deletes no objects.
 # CHAPTER cluster {{ digest }}
 
-# stop_without_quorum: ends the run where nobody can write to /etc/pve. PVE looks at the owner's bit of this link, too.
+# stop_without_quorum: ends the run if /etc/pve is read-only. Proxmox VE tests the same permission bit of this link.
 stop_without_quorum() {
     if [ -z "$(find /etc/pve/local -prune -type l -perm -200 2>/dev/null)" ]; then
         stop {{ m("thing.no_quorum") }} {{ m("thing.no_quorum_do") }}
     fi
 }
 
-# made_by NODE: sets $makes where this script makes what the step describes. It is that node's, or any with --only.
+# made_by NODE: names the node whose script applies this step. Sets $makes on that node, and on any node with --only.
 made_by() {
     maker=$1 makes=''
     described=' storage/local realm/pam realm/pve user/root@pam notifications.cfg/mail-to-root '
-    described=$described'notifications.cfg/default-matcher ' # PVE has these by itself
+    described=$described'notifications.cfg/default-matcher ' # built into Proxmox VE
     if [ "$node" = "$maker" ] || [ "$only" = "$step" ]; then makes=yes; fi
 }
 
-# in_its_cluster THING: tells whether what /etc/pve holds here is the cluster's, or will be.
+# in_its_cluster OBJECT: returns whether the local /etc/pve is the cluster's, or will become it.
 in_its_cluster() {
-    # The call "secret" looks at nothing but what it is for.
+    # The "secret" command handles only the object that it names.
     if [ -n "${secret:-}" ] && [ "$secret" != "$1" ]; then return 1; fi
     if [ "$node" = "$maker" ] || is_member; then return 0; fi
     if [ "$call" != verify ]; then point ok "$1" {{ m("thing.after_join") }}; fi
     return 1
 }
 
-# is_made_here: tells whether this run changes $thing, or as a check tells the change; verify does on each node.
+# is_made_here: returns whether this run handles a difference in $thing. verify reports it on every node.
 is_made_here() {
     if [ "$call" != verify ] && [ -z "$makes" ]; then
         point ok "$thing" {{ m("thing.of_other", maker=v("$maker"), step=v("$step")) }}
@@ -36,7 +36,8 @@ is_made_here() {
     if [ "$call" = apply ]; then stop_without_quorum; fi
 }
 
-# change_thing COMMAND...: runs it for $thing; false where this run only looks.
+# change_thing COMMAND...: handles a difference in $thing, which the command fixes. Succeeds only if it has run the
+# command.
 change_thing() {
     is_made_here || return 1
     thing_ran=$(in_letters "$(as_typed "$@")") thing_lacks=$(in_letters "$thing_lacks") thing_had=$thing_lacks
@@ -55,17 +56,17 @@ make_so() {
     fi
     so_test=$1 thing_lacks=''
     shift
-    # shellcheck disable=SC2086 # words
-    if $so_test; then same "$thing"; elif change_thing "$@"; then tell_outcome $so_test; fi
+    # shellcheck disable=SC2086 # split into words on purpose
+    if $so_test; then same "$thing"; elif change_thing "$@"; then report_outcome $so_test; fi
 }
 
-# is_false COMMAND...: tells whether it fails.
+# is_false COMMAND...: returns whether the command fails.
 is_false() {
     ! "$@"
 }
 
-# tell_outcome COMMAND...: says what came of a change of $thing: it is made if the command succeeds.
-tell_outcome() {
+# report_outcome COMMAND...: reports the change of $thing as done if the command succeeds, and otherwise as failed.
+report_outcome() {
     if "$@"; then
         changed "$thing" {{ m("unit.to_run", command=v("$thing_ran")) }}
         detail diff "$thing_had"
@@ -74,7 +75,7 @@ tell_outcome() {
     fi
 }
 
-# in_letters TEXT: prints it for people, with letters in place of the %XX of in_utf8.
+# in_letters TEXT: prints the text for display, with the %XX escapes of in_utf8 decoded.
 in_letters() {
     printf '%s\n' "$1" | perl -pe '
         sub letters { my ($text, $which) = @_; $text =~ s/%($which)/chr hex $1/ge; $text }
@@ -83,22 +84,23 @@ in_letters() {
         $_ = letters($_, "[89A-F][0-9A-F]")'
 }
 
-# section_lines FILE SECTION: prints that line of a file of PVE's, such as [RULES], and those below it, evenly spaced.
-section_lines() {
+# print_section FILE SECTION: prints a section, such as [RULES], of a file in /etc/pve, with its header and normalized
+# spaces.
+print_section() {
     awk -v section="$2" '
         { sub(/#.*/, ""); $1 = $1 }
         /^\[/ { inside = tolower($0) == tolower(section) }
         inside && /./' "$(existing "/etc/pve/$1")"
 }
 
-# works COMMAND...: tells whether it succeeds, by its status alone.
+# works COMMAND...: returns whether the command succeeds, and discards its output.
 works() {
     "$@" >/dev/null 2>&1
 }
 
-# nodes_without COMMAND [STATUS]: prints this node and other members where it does not succeed, nor end with that
-# status: 255 is one that cannot be asked. Where nothing is changed, a look at this node alone is enough.
-nodes_without() {
+# list_failing_nodes COMMAND [STATUS]: prints the members on which the command fails. An exit with STATUS does not count
+# as a failure; ssh uses 255 for an unreachable node. A run that changes nothing tests only this node.
+list_failing_nodes() {
     sh -c "$1" >/dev/null 2>&1 || printf '%s ' "$node"
     if [ "$call-$makes" != apply-yes ]; then return 0; fi
     look_member

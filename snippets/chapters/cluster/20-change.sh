@@ -1,14 +1,15 @@
-# --- What changes the cluster
+# --- State-changing functions for cluster-wide settings
 
-# run_in_cluster COMMAND...: runs one of PVE's own commands, by $thing_by where it needs a secret. Its status is no
-# proof: who wants the change reads PVE's files again, and says what came of it.
+# run_in_cluster COMMAND...: runs a Proxmox VE command, through $thing_by if it needs a secret. Its exit status is
+# unreliable, so the caller reads the configuration again and reports the result.
 run_in_cluster() {
     run "$thing" "${thing_by:-in_utf8}" "$@"
     differs_how='' differs_shown=''
 }
 
-# in_utf8 COMMAND...: runs it with letters in place of %XX, as which they stand in scripts, for not every shell can read
-# them: in text for people any character, elsewhere those that are not ASCII. Under the locale C PVE would lose them.
+# in_utf8 COMMAND...: runs the command in a UTF-8 locale, with %XX escapes decoded. Scripts contain escapes because not
+# every shell can read other characters. In comments and names any escape is decoded, elsewhere only non-ASCII ones. In
+# the C locale Proxmox VE would lose those characters.
 in_utf8() {
     # shellcheck disable=SC2016 # for perl
     env LC_ALL="$(locale -a | grep -i -m 1 -e 'utf-*8')" perl -e '

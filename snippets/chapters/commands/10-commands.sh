@@ -1,8 +1,8 @@
 # ---------------------------------------------------------------------------
-# Commands that few nodes need.
+# Required commands that only some descriptions need.
 # CHAPTER commands {{ digest }}
 
-# need_commands NAME...: they are installed.
+# need_commands NAME...: requires that these commands are installed.
 need_commands() {
     missing=''
     for needed in "$@"; do

@@ -1,8 +1,8 @@
 # ---------------------------------------------------------------------------
-# Creating a cluster. The other nodes are asked first: two clusters can never be merged.
+# Cluster creation. The other nodes are queried first, because two clusters can never be merged.
 # CHAPTER creating {{ digest }}
 
-# want_cluster NAME [OPTION...]: this node creates the cluster. In one that it is in already nothing is done.
+# want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
     if [ "$phase" = need ]; then return 0; fi
     if is_member; then
@@ -13,12 +13,13 @@ want_cluster() {
     fi
 }
 
-# ask_others NAME=ADDRESS...: stops if one of these is in the cluster, and names those that are up but do not say.
+# ask_others NAME=ADDRESS...: stops if one of these nodes is already in the cluster, and lists those whose state is
+# unknown.
 ask_others() {
-    # All at once, for one that is down is waited for.
+    # Query them in parallel, because a node that is down takes until the timeout.
     others_say=$(
         for other in "$@"; do
-            printf '%s %s\n' "$(cluster_at "${other#*=}")" "${other%%=*}" &
+            printf '%s %s\n' "$(get_remote_cluster_state "${other#*=}")" "${other%%=*}" &
         done
         wait
     )
@@ -28,14 +29,14 @@ ask_others() {
         stop {{ m("create.exists", names=v("$others_in")) }} {{ m("create.exists_do", names=v("$others_in"), node=v("$node"), again=v("$again")) }}
     elif [ -n "$others_silent" ]; then
         announce {{ m("create.silent", names=v("$others_silent"), cluster=v("$cluster"), node=v("$node")) }}
-        if [ -t 0 ] || [ -t 1 ]; then sleep 15; fi # without a terminal nobody can press it
+        if [ -t 0 ] || [ -t 1 ]; then sleep 15; fi # without a terminal nobody can press ^C
     fi
 }
 
-# cluster_at ADDRESS: prints whether that node is "in" the cluster, "out" of it, "down", or "silent". Where root does
-# not get in by key, its certificate tells: if its authority is not this node's and has signed several, it is a
-# cluster's.
-cluster_at() {
+# get_remote_cluster_state ADDRESS: prints the state of that node: "in" the cluster, "out" of it, "down", or "silent"
+# (unknown). If root cannot log in by key, the certificate decides: a CA that is not this node's and has signed several
+# certificates belongs to a cluster.
+get_remote_cluster_state() {
     if by_login=$(ssh_to "$1" 'cat /etc/pve/corosync.conf /etc/corosync/corosync.conf; :' 2>&1); then
         case $by_login in *"cluster_name: $cluster$line_break"*) echo in ;; *) echo out ;; esac
         return 0
@@ -45,7 +46,7 @@ cluster_at() {
     own_authority=$(openssl x509 -noout -subject_hash -in /etc/pve/pve-root-ca.pem 2>/dev/null)
     case $by_web$by_login in
         *'PVE Cluster Manager CA'*serial=01' '*) echo out ;;
-        # A clone has it, too, and so has a cluster that this node was taken out of.
+        # A clone has the same CA, but so does a cluster that this node was removed from.
         *'PVE Cluster Manager CA'*" ${own_authority:-none} "*) echo silent ;;
         *'PVE Cluster Manager CA'*) echo in ;;
         *'connect to host'*) echo down ;;

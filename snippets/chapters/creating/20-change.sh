@@ -1,8 +1,9 @@
-# create_cluster NAME [OPTION...]: creates the cluster. What pvecm says is no proof: the state is.
+# create_cluster NAME [OPTION...]: runs pvecm create. The result is read from the cluster state, because pvecm's status
+# is unreliable.
 create_cluster() {
     before_pvecm stop 'names root-login'
     if [ -z "$new_cluster" ]; then
-        # shellcheck disable=SC2086 # they are words
+        # shellcheck disable=SC2086 # split into words on purpose
         ask_others $other_nodes
     fi
     run_pvecm create "$@"

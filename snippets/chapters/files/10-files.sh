@@ -1,14 +1,14 @@
 # ---------------------------------------------------------------------------
-# Files that are ours alone, and those that must not be there.
+# Files that pvegen manages entirely, and files that must not exist.
 # CHAPTER files {{ digest }}
 
-# want_file PATH [MODE] <<END: the file has just this content.
+# want_file PATH [MODE] <<END: ensures that the file has exactly this content.
 want_file() {
     file_content=$(cat && printf x) || file_content=''
     want_content "$1" "$file_content" "${2:-}"
 }
 
-# want_absent PATH: there is no such file.
+# want_absent PATH: ensures that the file does not exist.
 want_absent() {
     if is_there "$1"; then
         path_differs "$1" {{ m("file.remove") }} "$(difference "$1" /dev/null)" remove_file "$1"

@@ -1,50 +1,52 @@
 # ---------------------------------------------------------------------------
-# The cluster's firewall. It stays on only if somebody comes in anew: 60 seconds after "enable 2" PVE turns it off.
+# The cluster firewall. It stays enabled only if a new login confirms it: Proxmox VE disables it 60 seconds after
+# "enable 2".
 # CHAPTER firewall {{ digest }}
 
-# look_firewall: sets $enabled to 0 or 1, while it is on trial to the time at which that began, or to nothing.
-look_firewall() {
-    enabled=$(section_lines firewall/cluster.fw '[OPTIONS]' | sed -n 's/^enable: *//p')
+# read_firewall_state: sets $enabled to 0, 1, the start time of a running trial, or nothing if the option is unset.
+read_firewall_state() {
+    enabled=$(print_section firewall/cluster.fw '[OPTIONS]' | sed -n 's/^enable: *//p')
 }
 
-# is_turned_on: tells whether it is on for good.
-is_turned_on() {
-    look_firewall
+# is_firewall_enabled: returns whether the firewall is permanently enabled.
+is_firewall_enabled() {
+    read_firewall_state
     [ "$enabled" = 1 ]
 }
 
-# want_line SECTION LINE WHAT COMMAND...: runs the command unless the section has the line.
+# want_line SECTION LINE WHAT COMMAND...: runs the command unless that section of cluster.fw has the line.
 want_line() {
     wanted_section=$1 wanted_line=$2 thing=$3
     shift 3
     make_so has_line "$@"
 }
 
-# has_line: tells whether $wanted_section has $wanted_line.
+# has_line: returns whether $wanted_section has $wanted_line.
 has_line() {
-    section_lines firewall/cluster.fw "$wanted_section" | grep -q -x -F -e "$wanted_line"
+    print_section firewall/cluster.fw "$wanted_section" | grep -q -x -F -e "$wanted_line"
 }
 
-# want_let_in NETWORK...: lets these in to ssh, the web interface and consoles. What else is there stays.
+# want_let_in NETWORK...: allows these networks to use SSH, the web interface and consoles. Existing entries are kept.
 want_let_in() {
     if [ "$phase" = need ] || ! in_its_cluster ipset/management; then return 0; fi
     want_line '[IPSET management]' '[IPSET management]' ipset/management \
         pvesh create /cluster/firewall/ipset --name management
     for network in "$@"; do
         thing={{ m("firewall.let_in", network=v("$network")) }}
-        make_so lets_in pvesh create /cluster/firewall/ipset/management --cidr "$network"
+        make_so has_management_network pvesh create /cluster/firewall/ipset/management --cidr "$network"
     done
-    others=$(section_lines firewall/cluster.fw '[IPSET management]' |
+    others=$(print_section firewall/cluster.fw '[IPSET management]' |
         grep -v -x -F -e "$(printf '%s\n' '[IPSET management]' "$@")" | tr '\n' ' ')
     if [ "$call" = verify ] && [ -n "$others" ]; then note "also: "{{ m("firewall.others", networks=v("${others% }")) }}; fi
 }
 
-# lets_in: tells whether the IP set has $network, be it by an alias or by one of its addresses: with the same network
-# twice no node could load any rules (generate_ipset_chains of PVE::Firewall, ipset restore).
-lets_in() {
+# has_management_network: returns whether the management IP set has $network, also as an alias or with host bits set.
+# With the same network listed twice, no node could load any rules (generate_ipset_chains in PVE::Firewall, ipset
+# restore).
+has_management_network() {
     {
-        section_lines firewall/cluster.fw '[ALIASES]'
-        section_lines firewall/cluster.fw '[IPSET management]'
+        print_section firewall/cluster.fw '[ALIASES]'
+        print_section firewall/cluster.fw '[IPSET management]'
     } | perl -e '
         use Socket qw(inet_pton AF_INET AF_INET6);
         sub network {
@@ -63,15 +65,16 @@ lets_in() {
         exit 1' "$network"
 }
 
-# want_ports RULE...: the group "pvegen" has them: "IN ACCEPT -source NETWORK -p PROTOCOL -dport PORTS", as PVE writes.
+# want_ports RULE...: ensures that the security group "pvegen" has these rules. They are in Proxmox VE's format: "IN
+# ACCEPT -source NETWORK -p PROTOCOL -dport PORTS".
 want_ports() {
     if [ "$phase" = need ] || ! in_its_cluster rules/pvegen; then return 0; fi
     port_rules='[group pvegen]'
-    if [ "$#" = 0 ] && [ -z "$(section_lines firewall/cluster.fw "$port_rules")" ]; then return 0; fi
+    if [ "$#" = 0 ] && [ -z "$(print_section firewall/cluster.fw "$port_rules")" ]; then return 0; fi
     want_line "$port_rules" "$port_rules" rules/pvegen pvesh create /cluster/firewall/groups --group pvegen
     for rule in "$@"; do
         port_rules=$port_rules$line_break$rule
-        # shellcheck disable=SC2046 # words without blanks
+        # shellcheck disable=SC2046 # split into words on purpose
         want_line '[group pvegen]' "$rule" {{ m("firewall.port", rule=v("${rule#IN ACCEPT }")) }} \
             pvesh create /cluster/firewall/groups/pvegen --type in --enable 1 \
             $(printf '%s' "${rule#IN}" | sed 's/ ACCEPT/--action ACCEPT/; s/ -p / --proto /; s/ -\([sd]\)/ --\1/g')
@@ -80,50 +83,51 @@ want_ports() {
     make_so has_group pvesh create /cluster/firewall/rules --type group --action pvegen --enable 1
 }
 
-# has_group: tells whether the group "pvegen" is in force, be it for one interface.
+# has_group: returns whether a cluster rule uses the security group "pvegen", even if only for one interface.
 has_group() {
-    section_lines firewall/cluster.fw '[RULES]' | grep -q -E -e '^GROUP pvegen( |$)'
+    print_section firewall/cluster.fw '[RULES]' | grep -q -E -e '^GROUP pvegen( |$)'
 }
 
-# want_only_ports RULE...: the same, and the group has no others.
+# want_only_ports RULE...: ensures that the security group "pvegen" has exactly these rules.
 want_only_ports() {
     want_ports "$@"
     if [ "$phase" = need ] || ! in_its_cluster rules/pvegen; then return 0; fi
-    # PVE knows a rule by its number, from 0: the last one first, or the others would get new ones.
-    for number in $(rules_of_pve | grep -n -v -x -F -e "$port_rules" | cut -d : -f 1 | sort -rn); do
-        thing=$(rules_of_pve | sed -n "${number}p")
+    # Rules are addressed by position, from 0. Delete the last one first, so that the others keep theirs.
+    for number in $(list_group_rules | grep -n -v -x -F -e "$port_rules" | cut -d : -f 1 | sort -rn); do
+        thing=$(list_group_rules | sed -n "${number}p")
         wanted_section='[group pvegen]' wanted_line=$thing
         make_so {{ fault("firewall.extra_rule", rule=v("$thing")) }} \
             'is_false has_line' pvesh delete "/cluster/firewall/groups/pvegen/$((number - 1))"
     done
 }
 
-# rules_of_pve: prints those of the group that PVE counts (parse_fw_rule): it passes over what it cannot read.
-rules_of_pve() {
-    section_lines firewall/cluster.fw '[group pvegen]' |
+# list_group_rules: prints the group's rules that Proxmox VE counts. It skips those that it cannot parse
+# (parse_fw_rule).
+list_group_rules() {
+    print_section firewall/cluster.fw '[group pvegen]' |
         grep -x -E -e '[|]?[A-Za-z]+ [^ ]+( (-[ip]|--?(proto|source|dest|[ds]port|log|icmp-type)) [^ ]+)*'
 }
 
-# keeps_no_ceph [unless-off]: tells whether no Ceph would be stopped by turning the firewall on.
+# keeps_no_ceph [unless-off]: returns whether this run can avoid blocking Ceph with the firewall.
 keeps_no_ceph() {
-    [ ! -s /etc/pve/ceph.conf ] || ! is_to_be_tried 1 "$@"
+    [ ! -s /etc/pve/ceph.conf ] || ! will_enable_firewall 1 "$@"
 }
 
-# is_to_be_tried 0|1 [unless-off]: tells whether this script is to turn the firewall on; see want_firewall.
-is_to_be_tried() {
-    look_firewall
+# will_enable_firewall 0|1 [unless-off]: returns whether this script will enable the firewall. See want_firewall.
+will_enable_firewall() {
+    read_firewall_state
     [ "$makes-$1" = yes-1 ] && [ "$enabled" != 1 ] && [ "${2:-}$enabled" != unless-off0 ]
 }
 
-# want_firewall 0|1 [unless-off]: off, or on once it has let somebody in. With unless-off it stays off where it was
-# turned off.
+# want_firewall 0|1 [unless-off]: disables the firewall, or enables it once a new login has confirmed it. With
+# unless-off, a firewall that was disabled manually stays disabled.
 want_firewall() {
     if [ "$phase" = need ]; then
-        if is_to_be_tried "$@"; then need_iptables; fi
+        if will_enable_firewall "$@"; then need_iptables; fi
         return 0
     fi
     in_its_cluster firewall || return 0
-    look_firewall
+    read_firewall_state
     thing=firewall
     if [ "${enabled:-0}" = "$1" ]; then
         same "$thing"
@@ -133,14 +137,14 @@ want_firewall() {
         wanted_section='[OPTIONS]' wanted_line='enable: 0'
         make_so {{ fault("firewall.enabled") }} has_line pvesh set /cluster/firewall/options --enable 0
     elif [ "$call-$only-$makes" = apply--yes ] && ! { true </dev/tty; } 2>/dev/null; then
-        # Nobody could confirm it, and the rest is not to wait for that.
+        # Nobody could confirm it without a terminal, and the remaining steps must not wait.
         point 'not ok' "$thing" {{ m("firewall.todo", command=v("sh $again apply --only $step")) }}
     elif is_made_here; then
         differs {{ fault("firewall.disabled") }} "$thing" {{ m("firewall.to_try") }} "-enable: $enabled" try_firewall
     fi
 }
 
-# need_iptables: requires that no node filters by nftables, where "enable 2" lets everything in (proxmox-firewall).
+# need_iptables: requires that no node uses the nftables firewall, where "enable 2" filters nothing (proxmox-firewall).
 need_iptables() {
     nftables=$(grep -l -s -i -e '^nftables: *1' /etc/pve/nodes/*/host.fw | cut -d / -f 5 | tr '\n' ' ')
     if [ -n "$nftables" ]; then
@@ -148,9 +152,9 @@ need_iptables() {
     fi
 }
 
-# login_age: prints for how many seconds there has been this login; without sshd, whoever leads the session. Windows of
-# tmux and the like are as old as the program: it outlives logins.
-login_age() {
+# get_login_age: prints the age of this login in seconds; without sshd, that of the session leader. A window of tmux or
+# a similar program counts as old as that program, which outlives logins.
+get_login_age() {
     ps -A -o pid= -o ppid= -o sid= -o etimes= -o comm= | awk -v pid=$$ '
         { above[$1] = $2; leader[$1] = $3; age[$1] = $4; is_login[$1] = $5 ~ /^(sshd|tmux|screen|zellij|dtach|mosh)/ }
         END {

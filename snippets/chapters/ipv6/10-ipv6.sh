@@ -1,9 +1,9 @@
 # ---------------------------------------------------------------------------
-# Addresses of IPv6 that the description states, for ifupdown.
+# Described IPv6 addresses, with ifupdown.
 # CHAPTER ipv6 {{ digest }}
 
-# need_ipv6_on: whoever is to get an address of IPv6 has not turned it off, nor has the one that its address comes from.
-# A port has none anyway (_add_ports in addons/bridge.py).
+# need_ipv6_on: requires that IPv6 is enabled on each interface that gets an IPv6 address. That includes an interface
+# whose address moves, but not a bridge port, which never has IPv6 (_add_ports in addons/bridge.py).
 need_ipv6_on() {
     if [ "$phase" = want ]; then return 0; fi
     turned_off=$(printf '%s\n' "$network_lacks" | sed -n 's/^ip address add [^ ]*:[^ ]* dev \([^ ]*\).*/\1/p' |

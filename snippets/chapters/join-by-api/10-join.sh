@@ -1,8 +1,9 @@
 # ---------------------------------------------------------------------------
-# Joining through the API: the member is known by its certificate, and root's password there is given once.
+# Joining through the API. The member is identified by its certificate, and its root password is entered once.
 # CHAPTER join-by-api {{ digest }}
 
-# want_joined_by_api ADDRESS MEMBER FINGERPRINT [OPTION...]: does the same as want_joined.
+# want_joined_by_api ADDRESS MEMBER FINGERPRINT [OPTION...]: ensures that this node is in the cluster, by joining
+# through the member's API.
 want_joined_by_api() {
     join_address=$1 join_member=$2 stated_print=$3 member_print=${fingerprint:-$3}
     shift 3
@@ -19,7 +20,7 @@ want_joined_by_api() {
     fi
 }
 
-# need_right_member: requires the member's certificate, and a way to get root's password there.
+# need_right_member: requires that the member presents the expected certificate, and that the password can be obtained.
 need_right_member() {
     if [ "$call" != apply ] || is_member; then return 0; fi
     if [ -z "${password:+known}" ] && ! { true </dev/tty; } 2>/dev/null; then
@@ -32,8 +33,8 @@ need_right_member() {
     fi
 }
 
-# is_right_member: tells whether the member shows the certificate by which it is known, as soon as this node has its
-# address. If not, $wrong says why.
+# is_right_member: returns whether the member presents the expected certificate; if not, $wrong says why. The member is
+# contacted only once this node has its described address.
 is_right_member() {
     wrong=''
     if [ -z "$member_print" ]; then
@@ -49,11 +50,11 @@ is_right_member() {
     [ -z "$wrong" ]
 }
 
-# ask_by_api: asks the same as ask_member. The machine's id cannot be asked for; its host keys can, where its sshd is
-# up.
+# ask_by_api: queries the member like ask_member, through the API. The machine ID is not available that way; the host
+# keys are, if sshd is running.
 ask_by_api() {
     member_said=$(ask_api look; ssh-keyscan -T "$limit_ssh" "$join_address" 2>/dev/null)
-    login=$(member_says login)
+    login=$(get_member_value login)
     answer=out
     case $login in
         200) answer=in ;;
@@ -69,8 +70,8 @@ ask_by_api() {
     esac
 }
 
-# ask_api look|lock|unlock: has Proxmox VE's own client log in to the member, which has to show the certificate that was
-# compared; it prints lines as for ask_member. The password goes through a pipe.
+# ask_api look|lock|unlock: logs in to the member with Proxmox VE's API client, which checks the verified fingerprint,
+# and prints lines like those of ask_member. The password is passed through a pipe.
 ask_api() {
     # shellcheck disable=SC2016 # for perl
     with_password timeout 60 perl -MPVE::APIClient::LWP -e '
@@ -80,7 +81,7 @@ ask_api() {
             cached_fingerprints => { $print => 1 }, timeout => 20);
         my $login = eval { $api->login() };
         my ($failed, $since) = ($@, time);
-        # Newer clients ask for a second factor by themselves, on a terminal.
+        # Newer clients prompt for a second factor themselves, on a terminal.
         my $second = $failed =~ /TFA|U2F/ || $login && $login->{NeedTFA};
         if ($failed || $second) {
             print "login ", ($second ? "second-factor" : ref $failed && $failed->{code} || "-"), "\n";
@@ -94,7 +95,7 @@ ask_api() {
             exit;
         }
         print "version ", $api->get("version")->{version}, "\n";
-        # In the words of .members.
+        # Use the format of /etc/pve/.members.
         print "members ", join(",", map {
             $_->{type} eq "cluster" ? qq("cluster":{"name":"$_->{name}","quorate":$_->{quorate}})
                 : sprintf(q("%s":{"online":%d,"ip":"%s"}), $_->{name}, $_->{online} // 0, $_->{ip} // "")
@@ -105,6 +106,6 @@ ask_api() {
         eval { print "/etc/pve/nodes/$_->{node}/$_->{vmid}.conf\n" for @{ $api->get("cluster/resources", { type => "vm" }) } };
         print "storage $_->{storage} ", $_->{nodes} || "-", "\n"
             for grep { $_->{storage} =~ /^local-/ } @{ $api->get("storage") };
-        # "PVE:root@pam:6745A3F0::...": the seconds since 1970.
+        # The ticket contains the time, in hexadecimal seconds since 1970: "PVE:root@pam:6745A3F0::...".
         print "time ", hex((split /:/, $login->{ticket})[2]) + time - $since, "\nlogin 200\n"' "$1" "$join_address" "$member_print" "$node" 2>/dev/null
 }

@@ -1,4 +1,4 @@
-# join_by_api [OPTION...]: joins through the member, which is asked first.
+# join_by_api [OPTION...]: checks the member, then joins through its API.
 join_by_api() {
     prepare_join
     is_right_member || stop "$wrong" "$wrong_do"
@@ -11,12 +11,12 @@ join_by_api() {
     password=''
 }
 
-# lock_by_api: does what lock_join does. A group of users, without users and rights, names the node that joins: the API
-# makes it once.
+# lock_by_api: takes the join lock, like lock_join. The lock is an empty user group whose comment names the joining
+# node: the API creates it only once.
 lock_by_api() {
     undo=unlock_by_api
     member_said=$(ask_api lock)
-    holder=$(member_says holder)
+    holder=$(get_member_value holder)
     if [ "$holder" = "$node" ]; then return 0; fi
     undo=''
     if [ -z "$holder" ]; then
@@ -25,7 +25,7 @@ lock_by_api() {
     stop {{ m("join.locked", holder=v("$holder")) }} {{ m("api.locked_do", member=v("$join_member")) }}
 }
 
-# unlock_by_api: does what unlock_join does.
+# unlock_by_api: releases the join lock, like unlock_join.
 unlock_by_api() {
     undo=''
     ask_api unlock >/dev/null

@@ -1,6 +1,6 @@
 fingerprint=''
 
-# option_fingerprint FP: takes the fingerprint of the member's certificate.
+# option_fingerprint FP: parses --fingerprint, the fingerprint of the member's certificate.
 option_fingerprint() {
     fingerprint=$(printf '%s\n' "$1" | tr a-f A-F)
     case $1 in

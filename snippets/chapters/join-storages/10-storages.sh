@@ -18,7 +18,7 @@ warn_of_storage_changes() {
     own_storages=$(list_installer_storages)
     for storage_id in $own_storages; do
         if is_word "$storage_id" "${described_storages:-}"; then continue; fi
-        storage_nodes=$(member_says "storage $storage_id")
+        storage_nodes=$(get_member_value "storage $storage_id")
         case ,$storage_nodes, in
             ,-, | *",$node,"*) ;;
             ,,) advise_keeping_storage "$storage_id" {{ m("join.storage_lost", id=v("$storage_id")) }} ;;
@@ -27,8 +27,8 @@ warn_of_storage_changes() {
     done
     for storage_id in local-lvm local-zfs local-btrfs; do
         if is_word "$storage_id" "$own_storages ${described_storages:-}"; then continue; fi
-        if [ "$(member_says "storage $storage_id")" != - ]; then continue; fi
-        storage_nodes=$(member_says members | grep -o -E -e '"[^"]*":[{]"(id|online)"' |
+        if [ "$(get_member_value "storage $storage_id")" != - ]; then continue; fi
+        storage_nodes=$(get_member_value members | grep -o -E -e '"[^"]*":[{]"(id|online)"' |
             cut -d '"' -f 2 | paste -s -d , -)
         note "also: "{{ m("join.storage_foreign", id=v("$storage_id"), nodes=v("$storage_nodes")) }}
     done

@@ -1,14 +1,15 @@
 # ---------------------------------------------------------------------------
-# Joining a cluster through one of its members: that is asked first, and only one node joins at a time.
+# Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
 # CHAPTER joining {{ digest }}
 
-# want_joined ADDRESS MEMBER [OPTION...]: has this node in the cluster; it gets there through that member, over ssh.
+# want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
+# SSH.
 want_joined() {
     join_address=$1 join_member=$2
     shift 2
     if [ "$phase" = need ]; then
         need_joinable
-        # What a join that was broken off has left is told once: the member would tell of the same.
+        # Report the remains of an interrupted join only once: the member's answer would show the same fault.
         if [ ! -e /etc/corosync/authkey ]; then need_member; fi
     elif is_member; then
         same {{ m("cluster.member", cluster=v("$cluster")) }}
@@ -19,33 +20,33 @@ want_joined() {
     fi
 }
 
-# need_joinable: requires that nothing on this node is in the way of a join.
+# need_joinable: requires that nothing on this node prevents a join.
 need_joinable() {
     if is_member; then return 0; fi
     need {{ check("join.nothing_left") }} {{ m("join.nothing_left_do", node=v("$node")) }} test ! -e /etc/corosync/authkey
-    valuables=$(valuables)
+    valuables=$(list_data_lost_by_join)
     need {{ check("cluster.nothing_to_lose") }} {{ m("cluster.valuables_do", found=v("$valuables")) }} test -z "$valuables"
 }
 
-# valuables: prints what of /etc/pve a join would throw away: guests, storages, people, rules.
-valuables() {
+# list_data_lost_by_join: prints the contents of /etc/pve that a join would discard: guests, storages, users and rules.
+list_data_lost_by_join() {
     cd /etc/pve 2>/dev/null || return 0
     find . -type f -size +0 '(' \
         -path './nodes/*.conf' -o -path '*/virtual-guest/*' -o -path '*/acme/*' -o -path '*/ceph*' -o \
         -name config -o -name 'pveproxy-ssl.*' -o -name '*.fw' -o \
         -name '*.cfg' ! -name datacenter.cfg ! -name storage.cfg ! -name user.cfg ')' 2>/dev/null
-    # An installation has a keyboard, local storages, root, and an empty schedule of backups.
+    # A fresh installation has a keyboard layout, local storages, the root user and an empty backup schedule.
     grep -s -H -v -E -e '^(keyboard:|#|[[:blank:]]*$)' datacenter.cfg
     grep -s -H -E -e '^[a-z]+:' storage.cfg | grep -v -E -e ': *local(-lvm|-zfs|-btrfs)?$'
     grep -s -H -E -e '^[a-z]+:' user.cfg | grep -v -e ':user:root@pam:'
     grep -s -H -E -e '^[^#[:blank:]=]+[[:blank:]].* root ' vzdump.cron
 }
 
-# need_member: requires that this node may join through the member; it is asked as soon as this node has its address.
+# need_member: requires that this node may join through the member, once this node has its described address.
 need_member() {
     if [ "$call" != apply ] || is_member || ! has_own_address; then return 0; fi
     within 2 ask_member
-    # A key that the description states may be put right by this very run.
+    # This run may still install a host key from the description.
     if [ "$answer" = out ] || [ "$answer-$trust" = other-keys ] || judge_member; then
         point ok "$step: "{{ m("join.answers", member=v("$join_member")) }}
     else
@@ -53,16 +54,16 @@ need_member() {
     fi
 }
 
-# has_own_address: tells whether an interface has the described address of this node.
+# has_own_address: returns whether an interface has the described address of this node.
 has_own_address() {
     ip -o address show | grep -q -F -e " $own_address/"
 }
 
-# ask_member: puts what the member says of itself, as lines "WORD VALUE", into $member_said, and into $answer whether
-# root gets in there by key: in, out, or other (another machine's key); false where it is silent, as for a moment after
-# a reload of its sshd. Nothing else is asked twice: sshd shuts out who has failed too often (OpenSSH 9.8).
+# ask_member: sets $member_said to the member's state, as "KEY VALUE" lines, and $answer to the result of root's key
+# login: in, out (denied), other (unexpected host key) or silent. Fails only if the member is silent, as it briefly is
+# after sshd reloads. Nothing else is retried, because OpenSSH 9.8 blocks clients that fail too often.
 ask_member() {
-    if member_said=$(ssh_to "$join_address" "$(member_is_asked)" 2>&1); then
+    if member_said=$(ssh_to "$join_address" "$(print_member_query)" 2>&1); then
         answer=in
         return 0
     fi
@@ -83,8 +84,8 @@ ask_member() {
     esac
 }
 
-# member_is_asked: prints the commands that the member is to run for ask_member.
-member_is_asked() {
+# print_member_query: prints the commands that ask_member runs on the member.
+print_member_query() {
     cat <<END
 echo
 date '+time %s'
@@ -100,34 +101,35 @@ cat /etc/machine-id $ssh_dir/ssh_host_*_key.pub
 END
 }
 
-# judge_member: tells whether this node may join through it. If not, $wrong says why, and $wrong_do what to do.
+# judge_member: returns whether this node may join through the member. If not, sets $wrong to the fault, and $wrong_do
+# to the fix.
 judge_member() {
     if [ "$answer" != in ]; then return 1; fi
-    version_there=$(member_says version)
+    version_there=$(get_member_value version)
     version_here=$(pveversion | sed 's/^pve-manager.//')
     links_there=$(printf '%s\n' "$member_said" | sed -n 's/^ring\([0-9]\) .*/\1/p' | sort -u | paste -s -d ' ' -)
-    seconds=$(member_says time)
+    seconds=$(get_member_value time)
     seconds=$(($(date +%s) - ${seconds:-0}))
     ids_here=$(grep -h -o -E -e '^[0-9a-f]{32}$|AAAA[^ ]+' /etc/machine-id "$ssh_dir"/ssh_host_*_key.pub)
     wrong=''
-    if ! member_has "\"cluster\":{\"name\":\"$cluster\""; then
+    if ! member_state_matches "\"cluster\":{\"name\":\"$cluster\""; then
         wrong={{ m("join.other_cluster", member=v("$join_member"), cluster=v("$cluster")) }} wrong_do={{ m("join.other_cluster_do", member=v("$join_member")) }}
-    elif ! member_has '"quorate":1'; then
+    elif ! member_state_matches '"quorate":1'; then
         wrong={{ m("join.no_quorum", member=v("$join_member")) }} wrong_do={{ m("join.no_quorum_do", member=v("$join_member"), node=v("$node")) }}
-    elif member_has "\"$node\":{[^}]*\"online\":1"; then
+    elif member_state_matches "\"$node\":{[^}]*\"online\":1"; then
         wrong={{ m("join.listed_up", node=v("$node")) }} wrong_do={{ m("join.listed_up_do", node=v("$node"), member=v("$join_member")) }}
-    elif member_has "\"$node\":{"; then
+    elif member_state_matches "\"$node\":{"; then
         wrong={{ m("join.listed", node=v("$node")) }} wrong_do={{ m("join.listed_do", node=v("$node"), member=v("$join_member")) }}
-    elif member_has "/etc/pve/nodes/$node/.*conf"; then
+    elif member_state_matches "/etc/pve/nodes/$node/.*conf"; then
         wrong={{ m("join.guests", member=v("$join_member"), node=v("$node")) }} wrong_do={{ m("join.guests_do", member=v("$join_member"), node=v("$node")) }}
-    elif [ -n "$own_address" ] && member_has "$own_address"; then
+    elif [ -n "$own_address" ] && member_state_matches "$own_address"; then
         wrong={{ m("join.address", address=v("$own_address")) }} wrong_do={{ m("join.address_do", member=v("$join_member")) }}
-    # pvecm refuses this only when the member may have let the node in.
+    # pvecm detects this only after the member may already have added the node.
     elif [ "${links_there:-$own_links}" != "$own_links" ]; then
         wrong={{ m("join.links", member=v("$join_member"), theirs=v("$links_there"), ours=v("$own_links")) }} wrong_do={{ m("links.do") }}
-    elif member_has '"online":0'; then
+    elif member_state_matches '"online":0'; then
         wrong={{ m("join.offline") }} wrong_do={{ m("join.offline_do") }}
-    elif member_has 'qdevice yes'; then
+    elif member_state_matches 'qdevice yes'; then
         wrong={{ m("join.qdevice", member=v("$join_member")) }} wrong_do={{ m("join.qdevice_do", member=v("$join_member")) }}
     elif [ "${version_there%%.*}" != "${version_here%%.*}" ]; then
         wrong={{ m("join.versions", member=v("$join_member"), theirs=v("${version_there%%/*}"), ours=v("${version_here%%/*}")) }} wrong_do={{ m("join.versions_do") }}
@@ -139,25 +141,26 @@ judge_member() {
     [ -z "$wrong" ]
 }
 
-# member_says WORD: prints the value of its line.
-member_says() {
+# get_member_value KEY: prints the value of that line of $member_said.
+get_member_value() {
     printf '%s\n' "$member_said" | sed -n "s/^$1 //p"
 }
 
-# member_has PATTERN: tells whether it has said this. bash would complain of a reader that has heard enough.
-member_has() {
+# member_state_matches PATTERN: returns whether $member_said matches. Errors are discarded, because bash reports a
+# closed pipe.
+member_state_matches() {
     printf '%s\n' "$member_said" 2>/dev/null | grep -q -w -e "$1"
 }
 
-# want_join_finished: brings this node's join to its end: while something of it is left, no other node can join.
+# want_join_finished: completes the cleanup after this node's join. Until then, no other node can join.
 want_join_finished() {
-    if [ "$phase" = want ] && { has_lock || [ -e /root/.ssh/authorized_keys.pvegen ]; }; then
+    if [ "$phase" = want ] && { holds_join_lock || [ -e /root/.ssh/authorized_keys.pvegen ]; }; then
         differs {{ fault("join.unfinished") }} \
             {{ m("join.rest") }} {{ m("unit.to_run", command="pvecm updatecerts") }} '' finish_join
     fi
 }
 
-# has_lock: tells whether this node's lock is in /etc/pve, of a join over ssh or through the API.
-has_lock() {
+# holds_join_lock: returns whether this node holds the join lock, for a join over SSH or through the API.
+holds_join_lock() {
     grep -q -s -E -e "^($node|group:pvegen-join:[^:]*:$node:.*)\$" /etc/pve/priv/pvegen-join/node /etc/pve/user.cfg
 }

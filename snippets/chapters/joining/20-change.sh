@@ -1,6 +1,6 @@
-# What a join changes, here and on the member.
+# --- State-changing functions of a join, on this node and on the member
 
-# join_cluster [OPTION...]: joins through the member, which is asked first.
+# join_cluster [OPTION...]: checks the member, then joins through it over SSH.
 join_cluster() {
     prepare_join
     within "$limit_ssh" ask_member
@@ -11,16 +11,17 @@ join_cluster() {
     add_node ask_member "$@"
 }
 
-# prepare_join: stops where a join cannot begin, or would throw away what pmxcfs, if it was down before, shows only now.
+# prepare_join: stops if the join cannot begin or would discard data. /etc/pve is checked again, because pmxcfs may have
+# been down during the requirements.
 prepare_join() {
     before_pvecm stop 'names root-login'
     within "$limit_unit" pmxcfs_is_up ||
         stop {{ m("cluster.no_pmxcfs") }} {{ m("unit.run_failed_do", unit="pve-cluster") }}
-    valuables=$(valuables)
+    valuables=$(list_data_lost_by_join)
     if [ -n "$valuables" ]; then stop {{ m("cluster.valuables") }} {{ m("cluster.valuables_do", found=v("$valuables")) }}; fi
 }
 
-# send_key: sends root's public key to the member; its password is asked for by ssh itself, on the terminal.
+# send_key: copies root's public key to the member. ssh itself asks for the password on the terminal.
 send_key() {
     announce {{ m("join.asks", member=v("$join_member")) }}
     # shellcheck disable=SC2016 # for the member's shell
@@ -33,16 +34,16 @@ send_key() {
     case $? in
         0) ask_member ;;
         255) wrong_do={{ m("join.no_password_do", member=v("$join_member"), minutes=v("$open_minutes")) }} ;;
-        # Its authorized_keys are the cluster's, and cannot be written.
+        # The member's authorized_keys is in /etc/pve, which is read-only without quorum.
         *)
             stop {{ m("join.no_quorum", member=v("$join_member")) }} {{ m("join.no_quorum_do", member=v("$join_member"), node=v("$node")) }}
             ;;
     esac
 }
 
-# lock_join: keeps other nodes from joining: two that join at once hang both, whichever members they join through. A
-# folder in /etc/pve, which all members share, names the one that joins; one that is older than a join can take holds
-# nobody.
+# lock_join: takes the cluster-wide join lock, because two simultaneous joins both hang, even through different members.
+# The lock is a directory in /etc/pve that names the joining node. It expires after the longest time that a join can
+# take.
 lock_join() {
     minutes=$(((limit_join + limit_quorum) / 60 + 1))
     undo=unlock_join
@@ -56,7 +57,7 @@ lock_join() {
             exit 1
         fi
         echo $node >pvegen-join/node" 2>/dev/null); then
-        # The member would count this node in, and rsync then fail at the text (compat.c: setup_protocol).
+        # The member would add this node, and rsync would then fail on that text (compat.c: setup_protocol).
         if [ -n "$holder" ]; then stop {{ m("join.prints", member=v("$join_member")) }} {{ m("join.prints_do", member=v("$join_member"), text=v("$holder")) }}; fi
         return 0
     fi
@@ -67,18 +68,19 @@ lock_join() {
     stop {{ m("join.locked", holder=v("$holder")) }} {{ m("join.locked_do", member=v("$join_member"), minutes=v("$minutes")) }}
 }
 
-# unlock_join: lets others join, for this node did not get into the cluster.
+# unlock_join: releases the join lock after a failed join.
 unlock_join() {
     undo=''
     ssh_to "$join_address" "cd /etc/pve/priv && grep -q -x $node pvegen-join/node && rm -r pvegen-join" >/dev/null 2>&1
 }
 
-# add_node ASK [OPTION...]: runs pvecm, whose exit status and words are no proof: the state is.
+# add_node QUERY-FUNCTION [OPTION...]: runs pvecm add. The result is read from the cluster state, because pvecm's status
+# and output are unreliable.
 add_node() {
     join_ask=$1
     shift
-    # A join puts the cluster's keys in place of those that /etc/pve has here. While that is away, sshd finds them
-    # by the second name that it looks for.
+    # A join replaces the keys in /etc/pve with the cluster's. While /etc/pve is unmounted, sshd finds a copy of them
+    # under its second default name, authorized_keys2.
     keys=/root/.ssh/authorized_keys
     if [ -L "$keys" ] && [ -s "$keys" ] && [ ! -e "$keys.pvegen" ]; then
         (umask 077 && cat "$keys" >"$keys.pvegen") || cannot_write /root/.ssh
@@ -89,8 +91,8 @@ add_node() {
         undo=''
         return 0
     fi
-    if [ -s "$keys" ]; then drop_keys; fi
-    # What is wrong now may be what a join leaves that was broken off half way.
+    if [ -s "$keys" ]; then remove_key_backup; fi
+    # Query the member again: a partial join may have left a state that needs its own advice.
     "$join_ask"
     if judge_member; then
         wrong={{ m("join.failed") }} wrong_do={{ m("join.failed_do", said=v("$run_output")) }}
@@ -98,21 +100,21 @@ add_node() {
     stop "$wrong" "$wrong_do"
 }
 
-# finish_join: has Proxmox VE add the keys in authorized_keys.org to the cluster's, and lets the next node join.
+# finish_join: makes Proxmox VE merge authorized_keys.org into the cluster's keys, and releases the join lock.
 finish_join() {
     if [ -e /root/.ssh/authorized_keys.pvegen ]; then
         cp /root/.ssh/authorized_keys.pvegen /root/.ssh/authorized_keys.org || return 1
     fi
     run pvecm pvecm updatecerts && run pveproxy systemctl try-restart pveproxy || return 1
-    drop_keys
+    remove_key_backup
     if [ "$(cat /etc/pve/priv/pvegen-join/node 2>/dev/null)" = "$node" ]; then
         rm -r /etc/pve/priv/pvegen-join
     fi
-    if has_lock; then run pvesh pvesh delete /access/groups/pvegen-join; fi
+    if holds_join_lock; then run pvesh pvesh delete /access/groups/pvegen-join; fi
 }
 
-# drop_keys: removes the copy of root's keys that sshd looked at while /etc/pve was away.
-drop_keys() {
+# remove_key_backup: removes the copy of root's authorized keys that sshd used during the join.
+remove_key_backup() {
     rm -f /root/.ssh/authorized_keys.pvegen
     if [ "$(readlink /root/.ssh/authorized_keys2)" = authorized_keys.pvegen ]; then
         rm -f /root/.ssh/authorized_keys2

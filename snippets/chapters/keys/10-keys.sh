@@ -1,10 +1,10 @@
 # ---------------------------------------------------------------------------
-# The keys of other nodes' root, wherever Proxmox VE keeps them.
+# The root SSH keys of the other nodes.
 # CHAPTER keys {{ digest }}
 
-# want_authorized_keys <<END: root of the other nodes may come in. The first start of pveproxy makes the file a link
-# to the cluster's own, in a cluster or not (PVE/Cluster/Setup.pm: setup_ssh_keys). All nodes write to that: nothing
-# is taken out.
+# want_authorized_keys <<END: authorizes the root keys of the other nodes. The first start of pveproxy turns the file
+# into a link into /etc/pve, even on a standalone node (PVE/Cluster/Setup.pm: setup_ssh_keys). All nodes write to that
+# file, so no key is removed from it.
 want_authorized_keys() {
     cluster_keys=/etc/pve/priv/authorized_keys
     if [ "$(readlink /root/.ssh/authorized_keys)" != "$cluster_keys" ]; then

@@ -1,4 +1,4 @@
-# add_keys FILE LINES: puts a new file in place of the old one, as Proxmox VE itself writes it.
+# add_keys FILE LINES: appends the keys by replacing the file, as Proxmox VE does.
 add_keys() {
     keys_now=$(awk 1 "$(existing "$1")" && printf x)
     if ! { printf '%s%s' "${keys_now%x}" "$2" >"$1.pvegen" && mv -f "$1.pvegen" "$1"; } 2>/dev/null; then

@@ -1,15 +1,16 @@
 # ---------------------------------------------------------------------------
-# The links of corosync between the nodes of a cluster.
+# Corosync links.
 # CHAPTER links {{ digest }}
 
-# want_links "NUMBER=ADDRESS ...": corosync.conf has these for this node. Only people change that.
+# want_links "NUMBER=ADDRESS ...": checks that corosync.conf has these links for this node. Changing them is a manual
+# task.
 want_links() {
     if [ "$phase" = need ] || ! is_member; then return 0; fi
     actual=''
     member_text=$(awk -v RS='}' "/name: *${node}[ \t]*\n/" "$member_file" | tr -d ' \t')$line_break
     for link in $1; do
         link_end=$(printf '%s' "$member_text" | sed -n "s/^ring${link%%=*}_addr://p")
-        # PVE 4 and 5 wrote the first by the node's name; people write other names of /etc/hosts.
+        # Proxmox VE 4 and 5 used the node's name for the first link, and administrators use other host names.
         if [ "$link_end" != "$node" ] && ! getent ahosts "$link_end" | grep -q "^${link#*=}[[:blank:]]"; then
             actual="$actual $link"
         fi
@@ -17,14 +18,15 @@ want_links() {
     leave_to_people {{ check("links.has", links=v("$1")) }} {{ m("links.by_hand") }} {{ m("links.do") }} test -z "$actual"
 }
 
-# expect_links: tells of each link of corosync that does not work. Over the others the cluster goes on.
+# expect_links: reports each corosync link that is down. The cluster keeps running on the others.
 expect_links() {
     if [ "$phase" = need ] || [ "$call" = check ]; then return 0; fi
-    leave_to_people {{ check("links.work") }} {{ m("links.todo") }} {{ m("links.work_do") }} within 5 links_work
+    leave_to_people {{ check("links.work") }} {{ m("links.todo") }} {{ m("links.work_do") }} within 5 are_links_up
 }
 
-# links_work: tells whether each link reaches all members that are up, as far as corosync counts them (stats.c: knet).
-links_work() {
+# are_links_up: returns whether every link reaches all online members, according to corosync's statistics (stats.c:
+# knet).
+are_links_up() {
     actual=$(corosync-cmapctl -m stats 2>&1) || return 1
     actual=$(printf '%s\n' "$actual" |
         sed -n 's/^stats.knet.node\([0-9]*\)[.]link\([0-9]*\)[.]connected .* = 0$/\1 \2/p' |

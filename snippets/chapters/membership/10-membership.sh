@@ -1,15 +1,15 @@
 # ---------------------------------------------------------------------------
-# A member of a cluster: root of one node gets into the others, corosync connects them, and pmxcfs may write.
+# Cluster membership: root logins between the nodes, corosync connections, and quorum.
 # CHAPTER membership {{ digest }}
 
-# need_earlier_steps [ADDRESS]: what pvecm needs of steps that --only or --from leaves out.
+# need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
 need_earlier_steps() {
     if [ "$phase" = want ] || is_member; then return 0; fi
     before_pvecm need_failed "${step_names%%"$only$from"*}" "${1:-}"
 }
 
-# before_pvecm need_failed|stop STEPS [ADDRESS]: calls need_failed or stop if one of these steps has not done its work:
-# pvecm writes down for good which address the node's name has, and opens root's login.
+# before_pvecm need_failed|stop STEPS [ADDRESS]: calls need_failed or stop if one of these steps is not done. pvecm
+# permanently records the address of the node's name, and sets PermitRootLogin to yes.
 before_pvecm() {
     if is_word names "$2" && ! { resolves_to_own "$node" && [ "$actual" = "${3:-$actual}" ]; }; then
         too_early={{ m("cluster.names_first", node=v("$node"), found=v("$actual")) }}
@@ -22,16 +22,16 @@ before_pvecm() {
     "$1" "$too_early" {{ m("cluster.steps_first_do", again=v("$again")) }}
 }
 
-# in_quorum: tells whether pmxcfs has this node in the cluster and may write, and the next boot finds corosync's files.
+# in_quorum: returns whether this node is a quorate member, and has the corosync files for the next boot.
 in_quorum() {
     actual=$(members)
     case $actual in *"\"cluster\":{\"name\":\"$cluster\""*'"quorate":1'*"\"$node\":{"*) ;; *) return 1 ;; esac
     actual=$(diff /etc/pve/corosync.conf /etc/corosync/corosync.conf 2>&1) && [ -s /etc/corosync/authkey ]
 }
 
-# expect_quorum: waits until this node is in the cluster, with quorum; then copies what can bring back a dead one.
+# expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve.
 expect_quorum() {
-    # For some seconds after a boot pmxcfs has not found corosync, says version 0 and knows of no cluster.
+    # For a few seconds after a boot pmxcfs has not connected to corosync, and shows version 0 and no cluster.
     if [ "$call $phase" = 'verify want' ] && members | grep -q -e '"version":0}'; then within 15 in_quorum; fi
     expect {{ check("cluster.in_quorum", node=v("$node"), cluster=v("$cluster")) }} "$limit_quorum" \
         {{ m("cluster.in_quorum_do") }}" $removed_do" in_quorum
@@ -51,8 +51,8 @@ has_configured_votes() {
     [ -z "$actual" ] || [ "${actual##* }" -ge "$votes_configured" ]
 }
 
-# shows_own_certificate ADDRESS: tells whether the web interface there shows the one that the other nodes
-# accept, or nothing at all. A custom certificate takes precedence (PVE/Cluster.pm, get_node_fingerprint).
+# shows_own_certificate ADDRESS: returns whether the web interface presents the certificate that the other nodes expect.
+# It also succeeds if none is presented. A custom certificate takes precedence (PVE/Cluster.pm, get_node_fingerprint).
 shows_own_certificate() {
     certificate_there=$(timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>/dev/null |
         openssl x509 2>/dev/null | tr -d '\n')
@@ -61,24 +61,25 @@ shows_own_certificate() {
     tr -d '\r\n' 2>/dev/null <"$certificate" | grep -F -e "$certificate_there" >/dev/null
 }
 
-# expect_logins: has verify log in to every node that is up, as Proxmox VE does.
+# expect_logins: makes verify log in to every online node, as Proxmox VE does.
 expect_logins() {
     if [ "$call $phase" != 'verify want' ]; then return 0; fi
     for other in $other_nodes; do
         if ! members | grep -q -e "\"${other%%=*}\":{[^}]*\"online\":1"; then continue; fi
         name_to_ssh "$other"
         expect {{ check("ssh.reaches", name=v("${other%%=*}")) }} 0 \
-            {{ m("ssh.reaches_do", address=v("${other#*=}"), options=v("$ssh_options")) }} logs_in "$other"
+            {{ m("ssh.reaches_do", address=v("${other#*=}"), options=v("$ssh_options")) }} can_log_in "$other"
     done
 }
 
-# logs_in NAME=ADDRESS: tells whether the consoles' ticket arrives, and no other text: migrations would fail of that.
-logs_in() {
+# can_log_in NAME=ADDRESS: returns whether the login forwards the console ticket and prints no other text, which would
+# break migrations.
+can_log_in() {
     actual=$(ssh_to "$1" printenv LC_PVE_TICKET 2>/dev/null)
     [ "$actual" = pvegen ]
 }
 
-# call_keys: prints this node's public keys, as lines for its table in the description.
+# call_keys: prints this node's public keys, as lines for its [[node]] table in the description.
 call_keys() {
     need_this_host
     if [ ! -r /root/.ssh/id_rsa.pub ]; then end_call 1 {{ m("keys.none") }}; fi

@@ -1,16 +1,18 @@
-# --- What makes a node a member
+# --- State-changing functions of cluster membership
 
-# run_pvecm WORD...: copies /etc/pve, then runs pvecm; ^C does not reach it, as timeout gives it its own process group.
+# run_pvecm WORD...: backs up /etc/pve, then runs pvecm. ^C does not reach pvecm, because timeout gives it its own
+# process group.
 run_pvecm() {
     copy_cluster
     run pvecm ${password:+with_password} timeout -k 10 "$limit_join" pvecm "$@"
 }
 
-# copy_cluster: keeps /etc/pve, with corosync's key and configuration, as copies/DATE: the last five that differ.
+# copy_cluster: backs up /etc/pve and corosync's key and configuration to copies/DATE. The last five distinct copies are
+# kept.
 copy_cluster() {
     copies=$state_dir/copies
     new_copy=$copies/$(date -u +%Y-%m-%dT%H%M%SZ)
-    last_copy=$(copies_by_age "$new_copy" | head -n 1)
+    last_copy=$(list_copies_by_age "$new_copy" | head -n 1)
     umask 077
     { rm -rf "$copies/.new" && mkdir -p "$copies/.new"; } || cannot_write "$copies"
     run sqlite3 copy_database /var/lib/pve-cluster/config.db "$copies/.new/config.db" ||
@@ -19,15 +21,16 @@ copy_cluster() {
     flush_all
     { rm -rf "$new_copy" && mv "$copies/.new" "$new_copy"; } || cannot_write "$copies"
     umask 022
-    # The new copy takes the place of the last one if they are alike; within one second they have the same name.
+    # An identical copy replaces the previous one. Within one second, both have the same name.
     if [ "$new_copy" != "$last_copy" ] && diff -r -q "$new_copy" "$last_copy" >/dev/null 2>&1; then
         rm -r "$last_copy"
     fi
-    copies_by_age "$new_copy" | tail -n +6 | xargs -r rm -r
+    list_copies_by_age "$new_copy" | tail -n +6 | xargs -r rm -r
 }
 
-# copy_database PATH COPY: copies the database of pmxcfs, with its log, as it is at one moment. Never open the one in
-# use with SQLite: pmxcfs holds no locks (main in pmxcfs.c), so SQLite would remove the log and later changes.
+# copy_database PATH COPY: makes a consistent copy of the pmxcfs database and its write-ahead log. Never open the live
+# database with SQLite: pmxcfs holds no locks (main in pmxcfs.c), so SQLite would delete the log, and later changes
+# would be lost.
 copy_database() {
     # The copy is good if neither file has changed meanwhile.
     for _ in 1 2 3 4 5 6 7 8 9 10; do
@@ -42,8 +45,9 @@ copy_database() {
     return 1
 }
 
-# copies_by_age NEW: prints all copies, the last one first. Those dated later than NEW had a wrong clock: they are old.
-copies_by_age() {
-    # They are sorted by a 0 before the name of these, and a 1 before all others.
+# list_copies_by_age NEW: prints all copies, newest first. Those dated later than NEW were made with a wrong clock, and
+# count as old.
+list_copies_by_age() {
+    # A temporary prefix sorts them: 0 for those, 1 for all others.
     find "${1%/*}" -maxdepth 1 -name '2*' 2>/dev/null | awk -v new="$1" '{ print ($0 <= new) $0 }' | sort -r | cut -c 2-
 }

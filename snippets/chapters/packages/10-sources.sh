@@ -1,16 +1,16 @@
 # ---------------------------------------------------------------------------
-# Where packages come from. For each kind of them one address is left on; an entry for another one is turned off in
-# its own form, and stays to be read. Nothing is installed.
+# APT repositories. One URI stays enabled for each kind of package. Entries for other URIs are disabled, but stay in
+# their files. Nothing is installed.
 # CHAPTER packages {{ digest }}
 
-# want_source KIND FILE <<END: has packages of this kind (proxmox, ceph, system, security) come from what is stated.
-# The file gets that, unless entries elsewhere say the same.
+# want_source KIND FILE <<END: ensures that packages of this kind come from the given repository. KIND is proxmox, ceph,
+# system or security. FILE is written only if no existing entries are equivalent.
 want_source() {
     source_own=$2
     source_text=$(cat && printf x)
     case $source_text in
         *://PROXMOX-*)
-            # Proxmox's servers are neighbours of the one that has its templates for containers.
+            # The Proxmox repositories are in the same domain as the server for container templates.
             source_list=/usr/share/perl5/PVE/APLInfo.pm
             source_host=$(sed -n 's,.*http://download\.\([a-z0-9.-]*\)/images.*,\1,p' "$source_list" 2>/dev/null | head -n 1)
             if [ -z "$source_host" ]; then
@@ -22,20 +22,20 @@ want_source() {
             ;;
         *) ;;
     esac
-    source_uri=$(source_fact URIs "$source_text") source_suites=$(source_fact Suites "$source_text")
-    # Without a subscription, one source of Proxmox's server for subscribers makes every update fail.
+    source_uri=$(get_source_field URIs "$source_text") source_suites=$(get_source_field Suites "$source_text")
+    # Without a subscription, any enterprise repository makes every apt-get update fail.
     source_is_on='' source_shut=/
     if [ "$1" = proxmox ] && ! has_subscription; then source_shut=https://enterprise.; fi
-    set -- "$1" "$source_uri" "$source_suites" "$(source_fact Components "$source_text")" "$source_shut"
+    set -- "$1" "$source_uri" "$source_suites" "$(get_source_field Components "$source_text")" "$source_shut"
     for source_file in /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources; do
-        # Our own are each for another kind.
+        # Each of pvegen's own files is for one kind only.
         case $source_file in */pvegen-*) continue ;; *) ;; esac
         if [ ! -f "$source_file" ]; then continue; fi
-        if source_entries test "$source_file" "$@"; then source_is_on=yes; fi
-        source_left=$(source_entries print "$source_file" "$@" && printf x) || source_left=''
+        if process_source_entries test "$source_file" "$@"; then source_is_on=yes; fi
+        source_left=$(process_source_entries print "$source_file" "$@" && printf x) || source_left=''
         if ! has_content "$source_file" "${source_left%x}" ''; then want_sources "$source_file" "$source_left" edited; fi
     done
-    # What an earlier description or series had in the other form would name the same once more.
+    # A file in the other format, from an earlier description or release, would duplicate the repository.
     case $source_own in *.sources) source_former=${source_own%.*}.list ;; *) source_former=${source_own%.*}.sources ;; esac
     if is_there "$source_former"; then want_absent "$source_former"; fi
     if [ -n "$source_is_on" ]; then
@@ -46,16 +46,17 @@ want_source() {
     fi
 }
 
-# want_sources PATH CONTENT [edited]: gives the file this content, unless apt could not read all its sources then.
+# want_sources PATH CONTENT [edited]: ensures that the source file has this content, unless APT would then reject its
+# sources.
 want_sources() {
-    if [ "$phase $call" = 'want apply' ] && ! has_content "$1" "${2%x}" '' && ! apt_reads "$1" "$2"; then
+    if [ "$phase $call" = 'want apply' ] && ! has_content "$1" "${2%x}" '' && ! does_apt_accept "$1" "$2"; then
         stop {{ m("packages.unread", path=v("$1")) }} {{ m("packages.unread_do") }}
     fi
     want_content "$1" "$2" '' "${3:-}"
 }
 
-# source_fact URIs|Suites|Components TEXT: prints what the text says of it, a stanza or lines.
-source_fact() {
+# get_source_field URIs|Suites|Components TEXT: prints that field of a deb822 stanza or of one-line entries.
+get_source_field() {
     printf '%s\n' "${2%x}" | awk -v name="$1" '
         $1 == name ":" { sub(/^[^ ]+ /, ""); print }
         /^(deb|rpm) / {
@@ -68,7 +69,7 @@ source_fact() {
         END { if (found[name] != "") print found[name] }'
 }
 
-# need_source URI SUITES: requires packages for this system there.
+# need_source URI SUITES: requires that the repository has packages for this system.
 need_source() {
     source_release=dists/${2%% *}/InRelease
     if [ "$packages_by" != dpkg ]; then source_release=${2%% *}/base/release; fi
@@ -81,18 +82,18 @@ need_source() {
             source_place=${1#file:}
             if [ "$source_place" != "$1" ]; then source_command="ls ${source_place#//}"; fi
             need {{ check("packages.answers", uri=v("$1")) }} {{ m("packages.answers_do", command=v("$source_command")) }} \
-                source_answers "$1/$source_release"
+                is_uri_available "$1/$source_release"
             ;;
     esac
 }
 
+# has_subscription: returns whether the node has an active Proxmox VE subscription.
 has_subscription() {
     pvesubscription get 2>/dev/null | grep -q -i '^status: *active'
 }
 
-# source_answers URI: tells whether something is there. PVE itself is in Perl; apt's own proxy is asked, if there is
-# one.
-source_answers() {
+# is_uri_available URI: returns whether the file exists at this URI. It uses APT's proxy, if one is configured.
+is_uri_available() {
     case $1 in
         file:*) [ -s "${1#file:}" ] ;;
         *)
@@ -102,10 +103,11 @@ source_answers() {
     esac
 }
 
-# source_entries test|print PATH KIND URI SUITES COMPONENTS SHUT: tells whether entries there that are on offer all that
-# is wanted of the kind; or prints the file, with those for other addresses turned off, and all whose address begins with
-# SHUT: a comment in a .list, "Enabled: no" in a .sources.
-source_entries() {
+# process_source_entries test|print PATH KIND URI SUITES COMPONENTS BLOCKED: "test" returns whether the file's enabled
+# entries provide the wanted repository. "print" prints the file with these entries disabled: those for other URIs of
+# this kind, and those whose URI begins with BLOCKED. They get a "#" in a .list file, and "Enabled: no" in a .sources
+# file.
+process_source_entries() {
     awk -v mode="$1" -v kind="$3" -v uri="$4" -v suites="$5" -v components="$6" -v shut="$7" \
         -v stanzas="$(case $2 in *.sources) echo 1 ;; *) ;; esac)" '
         function has_all(have, want, n, i, part) {
@@ -118,13 +120,13 @@ source_entries() {
             if (parts ~ /^pve-?(enterprise|no-subscription|test)/) return "proxmox"
             if (suite ~ /^[a-z]+(-security|\/updates)$/ && uri ~ /^[a-z+]+:\/\/[^\/]*(\/debian[-\/]security|\/etc\/apt\/mirrors\/debian-security[.]list)?$/)
                 return "security"
-            # Others, too, have their packages at HOST/debian, in suites or components of their own.
+            # Third-party repositories also use HOST/debian, but with their own suites or components.
             if (suite ~ /^[pc][0-9.f]+\/branch\// ||
                 uri ~ /^[a-z+]+:\/\/[^\/]*\/(debian|debian\/packages|etc\/apt\/mirrors\/debian[.]list)$/ &&
                 suite ~ /^[a-z]+( |$|-(up|ba|pr))/ && parts ~ /^(main|contrib|non-free|-firmware| )+$/) return "system"
             return ""
         }
-        # What one entry offers; whether it is to be turned off.
+        # Records the suites that an entry provides, and returns whether it must be disabled.
         function is_other(type, at, suite, parts, i, place) {
             gsub(/\/+( |$)/, " ", at)
             sub(/ +$/, "", at)

@@ -1,7 +1,8 @@
-# --- What writes a copy of apt's sources, for apt to try.
+# --- State-changing functions of APT repositories
 
-# apt_reads PATH CONTENT: tries with a copy of apt's sources whether it could read them all with that there.
-apt_reads() {
+# does_apt_accept PATH CONTENT: returns whether APT accepts all its sources with this content at PATH. It tests a
+# temporary copy.
+does_apt_accept() {
     apt_copy=/run/pvegen-apt
     { rm -rf "$apt_copy" && mkdir -m 700 "$apt_copy" && cp -R /etc/apt/sources.list* "$apt_copy" &&
         printf '%s' "${2%x}" >"$apt_copy/${1#/etc/apt/}"; } || cannot_write "$apt_copy"

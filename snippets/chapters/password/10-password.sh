@@ -1,20 +1,21 @@
 # ---------------------------------------------------------------------------
-# Passwords: asked for once. They are in this shell's memory and in pipes, in no word of a command and in no file.
+# Passwords are requested once. They stay in this shell's memory and in pipes, never in a command line or a file.
 # CHAPTER password {{ digest }}
 
-# with_password COMMAND...: its standard input is the password.
+# with_password COMMAND...: runs the command with the password on its standard input.
 with_password() {
     printf '%s\n' "$password" 2>/dev/null | "$@"
 }
 
-# read_line: sets $password to the line that comes on standard input within $limit_password seconds.
+# read_line: reads $password from standard input, and waits at most $limit_password seconds.
 read_line() {
-    # shellcheck disable=SC3045 # all that are in use have it
-    ulimit -c 0 # this shell is to leave no core file
+    # shellcheck disable=SC3045 # all supported shells have it
+    ulimit -c 0 # a core file would contain the password
     password=$(timeout --foreground "$limit_password" head -n 1 2>/dev/null)
 }
 
-# read_password: reads it from the descriptor that --password-fd names. A terminal would show it.
+# read_password: reads the password from the descriptor of --password-fd. A terminal is refused, because it would echo
+# it.
 read_password() {
     if [ -t "$password_fd" ]; then refuse {{ m("api.fd_terminal", number=v("$password_fd")) }}; fi
     { read_line <&"$password_fd"; } 2>/dev/null
@@ -23,7 +24,7 @@ read_password() {
     fi
 }
 
-# ask_password WHAT PROMPT: asks for it on the terminal, which does not show it.
+# ask_password NOTICE PROMPT: prompts for the password on the terminal, with echo turned off.
 ask_password() {
     if [ -n "${password:+known}" ]; then return 0; fi
     announce "$1"
@@ -38,7 +39,7 @@ ask_password() {
     fi
 }
 
-# show_typing: has the terminal be again as ask_password found it.
+# show_typing: restores the terminal settings that ask_password changed.
 show_typing() {
     undo=''
     stty "$terminal_was" </dev/tty

@@ -1,7 +1,7 @@
-# What sets up the quorum device.
+# --- State-changing functions of the QDevice
 
-# set_up_device ADDRESS [--force]: pvecm needs all nodes, and changes them all.
+# set_up_device ADDRESS [--force]: runs pvecm qdevice setup, which needs all nodes to be up and changes all of them.
 set_up_device() {
     run_pvecm qdevice setup "$@"
-    has_device || stop {{ m("qdevice.failed") }} {{ m("qdevice.failed_do", address=v("$device"), said=v("$run_output")) }}
+    has_qdevice || stop {{ m("qdevice.failed") }} {{ m("qdevice.failed_do", address=v("$device"), said=v("$run_output")) }}
 }

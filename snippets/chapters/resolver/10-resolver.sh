@@ -1,9 +1,9 @@
 # ---------------------------------------------------------------------------
-# Name servers that the description states, where etcnet passes them on.
+# Described DNS servers, with etcnet.
 # CHAPTER resolver {{ digest }}
 
-# want_resolver INTERFACE: the system asks the name servers of its resolv.conf first. etcnet passes them on only when it
-# brings the interface up, and that would cost guests their network.
+# want_resolver INTERFACE: ensures that /etc/resolv.conf lists the interface's DNS servers first. etcnet sets them only
+# when it brings the interface up, which would disconnect the guests.
 want_resolver() {
     if [ "$phase" = need ]; then return 0; fi
     resolver_file=/etc/net/ifaces/$1/resolv.conf
@@ -16,12 +16,12 @@ want_resolver() {
     esac
 }
 
-# name_servers FILE: prints those that it names, in one line.
+# name_servers FILE: prints the DNS servers in a resolv.conf file, on one line.
 name_servers() {
     awk '$1 == "nameserver" { printf "%s ", $2 }' "$(existing "$1")"
 }
 
-# lacks_servers: prints "yes" unless the resolver begins with the described ones.
+# lacks_servers: prints "yes" unless /etc/resolv.conf lists the described DNS servers first.
 lacks_servers() {
     case $(name_servers /etc/resolv.conf) in
         "$(network_file | sed -n 's|^[^/]*/resolv.conf.nameserver ||p' | tr '\n' ' ')"*) ;;

@@ -1,4 +1,5 @@
-# pass_on_name_servers INTERFACE FILE: does what etcnet does when it brings the interface up (ifup-common).
+# pass_on_name_servers INTERFACE FILE: installs the DNS servers as etcnet does when it brings the interface up
+# (ifup-common).
 pass_on_name_servers() {
     keep_resolver first
     if [ -x /sbin/resolvconf ]; then

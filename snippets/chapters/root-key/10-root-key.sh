@@ -1,8 +1,8 @@
 # ---------------------------------------------------------------------------
-# Root's key, with which a node logs in to others before it is in their cluster.
+# Root's SSH key, which a node needs to log in to a member before it has joined.
 # CHAPTER root-key {{ digest }}
 
-# want_root_key: root has a key pair, as pvecm itself makes one where there is none.
+# want_root_key: ensures that root has an SSH key pair. It is of the kind that pvecm would create.
 want_root_key() {
     if [ -s /root/.ssh/id_rsa ] && [ -s /root/.ssh/id_rsa.pub ]; then
         if [ "$phase" = want ]; then same /root/.ssh/id_rsa; fi

@@ -1,5 +1,5 @@
-# make_root_key: has ssh-keygen make a key pair. The public half gets its name before the private one: a run that is cut
-# short leaves a whole pair or none.
+# make_root_key: generates the key pair. The public key is put in place first, so that an interrupted run never leaves a
+# private key without it.
 make_root_key() {
     new_key=$(beside /root/.ssh/id_rsa)
     if [ ! -d /root/.ssh ]; then
@@ -10,7 +10,7 @@ make_root_key() {
     keep /root/.ssh/id_rsa ''
     rm -f "$new_key" "$new_key.pub"
     run ssh-keygen ssh-keygen -q -t rsa -b 4096 -N '' -C "root@$node" -f "$new_key" || cannot_write /root/.ssh/id_rsa
-    # The store has the digests alone.
+    # Only the checksums of the keys are stored.
     add_line paths "$step - $(sum_of "$new_key") /root/.ssh/id_rsa"
     add_line paths "$step - $(sum_of "$new_key.pub") /root/.ssh/id_rsa.pub"
     replace "$new_key.pub" /root/.ssh/id_rsa.pub || cannot_write /root/.ssh/id_rsa.pub

@@ -1,27 +1,28 @@
 # ---------------------------------------------------------------------------
-# How sshd lets root in.
+# Root login over SSH.
 # CHAPTER root-login {{ digest }}
 
-# sshd_says USER ADDRESS [OPTION VALUE]: prints what is in force for a login from there. It is given all that a
-# connection has: if a Match block asks for anything else, it prints nothing (match_cfg_line of OpenSSH 7.9).
-sshd_says() {
+# print_sshd_settings USER ADDRESS [OPTION VALUE]: prints the effective sshd settings for a login from that address. All
+# connection parameters are given, because sshd prints nothing if a Match block needs a missing one (match_cfg_line in
+# OpenSSH 7.9).
+print_sshd_settings() {
     reached_at=$(ip route get "$2" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
     /usr/sbin/sshd -T -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" ${3:+"$3" "$4"} 2>/dev/null
 }
 
-# root_login: prints sshd's PermitRootLogin for all whom no Match singles out, in the spelling of this system.
+# root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
-    sshd_says - 0.0.0.0 | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
+    print_sshd_settings - 0.0.0.0 | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
 }
 
-# has_root_login: tells whether PermitRootLogin is as described.
+# has_root_login: returns whether PermitRootLogin is as described.
 has_root_login() {
     actual=$(root_login)
     [ "$actual" = "$root_policy" ]
 }
 
-# want_root_login POLICY: sshd lets root in like this; "keep" is as before pvecm. That sets it to yes: our lines, which
-# are there before it runs, say what it was.
+# want_root_login POLICY: ensures that PermitRootLogin has this value. "keep" is the value from before pvecm, which sets
+# it to yes: our block is written first, and records that value.
 want_root_login() {
     if [ "$phase" = need ]; then
         root_policy=$1
@@ -35,16 +36,16 @@ want_root_login() {
     if [ "$1 ${root_policy:-yes}" = 'keep yes' ]; then
         want_no_block "$sshd_config" 'root login'
     else
-        # pvecm replaces lines that begin with PermitRootLogin, so this one is indented; and sshd takes the first.
+        # pvecm replaces lines that begin with PermitRootLogin, so this one is indented. sshd uses the first value.
         want_block "$sshd_config" 'root login' first has_root_login <<END
  PermitRootLogin $root_policy
 END
     fi
 }
 
-# need_root_let_in: requires that sshd lets root of the other nodes in by key: so they run commands on one another.
+# need_root_let_in: requires that root can log in by key from the other nodes, which Proxmox VE depends on.
 need_root_let_in() {
-    shut_out=$(what_keeps_root_out pubkey -o "PermitRootLogin=$root_policy")
+    shut_out=$(list_root_login_blockers pubkey -o "PermitRootLogin=$root_policy")
     root_from=$(printf '%s\n' "$other_nodes" | sed 's/[^ =]*=//g; s/ /,/g')
     need {{ check("ssh.root_let_in") }} {{ m("ssh.root_let_in_do", found=v("$shut_out"), path=v("$sshd_config"), unit=v("$sshd_unit")) }}"
 Match User root Address $root_from
@@ -58,24 +59,24 @@ Match User root Address $root_from
     DenyGroups nobody" test -z "$shut_out"
 }
 
-# what_keeps_root_out pubkey|password [OPTION VALUE]: prints the settings that shut out root of the other nodes, if sshd
-# is started with this option. Passwords are needed only by pvecm, which knows only port 22.
-what_keeps_root_out() {
+# list_root_login_blockers pubkey|password [OPTION VALUE]: prints the settings that would block root logins from the
+# other nodes if sshd ran with this option. Only pvecm needs passwords, and it supports only port 22.
+list_root_login_blockers() {
     root_groups=" $(id -Gn root) "
     for other in $other_nodes; do
-        sshd_says root "${other#*=}" ${2:+"$2" "$3"} |
+        print_sshd_settings root "${other#*=}" ${2:+"$2" "$3"} |
             awk -v by="$1" -v from="${other#*=}" -v groups="$root_groups" "$awk_names"'
             $0 == by "authentication no" { print }
             /^permitrootlogin / && $2 != "yes" && (by == "password" || $2 !~ /-password$/) { print }
             /^authenticationmethods / && $0 !~ (" (any|" (by == "password" ? by : "publickey") ")( |$)") { print }
             /^authorizedkeysfile / && by == "pubkey" && !/[.]ssh\/authorized_keys( |$)|\/etc\/pve\// { print }
             /^allow(users|groups) / || by == "password" && /^listenaddress / { names[$1] = names[$1] " " $2 }
-            /^(allow|deny)(users|groups) / && means_root($2) { if (/^deny/) print; else lets_in[$1] }
-            /^listenaddress .*:22$/ { lets_in[$1] }
-            END { for (list in names) if (!(list in lets_in)) print list names[list] }
+            /^(allow|deny)(users|groups) / && means_root($2) { if (/^deny/) print; else allows_root[$1] }
+            /^listenaddress .*:22$/ { allows_root[$1] }
+            END { for (list in names) if (!(list in allows_root)) print list names[list] }
 
-            # means_root(USER[@HOST,...]): a name, or a network of IPv6, is taken to let root in
-            # (match_user in match.c of OpenSSH).
+            # means_root(USER[@HOST,...]): returns whether the entry matches root. A host name or an IPv6 network is
+            # assumed to allow the login (OpenSSH, match_user in match.c).
             function means_root(entry,    part, host, i, is_meant) {
                 split(entry, part, "@")
                 if ($1 ~ /groups$/ ? groups !~ " " pattern(entry) " " : "root" !~ "^" pattern(part[1]) "$") return 0

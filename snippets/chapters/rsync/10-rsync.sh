@@ -1,9 +1,10 @@
 # ---------------------------------------------------------------------------
-# A join over ssh with an older pvecm.
+# Joining over SSH with an older pvecm.
 # CHAPTER rsync {{ digest }}
 
-# need_rsync_copies VERSION: pvecm can copy the member's files. Before this pve-cluster it names two sources in one
-# word, which rsync 3.2.4 and later take for one: the member has let the node in by then.
+# need_rsync_copies VERSION: requires that pvecm is compatible with the installed rsync. Before this pve-cluster
+# version, pvecm passes two sources in one argument. rsync 3.2.4 and later read that as one file name, after the member
+# has added the node.
 need_rsync_copies() {
     if [ "$phase" = want ] || ! package_older pve-cluster "$1" || is_member; then return 0; fi
     rsync_version=$(rsync --version 2>/dev/null | awk 'NR == 1 { print $3 }')

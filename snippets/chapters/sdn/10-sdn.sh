@@ -1,16 +1,16 @@
 # ---------------------------------------------------------------------------
-# Software-defined networks: Proxmox VE keeps them as a plan, until one call has all nodes reload their network. That
-# call takes over whatever waits in interfaces.new, and says nothing of how it went.
+# Software-defined networks. Changes stay pending until one API call makes all nodes reload their network. That call
+# also activates any pending interfaces.new, and does not report its result.
 # CHAPTER sdn {{ digest }}
 
-# want_sdn_running: has every node run what is planned.
+# want_sdn_running: ensures that the SDN configuration is active on every node.
 want_sdn_running() {
     if [ "$phase" = need ] || ! in_its_cluster sdn; then return 0; fi
     thing={{ m("sdn.running") }} thing_lacks='' thing_ran=''
-    if sdn_waits && is_made_here; then
+    if is_sdn_pending && is_made_here; then
         sdn_unfit=''
         if [ "$call" = apply ]; then
-            sdn_unfit=$(nodes_without '[ ! -e /etc/network/interfaces.new ] && ifreload -a -s &&
+            sdn_unfit=$(list_failing_nodes '[ ! -e /etc/network/interfaces.new ] && ifreload -a -s &&
             grep -q -E "^source +/etc/network/interfaces.d/([*]|sdn)" /etc/network/interfaces')
         fi
         if [ -n "$sdn_unfit" ]; then
@@ -18,12 +18,12 @@ want_sdn_running() {
             return 0
         fi
         change_thing pvesh set /cluster/sdn || return 0
-        within "$limit_network" sdn_runs || :
-    elif sdn_waits; then
+        within "$limit_network" is_sdn_active || :
+    elif is_sdn_pending; then
         return 0
     fi
-    if sdn_runs; then
-        if [ -n "$thing_ran" ]; then tell_outcome true; else same "$thing"; fi
+    if is_sdn_active; then
+        if [ -n "$thing_ran" ]; then report_outcome true; else same "$thing"; fi
     elif [ "$call" = check ]; then
         point 'not ok' "$thing" "TODO by hand: "{{ m("sdn.lacks", nodes=v("$sdn_lacks")) }}
     else
@@ -31,20 +31,20 @@ want_sdn_running() {
     fi
 }
 
-# sdn_waits: tells whether something was planned after the last such call; or would be, as check has just told of the
-# step "sdn".
-sdn_waits() {
+# is_sdn_pending: returns whether the SDN configuration has pending changes, including those that check has just listed
+# for the step "sdn".
+is_sdn_pending() {
     { [ "$call" = check ] && printf '%s' "$tap" | grep -e '^not ok [0-9]* - sdn:' >/dev/null; } ||
         [ -n "$(find /etc/pve/sdn -name '*.cfg' -size +0 -newer /etc/pve/sdn/.running-config 2>/dev/null)" ] ||
         { [ ! -e /etc/pve/sdn/.running-config ] && [ -n "$(find /etc/pve/sdn -name '*.cfg' -size +0 2>/dev/null)" ]; }
 }
 
-# sdn_runs: tells whether each node has written down the version that is to run, and has then gone on: a reload may
-# end after the first of that (PVE::Network::SDN::Zones, generate_etc_network_config; reload_network_config of
-# PVE::API2::Network).
-sdn_runs() {
+# is_sdn_active: returns whether every node has written the current SDN version and brought up its interfaces. A reload
+# may fail between the two (PVE::Network::SDN::Zones, generate_etc_network_config; PVE::API2::Network,
+# reload_network_config).
+is_sdn_active() {
     sdn_version=$(sed -n 's/.*"version":"*\([0-9]*\).*/\1/p' /etc/pve/sdn/.running-config 2>/dev/null)
-    sdn_lacks=$(nodes_without "sdn=/etc/network/interfaces.d/sdn
+    sdn_lacks=$(list_failing_nodes "sdn=/etc/network/interfaces.d/sdn
         [ '$sdn_version' = '' ] || grep -q -x '#version:$sdn_version' \$sdn || {
             $(print_sdn_content_test)
         }

@@ -1,9 +1,9 @@
 # ---------------------------------------------------------------------------
-# Passwords, Ceph's keys, the values of tokens: each is asked for by the call "secret", which is an apply for that one
-# thing, and goes to Proxmox VE by standard input: all users of a node can read the words of a command.
+# Passwords, Ceph keys and API tokens. The "secret" command is an apply for one object. It passes the secret to Proxmox
+# VE on standard input, because all users of a node can read command lines.
 # CHAPTER secrets {{ digest }}
 
-# wait_for_secret THING: tells which call brings what is missing.
+# wait_for_secret OBJECT: reports a missing secret, and the command that sets it.
 wait_for_secret() {
     if [ "$phase" = need ] || ! in_its_cluster "$1"; then return 0; fi
     thing=$1 actual=''
@@ -13,11 +13,11 @@ wait_for_secret() {
         "$1" {{ m("unit.to_run", command=v("$secret_do")) }} "$secret_do" false
 }
 
-# has_secret THING: tells whether PVE has one; what it is cannot be compared with anything.
+# has_secret OBJECT: returns whether Proxmox VE has a secret for the object. Its value cannot be checked.
 has_secret() {
     secret_of=${1#*/}
     if [ "$1" = "user/$secret_of" ]; then
-        # A letter that is not ASCII is one byte there.
+        # A non-ASCII character is stored there as one byte.
         set -- "^$(printf '%s' "${secret_of%@pve}" | sed 's/%C[23]%../[^ -~]/g'):" shadow.cfg
     elif [ "$1" = "storage/$secret_of" ]; then
         set -- . "storage/$secret_of.pw" "$secret_of.cred" "ceph/$secret_of.keyring" "ceph/$secret_of.secret"
@@ -29,18 +29,18 @@ has_secret() {
     (cd /etc/pve/priv 2>/dev/null && grep -q -s -e "$@")
 }
 
-# want_secret realm/NAME|user/NAME [optional]: has the password or key in PVE.
+# want_secret realm/NAME|user/NAME [optional]: ensures that the password or key is set in Proxmox VE.
 want_secret() {
     if [ "$phase" = need ] || ! in_its_cluster "$1"; then return 0; fi
     secret_of=${1#*/}
     if [ "${secret:-}" = "$1" ]; then
         ask_secret
         if [ "$1" = "user/$secret_of" ]; then
-            password=$password$line_break$password # it asks twice
+            password=$password$line_break$password # pveum asks twice
             hand_over pveum passwd "$secret_of"
         elif value_of "$1" client-id; then
             hand_over with_option client-key set "/access/domains/$secret_of"
-        # PVE has no way to be given this one that does not show it: so it is written where PVE itself keeps it.
+        # Proxmox VE accepts this one only on the command line, so it is written directly to its file.
         elif package_older pve-manager 6.2; then
             hand_over keep_secret "/etc/pve/priv/ldap/$secret_of.pw"
         else
@@ -53,19 +53,19 @@ want_secret() {
     fi
 }
 
-# ask_secret: puts what $secret asks for into $password, from the terminal or from --password-fd.
+# ask_secret: reads the secret for $secret into $password, from the terminal or from --password-fd.
 ask_secret() {
     stop_without_quorum
     ask_password {{ m("secret.asks", thing=v("$secret")) }} {{ m("secret.prompt", thing=v("$secret")) }}
 }
 
-# hand_over COMMAND...: gives it $password.
+# hand_over COMMAND...: sets the secret by running the command with $password as its input.
 hand_over() {
     differs {{ m("secret.there", thing=v("$secret")) }} {{ m("secret.set") }} '' give_secret "$@"
 }
 
-# want_token USER NAME WORD...: has the token there. PVE shows its value once, when it makes it: that gets to the
-# terminal or into the file of --token-file, and into no output of a run.
+# want_token USER NAME WORD...: ensures that the API token exists. Proxmox VE shows its value once, on creation. The
+# value goes to the terminal or to --token-file, never to the output or the log.
 want_token() {
     token=token/$1!$2 token_of="$1 $2"
     shift 2

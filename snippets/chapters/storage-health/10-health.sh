@@ -5,14 +5,14 @@
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
 expect_usable_storage() {
-    if ! storage_is "$1" 'active|1|inactive|0'; then return 0; fi
+    if ! has_storage_state "$1" 'active|1|inactive|0'; then return 0; fi
     if ! is_word "$1" "${checked_storages:-}"; then
         checked_storages="${checked_storages:-} $1"
         actual=$(printf '%s\n' "$storages_now" | grep -w -F -e "$1")
         leave_to_people {{ check("storage.active", id=v("$1")) }} {{ m("storage.active_todo") }} {{ m("storage.active_do") }} \
-            storage_is "$1" 'active|1'
+            has_storage_state "$1" 'active|1'
     fi
-    if ! storage_is "$1" 'active|1' || is_word "$1" "${write_tested_storages:-}"; then return 0; fi
+    if ! has_storage_state "$1" 'active|1' || is_word "$1" "${write_tested_storages:-}"; then return 0; fi
     storage_directory=$(find_written_directory "$1" "${2:-}")
     if [ -z "$storage_directory" ]; then return 0; fi
     write_tested_storages="${write_tested_storages:-} $1"
@@ -20,12 +20,12 @@ expect_usable_storage() {
         accepts_writes "$storage_directory"
 }
 
-# expect_backup_storages ID...: has verify test the storages that the described backup jobs of this node write to.
+# expect_backup_storages ID...: makes verify test the storages that this node's described backup jobs write to.
 expect_backup_storages() {
     if [ "$phase $call" != 'want verify' ]; then return 0; fi
     if [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
     for storage_id in "$@"; do
-        if storage_is "$storage_id" 'active|1|inactive|0'; then
+        if has_storage_state "$storage_id" 'active|1|inactive|0'; then
             expect_usable_storage "$storage_id" is-written
         elif grep -q -s -E -e "^[a-z0-9]+: *$storage_id\$" /etc/pve/storage.cfg; then
             # A hook script may enable it for the job, or this node may have no guests.
@@ -36,8 +36,8 @@ expect_backup_storages() {
     done
 }
 
-# report_other_storages: has verify name the inactive storages that are not described. Such a storage is a failure if a
-# guest that starts at boot uses it, and otherwise a note: it may be a removable disk, or belong to other nodes.
+# report_other_storages: makes verify list the inactive storages that are not described. Such a storage is a failure if
+# a guest that starts at boot uses it, and otherwise a note: it may be a removable disk, or belong to other nodes.
 report_other_storages() {
     if [ "$phase $call" != 'want verify' ] || [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
     # shellcheck disable=SC2046 # IDs have no blanks
@@ -45,7 +45,7 @@ report_other_storages() {
         /^[a-z][a-z0-9]*:/ && !index(described, " storage/" $2 " ") { print $2 }' /etc/pve/storage.cfg)
     if [ "$#" -gt 0 ] && [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
     for storage_id in "$@"; do
-        if ! storage_is "$storage_id" 'inactive|0'; then continue; fi
+        if ! has_storage_state "$storage_id" 'inactive|0'; then continue; fi
         storage_guests=$(list_boot_guests "$storage_id")
         if [ -z "$storage_guests" ]; then
             note "also: "{{ m("storage.inactive", id=v("$storage_id")) }}
@@ -69,7 +69,8 @@ list_boot_guests() {
     done
 }
 
-# storages_are_active ID...: asks PVE, which tries all in one call. Nothing else here touches them: a dead server hangs.
+# storages_are_active ID...: returns whether they all are, and sets $storages_now. One pvesm call with a time limit
+# tests them, because direct access would hang on a dead server.
 storages_are_active() {
     if storages_now=$(timeout -k 10 300 pvesm status 2>&1); then
         has_storage_status=yes
@@ -77,12 +78,12 @@ storages_are_active() {
         storages_now=$storages_now$line_break$(printf '%s ? inactive \n' "$@")
     fi
     for storage_id in "$@"; do
-        if storage_is "$storage_id" 'inactive|0'; then return 1; fi
+        if has_storage_state "$storage_id" 'inactive|0'; then return 1; fi
     done
 }
 
-# storage_is ID STATES: returns whether pvesm listed one of these. An unused storage is "disabled" or not listed.
-storage_is() {
+# has_storage_state ID STATES: returns whether pvesm listed one of these. An unused storage is "disabled" or not listed.
+has_storage_state() {
     printf '%s\n' "$storages_now" 2>/dev/null | grep -q -E -e "^$1 +[^ ]+ +($2) "
 }
 

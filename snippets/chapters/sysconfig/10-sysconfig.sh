@@ -1,8 +1,8 @@
 # ---------------------------------------------------------------------------
-# What only ALT has: settings in /etc/sysconfig, and corosync's example in the place of its configuration.
+# ALT only: settings in /etc/sysconfig, and corosync's example configuration.
 # CHAPTER sysconfig {{ digest }}
 
-# want_copy PATH SOURCE...: the file is a copy of the first source that exists.
+# want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.
 want_copy() {
     copied=$1
     shift
@@ -17,7 +17,7 @@ want_copy() {
     fi
 }
 
-# want_setting PATH NAME VALUE: a NAME=VALUE line in a file that exists.
+# want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE.
 want_setting() {
     if [ ! -e "$1" ]; then return 0; fi
     setting_content=$(awk -v name="$2" -v value="$3" '
@@ -32,7 +32,7 @@ want_setting() {
     want_content "$1" "$setting_content" '' edited
 }
 
-# want_directory PATH: the directory is there.
+# want_directory PATH: ensures that the directory exists.
 want_directory() {
     if [ ! -d "$1" ]; then
         path_differs "$1/" {{ m("file.create") }} '' make_directory "$1"
@@ -41,8 +41,9 @@ want_directory() {
     fi
 }
 
-# want_no_example: removes the example configuration of corosync's package. pve-cluster would take it for a cluster's when
-# it first starts. Any other is somebody's, whose cluster a new one would end.
+# want_no_example: removes the example configuration of the corosync package. At its first start pve-cluster would treat
+# it as a real cluster. Any other corosync.conf is refused, because a new cluster would destroy the one that it belongs
+# to.
 want_no_example() {
     example=/etc/corosync/corosync.conf
     if [ ! -e "$example" ] || [ -e /etc/corosync/authkey ] || is_member; then
@@ -54,7 +55,7 @@ want_no_example() {
     fi
 }
 
-# is_as_packaged FILE: tells whether it is a package's, and nobody has changed it since.
+# is_as_packaged FILE: returns whether the file belongs to an RPM package and is unmodified.
 is_as_packaged() {
     rpm -q -f "$1" >/dev/null 2>&1 && ! rpm -V --nodeps -f "$1" 2>/dev/null | grep -q -e "^..5.* $1\$"
 }

@@ -1,9 +1,9 @@
 # ---------------------------------------------------------------------------
-# "watch": this node runs verify by itself. It says once when something is no longer as described, and once when all is
-# well again. Of what several nodes see one speaks.
+# Drift detection ("watch"): a timer runs verify on this node. Root gets one mail when the node drifts from the
+# description, and one when that is resolved. A problem that several nodes see is reported by one of them.
 # CHAPTER watch {{ digest }}
 
-# want_watch EVERY: asks for a timer of systemd that has the newest script look that often.
+# want_watch SCHEDULE: ensures that a systemd timer runs verify from the last applied script.
 want_watch() {
     if [ "$phase" = need ]; then
         if [ "$call" = apply ] && [ ! -e "$state_dir/watch" ]; then
@@ -16,7 +16,7 @@ want_watch() {
             {{ m("watch.looks", every=v("$1")) }} {{ m("watch.begin") }} '' begin_watch
     fi
     on_change pvegen-watch.timer
-    # The x at the end of a content gets lost, see want_content.
+    # want_content removes the final x.
     want_content /etc/systemd/system/pvegen-watch.service "[Unit]
 Description=Is this node as described?
 
@@ -36,14 +36,14 @@ Persistent=true
 WantedBy=timers.target
 x" 644
     settle pvegen-watch.timer systemctl daemon-reload
-    # Where a check has told that the timer is yet to come, it cannot run.
+    # In check the timer may not be installed yet.
     if [ "$phase" = want ] && [ -e /etc/systemd/system/pvegen-watch.timer ]; then
         want_units required run pvegen-watch.timer
     fi
 }
 
-# expect_lasting_certificates: tells a look whether a certificate of the web interface ends soon. Proxmox VE renews its
-# own 14 days before that (bin/pveupdate of pve-manager), one of ACME 30 days before.
+# expect_lasting_certificates: makes a scheduled check detect a web interface certificate that expires soon. Proxmox VE
+# renews its own 14 days before expiry (bin/pveupdate in pve-manager), and an ACME certificate 30 days before.
 expect_lasting_certificates() {
     if [ -z "${watching:-}" ] || [ "$phase" = need ]; then return 0; fi
     actual=''
@@ -56,25 +56,25 @@ expect_lasting_certificates() {
     done
 }
 
-# expect_others_up: tells a look which members are off, or have lost the cluster.
+# expect_others_up: makes a scheduled check detect the members that are offline.
 expect_others_up() {
     if [ -z "${watching:-}" ] || [ "$phase" = need ]; then return 0; fi
     actual=''
     for other in $other_nodes; do
         other=${other%%=*}
-        # Another one has yet to join.
+        # Skip a node that has not joined yet.
         if members | grep -q -F -e "\"$other\":{"; then
             expect {{ check("watch.up", name=v("$other")) }} 0 {{ m("watch.up_do", name=v("$other")) }} is_up "$other"
         fi
     done
 }
 
-# is_up NODE: tells whether this node sees it in the cluster.
+# is_up NODE: returns whether this node sees that member online.
 is_up() {
     members | grep -q -e "\"$1\":{[^}]*\"online\":1"
 }
 
-# has_quorum: tells whether this node is in the cluster's majority, and can write to /etc/pve.
+# has_quorum: returns whether this node has quorum, and so can write to /etc/pve.
 has_quorum() {
     members | grep -q -F -e '"quorate":1'
 }

@@ -8,63 +8,63 @@
 #   accepted  accepted by an administrator
 # KIND is "aborted" if verify did not finish, and otherwise empty.
 
-# look_now: looks, and tells what has changed. Its status is 1 while something that was told is not put right.
-look_now() {
-    wait_for_turn
-    watch_last=$(last_look)
-    look_here
-    watch_first=$(found_as new shared)
-    # What a reboot or an update brings with it is gone by then. Whoever waits at a terminal wants to know it now.
+# run_watch_check: runs a check, and reports what has changed. Exits with 1 while a reported finding is unresolved.
+run_watch_check() {
+    wait_for_other_runs
+    watch_last=$(get_last_check_time)
+    collect_findings
+    watch_first=$(list_findings new shared)
+    # Wait and check again, so that a reboot or an update raises no alert. On a terminal, report at once.
     if [ -n "$watch_first" ] && [ ! -t 1 ]; then
         say {{ m("watch.again", minutes=v("$watch_minutes")) }}
         exec 7>&-
         sleep "${watch_minutes}m"
-        wait_for_turn
-        look_here
+        wait_for_other_runs
+        collect_findings
     fi
-    if [ -n "$(found_as shared)" ]; then
+    if [ -n "$(list_findings shared)" ]; then
         if begin_sharing; then
-            share_out new told
-        elif others_tell; then
-            share_out left left
+            assign_shared_findings new told
+        elif does_peer_report; then
+            assign_shared_findings left left
         else
-            share_out new left
+            assign_shared_findings new left
         fi
     fi
-    tell_change
-    keep_found
-    keep_receipt
-    if [ -n "$(found_as told)$(kept_text error)" ]; then exit 1; fi
+    report_findings
+    save_findings
+    save_watch_receipt
+    if [ -n "$(list_findings told)$(read_watch_state error)" ]; then exit 1; fi
     exit 0
 }
 
-# look_here [STEP]: verifies all, or this step. What is not so gets into $watch_found.
-look_here() {
-    watch_had=$(kept_text found)
-    # What hangs is ended, and so gets told.
+# collect_findings [STEP]: runs verify, for all steps or for one, and sets $watch_found to the findings.
+collect_findings() {
+    watch_had=$(read_watch_state found)
+    # The time limit turns a hang into a finding.
     watch_found=$(
         printf '%s\n' "${watch_first:-}" "$watch_had"
         watching=yes timeout -k 60 30m /bin/sh "$script_file" verify --tap ${1:+--only "$1"} \
             --receipt "/run/pvegen/watch.receipt${1:+.$1}" 7>&-
     )
-    watch_found=$(printf '%s\n' "$watch_found" | not_so)
-    # While /etc/pve hangs, a node speaks for itself alone.
-    if pve_answers 10 7>&-; then share_out shared shared; else other_nodes=''; fi
+    watch_found=$(printf '%s\n' "$watch_found" | parse_findings)
+    # While /etc/pve hangs, the node cannot coordinate with the others.
+    if pve_answers 10 7>&-; then assign_shared_findings shared shared; else other_nodes=''; fi
 }
 
-# kept_text NAME: prints what an earlier look has kept under it.
-kept_text() {
+# read_watch_state NAME: prints the text that an earlier check has stored under this name.
+read_watch_state() {
     if [ -e "/run/pvegen/watch.$1" ]; then cat "/run/pvegen/watch.$1"; else cat "$(existing "$state_dir/watch/$1")"; fi
 }
 
-# found_as HOW...: prints those lines of $watch_found.
-found_as() {
+# list_findings STATE...: prints the findings in $watch_found that have one of these states.
+list_findings() {
     printf '%s\n' "$watch_found" | awk -F '\t' -v how=" $* " 'index(how, " " $2 " ")'
 }
 
-# not_so <FINDINGS-AND-TAP: prints a finding for each failure in the TAP. An earlier finding keeps its state, unless its
-# diff has changed. A repeated check adds no findings, and an aborted one removes none.
-not_so() {
+# parse_findings <FINDINGS-AND-TAP: prints a finding for each failure in the TAP. An earlier finding keeps its state,
+# unless its diff has changed. A repeated check adds no findings, and an aborted one removes none.
+parse_findings() {
     old_texts=$texts_without_ids \
         awk -F '\t' -v OFS='\t' -v now="$(date '+%Y-%m-%d %H:%M')" -v is_repeated="${watch_first:+yes}" \
         -v others="$(printf '%s\n' "$other_nodes" | sed 's/=[^ ]*//g; s/ /|/g')" \
@@ -130,9 +130,9 @@ not_so() {
         }'
 }
 
-# share_out NEW GONE: what several nodes see is left to the one that tells it, as it says in /etc/pve. What nobody tells
-# becomes NEW; what one has told without which the cluster goes on, GONE.
-share_out() {
+# assign_shared_findings UNREPORTED OFFLINE: sets the state of the shared findings from the lists in /etc/pve. A finding
+# that another node has reported becomes "left", or OFFLINE if that node is offline. All others become UNREPORTED.
+assign_shared_findings() {
     watch_here='' watch_gone=''
     for other in $other_nodes; do
         watch_tells=$(existing "/etc/pve/nodes/${other%%=*}/pvegen-watch")
@@ -142,7 +142,7 @@ share_out() {
             watch_here="$watch_here $watch_tells"
         fi
     done
-    # shellcheck disable=SC2086 # they are words
+    # shellcheck disable=SC2086 # split into words on purpose
     watch_found=$(printf '%s\n' "$watch_found" | old_texts=$texts_without_ids \
         awk -F '\t' -v OFS='\t' -v unreported="$1" "$awk_is_same_failure"'
         how != "" { reported[++count] = $0; state[count] = how; next }
@@ -153,9 +153,9 @@ share_out() {
         { print }' how="$2" $watch_gone how=left $watch_here how= -)
 }
 
-# others_tell: tells whether another node speaks for this one, which has no quorum: one that has it or, where none has,
-# one that comes first.
-others_tell() {
+# does_peer_report: returns whether another node reports for this one, which has no quorum. That is a node with quorum
+# or, if there is none, an earlier node of the description.
+does_peer_report() {
     for other in $other_nodes; do
         case $(ssh_to "$other" timeout 9 cat /etc/pve/.members 2>/dev/null 7>&- | tr -d ' \t\n') in
             *'"quorate":1'*) return 0 ;;

@@ -10,7 +10,7 @@ mark_outages() {
             gsub(/@LINK@/, link, text)
             return text
         }
-        # links_work finds "pve2: link 1; pve3: link 1".
+        # are_links_up finds "pve2: link 1; pve3: link 1".
         function describe_links(found,    count, i, links, parts, text) {
             count = split(found, links, "; ")
             for (i = 1; i <= count; i++) {

@@ -1,10 +1,10 @@
-# --- What a look writes: what it has found, a receipt, a mail, a file for node_exporter
+# --- State-changing functions of drift detection: findings, receipt, mail and metrics
 
-# begin_watch: puts into the store what the timer runs, and what ends the watch when that is rolled back.
+# begin_watch: installs the script that the timer runs, and the one that removes the watch in a rollback.
 begin_watch() {
     (umask 077 && mkdir -p "$state_dir/watch") || cannot_write "$state_dir"
     cat >"$state_dir/watch/look" <<END || cannot_write "$state_dir"
-# The script that apply has run here last looks. Where that has no watch any more, it ends.
+# Run the check with the last applied script. If that has no watch, remove the watch.
 grep -q '^# CHAPTER watch ' $state_dir/newest.sh
 if [ \$? != 1 ]; then exec /bin/sh $state_dir/newest.sh watch \${*:-now}; fi
 echo {{ m("watch.gone") }}
@@ -22,28 +22,29 @@ rm -rf $state_dir/watch
 END
 }
 
-# wait_for_turn: lets another look, and whatever changes this node, come to its end first. That may have ended the
-# watch, or be another build, which looks from then on.
-wait_for_turn() {
+# wait_for_other_runs: waits for a running check, apply or rollback. That run may have removed the watch, or installed a
+# newer script, which then takes over this check.
+wait_for_other_runs() {
     private_directories /run/pvegen /var/log/pvegen
     exec 7>>/run/pvegen/watch 9>>/run/pvegen/lock
     flock 7
     flock 9
     exec 9>&-
-    if [ ! -e "$state_dir/watch" ]; then tell_watch; fi
+    if [ ! -e "$state_dir/watch" ]; then print_watch_status; fi
     if [ ! -f "$script_file" ] || ! grep -q -F -x "digest='$digest'" "$state_dir/newest.sh"; then
         # shellcheck disable=SC2086 # there may be no step
         exec /bin/sh "$state_dir/watch/look" "$watch_word" $accepted_step
     fi
 }
 
-# begin_sharing: has one node at a time decide what it tells of what several see. False without quorum.
+# begin_sharing: takes the cluster-wide lock under which a node decides which shared findings it reports. Fails without
+# quorum.
 begin_sharing() {
     has_quorum && within 300 lock_sharing 2>/dev/null && watch_shares=yes
 }
 
-# lock_sharing: takes the lock, as cfs_lock in PVE/Cluster.pm does: only one node can make the folder. This time of 1970
-# asks pmxcfs to end the lock of a node that has had it for two minutes, and so was killed.
+# lock_sharing: tries to take the lock like cfs_lock in PVE/Cluster.pm: only one node can create the directory. Setting
+# its time to 0 asks pmxcfs to break a lock older than two minutes, whose holder must have been killed.
 lock_sharing() {
     mkdir /etc/pve/priv/lock
     if mkdir /etc/pve/priv/lock/pvegen-watch; then return 0; fi
@@ -51,10 +52,10 @@ lock_sharing() {
     return 1
 }
 
-# end_sharing: leaves in /etc/pve what this node tells, and lets the next one decide. What nodes that are off had told
-# it has looked through by then.
+# end_sharing: publishes this node's reported findings in /etc/pve, and releases the lock. It removes the lists of
+# offline nodes, which assign_shared_findings has already taken into account.
 end_sharing() {
-    found_as told accepted | awk -F '\t' '{ print $9 == "" ? $4 : $9 }' >/etc/pve/local/pvegen-watch
+    list_findings told accepted | awk -F '\t' '{ print $9 == "" ? $4 : $9 }' >/etc/pve/local/pvegen-watch
     if [ -z "${watch_shares:-}" ]; then return 0; fi
     for other in $other_nodes; do
         if ! is_up "${other%%=*}"; then rm -f "/etc/pve/nodes/${other%%=*}/pvegen-watch"; fi
@@ -62,29 +63,30 @@ end_sharing() {
     rmdir /etc/pve/priv/lock/pvegen-watch
 }
 
-# keep_found: keeps $watch_found, and tells other nodes and node_exporter.
-keep_found() {
-    keep_text found "$watch_found"
-    if [ -z "$(found_as told)" ]; then systemctl reset-failed pvegen-watch.service 2>/dev/null; fi
+# save_findings: stores $watch_found, and publishes it to the other nodes and to node_exporter.
+save_findings() {
+    save_watch_state found "$watch_found"
+    if [ -z "$(list_findings told)" ]; then systemctl reset-failed pvegen-watch.service 2>/dev/null; fi
     if [ -n "$other_nodes" ] && [ -n "$watch_had$watch_found" ]; then end_sharing 2>/dev/null; fi
     # The description may have named another directory before.
-    watch_file=$(kept_text metrics)
+    watch_file=$(read_watch_state metrics)
     if [ "$watch_file" != "$watch_metrics/pvegen.prom" ]; then rm -f "$watch_file"; fi
-    keep_text metrics "$watch_metrics/pvegen.prom"
+    save_watch_state metrics "$watch_metrics/pvegen.prom"
     if [ ! -d "$watch_metrics" ]; then return 0; fi
-    # Others may write there: nothing of theirs is followed.
+    # Other users may write to this directory, so never follow their links.
     rm -f "$watch_metrics/pvegen.new"
-    if (umask 022 && set -C && metrics_text >"$watch_metrics/pvegen.new") 2>/dev/null; then
+    if (umask 022 && set -C && format_metrics >"$watch_metrics/pvegen.new") 2>/dev/null; then
         mv -fT "$watch_metrics/pvegen.new" "$watch_metrics/pvegen.prom"
     else
         rm -f "$watch_metrics/pvegen.new"
     fi
 }
 
-# keep_text NAME TEXT: keeps it in the store; where that has no room, until the next boot. An empty one is removed.
-keep_text() {
+# save_watch_state NAME TEXT: stores the text in the state directory, or in /run if the disk is full. An empty text
+# removes the file.
+save_watch_state() {
     rm -f "/run/pvegen/watch.$1"
-    # Somebody may have ended the watch meanwhile.
+    # The watch may have been turned off meanwhile.
     if [ ! -d "$state_dir/watch" ]; then return 0; fi
     if [ -z "$2" ]; then
         rm -f "$state_dir/watch/$1"
@@ -96,32 +98,32 @@ keep_text() {
     fi
 }
 
-# mail_root SUBJECT TEXT: sends it; without a subject what an earlier look could not send.
+# mail_root SUBJECT TEXT: sends the mail. Without a subject, it retries a mail that an earlier check could not send.
 mail_root() {
-    watch_mail=$(kept_text mail)
+    watch_mail=$(read_watch_state mail)
     if [ -n "$1" ]; then
         watch_mail=$(printf '%s\n' 'To: root' "Subject: $1" 'Auto-Submitted: auto-generated' 'MIME-Version: 1.0' \
             'Content-Type: text/plain; charset=UTF-8' 'Content-Transfer-Encoding: 8bit' '' "$2")
     fi
-    watch_unsent=$watch_mail watch_error=$(kept_text error)
+    watch_unsent=$watch_mail watch_error=$(read_watch_state error)
     if [ -z "$watch_mail$watch_error" ]; then return 0; fi
-    # Where postfix cannot write its queue it tries for ever (mail_queue_enter).
+    # If postfix cannot write to its queue, it retries forever (mail_queue_enter).
     if [ -z "$watch_mail" ] ||
         watch_error=$(printf '%s\n' "$watch_mail" | timeout -k 5 20 sendmail -i root 2>&1 7>&-); then
-        # One that does not run has taken it, too, and keeps it until it does.
+        # A stopped postfix also accepts the mail, and queues it until it starts.
         watch_unsent='' watch_error=$(timeout 20 mailq 2>&1 7>&- | grep -F 'Mail system is down')
     fi
     if [ -n "$watch_unsent$watch_error" ]; then
         watch_error=$(printf '%s\n' "${watch_error:--}" | tail -n 1)
         say {{ m("watch.mail_waits", error=v("$watch_error")) }}
-        if [ -n "$watch_mail" ] && mail_by_others; then watch_unsent='' watch_error=''; fi
+        if [ -n "$watch_mail" ] && send_mail_through_peer; then watch_unsent='' watch_error=''; fi
     fi
-    keep_text mail "$watch_unsent"
-    keep_text error "$watch_error"
+    save_watch_state mail "$watch_unsent"
+    save_watch_state error "$watch_error"
 }
 
-# mail_by_others: has another node send $watch_mail, with the reason; false where none can.
-mail_by_others() {
+# send_mail_through_peer: sends $watch_mail through another node, with the reason. Fails if no node can send it.
+send_mail_through_peer() {
     watch_why={{ m("watch.mail_of_other", node=v("$node"), error=v("$watch_error")) }}
     watch_command="$(as_typed printf '%s\n' "$watch_mail" '' "$watch_why") | timeout -k 5 20 sendmail -i root"
     for other in $other_nodes; do
@@ -130,8 +132,8 @@ mail_by_others() {
     return 1
 }
 
-# keep_receipt: leaves the receipt of this look, with when the next one is due, and with what was accepted as such.
-keep_receipt() {
+# save_watch_receipt: writes the receipt of this check. It includes the check interval, and marks the accepted steps.
+save_watch_receipt() {
     watch_receipt=/var/log/pvegen/$cluster.watch.receipt
     rm -f "$watch_receipt"
     if [ ! -e /run/pvegen/watch.receipt ]; then return 0; fi

@@ -1,6 +1,6 @@
 watch_word='' accepted_step=''
 
-# word_of_watch WORD: takes what stands behind the call: "now", "off", or "accept" and a step.
+# word_of_watch WORD: parses an argument of the "watch" command: "now", "off", or "accept" and a step.
 word_of_watch() {
     case $watch_word-$1 in
         -now | -off | -accept) watch_word=$1 ;;
@@ -9,12 +9,12 @@ word_of_watch() {
     esac
 }
 
-# call_watch: says how it stands, looks now, ends the watch, or takes a step as it is.
+# call_watch: implements the "watch" command: shows the status, checks now, turns the watch off, or accepts a step.
 call_watch() {
     need_this_host
     case $watch_word in
-        '') tell_watch ;;
-        now) look_now ;;
+        '') print_watch_status ;;
+        now) run_watch_check ;;
         off)
             say {{ m("watch.ends") }}
             call=rollback only=watch call_typed='watch off'

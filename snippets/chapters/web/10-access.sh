@@ -1,9 +1,9 @@
 # ---------------------------------------------------------------------------
-# Who reaches the web interface.
+# Access control for the web interface.
 # CHAPTER web {{ digest }}
 
-# need_let_in POLICY ALLOW DENY: whoever runs this over ssh is not shut out (check_host_access of
-# PVE::APIServer::AnyEvent: in both lists, or in none, the policy decides).
+# need_let_in POLICY ALLOW DENY: requires that the administrator's SSH client address keeps its access. The policy
+# decides for an address that is in both lists or in neither (check_host_access in PVE::APIServer::AnyEvent).
 need_let_in() {
     if [ "$phase" = want ]; then return 0; fi
     admin=$(administrator)
@@ -17,7 +17,7 @@ need_let_in() {
     need {{ check("web.let_in", admin=v("$admin")) }} {{ m("web.let_in_do") }} [ "$web_policy" = allow ]
 }
 
-# is_within ADDRESS NETWORKS: tells whether it is in one of them. PVE itself is in Perl.
+# is_within ADDRESS NETWORKS: returns whether the address is in one of the networks.
 is_within() {
     perl -MSocket=inet_pton,AF_INET,AF_INET6 -e '
         sub bits { unpack "B*", inet_pton($_[0] =~ /:/ ? AF_INET6 : AF_INET, $_[0]) }

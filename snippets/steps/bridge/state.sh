@@ -1,9 +1,9 @@
 {% if macs %}
-# nic_with ADDRESS: the name of the NIC that has this MAC address by itself; where there is none,
-# the address, which no NIC is called.
+# nic_with MAC: prints the name of the NIC with this permanent MAC address. If there is none, it prints the address,
+# which is never a valid name.
 nic_with() {
     for nic in /sys/class/net/*; do
-        # A bridge and a VLAN bear their port's address, and a bond that of one of its NICs.
+        # Bridges, VLANs and bonds inherit the address of a NIC.
         if [ -d "$nic/bridge" ] || [ -d "$nic/bonding" ] || [ -e "/proc/net/vlan/${nic##*/}" ]; then continue; fi
         nic_address=''
         if [ -r "$nic/bonding_slave/perm_hwaddr" ]; then
@@ -28,5 +28,5 @@ network_interfaces={{ interface_names | string }}
 network_nics={{ own_nics | string }}
 network_peers={{ peers | string }}
 
-# What runs then, as commands that would make it so.
+# The desired running network, as the commands that would create it.
 network_state={{ state | lines }}

@@ -3,16 +3,16 @@ cluster='rich'
 target='alt-p10'
 packages_by='rpm'
 other_nodes='pve2=10.20.0.12 pve3=10.20.0.13'
-open_minutes=15 # so long "admit" lets root log in by password
+open_minutes=15 # how long "admit" allows root password login
 ssh_dir='/etc/openssh'
 sshd_config=$ssh_dir/sshd_config
-# All units that these steps are about: check asks systemd for them at once.
+# All units that the steps use, so that check can query systemd once.
 unit_names='NetworkManager systemd-networkd networking chronyd ntpd systemd-timesyncd network sshd'
 unit_names=$unit_names' rrdcached ksmtuned crond lxcfs lxc lxc-net lxc-monitord pve-cluster corosync pvedaemon'
 unit_names=$unit_names' pveproxy pvestatd pvescheduler spiceproxy pve-firewall pvefw-logger pve-ha-lrm pve-ha-crm'
 unit_names=$unit_names' qmeventd pve-lxc-syscalld pve-guests'
 sshd_unit='sshd'
-root_by_key='prohibit-password' # as this sshd says "by key alone"
+root_by_key='prohibit-password' # this sshd's spelling of "keys only"
 
 # The steps, in order.
 step_names='host time bridge names packages ssh root-login services trust create manager web watch'
@@ -34,7 +34,7 @@ each_step() {
 
 # Checks that this is the right host with the right system, and that it has enough disk space for a run.
 step_host() {
-    if [ "$phase" = want ]; then return 0; fi # all that follows are requirements
+    if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
     need_release /etc/altlinux-release 'ALT *' '7' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed
@@ -52,7 +52,8 @@ step_time() {
         'time zone Europe/Moscow is installed' 'Install the tzdata package.' test -f /usr/share/zoneinfo/Europe/Moscow
     # want_link PATH TARGET: ensures that PATH is a symbolic link to TARGET, or to an identical file
     want_link /etc/localtime /usr/share/zoneinfo/Europe/Moscow
-    want_setting /etc/sysconfig/clock ZONE Europe/Moscow # a NAME=VALUE line in a file that exists
+    # want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE
+    want_setting /etc/sysconfig/clock ZONE Europe/Moscow
     # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs
     want_time_service '' chronyd ntpd systemd-timesyncd <<'END'
 chronyd /etc/chrony.conf server ntp1.example.org iburst
@@ -72,7 +73,7 @@ step_bridge() {
     need --fault 'net.bridge_options' 'this etcnet version does not support BRIDGE_OPTIONS' \
         'etcnet supports BRIDGE_OPTIONS' 'Update etcnet (apt-get install etcnet), then run the script again. Without BRIDGE_OPTIONS, bridges would wait 15 seconds before they forward traffic.' \
         grep -r -q -s -F -w -e BRIDGE_OPTIONS /etc/net/scripts
-    # Scripts up to 0.2.0 try a network in the profile "pvegen"; apply waits for the end of that.
+    # Scripts up to 0.2.0 test a new network in the profile "pvegen". apply waits until that has ended.
     need --fault 'net.no_profile' 'etcnet uses a profile (/etc/net/profile)' \
         'etcnet uses no profile (/etc/net/profile)' 'A profile overrides the files that this script manages. Rename the profile'\''s files to the standard names, remove /etc/net/profile, then run the script again.' \
         test -z "$(grep -s -v -x -e default -e pvegen /etc/net/profile)"
@@ -83,13 +84,13 @@ step_bridge() {
     need_free bond0 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_free bond0.50 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_free bond0.40 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
-    need_commands iptables # they are installed
-    want_macs_of_ports # new bridges have their port's MAC address; a bridge in use keeps what it has
+    need_commands iptables # requires that these commands are installed
+    want_macs_of_ports # ensures that a new bridge uses the MAC address of its port
     on_change network # names the service to reload if one of the following files changes
     switch_network # ensures that the network files and the running network match the description
-    # No profile has such a file, and no change of it asks for a switch.
+    # This file belongs to no profile, and changing it needs no network restart.
     on_change ''
-    want_file /etc/net/ifaces/vmbr10/ifup-post 755 <<'END' # the file has just this content
+    want_file /etc/net/ifaces/vmbr10/ifup-post 755 <<'END' # ensures that the file has exactly this content
 #!/bin/sh
 # Guests on vmbr10 reach the world under the node's own address.
 PATH=/usr/sbin:/sbin:/usr/bin:/bin
@@ -98,7 +99,8 @@ iptables -t nat -C POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE 2>/dev/nu
 iptables -t raw -C PREROUTING -i fwbr+ -j CT --zone 1 2>/dev/null ||
     iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1
 END
-    want_resolver vmbr0 # the system asks the name servers of its resolv.conf first
+    # want_resolver INTERFACE: ensures that /etc/resolv.conf lists the interface's DNS servers first
+    want_resolver vmbr0
     # want_command COMMAND...
     want_command sysctl -w net/ipv4/ip_forward=1
     want_command iptables -t nat -A POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE
@@ -124,14 +126,14 @@ END
     want_units required boot network # ensures that the units are enabled and, with "run", running
 }
 
-# What the switch of the network has to know.
+# Settings for applying the network.
 network_unit=network
 network_bridges='vmbr0 vmbr50 vmbr1 vmbr10'
 network_interfaces='vmbr10 vmbr1 vmbr50 vmbr0 bond0.40 bond0.50 bond0 eno2 eno1 eno3'
 network_nics='eno1 eno2'
 network_peers='10.20.0.12 10.20.0.13'
 
-# What runs then, as commands that would make it so.
+# The desired running network, as the commands that would create it.
 network_state='ip link set eno3 up
 ip link set eno3 mtu 9000
 ip address add 10.30.0.11/24 dev eno3
@@ -168,8 +170,8 @@ ip address add 2001:db8:21::11/64 dev vmbr1
 ip link set vmbr10 up
 ip address add 10.10.10.1/24 dev vmbr10'
 
-# What the files in /etc/net/ifaces are to say; all else in them stays. A line with "?" for ":" is for a file that is
-# made, and one with "~" also for one that says otherwise.
+# The described lines of the files in /etc/net/ifaces; all other lines are kept. A line with "?" in place of ":" applies
+# only to a new file, and one with "~" also to a file that sets another value.
 network_file() {
     cat <<'END'
 vmbr10/sysctl.conf:net.ipv4.ip_forward=1
@@ -278,7 +280,7 @@ END
 # Configures the APT repositories; nothing is installed. Other entries for the same packages are disabled, not
 # removed.
 step_packages() {
-    # want_source KIND FILE <<END: has packages of this kind (proxmox, ceph, system
+    # want_source KIND FILE <<END: ensures that packages of this kind come from the given repository
     want_source system /etc/apt/sources.list.d/pvegen-system.list <<'END'
 rpm [p10] http://10.20.0.9/mirror p10/branch/x86_64 classic
 rpm [p10] http://10.20.0.9/mirror p10/branch/noarch classic
@@ -291,7 +293,7 @@ step_ssh() {
         'the sshd configuration is valid' \
         'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change sshd
-    # A member that was set up by hand may have such a line already.
+    # A member that was set up manually may already have such a line.
     # want_block PATH TAG first|last|end [COMMAND...] <<END
     want_block /etc/openssh/sshd_config environment first \
         grep -q -E -e 'LC_(PVE_|[*])' /etc/openssh/sshd_config <<'END'
@@ -313,7 +315,7 @@ step_root_login() {
         'the sshd configuration is valid' \
         'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change sshd
-    want_root_login prohibit-password # sshd lets root in like this; "keep" is as before pvecm
+    want_root_login prohibit-password # ensures that PermitRootLogin has this value
     settle sshd systemctl reload-or-restart sshd
     expect --fault 'ssh.root_login' 'PermitRootLogin differs from the description' \
         'PermitRootLogin is as described' 5 \
@@ -324,7 +326,7 @@ step_root_login() {
 # later.
 step_services() {
     need_bare_mountpoint # requires that /etc/pve is empty while it is unmounted
-    want_no_example # removes the example configuration of corosync's package
+    want_no_example # removes the example configuration of the corosync package
     want_units present run rrdcached ksmtuned crond lxcfs lxc lxc-net lxc-monitord
     want_units required run pve-cluster
 }
@@ -339,12 +341,14 @@ step_trust() {
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
     need_own_cluster 10.20.0.11 # requires that a member is in the described cluster
-    need_earlier_steps 10.20.0.11 # what pvecm needs of steps that --only or --from leaves out
-    want_cluster rich --link0 10.20.0.11 --link2 10.30.0.11,priority=20 # this node creates the cluster
+    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done
+    need_earlier_steps 10.20.0.11
+    # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member
+    want_cluster rich --link0 10.20.0.11 --link2 10.30.0.11,priority=20
     if is_member; then want_units required run corosync; fi
-    expect_quorum # waits until this node is in the cluster, with quorum; then copies what can bring back a dead one
-    want_links '0=10.20.0.11 2=10.30.0.11' # corosync.conf has these for this node
-    expect_links # tells of each link of corosync that does not work
+    expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve
+    want_links '0=10.20.0.11 2=10.30.0.11' # checks that corosync.conf has these links for this node
+    expect_links # reports each corosync link that is down
 }
 
 # Makes sure that the web interface and its services run with a valid certificate, and that guests start at boot.
@@ -359,14 +363,14 @@ step_manager() {
     expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
         'the web interface presents the certificate that the other nodes expect' "$limit_api" \
         'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.20.0.11
-    expect_logins # has verify log in to every node that is up, as Proxmox VE does
+    expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi
 }
 
 # Only the described addresses may use the web interface and the API. The nodes are always included, because they
 # forward requests to each other.
 step_web() {
-    # need_let_in POLICY ALLOW DENY
+    # need_let_in POLICY ALLOW DENY: requires that the administrator's SSH client address keeps its access
     need_let_in deny '127.0.0.0/8 ::1/128 10.20.0.0/24 2001:db8:20::/64 10.20.0.11/32 10.20.0.12/32 10.20.0.13/32' ''
     on_change pveproxy
     want_block /etc/default/pveproxy web end <<'END'
@@ -380,14 +384,13 @@ END
 # A systemd timer runs verify (Sun 03:00) to detect manual edits, package changes, failed services and expiring
 # certificates. Root gets one mail when the node drifts from the description, and one when that is resolved.
 step_watch() {
-    # want_watch EVERY: asks for a timer of systemd that has the newest script look that often
-    want_watch 'Sun 03:00'
-    expect_lasting_certificates # tells a look whether a certificate of the web interface ends soon
-    expect_others_up # tells a look which members are off, or have lost the cluster
+    want_watch 'Sun 03:00' # ensures that a systemd timer runs verify from the last applied script
+    expect_lasting_certificates # makes a scheduled check detect a web interface certificate that expires soon
+    expect_others_up # makes a scheduled check detect the members that are offline
 }
 
-# What a look has to know: the seconds until the next one, the minutes that something has to last before it is told, the
-# nodes that speak before this one of what all of them see, and the directory that node_exporter reads.
+# Settings of the scheduled check: its interval in seconds, the minutes that a problem must persist before it is
+# reported, the nodes that take precedence in reporting shared problems, and node_exporter's textfile directory.
 watch_seconds=604800
 watch_minutes=20
 watch_before=''

@@ -3,16 +3,16 @@ cluster='rich'
 target='alt-p8-pve5'
 packages_by='rpm'
 other_nodes='pve2=10.20.0.12 pve3=10.20.0.13'
-open_minutes=15 # so long "admit" lets root log in by password
+open_minutes=15 # how long "admit" allows root password login
 ssh_dir='/etc/openssh'
 sshd_config=$ssh_dir/sshd_config
-# All units that these steps are about: check asks systemd for them at once.
+# All units that the steps use, so that check can query systemd once.
 unit_names='NetworkManager systemd-networkd networking ntpd openntpd chronyd systemd-timesyncd network'
 unit_names=$unit_names' sshd syslogd rrdcached ksmtuned crond lxcfs cgmanager nfslock rpcbind pve-cluster corosync'
 unit_names=$unit_names' pvedaemon pveproxy pvestatd spiceproxy pve-firewall pvefw-logger pve-ha-lrm pve-ha-crm'
 unit_names=$unit_names' pve-guests pve-manager'
 sshd_unit='sshd'
-root_by_key='without-password' # as this sshd says "by key alone"
+root_by_key='without-password' # this sshd's spelling of "keys only"
 
 # The steps, in order.
 step_names='host time bridge names packages ssh root-login rrdcached stub services trust create manager web watch'
@@ -36,7 +36,7 @@ each_step() {
 
 # Checks that this is the right host with the right system, and that it has enough disk space for a run.
 step_host() {
-    if [ "$phase" = want ]; then return 0; fi # all that follows are requirements
+    if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
     need_release /etc/altlinux-release 'ALT *' '5' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed
@@ -54,8 +54,9 @@ step_time() {
         'time zone Europe/Moscow is installed' 'Install the tzdata package.' test -f /usr/share/zoneinfo/Europe/Moscow
     # want_link PATH TARGET: ensures that PATH is a symbolic link to TARGET, or to an identical file
     want_link /etc/localtime /usr/share/zoneinfo/Europe/Moscow
-    want_setting /etc/sysconfig/clock ZONE Europe/Moscow # a NAME=VALUE line in a file that exists
-    want_file /etc/timezone <<'END' # the file has just this content
+    # want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE
+    want_setting /etc/sysconfig/clock ZONE Europe/Moscow
+    want_file /etc/timezone <<'END' # ensures that the file has exactly this content
 Europe/Moscow
 END
     # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs
@@ -76,14 +77,14 @@ step_bridge() {
     need --fault 'net.etcnet' 'etcnet is not installed (/etc/net/ifaces is missing)' \
         'etcnet is installed (/etc/net/ifaces)' 'This target configures its network with etcnet. Install the etcnet package, or set another target.' test -d /etc/net/ifaces
     need_not_disabled # requires that the files of the described interfaces have no Windows line endings
-    # Scripts up to 0.2.0 try a network in the profile "pvegen"; apply waits for the end of that.
+    # Scripts up to 0.2.0 test a new network in the profile "pvegen". apply waits until that has ended.
     need --fault 'net.no_profile' 'etcnet uses a profile (/etc/net/profile)' \
         'etcnet uses no profile (/etc/net/profile)' 'A profile overrides the files that this script manages. Rename the profile'\''s files to the standard names, remove /etc/net/profile, then run the script again.' \
         test -z "$(grep -s -v -x -e default -e pvegen /etc/net/profile)"
     need_interface eno3 'bond0 vmbr0 vmbr50 vmbr1 vmbr10' # requires a wired NIC that only our bridges and bonds use
     need_interface eno1 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_interface eno2 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
-    need_commands brctl # they are installed
+    need_commands brctl # requires that these commands are installed
     # need_free NAME UPPERS: requires that NAME is a port of no bridge or bond except UPPERS
     need_free bond0 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_free bond0.50 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
@@ -91,7 +92,7 @@ step_bridge() {
     need_commands iptables
     on_change network # names the service to reload if one of the following files changes
     switch_network # ensures that the network files and the running network match the description
-    # No profile has such a file, and no change of it asks for a switch.
+    # This file belongs to no profile, and changing it needs no network restart.
     on_change ''
     want_file /etc/net/ifaces/vmbr10/ifup-post 755 <<'END'
 #!/bin/sh
@@ -102,7 +103,8 @@ iptables -t nat -C POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE 2>/dev/nu
 iptables -t raw -C PREROUTING -i fwbr+ -j CT --zone 1 2>/dev/null ||
     iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1
 END
-    want_resolver vmbr0 # the system asks the name servers of its resolv.conf first
+    # want_resolver INTERFACE: ensures that /etc/resolv.conf lists the interface's DNS servers first
+    want_resolver vmbr0
     # want_command COMMAND...
     want_command sysctl -w net/ipv4/ip_forward=1
     want_command iptables -t nat -A POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE
@@ -128,14 +130,14 @@ END
     want_units required boot network # ensures that the units are enabled and, with "run", running
 }
 
-# What the switch of the network has to know.
+# Settings for applying the network.
 network_unit=network
 network_bridges='vmbr0 vmbr50 vmbr1 vmbr10'
 network_interfaces='vmbr10 vmbr1 vmbr50 vmbr0 bond0.40 bond0.50 bond0 eno2 eno1 eno3'
 network_nics='eno1 eno2'
 network_peers='10.20.0.12 10.20.0.13'
 
-# What runs then, as commands that would make it so.
+# The desired running network, as the commands that would create it.
 network_state='ip link set eno3 up
 ip link set eno3 mtu 9000
 ip address add 10.30.0.11/24 dev eno3
@@ -172,8 +174,8 @@ ip address add 2001:db8:21::11/64 dev vmbr1
 ip link set vmbr10 up
 ip address add 10.10.10.1/24 dev vmbr10'
 
-# What the files in /etc/net/ifaces are to say; all else in them stays. A line with "?" for ":" is for a file that is
-# made, and one with "~" also for one that says otherwise.
+# The described lines of the files in /etc/net/ifaces; all other lines are kept. A line with "?" in place of ":" applies
+# only to a new file, and one with "~" also to a file that sets another value.
 network_file() {
     cat <<'END'
 vmbr10/brctl?stp AUTO off
@@ -286,7 +288,7 @@ END
 # Configures the APT repositories; nothing is installed. Other entries for the same packages are disabled, not
 # removed.
 step_packages() {
-    # want_source KIND FILE <<END: has packages of this kind (proxmox, ceph, system
+    # want_source KIND FILE <<END: ensures that packages of this kind come from the given repository
     want_source system /etc/apt/sources.list.d/pvegen-system.list <<'END'
 rpm [updates] http://10.20.0.9/mirror p8/branch/x86_64 classic
 rpm [updates] http://10.20.0.9/mirror p8/branch/noarch classic
@@ -299,7 +301,7 @@ step_ssh() {
         'the sshd configuration is valid' \
         'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change sshd
-    # A member that was set up by hand may have such a line already.
+    # A member that was set up manually may already have such a line.
     # want_block PATH TAG first|last|end [COMMAND...] <<END
     want_block /etc/openssh/sshd_config environment first \
         grep -q -E -e 'LC_(PVE_|[*])' /etc/openssh/sshd_config <<'END'
@@ -321,7 +323,7 @@ step_root_login() {
         'the sshd configuration is valid' \
         'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change sshd
-    want_root_login without-password # sshd lets root in like this; "keep" is as before pvecm
+    want_root_login without-password # ensures that PermitRootLogin has this value
     settle sshd systemctl reload-or-restart sshd
     expect --fault 'ssh.root_login' 'PermitRootLogin differs from the description' \
         'PermitRootLogin is as described' 5 \
@@ -332,10 +334,10 @@ step_root_login() {
 # where.
 step_rrdcached() {
     on_change rrdcached
-    # want_copy PATH SOURCE...: the file is a copy of the first source that exists
+    # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists
     want_copy /etc/sysconfig/rrdcached \
         /usr/share/doc/pve-cluster/rrdcached.sysconfig
-    want_directory /var/lib/rrdcached/db # the directory is there
+    want_directory /var/lib/rrdcached/db # ensures that the directory exists
     want_directory /var/lib/rrdcached/journal
     # look_at_unit UNIT: reads the unit's state into $unit, $unit_id, $unit_load, $unit_active
     look_at_unit rrdcached
@@ -345,7 +347,7 @@ step_rrdcached() {
 # The corosync package installs an example configuration. At its first start pve-cluster would treat that as a real
 # cluster, and pvecm create would then always refuse.
 step_stub() {
-    want_no_example # removes the example configuration of corosync's package
+    want_no_example # removes the example configuration of the corosync package
 }
 
 # Starts the services that Proxmox VE depends on, and pve-cluster, which provides /etc/pve. pvecm starts corosync
@@ -366,10 +368,11 @@ step_trust() {
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
     need_own_cluster 10.20.0.11 # requires that a member is in the described cluster
-    need_earlier_steps 10.20.0.11 # what pvecm needs of steps that --only or --from leaves out
-    want_cluster rich # this node creates the cluster
+    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done
+    need_earlier_steps 10.20.0.11
+    want_cluster rich # creates the cluster, unless this node is already a member
     if is_member; then want_units required run corosync; fi
-    expect_quorum # waits until this node is in the cluster, with quorum; then copies what can bring back a dead one
+    expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve
 }
 
 # Makes sure that the web interface and its services run with a valid certificate, and that guests start at boot.
@@ -383,14 +386,14 @@ step_manager() {
     expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
         'the web interface presents the certificate that the other nodes expect' "$limit_api" \
         'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.20.0.11
-    expect_logins # has verify log in to every node that is up, as Proxmox VE does
+    expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi
 }
 
 # Only the described addresses may use the web interface and the API. The nodes are always included, because they
 # forward requests to each other.
 step_web() {
-    # need_let_in POLICY ALLOW DENY
+    # need_let_in POLICY ALLOW DENY: requires that the administrator's SSH client address keeps its access
     need_let_in deny '127.0.0.0/8 ::1/128 10.20.0.0/24 2001:db8:20::/64 10.20.0.11/32 10.20.0.12/32 10.20.0.13/32' ''
     on_change pveproxy
     want_block /etc/default/pveproxy web end <<'END'
@@ -404,14 +407,13 @@ END
 # A systemd timer runs verify (Sun 03:00) to detect manual edits, package changes, failed services and expiring
 # certificates. Root gets one mail when the node drifts from the description, and one when that is resolved.
 step_watch() {
-    # want_watch EVERY: asks for a timer of systemd that has the newest script look that often
-    want_watch 'Sun 03:00'
-    expect_lasting_certificates # tells a look whether a certificate of the web interface ends soon
-    expect_others_up # tells a look which members are off, or have lost the cluster
+    want_watch 'Sun 03:00' # ensures that a systemd timer runs verify from the last applied script
+    expect_lasting_certificates # makes a scheduled check detect a web interface certificate that expires soon
+    expect_others_up # makes a scheduled check detect the members that are offline
 }
 
-# What a look has to know: the seconds until the next one, the minutes that something has to last before it is told, the
-# nodes that speak before this one of what all of them see, and the directory that node_exporter reads.
+# Settings of the scheduled check: its interval in seconds, the minutes that a problem must persist before it is
+# reported, the nodes that take precedence in reporting shared problems, and node_exporter's textfile directory.
 watch_seconds=604800
 watch_minutes=20
 watch_before=''

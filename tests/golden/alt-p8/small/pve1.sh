@@ -2,16 +2,16 @@ node='pve1'
 cluster='small'
 target='alt-p8'
 other_nodes='pve2=10.0.0.12'
-open_minutes=15 # so long "admit" lets root log in by password
+open_minutes=15 # how long "admit" allows root password login
 ssh_dir='/etc/openssh'
 sshd_config=$ssh_dir/sshd_config
-# All units that these steps are about: check asks systemd for them at once.
+# All units that the steps use, so that check can query systemd once.
 unit_names='NetworkManager systemd-networkd networking ntpd openntpd chronyd systemd-timesyncd network'
 unit_names=$unit_names' sshd syslogd rrdcached ksmtuned crond lxcfs cgmanager nfslock rpcbind pve-cluster corosync'
 unit_names=$unit_names' pvedaemon pveproxy pvestatd spiceproxy pve-firewall pvefw-logger pve-ha-lrm pve-ha-crm'
 unit_names=$unit_names' pve-manager'
 sshd_unit='sshd'
-root_by_key='without-password' # as this sshd says "by key alone"
+root_by_key='without-password' # this sshd's spelling of "keys only"
 
 # The steps, in order.
 step_names='host time bridge mirror names ssh root-login rrdcached stub services trust create manager'
@@ -33,7 +33,7 @@ each_step() {
 
 # Checks that this is the right host with the right system, and that it has enough disk space for a run.
 step_host() {
-    if [ "$phase" = want ]; then return 0; fi # all that follows are requirements
+    if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
     need_release /etc/altlinux-release 'ALT *' '4' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed
@@ -58,12 +58,12 @@ step_bridge() {
     need --fault 'net.etcnet' 'etcnet is not installed (/etc/net/ifaces is missing)' \
         'etcnet is installed (/etc/net/ifaces)' 'This target configures its network with etcnet. Install the etcnet package, or set another target.' test -d /etc/net/ifaces
     need_not_disabled # requires that the files of the described interfaces have no Windows line endings
-    # Scripts up to 0.2.0 try a network in the profile "pvegen"; apply waits for the end of that.
+    # Scripts up to 0.2.0 test a new network in the profile "pvegen". apply waits until that has ended.
     need --fault 'net.no_profile' 'etcnet uses a profile (/etc/net/profile)' \
         'etcnet uses no profile (/etc/net/profile)' 'A profile overrides the files that this script manages. Rename the profile'\''s files to the standard names, remove /etc/net/profile, then run the script again.' \
         test -z "$(grep -s -v -x -e default -e pvegen /etc/net/profile)"
     need_interface eth0 'vmbr0' # requires a wired NIC that only our bridges and bonds use
-    need_commands brctl # they are installed
+    need_commands brctl # requires that these commands are installed
     on_change network # names the service to reload if one of the following files changes
     switch_network # ensures that the network files and the running network match the description
     need_name_servers # requires that the DNS servers do not come from DHCP
@@ -75,22 +75,22 @@ step_bridge() {
     want_units required boot network # ensures that the units are enabled and, with "run", running
 }
 
-# What the switch of the network has to know.
+# Settings for applying the network.
 network_unit=network
 network_bridges='vmbr0'
 network_interfaces='vmbr0 eth0'
 network_nics='eth0'
 network_peers='10.0.0.12'
 
-# What runs then, as commands that would make it so.
+# The desired running network, as the commands that would create it.
 network_state='ip link set eth0 up
 ip link set eth0 master vmbr0
 ip link set vmbr0 up
 ip address add 10.0.0.11/24 dev vmbr0
 ip -4 route add default via 10.0.0.1 dev vmbr0'
 
-# What the files in /etc/net/ifaces are to say; all else in them stays. A line with "?" for ":" is for a file that is
-# made, and one with "~" also for one that says otherwise.
+# The described lines of the files in /etc/net/ifaces; all other lines are kept. A line with "?" in place of ":" applies
+# only to a new file, and one with "~" also to a file that sets another value.
 network_file() {
     cat <<'END'
 vmbr0/brctl?stp AUTO off
@@ -116,7 +116,7 @@ END
 step_mirror() {
     [ "$phase" = want ] || ! package_older pve-common 4.0.63 || mirror=yes
     if [ -n "${mirror:-}" ]; then
-        want_file /etc/network/interfaces <<'END' # the file has just this content
+        want_file /etc/network/interfaces <<'END' # ensures that the file has exactly this content
 auto lo
 iface lo inet loopback
 
@@ -150,7 +150,7 @@ step_ssh() {
         'the sshd configuration is valid' \
         'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change sshd
-    # A member that was set up by hand may have such a line already.
+    # A member that was set up manually may already have such a line.
     # want_block PATH TAG first|last|end [COMMAND...] <<END
     want_block /etc/openssh/sshd_config environment first \
         grep -q -E -e 'LC_(PVE_|[*])' /etc/openssh/sshd_config <<'END'
@@ -172,7 +172,7 @@ step_root_login() {
         'the sshd configuration is valid' \
         'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change sshd
-    want_root_login keep # sshd lets root in like this; "keep" is as before pvecm
+    want_root_login keep # ensures that PermitRootLogin has this value
     settle sshd systemctl reload-or-restart sshd
     expect --fault 'ssh.root_login' 'PermitRootLogin differs from the description' \
         'PermitRootLogin is as described' 5 \
@@ -183,10 +183,10 @@ step_root_login() {
 # where.
 step_rrdcached() {
     on_change rrdcached
-    # want_copy PATH SOURCE...: the file is a copy of the first source that exists
+    # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists
     want_copy /etc/sysconfig/rrdcached \
         /usr/share/doc/pve-cluster/rrdcached.sysconfig /usr/share/doc/pve-manager/rrdcached.sysconfig
-    want_directory /var/lib/rrdcached/db # the directory is there
+    want_directory /var/lib/rrdcached/db # ensures that the directory exists
     want_directory /var/lib/rrdcached/journal
     # look_at_unit UNIT: reads the unit's state into $unit, $unit_id, $unit_load, $unit_active
     look_at_unit rrdcached
@@ -196,7 +196,7 @@ step_rrdcached() {
 # The corosync package installs an example configuration. At its first start pve-cluster would treat that as a real
 # cluster, and pvecm create would then always refuse.
 step_stub() {
-    want_no_example # removes the example configuration of corosync's package
+    want_no_example # removes the example configuration of the corosync package
 }
 
 # Starts the services that Proxmox VE depends on, and pve-cluster, which provides /etc/pve. pvecm starts corosync
@@ -217,10 +217,11 @@ step_trust() {
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
     need_own_cluster 10.0.0.11 # requires that a member is in the described cluster
-    need_earlier_steps 10.0.0.11 # what pvecm needs of steps that --only or --from leaves out
-    want_cluster small # this node creates the cluster
+    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done
+    need_earlier_steps 10.0.0.11
+    want_cluster small # creates the cluster, unless this node is already a member
     if is_member; then want_units required run corosync; fi
-    expect_quorum # waits until this node is in the cluster, with quorum; then copies what can bring back a dead one
+    expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve
 }
 
 # Makes sure that the web interface and its services run with a valid certificate, and that guests start at boot.
@@ -234,7 +235,7 @@ step_manager() {
     expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
         'the web interface presents the certificate that the other nodes expect' "$limit_api" \
         'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.0.0.11
-    expect_logins # has verify log in to every node that is up, as Proxmox VE does
+    expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi
 }
 

@@ -3,16 +3,16 @@ cluster='rich'
 target='pve-8'
 packages_by='dpkg'
 other_nodes='pve2=10.20.0.12 pve3=10.20.0.13'
-open_minutes=15 # so long "admit" lets root log in by password
+open_minutes=15 # how long "admit" allows root password login
 ssh_dir='/etc/ssh'
 sshd_config=$ssh_dir/sshd_config
-# All units that these steps are about: check asks systemd for them at once.
+# All units that the steps use, so that check can query systemd once.
 unit_names='NetworkManager systemd-networkd connman dhcpcd chrony ntpsec ntp openntpd'
 unit_names=$unit_names' systemd-timesyncd networking ssh rrdcached ksmtuned cron lxcfs pve-cluster corosync'
 unit_names=$unit_names' pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-firewall pvefw-logger pve-ha-lrm'
 unit_names=$unit_names' pve-ha-crm qmeventd pve-lxc-syscalld pve-guests'
 sshd_unit='ssh'
-root_by_key='prohibit-password' # as this sshd says "by key alone"
+root_by_key='prohibit-password' # this sshd's spelling of "keys only"
 
 # The steps, in order.
 step_names='host time bridge names packages ssh root-login services trust create manager web watch'
@@ -34,7 +34,7 @@ each_step() {
 
 # Checks that this is the right host with the right system, and that it has enough disk space for a run.
 step_host() {
-    if [ "$phase" = want ]; then return 0; fi # all that follows are requirements
+    if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
     need_release /etc/debian_version '12.*' '8' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed
@@ -52,7 +52,7 @@ step_time() {
         'time zone Europe/Moscow is installed' 'Install the tzdata package.' test -f /usr/share/zoneinfo/Europe/Moscow
     # want_link PATH TARGET: ensures that PATH is a symbolic link to TARGET, or to an identical file
     want_link /etc/localtime /usr/share/zoneinfo/Europe/Moscow
-    want_file /etc/timezone <<'END' # the file has just this content
+    want_file /etc/timezone <<'END' # ensures that the file has exactly this content
 Europe/Moscow
 END
     # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs
@@ -84,12 +84,11 @@ step_bridge() {
     need_free bond0 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_free bond0.50 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_free bond0.40 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
-    need_commands iptables # they are installed
+    need_commands iptables # requires that these commands are installed
     on_change network # names the service to reload if one of the following files changes
     switch_network # ensures that the network files and the running network match the description
     need_leases_alone # requires that no interface gets a described address beside a DHCP lease
-    # need_ipv6_on: whoever is to get an address of IPv6 has not turned it off
-    need_ipv6_on
+    need_ipv6_on # requires that IPv6 is enabled on each interface that gets an IPv6 address
     # want_command COMMAND...
     want_command sysctl -w net/ipv4/ip_forward=1
     want_command iptables -t nat -A POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE
@@ -115,13 +114,13 @@ step_bridge() {
     want_units required boot networking # ensures that the units are enabled and, with "run", running
 }
 
-# What the switch of the network has to know.
+# Settings for applying the network.
 network_bridges='vmbr0 vmbr50 vmbr1 vmbr10'
 network_interfaces='vmbr10 vmbr1 vmbr50 vmbr0 bond0.40 bond0.50 bond0 eno2 eno1 eno3'
 network_nics='eno1 eno2'
 network_peers='10.20.0.12 10.20.0.13'
 
-# What runs then, as commands that would make it so.
+# The desired running network, as the commands that would create it.
 network_state='ip link set eno3 up
 ip link set eno3 mtu 9000
 ip address add 10.30.0.11/24 dev eno3
@@ -159,7 +158,7 @@ ip address add 2001:db8:21::11/64 dev vmbr1
 ip link set vmbr10 up
 ip address add 10.10.10.1/24 dev vmbr10'
 
-# These lines of /etc/network/interfaces are described; all others stay.
+# The described lines of /etc/network/interfaces. All other lines are kept.
 network_files() {
     want_interfaces <<'END' # ensures that /etc/network/interfaces has these stanzas
 auto eno3
@@ -256,7 +255,7 @@ END
 # Configures the APT repositories; nothing is installed. Other entries for the same packages are disabled, not
 # removed.
 step_packages() {
-    # want_source KIND FILE <<END: has packages of this kind (proxmox, ceph, system
+    # want_source KIND FILE <<END: ensures that packages of this kind come from the given repository
     want_source proxmox /etc/apt/sources.list.d/pvegen-proxmox.list <<'END'
 deb http://10.20.0.9/pve bookworm pve-no-subscription
 END
@@ -284,7 +283,7 @@ step_root_login() {
         'the sshd configuration is valid' \
         'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change ssh
-    want_root_login prohibit-password # sshd lets root in like this; "keep" is as before pvecm
+    want_root_login prohibit-password # ensures that PermitRootLogin has this value
     settle ssh systemctl reload-or-restart ssh # runs the command if the unit's files have changed
     expect --fault 'ssh.root_login' 'PermitRootLogin differs from the description' \
         'PermitRootLogin is as described' 5 \
@@ -309,12 +308,14 @@ step_trust() {
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
     need_own_cluster 10.20.0.11 # requires that a member is in the described cluster
-    need_earlier_steps 10.20.0.11 # what pvecm needs of steps that --only or --from leaves out
-    want_cluster rich --link0 10.20.0.11 --link2 10.30.0.11,priority=20 # this node creates the cluster
+    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done
+    need_earlier_steps 10.20.0.11
+    # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member
+    want_cluster rich --link0 10.20.0.11 --link2 10.30.0.11,priority=20
     if is_member; then want_units required run corosync; fi
-    expect_quorum # waits until this node is in the cluster, with quorum; then copies what can bring back a dead one
-    want_links '0=10.20.0.11 2=10.30.0.11' # corosync.conf has these for this node
-    expect_links # tells of each link of corosync that does not work
+    expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve
+    want_links '0=10.20.0.11 2=10.30.0.11' # checks that corosync.conf has these links for this node
+    expect_links # reports each corosync link that is down
 }
 
 # Makes sure that the web interface and its services run with a valid certificate, and that guests start at boot.
@@ -329,14 +330,14 @@ step_manager() {
     expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
         'the web interface presents the certificate that the other nodes expect' "$limit_api" \
         'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.20.0.11
-    expect_logins # has verify log in to every node that is up, as Proxmox VE does
+    expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi
 }
 
 # Only the described addresses may use the web interface and the API. The nodes are always included, because they
 # forward requests to each other.
 step_web() {
-    # need_let_in POLICY ALLOW DENY
+    # need_let_in POLICY ALLOW DENY: requires that the administrator's SSH client address keeps its access
     need_let_in deny '127.0.0.0/8 ::1/128 10.20.0.0/24 2001:db8:20::/64 10.20.0.11/32 10.20.0.12/32 10.20.0.13/32' ''
     on_change pveproxy
     want_block /etc/default/pveproxy web end <<'END' # ensures that the file has these lines between our two markers
@@ -350,14 +351,13 @@ END
 # A systemd timer runs verify (Sun 03:00) to detect manual edits, package changes, failed services and expiring
 # certificates. Root gets one mail when the node drifts from the description, and one when that is resolved.
 step_watch() {
-    # want_watch EVERY: asks for a timer of systemd that has the newest script look that often
-    want_watch 'Sun 03:00'
-    expect_lasting_certificates # tells a look whether a certificate of the web interface ends soon
-    expect_others_up # tells a look which members are off, or have lost the cluster
+    want_watch 'Sun 03:00' # ensures that a systemd timer runs verify from the last applied script
+    expect_lasting_certificates # makes a scheduled check detect a web interface certificate that expires soon
+    expect_others_up # makes a scheduled check detect the members that are offline
 }
 
-# What a look has to know: the seconds until the next one, the minutes that something has to last before it is told, the
-# nodes that speak before this one of what all of them see, and the directory that node_exporter reads.
+# Settings of the scheduled check: its interval in seconds, the minutes that a problem must persist before it is
+# reported, the nodes that take precedence in reporting shared problems, and node_exporter's textfile directory.
 watch_seconds=604800
 watch_minutes=20
 watch_before=''

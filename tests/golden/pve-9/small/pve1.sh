@@ -2,16 +2,16 @@ node='pve1'
 cluster='small'
 target='pve-9'
 other_nodes='pve2=10.0.0.12'
-open_minutes=15 # so long "admit" lets root log in by password
+open_minutes=15 # how long "admit" allows root password login
 ssh_dir='/etc/ssh'
 sshd_config=$ssh_dir/sshd_config
-# All units that these steps are about: check asks systemd for them at once.
+# All units that the steps use, so that check can query systemd once.
 unit_names='NetworkManager systemd-networkd connman dhcpcd chrony ntpsec ntp openntpd'
 unit_names=$unit_names' systemd-timesyncd networking ssh rrdcached ksmtuned cron lxcfs pve-cluster corosync'
 unit_names=$unit_names' pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-firewall pvefw-logger pve-ha-lrm'
 unit_names=$unit_names' pve-ha-crm qmeventd pve-lxc-syscalld pve-guests'
 sshd_unit='ssh'
-root_by_key='prohibit-password' # as this sshd says "by key alone"
+root_by_key='prohibit-password' # this sshd's spelling of "keys only"
 
 # The steps, in order.
 step_names='host time bridge names ssh root-login services trust create manager'
@@ -30,7 +30,7 @@ each_step() {
 
 # Checks that this is the right host with the right system, and that it has enough disk space for a run.
 step_host() {
-    if [ "$phase" = want ]; then return 0; fi # all that follows are requirements
+    if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
     need_release /etc/debian_version '13.*' '9' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed
@@ -65,20 +65,20 @@ step_bridge() {
     want_units required boot networking # ensures that the units are enabled and, with "run", running
 }
 
-# What the switch of the network has to know.
+# Settings for applying the network.
 network_bridges='vmbr0'
 network_interfaces='vmbr0 eth0'
 network_nics='eth0'
 network_peers='10.0.0.12'
 
-# What runs then, as commands that would make it so.
+# The desired running network, as the commands that would create it.
 network_state='ip link set eth0 up
 ip link set eth0 master vmbr0
 ip link set vmbr0 up
 ip address add 10.0.0.11/24 dev vmbr0
 ip -4 route add default via 10.0.0.1 dev vmbr0'
 
-# These lines of /etc/network/interfaces are described; all others stay.
+# The described lines of /etc/network/interfaces. All other lines are kept.
 network_files() {
     want_interfaces <<'END' # ensures that /etc/network/interfaces has these stanzas
 auto vmbr0
@@ -111,7 +111,7 @@ step_root_login() {
         'the sshd configuration is valid' \
         'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
     on_change ssh
-    want_root_login keep # sshd lets root in like this; "keep" is as before pvecm
+    want_root_login keep # ensures that PermitRootLogin has this value
     settle ssh systemctl reload-or-restart ssh # runs the command if the unit's files have changed
     expect --fault 'ssh.root_login' 'PermitRootLogin differs from the description' \
         'PermitRootLogin is as described' 5 \
@@ -136,11 +136,12 @@ step_trust() {
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
     need_own_cluster 10.0.0.11 # requires that a member is in the described cluster
-    need_earlier_steps 10.0.0.11 # what pvecm needs of steps that --only or --from leaves out
-    want_cluster small --link0 10.0.0.11 # this node creates the cluster
+    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done
+    need_earlier_steps 10.0.0.11
+    want_cluster small --link0 10.0.0.11 # creates the cluster, unless this node is already a member
     if is_member; then want_units required run corosync; fi
-    expect_quorum # waits until this node is in the cluster, with quorum; then copies what can bring back a dead one
-    expect_links # tells of each link of corosync that does not work
+    expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve
+    expect_links # reports each corosync link that is down
 }
 
 # Makes sure that the web interface and its services run with a valid certificate, and that guests start at boot.
@@ -155,7 +156,7 @@ step_manager() {
     expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
         'the web interface presents the certificate that the other nodes expect' "$limit_api" \
         'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.0.0.11
-    expect_logins # has verify log in to every node that is up, as Proxmox VE does
+    expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi
 }
 

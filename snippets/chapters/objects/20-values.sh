@@ -1,6 +1,6 @@
-# thing_is [FIXED... --] WORD...: $thing is there, and each word holds. Else $thing_differs says "new", what is there
-# instead ("-KEY=VALUE" and "+KEY=VALUE", in $thing_lacks, too), and the options that PVE is to get ("--KEY VALUE"):
-# always those that $thing_always names, or "all". Of another thing of this name $other_is says what it is.
+# thing_is [FIXED... --] WORD...: returns whether $thing exists with these options. If not, $thing_differs has "new" or
+# the differences ("-KEY=VALUE" and "+KEY=VALUE", also in $thing_lacks), then the options to pass ("--KEY VALUE"). These
+# include the keys in $thing_always, which may be "all". If a fixed option differs, $other_is has its current value.
 thing_is() {
     thing_there='' other_is=''
     if [ "${thing_create:-}" = "${thing_change:-}" ]; then thing_there=yes; fi
@@ -10,26 +10,26 @@ thing_is() {
         for (<STDIN>) { push @{$has{$1}}, $2 if /^\S+ (\S+) (.*)/ }
         my ($type) = @{$has{type} || []};
         $there ||= $type;
-        # What is so where a file does not say it (schemas of PVE::VZDump::Common, HA::Resources, Auth::*, Status::*).
+        # Default values (schemas of PVE::VZDump::Common, HA::Resources, Auth::*, Status::*).
         my %usual = (state => "started", "username-claim" => "sub", mode => ($type || "") eq "vzdump" && "snapshot",
             map { $_ => 1 } qw(enabled failback max_restart max_relocate case-sensitive timeout),
             qw(verify-certificate otel-verify-ssl));
         sub evened { join "\n", sort map { join ",", sort split /[,; ]+/, $_ || 0 } @_ }
 
-        # An option that has several values comes as often.
+        # An option with several values is repeated.
         for (@words) { push @{$wants{$1}}, $2 if /^(.+?)=(.*)/ }
         my ($whole) = grep { $_ eq "whole" } @words;
         my %described = map { /^([^+?=]+)/ => 1 } @words;
         for (@words) {
             if ($_ eq "--") {
                 if ($type && @lacks) { print "other ", join(", ", map { /^-(.*)/ } @lacks), "\n"; exit }
-                # What is always there need not stand in the file.
+                # A built-in object may be missing from the file.
                 @lacks = @options = () if $there;
             }
             my ($key, $how) = /^(.+?)([+?]?)=/ or next;
             my $wanted = delete $wants{"$key$how"} or next;
             my ($value, $actual) = ($$wanted[0], join "\n", @{$has{$key} || [$usual{$key} || ""]});
-            # A switch is kept in several words.
+            # A boolean has several spellings.
             if ($value =~ /^[01]$/) { $actual =~ s/^(on|yes|true)$/1/; $actual =~ s/^(off|no|false)$/0/ }
             my $holds = $how eq "?" || evened(split /\n/, $actual || 0) eq evened(@$wanted);
             $holds = $actual eq $value if $key =~ /^(comment|.*name|description|notes-template|maxfiles|.*_dn|filter)$/;
@@ -38,7 +38,7 @@ thing_is() {
                 my %there = map { $_ => 1 } split /[,; ]+/, $actual;
                 my %named = map { /^([^=]*)/ => 1 } @parts, "keep-all";
                 $holds = !grep { !$there{$_} } @parts;
-                # PVE takes no migration without its type. A time comes after its days.
+                # The migration option requires a type. In a schedule, the time follows the days.
                 $actual ||= "type=secure" if $key eq "migration";
                 my @others = grep { /^([^=]*)/ && !$named{$1} } split /,/, $actual;
                 $$wanted[0] = join ",", @parts, @others;
@@ -47,7 +47,7 @@ thing_is() {
             push @lacks, "-$key=$actual", "+$key=" . join ",", @$wanted if !$holds;
             # The type is in the command.
             next if $key eq "type" || ($there ? $holds && !$whole && " $always " !~ / ($key|all) / : $value eq "");
-            # PVE::API2::HA::Rules, update_rule, takes no notice of "--disable 0".
+            # update_rule in PVE::API2::HA::Rules ignores "--disable 0".
             ($key, $$wanted[0]) = ("delete", $key) if $there && "$type $key $value" =~ /-affinity disable 0$/;
             push @options, map { "--$key $_" } @$wanted;
         }
@@ -62,9 +62,9 @@ thing_is() {
     [ -z "$thing_differs" ]
 }
 
-# cluster_values THING [KEY]: what PVE's files say of it ("storage/local"), or of all of a kind ("storage"), a line
-# each: "THING KEY VALUE"; of a KEY the value alone. Letters that are not ASCII are %XX. A thing of any other file
-# with sections is called as they are: "ha/groups.cfg/web".
+# cluster_values OBJECT [KEY]: prints "OBJECT KEY VALUE" for each option of an object ("storage/local"), or of all
+# objects of a kind ("storage"). With KEY it prints only that value. Non-ASCII characters are escaped as %XX. An object
+# in any other section file is named by file and ID: "ha/groups.cfg/web".
 cluster_values() {
     "${old_jobs:-true}" | perl -e '
         my ($root, $version, $wanted, $only) = @ARGV;
@@ -72,7 +72,7 @@ cluster_values() {
         my %files = (storage => "storage.cfg", realm => "domains.cfg", job => "jobs.cfg", sync => "jobs.cfg",
             options => "datacenter.cfg");
         my $file = $files{$kind} || ($kind =~ /\.cfg|^cron/ ? $kind : "user.cfg");
-        # What stands behind "user:NAME:" and its like.
+        # The fields that follow "user:NAME:" and similar prefixes.
         my %fields = (user => [qw(enable expire firstname lastname email comment)], role => ["privs"],
             token => [qw(expire privsep comment)], group => [qw(members comment)], pool => [qw(comment vms storage)]);
         my @week = qw(mon tue wed thu fri sat sun);
@@ -82,13 +82,13 @@ cluster_values() {
             my ($thing, $key, $value) = @_;
             return if $value eq "" || $wanted ne $kind && $wanted ne $thing;
             if ($key =~ /^(comment|firstname|lastname|description)$/) {
-                # Before PVE 8.3 a "%" that people write stands there as it is, after that as %25.
+                # Before Proxmox VE 8.3 a literal "%" is stored as it is, later as %25.
                 $value =~ s/%([0-9A-F]{2})/chr hex $1/ge;
                 $value =~ s/([^ -~]|[%:])/sprintf "%%%02X", ord $1/ge;
             }
             print defined $only ? $only eq $key ? "$value\n" : "" : "$thing $key $value\n";
         }
-        # "1,2", "1-2" or "mon..tue" as "mon,tue"; nothing for the whole week.
+        # Converts "1,2", "1-2" or "mon..tue" to "mon,tue", and all seven days to an empty string.
         sub days {
             my $text = shift;
             my %number = map { $week[$_] => $_ } 0 .. 6;
@@ -96,17 +96,17 @@ cluster_values() {
             $text =~ s/([a-z]+)(?:\.\.|-)([a-z]+)/join ",", @week[$number{$1} .. $number{$2}]/ge;
             return $text eq "*" || $text eq join(",", @week) ? "" : $text;
         }
-        # An option of a section or of a job; where several spellings mean the same, always the same one.
+        # Prints an option of a section or job, with its spelling normalized.
         sub option {
             my ($thing, $key, $value) = @_;
             $value = uc $value if $key eq "fingerprint";
             $value = lc $value if $key eq "mac";
-            # Up to PVE 6 a path is kept with the slash that people end it with (check_config of DirPlugin).
+            # Up to Proxmox VE 6 a path keeps its trailing slash (check_config in DirPlugin).
             if ($file eq "storage.cfg" && $key =~ /^(path|export|is_mountpoint)$/) {
                 $value =~ s{/+}{/}g;
                 $value =~ s{(.)/$}{$1};
             }
-            # The older word for the same: it counts where the newer one is not said (PVE::Auth::LDAP).
+            # "secure" is the older form of "mode", and applies only if that is unset (PVE::Auth::LDAP).
             $moded = $thing if $key eq "mode";
             if ($file eq "domains.cfg" && $key eq "secure" && $version >= 6.2) {
                 return if $moded eq $thing;
@@ -118,59 +118,59 @@ cluster_values() {
                 $value =~ s/^ //;
                 $value =~ s/(^| )(\d:\d\d)$/${1}0$2/;
             }
-            # The older word for the same, which PVE 9 passes over. A count of 0 alone is no limit.
+            # "maxfiles" is the older form of "prune-backups"; Proxmox VE 9 ignores it. 0 means no limit.
             return if $key eq "maxfiles" && $value && $version >= 9;
             ($key, $value) = ("prune-backups", "keep-last=$value") if $key eq "maxfiles";
             $value = "keep-all=1" if $key eq "prune-backups" && $value !~ /-[^a][a-z]*=[1-9]/;
             tells($thing, "maxfiles", $1 || 0) if $value =~ /^keep-(?:last=(\d+)|all=1)$/;
-            # DirPlugin: "yes" is short for the very path. Of a secret, that it is there.
+            # In DirPlugin, "yes" means the path of the storage. For a secret, print only that it is set.
             $path = $value if $key eq "path";
             $value = 1 if $key =~ /^(client-key|key|token)$/ || $key eq "is_mountpoint" && $value eq $path;
             tells($thing, $key, $value);
         }
 
-        # Jobs from before PVE 7.1 run on beside the others (PVE::API2::Backup, index).
+        # Jobs from before Proxmox VE 7.1 still run alongside the newer ones (PVE::API2::Backup, index).
         if ($wanted eq "job" && open my $old, "<", "$root/vzdump.cron") {
             while (<$old>) { tells("job/vzdump.cron:$.", "type", "vzdump") if m{^\d.*[ /]vzdump } }
         }
-        # Where PVE is older than that, they come from $old_jobs.
+        # On older versions, $old_jobs provides them on standard input.
         open my $lines, "<", $kind eq "cron" ? "/dev/stdin" : "$root/$file" or exit;
         while (<$lines>) {
             chomp;
             if (/[^\t -~]/) {
-                # PVE has names of people in Latin 1.
+                # Proxmox VE stores the names of users in Latin-1.
                 utf8::decode($_);
                 utf8::encode($_);
                 s/([^\t -~])/sprintf "%%%02X", ord $1/ge;
             }
-            # A type alone is the name, too (parse_section_header of PVE::Status::Plugin).
+            # A section without an ID is named after its type (parse_section_header in PVE::Status::Plugin).
             s/^(\w+):\s*$/$1: $1/ if $file eq "status.cfg";
             if ($file eq "user.cfg") {
-                # There may be thousands of lines; those of one thing have its name.
+                # The file may have thousands of lines, so skip those that do not contain the name.
                 next if defined $name && index($_, $name) < 0;
                 my ($type, $id, @values) = (split(/:/), ("") x 8);
                 my $names = $fields{$type} || [];
                 tells("$type/$id", "type", $type) if @$names;
                 tells("$type/$id", $$names[$_], $values[$_]) for 0 .. $#$names;
                 for my $one ($type eq "group" ? split /,/, $values[0] : ()) { $groups{$one} .= ",$id" }
-                # Those who have the same rights share a line: "acl:1:/vms:@admins,anna@pve:PVEAdmin,Ops:".
+                # Users with the same roles share a line: "acl:1:/vms:@admins,anna@pve:PVEAdmin,Ops:".
                 for my $who ($type eq "acl" ? split /,/, $values[1] : ()) {
                     tells("acl:$values[0]", "$who:$_", $id) for split /,/, $values[2];
                 }
             } elsif ($file eq "datacenter.cfg") {
                 $notes .= "\\n$1" if /^#(.*)/;
                 my ($key, $value) = /^\s*([a-z_-]+):\s*(.*?)\s*$/ or next;
-                # The option of PVE 4 for the same (read of PVE::DataCenterConfig).
+                # The Proxmox VE 4 form of this option (read in PVE::DataCenterConfig).
                 ($key, $value) = ("migration", $value ? "insecure" : "secure") if $key eq "migration_unsecure";
                 tells("options", $key, $key eq "migration" && $value !~ /^[^,]*=/ ? "type=$value" : $value);
             } elsif (/^(?:([^\s#:]+):\s*)?([^\s#]\S*)\s*$/) {
-                # "dir: data", in some files the id alone. Syncs of realms are among the jobs.
+                # A section header: "dir: data", or in some files only the ID. Realm syncs are in jobs.cfg.
                 my ($type, $id) = (lc($1 || "id"), $2);
                 $section = "$kind/$id";
                 $section = "" if defined $name && $name ne $id || ($type eq "realm-sync" xor $kind eq "sync");
                 tells($section, "type", $type) if $section;
             } elsif ($section && /^\s+(\S+)\s*(.*?)\s*$/) {
-                # "<TAB>path /srv/data"; a word alone is a switch that is on.
+                # An option: "<TAB>path /srv/data". A key without a value is a boolean that is set.
                 option($section, $1, $2 eq "" ? 1 : $2);
             }
         }

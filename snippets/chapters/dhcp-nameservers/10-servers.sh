@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # DNS servers that the description does not specify.
-# CHAPTER lent-servers {{ digest }}
+# CHAPTER dhcp-nameservers {{ digest }}
 
 # need_name_servers: requires that the DNS servers do not come from DHCP. The lease is dropped when a static gateway
 # is set.

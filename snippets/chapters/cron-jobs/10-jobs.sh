@@ -1,12 +1,12 @@
 # ---------------------------------------------------------------------------
-# Backup jobs before PVE 7.1, which have no names.
-# CHAPTER old-jobs {{ digest }}
+# Backup jobs before Proxmox VE 7.1, which have no names.
+# CHAPTER cron-jobs {{ digest }}
 
-old_jobs=jobs_of_cron
+old_jobs=list_cron_jobs
 
-# jobs_of_cron: the lines of vzdump.cron in the form of PVE's other files: "0 21 * * 1,2  root vzdump 100 101
-# --storage data --quiet 1"; #vzdump is one that does not run.
-jobs_of_cron() {
+# list_cron_jobs: prints the jobs of vzdump.cron in the section format of the other Proxmox VE files. A job looks like
+# "0 21 * * 1,2  root vzdump 100 101 --storage data --quiet 1"; "#vzdump" marks a disabled one.
+list_cron_jobs() {
     perl -ne '
         my ($minute, $hour, $days, $command, $words) = m{^(\d+)\s+(\d+)\s+\*\s+\*\s+(\S+)\s+root\s+((?:/\S+/)?#?vzdump)(?:\s+(.*))?$} or next;
         $words =~ tr/\047//d;
@@ -15,8 +15,8 @@ jobs_of_cron() {
         print "\tvmid ", join(",", split " ", $words), "\n" if $words =~ /\d/' /etc/pve/vzdump.cron 2>/dev/null
 }
 
-# want_nameless_job ID WORD...: makes a job before PVE 7.1, where it is a line of vzdump.cron without a name: one that
-# holds all of this is the same job. One that differs is a person's affair: it may be another one.
+# want_nameless_job ID WORD...: ensures that a backup job with these options exists in vzdump.cron. Jobs there have no
+# name, so any line with all these options counts as this job. Other lines are left to the administrator.
 want_nameless_job() {
     if [ "$phase" = need ] || ! in_its_cluster "job/$1"; then return 0; fi
     job=job/$1 thing_create='pvesh create /cluster/backup' thing_change=''
@@ -26,15 +26,15 @@ want_nameless_job() {
     elif spoils_job "$@"; then
         point 'not ok' "$job" {{ m("job.spoilt") }}
     else
-        # The last thing that was looked at is one line after the last: it is not there.
+        # The last line examined was past the end of the file, so the job will be created.
         thing=$job
         make_thing || return 0
         has_job_line "$@"
-        thing=$job tell_outcome test -z "$thing_differs"
+        thing=$job report_outcome test -z "$thing_differs"
     fi
 }
 
-# has_job_line WORD...: looks for a line that holds them and is no other described job's, and adds its number to
+# has_job_line WORD...: finds a job with these options that no other described job has matched, and adds its number to
 # $job_lines.
 has_job_line() {
     job_number=0
@@ -48,17 +48,17 @@ has_job_line() {
     done
 }
 
-# spoils_job WORD...: PVE 6.3 writes how many backups a job keeps in a form that it cannot read (command_line of
-# PVE::VZDump::Common before 3.1-5): the job would fail, and would be made anew in every run.
+# spoils_job WORD...: returns whether the job would hit a bug of Proxmox VE 6.3, which writes the retention in a form
+# that it cannot read (command_line in PVE::VZDump::Common before 3.1-5). The job would fail, and every run would create
+# it again.
 spoils_job() {
     case " $*" in *' maxfiles='* | *' prune-backups'*) ;; *) return 1 ;; esac
     if package_older pve-manager 6.3 || ! package_older pve-manager 6.4; then return 1; fi
     package_older libpve-guest-common-perl 3.1-5 || package_older pve-guest-common 3.1-5
 }
 
-# tell_old_jobs: lines of vzdump.cron that are none of $job_lines. A described job that was changed may be among them,
-# and would still run beside the new one. PVE knows a line by the file's digest and its number
-# (parse_vzdump_cron_config).
+# tell_old_jobs: lists the jobs in vzdump.cron that are not described. One may be an earlier version of a described job,
+# and would still run. Proxmox VE addresses a job by the file's digest and its number (parse_vzdump_cron_config).
 tell_old_jobs() {
     if [ "$phase" = need ] || ! in_its_cluster ''; then return 0; fi
     job_number=1

@@ -1,15 +1,16 @@
 # ---------------------------------------------------------------------------
-# Storages, people, options, jobs: what PVE keeps in files of the whole cluster, compared as values.
-# CHAPTER tables {{ digest }}
+# Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
+# CHAPTER objects {{ digest }}
 
-# want_thing THING CREATE CHANGE [FIXED... --] WORD...: it is there, and each word holds. A WORD is
-#   KEY=VALUE   it has this value; of a list, in any order;
-#   KEY+=PARTS  of a list, or of several options in one, it has these; its others are as they are;
-#   KEY?=VALUE  only what is made anew gets it: what is there may have any value.
-#   whole       a change gets all keys that are there, too: PVE would drop them, or refuse it;
-#   KEY         but for this one, which is in the command.
-# CREATE and CHANGE are commands of PVE's, and get what differs as options; what is always there has one for both.
-# FIXED are words of what PVE never changes: one that does not hold is another thing's, and people's affair ($other_do).
+# want_thing OBJECT CREATE CHANGE [FIXED... --] WORD...: ensures that the cluster object exists with these options. Each
+# WORD is one of:
+#   KEY=VALUE   the option has this value; a list may be in any order
+#   KEY+=PARTS  the list or property string contains these parts; its other parts are kept
+#   KEY?=VALUE  the value for a new object; an existing one may have any value
+#   whole       an update also passes all existing options, because Proxmox VE would drop them or reject it
+#   KEY         with "whole": do not pass this option, because it is already in the command
+# CREATE and CHANGE are Proxmox VE commands, and get the differing options. They are equal for a built-in object. FIXED
+# are options that Proxmox VE cannot change: if one differs, the run is refused with the advice in $other_do.
 want_thing() {
     thing=$1 thing_create=$2 thing_change=$3 thing_before='' thing_do=${other_do:-} other_do=''
     shift 3
@@ -22,51 +23,52 @@ want_thing() {
     fi
     in_its_cluster "$thing" || return 0
     described="$described$thing "
-    # After a change it is looked at again. Another administrator may have made it at the same moment, otherwise.
+    # Compare again after a change: another administrator may have just created the object with other options.
     until thing_is "$@"; do
         if [ -n "$other_is" ]; then
-            # The script that makes it has said so with the requirements.
+            # The script that manages the object has already reported this as a failed requirement.
             if [ -z "$makes" ] && is_made_here; then
                 failed {{ fault("thing.other", thing=v("$thing"), found=v("$other_is")) }}
             fi
             return 0
         elif [ "$thing_differs" = "$thing_before" ]; then
-            tell_outcome false
+            report_outcome false
             return 0
         fi
         thing_before=$thing_differs
         make_thing || return 0
     done
-    if [ -n "$thing_before" ]; then tell_outcome true; else same "$thing"; fi
+    if [ -n "$thing_before" ]; then report_outcome true; else same "$thing"; fi
 }
 
-# make_thing: runs PVE's command with the options that thing_is has found, and $thing_more; false in a run that looks.
+# make_thing: calls change_thing with the options that thing_is has found, and $thing_more.
 make_thing() {
-    # shellcheck disable=SC2086 # words without blanks
+    # shellcheck disable=SC2086 # split into words on purpose
     case $thing_differs in new*) set -- $thing_create ;; *) set -- $thing_change ;; esac
     while IFS= read -r thing_line; do
         case $thing_line in --*) set -- "$@" "${thing_line%% *}" "${thing_line#* }" ;; esac
     done <<END
 $thing_differs
 END
-    # shellcheck disable=SC2086 # words
+    # shellcheck disable=SC2086 # split into words on purpose
     change_thing "$@" ${thing_more:-}
 }
 
-# value_of THING KEY: sets $value to it; false where the files do not say it.
+# value_of OBJECT KEY: sets $value to the value of the option. Fails if it is not set.
 value_of() {
     value=$(cluster_values "$1" "$2")
     [ -n "$value" ]
 }
 
-# want_cluster_options WORD...: sets options, which are always there; see want_thing.
+# want_cluster_options WORD...: ensures that the datacenter options have these values. See want_thing.
 want_cluster_options() {
     want_thing options 'pvesh set /cluster/options' 'pvesh set /cluster/options' "$@"
     described=$described$(printf ' options/%s ' "$@" | sed 's/[+?]*=[^ ]* / /g')
     tell_others options
 }
 
-# want_job ID WORD...: makes a backup job; see want_thing. PVE takes a change of some keys only together with these.
+# want_job ID WORD...: ensures that the backup job exists with these options. Some updates also require the schedule and
+# the storage.
 want_job() {
     thing_always='schedule storage' thing=$1
     shift
@@ -74,13 +76,13 @@ want_job() {
     thing_always=''
 }
 
-# tell_others KIND...: has verify name what of these kinds is not described. It stays; twenty are named at most.
+# tell_others KIND...: makes verify list up to twenty objects of these kinds that are not described.
 tell_others() {
     if [ "$phase $call" != 'want verify' ] || ! in_its_cluster ''; then return 0; fi
-    # There may be more described than fits into a word of a command.
+    # The list of described objects may be too long for a command-line argument.
     others=$({ printf '%s\n' "$described"; for others_kind in "$@"; do cluster_values "$others_kind"; done; } | awk '
         NR == 1 { for (i = 1; i <= NF; i++) described[$i]; next }
-        # Of rights, who has what where, unless he is named himself; of the options, each.
+        # List each option, and each permission unless its user, group or token is already listed.
         $1 ~ /^acl:/ {
             who = $2
             sub(/:[^:]*$/, "", who)

@@ -1,5 +1,5 @@
-# with_thing_secret pvesh CALL PATH WORD...: does the same as with_option. "secret=NAME" is an option for several
-# secrets with names.
+# with_thing_secret pvesh CALL PATH WORD...: runs pvesh through with_option. "secret=NAME" is for an option that holds
+# several named secrets.
 with_thing_secret() {
     set +x
     shift

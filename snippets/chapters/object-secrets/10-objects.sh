@@ -1,9 +1,9 @@
 # ---------------------------------------------------------------------------
-# Secrets that Proxmox VE takes together with the thing that they are for: tokens and passwords of servers.
-# CHAPTER secret-things {{ digest }}
+# Secrets that are an option of their object, such as the token or password of a server.
+# CHAPTER object-secrets {{ digest }}
 
-# want_secret_thing OPTION[?] THING CREATE CHANGE WORD...: does the same as want_thing, and gives PVE its secret by this
-# option. One that cannot do without it is made together with it.
+# want_secret_thing OPTION[?] OBJECT CREATE CHANGE WORD...: like want_thing, for an object that takes a secret in this
+# option. Without "?" the secret is required, and the object is created only together with it.
 want_secret_thing() {
     secret_option=$1
     shift
@@ -17,7 +17,8 @@ want_secret_thing() {
     want_thing "$@"
 }
 
-# give_thing_secret THING CREATE CHANGE WORD...: makes or changes the thing, with all that is described and its secret.
+# give_thing_secret OBJECT CREATE CHANGE WORD...: creates or updates the object, with its described options and its
+# secret.
 give_thing_secret() {
     thing=$1
     thing_create=$2
@@ -27,7 +28,7 @@ give_thing_secret() {
     shift 3
     thing_is "$@"
     if make_thing; then
-        tell_outcome test "$run_status" = 0
+        report_outcome test "$run_status" = 0
     fi
     thing_by=''
     thing_always=''
