@@ -15,7 +15,7 @@ from sandbox.systems import STANDINS
 CEPH_MOCK = STANDINS / "pve/usr/lib/standin/pve/cephmon.py"
 INTERRUPT = "/var/lib/standin/interrupt-osd-create"
 _PROGRAM = "#!/usr/bin/python3 -ISB\nimport sys\nsys.path.insert(0, '/usr/lib/standin')\nfrom pve import {imports}\nsys.exit({call})\n"
-_DISK_PROGRAMS = ("sbin/ceph-volume", "sbin/lvs", "sbin/pvs", "sbin/wipefs", "bin/lsblk", "bin/ceph-bluestore-tool")
+_DISK_PROGRAMS = ("sbin/ceph-volume", "sbin/lvs", "sbin/pvs", "bin/ceph-bluestore-tool")
 
 
 def install_ceph(box: Machine, *disks: str) -> None:
@@ -26,13 +26,16 @@ def install_ceph(box: Machine, *disks: str) -> None:
         name = Path(path).name
         call = f"command.run({name!r}, cephdisks.{name.replace('-', '_')})"
         box.put(f"/usr/{path}", _PROGRAM.format(imports="cephdisks, command", call=call), 0o755)
+    for path in ("sbin/wipefs", "bin/lsblk"):
+        call = f"command.run({Path(path).name!r}, blockdevices.{Path(path).name})"
+        box.put(f"/usr/{path}", _PROGRAM.format(imports="blockdevices, command", call=call), 0o755)
     for disk in disks:
-        box.run(f"mkdir -p /dev/disk/by-id; mknod {disk} b 1 0").check()
+        box.run(f"mkdir -p /dev/disk/by-id; mknod {disk} b 60 0").check()
         write_disk(box, disk, {})
 
 
 def read_disk(box: Machine, disk: str) -> dict[str, Any]:
-    """Returns what is on a mock disk; see the mock `cephdisks`."""
+    """Returns what is on a mock disk; see the mock `blockdevices`."""
     return dict(json.loads(box.read(f"/var/lib/standin/disks/{Path(disk).name}")))
 
 

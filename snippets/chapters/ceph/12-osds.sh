@@ -30,7 +30,7 @@ need_usable_disk() {
         refuse_unfinished_osd ''
     elif ! has_ceph_partition; then
         need {{ check("ceph.disk", disk=v("$ceph_disk")) }} {{ m("ceph.disk_do") }} test -b "$ceph_disk"
-        disk_content=$({ wipefs -n "$ceph_disk"; lsblk -n -o NAME,TYPE,MOUNTPOINT "$ceph_disk" | tail -n +2; } 2>&1 | tr -s ' \n' ' ')
+        disk_content=$(list_disk_contents "$ceph_disk")
         need {{ check("ceph.empty", disk=v("$ceph_disk"), found=v("${disk_content:--}")) }} {{ m("ceph.empty_do", disk=v("$ceph_disk")) }} test -z "$disk_content"
     fi
 }

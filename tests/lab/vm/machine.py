@@ -11,7 +11,7 @@ import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from types import TracebackType
-from typing import Any
+from typing import Any, Self
 
 from sandbox.patience import LONGEST
 
@@ -21,15 +21,15 @@ from .image import INIT, Image
 # no initramfs; the archive's is a virtio one. There is no network card. `panic=-1` with -no-reboot ends QEMU at a panic.
 _QEMU = [
     "qemu-system-x86_64", "-nodefaults", "-no-user-config", "-no-reboot", "-display", "none", "-nic", "none",
-    "-machine", "q35,smm=off", "-accel", "tcg,thread=multi", "-smp", "2", "-m", "1536",
-    "-device", "nvme,drive=root,serial=root", "-device", "virtio-blk,drive=share", "-device", "virtio-serial",
+    "-machine", "q35,smm=off", "-accel", "tcg,thread=multi", "-smp", "2",
+]  # fmt: skip
+_HARDWARE = [
+    "-m", "1536", "-device", "nvme,drive=root,serial=root", "-device", "virtio-blk,drive=share", "-device", "virtio-serial",
 ]  # fmt: skip
 _KERNEL = f"console=ttyS0 quiet panic=-1 root=/dev/nvme0n1 rootfstype=ext4 ro init={INIT}"
 # Protection that emulation has no use for. With addresses that differ from process to process (norandmaps puts an end to
 # that) code is translated anew for each, and a shell's commands take four times as long.
-_FASTER = (
-    "norandmaps nokaslr mitigations=off init_on_alloc=0 audit=0 apparmor=0 transparent_hugepage=never tsc=reliable"
-)
+FASTER = "norandmaps nokaslr mitigations=off init_on_alloc=0 audit=0 apparmor=0 transparent_hugepage=never tsc=reliable"
 BOOT = 120 * LONGEST
 """Seconds within which the machine has to say something."""
 
@@ -38,32 +38,34 @@ class Ended(Exception):
     """The machine has ended, or says nothing; the text tells what its console showed last."""
 
 
-def qemu(image: Image, share: Path, *more: str, kernel: str = "") -> list[str]:
-    """The command that runs the machine of IMAGE with the archive SHARE; it dies with whoever starts it."""
-    # Whoever starts it may be gone before setpriv has asked for the signal, which then never comes.
+def build_qemu_command(*options: str) -> list[str]:
+    """Returns the command that runs QEMU with these options, and ends it together with the process that starts it."""
+    # That process may be gone before setpriv has asked for the signal, which then never comes.
     alone = '[ "$PPID" = "$0" ] && exec "$@"'
-    words = ["setpriv", "--pdeathsig", "KILL", "sh", "-c", alone, str(os.getpid()), *_QEMU]
+    return ["setpriv", "--pdeathsig", "KILL", "sh", "-c", alone, str(os.getpid()), *_QEMU, *options]
+
+
+def qemu(image: Image, share: Path, *more: str, kernel: str = "") -> list[str]:
+    """Returns the command that runs the machine of IMAGE with the archive SHARE."""
+    words = build_qemu_command(*_HARDWARE)
     for name, path in (("root", image.disk), ("share", share)):
         words += ["-drive", f"file={path},format=raw,if=none,readonly=on,id={name}"]
-    return [*words, "-kernel", str(image.kernel), "-append", f"{_KERNEL} {_FASTER} {kernel}", *more]
+    return [*words, "-kernel", str(image.kernel), "-append", f"{_KERNEL} {FASTER} {kernel}", *more]
 
 
-class VirtualMachine:
-    """A running machine, whose tests are asked for by lines of JSON and answer by lines of JSON.
+class QemuProcess:
+    """A running QEMU. The program in it takes requests, and answers them, as lines of JSON."""
 
-    image, share: what it runs and what is handed over to it.
-    """
-
-    def __init__(self, image: Image, share: Path) -> None:
+    def __init__(self, command: Sequence[str]) -> None:
         self._folder = tempfile.TemporaryDirectory(prefix="pvegen-vm-")
         self._console = Path(self._folder.name, "console")
-        words = qemu(image, share, "-serial", f"file:{self._console}", *_port())
+        words = [*command, "-serial", f"file:{self._console}", *_port()]
         self._rest = b""
         self._process = subprocess.Popen(
             words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE, start_new_session=True
         )
 
-    def __enter__(self) -> VirtualMachine:
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, _t: type[BaseException] | None, _v: BaseException | None, _b: TracebackType | None) -> None:
@@ -116,6 +118,13 @@ class VirtualMachine:
         if self._process.poll() is not None and self._process.stderr is not None:
             error = self._process.stderr.read().decode(errors="replace")
         return f"the virtual machine {what}\n{error}--- its console\n{self.log()[-4000:]}"
+
+
+class VirtualMachine(QemuProcess):
+    """The running machine of IMAGE, which runs the tests of the archive SHARE."""
+
+    def __init__(self, image: Image, share: Path) -> None:
+        super().__init__(qemu(image, share))
 
 
 def _port() -> Sequence[str]:

@@ -1,35 +1,20 @@
-"""ceph-volume, and what LVM, wipefs, lsblk and ceph-bluestore-tool show of its disks.
+"""ceph-volume, and what LVM and ceph-bluestore-tool show of its disks, which are those of `blockdevices`.
 
-A disk is a JSON file in /var/lib/standin/disks. Its keys: other (a signature that is not Ceph's), group, volume, tags,
-formatted. tests/lab/test_ceph.py interrupts the real programs at the same stages.
+tests/lab/test_ceph.py interrupts the real programs at the same stages.
 """
 
 import json
 import subprocess
 import uuid
-from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+from .blockdevices import list_disks, read_disk, write_disk
 from .cephmon import Ceph
 from .settings import die, nodename
 
-DISKS = Path("/var/lib/standin/disks")
 INTERRUPT = Path("/var/lib/standin/interrupt-osd-create")
 """If this file exists, the creation of an OSD ends after the stage that it names."""
-
-
-def read_disk(path: str) -> dict[str, Any]:
-    return dict(json.loads((DISKS / Path(path).name).read_text() or "{}"))
-
-
-def write_disk(path: str, content: dict[str, Any]) -> None:
-    (DISKS / Path(path).name).write_text(json.dumps(content))
-
-
-def list_disks() -> Iterator[tuple[str, dict[str, Any]]]:
-    for file in sorted(DISKS.iterdir()):
-        yield f"/dev/disk/by-id/{file.name}", read_disk(file.name)
 
 
 def install_unit(name: str, daemon: str = "") -> None:
@@ -94,20 +79,6 @@ def pvs(words: list[str]) -> None:
     if "group" not in (disk := read_disk(words[3])):
         die(f'  Failed to find physical volume "{words[3]}".\n', 5)
     print(f"  {disk['group']}   {int('volume' in disk)}")
-
-
-def wipefs(words: list[str]) -> None:
-    if words[0] == "-a":
-        write_disk(words[1], {})
-    elif disk := read_disk(words[1]):
-        print(f"DEVICE OFFSET TYPE UUID LABEL\n{Path(words[1]).name} 0x218 {disk.get('other', 'LVM2_member')}")
-
-
-def lsblk(words: list[str]) -> None:
-    if "PARTLABEL" not in words:
-        print(Path(words[-1]).name, "disk")
-    elif label := read_disk(words[-1]).get("partlabel"):
-        print(label)
 
 
 def ceph_bluestore_tool(words: list[str]) -> None:

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 
-from . import command, datacenter, firewall, objects, sections
+from . import command, datacenter, firewall, localdisks, objects, sections
 from .settings import die
 from .usercfg import Users
 
@@ -111,6 +111,7 @@ CALLS: dict[tuple[str, str], Callable[[str, list[str]], None]] = {
     ("create", "/cluster/backup"): datacenter.new_job,
     ("set", "/cluster/backup/"): datacenter.set_job,
     ("set", "/cluster/sdn"): objects.reload,
+    ("create", "/nodes/"): localdisks.create_pool,
     ("set", "/nodes/"): objects.reload_node,
     ("create", "/cluster/firewall/"): firewall.new,
     ("set", "/cluster/firewall/"): firewall.change,

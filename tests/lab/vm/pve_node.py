@@ -1,0 +1,153 @@
+"""A single real Proxmox VE node in QEMU, with its own kernel, udev, systemd and empty SCSI disks.
+
+It boots the root file system of PVEGEN_ROOT, which must also have a kernel with ZFS (docs/lab-vm.md). Of Proxmox VE's
+services only pmxcfs runs, which is enough for `pvesh` and `pvesm`. The disks are sparse files in the test's folder.
+The network is configured, but down until a test runs `ifup -a`.
+"""
+
+from __future__ import annotations
+
+import shlex
+import subprocess
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Self
+
+import pytest
+from sandbox.machine import Result
+from sandbox.patience import LONGEST
+
+from lab import real
+
+from .machine import FASTER, Ended, QemuProcess, build_qemu_command
+
+DISK_SIZE = 4 << 30  # A thin pool needs 2 GiB for its metadata and their spare copy.
+PROGRAMS = ("zpool", "zfs", "zdb", "lvm", "mkfs.ext4", "mkfs.xfs", "sgdisk", "modprobe")
+_SLOW_UNITS = ("networking.service", "pvebanner.service", "getty.target")
+_AGENT_UNIT = """\
+[Unit]
+Wants=pve-cluster.service zfs.target dbus.service
+After=pve-cluster.service zfs.target
+[Service]
+ExecStart=/usr/bin/python3 -IS /usr/lib/lab-agent.py
+"""
+_INTERFACES = """\
+auto lo
+iface lo inet loopback
+
+iface eth0 inet manual
+
+auto vmbr0
+iface vmbr0 inet static
+\taddress 10.0.0.251/24
+\tgateway 10.0.0.1
+\tbridge-ports eth0
+\tbridge-stp off
+\tbridge-fd 0
+"""
+_FILES = {
+    "/etc/hostname": "pve1\n",
+    "/etc/hosts": "127.0.0.1 localhost\n10.0.0.251 pve1.example.org pve1\n",
+    "/etc/machine-id": "3c9a1f0e7b5d4826a1b2c3d4e5f60718\n",
+    "/etc/network/interfaces": _INTERFACES,
+    "/usr/lib/systemd/system/lab-agent.service": _AGENT_UNIT,
+    "/usr/lib/lab-agent.py": Path(__file__).with_name("agent.py").read_text(),
+}
+
+
+class PowerCut(Exception):
+    """The node lost power while it ran a command."""
+
+
+class PveNode:
+    """The node pve1. Its disks keep their content from one `boot` to the next."""
+
+    def __init__(self, folder: Path, serials: Sequence[str]) -> None:
+        root = real.find_root()
+        assert root is not None
+        self._kernel = _find_kernel(root.path)
+        self._folder, self._serials = folder, serials
+        self._process: QemuProcess | None = None
+        _create_system_disk(root.path, folder)
+        for serial in serials:
+            with (folder / f"{serial}.disk").open("xb") as disk:
+                disk.truncate(DISK_SIZE)
+
+    def __enter__(self) -> Self:
+        self.boot()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.cut_power()
+        for disk in self._folder.glob("*.disk"):
+            disk.unlink()
+
+    def boot(self) -> None:
+        """Cuts the power if the node runs, starts it, and waits until it takes commands."""
+        self.cut_power()
+        self._process = QemuProcess(self._build_command())
+        self.run("systemctl is-system-running --wait; udevadm settle && test -L /etc/pve/local").check()
+        # pveproxy would create these when it starts.
+        self.run("mkdir -p /etc/pve/nodes/pve1 /etc/pve/priv").check()
+
+    def cut_power(self) -> None:
+        if self._process:
+            self._process.close()
+            self._process = None
+
+    def run(self, command: str, stdin: str = "") -> Result:
+        """Runs a shell command as root. Raises PowerCut if the node resets itself meanwhile."""
+        assert self._process is not None
+        try:
+            self._process.ask({"command": command, "stdin": stdin})
+            return Result(**next(self._process.answers(600 * LONGEST)))
+        except Ended:
+            if "sysrq: Resetting" in self._process.log():
+                raise PowerCut from None
+            raise
+
+    def put(self, path: str, content: str, mode: int = 0o644) -> None:
+        quoted = shlex.quote(path)
+        self.run(f'mkdir -p "$(dirname {quoted})" && cat >{quoted} && chmod {mode:o} {quoted}', content).check()
+
+    def _build_command(self) -> list[str]:
+        # The network card is plugged into a hub without any other port.
+        words = [
+            "-m", "3072",
+            "-netdev", "hubport,id=cable,hubid=0", "-device", "virtio-net,netdev=cable,romfile=",
+            "-drive", f"file={self._folder}/system.disk,format=raw,if=none,cache=unsafe,id=system",
+            "-device", "nvme,drive=system,serial=system", "-device", "virtio-serial", "-device", "virtio-scsi",
+        ]  # fmt: skip
+        for serial in self._serials:
+            words += ["-drive", f"file={self._folder}/{serial}.disk,format=raw,if=none,cache=unsafe,id={serial}"]
+            words += ["-device", f"scsi-hd,drive={serial},serial={serial}"]
+        options = "console=ttyS0 loglevel=3 panic=-1 root=/dev/nvme0n1 rootfstype=ext4 rw net.ifnames=0"
+        options += "".join(f" systemd.mask={unit}" for unit in _SLOW_UNITS)
+        return build_qemu_command(*words, "-kernel", str(self._kernel), "-append", f"{options} {FASTER}")
+
+
+def _find_kernel(root: Path) -> Path:
+    """Returns the kernel of ROOT that has a ZFS module. Skips the test if ROOT lacks it or one of PROGRAMS."""
+    modules = sorted(root.glob("usr/lib/modules/*/**/zfs.ko*"))
+    kernels = [root / f"boot/vmlinuz-{module.relative_to(root).parts[3]}" for module in modules]
+    missing = [name for name in PROGRAMS if not {*root.glob(f"usr/*bin/{name}")}]
+    if not kernels or not kernels[-1].exists():
+        missing.append("a kernel with the module zfs")
+    if missing:
+        pytest.skip(f'ROOT={root} lacks {", ".join(missing)}. See "Local disks" in docs/lab-vm.md.')
+    return kernels[-1]
+
+
+def _create_system_disk(root: Path, folder: Path) -> None:
+    """Copies ROOT into FOLDER/system.disk, names it pve1, and has multi-user.target start only the agent."""
+    disk = str(folder / "system.disk")
+    subprocess.run(["mke2fs", "-q", "-t", "ext4", "-d", str(root), disk, "4G"], check=True, capture_output=True)
+    wants = "etc/systemd/system/multi-user.target.wants"
+    unwanted = [*root.glob(f"{wants}/*"), *root.glob("etc/systemd/system/timers.target.wants/*")]
+    commands = [f"rm /{path.relative_to(root)}" for path in unwanted]
+    for number, (path, content) in enumerate(_FILES.items()):
+        (folder / f"file{number}").write_text(content)
+        commands += [f"rm {path}", f"write {folder}/file{number} {path}"]
+    commands.append(f"symlink /{wants}/lab-agent.service /usr/lib/systemd/system/lab-agent.service")
+    script = "\n".join(commands).encode()
+    subprocess.run(["debugfs", "-w", "-f", "-", disk], input=script, check=True, capture_output=True)
