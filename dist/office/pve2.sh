@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c4a273ace431c17611da2383ada5bfcac7b6c04b2b7deed65daf60321692b5cb'
+digest='16dc609051f7824efd8b088d06d4e6d8022bd8213c8f8173eafd55edec91c0bb'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -886,7 +886,7 @@ make_root_key() {
 
 # ---------------------------------------------------------------------------
 # Root login over SSH.
-# CHAPTER root-login a0f2a0057827a98fd140e694050b5f175a6b45d8339d0d7f971cd408bba8750f
+# CHAPTER root-login bfdd5ab113d83203daed03831461a46e130963d04bdb0003f41c18aff0ee2d9f
 
 # print_sshd_settings USER ADDRESS [OPTION VALUE]: prints the effective sshd settings for a login from that address. All
 # connection parameters are given, because sshd prints nothing if a Match block needs a missing one (match_cfg_line in
@@ -952,7 +952,7 @@ list_root_login_blockers() {
     root_groups=" $(id -Gn root) "
     for other in $other_nodes; do
         print_sshd_settings root "${other#*=}" ${2:+"$2" "$3"} |
-            awk -v by="$1" -v from="${other#*=}" -v groups="$root_groups" "$awk_names"'
+            awk -v by="$1" -v from="${other#*=}" -v groups="$root_groups" '
             $0 == by "authentication no" { print }
             /^permitrootlogin / && $2 != "yes" && (by == "password" || $2 !~ /-password$/) { print }
             /^authenticationmethods / && $0 !~ (" (any|" (by == "password" ? by : "publickey") ")( |$)") { print }
@@ -975,6 +975,14 @@ list_root_login_blockers() {
                     if (is_it) is_meant = 1
                 }
                 return part[2] == "" || is_meant
+            }
+            function is_within(address, network,    one, other, i, size) {
+                if (split(address, one, ".") != 4 || split(network, other, /[.\/]/) != 5) return 0
+                for (i = 1; i <= 4; i++) {
+                    for (size = 1; other[5] < 8 * i && size < 256; other[5]++) size *= 2
+                    if (int(one[i] / size) != int(other[i] / size)) return 0
+                }
+                return 1
             }
             function pattern(text) {
                 gsub(/[^A-Za-z0-9_*?-]/, "[.]", text)
@@ -1129,7 +1137,7 @@ accepts_writes() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 fa4a18ee374a2a8ad80b837f4a52984fe0255387c86a82f28ac824874419b81f
+# RUNTIME 0.3.0 ifupdown2 08b51816740c15918bfa01584a7769dfdc417b885ac2109e534d38f1ba8ac1c7
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3236,24 +3244,6 @@ need_no_rival() {
         test -z "$rivals"
 }
 
-# need_interface NAME UPPERS: requires a wired NIC that only our bridges and bonds use.
-need_interface() {
-    { [ "$phase" = need ] && nics=$(cd /sys/class/net && echo *); } || return 0
-    need --fault "need.nic|nic=$1" "interface $1 does not exist" \
-        "interface $1 exists" "Correct the name in the description and build again. This node has: $nics. To see their alternative names: ip link" test -d "/sys/class/net/$1"
-    [ ! -d "/sys/class/net/$1/wireless" ] || need --fault "need.nic_wired|nic=$1" "interface $1 is wireless" \
-        "interface $1 is not wireless" 'A wireless interface cannot be a bridge port. Use a wired one.' false
-    need_free "$1" "$2"
-}
-
-# need_free NAME UPPERS: requires that NAME is a port of no bridge or bond except UPPERS.
-need_free() {
-    if [ "$phase" = want ] || [ ! -e "/sys/class/net/$1/master" ]; then return 0; fi
-    nic_master=$(basename "$(readlink "/sys/class/net/$1/master")")
-    need --fault "need.nic_free|nic=$1" "interface $1 belongs to another bridge or bond" \
-        "interface $1 belongs to no other bridge or bond" "It is a port of $nic_master. Remove it from there, also in the network configuration files, or correct the description." is_word "$nic_master" "$2"
-}
-
 # need_release FILE PATTERN [MAJOR-VERSION]: requires this OS release and Proxmox VE major version.
 need_release() {
     read -r release 2>/dev/null <"$1" || release=${release:-}
@@ -3477,6 +3467,332 @@ want_time_servers() {
     want_block "$time_file" 'time servers' last <<END
 $(printf '%s' "$2" | sed -n "s|^$1 $time_file ||p")
 END
+}
+
+# --- Host names
+
+# want_hosts <<END: ensures that /etc/hosts maps these names to these addresses. The node must also resolve them that
+# way. Input lines are "ADDRESS FQDN SHORT-NAME". They are inserted before the first entry that is not a loopback
+# address.
+want_hosts() {
+    look_member
+    # check changes nothing, so it reuses the result of the first phase.
+    if [ "$call-$phase" != check-want ]; then
+        host_lines=$(cat)
+        foreign_hosts=$(printf '%s\n' "$host_lines" | list_foreign_hosts)
+        hosts_text=$(printf '%s\n' "$host_lines" | new_hosts && printf x) || hosts_text=''
+    fi
+    need_hosts_kept
+    want_content /etc/hosts "$hosts_text" '' edited
+    expect_names <<END
+$host_lines
+END
+}
+
+# need_hosts_kept: requires that cloud-init does not regenerate /etc/hosts at each boot (its templates/hosts.*.tmpl).
+need_hosts_kept() {
+    if [ "$phase" = want ] || [ ! -d /etc/cloud ]; then return 0; fi
+    # A removed package leaves its configuration files behind.
+    if [ "$(dpkg-query -W -f '${db:Status-Status}' cloud-init 2>/dev/null)" = config-files ]; then return 0; fi
+    cloud_says=$(grep -h -s -E -e "^(# Your system has configured ')?manage_etc_hosts" \
+        /etc/hosts /etc/cloud/cloud.cfg /etc/cloud/cloud.cfg.d/*.cfg | tail -n 1)
+    case $cloud_says in
+        '' | *[Ff]alse* | *no | *off) ;;
+        *) need --fault "names.cloud|value=$cloud_says" "cloud-init rewrites /etc/hosts at each boot; found: $cloud_says" \
+        "cloud-init does not rewrite /etc/hosts at each boot; found: $cloud_says" 'Disable it: touch /etc/cloud/cloud-init.disabled. Otherwise the node'\''s name resolves to a loopback address after the next boot, and pve-cluster does not start.' test -e /etc/cloud/cloud-init.disabled ;;
+    esac
+}
+
+# allows_more_addresses NAME: returns whether NAME may have additional addresses. This node's name may not until it is a
+# cluster member, because pvecm could pick the wrong address.
+allows_more_addresses() {
+    [ -z "$other_nodes" ] || [ "$1" != "$node" ] || is_member
+}
+
+# list_foreign_hosts <<END: prints "NAME=ADDRESS " for each entry of /etc/hosts that gives a node an address that cannot
+# be its own. The input lines are as for want_hosts.
+list_foreign_hosts() {
+    awk '
+        part == "want" { if (NF) node[tolower($2)] = node[tolower($3)] = $3 " " $1; next }
+        {
+            sub(/[#\r].*/, "")
+            for (i = 2; i <= NF; i++)
+                if (tolower($i) in node && !seen[node[tolower($i)], $1]++) print node[tolower($i)], $1
+        }
+    ' part=want - part=have "$(existing /etc/hosts)" | while read -r entry_name entry_described entry_address; do
+        if is_foreign_address "$entry_name" "$entry_described" "$entry_address"; then
+            printf '%s=%s ' "$entry_name" "$entry_address"
+        fi
+    done
+}
+
+# is_foreign_address NAME DESCRIBED ADDRESS: returns whether ADDRESS cannot belong to the node with this name and this
+# described address. A name may have further addresses in other networks, which the description need not list.
+is_foreign_address() {
+    case $3 in "$2" | 127.* | ::1) return 1 ;; esac
+    if is_word "$1=$3" "${further_addresses:-}"; then return 1; fi
+    if is_local_address "$3"; then
+        [ "$1" != "$node" ]
+        return
+    fi
+    connected_network=$(ip -4 route show match "$3" proto kernel 2>/dev/null)
+    if [ -n "$connected_network" ] && [ "$connected_network" = "$(ip -4 route show match "$2" proto kernel)" ]; then
+        return 0
+    fi
+    # At its next start pmxcfs takes the first answer for this node's address (lookup_node_ip in pmxcfs.c).
+    [ "$1" = "$node" ] && is_local_address "$2" &&
+        [ "$3" = "$(getent ahosts "$1" | awk '$1 !~ /^(127[.].*|::1)$/ && !found++ { print $1 }')" ]
+}
+
+# is_local_address ADDRESS: returns whether an interface of this node has it.
+is_local_address() {
+    [ -n "$(ip -o address show to "$1" 2>/dev/null)" ]
+}
+
+# new_hosts <<END: prints /etc/hosts with the input lines in our marked block, except those that the file already has
+# elsewhere.
+new_hosts() {
+    single_name=$(allows_more_addresses "$node" || echo "$node")
+    awk -v tag="pvegen $cluster: names" -v members=" $member_nodes " -v single="$single_name" \
+        -v foreign=" ${foreign_hosts:-}" '
+        # An additional address may stay if it follows the described one, belongs to this node, or is of the other IP
+        # version.
+        function may_stay(name, there, wanted,    line, word) {
+            if (single != "" && index(name ".", single ".") == 1 || there ~ /^(127[.].*|::1)$/) return 0
+            if (index(tolower(foreign), " " short[wanted] "=" tolower(there) " ")) return 0
+            while (("ip -o address show scope global" | getline line) > 0) if (split(line, word, /[ \/]+/)) is_own[word[4]]
+            return (name in is_right) || (there in is_own) || (there ~ /:/) != (wanted ~ /:/)
+        }
+        part == "want" && NF {
+            order[++count] = $1
+            ours[$1] = $0 "\n"
+            # If no domain is described, any domain is accepted.
+            called[$1] = "^ " tolower($2 ~ /[.]localdomain$/ ? $3 "[. ]" : $2 " ")
+            short[$1] = tolower($3)
+            address[tolower($2)] = address[tolower($3)] = $1
+        }
+        part == "want" { next }
+        { sub(/\r$/, "") }
+        $0 == "# BEGIN " tag, $0 == "# END " tag {
+            # A node that is no longer described keeps its entry while it is a cluster member.
+            if (NF == 3 && index(members, " " $3 " ") && !(tolower($3) in address)) still = still $0 "\n"
+            for (i = 2; i <= NF; i++) if (tolower($i) in address && address[tolower($i)] == $1) is_right[tolower($i)]
+            is_half = $0 != "# END " tag
+            next
+        }
+        NF && !/^[ \t]*#/ {
+            left = ""
+            for (i = 2; i <= NF && $i !~ /^#/; i++) {
+                wanted = tolower($i) in address ? address[tolower($i)] : $1
+                if (wanted == $1 || may_stay(tolower($i), $1, wanted)) left = left " " $i
+                if (wanted == $1) { is_right[tolower($i)]; is_theirs[$1, tolower($i)] }
+            }
+            # The first line for an address determines its canonical name.
+            if (!seen[$1]++ && ($1 in called) && (tolower(left) " ") ~ called[$1]) is_called[$1]
+            if (split(left, word, " ") < i - 2) $0 = $1 left (match($0, /[ \t]#.*/) ? substr($0, RSTART) : "")
+            if (left == "") next
+            if ($1 !~ /^(127[.].*|::1)$/) is_behind = 1
+        }
+        { text[is_behind + 0] = text[is_behind + 0] $0 "\n" }
+        END {
+            if (is_half) exit 1
+            for (one in is_called) if ((one, short[one]) in is_theirs) ours[one] = ""
+            for (i = 1; i <= count; i++) block = block ours[order[i]]
+            if (block still != "") block = "# BEGIN " tag "\n" block still "# END " tag "\n"
+            printf "%s", text[0] block text[1]
+        }' part=want - part=have "$(existing /etc/hosts)"
+}
+
+# expect_names <<END: tests that each name resolves to its address, and back. Input lines are as for want_hosts.
+expect_names() {
+    while read -r name_address name_whole name_short && [ -n "$name_short" ]; do
+        expect --fault "names.resolves|name=$name_short|address=$name_address" "$name_short does not resolve to $name_address, or the reverse lookup gives another name" \
+        "$name_short resolves to $name_address, and back" 5 \
+            "An earlier line in /etc/hosts, or DNS, may give another result. See: getent ahosts $name_short; grep $name_short /etc/hosts; grep hosts: /etc/nsswitch.conf" \
+            resolves "$name_short" "$name_address" "$name_whole"
+    done
+}
+
+# resolves NAME ADDRESS [FQDN]: returns whether NAME resolves to ADDRESS, and back. An empty ADDRESS accepts any single
+# address. Other addresses are accepted only where allows_more_addresses allows them, and any domain only if none is
+# described.
+resolves() {
+    actual=$(getent ahosts "$1" | awk '!seen[$1]++ { print $1 }')
+    if printf '%s\n' "$actual" | grep -q -x -F -e "${2:--}" && allows_more_addresses "$1"; then
+        for resolved in $actual; do
+            if is_foreign_address "$1" "$2" "$resolved"; then return 1; fi
+        done
+        actual=$2
+    fi
+    if [ "$actual" != "${2:-$actual}" ]; then return 1; fi
+    # The entry for the address may start with a former name of the node.
+    actual=$(getent hosts "$actual" | awk -v name="$1" '{ print tolower($3) == name ? name : tolower($2) }')
+    whole=${3:-}
+    case $actual in "$1" | "${whole%localdomain}"*) ;; *) return 1 ;; esac
+}
+
+# resolves_to_own NAME: returns whether NAME resolves to an address of this node.
+resolves_to_own() {
+    actual=$(getent ahosts "$1" | awk 'NR == 1 { print $1 }')
+    [ -n "$actual" ] && [ -n "$(ip -o address show to "$actual" scope global)" ]
+}
+
+# sshd_accepts [FILE]: returns whether sshd accepts FILE, by default its current configuration.
+sshd_accepts() {
+    if sshd_error=$(/usr/sbin/sshd -t ${1:+-f "$1"} 2>&1); then return 0; fi
+    note "$sshd_error"
+    actual=$sshd_error
+    return 1
+}
+
+# ssh_to [NAME=]ADDRESS COMMAND...: runs the command there as root, with key authentication and without prompts. With
+# NAME, the host key is looked up as Proxmox VE does for that member.
+ssh_to() {
+    name_to_ssh "$1"
+    ssh_address=${1#*=}
+    shift
+    # Processes that ssh leaves running must not inherit the lock and the log.
+    # shellcheck disable=SC2086 # split into words
+    LC_PVE_TICKET=pvegen ssh -n $ssh_options -o BatchMode=yes -o ConnectTimeout="$limit_ssh" \
+        -o ServerAliveInterval=5 "root@$ssh_address" "$@" 8>&- 9>&-
+}
+
+# name_to_ssh [NAME=]ADDRESS: sets $ssh_options to the options with which Proxmox VE verifies a member (PVE/SSHInfo.pm:
+# ssh_info_to_ssh_opts): its name and, since pve-cluster 8.0.6, its host key in /etc/pve.
+name_to_ssh() {
+    ssh_options=''
+    if [ "$1" != "${1#*=}" ]; then ssh_options="-o HostKeyAlias=${1%%=*}"; fi
+    known_file=/etc/pve/nodes/${1%%=*}/ssh_known_hosts
+    if [ -r "$known_file" ] && ! package_older pve-cluster 8.0.6; then
+        ssh_options="$ssh_options -o UserKnownHostsFile=$known_file -o GlobalKnownHostsFile=none"
+    fi
+}
+
+# --- Cluster membership, the node's certificate and the web interface
+
+# pmxcfs_is_up: returns whether /etc/pve is mounted.
+pmxcfs_is_up() {
+    [ -L /etc/pve/local ]
+}
+
+# need_bare_mountpoint: requires that /etc/pve is empty while it is unmounted. pmxcfs does not mount over existing
+# files.
+need_bare_mountpoint() {
+    strays=$(pmxcfs_is_up || ls -A /etc/pve 2>/dev/null)
+    need --fault "cluster.bare|found=${strays:-none}" "the pmxcfs mount point /etc/pve is not empty; found: ${strays:-none}" \
+        "the pmxcfs mount point /etc/pve is empty; found: ${strays:-none}" 'These files were written while pmxcfs was down. Move them away, and review them once it is running: mkdir -p /root/etc-pve && find /etc/pve -mindepth 1 -maxdepth 1 -exec mv {} /root/etc-pve/ '\'';'\''' test -z "$strays"
+}
+
+# need_database_log: requires that pmxcfs does not write to a deleted write-ahead log, which loses its changes. Opening
+# config.db with SQLite while pmxcfs runs deletes the log, and the scripts of an earlier release did that.
+need_database_log() {
+    pmxcfs_pid=''
+    read -r pmxcfs_pid 2>/dev/null </run/pve-cluster.pid
+    if [ -z "$pmxcfs_pid" ]; then return 0; fi
+    need --fault 'cluster.log' 'changes to /etc/pve are not being saved on this node'\''s disk' \
+        'changes to /etc/pve are saved on this node'\''s disk' 'pmxcfs is writing to a deleted write-ahead log (config.db-wal). First make a copy: cp -r /etc/pve /root/etc-pve; then restart pmxcfs: systemctl restart pve-cluster; then copy back any missing files.'' ''In a cluster, repair one node at a time, while the others are up.' \
+        test -z "$(find "/proc/$pmxcfs_pid/fd" -lname '*/config.db-wal (deleted)' 2>/dev/null)"
+}
+
+# look_member: sets $member_cluster and $member_nodes from /etc/pve/corosync.conf, or from corosync's local copy while
+# pmxcfs is down.
+look_member() {
+    member_file=/etc/pve/corosync.conf
+    if [ -e /etc/corosync/authkey ] && ! pmxcfs_is_up; then member_file=/etc/corosync/corosync.conf; fi
+    member_cluster='' member_nodes=''
+    if [ ! -f "$member_file" ]; then return 0; fi
+    while read -r member_key member_value; do
+        case $member_key in
+            cluster_name:) member_cluster=$member_value ;;
+            name:) member_nodes="${member_nodes:+$member_nodes }$member_value" ;;
+        esac
+    done <"$member_file"
+}
+
+# is_member: returns whether this node is in a cluster.
+is_member() {
+    look_member
+    [ -n "$member_cluster" ]
+}
+
+# need_own_cluster [ADDRESS]: requires that a member is in the described cluster. Its name and address there must match
+# too.
+need_own_cluster() {
+    look_member
+    if [ "$phase" = want ] || [ ! -e "$member_file" ]; then
+        return 0
+    elif [ "$member_cluster" = "$cluster" ] && is_word "$node" "$member_nodes" &&
+        { [ -n "$other_nodes" ] || [ "$member_nodes" = "$node" ]; }; then
+        known_as=$(members | sed -n "s/.*\"$node\":{[^}]*\"ip\":\"\([^\"]*\)\".*/\1/p")
+        known_as=${known_as:-${1:-}}
+        need --fault "cluster.address|cluster=$cluster|address=$known_as" "this node has the address $known_as in cluster $cluster, which differs from the description" \
+        "this node has the address $known_as in cluster $cluster" "The description says ${1:-}. This script does not change a member's address, because the node would lose contact with its cluster. Describe the current address, or let the node leave and rejoin. To get the steps, run on your workstation: pvegen diff --runbook change" \
+            test "${1:-$known_as}" = "$known_as"
+    else
+        need_failed --fault "cluster.other|other=${member_cluster:--}|nodes=${member_nodes:--}|node=$node|cluster=$cluster" "this node belongs to cluster ${member_cluster:--} (members: ${member_nodes:--}), but the script is for $node in cluster $cluster" "Use the script that was built for that cluster. This script never removes a node; to do that, run on another member: pvecm delnode $node."" $removed_do"
+    fi
+}
+
+# Advice for a node that has been removed from its cluster.
+removed_do="If $node was removed from its cluster (the other nodes do not list it: pvecm nodes), or the file is only corosync's example, back up the guests, then reset this node: systemctl stop pve-cluster corosync; mv --backup=numbered /var/lib/pve-cluster/config.db* /root/; rm -f /etc/corosync/authkey /etc/corosync/corosync.conf; systemctl start pve-cluster; then run apply again to join as a new node. Never start guests here that the old cluster still has."
+
+# members: prints the cluster status from /etc/pve/.members, on one line.
+members() {
+    tr -d ' \t\n' 2>/dev/null </etc/pve/.members
+}
+
+# want_certificate: ensures that the node has a certificate from the cluster's CA. pveproxy creates one when it starts,
+# unless /etc/pve is not mounted then. An interrupted join leaves one that another CA has signed.
+want_certificate() {
+    if [ "$phase" = need ] || ! pmxcfs_is_up; then return 0; fi
+    certificate=/etc/pve/local/pve-ssl.pem
+    if [ ! -s "$certificate" ] || is_signed_by_other_cluster "$certificate"; then
+        differs --fault "manager.certificate|path=$certificate" "$certificate is missing, or was signed by another cluster" \
+            "$certificate" 'change' '' make_certificate
+    else
+        same "$certificate"
+    fi
+}
+
+# is_signed_by_other_cluster CERTIFICATE: returns whether the CA of another Proxmox VE installation has signed the
+# certificate. Any other issuer means that an administrator installed it. Other faults, such as expiry, are left to
+# Proxmox VE.
+is_signed_by_other_cluster() {
+    case $(openssl verify -CAfile /etc/pve/pve-root-ca.pem "$1" 2>&1) in
+        *'error 7 '* | *'error 18 '* | *'error 19 '* | *'error 20 '* | *'error 21 '*) ;;
+        *) return 1 ;;
+    esac
+    openssl x509 -noout -issuer -in "$1" 2>/dev/null | grep -q -e 'Proxmox Virtual Environment' -e 'PVE Cluster Manager CA'
+}
+
+# api_answers ADDRESS: returns whether the API responds on port 8006. Without a ticket, the expected status is 401.
+api_answers() {
+    api_address=$1
+    # A standalone node may be behind a local reverse proxy.
+    if [ -z "$other_nodes" ] && grep -q -s -e '^LISTEN_IP=.\{0,1\}127[.]' /etc/default/pveproxy; then
+        api_address=127.0.0.1
+    fi
+    actual=$(printf 'GET /api2/json/version HTTP/1.0\r\n\r\n' |
+        timeout 10 openssl s_client -quiet -connect "$api_address:8006" 2>/dev/null | awk '{ print $2; exit }')
+    [ "$actual" = 200 ] || [ "$actual" = 401 ]
+}
+
+# need_interface NAME UPPERS: requires a wired NIC that only our bridges and bonds use.
+need_interface() {
+    { [ "$phase" = need ] && nics=$(cd /sys/class/net && echo *); } || return 0
+    need --fault "need.nic|nic=$1" "interface $1 does not exist" \
+        "interface $1 exists" "Correct the name in the description and build again. This node has: $nics. To see their alternative names: ip link" test -d "/sys/class/net/$1"
+    [ ! -d "/sys/class/net/$1/wireless" ] || need --fault "need.nic_wired|nic=$1" "interface $1 is wireless" \
+        "interface $1 is not wireless" 'A wireless interface cannot be a bridge port. Use a wired one.' false
+    need_free "$1" "$2"
+}
+
+# need_free NAME UPPERS: requires that NAME is a port of no bridge or bond except UPPERS.
+need_free() {
+    if [ "$phase" = want ] || [ ! -e "/sys/class/net/$1/master" ]; then return 0; fi
+    nic_master=$(basename "$(readlink "/sys/class/net/$1/master")")
+    need --fault "need.nic_free|nic=$1" "interface $1 belongs to another bridge or bond" \
+        "interface $1 belongs to no other bridge or bond" "It is a port of $nic_master. Remove it from there, also in the network configuration files, or correct the description." is_word "$nic_master" "$2"
 }
 
 # --- Functions for the awk programs that read network configuration
@@ -3969,195 +4285,6 @@ function parse_mtu_command(words, result,    parts) {
     result["kind"] = "set-mtu"
     result["rest"] = take_device(has_word(words, "dev") ? words : "dev " words, result)
 }
-'
-
-# --- Lines about the network, for awk: of files, and commands of ip
-
-# shellcheck disable=SC2016
-awk_names='
-    # renamed(TEXT, OLD, NEW): the name where it stands by itself: "eth0" is not in "eth0.5".
-    function renamed(text, old, new,    made) {
-        text = " " text " "
-        while (old != new && match(text, "[^A-Za-z0-9_-]" old "([^A-Za-z0-9_.-]|[.][^0-9])")) {
-            made = made substr(text, 1, RSTART) new
-            text = substr(text, RSTART + 1 + length(old))
-        }
-        return substr(made text, 2, length(made text) - 2)
-    }
-
-    # bare(ADDRESS): without the length of its network.
-    function bare(address) {
-        sub(/\/.*|\r/, "", address)
-        return shortened(tolower(address))
-    }
-
-    # has_all(TEXT, WORDS): each of them stands in it.
-    function has_all(text, words,    word, i) {
-        text = shortened(text)
-        for (i = split(shortened(words), word, " "); i > 0; i--) if (!index(text, " " word[i] " ")) return 0
-        return 1
-    }
-
-    # shortened(TEXT): without the zeros that addresses of IPv6 may have or not, to be compared alone.
-    function shortened(text) {
-        if (text ~ /:.*:/) { gsub(/:0+/, ":", text); gsub(/::+/, "::", text) }
-        return text
-    }
-
-    # bits(NETMASK): 24 for 255.255.255.0.
-    function bits(mask,    part, i, sum) {
-        for (i = split(mask, part, "."); i > 0; i--)
-            sum += int((index(" 128 192 224 240 248 252 254 255", " " part[i]) + 3) / 4)
-        return mask ~ /[.]/ ? sum + 0 : mask
-    }
-
-    # is_within(ADDRESS, NETWORK): both are of IPv4, and the network with its length has the address.
-    function is_within(address, network,    one, other, i, size) {
-        if (split(address, one, ".") != 4 || split(network, other, /[.\/]/) != 5) return 0
-        for (i = 1; i <= 4; i++) {
-            for (size = 1; other[5] < 8 * i && size < 256; other[5]++) size *= 2
-            if (int(one[i] / size) != int(other[i] / size)) return 0
-        }
-        return 1
-    }
-
-    # gives_way(OLD, NEW): whether a described address takes the place of this one: 3 if the node is known by it, 2 if
-    # only the last number differs, 1 if another one may have to. An interface has one of each network of IPv6.
-    function gives_way(old, new) {
-        if (bare(old) != bare(new) && (bare(old) in holder) || (old ~ /:/) != (new ~ /:/)) return 0
-        if (bare(old) == bare(own_now)) return 3
-        sub(/[.:][^.:]*$/, "", old)
-        sub(/[.:][^.:]*$/, "", new)
-        return old == new ? 2 : new !~ /:/ || is_classic != ""
-    }
-
-    # with_new_addresses(LINE): routes, rules and the like name an address that gives way; became[OLD] is the new one.
-    function with_new_addresses(text,    made, word) {
-        if (text ~ /^[ \t]*#/) return text
-        while (match(text, /[0-9]+[.][0-9.]+|[0-9A-Fa-f]*:[0-9A-Fa-f:]+/)) {
-            word = substr(text, RSTART, RLENGTH)
-            made = made substr(text, 1, RSTART - 1) (bare(word) in became ? became[bare(word)] : word)
-            text = substr(text, RSTART + RLENGTH)
-        }
-        return made text
-    }
-
-    # further_ports(LINE): those that nobody describes stay. If none is described the first one gives way.
-    function further_ports(old,    word, i, n, first, more) {
-        n = split(old, word, " ")
-        first = 3
-        for (i = 2; i <= n; i++) if (word[i] in above) first = 2
-        for (i = first; i <= n; i++) if (!(word[i] in above) && !(word[i] in gets_address)) more = more " " word[i]
-        return more
-    }
-
-    # loses_port(LINE, UPPER): one of the ports there is described for another bridge or bond, or with an address.
-    function loses_port(ports, upper,    word, i) {
-        for (i = split(ports, word, " "); i > 1; i--)
-            if ((word[i] in gets_address) || (word[i] in above) && above[word[i]] != upper) return 1
-        return 0
-    }
-
-    # interface(): which one the command in $0 is about, "" for none.
-    function interface(    part, i) {
-        if ($2 == "link") return $4
-        if ($1 == "sysctl") return split($4, part, "/") == 5 && part[4] !~ /^(all|default)$/ ? part[4] : ""
-        for (i = 4; i < NF; i++) if ($i == "dev") return $(i + 1)
-        return ""
-    }
-
-    # read_state(): of a line of network_state, whose port an interface is to be, and who gets which address.
-    function read_state() {
-        is_stated[interface()]
-        if ($5 == "master") {
-            above[$4] = $6
-            has_port[$6]
-        }
-        if ($2 == "address") {
-            holder[bare($4)] = $6
-            is_for[$6, bare($4)]
-            gets_address[$6]
-        }
-    }
-
-    # note_address(ADDRESS): nic has it today; the first one that is described says for whom all are.
-    function note_address(address) {
-        has_address[nic]
-        if (!(address in holder)) return
-        if (!(nic in wanted_by)) wanted_by[nic] = address
-        if (holder[address] == nic) is_home[address]
-        if (nic in is_stated) is_with_ours[address]
-    }
-
-    # heir_of(NIC): who gets its addresses: the interface that one of them is described for, unless that has it already;
-    # or else the bridge whose port it is to be.
-    function heir_of(nic,    to) {
-        if ((nic in wanted_by) && gives_up(nic, wanted_by[nic])) return holder[wanted_by[nic]]
-        for (to = nic; to in above;) to = above[to]
-        return to
-    }
-    # gives_up(NIC, ADDRESS): a bridge of routed guests has the address of the uplink, too, and keeps it.
-    function gives_up(nic, address) {
-        if ((address in is_home) || (nic, address) in is_for) return 0
-        return (nic in is_stated) || !(address in is_with_ours)
-    }
-    function find_heirs(    nic) {
-        for (nic in has_address) if (heir_of(nic) != nic) heir[nic] = heir_of(nic)
-    }
-    function print_moves(    nic, old) {
-        if (mode == "moves") for (nic in heir) print nic ":" heir[nic]
-        if (mode == "addresses") for (old in became) print old "=" became[old]
-    }
-
-    # note_words(PART): has_word[PART, WORD] for each word of $0, and has_word[PART "-port", NAME] for each port that
-    # it lists.
-    function note_words(part,    word, i) {
-        for (i = split($0, word, /[^0-9A-Za-z.:_-]+/); i > 0; i--) {
-            has_word[part, tolower(word[i])]
-            if (/(bridge[-_]ports|slaves|HOST)[ \t=]/) has_word[part "-port", word[i]]
-        }
-    }
-
-    # is_of_link(COMMANDS): they set the link itself, whoever has its address, and do nothing else that matters.
-    function is_of_link(commands) { return count_of_link(commands) > 0 }
-    # count_of_link(COMMANDS): how many of them set the link; -1 if another one matters.
-    function count_of_link(commands,    one, i, count) {
-        for (i = split(commands, one, /&&|[|][|]|;/); i > 0; i--) {
-            if (sets_link(one[i])) count++
-            else if (first_word(one[i]) !~ /^(true|:|logger|sleep|\[+|test|esac|fi|set|exit|)$/) return -1
-        }
-        return count + 0
-    }
-    # first_word(COMMAND): the program that it calls, without its folder.
-    function first_word(command) {
-        while (sub(/^([ \t]+|[{(!]|[^ \t]*[)]|[A-Za-z_]+=[^ \t]*|case [^ ]+ in)/, "", command) ||
-            sub(/^((pre-|post-)?up|if|then|elif|else|while|until|do)([ \t]|$)/, "", command)) {}
-        sub(/[ \t\r].*/, "", command)
-        sub(/^\/.*\//, "", command)
-        return command
-    }
-    function sets_link(command) {
-        return command ~ /[ \t\/=](ethtool|mii-tool|tc|brctl|bridge|ip([ \t]+-[^ \t]+)*[ \t]+l[a-z]*)[ \t]/ ||
-            command ~ /[ \t\/](vconfig|ifenslave)[ \t]/ ||
-            command ~ /[ \t\/]ifconfig[ \t].*[ \t](mtu|txqueuelen|-?promisc|hw)([ \t\r]|$)/ ||
-            command ~ /\/sys\/class\/net\// || command ~ /^[ \t]*(mtu|hwaddress|slaves|[a-z]+-offload)/ ||
-            command ~ /^[ \t]*(bridge|bond|vlan|link|ethernet|hardware|offload|driver|wpa)[-_]/
-    }
-
-    # moved(COMMANDS, OLD, NEW): as they are once NEW has the address of OLD.
-    function moved(commands, old, new,    made, one) {
-        while (match(commands, /&&|[|][|]|;/)) {
-            one = substr(commands, 1, RSTART + RLENGTH - 1)
-            commands = substr(commands, RSTART + RLENGTH)
-            made = made moved_one(one, old, new)
-        }
-        return made (made != "" ? moved_one(commands, old, new) : renamed(commands, old, new))
-    }
-    function moved_one(command, old, new) {
-        if (!sets_link(command)) return renamed(command, old, new)
-        if (old != new) gsub(/[$]IFACE|[$][{]IFACE[}]/, old, command)
-        return command
-    }
 '
 
 # --- Network change: whether one is needed, and what its test requires
@@ -5895,314 +6022,6 @@ print_firewall_repairs() {
         print_firewall_rules | sed 's/^/now /'
         sed 's/^/before /' "$switch/filters"
     } 2>/dev/null | awk "$awk_common$awk_state_lines$awk_firewall_rules$awk_restore_lost"
-}
-
-# --- Host names
-
-# want_hosts <<END: ensures that /etc/hosts maps these names to these addresses. The node must also resolve them that
-# way. Input lines are "ADDRESS FQDN SHORT-NAME". They are inserted before the first entry that is not a loopback
-# address.
-want_hosts() {
-    look_member
-    # check changes nothing, so it reuses the result of the first phase.
-    if [ "$call-$phase" != check-want ]; then
-        host_lines=$(cat)
-        foreign_hosts=$(printf '%s\n' "$host_lines" | list_foreign_hosts)
-        hosts_text=$(printf '%s\n' "$host_lines" | new_hosts && printf x) || hosts_text=''
-    fi
-    need_hosts_kept
-    want_content /etc/hosts "$hosts_text" '' edited
-    expect_names <<END
-$host_lines
-END
-}
-
-# need_hosts_kept: requires that cloud-init does not regenerate /etc/hosts at each boot (its templates/hosts.*.tmpl).
-need_hosts_kept() {
-    if [ "$phase" = want ] || [ ! -d /etc/cloud ]; then return 0; fi
-    # A removed package leaves its configuration files behind.
-    if [ "$(dpkg-query -W -f '${db:Status-Status}' cloud-init 2>/dev/null)" = config-files ]; then return 0; fi
-    cloud_says=$(grep -h -s -E -e "^(# Your system has configured ')?manage_etc_hosts" \
-        /etc/hosts /etc/cloud/cloud.cfg /etc/cloud/cloud.cfg.d/*.cfg | tail -n 1)
-    case $cloud_says in
-        '' | *[Ff]alse* | *no | *off) ;;
-        *) need --fault "names.cloud|value=$cloud_says" "cloud-init rewrites /etc/hosts at each boot; found: $cloud_says" \
-        "cloud-init does not rewrite /etc/hosts at each boot; found: $cloud_says" 'Disable it: touch /etc/cloud/cloud-init.disabled. Otherwise the node'\''s name resolves to a loopback address after the next boot, and pve-cluster does not start.' test -e /etc/cloud/cloud-init.disabled ;;
-    esac
-}
-
-# allows_more_addresses NAME: returns whether NAME may have additional addresses. This node's name may not until it is a
-# cluster member, because pvecm could pick the wrong address.
-allows_more_addresses() {
-    [ -z "$other_nodes" ] || [ "$1" != "$node" ] || is_member
-}
-
-# list_foreign_hosts <<END: prints "NAME=ADDRESS " for each entry of /etc/hosts that gives a node an address that cannot
-# be its own. The input lines are as for want_hosts.
-list_foreign_hosts() {
-    awk '
-        part == "want" { if (NF) node[tolower($2)] = node[tolower($3)] = $3 " " $1; next }
-        {
-            sub(/[#\r].*/, "")
-            for (i = 2; i <= NF; i++)
-                if (tolower($i) in node && !seen[node[tolower($i)], $1]++) print node[tolower($i)], $1
-        }
-    ' part=want - part=have "$(existing /etc/hosts)" | while read -r entry_name entry_described entry_address; do
-        if is_foreign_address "$entry_name" "$entry_described" "$entry_address"; then
-            printf '%s=%s ' "$entry_name" "$entry_address"
-        fi
-    done
-}
-
-# is_foreign_address NAME DESCRIBED ADDRESS: returns whether ADDRESS cannot belong to the node with this name and this
-# described address. A name may have further addresses in other networks, which the description need not list.
-is_foreign_address() {
-    case $3 in "$2" | 127.* | ::1) return 1 ;; esac
-    if is_word "$1=$3" "${further_addresses:-}"; then return 1; fi
-    if is_local_address "$3"; then
-        [ "$1" != "$node" ]
-        return
-    fi
-    connected_network=$(ip -4 route show match "$3" proto kernel 2>/dev/null)
-    if [ -n "$connected_network" ] && [ "$connected_network" = "$(ip -4 route show match "$2" proto kernel)" ]; then
-        return 0
-    fi
-    # At its next start pmxcfs takes the first answer for this node's address (lookup_node_ip in pmxcfs.c).
-    [ "$1" = "$node" ] && is_local_address "$2" &&
-        [ "$3" = "$(getent ahosts "$1" | awk '$1 !~ /^(127[.].*|::1)$/ && !found++ { print $1 }')" ]
-}
-
-# is_local_address ADDRESS: returns whether an interface of this node has it.
-is_local_address() {
-    [ -n "$(ip -o address show to "$1" 2>/dev/null)" ]
-}
-
-# new_hosts <<END: prints /etc/hosts with the input lines in our marked block, except those that the file already has
-# elsewhere.
-new_hosts() {
-    single_name=$(allows_more_addresses "$node" || echo "$node")
-    awk -v tag="pvegen $cluster: names" -v members=" $member_nodes " -v single="$single_name" \
-        -v foreign=" ${foreign_hosts:-}" '
-        # An additional address may stay if it follows the described one, belongs to this node, or is of the other IP
-        # version.
-        function may_stay(name, there, wanted,    line, word) {
-            if (single != "" && index(name ".", single ".") == 1 || there ~ /^(127[.].*|::1)$/) return 0
-            if (index(tolower(foreign), " " short[wanted] "=" tolower(there) " ")) return 0
-            while (("ip -o address show scope global" | getline line) > 0) if (split(line, word, /[ \/]+/)) is_own[word[4]]
-            return (name in is_right) || (there in is_own) || (there ~ /:/) != (wanted ~ /:/)
-        }
-        part == "want" && NF {
-            order[++count] = $1
-            ours[$1] = $0 "\n"
-            # If no domain is described, any domain is accepted.
-            called[$1] = "^ " tolower($2 ~ /[.]localdomain$/ ? $3 "[. ]" : $2 " ")
-            short[$1] = tolower($3)
-            address[tolower($2)] = address[tolower($3)] = $1
-        }
-        part == "want" { next }
-        { sub(/\r$/, "") }
-        $0 == "# BEGIN " tag, $0 == "# END " tag {
-            # A node that is no longer described keeps its entry while it is a cluster member.
-            if (NF == 3 && index(members, " " $3 " ") && !(tolower($3) in address)) still = still $0 "\n"
-            for (i = 2; i <= NF; i++) if (tolower($i) in address && address[tolower($i)] == $1) is_right[tolower($i)]
-            is_half = $0 != "# END " tag
-            next
-        }
-        NF && !/^[ \t]*#/ {
-            left = ""
-            for (i = 2; i <= NF && $i !~ /^#/; i++) {
-                wanted = tolower($i) in address ? address[tolower($i)] : $1
-                if (wanted == $1 || may_stay(tolower($i), $1, wanted)) left = left " " $i
-                if (wanted == $1) { is_right[tolower($i)]; is_theirs[$1, tolower($i)] }
-            }
-            # The first line for an address determines its canonical name.
-            if (!seen[$1]++ && ($1 in called) && (tolower(left) " ") ~ called[$1]) is_called[$1]
-            if (split(left, word, " ") < i - 2) $0 = $1 left (match($0, /[ \t]#.*/) ? substr($0, RSTART) : "")
-            if (left == "") next
-            if ($1 !~ /^(127[.].*|::1)$/) is_behind = 1
-        }
-        { text[is_behind + 0] = text[is_behind + 0] $0 "\n" }
-        END {
-            if (is_half) exit 1
-            for (one in is_called) if ((one, short[one]) in is_theirs) ours[one] = ""
-            for (i = 1; i <= count; i++) block = block ours[order[i]]
-            if (block still != "") block = "# BEGIN " tag "\n" block still "# END " tag "\n"
-            printf "%s", text[0] block text[1]
-        }' part=want - part=have "$(existing /etc/hosts)"
-}
-
-# expect_names <<END: tests that each name resolves to its address, and back. Input lines are as for want_hosts.
-expect_names() {
-    while read -r name_address name_whole name_short && [ -n "$name_short" ]; do
-        expect --fault "names.resolves|name=$name_short|address=$name_address" "$name_short does not resolve to $name_address, or the reverse lookup gives another name" \
-        "$name_short resolves to $name_address, and back" 5 \
-            "An earlier line in /etc/hosts, or DNS, may give another result. See: getent ahosts $name_short; grep $name_short /etc/hosts; grep hosts: /etc/nsswitch.conf" \
-            resolves "$name_short" "$name_address" "$name_whole"
-    done
-}
-
-# resolves NAME ADDRESS [FQDN]: returns whether NAME resolves to ADDRESS, and back. An empty ADDRESS accepts any single
-# address. Other addresses are accepted only where allows_more_addresses allows them, and any domain only if none is
-# described.
-resolves() {
-    actual=$(getent ahosts "$1" | awk '!seen[$1]++ { print $1 }')
-    if printf '%s\n' "$actual" | grep -q -x -F -e "${2:--}" && allows_more_addresses "$1"; then
-        for resolved in $actual; do
-            if is_foreign_address "$1" "$2" "$resolved"; then return 1; fi
-        done
-        actual=$2
-    fi
-    if [ "$actual" != "${2:-$actual}" ]; then return 1; fi
-    # The entry for the address may start with a former name of the node.
-    actual=$(getent hosts "$actual" | awk -v name="$1" '{ print tolower($3) == name ? name : tolower($2) }')
-    whole=${3:-}
-    case $actual in "$1" | "${whole%localdomain}"*) ;; *) return 1 ;; esac
-}
-
-# resolves_to_own NAME: returns whether NAME resolves to an address of this node.
-resolves_to_own() {
-    actual=$(getent ahosts "$1" | awk 'NR == 1 { print $1 }')
-    [ -n "$actual" ] && [ -n "$(ip -o address show to "$actual" scope global)" ]
-}
-
-# sshd_accepts [FILE]: returns whether sshd accepts FILE, by default its current configuration.
-sshd_accepts() {
-    if sshd_error=$(/usr/sbin/sshd -t ${1:+-f "$1"} 2>&1); then return 0; fi
-    note "$sshd_error"
-    actual=$sshd_error
-    return 1
-}
-
-# ssh_to [NAME=]ADDRESS COMMAND...: runs the command there as root, with key authentication and without prompts. With
-# NAME, the host key is looked up as Proxmox VE does for that member.
-ssh_to() {
-    name_to_ssh "$1"
-    ssh_address=${1#*=}
-    shift
-    # Processes that ssh leaves running must not inherit the lock and the log.
-    # shellcheck disable=SC2086 # split into words
-    LC_PVE_TICKET=pvegen ssh -n $ssh_options -o BatchMode=yes -o ConnectTimeout="$limit_ssh" \
-        -o ServerAliveInterval=5 "root@$ssh_address" "$@" 8>&- 9>&-
-}
-
-# name_to_ssh [NAME=]ADDRESS: sets $ssh_options to the options with which Proxmox VE verifies a member (PVE/SSHInfo.pm:
-# ssh_info_to_ssh_opts): its name and, since pve-cluster 8.0.6, its host key in /etc/pve.
-name_to_ssh() {
-    ssh_options=''
-    if [ "$1" != "${1#*=}" ]; then ssh_options="-o HostKeyAlias=${1%%=*}"; fi
-    known_file=/etc/pve/nodes/${1%%=*}/ssh_known_hosts
-    if [ -r "$known_file" ] && ! package_older pve-cluster 8.0.6; then
-        ssh_options="$ssh_options -o UserKnownHostsFile=$known_file -o GlobalKnownHostsFile=none"
-    fi
-}
-
-# --- Cluster membership, the node's certificate and the web interface
-
-# pmxcfs_is_up: returns whether /etc/pve is mounted.
-pmxcfs_is_up() {
-    [ -L /etc/pve/local ]
-}
-
-# need_bare_mountpoint: requires that /etc/pve is empty while it is unmounted. pmxcfs does not mount over existing
-# files.
-need_bare_mountpoint() {
-    strays=$(pmxcfs_is_up || ls -A /etc/pve 2>/dev/null)
-    need --fault "cluster.bare|found=${strays:-none}" "the pmxcfs mount point /etc/pve is not empty; found: ${strays:-none}" \
-        "the pmxcfs mount point /etc/pve is empty; found: ${strays:-none}" 'These files were written while pmxcfs was down. Move them away, and review them once it is running: mkdir -p /root/etc-pve && find /etc/pve -mindepth 1 -maxdepth 1 -exec mv {} /root/etc-pve/ '\'';'\''' test -z "$strays"
-}
-
-# need_database_log: requires that pmxcfs does not write to a deleted write-ahead log, which loses its changes. Opening
-# config.db with SQLite while pmxcfs runs deletes the log, and the scripts of an earlier release did that.
-need_database_log() {
-    pmxcfs_pid=''
-    read -r pmxcfs_pid 2>/dev/null </run/pve-cluster.pid
-    if [ -z "$pmxcfs_pid" ]; then return 0; fi
-    need --fault 'cluster.log' 'changes to /etc/pve are not being saved on this node'\''s disk' \
-        'changes to /etc/pve are saved on this node'\''s disk' 'pmxcfs is writing to a deleted write-ahead log (config.db-wal). First make a copy: cp -r /etc/pve /root/etc-pve; then restart pmxcfs: systemctl restart pve-cluster; then copy back any missing files.'' ''In a cluster, repair one node at a time, while the others are up.' \
-        test -z "$(find "/proc/$pmxcfs_pid/fd" -lname '*/config.db-wal (deleted)' 2>/dev/null)"
-}
-
-# look_member: sets $member_cluster and $member_nodes from /etc/pve/corosync.conf, or from corosync's local copy while
-# pmxcfs is down.
-look_member() {
-    member_file=/etc/pve/corosync.conf
-    if [ -e /etc/corosync/authkey ] && ! pmxcfs_is_up; then member_file=/etc/corosync/corosync.conf; fi
-    member_cluster='' member_nodes=''
-    if [ ! -f "$member_file" ]; then return 0; fi
-    while read -r member_key member_value; do
-        case $member_key in
-            cluster_name:) member_cluster=$member_value ;;
-            name:) member_nodes="${member_nodes:+$member_nodes }$member_value" ;;
-        esac
-    done <"$member_file"
-}
-
-# is_member: returns whether this node is in a cluster.
-is_member() {
-    look_member
-    [ -n "$member_cluster" ]
-}
-
-# need_own_cluster [ADDRESS]: requires that a member is in the described cluster. Its name and address there must match
-# too.
-need_own_cluster() {
-    look_member
-    if [ "$phase" = want ] || [ ! -e "$member_file" ]; then
-        return 0
-    elif [ "$member_cluster" = "$cluster" ] && is_word "$node" "$member_nodes" &&
-        { [ -n "$other_nodes" ] || [ "$member_nodes" = "$node" ]; }; then
-        known_as=$(members | sed -n "s/.*\"$node\":{[^}]*\"ip\":\"\([^\"]*\)\".*/\1/p")
-        known_as=${known_as:-${1:-}}
-        need --fault "cluster.address|cluster=$cluster|address=$known_as" "this node has the address $known_as in cluster $cluster, which differs from the description" \
-        "this node has the address $known_as in cluster $cluster" "The description says ${1:-}. This script does not change a member's address, because the node would lose contact with its cluster. Describe the current address, or let the node leave and rejoin. To get the steps, run on your workstation: pvegen diff --runbook change" \
-            test "${1:-$known_as}" = "$known_as"
-    else
-        need_failed --fault "cluster.other|other=${member_cluster:--}|nodes=${member_nodes:--}|node=$node|cluster=$cluster" "this node belongs to cluster ${member_cluster:--} (members: ${member_nodes:--}), but the script is for $node in cluster $cluster" "Use the script that was built for that cluster. This script never removes a node; to do that, run on another member: pvecm delnode $node."" $removed_do"
-    fi
-}
-
-# Advice for a node that has been removed from its cluster.
-removed_do="If $node was removed from its cluster (the other nodes do not list it: pvecm nodes), or the file is only corosync's example, back up the guests, then reset this node: systemctl stop pve-cluster corosync; mv --backup=numbered /var/lib/pve-cluster/config.db* /root/; rm -f /etc/corosync/authkey /etc/corosync/corosync.conf; systemctl start pve-cluster; then run apply again to join as a new node. Never start guests here that the old cluster still has."
-
-# members: prints the cluster status from /etc/pve/.members, on one line.
-members() {
-    tr -d ' \t\n' 2>/dev/null </etc/pve/.members
-}
-
-# want_certificate: ensures that the node has a certificate from the cluster's CA. pveproxy creates one when it starts,
-# unless /etc/pve is not mounted then. An interrupted join leaves one that another CA has signed.
-want_certificate() {
-    if [ "$phase" = need ] || ! pmxcfs_is_up; then return 0; fi
-    certificate=/etc/pve/local/pve-ssl.pem
-    if [ ! -s "$certificate" ] || is_signed_by_other_cluster "$certificate"; then
-        differs --fault "manager.certificate|path=$certificate" "$certificate is missing, or was signed by another cluster" \
-            "$certificate" 'change' '' make_certificate
-    else
-        same "$certificate"
-    fi
-}
-
-# is_signed_by_other_cluster CERTIFICATE: returns whether the CA of another Proxmox VE installation has signed the
-# certificate. Any other issuer means that an administrator installed it. Other faults, such as expiry, are left to
-# Proxmox VE.
-is_signed_by_other_cluster() {
-    case $(openssl verify -CAfile /etc/pve/pve-root-ca.pem "$1" 2>&1) in
-        *'error 7 '* | *'error 18 '* | *'error 19 '* | *'error 20 '* | *'error 21 '*) ;;
-        *) return 1 ;;
-    esac
-    openssl x509 -noout -issuer -in "$1" 2>/dev/null | grep -q -e 'Proxmox Virtual Environment' -e 'PVE Cluster Manager CA'
-}
-
-# api_answers ADDRESS: returns whether the API responds on port 8006. Without a ticket, the expected status is 401.
-api_answers() {
-    api_address=$1
-    # A standalone node may be behind a local reverse proxy.
-    if [ -z "$other_nodes" ] && grep -q -s -e '^LISTEN_IP=.\{0,1\}127[.]' /etc/default/pveproxy; then
-        api_address=127.0.0.1
-    fi
-    actual=$(printf 'GET /api2/json/version HTTP/1.0\r\n\r\n' |
-        timeout 10 openssl s_client -quiet -connect "$api_address:8006" 2>/dev/null | awk '{ print $2; exit }')
-    [ "$actual" = 200 ] || [ "$actual" = 401 ]
 }
 
 # --- ifupdown only: the desired state of its files, and the effects of a network change

@@ -23,10 +23,10 @@ _MAKERS = (
     "quote.py", "call_graph.py", "render.py", "runtime.py", "snippets.py", "steps.py",
     "awk.py", "call_comments.py", "../describe/model/description.py",
 )  # fmt: skip
-# Where its files are, in the order of the text: first what can change a node ("hands"), then what cannot ("eyes").
-# Those in a folder of its name are for one manager of networks.
+# The runtime's folders, in script order: first the state-changing functions, then the read-only ones.
 CHANGE_FOLDER, INSPECT_FOLDER = "runtime/change", "runtime/inspect"
-_PLACES = ("runtime", CHANGE_FOLDER, f"{CHANGE_FOLDER}/*", INSPECT_FOLDER, f"{INSPECT_FOLDER}/*")
+# Takes the place of the network manager in scripts that manage no interface. Their runtime has no network code.
+NO_NETWORK = "none"
 CHAPTERS = "chapters"
 # Stands in a text for the SHA-256 of all lines below this one, while that is not known.
 NO_DIGEST = "0" * 64
@@ -106,7 +106,11 @@ class RuntimeBuilder:
 
     def _list_runtime_files(self, manager: str) -> Iterator[str]:
         """The files of the runtime, in its order."""
-        for place in (place.replace("*", manager) for place in _PLACES):
+        variants = [manager] if manager == NO_NETWORK else ["network", manager]
+        places = ["runtime"]
+        for folder in (CHANGE_FOLDER, INSPECT_FOLDER):
+            places += [folder, *(f"{folder}/{variant}" for variant in variants)]
+        for place in places:
             names = sorted(list_folder(os.path.join(self._folders[-1], place)))
             yield from (f"{place}/{name}" for name in names if name.endswith(".sh"))
 

@@ -108,7 +108,7 @@ def test_each_function_is_a_piece_of_its_own() -> None:
 
 def test_no_name_is_that_of_two_functions() -> None:
     """The later one would stand in for the other without a word."""
-    for manager in ("etcnet", "ifupdown2"):
+    for manager in ("etcnet", "ifupdown2", "none"):
         runtime = workstation.renderer().get_runtime(manager)
         found = Counter(DEFINED.findall(runtime.text + "".join(chapter.text for chapter in runtime.chapters)))
         assert [name for name, count in found.items() if count > 1] == []

@@ -111,9 +111,15 @@ def test_a_decision_by_or_is_seen(shell: str, count: int) -> None:
     assert len(decisions_by_or(shell)) == count
 
 
-@pytest.mark.parametrize("manager", ["etcnet", "ifupdown2"])
+@pytest.mark.parametrize("manager", ["etcnet", "ifupdown2", "none"])
 def test_hands_decide_by_if(manager: str) -> None:
     runtime = workstation.renderer().get_runtime(manager)
     pieces = [*runtime.pieces, *(piece for chapter in runtime.chapters for piece in chapter.pieces)]
-    hands = [function for piece in pieces if "hands" in piece.name for _, function in split_functions(piece.text)]
+    hands = [
+        function
+        for piece in pieces
+        if re.search(r"/change/|/\d+-change\.sh", piece.name)
+        for _, function in split_functions(piece.text)
+    ]
+    assert len(hands) > 30
     assert [found for function in hands for found in decisions_by_or(function)] == []

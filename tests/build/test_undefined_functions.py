@@ -25,3 +25,14 @@ def test_every_function_that_is_called_is_there() -> None:
         called |= {words(node)[0] for node in walk(tree.root_node) if node.type == "command" and words(node)}
     named = {name for name in called if re.fullmatch(r"[a-z]+(_[a-z0-9]+)+", name)}
     assert len(named) > 200 and named - there == set()
+
+
+def test_runtime_without_network_code_calls_only_its_own_functions() -> None:
+    runtime = workstation.renderer().get_runtime("none")
+    network = set(DEFINED.findall(workstation.renderer().get_runtime("ifupdown2").text))
+    network -= set(DEFINED.findall(runtime.text))
+    called = set()
+    for _, function in split_functions(runtime.text):
+        tree = PARSER.parse(EXPANSION.sub("$x", function).encode())
+        called |= {words(node)[0] for node in walk(tree.root_node) if node.type == "command" and words(node)}
+    assert "switch_network" in network and called & network == set()

@@ -65,7 +65,7 @@ list_root_login_blockers() {
     root_groups=" $(id -Gn root) "
     for other in $other_nodes; do
         print_sshd_settings root "${other#*=}" ${2:+"$2" "$3"} |
-            awk -v by="$1" -v from="${other#*=}" -v groups="$root_groups" "$awk_names"'
+            awk -v by="$1" -v from="${other#*=}" -v groups="$root_groups" '
             $0 == by "authentication no" { print }
             /^permitrootlogin / && $2 != "yes" && (by == "password" || $2 !~ /-password$/) { print }
             /^authenticationmethods / && $0 !~ (" (any|" (by == "password" ? by : "publickey") ")( |$)") { print }
@@ -88,6 +88,14 @@ list_root_login_blockers() {
                     if (is_it) is_meant = 1
                 }
                 return part[2] == "" || is_meant
+            }
+            function is_within(address, network,    one, other, i, size) {
+                if (split(address, one, ".") != 4 || split(network, other, /[.\/]/) != 5) return 0
+                for (i = 1; i <= 4; i++) {
+                    for (size = 1; other[5] < 8 * i && size < 256; other[5]++) size *= 2
+                    if (int(one[i] / size) != int(other[i] / size)) return 0
+                }
+                return 1
             }
             function pattern(text) {
                 gsub(/[^A-Za-z0-9_*?-]/, "[.]", text)

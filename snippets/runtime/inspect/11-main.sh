@@ -20,7 +20,9 @@ main() {
         steps) phase=list && each_step ;;
         check | apply | verify | rollback) run_call ;;
         confirm) confirm_switch ;;
+{% if manager != "none" %}
         network-*) switch_part ;;
+{% endif %}
         *) "call_$call" ;; # defined in a chapter
     esac
 }

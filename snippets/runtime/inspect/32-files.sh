@@ -36,7 +36,9 @@ path_differs() {
     case $phase$stage in
         need) need_safe "$5" ;;
         want) if [ "$call" = verify ]; then report_path_fault "$@"; else differs "$@"; fi ;;
+{% if manager != "none" %}
         *) stage_file "$5" "${6:-}" "${8:-}" ;;
+{% endif %}
     esac
 }
 

@@ -1,0 +1,34 @@
+# --- This script manages no interface, so it has no code to change the network or to restore it
+
+# keep_network_script: saves the last applied script as network.sh if a rollback needs it to restore the network.
+keep_network_script() {
+    if has_network_code "$state_dir/newest.sh"; then
+        replace "$state_dir/newest.sh" "$state_dir/network.sh" || cannot_write
+    fi
+}
+
+# end_earlier_switch: refuses to run while an earlier script's network change is unfinished.
+end_earlier_switch() {
+    # The second directory is that of scripts up to 0.2.0.
+    for unfinished in /etc/pvegen-switch /var/lib/pvegen/*/network; do
+        if [ ! -e "$unfinished/script.sh" ]; then continue; fi
+        earlier_advice=$(advise_network_script 'apply --only bridge')
+        refuse {{ m("no_network.unfinished", directory=v("$unfinished"), advice=v("$earlier_advice")) }}
+    done
+    rm -f /run/pvegen/output.* # left behind if "run" was killed
+}
+
+# confirm_switch: confirms a new firewall, if the script has one. It cannot confirm another script's network change.
+confirm_switch() {
+    if [ -e /etc/pvegen-switch/is-trying ]; then end_call 1 {{ m("no_network.confirm") }}; fi
+    if command -v keep_firewall >/dev/null; then keep_firewall; fi
+    begin_call confirm
+    end_call 1 {{ m("switch.nothing") }}
+}
+
+# roll_back_network PATHS: fails if an earlier script has changed the network, and names the script that can revert it.
+roll_back_network() {
+    if [ -z "$1$roll_units" ]; then return 0; fi
+    failed {{ fault("no_network.rollback") }} help "$(advise_network_script rollback)"
+    return 1
+}
