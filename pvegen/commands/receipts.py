@@ -43,7 +43,7 @@ def show_receipts(
         raise UserError(text_report.load_receipt_messages()["none"])
     known = known or builds.find_build(cluster)
     picture = summarize_receipts(
-        ours, known, left_out=complaints, date=lambda receipt: _find_build_date(receipt, built, known)
+        ours, known, ignored=complaints, find_past_build=lambda receipt: _find_build_date(receipt, built, known)
     )
     print(
         json_report.format_summary_json(picture, known)

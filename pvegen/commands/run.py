@@ -58,11 +58,11 @@ def run_on_nodes(
     well = session.run(1 if dry_run else jobs)
     if dry_run:
         return 0
-    if session.by_people and not well:
+    if session.manual_steps and not well:
         print(
             "",
             run_message("by_people"),
-            session.by_people,
+            session.manual_steps,
             "",
             run_message("go_on", options=_format_repeat_options(built, hosts)),
             sep="\n",
@@ -71,8 +71,8 @@ def run_on_nodes(
     names, options = [node.name for node in chosen], _format_repeat_options(built, hosts)
     complete = _save_and_summarize_receipts(session, cluster, names, place, call)
     _print_failures(session, names, call)
-    if well and session.by_people:
-        print(run_message("left_behind"), session.by_people, "", sep="\n")
+    if well and session.manual_steps:
+        print(run_message("left_behind"), session.manual_steps, "", sep="\n")
     if well and call == "apply":
         print(run_message("prove", options=options))
     waits = [name for name, status in session.statuses.items() if status == 2]
@@ -134,6 +134,6 @@ def _save_and_summarize_receipts(
 def _print_failures(session: Session, chosen: Sequence[str], call: str) -> None:
     left = ", ".join(name for name in chosen if name not in session.statuses)
     for name, status in session.statuses.items():
-        if status not in session.good:
+        if status not in session.success_statuses:
             text = "failed" if left else "failed_last"
             print(run_message(text, node=name, call=call, status=status, left=left))

@@ -1,7 +1,7 @@
-"""What each node's script is made of: its steps, in order, with the values of each.
+"""Decides which steps each node script has, in which order, and with which values.
 
-The plan decides; snippets only spell. Everything in it is plain data (strings,
-numbers, lists, dicts), so that it can be shown, compared and tested.
+All decisions are made here; the snippets only render them as shell. The result is plain data (strings, numbers, lists,
+dicts), so that it can be shown, compared and tested.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ def plan_scripts(view: View, target: Target) -> list[Script]:
 
 
 def plan_script_at(view: View, target: Target, number: int) -> Script:
-    """The same of one node alone, by its number in the description."""
+    """Plan the script of one node, given by its index in the description."""
     return _plan_node_script(view, target, view.nodes[number])
 
 
@@ -40,8 +40,8 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
         steps.append(Step("packages", "packages", {"sources": sources}))
     if view.is_cluster:
         steps.append(membership.plan_ssh(target))
-    # Before 5.0-16, which came after corosync 2 had gone, the very start of pve-cluster sets PermitRootLogin
-    # (PVE/CLI/pvecm.pm: updatecerts); later creating or joining a cluster does.
+    # Before pve-cluster 5.0-16, which includes every release with corosync 2, merely starting pve-cluster sets
+    # PermitRootLogin (PVE/CLI/pvecm.pm, updatecerts). In later releases, creating or joining a cluster does.
     if view.is_cluster or target.pve["corosync"] == 2:
         steps.append(Step("root-login", "root_login", membership.plan_root_login(view, target)))
     if target.rrdcached["sysconfig"]:
@@ -50,7 +50,7 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
         steps.append(Step("stub", "stub", {}))
     steps.append(Step("services", "services", own.plan_services(view, target)))
     if view.is_cluster:
-        # What other nodes' root has may be in /etc/pve.
+        # This follows the services step, because root's authorized_keys may be a link into /etc/pve.
         if needs_ssh_trust(view):
             steps.append(membership.plan_ssh_trust(view, target, node))
         steps.append(
@@ -64,8 +64,8 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
     steps += [
         Step(name, name.replace("-", "_"), values) for name, values in cluster.plan_cluster_steps(view, target, node)
     ]
-    if voter := qdevice.plan_qdevice(view):
-        steps.append(Step("qdevice", "qdevice", voter))
+    if qdevice_values := qdevice.plan_qdevice(view):
+        steps.append(Step("qdevice", "qdevice", qdevice_values))
     watches = plan_drift_detection(view, node)
     if watches:
         steps.append(Step("watch", "watch", watches))
@@ -99,7 +99,7 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
 
 
 def _list_systemd_units(target: Target) -> list[str]:
-    """All units that the steps look at."""
+    """Return all systemd units whose state the steps inspect."""
     services = target.services
     found = [*target.network["rivals"], *target.time["services"], *target.network["boot_units"], target.ssh["unit"]]
     return found + [unit for part in ("before", "cluster", "boot", "after", "onboot") for unit in services[part]]

@@ -1,4 +1,4 @@
-"""People and rights, as the step `access` takes them."""
+"""Template values for the `access` step: realms, roles, groups, users, tokens, pools and ACLs."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ TABLES = ("realm", "role", "group", "user", "token", "pool", "acl")
 
 
 def plan_access(view: View, target: Target) -> dict[str, Any]:
-    """The values of the step."""
+    """Return the template values of the `access` step."""
     description = view.description
     return {
         "maker": view.nodes[0].name,
@@ -43,7 +43,7 @@ def plan_access(view: View, target: Target) -> dict[str, Any]:
         ],
         "pools": [
             {"name": one.name, "has": _list_pve_options(one, "storages"), "storages": sorted(one.storages)}
-            # A pool comes after the one that it is in.
+            # A nested pool is created after its parent.
             for one in sorted(description.pool, key=lambda pool: pool.name.count("/"))
         ],
         "rights": _plan_acl_entries(description.acl),
@@ -51,15 +51,15 @@ def plan_access(view: View, target: Target) -> dict[str, Any]:
 
 
 def _get_password_requirement(view: View, name: str) -> str:
-    """Whether PVE itself keeps a user's password; a program with a token can do without one."""
+    """Return "needed", "optional" (a user with an API token) or "" (Proxmox VE does not store this user's password)."""
     if not name.endswith("@pve"):
         return ""
     return "optional" if any(token.user == name for token in view.description.token) else "needed"
 
 
-def _list_pve_options(table: Any, *apart: str) -> list[str]:
-    """What a table states, as KEY=VALUE of PVE; apart: what is no option of its own."""
-    stated = {name: getattr(table, name) for name in table.KEYS if name not in ("name", *apart)}
+def _list_pve_options(table: Any, *excluded: str) -> list[str]:
+    """Return a table's specified keys as Proxmox VE options (KEY=VALUE), except its name and the excluded keys."""
+    stated = {name: getattr(table, name) for name in table.KEYS if name not in ("name", *excluded)}
     return [
         f"{name}={parse_epoch_seconds(value) if name == 'expire' else format_option_value(table, name)}"
         for name, value in stated.items()
@@ -82,7 +82,7 @@ def _plan_realm(realm: Realm, target: Target) -> dict[str, Any]:
     return {
         "type": realm.type,
         "name": realm.name,
-        # PVE has these two by itself.
+        # These two realms are built in.
         "create": change if realm.name in ("pam", "pve") else create,
         "change": change,
         "fixed": [f"{name}={value}" for name, value in words.items() if name.replace("-", "_") in fixed],
@@ -91,7 +91,7 @@ def _plan_realm(realm: Realm, target: Target) -> dict[str, Any]:
 
 
 def _plan_realm_sync(realm: Realm) -> dict[str, Any]:
-    """The job that takes over a realm's people."""
+    """Return the values of the job that synchronizes a realm's users and groups."""
     words = [f"schedule={realm.sync_time}", f"scope={realm.sync_scope}" if realm.sync_scope else "scope?=both"]
     if realm.sync_removes is not None:
         words.append(f"remove-vanished={';'.join(sorted(realm.sync_removes)) or 'none'}")
@@ -99,32 +99,32 @@ def _plan_realm_sync(realm: Realm) -> dict[str, Any]:
 
 
 def _plan_acl_entries(acls: tuple[Acl, ...]) -> list[dict[str, Any]]:
-    """What each of those named gets on a path, by however many tables.
+    """Merge the ACL tables into one entry for each path and user, group or token.
 
-    roles: what new ones are, "ROLE=0" where they are for the path alone; stated: with "=1" where the others are said to
-    apply below it.
+    In an entry, "roles" has the roles as they are created: "ROLE=0" for one that does not propagate. "stated" also has
+    "ROLE=1" where the description explicitly enables propagation.
     """
     found: dict[tuple[str, str, str], dict[str, str]] = {}
     for acl in acls:
-        below = "" if acl.propagate is None else f"={int(acl.propagate)}"
+        propagation = "" if acl.propagate is None else f"={int(acl.propagate)}"
         for of in ("groups", "users", "tokens"):
             for who in getattr(acl, of):
                 roles = found.setdefault((acl.path, of, who), {})
-                roles.update({role: below or roles.get(role, "") for role in acl.roles})
+                roles.update({role: propagation or roles.get(role, "") for role in acl.roles})
     return [
         {
             "path": path,
             "of": of,
             "who": escape_non_ascii(who),
-            "roles": [role + below.removesuffix("=1") for role, below in sorted(roles.items())],
-            "stated": [role + below for role, below in sorted(roles.items())],
+            "roles": [role + propagation.removesuffix("=1") for role, propagation in sorted(roles.items())],
+            "stated": [role + propagation for role, propagation in sorted(roles.items())],
         }
         for (path, of, who), roles in found.items()
     ]
 
 
 def _list_removed_privileges(view: View, target: Target) -> Iterator[dict[str, str]]:
-    """Privileges that only some releases of the target still have."""
+    """Yield the described privileges that later releases of the target have removed."""
     for role in view.description.role:
         for name in role.privileges:
             gone = known.PRIVILEGES[name][1]
@@ -133,11 +133,11 @@ def _list_removed_privileges(view: View, target: Target) -> Iterator[dict[str, s
 
 
 def _list_version_requirements(view: View, target: Target) -> Iterator[dict[str, str]]:
-    """What not every release of the target has."""
+    """Yield the minimum Proxmox VE version for each feature that early releases of the target lack."""
     found: dict[str, str] = {}
     for realm in view.description.realm:
         since = [known.get_realm_key_min_version(realm, name) for name in realm.list_explicit_keys()]
-        # Its older form is only for targets without it.
+        # Targets without the "mode" option get the older "secure" option, which has no minimum version.
         if realm.mode and not target_lacks_feature(target, known.MODE_SINCE):
             since.append(known.MODE_SINCE)
         found[f"realm {realm.name}"] = max(since, key=parse_version)
@@ -146,10 +146,10 @@ def _list_version_requirements(view: View, target: Target) -> Iterator[dict[str,
     for acl in view.description.acl:
         found |= {f"role {role}": known.ROLES[role] for role in acl.roles if role in known.ROLES}
         if get_version_range(target)[0] >= parse_version(known.PATHS_SINCE):
-            found[f"rights on {acl.path}"] = known.get_acl_path_versions(acl.path)[0]
+            found[f"permissions on {acl.path}"] = known.get_acl_path_versions(acl.path)[0]
     found |= {f"pool {pool.name}": known.NESTED_SINCE for pool in view.description.pool if "/" in pool.name}
     if view.description.token:
         found["tokens"] = known.TOKENS_SINCE
-    for what, came in found.items():
-        if since_ := get_required_version(target, came):
+    for what, introduced in found.items():
+        if since_ := get_required_version(target, introduced):
             yield {"what": what, "since": since_}

@@ -1,4 +1,4 @@
-"""Scripts that are no node's, and stand by themselves beside those: their names, and the values of each."""
+"""Names and template values of the standalone scripts that are built next to the node scripts."""
 
 from __future__ import annotations
 
@@ -6,12 +6,12 @@ from typing import Any
 
 from pvegen.describe.derivation.views import NodeView, View
 
-# No node can have such a name.
+# Node names cannot contain an underscore, so these never collide with a node script.
 QDEVICE_HOST, DEAD_CLUSTER = "qdevice_host.sh", "dead_cluster.sh"
 
 
 def plan_auxiliary_scripts(view: View) -> dict[str, dict[str, Any]]:
-    """Those of a cluster: one for the day on which it is dead, and one for the host of its quorum device."""
+    """Return the values of the disaster recovery script and of the QDevice host's script, by file name."""
     if not view.is_cluster:
         return {}
     cluster, device = view.description.cluster.name, view.description.qdevice.address
@@ -30,10 +30,10 @@ def _format_node_addresses(view: View, address: Any) -> str:
 
 
 def _get_host_address(node: NodeView) -> str:
-    """What the others know a node by."""
+    """Return the address (or else the name) under which the other nodes know this node."""
     return str(node.host_address or node.name)
 
 
 def _join_all_addresses(node: NodeView) -> str:
-    """All by which a node may answer: where one network is down, another may not be."""
+    """Return all addresses of the node, separated by commas. If one network is down, another may still work."""
     return ",".join(dict.fromkeys([_get_host_address(node), *(str(link.address) for link in node.links)]))

@@ -1,4 +1,4 @@
-"""Ceph on the nodes, as the step `ceph` takes it: the first node sets it up, each makes its own services."""
+"""Template values for the `ceph` step. The first node initializes Ceph, and each node creates its own services."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pvegen.targets import Target
 
 
 def plan_ceph(view: View, target: Target, node: NodeView) -> dict[str, Any]:
-    """The values of the step; none where the node has no part in it."""
+    """Return the template values of the `ceph` step, or nothing if the node has no role in Ceph."""
     stated, disks = view.description.ceph, node.node.ceph_disks
     has = {"mon": stated.monitors, "mgr": stated.managers or stated.monitors}
     daemons = [daemon for daemon, nodes in has.items() if node.name in nodes]
@@ -24,15 +24,15 @@ def plan_ceph(view: View, target: Target, node: NodeView) -> dict[str, Any]:
         "maker": view.nodes[0].name,
         "network": str(stated.network),
         "cluster_network": str(stated.cluster_network or ""),
-        # An address that is described is there by then.
+        # Described addresses are configured by an earlier step, so only the other networks need a check.
         "address_in": [str(network) for network in used if not find_addresses_in_network(node, network)],
         "daemons": daemons,
         "disks": list(disks),
         "pools": list(stated.pools) if node.creates else [],
         "by_apt": target.release["package_manager"] == "dpkg",
-        # From Proxmox VE 8 on the default is a source for subscribers (PVE/CLI/pveceph.pm, install).
+        # Since Proxmox VE 8, the default is the enterprise repository (PVE/CLI/pveceph.pm, install).
         "install": "pveceph install"
         + (" --repository no-subscription" if get_version_range(target)[0] >= (8, 0) else ""),
-        # Before Quincy it is a part of ceph-osd.
+        # Before Quincy, ceph-volume is part of the ceph-osd package.
         "packages": "ceph ceph-volume" if (view.description.packages.ceph_release or first) >= "quincy" else "ceph",
     }

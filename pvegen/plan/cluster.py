@@ -1,4 +1,4 @@
-"""What belongs to the whole cluster, as steps of a node's script: the first node's makes it, the others look."""
+"""The steps for cluster-wide settings. The first node's script applies them; the other scripts only check them."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from pvegen.targets import Target
 
 
 def plan_cluster_steps(view: View, target: Target, node: NodeView) -> Iterator[tuple[str, dict[str, Any]]]:
-    """The steps that come after a node is in the cluster, each with its values; its snippet has its name."""
+    """Yield the name and values of each step that runs after the node has joined. Its snippet has the same name."""
     if values := ceph.plan_ceph(view, target, node):
         yield "ceph", values
     if view.description.storage:
@@ -35,7 +35,9 @@ def plan_cluster_steps(view: View, target: Target, node: NodeView) -> Iterator[t
 
 
 def list_secret_names(view: View) -> Iterator[str]:
-    """What has a password, a key or a value that stands in no description, as the call `secret` takes it."""
+    """Yield the names that the `secret` command accepts: objects whose password, key or token is not in the
+    description.
+    """
     description = view.description
     for storage in description.storage:
         if known.has_secret(storage):
@@ -61,14 +63,14 @@ def _plan_storage_step(view: View, target: Target, node: NodeView) -> dict[str, 
 
 
 def _plan_storage(storage: Storage, target: Target) -> dict[str, Any]:
-    """A storage as `want_storage` takes it."""
+    """Return the arguments of `want_storage` for one storage."""
     kind = known.TYPES[storage.type]
-    # The path of one that PVE has by itself is PVE's affair.
-    apart = _NON_OPTION_KEYS | {"path"} if storage.id in known.OWN else _NON_OPTION_KEYS
-    stated = [name for name in storage.list_explicit_keys() if name not in apart]
+    # Proxmox VE manages the path of its built-in storages.
+    excluded = _NON_OPTION_KEYS | {"path"} if storage.id in known.OWN else _NON_OPTION_KEYS
+    stated = [name for name in storage.list_explicit_keys() if name not in excluded]
     words = {name: f"{known.to_storage_option_name(name)}={format_option_value(storage, name)}" for name in stated}
     if storage.path and storage.is_mountpoint == storage.path:
-        # To PVE that is the same as "yes" (parse_is_mountpoint of PVE::Storage::DirPlugin).
+        # Proxmox VE treats this the same as "yes" (PVE::Storage::DirPlugin, parse_is_mountpoint).
         words["is_mountpoint"] = "is_mountpoint=1"
     fixed = [words.pop(name) for name in kind.fixed if name in words]
     return {
@@ -80,7 +82,7 @@ def _plan_storage(storage: Storage, target: Target) -> dict[str, Any]:
     }
 
 
-# What of a storage's table is no option of its own.
+# Keys of a storage table that do not map directly to a Proxmox VE option.
 _NON_OPTION_KEYS = {"id", "type", "keyring", *known.KEEP}
 
 
@@ -88,7 +90,7 @@ _PORTS = {"nfs": 2049, "cifs": 445, "iscsi": 3260, "pbs": 8007}
 
 
 def _list_storage_requirements(storage: Storage, target: Target) -> list[dict[str, Any]]:
-    """What a node has to have for a storage, in the words of the step."""
+    """Return the preconditions that a node must meet to use a storage."""
     kind = known.TYPES[storage.type]
     found: list[dict[str, Any]] = []
     if since := get_required_version(target, _get_minimum_pve_version(storage, target)):
@@ -96,7 +98,7 @@ def _list_storage_requirements(storage: Storage, target: Target) -> list[dict[st
     if kind.tool is not None:
         command, packages = kind.tool
         found.append({"kind": "tool", "tool": command, "package": packages[target.release["package_manager"]]})
-    # A volume group of a SAN may come with the very storage that it lies on.
+    # A shared volume group may appear only once its underlying SAN storage has been added.
     if storage.type == "lvm" and not storage.shared:
         found.append({"kind": "volume_group", "group": str(storage.vgname)})
     elif storage.type == "lvmthin":
@@ -112,16 +114,16 @@ def _list_storage_requirements(storage: Storage, target: Target) -> list[dict[st
 
 
 def get_storage_server(storage: Storage) -> tuple[str, int] | None:
-    """The host and the port that a storage is reached at; None where that is no one server."""
+    """Return the host and port of a storage's server, or None if it has no single server."""
     if storage.type not in _PORTS:
         return None
-    mounted_by = re.search(r"(?:^|,)port=(\d+)", storage.options or "") if storage.type == "nfs" else None
-    usual = storage.port or int(mounted_by[1] if mounted_by else _PORTS[storage.type])
-    return split_host_and_port(storage.portal, usual) if storage.portal else (str(storage.server), usual)
+    port_option = re.search(r"(?:^|,)port=(\d+)", storage.options or "") if storage.type == "nfs" else None
+    default_port = storage.port or int(port_option[1] if port_option else _PORTS[storage.type])
+    return split_host_and_port(storage.portal, default_port) if storage.portal else (str(storage.server), default_port)
 
 
 def _get_minimum_pve_version(storage: Storage, target: Target) -> str:
-    """The version of PVE that has all that a storage states."""
+    """Return the first Proxmox VE version that supports all specified options of a storage."""
     stated = storage.list_explicit_keys()
     found = [known.get_storage_key_min_version(storage, name) for name in stated]
     if any(name in stated for name in known.KEEP) and not target_lacks_feature(target, known.PRUNE_SINCE):

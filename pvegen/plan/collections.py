@@ -1,4 +1,4 @@
-"""Objects that are data, as steps that are all alike: one for each group of collections."""
+"""Template values for the objects that `pve/collections.toml` defines. Each group of collections becomes one step."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from pvegen.targets import Target
 
 
 def plan_collection_steps(view: View, target: Target) -> Iterator[tuple[str, dict[str, Any]]]:
-    """The steps of a description, each with its values; its snippet has its name."""
+    """Yield the name and values of each step for the described objects. Its snippet has the same name."""
     groups: dict[str, list[Collection]] = {}
     for one in load_collections().values():
         groups.setdefault(one.group, []).append(one)
@@ -61,16 +61,17 @@ def plan_collection_steps(view: View, target: Target) -> Iterator[tuple[str, dic
 
 
 def list_object_secrets(view: View) -> Iterator[str]:
-    """The objects that have a secret, as the call `secret` takes them."""
+    """Yield the names under which the `secret` command knows the objects that have a secret."""
     for one in load_collections().values():
         tables = list_described_objects(view.description, one.name)
         yield from (locate_object(one, table, view.description) for table in tables if get_secret_option(one, table))
 
 
 def _list_required_packages(group: str, view: View, target: Target) -> list[str]:
-    """What is a package of its own: on ALT, and on Debian before Proxmox VE 8.1; and what Proxmox VE only suggests.
+    """Return the packages that the described SDN needs, but that may not be installed.
 
-    Without dnsmasq the reload of a network ends half way (PVE::Network::SDN::Dhcp::Dnsmasq, before_regenerate).
+    SDN is a separate package on ALT, and on Debian before Proxmox VE 8.1. dnsmasq and FRR are only suggested packages.
+    Without dnsmasq, a network reload stops halfway (PVE::Network::SDN::Dhcp::Dnsmasq, before_regenerate).
     """
     if group != "sdn":
         return []
@@ -84,14 +85,14 @@ def _list_required_packages(group: str, view: View, target: Target) -> list[str]
 
 
 def _plan_object(one: Collection, table: Any, view: View, target: Target) -> dict[str, Any]:
-    """An object as `want_thing` takes it."""
+    """Return the arguments of `want_thing` for one object."""
     description = view.description
     name, kind = get_object_name(one, table, description), get_section_type(one, table)
     path = one.path.format(vnet=getattr(table, "vnet", ""))
     made = f"{path}/{name}" if one.at == "path" else f"{path} --{one.id} {getattr(table, one.id)}"
     change = " ".join(filter(None, (f"pvesh set {path}/{name}", one.change and f"{one.change} {kind}")))
     create = " ".join(filter(None, ("pvesh create", made, f"--type {kind}" if one.types else one.create)))
-    # What is in the path is no option.
+    # Keys that are part of the API path are not passed as options.
     in_path = [key for key in one.keys if f"{{{key}}}" in one.path]
     words = {
         key: list(_format_option_arguments(one, key, getattr(table, key)))
@@ -99,7 +100,7 @@ def _plan_object(one: Collection, table: Any, view: View, target: Target) -> dic
         if key not in in_path
     }
     fixed = [word for key in one.fixed for word in words.pop(key, ())]
-    # Several types share a file, and the names there.
+    # Several types may share one file, and therefore one namespace.
     if one.types or Counter(other.file for other in load_collections().values())[one.file] > 1:
         fixed.insert(0, f"type={kind}")
     is_whole = get_version_range(target)[0] < parse_version(one.whole) if isinstance(one.whole, str) else one.whole
@@ -115,16 +116,16 @@ def _plan_object(one: Collection, table: Any, view: View, target: Target) -> dic
 
 
 def _list_option_keys(one: Collection, table: Any) -> list[str]:
-    """The keys that a table states beside its name and type."""
+    """Return the specified keys of a table, except its name and type."""
     return [key for key in table.list_explicit_keys() if key not in (one.id, "type")]
 
 
 def _format_option_arguments(one: Collection, key: str, value: Any) -> Iterator[str]:
-    """KEY=VALUE, for each value of an option that comes several times."""
+    """Yield an option as KEY=VALUE; a repeatable option yields one for each value."""
     if one.keys[key].kind.startswith("many "):
         yield from (f"{key}={escape_non_ascii(str(item))}" for item in value)
     elif isinstance(value, tuple):
-        # A node without a priority has 0, which PVE leaves out (PVE::HA::Rules::NodeAffinity, encode_plugin_value).
+        # Priority 0 is the default, which Proxmox VE omits (PVE::HA::Rules::NodeAffinity, encode_plugin_value).
         has_priority = one.keys[key].kind.endswith("node:priority")
         yield f"{key}={','.join(sorted(str(item).removesuffix(':0') if has_priority else str(item) for item in value))}"
     elif isinstance(value, bool):
@@ -133,17 +134,17 @@ def _format_option_arguments(one: Collection, key: str, value: Any) -> Iterator[
         yield f"{key}={encode_pve_text(value) if key in ('comment', 'description') else escape_non_ascii(str(value))}"
 
 
-# ------------------------------------------------------------ what has to come first
+# ------------------------------------------------------------ dependencies
 
 
 def _list_key_values(one: Collection, table: Any, key: str) -> list[str]:
-    """The names that a key states."""
+    """Return the value of a key as a list of strings, which is empty if the key is not specified."""
     value = getattr(table, key)
     return [] if value is None else [str(item) for item in (value if isinstance(value, tuple) else (value,))]
 
 
 def _list_referenced_objects(one: Collection, table: Any, description: Any) -> Iterator[tuple[Collection, str, Any]]:
-    """The objects that one names: their collections, names, and tables where they are described."""
+    """Yield the collection, name and table (None if not described) of each object that this object refers to."""
     for key, refers in one.refers.items():
         for name in _list_key_values(one, table, key):
             others = [other for other in list_collections_under(refers) if name not in other.built_in]
@@ -155,7 +156,7 @@ def _list_referenced_objects(one: Collection, table: Any, description: Any) -> I
 
 
 def _list_external_prerequisites(one: Collection, table: Any, view: View) -> Iterator[str]:
-    """What PVE wants to see before it takes an object, and nothing of the description makes."""
+    """Yield the guests, objects and paths that must already exist for this object, because no script creates them."""
     for key, known in one.keys.items():
         names = _list_key_values(one, table, key)
         if known.kind == "replication":
@@ -168,13 +169,15 @@ def _list_external_prerequisites(one: Collection, table: Any, view: View) -> Ite
         if of is None
     )
     if one.name == "mapping.dir":
-        # PVE::Mapping::Dir, assert_valid_map_list: of the node that makes it alone.
+        # Only the paths of the node that creates the mapping are checked (PVE::Mapping::Dir, assert_valid_map_list).
         parts = [dict(re.findall(r"(\w+)=([^,]*)", item)) for item in table.map]
         yield from (part["path"] for part in parts if part.get("node") == view.nodes[0].name and "path" in part)
 
 
 def _list_dependencies(one: Collection, table: Any, view: View) -> Iterator[str]:
-    """What an object has to wait for: guests, nodes that join later, and whatever it names that lacks a secret."""
+    """Yield what an object may have to wait for: guests, nodes that join later, and referenced objects that need a
+    secret.
+    """
     yield from (what for what in _list_external_prerequisites(one, table, view) if not what.startswith("/"))
     for key in one.joined:
         nodes = (name.partition(":")[0] for name in _list_key_values(one, table, key))
@@ -187,7 +190,7 @@ def _list_dependencies(one: Collection, table: Any, view: View) -> Iterator[str]
 
 
 def _list_required_servers(one: Collection, table: Any, description: Any) -> Iterator[dict[str, Any]]:
-    """The server that PVE connects to before it writes an object down."""
+    """Yield the server that Proxmox VE test-connects to before it saves the object, if there is one."""
     if one.name != "metrics.server" or table.disable:
         return
     if {table.proto, table.influxdbproto} & {"tcp", "http", "https"} or table.type == "opentelemetry":

@@ -1,4 +1,4 @@
-"""The cluster's firewall, as the step `firewall` takes it: what the cluster itself needs comes first."""
+"""Template values for the `firewall` step. The rules that the cluster itself needs come first."""
 
 from __future__ import annotations
 
@@ -9,21 +9,22 @@ from pvegen.describe.derivation.views import View, assign_link_numbers, find_add
 from pvegen.describe.model.firewall import Firewall
 from pvegen.pve.collections import list_described_objects
 
-# PVE lets in what comes from its IPSET management (ssh, 8006, consoles, migration), and 5404:5405 of corosync's
-# first two links alone (enable_host_firewall of PVE::Firewall).
+# By default, Proxmox VE accepts only the "management" IP set (ssh, 8006, consoles, migration), and ports 5404:5405 for
+# the first two corosync links (PVE::Firewall, enable_host_firewall). Everything else needs a rule.
 _CEPH_PORTS = ("3300", "6789", "6800:7300")
 
 
 def is_described(stated: Firewall) -> bool:
-    """Whether there is anything to do: without its networks the firewall is only ever turned off."""
+    """Return whether the firewall step is needed. Without management networks, it can only disable the firewall."""
     return bool(stated.management) or stated.enable is False
 
 
 def plan_firewall(view: View) -> dict[str, Any]:
-    """The values of the step.
+    """Return the template values of the `firewall` step.
 
-    members: who is let in; rules: what else is open, lines: the same as PVE writes it, are_all: whether the description
-    names all of them; has_ceph: Ceph's ports are among them; is_new: turned on only where nobody has decided that.
+    members: the management IP set. rules: further open ports; lines: the same in the syntax of cluster.fw. are_all: the
+    description lists all rules, so others are removed. has_ceph: the rules include Ceph's ports. is_new: enable the
+    firewall only if it has never been configured.
     """
     stated = view.description.firewall
     inside = [node for node in _list_node_addresses(view) if not any(node in network for network in stated.management)]
@@ -45,22 +46,22 @@ def plan_firewall(view: View) -> dict[str, Any]:
 
 
 def _format_cluster_fw_line(source: str, protocol: str, ports: str) -> str:
-    """A rule in cluster.fw (PVE::Firewall, save_clusterfw_conf)."""
+    """Format a rule as it appears in cluster.fw (PVE::Firewall, save_clusterfw_conf)."""
     return f"IN ACCEPT{'' if source == 'any' else f' -source {source}'} -p {protocol} -dport {ports}"
 
 
 def _format_ipset_member(network: Any) -> str:
-    """A network, or one address, as PVE writes it."""
+    """Format a network as Proxmox VE writes it: a single address has no prefix length."""
     return str(network).removesuffix("/32").removesuffix("/128")
 
 
 def _format_rule(source: Any, protocol: str, ports: str) -> str:
-    """What a rule lets in, as `want_ports` takes it; "any" for every address."""
+    """Format a rule as an argument of `want_ports`. The source "any" matches every address."""
     return f"{_format_ipset_member(source) if source else 'any'} {protocol} {ports}"
 
 
 def _list_node_addresses(view: View) -> Iterator[Any]:
-    """Where nodes speak to one another from: their own addresses, and those that guests move through."""
+    """Yield the source addresses of traffic between nodes: their host addresses and their migration addresses."""
     for node in view.nodes:
         if node.host_address is not None:
             yield node.host_address
@@ -70,12 +71,12 @@ def _list_node_addresses(view: View) -> Iterator[Any]:
             yield from find_addresses_in_network(node, options.migration_network)
 
 
-# Links have ports one after another: 5405 for the first, up to 5412.
+# Corosync links use consecutive ports, from 5405 to 5412.
 _COROSYNC_PORTS = "5404:5412"
 
 
 def _list_corosync_rules(view: View) -> Iterator[str]:
-    """Links from the second on have ports of their own, from 5406 on."""
+    """Yield a rule for each corosync link after the first, since these use ports from 5406 on."""
     if not view.is_cluster:
         return
     for link, number in zip(view.description.link, assign_link_numbers(view.description), strict=True):
@@ -84,9 +85,9 @@ def _list_corosync_rules(view: View) -> Iterator[str]:
 
 
 def _list_sdn_rules(view: View) -> Iterator[str]:
-    """What software-defined networks need of the nodes: PVE lets in none of it (enable_host_firewall of PVE::Firewall).
+    """Yield the rules for VXLAN, BGP and DHCP traffic of the described SDN.
 
-    VXLAN carries guests between nodes, BGP tells where they are, and guests ask their node for an address (dnsmasq).
+    Proxmox VE opens none of these ports by itself (PVE::Firewall, enable_host_firewall).
     """
     description = view.description
     controllers = {str(one.controller): one for one in list_described_objects(description, "sdn.controller")}
@@ -102,7 +103,7 @@ def _list_sdn_rules(view: View) -> Iterator[str]:
 
 
 def _list_ceph_rules(view: View) -> Iterator[str]:
-    """Ceph's ports, where the nodes keep it: by its own table, or as storages tell by the monitors that they name."""
+    """Yield the rules for Ceph if it runs on the nodes, according to [ceph] or to the monitors that storages name."""
     ceph = view.description.ceph
     if ceph.network is not None:
         for network in filter(None, (ceph.network, ceph.cluster_network)):

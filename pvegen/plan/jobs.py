@@ -1,4 +1,4 @@
-"""The cluster's options and backup jobs, as the steps `datacenter` and `backup` take them."""
+"""Template values for the `datacenter` and `backup` steps."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ from pvegen.targets import Target
 
 
 def plan_datacenter(view: View, target: Target) -> dict[str, Any]:
-    """The values of the step for options."""
+    """Return the template values of the `datacenter` step."""
     options, stated = view.description.datacenter, view.description.datacenter.list_explicit_keys()
-    came = [known.get_datacenter_key_min_version(name, getattr(options, name)) for name in stated]
-    # What no release of the target has was only warned of.
-    since = max((one for one in came if not target_lacks_feature(target, one)), key=parse_version, default="4.0")
+    introduced = [known.get_datacenter_key_min_version(name, getattr(options, name)) for name in stated]
+    # An option that no release of the target supports has only caused a warning, and sets no minimum version.
+    since = max((one for one in introduced if not target_lacks_feature(target, one)), key=parse_version, default="4.0")
     return {
         "maker": view.nodes[0].name,
         "since": get_required_version(target, since),
@@ -27,29 +27,29 @@ def plan_datacenter(view: View, target: Target) -> dict[str, Any]:
 
 
 def _format_datacenter_options(options: Datacenter, stated: list[str]) -> list[str]:
-    """Words for `want_thing`; of an option that has several parts only the stated ones."""
+    """Return the arguments of `want_thing`. A property string includes only its specified parts."""
     found: dict[str, str] = {}
     parts: dict[str, list[str]] = {}
     for name in stated:
-        its, value = known.OPTIONS[name], format_option_value(options, name)
-        if its.part:
-            parts.setdefault(its.name, []).append(f"{its.part}={value}")
-            found[f"{its.name}+"] = ",".join(sorted(parts[its.name]))
+        definition, value = known.OPTIONS[name], format_option_value(options, name)
+        if definition.part:
+            parts.setdefault(definition.name, []).append(f"{definition.part}={value}")
+            found[f"{definition.name}+"] = ",".join(sorted(parts[definition.name]))
         else:
-            found[its.name] = value
+            found[definition.name] = value
     return [f"{name}={value}" for name, value in found.items()]
 
 
 def plan_backup(view: View, target: Target, node: NodeView) -> dict[str, Any]:
-    """The values of the step for backup jobs."""
+    """Return the template values of the `backup` step."""
     jobs = view.description.backup
     has_names = not target_lacks_feature(target, known.NAMED_JOBS_SINCE)
-    came = [known.get_job_key_min_version(job, name) for job in jobs for name in job.list_explicit_keys()]
+    introduced = [known.get_job_key_min_version(job, name) for job in jobs for name in job.list_explicit_keys()]
     if has_names:
-        came.append(known.NAMED_JOBS_SINCE)
+        introduced.append(known.NAMED_JOBS_SINCE)
     return {
         "maker": view.nodes[0].name,
-        "since": get_required_version(target, max(came, key=parse_version)),
+        "since": get_required_version(target, max(introduced, key=parse_version)),
         "has_names": has_names,
         "jobs": [_plan_named_job(job, target) if has_names else _plan_cron_job(job, target) for job in jobs],
         "storages": sorted({job.storage for job in jobs if job.enabled is not False and job.node in (None, node.name)}),
@@ -57,14 +57,14 @@ def plan_backup(view: View, target: Target, node: NodeView) -> dict[str, Any]:
 
 
 def _format_guest_selection(job: Backup) -> str:
-    """Which guests a job is for; nothing where that is not stated."""
+    """Return the option that selects a job's guests, or "" if the description selects none."""
     if job.guests:
         return f"vmid={','.join(sorted(map(str, job.guests)))}"
     return f"pool={job.pool}" if job.pool else ""
 
 
 def _format_job_options(job: Backup, target: Target) -> list[str]:
-    """What else is stated of a job, whether it has a name or not."""
+    """Return the options that named jobs and cron jobs have in common."""
     found = [f"compress?={known.choose_default_compression(target)}"] if job.compress is None else []
     if job.exclude is not None:
         found.append(f"exclude={','.join(sorted(map(str, job.exclude)))}")
@@ -75,13 +75,13 @@ def _format_job_options(job: Backup, target: Target) -> list[str]:
 
 
 def _format_weekdays(job: Backup) -> str:
-    """The days on which a job runs, in the order of the week; nothing for all of them."""
+    """Return the job's days in weekday order, or "" if it runs every day."""
     days = [day for day in known.DAYS if day in (job.days or ())]
     return ",".join(days) if len(days) < len(known.DAYS) else ""
 
 
 def _plan_named_job(job: Backup, target: Target) -> dict[str, Any]:
-    """A job with a name. Days that are not stated stay as they are."""
+    """Return the values of a job in jobs.cfg. If no days are specified, the existing ones are kept."""
     schedule = (
         f"schedule+={job.time}"
         if job.days is None
@@ -97,7 +97,7 @@ def _plan_named_job(job: Backup, target: Target) -> dict[str, Any]:
 
 
 def _plan_cron_job(job: Backup, target: Target) -> dict[str, Any]:
-    """A job that is a line of vzdump.cron: its time, days, storage and guests make it this job and no other."""
+    """Return the values of a job in vzdump.cron, which is identified by its time, days, storage and guests."""
     words = [
         f"starttime={job.time}",
         f"dow={_format_weekdays(job)}",
@@ -105,7 +105,7 @@ def _plan_cron_job(job: Backup, target: Target) -> dict[str, Any]:
         _format_guest_selection(job) or "all=1",
     ]
     words += _format_job_options(job, target)
-    # Every release with such lines takes maxfiles, and only those from 6.4 on prune-backups.
+    # All releases that use vzdump.cron accept maxfiles, but only 6.4 accepts prune-backups.
     last = (f"prune-backups+=keep-last={job.keep_last}", "prune-backups=keep-all=1")
     if job.keep_last is not None and words[-1] in last:
         words[-1] = f"maxfiles={job.keep_last}"

@@ -12,7 +12,7 @@ _INSTALLER_STORAGES = ("local-lvm", "local-zfs", "local-btrfs")
 
 
 def needs_ssh_trust(view: View) -> bool:
-    """Whether root has to get from node to node before a join; through the API pvecm sees to that."""
+    """Return whether root needs SSH access between nodes before a join. In an API join, pvecm sets that up."""
     return view.is_cluster and (view.description.ssh.trust == "keys" or not joins_through_api(view))
 
 
@@ -36,7 +36,7 @@ def plan_ssh_trust(view: View, target: Target, node: NodeView) -> Step:
     ]
     values = {
         "trust": view.description.ssh.trust,
-        "joins": bool(node.member),  # pvecm makes root's key itself where it creates a cluster
+        "joins": bool(node.member),  # when it creates a cluster, pvecm generates root's key itself
         "user_keys": "".join(user_keys),
         "host_keys": "".join(host_keys),
         "missing": " ".join(n.name for n in others if not (n.node.ssh_user_key and n.node.ssh_host_keys)),
@@ -45,29 +45,29 @@ def plan_ssh_trust(view: View, target: Target, node: NodeView) -> Step:
 
 
 def _build_pvecm_options(view: View, target: Target, node: NodeView, creates: bool) -> list[str]:
-    """Options of `pvecm create` or `pvecm add`: node id, votes and links."""
-    spelling = target.pvecm
+    """Return the options of `pvecm create` or `pvecm add`: node ID, votes and links."""
+    syntax = target.pvecm
     options: list[str] = []
     if node.node.nodeid is not None:
         options += ["--nodeid", str(node.node.nodeid)]
     if node.node.votes is not None:
         options += ["--votes", str(node.node.votes)]
     links = [(link.number, link.address, link.priority) for link in node.links]
-    if not links and spelling["link_always"] and node.host_address is not None:
+    if not links and syntax["link_always"] and node.host_address is not None:
         links = [(0, node.host_address, None)]
     networks = dict(zip(assign_link_numbers(view.description), view.description.link, strict=True))
     for number, address, priority in links:
         suffix = f",priority={priority}" if priority is not None and creates else ""
-        options += [spelling["link"].format(number), f"{address}{suffix}"]
-        if creates and spelling["network"] and number in networks:
-            options += [spelling["network"].format(number), str(networks[number].network.network_address)]
+        options += [syntax["link"].format(number), f"{address}{suffix}"]
+        if creates and syntax["network"] and number in networks:
+            options += [syntax["network"].format(number), str(networks[number].network.network_address)]
     if creates and view.description.cluster.token_coefficient is not None:
         options += ["--token-coefficient", str(view.description.cluster.token_coefficient)]
     return options
 
 
 def _get_min_version_for_links(target: Target, node: NodeView) -> str:
-    """The pve-cluster that a node's links need, where not every one of the target has as many."""
+    """Return the pve-cluster version that the node's number of links requires, or "" if any version will do."""
     last = max((link.number for link in node.links), default=0)
     return str(target.corosync["many_links_from"]) if last >= target.corosync["few_links"] else ""
 
@@ -88,7 +88,7 @@ def plan_cluster_creation(view: View, target: Target, node: NodeView) -> Step:
 def plan_cluster_join(view: View, target: Target, node: NodeView) -> Step:
     member = view.node(node.member or "")
     if member is None:
-        raise ValueError(f"{node.name} joins nobody")
+        raise ValueError(f"{node.name} has no member to join through")
     options = ["--use_ssh", "1"] if target.pvecm["use_ssh"] and not joins_through_api(view) else []
     values = {
         "cluster": view.description.cluster.name,
@@ -105,7 +105,7 @@ def plan_cluster_join(view: View, target: Target, node: NodeView) -> Step:
 
 
 def _plan_common_membership_values(view: View, target: Target, node: NodeView) -> dict[str, Any]:
-    """What creating and joining have in common."""
+    """Return the template values that the `create` and `join` steps share."""
     return {
         "boot": target.services["boot"],
         "corosync": target.pve["corosync"],

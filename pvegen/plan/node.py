@@ -1,4 +1,4 @@
-"""The steps of a node by itself: the right host, time, names, services."""
+"""The steps that concern a single node: host identity, time, host names and services."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def plan_time_sync(view: View, target: Target, node: NodeView) -> Step:
         "released": (released - EPOCH).days * 86400,
         "released_day": released.isoformat(),
     }
-    # Without a time zone in the description, the node's own is none of the script's business.
+    # If the description has no time zone, the node's time zone is left unchanged.
     return Step("time", "time" if view.description.cluster.timezone else "time_service", values)
 
 
@@ -53,7 +53,7 @@ def plan_host_names(view: View, target: Target, node: NodeView) -> Step:
     values = {
         "own": node.name,
         "own_address": node.host or "",
-        # A described address is on the node, or the step of the network has failed.
+        # Only a kept address needs checking: the network step has already verified a described one.
         "kept": node.node.address == "keep",
         "hosts": view.description.cluster.names == "hosts",
         "text": "".join(lines.values()),
@@ -67,7 +67,7 @@ def plan_host_names(view: View, target: Target, node: NodeView) -> Step:
 
 
 def plan_services(view: View, target: Target) -> dict[str, Any]:
-    # Of older packages a node may still have corosync's example. Where each has it, a step of its own sees to it.
+    # Older RPM packages may have left corosync's example configuration. Targets that always ship it use the stub step.
     example = target.release["package_manager"] == "rpm" and not target.corosync["stub"]
     return {**target.services, "alone": not view.is_cluster, "example": example}
 

@@ -1,4 +1,4 @@
-"""Sources of packages, as the step `packages` takes them: each as the file that apt reads."""
+"""Template values for the `packages` step: one APT source file for each described repository."""
 
 from __future__ import annotations
 
@@ -8,13 +8,13 @@ from typing import Any, NamedTuple
 from pvegen.describe.derivation.views import View
 from pvegen.targets import Target
 
-# Where Proxmox's own servers keep what is free, and what needs a subscription. Their addresses are known on the node.
+# Proxmox's public and enterprise repositories. The node script replaces these placeholder host names.
 _SERVERS = {"no-subscription": "http://PROXMOX-DOWNLOAD", "enterprise": "https://PROXMOX-ENTERPRISE"}
 _DEBIAN_KEY = "/usr/share/keyrings/debian-archive-keyring.gpg"
 
 
 class _Repository(NamedTuple):
-    """What apt is told of one source; key: the file with the signer's key, "" where apt knows it."""
+    """One APT repository. key is the path of its signing key, or "" if APT already trusts it."""
 
     kind: str
     uri: str
@@ -24,7 +24,7 @@ class _Repository(NamedTuple):
 
 
 def plan_apt_repositories(view: View, target: Target) -> list[dict[str, Any]]:
-    """Each source that is stated."""
+    """Return the kind, file name and file content of each described repository."""
     form = target.packages["form"]
     return [
         {
@@ -45,7 +45,7 @@ def _list_repositories(view: View, target: Target) -> Iterator[_Repository]:
         component = stated.proxmox.component or f"pve-{stated.proxmox.at if server else 'no-subscription'}"
         yield _Repository("proxmox", f"{server}/debian/pve" if server else stated.proxmox.at, [suite], component, key)
     if stated.ceph is not None:
-        # Before PVE 8 there is one source for everybody.
+        # Before Proxmox VE 8, there is no separate enterprise repository for Ceph.
         at = stated.ceph.at if known["ceph_by_key"] or "/" in stated.ceph.at else "no-subscription"
         component = "main" if not known["ceph_by_key"] else at if at in _SERVERS else "no-subscription"
         uri = f"{_SERVERS[at]}/debian/ceph-{stated.ceph_release}" if at in _SERVERS else at
@@ -68,16 +68,16 @@ def _get_debian_keyring(target: Target) -> str:
 
 
 def _format_deb822_stanza(one: _Repository, _: Target) -> Iterator[str]:
-    """As Proxmox VE 9 has them (deb822)."""
+    """Yield the lines of a repository in the deb822 format, which Proxmox VE 9 uses."""
     yield from ("Types: deb", f"URIs: {one.uri}", f"Suites: {' '.join(one.suites)}", f"Components: {one.components}")
     yield f"Signed-By: {one.key}"
     if one.uri.startswith("file:"):
-        # A medium gets no updates, and its lists run out.
+        # A local medium is never refreshed, so its Release file expires.
         yield "Check-Valid-Until: no"
 
 
 def _format_sources_list_lines(one: _Repository, target: Target) -> Iterator[str]:
-    """One line for each suite; ALT names the signer."""
+    """Yield one sources.list line for each suite. On ALT, the line also names the signing key."""
     kind = f"rpm [{one.key}]" if target.packages["form"] == "rpm" else "deb"
     if kind == "deb" and one.uri.startswith("file:"):
         kind = "deb [check-valid-until=false]"

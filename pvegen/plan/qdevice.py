@@ -1,4 +1,4 @@
-"""The quorum device, as the step `qdevice` takes it."""
+"""Template values for the `qdevice` step."""
 
 from __future__ import annotations
 
@@ -8,13 +8,13 @@ from pvegen.describe.derivation.views import View, sort_nodes_in_run_order
 
 
 def plan_qdevice(view: View) -> dict[str, Any]:
-    """Its values; nothing where no device is described.
+    """Return the template values of the `qdevice` step, or nothing if no QDevice is described.
 
-    maker: the last node to join, for a device is set up when all are there.
+    "maker" is the last node to join, because a QDevice can be set up only when all nodes are members.
     """
     address = view.description.qdevice.address
     if address is None or not view.is_cluster:
         return {}
-    # PVE::CLI::pvecm, setup_qdevice: an odd number of nodes needs it.
+    # pvecm requires --force for an odd number of nodes (PVE::CLI::pvecm, setup_qdevice).
     options = ["--force"] if len(view.nodes) % 2 else []
     return {"maker": sort_nodes_in_run_order(view.nodes)[-1].name, "address": address, "options": options}

@@ -1,4 +1,4 @@
-"""What a script is made of, before it is spelled out."""
+"""The data model of a node script, before it is rendered as shell."""
 
 from __future__ import annotations
 
@@ -8,10 +8,10 @@ from pvegen.describe.derivation.views import View
 
 
 class Step(NamedTuple):
-    """One step of a node's script.
+    """One step of a node script.
 
-    name: as `--only` takes it; snippet: the file in `snippets/steps/`; values: what
-    the snippet and the step's title name.
+    name is what `--only` accepts. snippet is the template in `snippets/steps/`. values are passed to that template and
+    to the step's title.
     """
 
     name: str
@@ -20,10 +20,7 @@ class Step(NamedTuple):
 
 
 class Script(NamedTuple):
-    """One node's script before it is spelled out.
-
-    values: what the frame and the runtime need.
-    """
+    """A node script before rendering. values are passed to the script's frame and to the runtime."""
 
     node: str
     steps: list[Step]

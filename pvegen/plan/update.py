@@ -1,4 +1,4 @@
-"""The values of update.sh, which brings a cluster's nodes up to date, one after the other."""
+"""Template values for update.sh, which updates the nodes of a cluster one at a time."""
 
 from __future__ import annotations
 
@@ -8,7 +8,8 @@ from pvegen.describe.derivation.views import View
 from pvegen.targets import Target, Targets
 
 UPDATE = "update.sh"
-# The release before each that has a way from it: from Proxmox VE 6 on, where corosync is the same.
+# The target from which each target can be upgraded. Upgrades from before Proxmox VE 6 would change the corosync
+# version.
 _PREVIOUS_TARGET = {"pve-7": "pve-6", "pve-8": "pve-7", "pve-9": "pve-8", "alt-p10": "alt-p9", "alt-p11": "alt-p10"}
 
 
@@ -18,12 +19,12 @@ def has_update_script(view: View, target: Target) -> bool:
 
 
 def can_upgrade_directly(old: str, new: str) -> bool:
-    """Whether it leads from one target to the other."""
+    """Return whether update.sh can upgrade a node from the old target to the new one."""
     return _PREVIOUS_TARGET.get(new) == old
 
 
 def plan_update_script(view: View, targets: Targets) -> dict[str, dict[str, Any]]:
-    """By the script's name; nothing where the cluster has none."""
+    """Return the template values of update.sh by file name, or nothing if the build does not include it."""
     target = targets.load(view.description.cluster.target)
     if not has_update_script(view, target):
         return {}
@@ -39,7 +40,7 @@ def plan_update_script(view: View, targets: Targets) -> dict[str, dict[str, Any]
         "by_rpm": target.release["package_manager"] == "rpm",
         "leaves_etcnet": older.network["manager"] == "etcnet" != target.network["manager"],
         "checker": f"pve{first - 1}to{first}",
-        # The first one that Proxmox builds for it is the last of the release before.
+        # The oldest Ceph release of this target is also the newest of the previous target.
         "ceph": (target.packages["ceph"] or [""])[0],
     }
     return {UPDATE: values}

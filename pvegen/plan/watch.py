@@ -1,4 +1,4 @@
-"""Nodes that watch themselves, as the step `watch` takes it."""
+"""Template values for the `watch` step, which sets up drift detection."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from pvegen.describe.derivation.views import NodeView, View
 
 
 def plan_drift_detection(view: View, node: NodeView) -> dict[str, Any]:
-    """The values of the step; none where the description has no watch."""
+    """Return the template values of the `watch` step, or nothing if drift detection is not described."""
     stated = view.description.watch
     if stated.every is None:
         return {}
@@ -17,6 +17,6 @@ def plan_drift_detection(view: View, node: NodeView) -> dict[str, Any]:
         "seconds": stated.seconds,
         "minutes": stated.minutes,
         "metrics": stated.place,
-        # The first of those that see the same speaks.
+        # A cluster-wide problem is reported only by the first node that detects it.
         "before": " ".join(other.name for other in view.nodes[: node.index]),
     }

@@ -1,4 +1,4 @@
-"""Who reaches the web interface, as the step `web` takes it."""
+"""Template values for the `web` step, which restricts access to the web interface."""
 
 from __future__ import annotations
 
@@ -8,18 +8,18 @@ from typing import Any
 
 from pvegen.describe.derivation.views import View
 
-# The node itself: PVE's programs and the scripts ask its API.
+# Loopback is always allowed, because Proxmox VE's tools and the node scripts use the local API.
 _LOOPBACK = ("127.0.0.0/8", "::1/128")
 _IPV4_MAPPED = ipaddress.IPv6Network("::ffff:0:0/96")
-"""IPv4 addresses as IPv6 writes them: with a network that has them pveproxy does not start (normalize_v4_in_v6)."""
+"""IPv4-mapped addresses. pveproxy does not start if an IPv6 network includes them (normalize_v4_in_v6)."""
 _IPV6 = tuple(map(ipaddress.IPv6Network, ("2000::/3", "fc00::/7", "fe80::/10")))
-"""All IPv6 addresses that machines have."""
+"""The IPv6 unicast ranges that hosts use."""
 
 
 def plan_web_access(view: View) -> dict[str, Any] | None:
-    """The values of the step; None where nobody has stated anything.
+    """Return the template values of the `web` step, or None if no restriction is described.
 
-    Nodes reach one another: each passes on what its web interface is asked about the others.
+    All nodes are always allowed, because each one proxies API requests to the others.
     """
     stated = view.description.web
     if not stated.allow and not stated.deny and stated.policy is None:
@@ -32,7 +32,7 @@ def plan_web_access(view: View) -> dict[str, Any] | None:
 
 
 def _normalize_pveproxy_networks(networks: Iterable[Any]) -> list[str]:
-    """Networks as pveproxy takes them, each once."""
+    """Convert networks to a form that pveproxy accepts, and remove duplicates."""
     found: dict[str, None] = {}
     for network in networks:
         parts = [network]

@@ -1,1 +1,1 @@
-"""Receipts on the desk: what runs on nodes have left, read without trust and put together to one picture."""
+"""Parses the receipts of node scripts as untrusted input, and combines them into one summary of the cluster."""

@@ -1,4 +1,4 @@
-"""What is built for a cluster, to hold receipts against: its manifest and the digests in its scripts."""
+"""Loads the build that receipts are compared with: its manifest and the digests of its scripts."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ _DIGEST = re.compile(rb"#!/bin/sh\ndigest='?([0-9a-f]{64})'?\n")
 
 
 def load_build(folder: Path) -> Build:
-    """A built folder; Refused where it is not as it was built."""
+    """Load a build folder. Raises Refused if its files were modified after the build."""
     _, files = read_folder(folder)
     manifest = read_manifest(str(folder), files)
     digests = {}
@@ -28,11 +28,11 @@ def load_build(folder: Path) -> Build:
 
 
 def find_build(cluster: str) -> Build | None:
-    """What stands in dist/ for a cluster, if there is anything."""
+    """Load the cluster's build from dist/, or return None if there is none."""
     folder = get_build_folder(cluster)
     return load_build(folder) if (folder / MANIFEST).is_file() else None
 
 
 def get_build_folder(cluster: str) -> Path:
-    """Where a cluster's folder is, as `pvegen build` names it."""
+    """Return the folder to which `pvegen build` writes a cluster by default."""
     return Path("dist") / cluster

@@ -1,17 +1,17 @@
-"""The last line of a receipt: a digest that is short enough to be read off a screen."""
+"""The digest in the last line of a receipt, which is short enough to be read from a console and typed in."""
 
 from __future__ import annotations
 
 import hashlib
 import re
 
-# Sixteen letters and digits that are not taken for one another; snippets/runtime/inspect/17-receipt.sh has the same.
+# Sixteen characters that are hard to confuse. snippets/runtime/inspect/17-receipt.sh uses the same.
 ALPHABET = "2345679ACFHJKPRX"
 _DIGITS = 20
 
 
 def compute_short_digest(data: bytes) -> str:
-    """80 bits of the SHA-256 in fives, and a digit for slips of whoever types it."""
+    """Return the first 80 bits of the data's SHA-256 in groups of five characters, followed by a check character."""
     digits = [int(digit, 16) for digit in hashlib.sha256(data).hexdigest()[:_DIGITS]]
     letters = "".join(ALPHABET[digit] for digit in digits)
     fives = [letters[i : i + 5] for i in range(0, _DIGITS, 5)]
@@ -19,7 +19,7 @@ def compute_short_digest(data: bytes) -> str:
 
 
 def _compute_luhn_sum(digits: list[int]) -> int:
-    """Luhn's sum with 16 digits: the last digit counts twice, as do every second before it."""
+    """Return the Luhn sum in base 16. Every second digit is doubled, starting with the last."""
     total = 0
     for place, digit in enumerate(reversed(digits)):
         value = digit * (2 - place % 2)
@@ -28,10 +28,7 @@ def _compute_luhn_sum(digits: list[int]) -> int:
 
 
 def normalize_typed_digest(text: str) -> str | None:
-    """A digest as somebody typed it, in its right form; None where it is mistyped.
-
-    Capitals, blanks and hyphens do not count.
-    """
+    """Return a typed digest in its canonical form, or None if it is mistyped. Case, spaces and hyphens are ignored."""
     letters = re.sub(r"[\s-]", "", text).upper()
     if len(letters) != _DIGITS + 1 or set(letters) - set(ALPHABET):
         return None

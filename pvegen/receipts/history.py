@@ -1,4 +1,4 @@
-"""When a script that is not the one built here was built: its digest in git's history."""
+"""Finds the commit that introduced the script that a node ran, by searching the Git history for its digest."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from typing import NamedTuple
 from pvegen.git import run_git
 
 _DIGEST = re.compile(r"[0-9a-f]{64}")
-# Whatever the repository's own configuration wants: nothing is run or shown in between.
+# These options override the repository's configuration, so that Git runs no helpers and prints nothing extra.
 _LOG = (
     "-c", "log.showRoot=true", "log", "--exclude=refs/stash", "--all", "--full-history", "--topo-order", "-m", "-s",
     "--no-show-signature", "--no-textconv", "--no-ext-diff", "--no-color", "--date=short", "--format=%H %h %cd",
@@ -18,10 +18,10 @@ _LOG = (
 
 
 class PastBuild(NamedTuple):
-    """A build in git's history.
+    """A build in the Git history.
 
-    age: older or newer than what is built here, or branch (neither is before the other);
-    commit: the one that brought it, shortened; date: that of the commit, YYYY-MM-DD.
+    age is "older" or "newer" than the local build, or "branch" if neither is an ancestor of the other. commit is the
+    abbreviated hash of the commit that introduced it, and date its date (YYYY-MM-DD).
     """
 
     age: str
@@ -30,26 +30,26 @@ class PastBuild(NamedTuple):
 
 
 class _Commit(NamedTuple):
-    whole: str
+    full_hash: str
     short: str
     date: str
 
 
 def find_build_in_history(folder: Path, node: str, digest: str, built: str) -> PastBuild | None:
-    """The build of a node's script by its digest; None where git does not know it.
+    """Find the build of a node's script by its digest. Return None if Git is missing, has no such build, or the clone
+    is shallow.
 
-    Nor does it where it has a part of the history alone (a shallow clone), or is not there.
-    folder: what is built, in its place in the working tree; digest, built: 64 hexadecimal
-    digits, as in a script's second line, of what ran on the node and of what is built here.
+    folder is the build folder in the working tree. digest is that of the script that ran on the node, and built that of
+    the local script; both are the 64 hexadecimal digits in a script's second line.
     """
     if not _DIGEST.fullmatch(digest) or _read_git_output(folder, "rev-parse", "--is-shallow-repository") != "false\n":
         return None
     found = _list_commits_adding_build(folder, node, digest)
     here = _find_current_build_commit(folder, node, built)
-    after = [commit for commit in found if commit.whole != here and _is_ancestor(folder, here, commit.whole)]
+    after = [commit for commit in found if commit.full_hash != here and _is_ancestor(folder, here, commit.full_hash)]
     if after:
         return _make_past_build("newer", after[-1])
-    before = [commit for commit in found if _is_ancestor(folder, commit.whole, here)]
+    before = [commit for commit in found if _is_ancestor(folder, commit.full_hash, here)]
     if before:
         return _make_past_build("older", before[0])
     return _make_past_build("branch", found[0]) if found else None
@@ -60,17 +60,17 @@ def _make_past_build(age: str, commit: _Commit) -> PastBuild:
 
 
 def _find_current_build_commit(folder: Path, node: str, built: str) -> str:
-    """Where what is built here stands in the history: what is checked out, unless that has another build."""
-    brought = [] if _commit_has_build(folder, node, built, "HEAD") else _list_commits_adding_build(folder, node, built)
-    return brought[0].whole if brought else (_read_git_output(folder, "rev-parse", "HEAD") or "").strip()
+    """Return the commit of the local build: HEAD, unless the working tree holds a build from another commit."""
+    commits = [] if _commit_has_build(folder, node, built, "HEAD") else _list_commits_adding_build(folder, node, built)
+    return commits[0].full_hash if commits else (_read_git_output(folder, "rev-parse", "HEAD") or "").strip()
 
 
 def _list_commits_adding_build(folder: Path, node: str, digest: str) -> list[_Commit]:
-    """The commits that brought a build, the newest first: wherever the folder was then, and in merges, too."""
+    """Return the commits that introduced a build, newest first. Merges and moved build folders are included."""
     lines = (_read_git_output(folder, *_LOG, f"-S{digest}", "--", _build_script_pathspec(node)) or "").splitlines()
     commits = [_Commit(*line.split()) for line in dict.fromkeys(lines)]
-    # Those that took it away are found as well.
-    return [commit for commit in commits if _commit_has_build(folder, node, digest, commit.whole)]
+    # `git log -S` also finds the commits that removed the digest.
+    return [commit for commit in commits if _commit_has_build(folder, node, digest, commit.full_hash)]
 
 
 def _build_script_pathspec(node: str) -> str:
@@ -85,12 +85,12 @@ def _commit_has_build(folder: Path, node: str, digest: str, commit: str) -> bool
 
 
 def _is_ancestor(folder: Path, one: str, other: str) -> bool:
-    """Whether a commit is the other one, or before it."""
+    """Return whether the first commit is the other one or an ancestor of it."""
     return _read_git_output(folder, "merge-base", "--is-ancestor", one, other) is not None
 
 
 def _read_git_output(folder: Path, *words: str) -> str | None:
-    """What git prints; None where it fails or is not there."""
+    """Return the output of a Git command, or None if it fails or Git is not installed."""
     try:
         done = run_git(folder, *words)
     except (OSError, subprocess.TimeoutExpired):

@@ -1,4 +1,4 @@
-"""The picture as one HTML page that loads nothing. Whatever came from a node is data in it."""
+"""Formats the summary of receipts as a self-contained HTML page. All text from nodes is escaped."""
 
 from __future__ import annotations
 
@@ -46,33 +46,33 @@ tr, li {{ break-inside: avoid }}
 """
 
 
-def format_summary_html(picture: Summary, built: Build | None) -> str:
-    """The verdict, the tables, and what the text has below them."""
-    words = load_receipt_messages()
-    starts = range(0, len(picture.nodes), NODES_PER_TABLE)
+def format_summary_html(summary: Summary, built: Build | None) -> str:
+    """Return a page with the verdict, the tables and the lists of remarks."""
+    messages = load_receipt_messages()
+    starts = range(0, len(summary.nodes), NODES_PER_TABLE)
     lists = ""
     for title, name in LISTS:
-        if remarks := getattr(picture, name):
+        if remarks := getattr(summary, name):
             items = "".join(f"<li>{html.escape(format_remark(remark))}</li>" for remark in remarks)
-            lists += f"<h2>{html.escape(words[title])}</h2>\n<ul>{items}</ul>\n"
+            lists += f"<h2>{html.escape(messages[title])}</h2>\n<ul>{items}</ul>\n"
     return _PAGE.format(
-        title=html.escape(words["title"].format(cluster=picture.cluster)),
-        state="ok" if picture.complete else "failed",
-        verdict=html.escape(format_verdict(picture)),
+        title=html.escape(messages["title"].format(cluster=summary.cluster)),
+        state="ok" if summary.complete else "failed",
+        verdict=html.escape(format_verdict(summary)),
         tables="\n".join(
-            _format_html_table(picture, built, picture.nodes[start : start + NODES_PER_TABLE]) for start in starts
+            _format_html_table(summary, built, summary.nodes[start : start + NODES_PER_TABLE]) for start in starts
         ),
         lists=lists,
     )
 
 
-def _format_html_table(picture: Summary, built: Build | None, nodes: list[str]) -> str:
-    """One table of some nodes. What can be good or bad is coloured, and said by its word too."""
-    words = load_receipt_messages()
-    classes = {words[f"state_{state}"]: state for state in ("ok", "waits", "failed")}
-    classes |= {words["no"]: "failed", words["state_accepted"]: "waits"}
-    classes |= {words[f"build_{age}"]: "failed" for age in ("older", "newer", "branch", "another")}
-    head, *body = list_table_rows(picture, built, nodes)
+def _format_html_table(summary: Summary, built: Build | None, nodes: list[str]) -> str:
+    """Return the table for these nodes. Each state is shown both by a word and by a colour."""
+    messages = load_receipt_messages()
+    classes = {messages[f"state_{state}"]: state for state in ("ok", "waits", "failed")}
+    classes |= {messages["no"]: "failed", messages["state_accepted"]: "waits"}
+    classes |= {messages[f"build_{age}"]: "failed" for age in ("older", "newer", "branch", "another")}
+    head, *body = list_table_rows(summary, built, nodes)
     columns = "".join(f'<th scope="col">{html.escape(cell)}</th>' for cell in head)
     lines = []
     for label, *cells in body:

@@ -1,4 +1,4 @@
-"""One receipt's text to what it says; it comes from a node, and may be cut, changed, or no receipt at all."""
+"""Parses a receipt. The input is untrusted: it may be truncated, modified, or not a receipt at all."""
 
 from __future__ import annotations
 
@@ -12,19 +12,19 @@ from typing import Any
 from pvegen import textfile
 from pvegen.receipts.digest import compute_short_digest
 
-# Bytes; a node's own come to some 70,000 at most.
+# In bytes. A real receipt has at most about 70,000.
 MAX_SIZE = 1 << 20
 _HEAD = "pvegen-receipt 1"
 _WORD = re.compile(r"[A-Za-z0-9][A-Za-z0-9._:-]{0,127}")
 _OFFSET = re.compile(r"-?[0-9]{1,8}")
 _STATES = ("ok", "waits", "failed", "accepted")
 _MAX_VALUE_LENGTH = 400
-# Of each kind of thing in a receipt; a cluster has some 32 nodes.
+# The limit for each kind of repeated line. A cluster has at most about 32 nodes.
 _MAX_ENTRIES = 100
 
 
 class BrokenReceipt(Exception):
-    """It cannot be read; reason: a name of the catalogue's [receipts]."""
+    """The receipt cannot be used. reason is a key of the [receipts] messages."""
 
     def __init__(self, reason: str) -> None:
         super().__init__(reason)
@@ -33,14 +33,13 @@ class BrokenReceipt(Exception):
 
 @dataclass
 class Receipt:
-    """What a run has found.
+    """The results of one run of a node script.
 
-    source: the file; times in seconds since 1970; every: the node looks by itself, and as many seconds may
-    pass until the next time (0 where it does not); steps: name -> ok, waits, failed, or accepted by a person;
-    failures: texts of points that failed; typed: what was left to a person, such as a password;
-    names: node -> address; reach: node -> whether it answered; clocks: node -> seconds by which
-    its clock is ahead of this one's; members: name -> whether it was online, None where there
-    was no cluster.
+    source: the file. began, ended: Unix timestamps. every: the interval of the node's scheduled check in seconds, or 0.
+    steps: "ok", "waits", "failed" or "accepted" for each step. failures: the text of each failed test point. manual:
+    actions left to the administrator, such as entering a password.
+    For each other node, names has the address that its name resolves to, reach whether it answered, and clocks the
+    seconds by which its clock is ahead. members says which members were online, and is None outside a cluster.
     """
 
     source: str
@@ -62,7 +61,7 @@ class Receipt:
     planned: list[str] = field(default_factory=list)
     steps: dict[str, str] = field(default_factory=dict)
     failures: list[str] = field(default_factory=list)
-    typed: list[str] = field(default_factory=list)
+    manual: list[str] = field(default_factory=list)
     names: dict[str, str] = field(default_factory=dict)
     reach: dict[str, bool] = field(default_factory=dict)
     clocks: dict[str, float] = field(default_factory=dict)
@@ -72,13 +71,13 @@ class Receipt:
 
     @property
     def complete(self) -> bool:
-        """Whether the whole script has run and found all as described."""
+        """Whether all steps of the script have run and found the node as described."""
         done = all(self.steps.get(step) in ("ok", "accepted") for step in self.planned if step != "host")
         return self.status == 0 and not self.part and bool(self.planned) and done
 
 
 def load_receipt(path: Path) -> Receipt:
-    """A file's receipt; raises BrokenReceipt, or OSError where it cannot be read."""
+    """Read and parse a receipt file. Raises BrokenReceipt, or OSError if the file cannot be read."""
     with path.open("rb") as stream:
         data = stream.read(MAX_SIZE + 1)
     if len(data) > MAX_SIZE:
@@ -87,8 +86,8 @@ def load_receipt(path: Path) -> Receipt:
 
 
 def parse_receipt(source: str, data: bytes) -> Receipt:
-    """A receipt of its bytes; raises BrokenReceipt, and nothing else, whatever they are."""
-    # Somebody's mail program or editor may have changed the ends of its lines.
+    """Parse the bytes of a receipt. For any invalid input, it raises only BrokenReceipt."""
+    # A mail program or an editor may have changed the line endings.
     data = (
         b"\n".join(line.rstrip(b" \t\r") for line in textfile.normalize_text_bytes(data).strip().split(b"\n")) + b"\n"
     )
@@ -134,7 +133,7 @@ def _build_receipt(source: str, digest: str, lines: list[tuple[str, str]]) -> Re
     for key, value in lines:
         _parse_repeated_line(receipt, key, value)
         if key == "step":
-            # What somebody has accepted is no failure.
+            # Findings that the administrator has accepted are not failures.
             if value.endswith(" accepted"):
                 del receipt.failures[before:]
             before = len(receipt.failures)
@@ -147,9 +146,9 @@ def _parse_seconds(text: str) -> int:
 
 
 def _parse_repeated_line(receipt: Receipt, key: str, value: str) -> None:
-    """One line of those that there may be several of; what is not understood is passed over."""
+    """Add a line of a kind that can occur many times. Unknown and malformed lines are ignored."""
     words = value.split(maxsplit=20)
-    counts = {"step": receipt.steps, "point": receipt.failures + receipt.typed, "name": receipt.names,
+    counts = {"step": receipt.steps, "point": receipt.failures + receipt.manual, "name": receipt.names,
               "reach": receipt.reach, "clock": receipt.clocks}  # fmt: skip
     if len(counts.get(key, ())) >= _MAX_ENTRIES:
         return
@@ -158,7 +157,7 @@ def _parse_repeated_line(receipt: Receipt, key: str, value: str) -> None:
     elif key == "point" and value.startswith("not ok"):
         what, _, todo = value.removeprefix("not ok - ")[:_MAX_VALUE_LENGTH].partition(" # TODO ")
         what = re.sub(r"\\([\\#])", r"\1", what)
-        (receipt.typed if todo else receipt.failures).append(f"{what}: {todo}" if todo else what)
+        (receipt.manual if todo else receipt.failures).append(f"{what}: {todo}" if todo else what)
     elif key == "name" and len(words) > 1 and _is_address(words[0]):
         receipt.names.update((word, words[0]) for word in words[1:] if _WORD.fullmatch(word) and "." not in word)
     elif key == "reach" and len(words) == 3 and _WORD.fullmatch(words[0]):
@@ -178,7 +177,7 @@ def _is_address(text: str) -> bool:
 
 
 def _parse_cluster_members(receipt: Receipt, text: str) -> None:
-    """/etc/pve/.members, as pmxcfs writes it."""
+    """Add the membership from the content of /etc/pve/.members. Malformed JSON is ignored."""
     try:
         found: Any = json.loads(text)
         cluster = found.get("cluster")

@@ -1,4 +1,4 @@
-"""All receipts of one cluster to one picture: the last of each node, what contradicts what, and what to do next."""
+"""Combines the receipts of one cluster: the latest of each node, inconsistencies between them, and the next actions."""
 
 from __future__ import annotations
 
@@ -10,20 +10,20 @@ from typing import NamedTuple
 from pvegen.receipts.history import PastBuild
 from pvegen.receipts.parser import Receipt
 
-# Seconds by which the desk's own clock may be wrong, and by which those of two nodes may differ.
-_CLOCK = 300
-_CLOCKS = 5.0
-# Nobody is told that a look is late before a node has been silent for so many seconds: two days.
-_LATE = 172800
-# What only a person can do is said with the call that does it.
-_TYPED = re.compile(r": run sh \S+\.sh (?=secret |apply --only )")
+# Tolerances in seconds: between a node's clock and the workstation's, and between the clocks of two nodes.
+_WORKSTATION_CLOCK_TOLERANCE = 300
+_NODE_CLOCK_TOLERANCE = 5.0
+# A scheduled check is never reported as overdue before two days have passed.
+_MIN_OVERDUE_AGE = 172800
+# A test point that needs a manual action contains the command for it. The words around the command do not matter.
+_MANUAL_COMMAND = re.compile(r"\bsh \S+\.sh (?=secret |apply --only )")
 
 
 class Build(NamedTuple):
-    """What stands built for the cluster.
+    """The local build of a cluster.
 
-    order: the nodes in the order of running; digests: node -> its script's digest;
-    joins: node -> the member that it joins through.
+    order lists the nodes in the order in which they run. digests maps each node to its script's digest, and joins to
+    the member that it joins through.
     """
 
     cluster: str
@@ -33,27 +33,29 @@ class Build(NamedTuple):
 
 
 class Remark(NamedTuple):
-    """One thing to tell: a text's name in the catalogue's [receipts], and its facts."""
+    """One line of the report: the key of a [receipts] message, and the values of its placeholders."""
 
-    text: str
+    code: str
     facts: dict[str, str]
 
 
 class Summary(NamedTuple):
-    """nodes: in their order; last: node -> the receipt that counts; steps: columns of the
-    table; wrong: contradictions; next: what to do; left_out: files and digests that do not
-    count, and why; complete: whether all is done; dated: node -> the build that ran there,
-    where git knows it; ages: node -> seconds since its receipt, of nodes that look by themselves."""
+    """The state of a cluster according to its receipts.
+
+    latest: the latest receipt of each node. steps: the rows of the table. ignored: files and digests that were not
+    used, with the reason. past_builds: the build that a node ran, if it is not the local one and Git knows it. ages:
+    the age of the receipt in seconds, for nodes with a scheduled check.
+    """
 
     cluster: str
     nodes: list[str]
-    last: dict[str, Receipt]
+    latest: dict[str, Receipt]
     steps: list[str]
-    wrong: list[Remark]
-    next: list[Remark]
-    left_out: list[Remark]
+    inconsistencies: list[Remark]
+    next_actions: list[Remark]
+    ignored: list[Remark]
     complete: bool
-    dated: Mapping[str, PastBuild]
+    past_builds: Mapping[str, PastBuild]
     ages: Mapping[str, float]
 
 
@@ -61,57 +63,67 @@ def summarize_receipts(
     receipts: Sequence[Receipt],
     built: Build | None,
     now: float | None = None,
-    left_out: Sequence[Remark] = (),
-    date: Callable[[Receipt], PastBuild | None] = lambda receipt: None,
+    ignored: Sequence[Remark] = (),
+    find_past_build: Callable[[Receipt], PastBuild | None] = lambda receipt: None,
 ) -> Summary:
-    """The picture of receipts of one cluster.
+    """Combine the receipts of one cluster into a summary.
 
-    built: what is built for it, None where that is not known: then nothing is complete;
-    now: the desk's clock; left_out: what was not taken before; date: the build of a
-    receipt's script, asked where that is not what is built.
+    If built is None, the cluster cannot be complete. now is the workstation's time. ignored lists the inputs that the
+    caller has already rejected. find_past_build is called for each receipt whose script is not the local one.
     """
     now = time.time() if now is None else now
-    last = _pick_latest_receipts(receipts)
-    named = [name for receipt in last.values() for name in (*receipt.reach, *(receipt.members or ()))]
-    known = built.order if built else [*last, *named]
-    nodes = list(dict.fromkeys([*known, *sorted(last)]))
-    steps = list(dict.fromkeys(step for receipt in last.values() for step in ["requirements", *receipt.planned]))
-    others = {node: receipt for node, receipt in last.items() if _ran_other_build(receipt, built)}
-    dated = {node: found for node, receipt in others.items() if (found := date(receipt))}
-    wrong = [
-        *_check_builds(last, built, list(others), dated),
-        *_check_undescribed_nodes(last, built),
-        *_check_pve_versions(last),
+    latest = _pick_latest_receipts(receipts)
+    named = [name for receipt in latest.values() for name in (*receipt.reach, *(receipt.members or ()))]
+    known = built.order if built else [*latest, *named]
+    nodes = list(dict.fromkeys([*known, *sorted(latest)]))
+    steps = list(dict.fromkeys(step for receipt in latest.values() for step in ["requirements", *receipt.planned]))
+    others = {node: receipt for node, receipt in latest.items() if _ran_other_build(receipt, built)}
+    past_builds = {node: found for node, receipt in others.items() if (found := find_past_build(receipt))}
+    inconsistencies = [
+        *_check_builds(latest, built, list(others), past_builds),
+        *_check_undescribed_nodes(latest, built),
+        *_check_pve_versions(latest),
     ]
-    wrong += [
-        *_check_name_resolution(last),
-        *_check_membership(last, nodes),
-        *_check_reachability(last),
-        *_check_clocks(last, built, now),
+    inconsistencies += [
+        *_check_name_resolution(latest),
+        *_check_membership(latest, nodes),
+        *_check_reachability(latest),
+        *_check_clocks(latest, built, now),
     ]
     todo = _merge_duplicate_actions(
-        [remark for node in nodes for remark in _list_next_actions(node, last, built, dated)]
+        [remark for node in nodes for remark in _list_next_actions(node, latest, built, past_builds)]
     )
-    ages = {node: max(0, now - receipt.ended) for node, receipt in last.items() if receipt.every}
+    ages = {node: max(0, now - receipt.ended) for node, receipt in latest.items() if receipt.every}
     todo += [
         _make_remark("next_late", node=node, age=format_age(age))
         for node, age in ages.items()
-        if is_check_overdue(last[node], age)
+        if is_check_overdue(latest[node], age)
     ]
     if built is None:
         todo.append(_make_remark("not_built", cluster=receipts[0].cluster))
     steps = [step for step in steps if step != "host"]
-    passed = [*left_out, *_report_superseded_receipts(receipts, last)]
-    return Summary(receipts[0].cluster, nodes, last, steps, wrong, todo, passed, not (wrong or todo), dated, ages)
+    ignored = [*ignored, *_report_superseded_receipts(receipts, latest)]
+    return Summary(
+        receipts[0].cluster,
+        nodes,
+        latest,
+        steps,
+        inconsistencies,
+        todo,
+        ignored,
+        not (inconsistencies or todo),
+        past_builds,
+        ages,
+    )
 
 
 def is_check_overdue(receipt: Receipt, age: float) -> bool:
-    """Whether a node that looks by itself should have done so again by now; age: that of its receipt, in seconds."""
-    return age >= max(2 * receipt.every, _LATE)
+    """Return whether the node's next scheduled check is overdue, given the age of its receipt in seconds."""
+    return age >= max(2 * receipt.every, _MIN_OVERDUE_AGE)
 
 
 def format_age(seconds: float) -> str:
-    """A time that has passed, as people say it."""
+    """Format a duration in the largest unit of which it has at least two, such as "3 h"."""
     for length, unit in ((86400, "d"), (3600, "h"), (60, "min")):
         if seconds >= 2 * length:
             return f"{seconds // length:.0f} {unit}"
@@ -119,18 +131,18 @@ def format_age(seconds: float) -> str:
 
 
 def _pick_latest_receipts(receipts: Sequence[Receipt]) -> dict[str, Receipt]:
-    """The receipt that counts of each node: the latest."""
+    """Return the latest receipt of each node."""
     found: dict[str, Receipt] = {}
     for receipt in sorted(receipts, key=lambda r: (r.ended, r.call == "verify")):
         found[receipt.node] = receipt
     return {node: found[node] for node in sorted(found)}
 
 
-def _report_superseded_receipts(receipts: Sequence[Receipt], last: Mapping[str, Receipt]) -> list[Remark]:
-    """Receipts that another of the same node stands for: the same once more, or of an earlier run."""
+def _report_superseded_receipts(receipts: Sequence[Receipt], latest: Mapping[str, Receipt]) -> list[Remark]:
+    """Return a remark for each receipt that is a duplicate, or older than another one of the same node."""
     remarks = []
     for receipt in receipts:
-        kept = last[receipt.node]
+        kept = latest[receipt.node]
         if receipt is not kept:
             text = "twice" if receipt.digest == kept.digest else "earlier"
             facts = {"path": receipt.source, "node": receipt.node, "call": receipt.call, "kept": kept.source}
@@ -139,19 +151,19 @@ def _report_superseded_receipts(receipts: Sequence[Receipt], last: Mapping[str, 
 
 
 def _ran_other_build(receipt: Receipt, built: Build | None) -> bool:
-    """Whether a node ran another script than the one that is built now."""
+    """Return whether the node ran a script other than the one in the local build."""
     return built is not None and receipt.script != built.digests.get(receipt.node, receipt.script)
 
 
 def _check_builds(
-    last: Mapping[str, Receipt], built: Build | None, others: Sequence[str], dated: Mapping[str, PastBuild]
+    latest: Mapping[str, Receipt], built: Build | None, others: Sequence[str], past_builds: Mapping[str, PastBuild]
 ) -> list[Remark]:
-    """Other scripts than those that are built now; where nothing is, other versions of pvegen."""
+    """Report nodes that did not run the local build. Without a local build, report differing pvegen versions."""
     if built is None:
-        versions = {receipt.pvegen for receipt in last.values()}
-        return [_make_disagreement_remark("pvegens", _group_nodes_by(last, "pvegen"))] if len(versions) > 1 else []
-    remarks = [_make_build_remark(f"ran_{found.age}", node, found) for node, found in dated.items()]
-    unknown = [node for node in others if node not in dated]
+        versions = {receipt.pvegen for receipt in latest.values()}
+        return [_make_disagreement_remark("pvegens", _group_nodes_by(latest, "pvegen"))] if len(versions) > 1 else []
+    remarks = [_make_build_remark(f"ran_{found.age}", node, found) for node, found in past_builds.items()]
+    unknown = [node for node in others if node not in past_builds]
     return remarks + ([_make_remark("another", nodes=", ".join(unknown))] if unknown else [])
 
 
@@ -159,36 +171,36 @@ def _make_build_remark(text: str, node: str, found: PastBuild) -> Remark:
     return _make_remark(text, node=node, commit=found.commit, date=found.date)
 
 
-def _check_undescribed_nodes(last: Mapping[str, Receipt], built: Build | None) -> list[Remark]:
-    strangers = [node for node in last if built and node not in built.digests]
-    return [_make_remark("not_described", nodes=", ".join(strangers))] if strangers else []
+def _check_undescribed_nodes(latest: Mapping[str, Receipt], built: Build | None) -> list[Remark]:
+    undescribed = [node for node in latest if built and node not in built.digests]
+    return [_make_remark("not_described", nodes=", ".join(undescribed))] if undescribed else []
 
 
-def _check_pve_versions(last: Mapping[str, Receipt]) -> list[Remark]:
-    found = {receipt.pve for receipt in last.values() if receipt.pve}
-    return [_make_disagreement_remark("versions", _group_nodes_by(last, "pve"))] if len(found) > 1 else []
+def _check_pve_versions(latest: Mapping[str, Receipt]) -> list[Remark]:
+    found = {receipt.pve for receipt in latest.values() if receipt.pve}
+    return [_make_disagreement_remark("versions", _group_nodes_by(latest, "pve"))] if len(found) > 1 else []
 
 
-def _group_nodes_by(last: Mapping[str, Receipt], key: str) -> dict[str, list[str]]:
-    """Nodes by what each says: value -> nodes."""
+def _group_nodes_by(latest: Mapping[str, Receipt], key: str) -> dict[str, list[str]]:
+    """Group the node names by the value of one receipt field."""
     found: dict[str, list[str]] = {}
-    for node, receipt in last.items():
+    for node, receipt in latest.items():
         if value := getattr(receipt, key):
             found.setdefault(value, []).append(node)
     return found
 
 
 def _make_disagreement_remark(text: str, by: Mapping[str, Sequence[str]], **facts: str) -> Remark:
-    said = "; ".join(f"{value} ({', '.join(nodes)})" for value, nodes in sorted(by.items()))
-    return _make_remark(text, said=said, **facts)
+    groups = "; ".join(f"{value} ({', '.join(nodes)})" for value, nodes in sorted(by.items()))
+    return _make_remark(text, said=groups, **facts)
 
 
-def _check_name_resolution(last: Mapping[str, Receipt]) -> list[Remark]:
-    """Names that have another address on another node."""
+def _check_name_resolution(latest: Mapping[str, Receipt]) -> list[Remark]:
+    """Report node names that resolve to different addresses on different nodes."""
     remarks = []
-    for name in sorted({name for receipt in last.values() for name in receipt.names} & set(last)):
+    for name in sorted({name for receipt in latest.values() for name in receipt.names} & set(latest)):
         by: dict[str, list[str]] = {}
-        for node, receipt in last.items():
+        for node, receipt in latest.items():
             if name in receipt.names:
                 by.setdefault(receipt.names[name], []).append(node)
         if len(by) > 1:
@@ -196,17 +208,17 @@ def _check_name_resolution(last: Mapping[str, Receipt]) -> list[Remark]:
     return remarks
 
 
-def _check_membership(last: Mapping[str, Receipt], nodes: Sequence[str]) -> list[Remark]:
-    """What nodes that are in a cluster say of it; a run before others have joined does not know them yet."""
+def _check_membership(latest: Mapping[str, Receipt], nodes: Sequence[str]) -> list[Remark]:
+    """Report problems in each member's view of the cluster. A receipt need not list nodes that joined later."""
     remarks = []
-    inside = {node: receipt for node, receipt in last.items() if receipt.members is not None}
-    for node, receipt in inside.items():
+    in_cluster = {node: receipt for node, receipt in latest.items() if receipt.members is not None}
+    for node, receipt in in_cluster.items():
         members = receipt.members or {}
         if receipt.member_of != receipt.cluster:
             remarks.append(_make_remark("other_cluster", node=node, found=receipt.member_of, cluster=receipt.cluster))
         if not receipt.quorate:
             remarks.append(_make_remark("no_quorum", node=node))
-        before = [other for other in nodes if other in inside and inside[other].ended <= receipt.ended]
+        before = [other for other in nodes if other in in_cluster and in_cluster[other].ended <= receipt.ended]
         missing = [other for other in before if other not in members]
         if missing:
             remarks.append(_make_remark("unknown_members", node=node, missing=", ".join(missing)))
@@ -217,79 +229,95 @@ def _check_membership(last: Mapping[str, Receipt], nodes: Sequence[str]) -> list
     return remarks
 
 
-def _check_reachability(last: Mapping[str, Receipt]) -> list[Remark]:
-    """Nodes that do not answer others: no ping, which a firewall may drop, and not as members of the cluster either."""
+def _check_reachability(latest: Mapping[str, Receipt]) -> list[Remark]:
+    """Report nodes that neither answer a ping nor are online in the cluster. A firewall may drop pings alone."""
     by: dict[str, list[str]] = {}
-    for node, receipt in last.items():
+    for node, receipt in latest.items():
         for other, answers in receipt.reach.items():
             if not answers and not (receipt.members or {}).get(other):
                 by.setdefault(other, []).append(node)
     return [_make_remark("silent", node=other, nodes=", ".join(nodes)) for other, nodes in sorted(by.items())]
 
 
-def _check_clocks(last: Mapping[str, Receipt], built: Build | None, now: float) -> list[Remark]:
-    """Clocks that differ, and times that cannot be: later than now, an end before its beginning, joined before."""
-    remarks = [_make_remark("clock_ahead", node=node) for node, receipt in last.items() if receipt.ended > now + _CLOCK]
-    remarks += [
-        _make_remark("clock_back", node=node) for node, receipt in last.items() if receipt.ended < receipt.began
+def _check_clocks(latest: Mapping[str, Receipt], built: Build | None, now: float) -> list[Remark]:
+    """Report clocks that differ, and impossible times: in the future, an end before its start, a join before its
+    cluster.
+    """
+    remarks = [
+        _make_remark("clock_ahead", node=node)
+        for node, receipt in latest.items()
+        if receipt.ended > now + _WORKSTATION_CLOCK_TOLERANCE
     ]
-    for node, receipt in last.items():
+    remarks += [
+        _make_remark("clock_back", node=node) for node, receipt in latest.items() if receipt.ended < receipt.began
+    ]
+    for node, receipt in latest.items():
         for other, ahead in receipt.clocks.items():
-            if abs(ahead) > _CLOCKS:
+            if abs(ahead) > _NODE_CLOCK_TOLERANCE:
                 text = "clock_other_ahead" if ahead > 0 else "clock_other_behind"
                 remarks.append(_make_remark(text, node=node, other=other, seconds=f"{abs(ahead):.0f}"))
     for node, member in (built.joins if built else {}).items():
-        if node in last and member in last and last[node].members is not None and last[member].members is None:
+        if node in latest and member in latest and latest[node].members is not None and latest[member].members is None:
             remarks.append(_make_remark("joined_before", node=node, member=member))
     return remarks
 
 
 def _list_next_actions(
-    node: str, last: Mapping[str, Receipt], built: Build | None, dated: Mapping[str, PastBuild]
+    node: str, latest: Mapping[str, Receipt], built: Build | None, past_builds: Mapping[str, PastBuild]
 ) -> list[Remark]:
-    """What is to do on one node, if anything."""
-    receipt = last.get(node)
+    """Return what the administrator should do next on one node, if anything."""
+    receipt = latest.get(node)
     if receipt is None:
         return [_make_remark("next_run", node=node)]
-    if node in dated and dated[node].age != "older":
-        return [_make_build_remark(f"next_{dated[node].age}", node, dated[node])]
+    if node in past_builds and past_builds[node].age != "older":
+        return [_make_build_remark(f"next_{past_builds[node].age}", node, past_builds[node])]
     if _ran_other_build(receipt, built):
         return [_make_remark("next_again", node=node)]
     if receipt.call == "check" and receipt.status != 78:
         return [_make_remark("next_apply" if receipt.status else "next_prove", node=node)]
-    if receipt.status != 0 and receipt.failures and not receipt.bail and _await_manual_action(receipt.failures, last):
-        # Another node may have the call: there it is told.
-        return [_make_remark("next_typed", node=node, what=what) for what in receipt.failures if _TYPED.search(what)]
+    if receipt.status != 0 and receipt.failures and not receipt.bail and _await_manual_action(receipt.failures, latest):
+        # A failure without a command is reported by the node whose receipt has the command.
+        return [
+            _make_remark("next_typed", node=node, what=what)
+            for what in receipt.failures
+            if _MANUAL_COMMAND.search(what)
+        ]
     if receipt.status != 0:
         why = receipt.bail or (receipt.failures[0] if receipt.failures else f"status {receipt.status}")
         text = "next_unsound" if receipt.call == "verify" else "next_mend"
         return [_make_remark(text, node=node, why=why, call=receipt.call)]
-    if receipt.call != "check" and receipt.typed:
-        return [_make_remark("next_typed", node=node, what=what) for what in receipt.typed]
+    if receipt.call != "check" and receipt.manual:
+        return [_make_remark("next_typed", node=node, what=what) for what in receipt.manual]
     if not receipt.complete:
         return [_make_remark("next_whole", node=node, call=receipt.call)]
     return [_make_remark("next_verify", node=node)] if receipt.call == "apply" else []
 
 
-def _await_manual_action(failures: Sequence[str], last: Mapping[str, Receipt]) -> bool:
-    """Whether all of them wait for a person, by what any node says: the cluster's firewall is tried on one alone."""
+def _await_manual_action(failures: Sequence[str], latest: Mapping[str, Receipt]) -> bool:
+    """Return whether every failure only waits for a manual action, which may be due on another node.
+
+    For example, the cluster firewall is off on all nodes, but is enabled and confirmed on one.
+    """
     waiting = {
-        _get_failure_subject(what) for receipt in last.values() for what in receipt.failures if _TYPED.search(what)
+        _get_failure_subject(what)
+        for receipt in latest.values()
+        for what in receipt.failures
+        if _MANUAL_COMMAND.search(what)
     }
     return all(_get_failure_subject(what) in waiting for what in failures)
 
 
 def _get_failure_subject(failure: str) -> str:
-    """What it is about, without what to do."""
+    """Return the object that a failure is about: the text before the first colon."""
     return failure.partition(": ")[0]
 
 
 def _merge_duplicate_actions(remarks: list[Remark]) -> list[Remark]:
-    """What is left to people, such as a password, is the cluster's: every node misses it, one call brings it."""
+    """Report each manual action once. A missing password, for example, is seen by every node but entered on one."""
     found: dict[tuple[str, str], Remark] = {}
     for number, remark in enumerate(remarks):
-        what = _TYPED.sub("", remark.facts["what"]) if remark.text == "next_typed" else str(number)
-        found.setdefault((remark.text, what), remark)
+        what = _MANUAL_COMMAND.sub("", remark.facts["what"]) if remark.code == "next_typed" else str(number)
+        found.setdefault((remark.code, what), remark)
     return list(found.values())
 
 

@@ -1,4 +1,4 @@
-"""The picture as text for a terminal. Whatever came from a node is data in it."""
+"""Formats the summary of receipts for a terminal. Control characters in text from nodes are escaped."""
 
 from __future__ import annotations
 
@@ -12,87 +12,89 @@ from pvegen.receipts.parser import Receipt
 from pvegen.receipts.summary import Build, Remark, Summary, format_age, is_check_overdue
 
 _WIDTH = 78
-# Nodes beside one another; more are more tables.
+# A larger cluster is split into several tables.
 NODES_PER_TABLE = 6
-_WIDEST = 20
-_LONGEST = 2000
-LISTS = (("contradictions", "wrong"), ("todo", "next"), ("left_out", "left_out"))
+_MAX_CELL_WIDTH = 20
+_MAX_VALUE_LENGTH = 2000
+LISTS = (("contradictions", "inconsistencies"), ("todo", "next_actions"), ("left_out", "ignored"))
+"""The message key of each list's title, and the field of Summary that holds the list."""
 
 
 def load_receipt_messages() -> dict[str, str]:
-    """The receipts' own messages."""
+    """Return the [receipts] messages."""
     return catalogue.load_catalogue().get_topic("receipts")
 
 
 def format_remark(remark: Remark, *, over_ssh: bool = False) -> str:
-    """A remark in words, with whatever a terminal would obey in its facts made visible, and no fact endless.
+    """Format a remark. Its values are truncated, and control characters in them are escaped.
 
-    over_ssh: advice names `pvegen run`, and none is given ("") where that says itself what comes next.
+    With over_ssh, the advice uses `pvegen run`, and is "" if that command prints the next step itself.
     """
-    facts = {name: catalogue.escape_unprintable(fact[:_LONGEST]) for name, fact in remark.facts.items()}
-    name = f"{remark.text}_over_ssh"
-    return load_receipt_messages()[name if over_ssh and name in load_receipt_messages() else remark.text].format(
+    facts = {name: catalogue.escape_unprintable(fact[:_MAX_VALUE_LENGTH]) for name, fact in remark.facts.items()}
+    name = f"{remark.code}_over_ssh"
+    return load_receipt_messages()[name if over_ssh and name in load_receipt_messages() else remark.code].format(
         **facts
     )
 
 
-def format_summary_text(picture: Summary, built: Build | None, call: str = "") -> str:
-    """The tables, the contradictions, what to do next, what was left out, and the verdict.
+def format_summary_text(summary: Summary, built: Build | None, call: str = "") -> str:
+    """Return the tables, the inconsistencies, the next actions, the ignored files and the verdict.
 
-    call: that of `pvegen run`, if it was one; only verify can say that a cluster is not complete.
+    call is the action of `pvegen run` that fetched the receipts, if any. After check and apply, "not complete" is
+    omitted, because only verify can decide that.
     """
-    words = load_receipt_messages()
-    lines = [words["title"].format(cluster=picture.cluster), ""]
-    for start in range(0, len(picture.nodes), NODES_PER_TABLE):
+    messages = load_receipt_messages()
+    lines = [messages["title"].format(cluster=summary.cluster), ""]
+    for start in range(0, len(summary.nodes), NODES_PER_TABLE):
         lines += [
-            *_format_text_table(list_table_rows(picture, built, picture.nodes[start : start + NODES_PER_TABLE])),
+            *_format_text_table(list_table_rows(summary, built, summary.nodes[start : start + NODES_PER_TABLE])),
             "",
         ]
-    # What comes after a call that ran scripts, it says itself.
+    # After running scripts, `pvegen run` prints the next command itself.
     has_run = call not in ("", "status")
     for title, name in LISTS:
         if remarks := [
-            found for remark in getattr(picture, name) if (found := format_remark(remark, over_ssh=has_run))
+            found for remark in getattr(summary, name) if (found := format_remark(remark, over_ssh=has_run))
         ]:
-            lines += [words[title], *(line for remark in remarks for line in _format_list_item(remark)), ""]
-    if picture.complete or call in ("", "verify", "status"):
-        lines.append(format_verdict(picture))
+            lines += [messages[title], *(line for remark in remarks for line in _format_list_item(remark)), ""]
+    if summary.complete or call in ("", "verify", "status"):
+        lines.append(format_verdict(summary))
     return "\n".join(lines)
 
 
-def format_verdict(picture: Summary) -> str:
-    """The last word: whether the cluster is complete."""
-    return load_receipt_messages()["complete" if picture.complete else "not_complete"].format(cluster=picture.cluster)
+def format_verdict(summary: Summary) -> str:
+    """Return the line that says whether the cluster is complete."""
+    return load_receipt_messages()["complete" if summary.complete else "not_complete"].format(cluster=summary.cluster)
 
 
 def _format_list_item(line: str) -> list[str]:
     return textwrap.wrap(line, _WIDTH, initial_indent="  - ", subsequent_indent="    ", break_on_hyphens=False)
 
 
-def list_table_rows(picture: Summary, built: Build | None, nodes: Sequence[str]) -> Iterator[list[str]]:
-    """The table's rows, the head first: a label, then a cell for each node."""
-    words = load_receipt_messages()
-    yield [words["node"], *nodes]
-    yield [words["run"], *(_format_cell(picture, node, lambda r: r.call) for node in nodes)]
-    yield [words["ended"], *(_format_cell(picture, node, lambda r: _format_timestamp(r.ended)) for node in nodes)]
-    if picture.ages:
-        yield [words["age"], *(_format_cell(picture, node, partial(_format_check_age, picture)) for node in nodes)]
-    yield [words["script"], *(_format_build_status(picture, built, node) for node in nodes)]
-    yield ["Proxmox VE", *(_format_cell(picture, node, lambda r: r.pve or "-") for node in nodes)]
-    for step in picture.steps:
-        yield [step, *(_format_cell(picture, node, partial(_format_step_state, step)) for node in nodes)]
-    yield [words["quorum"], *(_format_cell(picture, node, _format_quorum) for node in nodes)]
-    yield [words["digest"], *(_format_cell(picture, node, lambda r: r.digest[:11] + "...") for node in nodes)]
+def list_table_rows(summary: Summary, built: Build | None, nodes: Sequence[str]) -> Iterator[list[str]]:
+    """Yield the header and then the rows of the table. Each has a label, followed by one cell for each node."""
+    messages = load_receipt_messages()
+    yield [messages["node"], *nodes]
+    yield [messages["run"], *(_format_cell(summary, node, lambda r: r.call) for node in nodes)]
+    yield [messages["ended"], *(_format_cell(summary, node, lambda r: _format_timestamp(r.ended)) for node in nodes)]
+    if summary.ages:
+        yield [messages["age"], *(_format_cell(summary, node, partial(_format_check_age, summary)) for node in nodes)]
+    yield [messages["script"], *(_format_build_status(summary, built, node) for node in nodes)]
+    yield ["Proxmox VE", *(_format_cell(summary, node, lambda r: r.pve or "-") for node in nodes)]
+    for step in summary.steps:
+        yield [step, *(_format_cell(summary, node, partial(_format_step_state, step)) for node in nodes)]
+    yield [messages["quorum"], *(_format_cell(summary, node, _format_quorum) for node in nodes)]
+    yield [messages["digest"], *(_format_cell(summary, node, lambda r: r.digest[:11] + "...") for node in nodes)]
 
 
-def _format_cell(picture: Summary, node: str, tell: Callable[[Receipt], str]) -> str:
-    receipt = picture.last.get(node)
-    return catalogue.escape_unprintable(tell(receipt))[:_WIDEST] if receipt else "?"
+def _format_cell(summary: Summary, node: str, format_value: Callable[[Receipt], str]) -> str:
+    receipt = summary.latest.get(node)
+    return catalogue.escape_unprintable(format_value(receipt))[:_MAX_CELL_WIDTH] if receipt else "?"
 
 
-def _format_check_age(picture: Summary, receipt: Receipt) -> str:
-    """How long ago a node that looks by itself has done so."""
-    age = picture.ages.get(receipt.node)
+def _format_check_age(summary: Summary, receipt: Receipt) -> str:
+    """Return the time since the node's latest scheduled check, or "-" if it has none."""
+    age = summary.ages.get(receipt.node)
     if age is None:
         return "-"
     return (
@@ -112,13 +114,15 @@ def _format_quorum(receipt: Receipt) -> str:
     return load_receipt_messages()["yes" if receipt.quorate else "no"]
 
 
-def _format_build_status(picture: Summary, built: Build | None, node: str) -> str:
-    receipt = picture.last.get(node)
+def _format_build_status(summary: Summary, built: Build | None, node: str) -> str:
+    receipt = summary.latest.get(node)
     if receipt is None or built is None or node not in built.digests:
         return "?"
     if receipt.script == built.digests[node]:
         return load_receipt_messages()["current"]
-    return load_receipt_messages()[f"build_{picture.dated[node].age}" if node in picture.dated else "build_another"]
+    return load_receipt_messages()[
+        f"build_{summary.past_builds[node].age}" if node in summary.past_builds else "build_another"
+    ]
 
 
 def _format_timestamp(seconds: int) -> str:

@@ -1,4 +1,4 @@
-"""Built scripts on their nodes, over the desk's own ssh."""
+"""Runs built scripts on their nodes, using the workstation's own ssh client."""
 
 from __future__ import annotations
 
@@ -7,4 +7,4 @@ from functools import partial
 from pvegen import catalogue
 
 run_message, run_error = partial(catalogue.format_message, "run"), partial(catalogue.make_user_error, "run")
-"""A message by its name, with its facts by theirs; and the exception with it."""
+"""Format a [run] message from its key and placeholder values, as a string or as an exception to raise."""

@@ -1,4 +1,4 @@
-"""What people have to do in a running cluster before the built scripts fit it, as its own members show it."""
+"""Detects manual steps that a running cluster needs before the built scripts can be applied."""
 
 from __future__ import annotations
 
@@ -16,26 +16,27 @@ from pvegen.targets import Targets
 
 
 class ManualChange(NamedTuple):
-    """script: `change.sh`; gone: the nodes that leave for good; is_first: whether scripts have to wait for it.
+    """A change that needs manual steps.
 
-    network: node -> the step of its script that brings it the addresses of new links.
+    script is the content of `change.sh`. removed_nodes leave permanently. blocks_apply means that the node scripts must
+    wait for the change. If a link is added, network_steps maps each node to the step that configures its new address.
     """
 
     script: bytes
-    gone: tuple[str, ...]
-    is_first: bool
-    network: Mapping[str, str]
+    removed_nodes: tuple[str, ...]
+    blocks_apply: bool
+    network_steps: Mapping[str, str]
 
 
 def find_manual_change(cluster: Cluster, member: Node, fresh: Collection[str]) -> ManualChange | None:
-    """The change that leads from the cluster of this member to the built one; None where scripts are all it takes.
+    """Compare this member's cluster with the build. Return None if the node scripts are all that is needed.
 
-    fresh: nodes that are machines without a cluster.
+    fresh names the nodes whose machine has never been in a cluster.
     """
     converted = convert_to_description(Source(str(cluster.folder), ""), dict(cluster.stated))
     if converted.mistakes:
         return None
-    found = member.way.run(build_remote_command("members")).out.partition("pvegen-cluster\n")[2]
+    found = member.ssh.run(build_remote_command("members")).out.partition("pvegen-cluster\n")[2]
     configuration, _, rest = found.partition("pvegen-members\n")
     members, _, folders = rest.partition("pvegen-folders\n")
     if not configuration or not members:
@@ -45,14 +46,17 @@ def find_manual_change(cluster: Cluster, member: Node, fresh: Collection[str]) -
     targets, target = Targets(None), converted.description.cluster.target
     if target in targets.list_names() and targets.load(target).pve["corosync"] != 3:
         parts = [part for part in parts if part.kind != "links"]
-    is_first = bool(parts)
+    blocks_apply = bool(parts)
     parts = parts or find_removed_node_leftovers(configuration, folders.split(), view)
-    network_of = {node.name: "bridge" if b"\nstep_bridge()" in node.script else "address" for node in cluster.nodes}
-    all_steps = [step for one in build_change_steps(parts, network_of) for step in one]
+    network_steps = {node.name: "bridge" if b"\nstep_bridge()" in node.script else "address" for node in cluster.nodes}
+    all_steps = [step for one in build_change_steps(parts, network_steps) for step in one]
     if not all_steps:
         return None
     new_links = any(step.kind == "reach" for step in all_steps)
-    gone = tuple(part.facts["node"] for part in parts if part.kind == "leaves" and not part.facts["back"])
+    removed_nodes = tuple(part.facts["node"] for part in parts if part.kind == "leaves" and not part.facts["back"])
     return ManualChange(
-        render_change_script(cluster.name, parts, all_steps).encode(), gone, is_first, network_of if new_links else {}
+        render_change_script(cluster.name, parts, all_steps).encode(),
+        removed_nodes,
+        blocks_apply,
+        network_steps if new_links else {},
     )

@@ -1,4 +1,4 @@
-"""The way in that a joining node needs to its member: there for as long as it joins, and no longer."""
+"""Gives a joining node SSH access to an existing member, for the duration of the join only."""
 
 from __future__ import annotations
 
@@ -15,55 +15,55 @@ from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import DryRunSsh
 
 _KEY = re.compile(r"^(ssh-[a-z0-9-]+|ecdsa-sha2-nistp[0-9]+) ([A-Za-z0-9+/]+={0,3})(?= |$)", re.MULTILINE)
-_OPEN = b"pvegen-open\n"
-_CLOSING = 30.0
+_READY_MARKER = b"pvegen-open\n"
+_CLOSE_TIMEOUT = 30.0
 
 
 @contextlib.contextmanager
 def grant_temporary_ssh_access(
-    node: Node, member: Node, cluster: Cluster, tell: Callable[[str], None]
+    node: Node, member: Node, cluster: Cluster, print_line: Callable[[str], None]
 ) -> Iterator[None]:
-    """Root of `node` gets into `member` by key, and knows its host key, until the block ends.
+    """Let root on `node` log in to `member` with its key, until the block ends.
 
-    tell: takes what is done on the member.
-    Refused where one of the two does not do its part.
+    print_line receives the messages about the member. If root has no key yet, the node's script creates one. Raises
+    UserError if either node cannot be prepared.
     """
-    made = node.way.run(build_remote_command("own_key", file=node.script_path))
-    key = _KEY.search(made.out)
-    if made.status or key is None:
-        raise run_error("no_key", node=node.name, why=(made.out + made.err).strip())
-    hosts = member.way.run(build_remote_command("host_keys")).out
+    result = node.ssh.run(build_remote_command("own_key", file=node.script_path))
+    key = _KEY.search(result.out)
+    if result.status or key is None:
+        raise run_error("no_key", node=node.name, why=(result.out + result.err).strip())
+    hosts = member.ssh.run(build_remote_command("host_keys")).out
     lines = "".join(f"{member.address or member.name} {kind} {data}\n" for kind, data in _KEY.findall(hosts))
-    known = node.way.run(
+    known = node.ssh.run(
         build_remote_command("know"), lines.encode(), source=run_message("host_keys_of", member=member.name)
     )
     if known.status:
         raise run_error("not_known", node=node.name, member=member.name, why=known.err.strip())
-    way = _TemporaryAccess(node, member, cluster, key[0], tell)
-    if isinstance(member.way, DryRunSsh):
-        member.way.run(way.build_program(), source=run_message("key_of", node=node.name))
+    access = _TemporaryAccess(node, member, cluster, key[0], print_line)
+    if isinstance(member.ssh, DryRunSsh):
+        member.ssh.run(access.build_program(), source=run_message("key_of", node=node.name))
         yield
         return
-    way.open()
-    tell(run_message("open", node=node.name))
+    access.open()
+    print_line(run_message("open", node=node.name))
     try:
         yield
     finally:
-        tell(run_message("closed" if way.close() else "still_open", node=node.name, member=member.name))
+        print_line(run_message("closed" if access.close() else "still_open", node=node.name, member=member.name))
 
 
 class _TemporaryAccess:
-    """A node's key on its member, held open by a connection of the desk's, and by the next one where that breaks."""
+    """Keeps a node's key authorized on a member while an ssh connection is open, and reconnects if it is lost."""
 
-    def __init__(self, node: Node, member: Node, cluster: Cluster, key: str, tell: Callable[[str], None]) -> None:
-        self._node, self._member, self._cluster, self._key, self._tell = node, member, cluster, key, tell
+    def __init__(self, node: Node, member: Node, cluster: Cluster, key: str, print_line: Callable[[str], None]) -> None:
+        self._node, self._member, self._cluster, self._key, self._print_line = node, member, cluster, key, print_line
         self._closing = threading.Event()
-        # While no connection holds the key there, the member takes it away.
+        # The member removes the key whenever there is no connection.
         self._is_lost = False
         self._holder = threading.Thread(target=self._keep_connected, daemon=True)
 
     def build_program(self) -> str:
-        """What lets the key in on the member, for as long as the connection lasts; each has an id of its own."""
+        """Return the remote command that authorizes the key. Each connection gets its own ID."""
         return build_remote_command(
             "keys",
             "admit",
@@ -74,58 +74,58 @@ class _TemporaryAccess:
         )
 
     def open(self) -> None:
-        """Let the key in. Refused where the member does not."""
+        """Authorize the key. Raises UserError if that fails."""
         if why := self._connect():
             raise run_error("not_open", node=self._node.name, member=self._member.name, why=why)
         self._holder.start()
 
     def close(self) -> bool:
-        """The member takes the key away, by itself, as soon as nobody is joining any more; whether it has said so."""
+        """End the access, and return whether the key is removed. The member removes it once no join is in progress."""
         self._closing.set()
         with contextlib.suppress(OSError):
-            self._opened.stdin.close()  # type: ignore[union-attr]
-        self._holder.join(_CLOSING)
+            self._process.stdin.close()  # type: ignore[union-attr]
+        self._holder.join(_CLOSE_TIMEOUT)
         if self._is_lost:
             return True
-        done = self._opened.poll() == 0
-        self._member.way.close_process(self._opened)
+        done = self._process.poll() == 0
+        self._member.ssh.close_process(self._process)
         return done
 
     def _connect(self) -> str:
-        """Connect to the member; why the key is not let in, "" where it is."""
-        self._opened = opened = self._member.way.start(self.build_program())
-        assert opened.stdin and opened.stdout and opened.stderr
+        """Connect to the member and authorize the key. Return the error message, or "" on success."""
+        self._process = process = self._member.ssh.start(self.build_program())
+        assert process.stdin and process.stdout and process.stderr
         with contextlib.suppress(OSError):
-            opened.stdin.write(self._key.encode() + b"\n")
-            opened.stdin.flush()
-        while (line := opened.stdout.readline()) != _OPEN:
+            process.stdin.write(self._key.encode() + b"\n")
+            process.stdin.flush()
+        while (line := process.stdout.readline()) != _READY_MARKER:
             if not line:
-                why = opened.stderr.read().decode("utf-8", "replace").strip()
-                self._member.way.close_process(opened)
+                why = process.stderr.read().decode("utf-8", "replace").strip()
+                self._member.ssh.close_process(process)
                 return why or run_message("no_answer")
         return ""
 
     def _keep_connected(self) -> None:
-        """Wait for the connection's end; one that broke is made anew."""
+        """Reconnect whenever the connection is lost, until the access is closed."""
         while True:
-            assert self._opened.stdout
-            self._opened.stdout.read()
-            self._opened.wait()
+            assert self._process.stdout
+            self._process.stdout.read()
+            self._process.wait()
             if self._closing.is_set():
                 return
-            self._tell(run_message("way_lost", node=self._node.name))
+            self._print_line(run_message("way_lost", node=self._node.name))
             self._is_lost = True
-            self._member.way.close_process(self._opened)
+            self._member.ssh.close_process(self._process)
             if not self._reconnect():
                 return
             self._is_lost = False
 
     def _reconnect(self) -> bool:
-        """Whether the key is let in again."""
+        """Retry the connection, and return whether the key is authorized again."""
         for pause in RETRY_DELAYS:
             if self._closing.wait(pause):
                 return False
             if not self._connect():
                 return True
-        self._tell(run_message("way_gone", node=self._node.name, member=self._member.name))
+        self._print_line(run_message("way_gone", node=self._node.name, member=self._member.name))
         return False

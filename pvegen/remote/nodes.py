@@ -1,4 +1,4 @@
-"""The nodes of a built cluster: their scripts, in the order of running, and the way to each."""
+"""The nodes of a built cluster in the order in which they run, each with its script and its ssh connection."""
 
 from __future__ import annotations
 
@@ -12,42 +12,49 @@ from typing import Any
 from pvegen import catalogue
 from pvegen.bundle.contents import read_folder, read_manifest
 from pvegen.remote import run_error
+from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import Ssh
 
-# What begins like an option would be one to ssh; it takes nothing else with a blank or a control character.
+# ssh would take a leading hyphen for an option, and accepts no spaces or control characters.
 _DESTINATION = re.compile(r"[^\s\x00-\x1f\x7f-][^\s\x00-\x1f\x7f]*")
 
 
 @dataclass(frozen=True)
 class Node:
-    """One node. script: its bytes; source: where they stand on the desk; joins: the member that it joins through."""
+    """One node. script is the content of the local file source; joins is the member that the node joins through."""
 
     name: str
     script: bytes
     source: Path
     joins: str
     address: str
-    way: Ssh
-
-    @property
-    def checksum(self) -> str:
-        """The SHA-256 of the script, in hexadecimal."""
-        return hashlib.sha256(self.script).hexdigest()
+    ssh: Ssh
 
     @property
     def script_path(self) -> str:
-        """Where the script is put on the node."""
+        """The path of the script on the node."""
         return f"/root/{self.name}.sh"
 
     @property
     def receipt_path(self) -> str:
-        """Where its runs leave their receipt there."""
+        """The path on the node to which the script writes its receipt."""
         return f"/root/{self.name}.receipt"
+
+    def upload(self, path: str, content: bytes, source: Path | str = "") -> None:
+        """Atomically write a file on the node. Raises UserError if that fails. source is shown by `--dry-run`."""
+        command = build_remote_command("put", file=path, sum=hashlib.sha256(content).hexdigest())
+        result = self.ssh.run(command, content, source=source)
+        if result.status:
+            raise run_error("not_put", node=self.name, file=path, why=result.err.strip())
+
+    def upload_script(self) -> None:
+        """Copy the node's own script to it."""
+        self.upload(self.script_path, self.script, self.source)
 
 
 @dataclass(frozen=True)
 class Cluster:
-    """A built folder. join, trust, limits: as described; stated: all that is; nodes: in the order of running."""
+    """A build folder. join, trust and limits are described settings, and stated is the whole description."""
 
     name: str
     folder: Path
@@ -59,20 +66,20 @@ class Cluster:
 
     @property
     def join_minutes(self) -> int:
-        """How long a join may take, as the scripts themselves have it (lock_join)."""
+        """The longest time that a join may take, calculated as in the scripts (lock_join)."""
         return (self.limits.get("join", 600) + self.limits.get("quorum", 120)) // 60 + 1
 
     @property
     def apply_minutes(self) -> int:
-        """What no apply takes longer than, with a switch of the network and every wait to its limit."""
+        """An upper bound for the duration of apply, including a network change and every timeout."""
         return 30 + sum(self.limits.values()) // 60
 
 
-def load_cluster(folder: Path, hosts: Sequence[str], way: Callable[[str, str], Ssh]) -> Cluster:
-    """The cluster of a folder that is as it was built; Refused where it is not.
+def load_cluster(folder: Path, hosts: Sequence[str], create_ssh: Callable[[str, str], Ssh]) -> Cluster:
+    """Load the cluster from a build folder. Raises UserError if the folder was modified after the build.
 
-    hosts: NODE=DESTINATION, where ssh knows a node by another name than the address that is
-    described; way: makes the way to a destination, with that address.
+    hosts are NODE=DESTINATION overrides for ssh. create_ssh is called with each node's destination and described
+    address.
     """
     _, files = read_folder(folder)
     manifest = read_manifest(str(folder), files)
@@ -81,26 +88,26 @@ def load_cluster(folder: Path, hosts: Sequence[str], way: Callable[[str, str], S
     try:
         addresses = {str(node["name"]): _get_host_address(node) for node in stated.get("node", ())}
         limits = {name: int(value) for name, value in stated.get("limits", {}).items()}
-    except (AttributeError, KeyError, TypeError, ValueError) as error:  # somebody has changed it
+    except (AttributeError, KeyError, TypeError, ValueError) as error:  # the manifest was edited
         raise catalogue.make_user_error("bundle", "no_manifest", path=folder) from error
-    named = _parse_host_options(hosts, [script.node for script in manifest.scripts])
+    destinations = _parse_host_options(hosts, [script.node for script in manifest.scripts])
     nodes = []
     for file in manifest.order:
         name, joins = scripts[file].node, scripts[file].joins
         address = addresses.get(name, "")
-        destination = named.get(name) or f"root@{address or name}"
-        nodes.append(Node(name, files[file], folder / file, joins, address, way(destination, address)))
+        destination = destinations.get(name) or f"root@{address or name}"
+        nodes.append(Node(name, files[file], folder / file, joins, address, create_ssh(destination, address)))
     return Cluster(manifest.cluster, folder, manifest.join, manifest.trust, limits, nodes, stated)
 
 
 def _get_host_address(node: Mapping[str, Any]) -> str:
-    """What the others know the node by: `hosts_address`, or the address itself; "" where only DNS knows it."""
+    """Return the node's IPv4 address from `hosts_address` or `address`, or "" if it must be resolved by name."""
     address = str(node.get("hosts_address") or node.get("address", "")).partition("/")[0]
     return address if re.fullmatch(r"[0-9.]+", address) else ""
 
 
 def _parse_host_options(hosts: Sequence[str], known: Sequence[str]) -> dict[str, str]:
-    """{node: destination} of what --host says."""
+    """Parse the --host options into an ssh destination for each named node."""
     found = {}
     for host in hosts:
         name, _, destination = host.partition("=")
@@ -113,12 +120,12 @@ def _parse_host_options(hosts: Sequence[str], known: Sequence[str]) -> dict[str,
 
 
 def is_valid_ssh_destination(text: str) -> bool:
-    """Whether ssh can be given this as a destination, and as nothing else."""
+    """Return whether ssh will take this text as a destination, and not as an option."""
     return _DESTINATION.fullmatch(text) is not None
 
 
 def default_to_root_user(destination: str) -> str:
-    """The destination, with root as the user where it names none."""
+    """Add "root@" to an ssh destination that names no user."""
     if "@" in destination:
         return destination
     scheme, slashes, rest = destination.rpartition("://")

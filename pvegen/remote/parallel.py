@@ -1,4 +1,4 @@
-"""The same work on several nodes, side by side or one after another, that ^C can end in order."""
+"""Runs a function for several nodes in worker threads, and stops cleanly on Ctrl+C."""
 
 from __future__ import annotations
 
@@ -10,15 +10,15 @@ Item = TypeVar("Item")
 
 
 def run_parallel(work: Callable[[Item], bool], items: Sequence[Item], jobs: int, stop: Callable[[], None]) -> bool:
-    """Do the work for each item, in their order, `jobs` at a time; whether it was done for all.
+    """Call `work` for each item in order, `jobs` at a time. Return whether it returned true for all of them.
 
-    work: false where the rest is not to be begun. stop: called at the first ^C, has what is under
-    way come to its end. Raises KeyboardInterrupt then, or at once at the second; what a
-    piece of work raises, when all that had begun has ended.
+    After a false result or an exception, no further item is started; the exception is raised once the running calls
+    have ended. The first Ctrl+C calls `stop` and waits for the running calls, and the second one does not wait. Both
+    raise KeyboardInterrupt.
     """
     waiting, failed, lock = list(items), list[BaseException | None](), threading.Lock()
 
-    def take(ended: threading.Event) -> None:
+    def run_worker(ended: threading.Event) -> None:
         while True:
             with lock:
                 if failed or not waiting:
@@ -33,8 +33,8 @@ def run_parallel(work: Callable[[Item], bool], items: Sequence[Item], jobs: int,
 
     ends = [threading.Event() for _ in range(min(jobs, len(items)))]
     for ended in ends:
-        # As daemons they keep nobody who leaves at the second ^C.
-        threading.Thread(target=take, args=[ended], daemon=True).start()
+        # Daemon threads do not delay the exit after a second Ctrl+C.
+        threading.Thread(target=run_worker, args=[ended], daemon=True).start()
     try:
         _wait_for_workers(ends)
     except KeyboardInterrupt:
@@ -49,8 +49,8 @@ def run_parallel(work: Callable[[Item], bool], items: Sequence[Item], jobs: int,
 
 
 def _wait_for_workers(ends: Sequence[threading.Event]) -> None:
-    """Not by Thread.join: in Python 3.11 one that ^C breaks off takes the thread for ended."""
+    """Wait for the workers' events. In Python 3.11, an interrupted Thread.join wrongly marks the thread as ended."""
     for ended in ends:
-        # On Windows nothing breaks off a wait without a limit.
+        # On Windows, Ctrl+C does not interrupt a wait without a timeout.
         while not ended.wait(0.2):
             pass

@@ -1,4 +1,4 @@
-"""One run of a node's script: begun there by itself, followed from here, found again when the connection broke."""
+"""One run of a node script: started detached on the node, followed over ssh, and resumed after a lost connection."""
 
 from __future__ import annotations
 
@@ -13,120 +13,118 @@ from pvegen.remote import run_message
 from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import LOST, CommandResult, DryRunSsh, Ssh
 
-# Seconds. A new network has 180 to be proved before the old one is back; no key gets in while a node joins.
+# In seconds. A network change may take 180 seconds to be rolled back, and a node accepts no logins while it joins.
 RECONNECT_TIMEOUT = 600.0
-# sshd from OpenSSH 9.8 on shuts out for a while who fails too often.
+# Since OpenSSH 9.8, sshd temporarily blocks clients that fail too often.
 RETRY_DELAYS = (1.0, 2.0, 4.0, 8.0, 15.0)
-_GONE = 254
-# A login may greet before.
+_UNKNOWN_RUN = 254
+# A login banner may precede the receipt.
 _RECEIPT = re.compile(r"^pvegen-receipt .*", re.MULTILINE | re.DOTALL)
-_FIRST = b"pvegen-lines\n"
+_OUTPUT_MARKER = b"pvegen-lines\n"
 
 
-def fetch_last_receipt(way: Ssh, cluster: str, node: str) -> bytes:
-    """What the last look at a node has left there, whoever looked; nothing where nobody did."""
-    return _extract_receipt(way.run(build_remote_command("status", cluster=cluster, node=node)))
+def fetch_last_receipt(ssh: Ssh, cluster: str, node: str) -> bytes:
+    """Return the receipt of the node's latest scheduled check, verify or apply; it is empty if there is none."""
+    return _extract_receipt(ssh.run(build_remote_command("status", cluster=cluster, node=node)))
 
 
 def _extract_receipt(done: CommandResult) -> bytes:
-    """The receipt in what a program has printed."""
+    """Return the receipt in a remote command's output, without any text before it."""
     found = _RECEIPT.search(done.out)
     return found[0].encode("utf-8", "surrogateescape") if found else b""
 
 
 class RunLostError(Exception):
-    """The node does not answer any more, or no longer knows of the run; str: which it is, and what to do."""
+    """The node no longer answers, or has no record of the run. The message says which, and what to do."""
 
 
 class ScriptRun:
-    """A run on one node.
+    """One run of a script on the named node. print_line receives each line of output as it arrives."""
 
-    way: to the node; name: the node's; tell: takes each line as it comes, without its end.
-    """
-
-    def __init__(self, way: Ssh, name: str, tell: Callable[[str], None]) -> None:
-        self._way, self._name, self._tell = way, name, tell
+    def __init__(self, ssh: Ssh, name: str, print_line: Callable[[str], None]) -> None:
+        self._ssh, self._name, self._print_line = ssh, name, print_line
         self._id = secrets.token_hex(4)
-        self._taken = 0
-        self._rest = b""
+        self._offset = 0
+        self._partial_line = b""
         self._connected = self._stopped = self._ended = False
 
-    def run(self, words: Sequence[str], receipt: str, given: bytes = b"") -> int:
-        """Run the script by its words, a path first; its exit status. Raises Lost.
+    def run(self, arguments: Sequence[str], receipt: str, stdin: bytes = b"") -> int:
+        """Run a script and return its exit status. Raises RunLostError.
 
-        receipt: the file on the node that the run is to leave; an older one there goes; given: its standard input.
+        arguments start with the script's path. receipt is the path to which the run writes its receipt; an older file
+        there is removed first.
         """
         if self._stopped:
             self._ended = True
             raise RunLostError(run_message("not_begun"))
-        begin = build_remote_command("start", "follow", words=words, id=self._id, receipt=receipt, taken=0)
-        if isinstance(self._way, DryRunSsh):
-            return self._way.run(begin, source=run_message("password") if given else "").status
+        command = build_remote_command("start", "follow", arguments=arguments, id=self._id, receipt=receipt, offset=0)
+        if isinstance(self._ssh, DryRunSsh):
+            return self._ssh.run(command, source=run_message("password") if stdin else "").status
         try:
-            status = self._relay_output(begin, given)
+            status = self._relay_output(command, stdin)
             while status == LOST:
                 status = self._reconnect()
         finally:
             self._ended = True
-        if status == _GONE:
+        if status == _UNKNOWN_RUN:
             raise RunLostError(run_message("restarted", node=self._name))
-        if self._rest:
+        if self._partial_line:
             self._print_complete_lines(b"\n")
         return status
 
     def stop(self) -> None:
-        """Have the script end as by ^C; its last lines still come. One that is not begun yet does not begin."""
+        """Ask the script to stop, as Ctrl+C would, or prevent its start. Its remaining output is still shown."""
         self._stopped = True
-        # It may be just about to begin.
+        # Retry, because the script may be just starting.
         for _ in range(20):
-            if self._ended or self._way.run(build_remote_command("stop", id=self._id)).status == 0:
+            if self._ended or self._ssh.run(build_remote_command("stop", id=self._id)).status == 0:
                 return
             time.sleep(0.5)
 
     def fetch_receipt(self, path: str) -> bytes:
-        """What the run has left; nothing where it was refused at once."""
-        return _extract_receipt(self._way.run(build_remote_command("receipt", id=self._id, receipt=path)))
+        """Return the run's receipt. It is empty if the script refused to run before it could write one."""
+        return _extract_receipt(self._ssh.run(build_remote_command("receipt", id=self._id, receipt=path)))
 
     def _reconnect(self) -> int:
-        """Connect once more and go on listening; the exit status of that."""
-        self._tell(run_message("lost"))
+        """Reconnect and relay the rest of the output. Return the exit status, or LOST after another interruption."""
+        self._print_line(run_message("lost"))
         end = time.monotonic() + RECONNECT_TIMEOUT
         for pause in itertools.chain(RETRY_DELAYS, itertools.repeat(RETRY_DELAYS[-1])):
             time.sleep(pause)
-            self._way.try_other_address()
-            status = self._relay_output(build_remote_command("follow", id=self._id, taken=self._taken))
+            self._ssh.try_other_address()
+            status = self._relay_output(build_remote_command("follow", id=self._id, offset=self._offset))
             if status != LOST or self._connected:
                 return status
             if time.monotonic() > end:
                 break
         raise RunLostError(run_message("silent", node=self._name, minutes=round(RECONNECT_TIMEOUT / 60)))
 
-    def _relay_output(self, text: str, given: bytes = b"") -> int:
-        """Take lines from there until the script has ended or the connection has; the exit status."""
-        process = self._way.start(text)
+    def _relay_output(self, text: str, stdin: bytes = b"") -> int:
+        """Run a remote command and relay the script's output until either ends. Return the exit status."""
+        process = self._ssh.start(text)
         assert process.stdin and process.stdout and process.stderr
         with contextlib.suppress(OSError):
-            process.stdin.write(given)
+            process.stdin.write(stdin)
             process.stdin.close()
         self._connected = False
         try:
             while line := process.stdout.readline():
-                if line == _FIRST:
+                if line == _OUTPUT_MARKER:
                     self._connected = True
                     break
             while data := process.stdout.read1():  # type: ignore[attr-defined]
-                self._taken += len(data)
+                self._offset += len(data)
                 self._print_complete_lines(data)
             why = process.stderr.read().decode("utf-8", "replace").strip()
-            # One that somebody has killed says nothing of the script.
+            # If ssh was killed by a signal, the script's status is unknown.
             status = process.wait() if process.wait() >= 0 else LOST
         finally:
-            self._way.close_process(process)
-        if not self._connected and status not in (LOST, _GONE):
-            self._tell(why)
+            self._ssh.close_process(process)
+        if not self._connected and status not in (LOST, _UNKNOWN_RUN):
+            self._print_line(why)
         return status
 
     def _print_complete_lines(self, data: bytes) -> None:
-        *lines, self._rest = (self._rest + data).split(b"\n")
+        *lines, self._partial_line = (self._partial_line + data).split(b"\n")
         for line in lines:
-            self._tell(line.decode("utf-8", "replace"))
+            self._print_line(line.decode("utf-8", "replace"))

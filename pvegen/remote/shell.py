@@ -1,4 +1,4 @@
-"""What the desk has a node's shell do: the texts in `programs/`, with their variables set before them."""
+"""Builds the shell commands that run on a node, from the files in `programs/`."""
 
 from __future__ import annotations
 
@@ -11,15 +11,14 @@ from pvegen.shell.quote import quote_word, strip_data_marks
 _PROGRAMS = Path(__file__).parent / "programs"
 
 
-def build_remote_command(*names: str, words: Sequence[str] = (), **variables: str | int) -> str:
-    """One command for a login shell.
+def build_remote_command(*names: str, arguments: Sequence[str] = (), **variables: str | int) -> str:
+    """Return one command for a login shell, consisting of the named files in `programs/`.
 
-    names: files of `programs/`, in their order; words: what they find in "$@"; variables:
-    what their variables are. Each of these is data, whatever it holds.
+    arguments become "$@", and variables become shell variables. Both are quoted, so they may contain any text.
     """
-    # What a login prints, as in .bashrc, may lack the end of its line.
+    # Output from .bashrc may not end with a newline.
     lines = ["echo", *(f"{name}={strip_data_marks(quote_word(value))}" for name, value in variables.items())]
-    lines += [f"set -- {strip_data_marks(quote_word(list(words)))}"] if words else []
+    lines += [f"set -- {strip_data_marks(quote_word(list(arguments)))}"] if arguments else []
     return "\n".join([*lines, *map(_read_program, names)])
 
 

@@ -1,4 +1,4 @@
-"""A node as the desk's own ssh reaches it: with its configuration, its agent, its jump hosts."""
+"""Runs commands on a node with the workstation's ssh client, so that its configuration, agent and jump hosts apply."""
 
 from __future__ import annotations
 
@@ -11,18 +11,17 @@ from typing import NamedTuple
 from pvegen.errors import UserError
 from pvegen.remote import run_message
 
-# Nothing is asked, so that nothing waits for an answer in the middle; a connection that is dead
-# is noticed; each is its own, since one that is shared may be dead already.
+# Never prompt, detect dead connections, and do not reuse a shared connection, which may already be dead.
 OPTIONS = (
     "-T", "-o", "BatchMode=yes", "-o", "ControlPath=none", "-o", "ConnectTimeout=10",
     "-o", "ServerAliveInterval=5", "-o", "ServerAliveCountMax=3",
 )  # fmt: skip
 LOST = 255
-"""The exit status of an ssh that got no connection, or lost it."""
+"""The exit status of ssh if it cannot connect, or loses the connection."""
 
 
 class CommandResult(NamedTuple):
-    """What a command on a node has left; status LOST is ssh's own."""
+    """The result of a remote command. The status LOST comes from ssh itself."""
 
     status: int
     out: str
@@ -30,40 +29,39 @@ class CommandResult(NamedTuple):
 
 
 class Ssh:
-    """The way to one node.
+    """The ssh connections to one node.
 
-    destination: as ssh takes it, USER@HOST or a name of its configuration; address: what the
-    node has by its description, where it may be found once its network was switched.
+    destination is USER@HOST or a host from the ssh configuration. address is the node's described address, which is
+    also tried when reconnecting, because a network change may have moved the node there.
     """
 
     def __init__(self, destination: str, address: str = "") -> None:
         self.destination = destination
         self._address = "" if destination.rpartition("@")[2] == address else address
-        self._moved: tuple[str, ...] = ()
+        self._address_options: tuple[str, ...] = ()
         self._running: set[subprocess.Popen[bytes]] = set()
-        self._left = False
+        self._is_disconnected = False
 
     def build_command_line(self, program: str) -> list[str]:
-        """The whole command line that runs a program there."""
-        return ["ssh", *OPTIONS, *self._moved, self.destination, program]
+        """Return the ssh command line that runs a shell program on the node."""
+        return ["ssh", *OPTIONS, *self._address_options, self.destination, program]
 
     def run(
-        self, program: str, given: bytes = b"", source: Path | str = "", limit: float | None = None
+        self, program: str, stdin: bytes = b"", source: Path | str = "", timeout: float | None = None
     ) -> CommandResult:
-        """Run a program there to its end.
+        """Run a program on the node and wait for it. Raises subprocess.TimeoutExpired after timeout seconds.
 
-        given: its standard input; source: where that is from, for `--dry-run`; limit: in seconds. Raises
-        subprocess.TimeoutExpired.
+        source is the file that stdin comes from, or a description of it; only `--dry-run` uses it.
         """
         process = self.start(program)
         try:
-            out, err = process.communicate(given, timeout=limit)
+            out, err = process.communicate(stdin, timeout=timeout)
         finally:
             self.close_process(process)
         return CommandResult(process.returncode, out.decode("utf-8", "surrogateescape"), err.decode("utf-8", "replace"))
 
     def start(self, program: str) -> subprocess.Popen[bytes]:
-        """A program that has begun there. ^C on the desk's terminal does not reach it."""
+        """Start a program on the node. ssh runs in its own session, so Ctrl+C on the workstation does not reach it."""
         process = subprocess.Popen(
             [_find_ssh_executable(), *self.build_command_line(program)[1:]],
             stdin=subprocess.PIPE,
@@ -73,12 +71,12 @@ class Ssh:
             creationflags=getattr(subprocess, "CREATE_NEW_PROCESS_GROUP", 0),
         )
         self._running.add(process)
-        if self._left:  # by another thread, which has not seen this one
+        if self._is_disconnected:  # another thread disconnected before it could see this process
             process.kill()
         return process
 
     def close_process(self, process: subprocess.Popen[bytes]) -> None:
-        """A program that was started has ended, or is to be heard of no more."""
+        """Kill an ssh process if it is still running, and close its pipes."""
         self._running.discard(process)
         if process.poll() is None:
             process.kill()
@@ -88,23 +86,23 @@ class Ssh:
                 stream.close()
 
     def disconnect(self) -> None:
-        """End all connections, for good; what runs on the node goes on."""
-        self._left = True
+        """Close all connections and allow no new ones. Scripts on the node keep running."""
+        self._is_disconnected = True
         for process in list(self._running):
             process.kill()
 
     def try_other_address(self) -> None:
-        """Try the node's other address next: the one described, or again the one it had.
+        """Alternate between the original destination and the node's described address.
 
-        It has to show the host key that it is known by already.
+        At the described address, the node must present the host key that is known for the original destination.
         """
-        if self._moved:
-            self._moved = ()
+        if self._address_options:
+            self._address_options = ()
         elif self._address and (known := self.get_host_key_name()):
-            self._moved = ("-o", f"HostName={self._address}", "-o", f"HostKeyAlias={known}")
+            self._address_options = ("-o", f"HostName={self._address}", "-o", f"HostKeyAlias={known}")
 
     def get_host_key_name(self) -> str:
-        """The name under which ssh knows the node's host key; "" where this ssh cannot tell."""
+        """Return the name under which known_hosts has the node's key, or "" if `ssh -G` does not report it."""
         done = subprocess.run(
             [_find_ssh_executable(), "-G", self.destination], capture_output=True, text=True, check=False
         )
@@ -114,24 +112,24 @@ class Ssh:
 
 
 class DryRunSsh(Ssh):
-    """A way that is only told: `--dry-run`. Each command is printed as it would be run."""
+    """Prints each ssh command instead of running it, for `--dry-run --verbose`."""
 
     def run(
-        self, program: str, given: bytes = b"", source: Path | str = "", limit: float | None = None
+        self, program: str, stdin: bytes = b"", source: Path | str = "", timeout: float | None = None
     ) -> CommandResult:
-        """Print the command, as one could type it; what would come back is what a fresh node says."""
-        *words, text = self.build_command_line(program)
+        """Print the command, and return the output that a newly installed node would give."""
+        *ssh_command, text = self.build_command_line(program)
         quoted = "'" + text.replace("'", "'\\''") + "'"
         if isinstance(source, Path):
             quoted += f" <{shlex.quote(str(source))}"
         elif source:
             print(f"# {source}")
-        print(f"{shlex.join(words)} {quoted}\n")
+        print(f"{shlex.join(ssh_command)} {quoted}\n")
         return CommandResult(0, f'pvegen-node 0\nssh-rsa KEY\nfingerprint = "{":".join(["00"] * 32)}"\n', "")
 
 
 def _find_ssh_executable() -> str:
-    """The ssh that is there; Refused where there is none."""
+    """Return the path of ssh. Raises UserError if it is not installed."""
     found = shutil.which("ssh")
     if found is None:
         raise UserError(run_message("no_ssh"))

@@ -1,8 +1,7 @@
-"""`pvegen run update`: runs the calls of update.sh on one node after the other, until the user has to act."""
+"""`pvegen run update`: runs the actions of update.sh on one node at a time, until the administrator has to act."""
 
 from __future__ import annotations
 
-import hashlib
 import os
 import re
 import subprocess
@@ -19,6 +18,7 @@ from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import LOST
 from pvegen.remote.update_script import SCRIPT_PATH, Outcome, run_update_script
 
+# Released versions of update.sh print these lines too (print_next_command and survey_nodes in its status.sh).
 _NEXT = re.compile(r"^Next, on (\S+): sh update\.sh ([a-z]+)", re.MULTILINE)
 _PENDING, _REFUSED = 2, 78
 BOOT_TIMEOUT = 900.0
@@ -26,16 +26,16 @@ BOOT_TIMEOUT = 900.0
 PAUSE = 3.0
 """Seconds between two attempts to reach a node."""
 _ATTEMPTS = 5
-"""How often a call is started if its connection keeps getting lost."""
+"""The maximum number of attempts at one action if the connection is lost repeatedly."""
 _MAX_REPEATS = 4
-"""How often a call may be due on one node: small updates, a repair, the last updates of a release, the upgrade."""
+"""How often an action may be due on one node: small updates, a repair, the last updates of a release, the upgrade."""
 
 
 class Step(NamedTuple):
-    """The call that is due next. reason is the node's status line, such as "4 packages are new"."""
+    """The action that is due next. reason is the node's status line, such as "4 packages are new"."""
 
     node: str
-    call: str
+    action: str
     reason: str
 
 
@@ -46,36 +46,36 @@ class Boot(NamedTuple):
     stopping: bool
 
 
-def run_rolling_update(cluster: Cluster, words: Sequence[str]) -> int:
+def run_rolling_update(cluster: Cluster, arguments: Sequence[str]) -> int:
     """Continue the update of a cluster or a single node. Return 0 if nothing is left, 4 if the user must act, else 1.
 
-    words: further arguments for each call, such as the folder of a medium. Raises Refused if a node cannot be reached.
+    arguments are passed to each action, such as the folder of a medium. Raises UserError if a node cannot be reached.
     """
     script = cluster.folder / UPDATE
     if not script.is_file():
         raise run_error("no_update", cluster=cluster.name)
     for node in cluster.nodes:
-        _upload_file(node, SCRIPT_PATH, script.read_bytes())
-        _upload_file(node, node.script_path, node.script)
+        node.upload(SCRIPT_PATH, script.read_bytes())
+        node.upload_script()
     nodes = {node.name: node for node in cluster.nodes}
     run_id = f"update-{os.urandom(8).hex()}"
     history: list[Step] = []
     step = None
     while True:
         if step is None:
-            survey = _query_update_status(cluster.nodes, run_id, words)
+            survey = _query_update_status(cluster.nodes, run_id, arguments)
             if survey.status != _PENDING:
                 return _convert_status(survey.status)
             step = _parse_next_step(survey.output)
         if step is None or step.node not in nodes:
             return errors.EXIT_CHANGES
         if _is_loop(history, step):
-            print(run_message("update_loops", node=step.node, call=step.call))
+            print(run_message("update_loops", node=step.node, call=step.action))
             return errors.EXIT_CHANGES
         history.append(step)
-        outcome = _run_update_action(nodes[step.node], run_id, step.call, words)
+        outcome = _run_update_action(nodes[step.node], run_id, step.action, arguments)
         if outcome.status != 0:
-            print(run_message("update_stops", node=step.node, call=step.call))
+            print(run_message("update_stops", node=step.node, call=step.action))
             return _convert_status(outcome.status)
         step = _parse_next_step(outcome.output)
 
@@ -89,57 +89,51 @@ def _parse_next_step(output: str) -> Step | None:
     steps = _NEXT.findall(output)
     if not steps:
         return None
-    node, call = steps[-1]
+    node, action = steps[-1]
     reasons = re.findall(rf"^  {re.escape(node)} +(.*)$", output, re.MULTILINE)
-    return Step(node, call, reasons[-1] if reasons else "")
+    return Step(node, action, reasons[-1] if reasons else "")
 
 
 def _is_loop(history: Sequence[Step], step: Step) -> bool:
     """Return whether this step would only repeat what has not helped before.
 
-    The same call may be due again for a different reason: an upgrade visits each node twice.
+    The same action may be due again for a different reason: an upgrade visits each node twice.
     """
-    if step.call == "guests" and step._replace(call="reboot") in history:
+    if step.action == "guests" and step._replace(action="reboot") in history:
         return True  # for example, the node has booted its old kernel again
-    # The reason for `back` says nothing about progress: the calls before it do.
-    if step in (history[-1:] if step.call == "back" else history):
+    # The reason for `back` says nothing about progress: the actions before it do.
+    if step in (history[-1:] if step.action == "back" else history):
         return True
-    return sum((old.node, old.call) == (step.node, step.call) for old in history) >= _MAX_REPEATS
+    return sum((old.node, old.action) == (step.node, step.action) for old in history) >= _MAX_REPEATS
 
 
-def _upload_file(node: Node, file: str, content: bytes) -> None:
-    done = node.way.run(build_remote_command("put", file=file, sum=hashlib.sha256(content).hexdigest()), content)
-    if done.status:
-        raise run_error("not_put", node=node.name, why=done.err.strip())
-
-
-def _query_update_status(nodes: Sequence[Node], run_id: str, words: Sequence[str]) -> Outcome:
+def _query_update_status(nodes: Sequence[Node], run_id: str, arguments: Sequence[str]) -> Outcome:
     """Print the state of the update, as the first reachable node reports it."""
     for node in nodes:
-        outcome = run_update_script(node, run_id, words)
+        outcome = run_update_script(node, run_id, arguments)
         if outcome.status != LOST:
             print("\n".join(map(escape_unprintable, outcome.output.rstrip().splitlines())), flush=True)
             return outcome
     raise run_error("update_no_node", why=escape_unprintable(outcome.ssh_error))
 
 
-def _run_update_action(node: Node, run_id: str, call: str, words: Sequence[str]) -> Outcome:
-    """Run one call on its node, and wait for the reboot if it causes one. A lost connection repeats the call."""
+def _run_update_action(node: Node, run_id: str, action: str, arguments: Sequence[str]) -> Outcome:
+    """Run one action on its node, and wait for the reboot if it causes one. A lost connection repeats the action."""
 
     def show(line: str) -> None:
         print(f"{node.name}  {escape_unprintable(line)}", flush=True)
 
-    boot_before = _wait_for_node(node).id if call == "reboot" else ""
+    boot_before = _wait_for_node(node).id if action == "reboot" else ""
     for attempt in range(_ATTEMPTS):
-        outcome = run_update_script(node, run_id, [call, *words], show)
+        outcome = run_update_script(node, run_id, [action, *arguments], show)
         # A shutdown may also kill the script before it exits.
-        lost = outcome.status == LOST or (call == "reboot" and outcome.status > 128)
-        if call == "reboot" and (lost or outcome.status == 0) and not _parse_next_step(outcome.output):
+        lost = outcome.status == LOST or (action == "reboot" and outcome.status > 128)
+        if action == "reboot" and (lost or outcome.status == 0) and not _parse_next_step(outcome.output):
             if _wait_for_reboot(node, boot_before, is_certain=not lost):
                 # No survey here: `back` waits for the cluster, which may not see the node yet.
                 return Outcome(0, f"Next, on {node.name}: sh {UPDATE} back")
         elif attempt and outcome.status == _REFUSED and not outcome.asked:
-            # The previous attempt may have finished the call. If not, the survey names it again, and the run stops.
+            # The previous attempt may have finished the action. If not, the survey names it again, and the run stops.
             return Outcome(0, "")
         elif not lost:
             return outcome
@@ -155,7 +149,7 @@ def _run_update_action(node: Node, run_id: str, call: str, words: Sequence[str])
 def _read_boot(node: Node) -> Boot | None:
     """Return None if the node does not answer."""
     try:
-        done = node.way.run(build_remote_command("boot"), limit=30)
+        done = node.ssh.run(build_remote_command("boot"), timeout=30)
     except subprocess.TimeoutExpired:
         return None
     fields = done.out.strip().rpartition("\n")[2].split()
@@ -163,7 +157,7 @@ def _read_boot(node: Node) -> Boot | None:
 
 
 def _wait_for_node(node: Node) -> Boot:
-    """Wait until the node answers. Raises Refused if it does not."""
+    """Wait until the node answers. Raises UserError if it does not."""
     deadline = time.monotonic() + BOOT_TIMEOUT
     while (boot := _read_boot(node)) is None:
         if time.monotonic() >= deadline:
@@ -173,7 +167,7 @@ def _wait_for_node(node: Node) -> Boot:
 
 
 def _wait_for_reboot(node: Node, boot_before: str, *, is_certain: bool) -> bool:
-    """Wait until the node has a new boot ID. Raises Refused if it does not come back, or does not go down.
+    """Wait until the node has a new boot ID. Raises UserError if it does not come back, or does not go down.
 
     is_certain: the reboot was requested. Otherwise the connection may have been lost before that: return False
     if the node keeps running normally.

@@ -17,13 +17,14 @@ from pvegen.remote.shell import build_remote_command
 
 SCRIPT_PATH = f"/root/{UPDATE}"
 _OUTPUT_BEGINS = "pvegen-update"
+# The end of the prompt of `confirm` in update.sh, including its released versions.
 _QUESTION = "Type yes to go on:"
 _STOP_TIMEOUT = 70.0
 """Seconds to wait for the script after Ctrl+C; a little longer than end_session in programs/update.sh waits."""
 
 
 class Outcome(NamedTuple):
-    """The result of one call. ssh_error: the last line of ssh's standard error; asked: the script asked a question."""
+    """The result of one run. ssh_error: the last line of ssh's standard error; asked: the script asked a question."""
 
     status: int
     output: str
@@ -32,14 +33,14 @@ class Outcome(NamedTuple):
 
 
 def run_update_script(
-    node: Node, run_id: str, words: Sequence[str], show: Callable[[str], None] | None = None
+    node: Node, run_id: str, arguments: Sequence[str], show: Callable[[str], None] | None = None
 ) -> Outcome:
     """Run update.sh with these arguments, and pass each line of its output to `show`.
 
-    A call that has the same run_id and survived a lost connection is ended first. Standard input stays open until
-    the call is over, because the node takes its end as the request to stop.
+    A run that has the same run_id and survived a lost connection is ended first. Standard input stays open until
+    the script has ended, because the node takes its end as the request to stop.
     """
-    process = node.way.start(build_remote_command("update", words=[SCRIPT_PATH, *words], id=run_id))
+    process = node.ssh.start(build_remote_command("update", arguments=[SCRIPT_PATH, *arguments], id=run_id))
     assert process.stdin and process.stdout and process.stderr
     lines: list[str] = []
     begun = asked = False
@@ -65,7 +66,7 @@ def run_update_script(
             process.communicate(timeout=_STOP_TIMEOUT)  # closes standard input
         raise
     finally:
-        node.way.close_process(process)
+        node.ssh.close_process(process)
 
 
 def _is_question(line: str) -> bool:

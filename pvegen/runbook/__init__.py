@@ -1,8 +1,7 @@
-"""The runbook of a cluster: what people read, tick and compare by eye while they run its scripts.
+"""The runbook of a cluster: a checklist for an administrator who runs the scripts on the nodes' consoles.
 
-`RUNBOOK.md` and `runbook.html` say the same: both are made of one template of texts
-(`templates/runbook.j2`), of the plan that the scripts come from, and of the messages
-that the scripts themselves say.
+`RUNBOOK.md` and `runbook.html` have the same content. Both are rendered from `templates/runbook.j2`, using the planned
+steps and the messages of the scripts themselves.
 """
 
 from __future__ import annotations
@@ -21,7 +20,7 @@ MARKDOWN, HTML = "RUNBOOK.md", "runbook.html"
 
 @cache
 def _get_shared_renderer() -> PageRenderer:
-    """One for all clusters of a build: what they have in common is made once."""
+    """Return the renderer that all clusters of a build share, so that the templates are compiled once."""
     return PageRenderer()
 
 
@@ -33,12 +32,11 @@ def render_runbook(
     digests: dict[str, str],
     renderer: Renderer,
 ) -> dict[str, str]:
-    """The runbook's files, by name.
+    """Return the content of the runbook's files, by file name.
 
-    scripts and rendered: of all nodes, in the description's order; digests: the SHA-256 of each script's file.
-
-    Raises SnippetError where a message of a site's own cannot be filled in.
+    scripts and rendered cover all nodes, in the order of the description. digests maps each script's file name to its
+    SHA-256 checksum. Raises SnippetError if a site's own message cannot be formatted.
     """
     values = build_runbook_values(view, target, scripts, rendered, digests, renderer)
-    forms = _get_shared_renderer()
-    return {MARKDOWN: forms.render_markdown(values), HTML: forms.render_html(values)}
+    page_renderer = _get_shared_renderer()
+    return {MARKDOWN: page_renderer.render_markdown(values), HTML: page_renderer.render_html(values)}

@@ -1,4 +1,4 @@
-"""What a runbook tells of the whole cluster: storages, people, jobs; and what is typed for them on the first node."""
+"""The runbook's view of cluster-wide objects (storages, users, jobs), and the manual commands that they need."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from pvegen.runbook.tree import Row, load_diagram_labels
 
 
 def list_follow_up_commands(script: Script) -> Iterator[tuple[str, str, str]]:
-    """What is typed on the first node beside its apply: kind, command, what it is for."""
+    """Yield the kind, command and object name of each command that the first node needs in addition to apply."""
     steps = {step.name: step.values for step in script.steps}
     if not script.values["creates"]:
         return
@@ -36,7 +36,7 @@ def list_follow_up_commands(script: Script) -> Iterator[tuple[str, str, str]]:
 
 
 def list_cluster_objects(view: View) -> list[tuple[str, str, str]]:
-    """What the whole cluster gets: kind (the template has words for some), name, what it comes to."""
+    """Return the type, name and a summary of each described cluster-wide object."""
     described = view.description
     found = [
         (
@@ -55,7 +55,7 @@ def list_cluster_objects(view: View) -> list[tuple[str, str, str]]:
     found += [("user", one.name, _join_nonempty(*(one.groups or ()))) for one in described.user]
     for acl in described.acl:
         given = f"{', '.join(acl.roles)}: {acl.path}"
-        found += [("rights", who, given) for who in (*acl.groups, *acl.users, *acl.tokens)]
+        found += [("acl", who, given) for who in (*acl.groups, *acl.users, *acl.tokens)]
     found += [("pool", one.name, _join_nonempty(one.comment)) for one in described.pool]
     found += [("backup", one.id, _join_nonempty(*one.days or (), one.time, one.storage)) for one in described.backup]
     for kind, table in (("datacenter", described.datacenter), ("firewall", described.firewall)):
@@ -64,18 +64,18 @@ def list_cluster_objects(view: View) -> list[tuple[str, str, str]]:
 
 
 def _list_collection_objects(view: View) -> Iterator[tuple[str, str, str]]:
-    """Objects of high availability, notifications and the like: table, name, and what it says of them."""
+    """Yield the type, name and a summary of each HA, notification, SDN or similar object."""
     for name, one in load_collections().items():
         tables: Any = view.description
         for part in name.split("."):
             tables = getattr(tables, part, None) or ()
         for table in tables:
-            said = [
+            values = [
                 _format_value(getattr(table, key))
                 for key in table.list_explicit_keys()
                 if key not in (one.id, "comment")
             ]
-            yield name.replace(".", " ").replace("ha ", "HA "), str(getattr(table, one.id)), _join_nonempty(*said)
+            yield name.replace(".", " ").replace("ha ", "HA "), str(getattr(table, one.id)), _join_nonempty(*values)
 
 
 def _format_value(value: Any) -> str:
@@ -89,7 +89,7 @@ def _join_nonempty(*words: Any) -> str:
 
 
 def list_storage_rows(view: View, node: NodeView) -> list[Row]:
-    """The storages that a node has, for its picture: what each is, and its server in the network that leads there."""
+    """Return diagram rows for the storages that are enabled on a node, each with its server and network."""
     networks = [one.network for interface in node.interfaces for one in interface.all_addresses]
     found = []
     for storage in view.description.storage:
@@ -105,7 +105,7 @@ def list_storage_rows(view: View, node: NodeView) -> list[Row]:
 
 
 def _is_in_network(server: str, network: Any) -> bool:
-    """Whether a server, which may have a name instead, has an address in a network."""
+    """Return whether a server's address is in the network. A host name never is."""
     try:
         return ip_address(server) in network
     except ValueError:
@@ -113,7 +113,7 @@ def _is_in_network(server: str, network: Any) -> bool:
 
 
 def list_storage_servers(view: View) -> Iterator[tuple[str, str]]:
-    """The servers that storages are on: ports and address."""
+    """Yield the port and the address of each storage server."""
     for storage in view.description.storage:
         if found := get_storage_server(storage):
             yield f"tcp {found[1]}", found[0]

@@ -1,4 +1,4 @@
-"""What a runbook tells, as plain data: taken from the view, the plan and the scripts, never worked out anew."""
+"""Collects the runbook's template values from the description, the planned steps and the rendered scripts."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ from pvegen.runbook.tree import build_interface_tree, format_interface_tree, lis
 from pvegen.shell.render import RenderedScript, Renderer
 from pvegen.targets import Target
 
-# How long a new network may take, where the call does not say it: the runtime's own line.
-_WITHIN = re.compile(r"confirm_within=(?:\$\{confirm_within:-)?(\d+)")
-_GROUP = 8
+# The runtime's default for --confirm-within.
+_CONFIRM_TIMEOUT = re.compile(r"confirm_within=(?:\$\{confirm_within:-)?(\d+)")
+_DIGITS_PER_GROUP = 8
 
 
 def build_runbook_values(
@@ -31,24 +31,28 @@ def build_runbook_values(
     digests: dict[str, str],
     renderer: Renderer,
 ) -> dict[str, Any]:
-    """The values of the template, from what `pages` takes."""
+    """Return the values for `templates/runbook.j2`. The arguments are those of `render_runbook`."""
     by_node = {script.node: script for script in scripts}
     order = sort_nodes_in_run_order(view.nodes)
     nodes = [_build_node_values(view, node, by_node) for node in order]
     networks = list_node_networks(view)
-    said = ScriptMessages(renderer, _get_common_placeholders(view, target, renderer))
+    confirm_timeout = _find_confirm_timeout(rendered)
+    first_script = f"{order[0].name}.sh"
+    placeholders = _get_common_placeholders(view, target, renderer) | {"again": first_script}
+    if confirm_timeout:
+        placeholders["seconds"] = confirm_timeout
     return {
         "what": "Runbook",
         "cluster": view.description.cluster.name,
         "title": target.title,
         "version": __version__,
         "is_cluster": view.is_cluster,
-        "is_updated": has_update_script(view, target),
+        "has_update_script": has_update_script(view, target),
         "series": target.pve["series"],
         "target": target.name,
         "trust": view.description.ssh.trust,
         "by_api": scripts[0].values["fingerprints"],
-        "within": _find_confirm_timeout(rendered),
+        "confirm_timeout": confirm_timeout,
         "limits": scripts[0].values["limits"],
         "minutes": view.description.ssh.open_minutes,
         "nodes": nodes,
@@ -56,23 +60,26 @@ def build_runbook_values(
         "tiles": draw_cluster_diagram(nodes, networks),
         "keys": _list_key_setup_tasks(view, order, by_node),
         "needs": _list_prerequisites(view, target),
-        "sums": [(name, _group_digits(digest)) for name, digest in digests.items()],
+        "checksums": [(name, _group_digits(digest)) for name, digest in digests.items()],
         "ports": list_required_ports(view, target, renderer),
-        "things": cluster_objects.list_cluster_objects(view),
+        "cluster_objects": cluster_objects.list_cluster_objects(view),
         "storages": bool(view.description.storage),
         "ceph": {script.node: step.values for script in scripts for step in script.steps if step.name == "ceph"},
         "device": qdevice.plan_qdevice(view),
-        "kinds": _pick_one_task_per_kind([act for node in nodes for act in node["acts"]]),
-        "said": said,
-        "first": f"{order[0].name}.sh",
+        "sample_tasks": _pick_one_task_per_kind([task for node in nodes for task in node["tasks"]]),
+        "message": ScriptMessages(renderer, placeholders),
+        "first": first_script,
     }
 
 
 def _get_common_placeholders(view: View, target: Target, renderer: Renderer) -> dict[str, str]:
-    """What messages name and is the same on every node."""
+    """Return the values of the message placeholders that are the same on every node."""
     known = {
         "cluster": view.description.cluster.name,
         "minutes": str(view.description.ssh.open_minutes),
+        # Optional parts of messages, which the runbook's commands do not cause.
+        "part": "",
+        "then": "",
         "dir": str(target.ssh["config"]),
     }
     if view.is_cluster:
@@ -81,18 +88,18 @@ def _get_common_placeholders(view: View, target: Target, renderer: Renderer) -> 
 
 
 def _find_confirm_timeout(rendered: list[RenderedScript]) -> str:
-    """Seconds in which a new network has to be proved, as the runtime has it; "" where a site's own says otherwise."""
-    found = _WITHIN.search(rendered[0].runtime.text)
+    """Return the seconds in which a network change must be confirmed, or "" if the runtime does not define them."""
+    found = _CONFIRM_TIMEOUT.search(rendered[0].runtime.text)
     return found[1] if found else ""
 
 
 def _group_digits(digest: str) -> list[str]:
-    """A digest in groups of eight digits."""
-    return [digest[at : at + _GROUP] for at in range(0, len(digest), _GROUP)]
+    """Split a checksum into groups of eight digits."""
+    return [digest[at : at + _DIGITS_PER_GROUP] for at in range(0, len(digest), _DIGITS_PER_GROUP)]
 
 
 def _build_node_values(view: View, node: NodeView, by_node: dict[str, Script]) -> dict[str, Any]:
-    """One node: what it is, its interfaces and storages, and what is done for it."""
+    """Return the template values of one node: its role, interfaces, storages and checklist."""
     script = by_node[node.name]
     rows = build_interface_tree(node, alone=not script.values["is_cluster"]) + cluster_objects.list_storage_rows(
         view, node
@@ -107,18 +114,18 @@ def _build_node_values(view: View, node: NodeView, by_node: dict[str, Script]) -
         "role": _describe_node_role(node, is_cluster=script.values["is_cluster"]),
         "tree": rows,
         "outline": format_interface_tree(rows),
-        "acts": list_node_tasks(script, by_node),
+        "tasks": list_node_tasks(script, by_node),
     }
 
 
 def _describe_node_role(node: NodeView, *, is_cluster: bool) -> str:
-    """What a node does in its cluster, in words."""
+    """Return a label that says whether the node creates the cluster, joins it or is standalone."""
     kind = "alone" if not is_cluster else "creates" if node.creates else "joins"
     return load_diagram_labels()[kind].format(member=node.member)
 
 
 def list_node_tasks(script: Script, by_node: dict[str, Script]) -> list[Task]:
-    """What is typed for one node, in order."""
+    """Return the commands that set up one node, in order."""
     node, name = script.node, f"{script.node}.sh"
     member = by_node.get(script.values["member"])
     admits = member is not None and member.values["admits"]
@@ -147,7 +154,7 @@ def list_node_tasks(script: Script, by_node: dict[str, Script]) -> list[Task]:
 
 
 def _list_key_setup_tasks(view: View, order: list[NodeView], by_node: dict[str, Script]) -> list[Task]:
-    """What makes and prints each node's keys, where the description has not all of them."""
+    """Return the commands that create and print each node's SSH keys, if the description lacks any of them."""
     steps = [step for script in by_node.values() for step in script.steps if step.name == "trust"]
     if view.description.ssh.trust != "keys" or not any(step.values["missing"] for step in steps):
         return []
@@ -159,7 +166,7 @@ def _list_key_setup_tasks(view: View, order: list[NodeView], by_node: dict[str, 
 
 
 def _list_prerequisites(view: View, target: Target) -> dict[str, Any]:
-    """What has to be there before the first script is run, beside the nodes."""
+    """Return what the switches, DNS and the installation must provide before the first script runs."""
     interfaces = [interface for node in view.nodes for interface in node.interfaces]
     return {
         "lacp": any(interface.bond_mode == "802.3ad" for interface in interfaces),
@@ -172,10 +179,10 @@ def _list_prerequisites(view: View, target: Target) -> dict[str, Any]:
     }
 
 
-def _pick_one_task_per_kind(acts: list[Task]) -> list[Task]:
-    """One act of each kind; of an apply that of a node that joins, which asks more."""
+def _pick_one_task_per_kind(tasks: list[Task]) -> list[Task]:
+    """Return one example of each kind of task. A joining node's apply is preferred, because it has prompts."""
     found: dict[str, Task] = {}
-    for act in acts:
-        if act.kind not in found or (act.other and not found[act.kind].other):
-            found[act.kind] = act
+    for task in tasks:
+        if task.kind not in found or (task.other and not found[task.kind].other):
+            found[task.kind] = task
     return list(found.values())

@@ -1,8 +1,7 @@
-"""The picture of a cluster: one tile a node, with the networks that the nodes share at its top.
+"""Lays out the cluster diagram: one tile for each node, with the shared networks at the top.
 
-All lengths are units of the drawing, at which a letter of the text is CHAR wide: its font
-has letters of one width, so that what fits is known without measuring. Tiles stand side
-by side without a gap: the lines of the networks then go from node to node.
+Lengths are in SVG units. The font is monospaced and each character is CHAR wide, so text needs no measuring. Tiles are
+placed side by side without a gap, so that the network lines continue from node to node.
 """
 
 from __future__ import annotations
@@ -16,13 +15,13 @@ from pvegen.runbook.tree import Network, Row
 WIDTH = 340
 CHAR, LINE = 6.7, 15
 EDGE, PAD, GAP, INDENT = 8, 6, 8, 14
-# Networks that are drawn as lines, and the room that each line needs beside the boxes.
-MOST, LANE = 8, 9
+# The number of networks that are drawn as lines, and the width that each line needs beside the boxes.
+MAX_NETWORKS, LANE = 8, 9
 COLOURS = 6
 
 
 class Text(NamedTuple):
-    """A line of text at its base line: first its name, in bold, then the rest."""
+    """A line of text, positioned at its baseline. name is printed in bold, followed by rest."""
 
     x: float
     y: float
@@ -32,7 +31,7 @@ class Text(NamedTuple):
 
 
 class Box(NamedTuple):
-    """A rectangle; kind: of which interface, or "node"."""
+    """A rectangle. kind is its CSS class: the type of an interface, or "node"."""
 
     x: float
     y: float
@@ -42,14 +41,14 @@ class Box(NamedTuple):
 
 
 class Line(NamedTuple):
-    """A line with its corners, as an SVG path; kind: "stands", or the colour of a network."""
+    """A line, as an SVG path. kind is its CSS class: "tree", or the colour of a network."""
 
     path: str
     kind: str
 
 
 class Tile:
-    """A node's part of the picture, and how high it is; filled in as it is drawn."""
+    """One node's part of the diagram. Its shapes and height grow as it is drawn."""
 
     def __init__(self, node: str) -> None:
         self.node = node
@@ -62,8 +61,10 @@ class Tile:
 
 
 def draw_cluster_diagram(nodes: list[dict[str, Any]], networks: list[Network]) -> list[Tile]:
-    """The tiles of all nodes; nodes: name, role (in words), tree of each."""
-    shared = [network for network in networks if len({end[0] for end in network.ends}) > 1 or len(nodes) == 1][:MOST]
+    """Return a tile for each node. A node is a dict with the keys "name", "role" and "tree"."""
+    shared = [network for network in networks if len({end[0] for end in network.endpoints}) > 1 or len(nodes) == 1][
+        :MAX_NETWORKS
+    ]
     return [_draw_node_tile(node["name"], node["role"], node["tree"], shared) for node in nodes]
 
 
@@ -80,7 +81,7 @@ def _draw_node_tile(name: str, role: str, rows: list[Row], networks: list[Networ
         y += LINE
         tile.texts.append(Text(EDGE + PAD, y, "", line, "role"))
     tile.height = y + GAP
-    # Above each depth, the place that a line to an interface below it starts at.
+    # For each depth, the point at which the lines to the child interfaces start.
     above: list[tuple[float, float]] = []
     for row in rows:
         box = _draw_interface_box(tile, row, right - PAD, rails)
@@ -88,12 +89,7 @@ def _draw_node_tile(name: str, role: str, rows: list[Row], networks: list[Networ
         if above:
             x, start = above[-1]
             middle = box.y + PAD + LINE / 2
-            tile.lines.append(
-                Line(
-                    f"M{_format_px(x)} {_format_px(start)}V{_format_px(middle)}H{_format_px(box.x)}",
-                    "stands",
-                )
-            )
+            tile.lines.append(Line(_format_elbow_path(x, start, box.x, middle), "tree"))
         above.append((box.x + INDENT / 2, box.y + box.height))
     tile.boxes.insert(0, Box(EDGE, top, right - EDGE, tile.height - top, "node"))
     tile.height += GAP
@@ -101,7 +97,7 @@ def _draw_node_tile(name: str, role: str, rows: list[Row], networks: list[Networ
 
 
 def _draw_network_lines(tile: Tile, networks: list[Network], right: float) -> dict[Any, tuple[float, float, str]]:
-    """The networks' lines; of each where it is left and at which height, and its colour."""
+    """Draw a horizontal line for each network. Return the branching point (x, y) and the colour of each network."""
     rails = {}
     y: float = 0
     for number, network in enumerate(networks):
@@ -111,7 +107,7 @@ def _draw_network_lines(tile: Tile, networks: list[Network], right: float) -> di
             tile.texts.append(Text(EDGE, y, "", line, "network"))
         y += 6
         colour = f"c{number % COLOURS}"
-        tile.lines.append(Line(f"M0 {_format_px(y)}H{WIDTH}", colour))
+        tile.lines.append(Line(f"M0 {_format_coordinate(y)}H{WIDTH}", colour))
         rails[network.network] = (WIDTH - EDGE / 2 - LANE * number, y, colour)
         y += 2
     tile.height = y
@@ -119,11 +115,11 @@ def _draw_network_lines(tile: Tile, networks: list[Network], right: float) -> di
 
 
 def _draw_interface_box(tile: Tile, row: Row, right: float, rails: dict[Any, tuple[float, float, str]]) -> Box:
-    """One interface's box with what is said of it, and the lines to its networks."""
+    """Draw the labelled box of one interface, and connect it to its networks."""
     x = EDGE + PAD + INDENT * row.depth
     room = right - x - 2 * PAD
     y = tile.height + PAD - 3
-    lines = _wrap_text(f"{row.name} {row.words}", room)
+    lines = _wrap_text(f"{row.name} {row.details}", room)
     name, _, rest = lines[0].partition(" ")
     for number, line in enumerate(lines):
         y += LINE
@@ -131,17 +127,12 @@ def _draw_interface_box(tile: Tile, row: Row, right: float, rails: dict[Any, tup
     for address, links, network in row.addresses:
         if network in rails:
             lane, rail, colour = rails[network]
-            tile.lines.append(
-                Line(
-                    f"M{_format_px(lane)} {_format_px(rail)}V{_format_px(y + LINE - 4)}H{_format_px(right)}",
-                    colour,
-                )
-            )
+            tile.lines.append(Line(_format_elbow_path(lane, rail, right, y + LINE - 4), colour))
             tile.dots.append((lane, rail, colour))
         for line in _wrap_text(f"{address} {links}".strip(), room):
             y += LINE
             tile.texts.append(Text(x + PAD, y, "", line, "address"))
-    kind = "again" if row.again else row.kind
+    kind = "repeated" if row.is_repeated else row.kind
     box = Box(x, tile.height, right - x, y + PAD - tile.height, kind)
     tile.boxes.append(box)
     tile.height = box.y + box.height + GAP
@@ -149,12 +140,12 @@ def _draw_interface_box(tile: Tile, row: Row, right: float, rails: dict[Any, tup
 
 
 def _wrap_text(text: str, room: float) -> list[str]:
-    """A text in lines that fit into a width; a word that is longer is cut."""
-    most = max(4, int(room / CHAR))
+    """Wrap text to the given width. A word that is too long is split."""
+    max_length = max(4, int(room / CHAR))
     lines = [""]
     for word in escape_unprintable(text).split():
-        for piece in _split_long_word(word, most):
-            if lines[-1] and len(lines[-1]) + 1 + len(piece) <= most:
+        for piece in _split_long_word(word, max_length):
+            if lines[-1] and len(lines[-1]) + 1 + len(piece) <= max_length:
                 lines[-1] += f" {piece}"
             elif lines[-1]:
                 lines.append(piece)
@@ -163,15 +154,20 @@ def _wrap_text(text: str, room: float) -> list[str]:
     return lines
 
 
-def _split_long_word(word: str, most: int) -> Iterator[str]:
-    """A word in parts that fit, cut where a long address or name has a natural end if there is one."""
-    while len(word) > most:
-        cut = max(word.rfind(sign, 0, most) for sign in ":/-.") + 1 or most
+def _split_long_word(word: str, max_length: int) -> Iterator[str]:
+    """Yield parts of a word that fit on a line, split after a separator if there is one."""
+    while len(word) > max_length:
+        cut = max(word.rfind(separator, 0, max_length) for separator in ":/-.") + 1 or max_length
         yield word[:cut]
         word = word[cut:]
     yield word
 
 
-def _format_px(number: float) -> str:
-    """A number as SVG has it: the same text on every machine."""
+def _format_elbow_path(start_x: float, start_y: float, end_x: float, end_y: float) -> str:
+    """Return an SVG path that goes vertically from the start, and then horizontally to the end."""
+    return "M{} {}V{}H{}".format(*map(_format_coordinate, (start_x, start_y, end_y, end_x)))
+
+
+def _format_coordinate(number: float) -> str:
+    """Format a coordinate with at most one decimal, so that the output is the same on every machine."""
     return f"{number:.1f}".removesuffix(".0")

@@ -1,4 +1,4 @@
-"""One thing that people do while they set up a cluster."""
+"""One item of the runbook's checklist."""
 
 from __future__ import annotations
 
@@ -6,11 +6,10 @@ from typing import Any, NamedTuple
 
 
 class Task(NamedTuple):
-    """One thing to do.
+    """A command that the administrator runs.
 
-    kind: which of the template's texts tells of it; console: the node at whose console
-    it is done; command: what is typed there; other: the node that it is done for, or
-    with which; facts: what the texts need beside that.
+    kind selects its text in the template. console is the node to run it on. other is the second node involved, if any.
+    facts holds further values for the template.
     """
 
     kind: str

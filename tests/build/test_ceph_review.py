@@ -105,13 +105,13 @@ def test_diff_says_that_disks_are_erased_when_ceph_or_a_node_is_new(tmp_path: Pa
 
 def test_the_runbook_covers_installation_disks_and_ports(tmp_path: Path) -> None:
     text = markdown(made(workstation.view_of(describe(more='cluster_network = "10.9.0.0/24"\n'), tmp_path)))
-    before = section(text, "Before")
+    before = section(text, "Prerequisites")
     assert "`pveceph install --repository no-subscription`" in before and "erased" in before
     rows = [line for line in section(text, "Ceph").splitlines() if line.startswith("|")]
     assert "erased" in rows[0] and len(rows) == 2 + len(ONE_EACH)
     for row, (node, (disk,)) in zip(rows[2:], ONE_EACH.items(), strict=True):
         assert node in row and f"`/dev/disk/by-id/ata-{disk}`" in row
-    assert "erases `/dev/disk/by-id/ata-B`" in section(text, "What to do")
+    assert "erases `/dev/disk/by-id/ata-B`" in section(text, "Procedure")
     ports = [line for line in section(text, "Ports to open").splitlines() if "Ceph" in line]
     assert [("3300, 6789" in line, "6800-7300" in line, "10.9.0.0/24" in line) for line in ports] == [
         (True, False, False), (False, True, False), (False, True, True),

@@ -34,7 +34,7 @@ from pvegen.targets import Targets
 def test_a_change_has_its_parts(tmp_path: Path, old: str, new: str, wanted: list[str]) -> None:
     kinds, files = change(tmp_path, old, new)
     assert kinds == wanted
-    assert "None" not in files[MARKDOWN] and "<h1>Change of <code>mypve</code></h1>" in files[HTML]
+    assert "None" not in files[MARKDOWN] and "<h1>Change runbook for <code>mypve</code></h1>" in files[HTML]
     assert (SCRIPT in files) == (wanted not in ([], ["none_stays"], ["upgrade"]))
 
 
@@ -55,7 +55,7 @@ def test_to_the_next_release_leads_the_script_that_knows_the_way(
 ) -> None:
     _, files = change(tmp_path, described(1, 2, target=old), described(1, 2, target=new))
     assert ("sh update.sh" in files[MARKDOWN]) == by_update
-    assert ("by the guide of its system" in files[MARKDOWN]) != by_update
+    assert ("following the vendor's upgrade guide" in files[MARKDOWN]) != by_update
     assert ("does not read etcnet" in files[MARKDOWN]) == (new == "alt-p11")
     built = plan_update_script(workstation.view_of(described(1, 2, target=new), tmp_path), Targets(None))
     assert UPDATE in built or not by_update
@@ -111,9 +111,7 @@ def test_all_that_is_carried_stands_before_the_first_line(tmp_path: Path) -> Non
     (tmp_path / "new.toml").write_text(described(1, 2, 3, more=SECOND).replace("10.0.0.3/24", "10.0.0.33/24"))
     workstation.pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "change", cwd=tmp_path)
     before, _, rest = (tmp_path / "change/CHANGE.md").read_text().partition("sh pve")
-    assert (
-        "`pvegen build` has made the new scripts, and each node has its own: `pve1.sh`, `pve2.sh`, `pve3.sh`" in before
-    )
-    assert "arry the new" not in rest
+    assert "with `pvegen build`, and copied each to its node: `pve1.sh`, `pve2.sh`, `pve3.sh`" in before
+    assert "Build the new scripts" not in rest
     # What only people can do is a line to tick, too.
-    assert "- [ ] **pve3**: it is installed anew, with this name and the address `10.0.0.33`" in rest
+    assert "- [ ] **pve3**: reinstall the system with this host name and the address `10.0.0.33`" in rest

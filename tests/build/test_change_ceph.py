@@ -74,13 +74,11 @@ def test_the_dead_monitor_of_a_replaced_node_goes_before_the_new_one_comes(tmp_p
     status, out = pve.call("pve1", "6")
     assert (
         status == 78
-        and "Ceph lacks data that may be on pve2 alone" in out
+        and "Some Ceph data is unavailable, and may exist only on pve2" in out
         and ceph.run("osd ls-tree pve2").stdout == "1\n3\n"
     )
     status, out = pve.call("pve1", "6", "anyway")
-    assert (
-        status == 0 and "These Ceph pools lack copies, and verify fails, until a further node has OSDs: guests" in out
-    )
+    assert status == 0 and "These Ceph pools lack copies, and verify fails, until another node has OSDs: guests" in out
     assert ceph.run("osd ls-tree pve2").status == 2 and "pve2" not in ceph.run("mon dump").stdout
     wanted = CEPH_CONF.replace("[mon.pve2]\n\tpublic_addr = 10.0.0.12\n", "").replace(" 10.0.0.12 ", " ")
     assert (pve.pve / "ceph.conf").read_text() == wanted and pve.due() == "7 pve2"

@@ -33,19 +33,22 @@ def test_a_node_leaves_step_by_step(tmp_path: Path, shell: tuple[str, ...]) -> N
     # What comes too early is refused, whoever types it.
     for number in ("3", "4", "5", "7"):
         status, out = pve.call("pve3" if number == "3" else "pve1", number)
-        assert status == 78 and "Step 1 comes first, on pve3." in out
+        assert status == 78 and "Step 1 must be done first, on pve3." in out
     guest.rename(pve.pve / "nodes/pve1/qemu-server/100.conf")
     (pve.pve / "replication.cfg").unlink()
     # The wrong node is not switched off.
     status, out = pve.call("pve1", "3")
-    assert status == 78 and "This is pve1; step 3 is typed on pve3." in out
+    assert status == 78 and "This is pve1; step 3 must be run on pve3." in out
     assert pve.call("pve3", "3")[0] == 0 and pve.due() == "4 pve1"
     assert pve.call("pve2", "4")[0] == 0 and pve.calls == ["delnode pve3"]
     # It was taken out while it was on, and goes on by itself.
     (tmp_path / "answers").write_text("10.0.0.3\n")
-    assert pve.due() == "3 pve3" and "pve3 is out of the cluster, and still answers at 10.0.0.3." in pve.call("pve1")[1]
+    assert (
+        pve.due() == "3 pve3"
+        and "pve3 was removed from the cluster, but still answers at 10.0.0.3." in pve.call("pve1")[1]
+    )
     (tmp_path / "answers").write_text("")
-    assert pve.call("pve1", "4") == (0, "Step 4 is done already: pve3 is out of the cluster.\n")
+    assert pve.call("pve1", "4") == (0, "Step 4 is already done: pve3 is removed from the cluster.\n")
     assert pve.call("pve1", "5")[0] == 0 and not (pve.pve / "nodes/pve3").exists()
     assert (pve.pve / "priv/authorized_keys").read_text() == "ssh-rsa AAAA1 root@pve1\nssh-rsa AAAA2 root@pve2\n"
     assert "pvesm set tank --nodes pve1" in pve.call("pve1", "7")[1]
@@ -53,7 +56,7 @@ def test_a_node_leaves_step_by_step(tmp_path: Path, shell: tuple[str, ...]) -> N
     assert pve.call("pve1", "7")[0] == 0
     # A guest's disk is on the storage that is to go.
     status, out = pve.call("pve1", "9")
-    assert status == 78 and "Guests have disks on it:" in out and "100.conf" in out
+    assert status == 78 and "These guests have disks on the storage:" in out and "100.conf" in out
     (pve.pve / "nodes/pve1/qemu-server/100.conf").write_text("")
     assert pve.call("pve1", "9")[0] == 0
     assert pve.call("pve2")[0] == 0 and pve.calls == ["delnode pve3"]
@@ -64,12 +67,12 @@ def test_a_removal_waits_for_nothing_and_may_be_left_out(tmp_path: Path) -> None
     (pve.pve / "storage.cfg").write_text("dir: tank\n\tpath /srv/tank\n")
     (pve.pve / "user.cfg").write_text("user:petr@pve:1:0::::::\n")
     # The link is not there yet; that has nothing to do with a user.
-    assert pve.due() == "1 pve1" and "may stay as it is: sh change.sh 5, sh change.sh 6" in pve.call("pve1")[1]
+    assert pve.due() == "1 pve1" and "can be run at any time: sh change.sh 5, sh change.sh 6" in pve.call("pve1")[1]
     assert pve.call("pve1", "5")[0] == 0 and "petr" not in (pve.pve / "user.cfg").read_text()
     (tmp_path / "answers").write_text("10.1.0.1\n10.1.0.2\n")
     assert pve.call("pve1", "3")[0] == 0
     status, out = pve.call("pve1")
-    assert status == 0 and "All steps are done, but for these." in out and "sh change.sh 6\n" in out
+    assert status == 0 and "All required steps are done." in out and "sh change.sh 6\n" in out
 
 
 def test_one_of_two_nodes_is_dead_and_its_guests_come_back_once(tmp_path: Path) -> None:
@@ -84,11 +87,12 @@ def test_one_of_two_nodes_is_dead_and_its_guests_come_back_once(tmp_path: Path) 
     pve.off("pve2")
     (tmp_path / "answers").write_text("10.0.0.2\n")
     status, out = pve.call("pve1", "4", "anyway")
-    assert status == 78 and "Step 3 comes first, on pve2." in out
+    assert status == 78 and "Step 3 must be done first, on pve2." in out
     # What it says of a node is one thing, wherever it stands.
     out = pve.call("pve1")[1]
     assert (
-        "DUE    3  pve2" in out and "pve2 answers, and is only cut off from the others. On its console: poweroff" in out
+        "DUE    3  pve2" in out
+        and "pve2 is isolated from the cluster, but still running. On its console: poweroff" in out
     )
     # A new machine that is to take its place may be on already.
     (pve.pve / "nodes/pve2/ssh_known_hosts").write_text("pve2 ssh-rsa AAAAold\n")
@@ -101,7 +105,7 @@ def test_one_of_two_nodes_is_dead_and_its_guests_come_back_once(tmp_path: Path) 
     assert (
         status == 78
         and "has these guests: 200 100 101" in out
-        and "If it is dead for good: sh change.sh 4 anyway" in out
+        and "If it is permanently dead: sh change.sh 4 anyway" in out
     )
     assert pve.calls == []
     assert pve.call("pve1", "4", "anyway")[0] == 0 and pve.calls == ["expected 1", "delnode pve2"]
@@ -109,8 +113,8 @@ def test_one_of_two_nodes_is_dead_and_its_guests_come_back_once(tmp_path: Path) 
     machines = f"{pve.pve}/nodes/pve2/qemu-server"
     assert status == 78 and [line.strip() for line in out.splitlines()[2:]] == [
         f"mv {pve.pve}/nodes/pve2/lxc/200.conf {pve.pve}/nodes/pve1/lxc/",
-        f"rm {machines}/100.conf    # then restore its backup: its disks were on pve2 itself (local-lvm)",
-        f"mv {machines}/101.conf {pve.pve}/nodes/pve1/qemu-server/    # with its disks as they were replicated last",
+        f"rm {machines}/100.conf    # then restore its backup: its disks were local to pve2 (local-lvm)",
+        f"mv {machines}/101.conf {pve.pve}/nodes/pve1/qemu-server/    # with its disks as of the last replication",
     ]
     for line in out.splitlines()[2:]:
         subprocess.run(["sh", "-c", line], check=True)
@@ -128,13 +132,13 @@ def test_a_machine_is_replaced_under_its_name(tmp_path: Path) -> None:
     # While it joins, it is listed and not there yet: nothing of this is done to it once more.
     pve.conf.write_text(before[0])
     (pve.pve / ".members").write_text(before[1].replace('"id": 2, "online": 1', '"id": 2, "online": 0'))
-    assert pve.due() == "7 pve2" and pve.call("pve1", "4")[1].startswith("Step 4 is done already")
+    assert pve.due() == "7 pve2" and pve.call("pve1", "4")[1].startswith("Step 4 is already done")
     certificate = pve.pve / "nodes/pve2/pve-ssl.pem"
     certificate.parent.mkdir()
     certificate.touch()
     (pve.pve / ".members").write_text(before[1])
     assert pve.call("pve1")[0] == 0
-    assert pve.call("pve1", "5")[1].startswith("Step 5 is done already") and certificate.exists()
+    assert pve.call("pve1", "5")[1].startswith("Step 5 is already done") and certificate.exists()
 
 
 def test_guests_move_with_their_disks_and_what_keeps_one_is_named(tmp_path: Path) -> None:
@@ -159,10 +163,10 @@ def test_guests_move_with_their_disks_and_what_keeps_one_is_named(tmp_path: Path
         ("100", "qm migrate 100 pve1 --online"),
         ("101", "qm migrate 101 pve1 --online --with-local-disks"),
         ("102", "qm migrate 102 pve1 --online --with-local-disks --targetstorage STORAGE; pve1 has no fast"),
-        ("103", "qm set 103 --ide2 none,media=cdrom; its medium is on that node alone"),
+        ("103", "qm set 103 --ide2 none,media=cdrom; its medium exists only on that node"),
         (
             "103",
-            "cannot move with hostpci0, a device of that node. Without it: qm shutdown 103; qm set 103 --delete hostpci0",
+            "cannot migrate with the host device hostpci0. To remove it: qm shutdown 103; qm set 103 --delete hostpci0",
         ),
         (
             "103",
@@ -295,12 +299,12 @@ def test_an_earlier_script_is_known_by_its_digest(tmp_path: Path) -> None:
     (tmp_path / "new.toml").write_text(new)
     workstation.pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "change", cwd=tmp_path)
     pve = Cluster(tmp_path, (tmp_path / "change" / SCRIPT).read_text(), 2)
-    advice = "On pve1, which has no 10.1.0.1 yet: sh pve1.sh apply --only bridge"
+    advice = "pve1 does not have 10.1.0.1 yet. Run there: sh pve1.sh apply --only bridge"
     for name, is_old in (("old", True), ("new", False)):
         workstation.pvegen("build", f"{name}.toml", cwd=tmp_path)
         (tmp_path / "pve1.sh").write_bytes((tmp_path / "dist/mypve/pve1.sh").read_bytes())
         out = pve.call("pve1")[1]
-        assert advice in out and ("But pve1.sh here is an earlier script" in out) == is_old
+        assert advice in out and ("pve1.sh on this node was built before this change" in out) == is_old
 
 
 def test_the_quorum_device_is_away_while_a_node_leaves(tmp_path: Path) -> None:
@@ -320,7 +324,7 @@ def test_the_quorum_device_moves_and_is_set_up_by_its_own_command(tmp_path: Path
     pve.conf.write_text(pve.conf.read_text().replace("quorum {", "quorum {\n  device {\n      host: 10.0.0.9"))
     pve.off("pve2")
     status, out = pve.call("pve1", "1")
-    assert status == 78 and "Start pve2 - pvecm refuses while a node is off." in out
+    assert status == 78 and "Offline: pve2. Start them first, because pvecm needs all nodes online." in out
     pve.set('"online": 0', '"online": 1')
     assert pve.call("pve1", "1")[0] == 0 and pve.due() == ""
     assert pve.calls == ["qdevice remove", "qdevice setup 10.0.0.8"]
@@ -337,15 +341,17 @@ def test_a_second_link_comes_once_all_nodes_have_its_address(tmp_path: Path) -> 
     status, out = pve.call("pve1")
     assert (
         status == 2
-        and "On pve2, which has no 10.1.0.2 yet: sh pve2.sh apply --only bridge" in out
-        and "On pve1," not in out
+        and "pve2 does not have 10.1.0.2 yet. Run there: sh pve2.sh apply --only bridge" in out
+        and "pve1 does not have" not in out
     )
     assert pve.call("pve1", "3")[0] == 78
     (tmp_path / "answers").write_text("10.1.0.1\n10.1.0.2\n")
     pve.off("pve2")
     status, out = pve.call("pve1", "3")
     assert (
-        status == 78 and "Start pve2 - all nodes get the new corosync.conf." in out and pve.conf.read_text() == before
+        status == 78
+        and "Offline: pve2. Start them first, because all nodes need the new corosync.conf." in out
+        and pve.conf.read_text() == before
     )
     pve.set('"online": 0', '"online": 1')
     (pve.pve / "ha/resources.cfg").write_text("vm: 100\n\tstate started\n")
@@ -366,7 +372,7 @@ def test_a_second_link_comes_once_all_nodes_have_its_address(tmp_path: Path) -> 
         "version: 2\n", "version: 2\n  interface {\n    linknumber: 1\n    knet_link_priority: 20\n  }\n"
     )
     assert pve.conf.read_text() == wanted and (tmp_path / "root/corosync.conf.9").read_text() == before
-    assert pve.call("pve2", "3")[1].startswith("Step 3 is done already") and pve.due() == "4 pve1"
+    assert pve.call("pve2", "3")[1].startswith("Step 3 is already done") and pve.due() == "4 pve1"
     for path in ("ha/manager_status", "nodes/pve1/lrm_status"):
         (pve.pve / path).unlink()
     assert pve.due() == ""
@@ -395,7 +401,7 @@ def test_links_that_nobody_described_are_left_alone(tmp_path: Path) -> None:
     status, out = pve.call("pve1", "2")
     assert (
         status == 78
-        and "The cluster has other links than this change begins with." in out
+        and "The current links differ from those in the old description." in out
         and pve.conf.read_text() == before
     )
 
@@ -419,7 +425,7 @@ def test_stock_shellcheck_finds_nothing(tmp_path: Path) -> None:
         (["help"], 0, "sh change.sh NUMBER"),
         (["what"], 64, "sh change.sh NUMBER"),
         (["4", "pve2"], 64, "sh change.sh NUMBER"),
-        (["leaving", "pve9"], 78, "There is no node pve9 here."),
+        (["leaving", "pve9"], 78, "The cluster has no node pve9."),
         (["leaving", "pve1"], 0, "Nothing is left on pve1."),
     ],
 )

@@ -19,7 +19,7 @@ from run_support import NODES, Desk
 from sandbox.patience import LONGEST
 
 from pvegen.errors import UserError
-from pvegen.remote import nodes, session
+from pvegen.remote import login, nodes, session
 from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import Ssh
 from pvegen.shell import lint
@@ -34,18 +34,18 @@ def test_apply_goes_from_node_to_node_and_ends_with_the_table(desk: Desk) -> Non
     done = desk.run("apply")
     assert (done.returncode, done.stderr) == (0, ""), done
     assert desk.calls() == {name: ["apply --quiet"] for name in NODES}
-    own = [line for line in done.stdout.splitlines() if re.match(r"pve\d  (TAP|ok|root's key)", line)]
+    own = [line for line in done.stdout.splitlines() if re.match(r"pve\d  (TAP|ok|root's SSH key)", line)]
     assert own == [
         "pve1  TAP version 14",
         "pve1  ok 1 - all",
-        "pve1  root's key of pve2 is accepted while it joins",
+        "pve1  root's SSH key of pve2 is authorized for the duration of the join",
         "pve2  TAP version 14",
         "pve2  ok 1 - all",
-        "pve1  root's key of pve2 is removed again; members use Proxmox VE's own keys",
-        "pve1  root's key of pve3 is accepted while it joins",
+        "pve1  root's SSH key of pve2 was removed again; members use the keys that Proxmox VE manages",
+        "pve1  root's SSH key of pve3 is authorized for the duration of the join",
         "pve3  TAP version 14",
         "pve3  ok 1 - all",
-        "pve1  root's key of pve3 is removed again; members use Proxmox VE's own keys",
+        "pve1  root's SSH key of pve3 was removed again; members use the keys that Proxmox VE manages",
     ]
     assert "run           apply" in done.stdout and "Welcome" not in done.stdout
     assert desk.run("verify", "--jobs", "3").stdout.splitlines()[-1].startswith("Cluster complete")
@@ -106,7 +106,7 @@ def test_a_script_for_which_there_is_no_room_leaves_no_part_of_itself(desk: Desk
     desk.program("full", '#!/bin/sh\nulimit -f 0\nexec sh "$@"\n')
     desk.login("full")
     done = desk.run("check", "--node", "pve1")
-    assert done.returncode == 1 and "pve1  cannot copy its script there" in done.stdout, done
+    assert done.returncode == 1 and "pve1  cannot copy /root/pve1.sh to the node" in done.stdout, done
     assert list((desk.box("pve1") / "root").iterdir()) == [desk.box("pve1") / "root" / ".ssh"]
 
 
@@ -119,7 +119,7 @@ def test_what_a_killed_desk_began_is_named_while_no_key_gets_in(desk: Desk) -> N
     process.kill()
     process.communicate()
     (desk.box("pve2") / "shut").touch()
-    assert "may still be running there: while a node joins" in desk.run("apply").stderr
+    assert "may still be running there, and a node accepts no logins while it joins" in desk.run("apply").stderr
     (desk.box("pve2") / "shut").unlink()
     (desk.box("pve2") / "go").touch()
     assert desk.run("apply", "--node", "pve2").returncode == 0
@@ -129,7 +129,7 @@ def test_what_a_killed_desk_began_is_named_while_no_key_gets_in(desk: Desk) -> N
 
 def test_a_member_needs_no_way_in(desk: Desk) -> None:
     (desk.box("pve2") / "etc/pve/corosync.conf").touch()
-    assert "way in" not in desk.run("apply", "--node", "pve2").stdout
+    assert "is authorized" not in desk.run("apply", "--node", "pve2").stdout
 
 
 def test_what_a_verbose_dry_run_prints_is_what_runs(desk: Desk) -> None:
@@ -183,7 +183,7 @@ def test_what_fails_on_one_node_is_begun_on_no_other(desk: Desk) -> None:
     done = desk.run("apply")
     assert done.returncode == 1 and desk.calls()["pve3"] == []
     assert "pve2  not ok 1 - disk\n" in done.stdout
-    assert "pve2: apply ended with 1; pve3 not run." in done.stdout
+    assert "pve2: apply failed with exit status 1; skipped: pve3." in done.stdout
 
 
 @pytest.mark.ci
@@ -193,7 +193,7 @@ def test_looks_go_on_after_a_node_that_is_not_well(desk: Desk) -> None:
     assert desk.run("verify").returncode == 1
     (desk.box("pve1") / "behave").write_text("status=2\n")
     done = desk.run("check")
-    assert done.returncode == 4 and "Changes wait on: pve1." in done.stdout
+    assert done.returncode == 4 and "Changes are pending on: pve1." in done.stdout
     assert all(len(calls) == 2 for calls in desk.calls().values())
 
 
@@ -204,7 +204,7 @@ def test_a_connection_that_breaks_costs_no_line(desk: Desk) -> None:
     (desk.box("pve1") / "behave").write_text("seq 1000\nsleep 1\nseq 1001 2000\n")
     done = desk.run("verify", "--node", "pve1")
     lines = [line.removeprefix("pve1  ") for line in done.stdout.splitlines()]
-    assert done.returncode == 0 and "(the connection is lost; the script goes on there; reconnecting)" in lines
+    assert done.returncode == 0 and "(connection lost; the script keeps running on the node; reconnecting)" in lines
     assert [line for line in lines if line.isdecimal()] == [str(number) for number in range(1, 2001)]
 
 
@@ -217,7 +217,9 @@ def test_nothing_is_begun_where_one_node_cannot_be_reached(desk: Desk) -> None:
         "pvegen: pve2: ssh root@10.0.0.2 cannot log in: root@10.0.0.2: Permission denied (publickey,password).",
         "pve3: ssh root@10.0.0.3 cannot log in: ssh: connect to host 10.0.0.3 port 22: Connection refused",
     ]
-    assert "\nIf ssh knows a node by another name" in done.stderr and "\n  ssh-copy-id root@10.0.0.2\n" in done.stderr
+    assert (
+        "\nIf ssh reaches a node under another name" in done.stderr and "\n  ssh-copy-id root@10.0.0.2\n" in done.stderr
+    )
     assert desk.calls()["pve1"] == []
     (desk.box("pve2") / "shut").unlink()
     assert desk.run("check", "--host", "pve3=mgmt3").returncode == 0
@@ -248,14 +250,14 @@ def test_a_way_to_the_member_that_breaks_while_a_node_joins_is_made_anew(desk: D
     wait = f'while [ -e "{desk.box("pve1")}/breaks" ] || ! grep -q joins "{keys}"; do sleep 0.1; done\n'
     (desk.box("pve2") / "behave").write_text(wait)
     done = desk.run("apply", "--node", "pve2")
-    assert done.returncode == 0 and "reconnecting, so that pve2 can go on joining" in done.stdout, done
-    assert "root's key of pve2 is removed again" in done.stdout and "joins" not in keys.read_text()
+    assert done.returncode == 0 and "reconnecting so that pve2 can finish joining" in done.stdout, done
+    assert "root's SSH key of pve2 was removed again" in done.stdout and "joins" not in keys.read_text()
 
 
 def test_a_host_key_that_has_changed_is_told_with_what_it_may_mean(desk: Desk) -> None:
     (desk.box("pve2") / "changed").touch()
     done = desk.run("apply")
-    assert done.returncode == 1 and "pve2: its host key is not the one that this desk knows." in done.stderr
+    assert done.returncode == 1 and "pve2: the SSH host key has changed." in done.stderr
     assert "\n  SHA256:abc+/d\n" in done.stderr and "ssh-keygen -l -f /etc/*ssh/ssh_host_rsa_key.pub\n" in done.stderr
     assert "ssh-keygen -R 10.0.0.2" in done.stderr and "ssh-copy-id" not in done.stderr and "--host" not in done.stderr
 
@@ -263,12 +265,14 @@ def test_a_host_key_that_has_changed_is_told_with_what_it_may_mean(desk: Desk) -
 def test_a_login_that_hangs_names_its_node(
     desk: Desk, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    monkeypatch.setattr(session, "LOGIN_TIMEOUT", 0.5)
-    monkeypatch.setattr(session, "LOGIN_NOTICE_DELAY", 0.1)
+    monkeypatch.setattr(login, "LOGIN_TIMEOUT", 0.5)
+    monkeypatch.setattr(login, "LOGIN_NOTICE_DELAY", 0.1)
     monkeypatch.setenv("PATH", f"{desk.folder}/bin:{os.environ['PATH']}")
     (desk.box("pve2") / "hangs").touch()
     cluster = nodes.load_cluster(desk.folder / "dist" / "mypve", [], Ssh)
-    with pytest.raises(UserError, match=r"pve2: ssh root@10\.0\.0\.2 logs in, and then nothing comes .* \.bashrc"):
+    with pytest.raises(
+        UserError, match=r"pve2: ssh root@10\.0\.0\.2 logs in, but the shell did not respond .* \.bashrc"
+    ):
         session.Session(cluster, cluster.nodes, "apply", [], lambda: "").run(1)
     assert "pve2  no answer yet from ssh root@10.0.0.2" in capsys.readouterr().out
 
@@ -290,7 +294,7 @@ def test_a_login_that_begins_while_all_are_left_is_left_too(desk: Desk, monkeypa
     (desk.box("pve2") / "hangs").touch()
     way = Ssh("root@10.0.0.2")
     way.disconnect()
-    assert way.run("true", limit=60 * LONGEST).status < 0
+    assert way.run("true", timeout=60 * LONGEST).status < 0
 
 
 @pytest.mark.ci
@@ -308,10 +312,10 @@ def test_looks_are_taken_at_the_nodes_that_are_there(desk: Desk) -> None:
 @pytest.mark.parametrize(
     ("arguments", "status", "said"),
     [
-        (["apply", "--node", "pve9"], 1, "no node pve9 was built; known nodes: pve1, pve2, pve3"),
+        (["apply", "--node", "pve9"], 1, "the build has no node pve9. Its nodes are: pve1, pve2, pve3"),
         (["check", "--host", "pve9=a"], 1, "no node pve9"),
-        (["check", "--host", "pve1"], 1, "say how ssh calls the node"),
-        (["check", "--host", "pve1=-oProxyCommand=touch x"], 1, "say how ssh calls the node"),
+        (["check", "--host", "pve1"], 1, "the ssh destination is missing or invalid"),
+        (["check", "--host", "pve1=-oProxyCommand=touch x"], 1, "the ssh destination is missing or invalid"),
         (["apply", "--jobs", "2"], 2, "one node after another"),
         (["check", "--", "--receipt", "x"], 2, "--receipt is not for run"),
         (["apply", "pve1"], 2, "pve1 is no option of the scripts. For one node: --node"),
@@ -345,7 +349,7 @@ def test_a_join_through_the_api_gets_the_password_and_the_fingerprint(desk: Desk
     assert (desk.box("pve2") / "given").read_text() == f"{secret}\n"
     assert desk.calls()["pve2"] == [f"apply --quiet --fingerprint {known} --password-fd 0"]
     assert "secret" not in (desk.folder / "log").read_text() + done.stdout
-    assert "needs root's" in desk.run("apply", "--node", "pve2").stderr
+    assert "needs the root password" in desk.run("apply", "--node", "pve2").stderr
 
 
 def test_interrupted_scripts_end_in_order(desk: Desk) -> None:
@@ -401,8 +405,8 @@ def test_what_a_member_that_lost_power_still_lets_in_goes_with_the_next_run(desk
     [
         (("greet",), ()),
         (("put",), ("file", "sum")),
-        (("start", "follow"), ("id", "receipt", "taken")),
-        (("follow",), ("id", "taken")),
+        (("start", "follow"), ("id", "receipt", "offset")),
+        (("follow",), ("id", "offset")),
         (("stop",), ("id",)),
         (("receipt",), ("id", "receipt")),
         (("own_key",), ("file",)),
@@ -416,7 +420,7 @@ def test_what_a_member_that_lost_power_still_lets_in_goes_with_the_next_run(desk
     ],
 )
 def test_shellcheck_finds_nothing_in_what_nodes_are_told(names: tuple[str, ...], variables: tuple[str, ...]) -> None:
-    text = build_remote_command(*names, words=["a"] if "start" in names else [], **dict.fromkeys(variables, "7"))
+    text = build_remote_command(*names, arguments=["a"] if "start" in names else [], **dict.fromkeys(variables, "7"))
     done = subprocess.run(
         [lint.build_shellcheck_command()[0], "-s", "sh", "-"], input=text, capture_output=True, text=True, check=False
     )

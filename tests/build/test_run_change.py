@@ -38,7 +38,7 @@ def folder(tmp_path: Path) -> Path:
 def test_all_nodes_get_the_addresses_of_a_new_link_and_people_the_rest(folder: Path) -> None:
     desk = play(folder, described(1, 2, 3, more=SECOND), 3)
     done = desk.run("apply")
-    assert done.returncode == 4 and "The cluster itself has to change first" in done.stdout
+    assert done.returncode == 4 and "The running cluster needs manual steps" in done.stdout
     assert desk.calls() == {name: ["apply --only address --quiet"] for name in NODES}
     assert "links +1 'pve1 0=10.0.0.1 1=10.1.0.1' 'pve2 0=10.0.0.2 1=10.1.0.2'" in put(desk, "pve3")
     # The file's date tells an old machine from a new one.
@@ -56,7 +56,9 @@ def test_nothing_is_done_while_a_node_is_in_the_cluster_that_is_not_described(fo
     (desk.box("pve3") / "etc/pve/corosync.conf").unlink()
     done = desk.run("apply")
     assert done.returncode == 4 and "On pve1: scp /root/change.sh root@old3:" in done.stdout
-    assert desk.calls() == {name: [] for name in NODES} and "'old3 is out of the cluster' out old3" in put(desk, "pve1")
+    assert desk.calls() == {name: [] for name in NODES} and "'old3 is removed from the cluster' out old3" in put(
+        desk, "pve1"
+    )
 
 
 def test_a_new_machine_under_the_name_of_a_member_waits_until_the_old_one_is_out(folder: Path) -> None:
@@ -74,9 +76,9 @@ def test_what_is_left_of_a_node_holds_nothing_up_and_is_named(folder: Path) -> N
     desk = play(folder, described(1, 2, 3), 3)
     (desk.box("pve1") / "etc/pve/nodes/pve4").mkdir(parents=True)
     done = desk.run("apply")
-    assert done.returncode == 0 and "Something is left of a node that is no longer in the cluster." in done.stdout
+    assert done.returncode == 0 and "The cluster still has data of a node that was removed." in done.stdout
     assert desk.calls() == {name: ["apply --quiet"] for name in NODES}
-    assert "'nothing of pve4 is left in /etc/pve' clean pve4" in put(desk, "pve1")
+    assert "'the files of pve4 are removed from /etc/pve' clean pve4" in put(desk, "pve1")
 
 
 def test_a_cluster_as_it_was_built_needs_nobody(folder: Path) -> None:

@@ -64,9 +64,9 @@ def test_a_dry_run_fits_on_a_screen(desk: Desk) -> None:
 @pytest.mark.parametrize(
     ("call", "last"),
     [
-        ("check", "Nothing to change. To see whether all is well: pvegen run verify"),
-        ("apply", "Done. To see whether all is well: pvegen run verify"),
-        ("verify", "Cluster complete: every node of mypve runs what is built, and is as described and healthy."),
+        ("check", "Nothing to change. To verify the cluster: pvegen run verify"),
+        ("apply", "Done. To verify the cluster: pvegen run verify"),
+        ("verify", "Cluster complete: every node of mypve ran the current build, and is as described and healthy."),
     ],
 )
 def test_the_last_line_says_what_comes_next_and_no_other_does(desk: Desk, call: str, last: str) -> None:
@@ -86,7 +86,7 @@ def test_a_node_that_failed_is_run_again_from_the_desk(desk: Desk) -> None:
     path = desk.box("pve2") / "verify.receipt"
     path.write_bytes(failed(path.read_bytes()))
     said = desk.run("verify").stdout
-    assert "then pvegen run verify" in " ".join(said.split()) and ".sh verify" not in said
+    assert "then `pvegen run verify`" in " ".join(said.split()) and ".sh verify" not in said
 
 
 def failed(receipt: bytes) -> bytes:

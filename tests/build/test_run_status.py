@@ -41,7 +41,7 @@ def test_the_table_has_the_age_of_each_look(desk: Desk) -> None:
     looked(desk, "pve2", 3 * 86400)
     late = desk.run("status")
     assert late.returncode == 1 and "3 d, LATE" in late.stdout
-    assert "pve2: it looks by itself, and has not for 3 d" in " ".join(late.stdout.split())
+    assert "pve2: the last scheduled check was 3 d ago" in " ".join(late.stdout.split())
 
 
 def test_without_a_watch_the_last_verify_counts(desk: Desk) -> None:

@@ -124,7 +124,10 @@ def test_without_a_terminal_the_question_stops_the_run(desk: Desk) -> None:
     done = desk.run("update", given="yes\n")
     assert done.returncode == 4 and read_lines(desk, "steps") == ["pve2 guests"]
     assert "standard input is not a terminal" in done.stdout
-    assert "pve2: guests is not done. Do what it says above, then run the same command again" in done.stdout
+    assert (
+        "pve2: `update.sh guests` did not finish. Follow the instructions above, then run the same command again"
+        in done.stdout
+    )
 
 
 @pytest.mark.parametrize(

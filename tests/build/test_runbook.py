@@ -88,7 +88,7 @@ def commands(text: str) -> list[str]:
 @pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)
 def test_every_node_interface_address_and_link_is_in_the_text(path: Path) -> None:
     one = of(path)
-    picture = section(markdown(one), "Picture")
+    picture = section(markdown(one), "Diagram")
     blocks = dict(re.findall(r"^`([^`]+)`\n\n```text\n(.*?)^```$", picture, re.MULTILINE | re.DOTALL))
     assert set(blocks) == {node.name for node in one.view.nodes}
     for node in one.view.nodes:
@@ -108,7 +108,7 @@ def test_every_node_interface_address_and_link_is_in_the_text(path: Path) -> Non
 
 
 def test_what_an_interface_is_made_of_stands_below_it() -> None:
-    lines = section(markdown(of(workstation.ROOT / "examples" / "trio.toml")), "Picture").splitlines()
+    lines = section(markdown(of(workstation.ROOT / "examples" / "trio.toml")), "Diagram").splitlines()
     at = next(number for number, line in enumerate(lines) if line.startswith("vmbr0:"))
     assert [line.partition(":")[0] for line in lines[at : at + 5]] == [
         "vmbr0",
@@ -136,9 +136,7 @@ def test_storages_are_in_the_picture_of_the_nodes_that_have_them(tmp_path: Path)
 @pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)
 def test_the_sums_are_those_of_the_scripts(path: Path) -> None:
     one = of(path)
-    found = dict(
-        re.findall(r"^\| \[ \] \| `([^`]+)` \| `([0-9a-f ]+)` \|$", section(markdown(one), "Sums to compare"), re.M)
-    )
+    found = dict(re.findall(r"^\| \[ \] \| `([^`]+)` \| `([0-9a-f ]+)` \|$", section(markdown(one), "Checksums"), re.M))
     wanted = {f"{s.node}.sh": hashlib.sha256(s.text.encode()).hexdigest() for s in one.scripts}
     assert {name: digest.replace(" ", "") for name, digest in found.items()} == wanted
     assert all(len(group) == 8 for digest in found.values() for group in digest.split())
@@ -178,14 +176,14 @@ def test_every_command_is_in_the_usage_of_its_script(path: Path) -> None:
         assert_known(command, scripts)
     for name in scripts:
         assert {f"sh {name}", f"sh {name} verify", f"sha256sum {name}"} <= set(typed)
-    told = re.findall(r"^\| `(.+?)` \|", section(markdown(one), "What each call asks and says"), re.MULTILINE)
-    ticked = commands(section(markdown(one), "What to do"))
+    told = re.findall(r"^\| `(.+?)` \|", section(markdown(one), "Expected prompts and output"), re.MULTILINE)
+    ticked = commands(section(markdown(one), "Procedure"))
     assert set(told) <= set(ticked)
     assert {tuple(call.split()[2:3]) for call in told} == {tuple(command.split()[2:3]) for command in ticked}
 
 
 def test_the_member_is_opened_for_each_join_by_password_and_closed_after_it() -> None:
-    typed = commands(section(markdown(of(workstation.ROOT / "examples" / "trio.toml")), "What to do"))
+    typed = commands(section(markdown(of(workstation.ROOT / "examples" / "trio.toml")), "Procedure"))
     assert [command for command in typed if "sha256sum" not in command] == [
         "sh pve1.sh", "sh pve1.sh apply", "sh pve1.sh verify",
         "sh pve2.sh", "sh pve1.sh admit", "sh pve2.sh apply", "sh pve1.sh close", "sh pve2.sh verify",
@@ -208,21 +206,21 @@ def test_the_fingerprint_that_ssh_shows_is_among_those_to_compare(tmp_path: Path
 
 def test_a_join_through_the_api_asks_for_the_password_and_needs_the_fingerprint(tmp_path: Path) -> None:
     one = made(workstation.view_of(BY_API, tmp_path))
-    order = section(markdown(one), "What to do")
+    order = section(markdown(one), "Procedure")
     typed = commands(order)
     assert "sh pve1.sh fingerprint" in typed and "sh pve2.sh apply --fingerprint AA:BB:..." in typed
     assert not [command for command in typed if "admit" in command]
-    assert "`Root's password on pve1`" in section(markdown(one), "What each call asks and says")
+    assert "`Root's password on pve1`" in section(markdown(one), "Expected prompts and output")
     stated = ":".join(["AB"] * 32)
     text = BY_API.replace('name = "pve1"', f'name = "pve1"\nfingerprint = "{stated}"')
-    order = section(markdown(made(workstation.view_of(text, tmp_path))), "What to do")
+    order = section(markdown(made(workstation.view_of(text, tmp_path))), "Procedure")
     assert "sh pve2.sh apply" in commands(order) and stated in order
 
 
 def test_nodes_that_join_by_keys_make_and_print_them_first(tmp_path: Path) -> None:
     text = workstation.small(nodes=["a", "b"]) + ""
     text = text.replace("[network]", '[ssh]\ntrust = "keys"\n[network]', 1)
-    typed = commands(section(markdown(made(workstation.view_of(text, tmp_path))), "What to do"))
+    typed = commands(section(markdown(made(workstation.view_of(text, tmp_path))), "Procedure"))
     assert typed[:4] == ["sh a.sh apply --only trust", "sh a.sh keys", "sh b.sh apply --only trust", "sh b.sh keys"]
     whole = workstation.ROOT / "tests" / "fixtures" / "descriptions" / "trust_by_keys.toml"
     assert not [command for command in commands(markdown(of(whole))) if command.endswith(" keys")]
@@ -232,14 +230,14 @@ def test_the_ports_are_those_of_the_targets_corosync(tmp_path: Path) -> None:
     for name, ports in (("alt-p8", "udp ports 5404-5405 (multicast)"), ("pve-8", "udp ports 5405-5412")):
         text = markdown(made(workstation.view_of(workstation.small(target=name), tmp_path)))
         assert f"| `{ports}` |" in section(text, "Ports to open"), name
-        assert ("multicast" in section(text, "Before")) == (name == "alt-p8")
+        assert ("multicast" in section(text, "Prerequisites")) == (name == "alt-p8")
     alone = section(markdown(made(workstation.view_of(workstation.small(nodes=["pve1"]), tmp_path))), "Ports to open")
     assert "corosync" not in alone and "`tcp 8006`" in alone
 
 
 def test_the_exit_statuses_are_those_of_the_scripts() -> None:
     one = of(workstation.ROOT / "examples" / "trio.toml")
-    stated = re.findall(r"^\| `([0-9, ]+)` \|", section(markdown(one), "When it stops"), re.MULTILINE)
+    stated = re.findall(r"^\| `([0-9, ]+)` \|", section(markdown(one), "Troubleshooting"), re.MULTILINE)
     numbers = {number for cell in stated for number in cell.split(", ")}
     found = re.findall(r"\bexit ([1-9]\d*)\b|'interrupted (\d+)'|\bend(?:_call)? ([1-9]\d*) ", one.scripts[0].shared)
     assert numbers == {"1", "2", "64", "78", "129", "130", "143"}
@@ -249,7 +247,7 @@ def test_the_exit_statuses_are_those_of_the_scripts() -> None:
 def test_how_long_it_waits_is_what_the_script_waits(tmp_path: Path) -> None:
     text = workstation.small() + "[limits]\njoin = 777\nquorum = 333\napi = 222\nunit = 111\n"
     one = made(workstation.view_of(text, tmp_path))
-    order = section(markdown(one), "What each call asks and says")
+    order = section(markdown(one), "Expected prompts and output")
     within = re.search(r"confirm_within=(\d+)", one.scripts[0].text)
     assert within and f"{within[1]} s for the new network" in order
     assert all(f"{seconds} s for" in order for seconds in (777, 333, 222, 111))
@@ -322,7 +320,7 @@ def test_both_forms_say_the_same(path: Path) -> None:
     sums = [hashlib.sha256(script.text.encode()).hexdigest() for script in one.scripts]
     assert [text.replace(" ", "") for text in read.sums] == sums
     words = re.sub(r"\W+", "", "".join(read.texts))
-    for text in ("What each call asks and says", "Ports to open", "When it stops"):
+    for text in ("Expected prompts and output", "Ports to open", "Troubleshooting"):
         for cell in re.findall(r"(?<=\| )[^|`]{20,}(?= \|)", section(markdown(one), text)):
             assert re.sub(r"\W+", "", cell) in words, cell
 
@@ -342,7 +340,7 @@ def with_text(value: Any, text: str) -> Any:
         kept = ("bond", "vlan", "bridge", "nic")
         return {name: item if item in kept else with_text(item, text) for name, item in value.items()}
     if isinstance(value, tuple) and hasattr(value, "_replace"):
-        names = [name for name in value._fields if name not in ("kind", "way", "purpose", "network")]
+        names = [name for name in value._fields if name not in ("kind", "direction", "purpose", "network")]
         return value._replace(**{name: with_text(getattr(value, name), text) for name in names})
     if isinstance(value, (list, tuple)):
         return type(value)(with_text(item, text) for item in value)
@@ -379,8 +377,8 @@ HARD = [
 def trio_of(text: str) -> tuple[Read, list[str]]:
     """The parts of the page, and the beginnings of Markdown's lines, with one text for every text."""
     values = of_trio()
-    said = {name: with_text(value, text) for name, value in values.items() if name not in ("said", "tiles")}
-    said |= {"tiles": draw_cluster_diagram(said["nodes"], said["networks"]), "said": values["said"]}
+    said = {name: with_text(value, text) for name, value in values.items() if name not in ("message", "tiles")}
+    said |= {"tiles": draw_cluster_diagram(said["nodes"], said["networks"]), "message": values["message"]}
     return Read(PageRenderer().render_html(said)), unfenced(PageRenderer().render_markdown(said))
 
 
@@ -391,3 +389,13 @@ def test_no_text_that_came_past_the_checks_breaks_a_page(text: str) -> None:
     assert set(hard_page.tags) == set(plain_page.tags)
     assert hard_page.left == plain_page.left
     assert hard_lines == plain_lines
+
+
+@pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)
+def test_no_placeholder_is_left_unfilled(path: Path) -> None:
+    """Only COUNT and STEP, which the runbook explains, and arguments in usage lines may appear in capitals."""
+    placeholders = {name.upper() for names in workstation.renderer().messages.fields.values() for name in names}
+    usage = r"--token-file FILE|--confirm-within SECONDS|(quorum|guests) NODE|(unpack|restore) DATE( FOLDER)?"
+    words = set(re.findall(r"\b[A-Z]{3,}\b", re.sub(usage, "", markdown(of(path)))))
+    acronyms = {"API", "MAC", "MTU", "NIC", "VLAN", "DNS", "SSH", "OSD", "SDN"}
+    assert words & placeholders <= {"COUNT", "STEP", "REASON", "FAILED", *acronyms}

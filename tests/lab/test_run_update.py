@@ -82,7 +82,9 @@ def test_guests_stop_only_after_a_confirmation(lab: MakeLab, tmp_path: Path) -> 
     workstation = make_workstation(nodes, tmp_path)
     with restarting(nodes):
         done = workstation.pvegen("run", "update")
-        assert done.returncode == 4 and "pve2: guests is not done" in done.stdout, done.stdout + done.stderr
+        assert done.returncode == 4 and "pve2: `update.sh guests` did not finish" in done.stdout, (
+            done.stdout + done.stderr
+        )
         assert running(nodes) == before
         done = run_and_confirm(workstation)
     assert done.returncode == 0 and done.stdout.endswith("Nothing is left to do.\n"), done.stdout + done.stderr

@@ -53,7 +53,7 @@ def test_a_node_is_found_again_at_the_address_that_it_has_got(tmp_path: Path) ->
         (tmp_path / "known").write_text(known.replace("10.0.0.251", "10.0.0.99"))
         done = desk.pvegen("run", "apply", "--host", "pve1=10.0.0.99", "--", "--overwrite")
         assert done.returncode == 0, done.stdout + done.stderr
-        assert "the connection is lost" in done.stdout
+        assert "connection lost" in done.stdout
         assert "10.0.0.251/24" in nodes["pve1"].run("ip -o addr show dev vmbr0").stdout
         (tmp_path / "known").write_text(known)
         assert "Cluster complete" in desk.pvegen("run", "verify").stdout

@@ -70,7 +70,7 @@ def told(*receipts: Receipt, known: Build | None = BUILT) -> list[str]:
     """What does not fit, and what to do, by the names of the texts."""
     picture = summarize_receipts(receipts, known, NOW)
     assert text_report.format_summary_text(picture, known) and format_summary_html(picture, known)
-    return [remark.text for remark in [*picture.wrong, *picture.next]]
+    return [remark.code for remark in [*picture.inconsistencies, *picture.next_actions]]
 
 
 ALL = [receipt(node) for node in BUILT.order]
@@ -79,7 +79,7 @@ ALL = [receipt(node) for node in BUILT.order]
 def test_three_nodes_that_are_well_are_a_complete_cluster() -> None:
     assert told(*ALL) == []
     text = text_report.format_summary_text(summarize_receipts(ALL, BUILT, NOW), BUILT)
-    assert text.endswith("Cluster complete: every node of trio runs what is built, and is as described and healthy.")
+    assert text.endswith("Cluster complete: every node of trio ran the current build, and is as described and healthy.")
     assert re.search(r"^bridge +ok +ok +ok$", text, re.M)
 
 
@@ -88,17 +88,19 @@ def test_what_a_run_leaves_to_people_is_told_as_it_is_typed() -> None:
     secret = "run sh /root/pve1.sh secret storage/nas"
     waiting = receipt("pve1", f"point not ok - storage/nas # TODO {secret}", "step storage waits", call="apply")
     picture = summarize_receipts([waiting, *ALL[1:]], BUILT, NOW)
-    assert f"pve1: left to you: storage/nas: {secret}" in " ".join(
+    assert f"pve1: manual action needed: storage/nas: {secret}" in " ".join(
         text_report.format_summary_text(picture, BUILT).split()
     )
-    assert [remark.text for remark in picture.next] == ["next_typed"]
+    assert [remark.code for remark in picture.next_actions] == ["next_typed"]
     # verify calls it a failure, on every node; it is done once.
     missing = [
         receipt(node, f"point not ok - user/a@pve: run sh /root/{node}.sh secret user/a@pve", status=1)
         for node in BUILT.order
     ]
     picture = summarize_receipts(missing, BUILT, NOW)
-    assert [remark.facts["what"] for remark in picture.next] == ["user/a@pve: run sh /root/pve1.sh secret user/a@pve"]
+    assert [remark.facts["what"] for remark in picture.next_actions] == [
+        "user/a@pve: run sh /root/pve1.sh secret user/a@pve"
+    ]
     # The firewall is tried on one node, and off on all.
     tried = "firewall: run sh /root/pve1.sh apply --only firewall, and confirm it from a new login"
     off = [
@@ -108,7 +110,7 @@ def test_what_a_run_leaves_to_people_is_told_as_it_is_typed() -> None:
         )
     ]
     picture = summarize_receipts(off, BUILT, NOW)
-    assert [remark.facts for remark in picture.next] == [{"node": "pve1", "what": tried}]
+    assert [remark.facts for remark in picture.next_actions] == [{"node": "pve1", "what": tried}]
     assert not picture.complete
 
 
@@ -166,7 +168,7 @@ def test_clocks_that_differ_are_told() -> None:
     for line in ("clock pve1 5000", "clock pve1 -4999", "clock pve1 1e9", "clock pve1", "clock pve1 999999999"):
         assert told(ALL[0], receipt("pve2", line), ALL[2]) == [], line
     picture = summarize_receipts([ALL[0], receipt("pve2", "clock pve1 -61000", "clock pve3 7000"), ALL[2]], BUILT, NOW)
-    assert [text_report.format_remark(remark) for remark in picture.wrong] == [
+    assert [text_report.format_remark(remark) for remark in picture.inconsistencies] == [
         "the clock of pve1 is 61 s behind that of pve2",
         "the clock of pve3 is 7 s ahead of that of pve2",
     ]
@@ -191,6 +193,12 @@ def test_the_last_receipt_of_a_node_counts() -> None:
 # What the docs show ---------------------------------------------------------------------------------------------
 
 BLOCKS = re.findall(r"^```[a-z]*\n(.*?)^```$", (ROOT / "docs" / "receipts.md").read_text("utf-8"), re.M | re.S)
+
+
+def test_a_manual_action_is_recognized_by_its_command_whatever_the_wording() -> None:
+    point = "point not ok - user/a@pve: no password is set. Set one with `sh /root/{0}.sh secret user/a@pve`"
+    summary = summarize_receipts([receipt(node, point.format(node), status=1) for node in BUILT.order], BUILT, NOW)
+    assert [(remark.code, remark.facts["node"]) for remark in summary.next_actions] == [("next_typed", "pve1")]
 
 
 def example() -> list[Receipt]:
@@ -447,7 +455,7 @@ def test_broken_and_foreign_files_are_named_and_the_rest_is_shown(
     out = capsys.readouterr()
     assert "Cluster complete" in out.out
     for said in (
-        "cut is cut short",
+        "cut is truncated",
         "alien is not a pvegen receipt",
         "other belongs to cluster elsewhere",
         "cannot read missing",
@@ -459,7 +467,7 @@ def test_a_digest_off_a_screen_has_to_be_of_one_of_them(desk: Path, capsys: pyte
     right = Path("pve1.receipt").read_text().split()[-1]
     assert run(["receipts", *PATHS, "--seen", right.lower()]) == 0
     assert run(["receipts", *PATHS, "--seen", right[:-1] + ("2" if right[-1] != "2" else "3")]) == 1
-    assert "mistyped" in capsys.readouterr().err
+    assert "is not a valid digest" in capsys.readouterr().err
     assert run(["receipts", *PATHS, "--seen", digest.compute_short_digest(b"another")]) == 1
     assert "none of these receipts" in capsys.readouterr().err
 
@@ -477,7 +485,7 @@ def test_without_what_was_built_nothing_is_complete(desk: Path, capsys: pytest.C
     (desk / "dist").rename(desk / "elsewhere")
     assert run(["receipts", *PATHS]) == 1
     out = capsys.readouterr().out
-    assert "is not known" in " ".join(out.split()) and "is not complete" in out
+    assert "cannot be compared with a build" in " ".join(out.split()) and "is not complete" in out
     assert run(["receipts", *PATHS, "--built", "elsewhere/trio"]) == 0
 
 
@@ -485,12 +493,12 @@ def test_what_does_not_count_is_named_in_the_page_too(desk: Path, capsys: pytest
     Path("old").write_bytes(text_of("pve1", status=1, began="10 x", ended="20 x"))
     Path("same").write_bytes(Path("pve2.receipt").read_bytes())
     assert run(["receipts", "old", *PATHS, "same", "--html", "page.html"]) == 0
-    said = ["old: an earlier run of pve1 (verify); pve1.receipt counts", "pve2.receipt: the same as same"]
+    said = ["old: an earlier run of pve1 (verify); pve1.receipt is used instead", "pve2.receipt: a duplicate of same"]
     for text in (" ".join(capsys.readouterr().out.split()), Path("page.html").read_text()):
         assert all(one in text for one in said), text
     Path("cut").write_bytes(text_of()[:200])
     assert run(["receipts", *PATHS, "cut", "--html", "page.html"]) == 1
-    assert "cut is cut short" in Path("page.html").read_text()
+    assert "cut is truncated" in Path("page.html").read_text()
 
 
 def test_as_json(desk: Path, capsys: pytest.CaptureFixture[str]) -> None:
@@ -537,7 +545,7 @@ def test_a_node_that_ran_another_build_is_told_which(desk: Path, capsys: pytest.
     right = built.load_build(Path("dist/trio")).digests["pve2"].encode()
     scripts = {word: word[0].encode() * 64 for word in ("before", "coming", "aside")}
     words, data = asked(scripts["before"])
-    assert "NOT AS BUILT" in words and "another build than the one here ran on: pve2" in words
+    assert "NOT AS BUILT" in words and "these nodes ran a different build than the local one: pve2" in words
     assert data["nodes"][1]["receipt"]["build"] is None
     git("init", "-q", "-b", "main")
     before = commit("before", "-b main")
@@ -551,18 +559,18 @@ def test_a_node_that_ran_another_build_is_told_which(desk: Path, capsys: pytest.
 
     day = git("log", "-1", "--format=%cs")
     words, data = asked(scripts["before"])
-    assert f"pve2 ran an older build, that of {before} ({day})" in words and "OLDER BUILD" in words
-    assert "pve2: carry what is built now there" in words
+    assert f"pve2 ran an older build, from commit {before} ({day})" in words and "OLDER BUILD" in words
+    assert "pve2: copy the current script to the node" in words
     assert data["nodes"][1]["receipt"]["build"] == {"age": "older", "commit": before, "date": day}
     assert [one["code"] for one in data["contradictions"] + data["next"]] == ["ran_older", "next_again"]
     words, data = asked(scripts["coming"])
-    assert f"pve2 ran a newer build, that of {after} ({day})" in words and "NEWER BUILD" in words
-    assert f"pve2: see what {after} brings, take it into this tree and build" in words and "carry what" not in words
+    assert f"pve2 ran a newer build, from commit {after} ({day})" in words and "NEWER BUILD" in words
+    assert f"pve2: review commit {after}, merge it and build again" in words and "carry what" not in words
     words, data = asked(scripts["aside"])
-    assert f"pve2 ran a build of another branch, that of {aside} ({day})" in words and "OTHER BRANCH" in words
+    assert f"pve2 ran a build from another branch, commit {aside} ({day})" in words and "OTHER BRANCH" in words
     assert [one["code"] for one in data["next"]] == ["next_branch"]
     words, data = asked(b"f" * 64)
-    assert "another build than the one here ran on: pve2" in words
+    assert "these nodes ran a different build than the local one: pve2" in words
 
 
 # Nodes that look by themselves
@@ -580,7 +588,7 @@ def test_a_node_that_has_not_looked_for_two_days_is_no_healthy_node() -> None:
     assert "\nage" not in text_report.format_summary_text(summarize_receipts(ALL, BUILT, NOW), BUILT)
     watching[1] = receipt("pve2", "watch 86400", ended=f"{NOW - 2 * 86400} x", began=f"{NOW - 2 * 86400} x")
     late = summarize_receipts(watching, BUILT, NOW)
-    assert not late.complete and [remark.text for remark in late.next] == ["next_late"]
+    assert not late.complete and [remark.code for remark in late.next_actions] == ["next_late"]
     assert "2 d, LATE" in text_report.format_summary_text(late, BUILT)
     weekly = receipt("pve2", "watch 604800", ended=f"{NOW - 5 * 86400} x", began=f"{NOW - 5 * 86400} x")
     assert summarize_receipts([watching[0], weekly, watching[2]], BUILT, NOW).complete

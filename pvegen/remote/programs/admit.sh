@@ -1,10 +1,10 @@
-# A joining node's key comes on standard input and lets it in until that is closed: by the
-# desk, by its end, or by a connection that breaks.
+# Authorizes the public key on standard input until that input is closed, whether by the workstation or by a lost
+# connection.
 umask 077
 trap '' HUP PIPE
 mkdir -p /run/pvegen/desk /root/.ssh && read -r key || exit
 echo "$$" >"/run/pvegen/desk/$id.holds"
-# Should this machine lose power meanwhile: sshd knows such a limit from OpenSSH 7.7 on.
+# The key expires even if this machine loses power meanwhile. sshd supports expiry-time since OpenSSH 7.7.
 limit=''
 case $(ssh -V 2>&1) in
     OpenSSH_[1-6].* | OpenSSH_7.[0-6]*) ;;
@@ -15,7 +15,7 @@ printf '%s%s pvegen %s on %s: %s joins\n' "$limit" "$key" "$id" "$host" "$node" 
 echo pvegen-open
 timeout "${minutes}m" cat >/dev/null
 tries=$((join_minutes * 60 + 60))
-until forget "$id"; do
+until revoke_key "$id"; do
     tries=$((tries - 1))
     [ "$tries" -gt 0 ] || exit 1
     sleep 1

@@ -1,3 +1,3 @@
-# Where a change of the cluster stands.
+# Prints the progress of a cluster change.
 echo pvegen-change
 sh "$file" 2>&1

@@ -1,2 +1,2 @@
-# How the joining node knows this one's web interface.
+# Prints the certificate fingerprint that a node needs to join through this node's API.
 sh "$file" fingerprint

@@ -1,10 +1,10 @@
-# What the script says, from a byte on and as it comes; then its exit status.
+# Streams the script's output from byte $offset on, then exits with the script's status.
 cd /run/pvegen/desk 2>/dev/null && [ -r "$id.lines" ] && read -r pid <"$id.pid" || exit 254
 echo pvegen-lines
 {
-    head -c "$taken" >/dev/null
+    head -c "$offset" >/dev/null
     while :; do
-        # Looked at before the rest is read, so that nothing is left out.
+        # Checked before reading, so that no output is missed.
         ended=''
         if [ -e "$id.status" ] || ! kill -0 "$pid" 2>/dev/null; then ended=yes; fi
         cat || exit

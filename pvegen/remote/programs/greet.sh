@@ -1,4 +1,4 @@
-# Who the login is, and whether the node is in a cluster; a new machine has never had a cluster's key.
+# Prints the UID of the login and the node's state. A machine that has never been in a cluster has no corosync key.
 state=''
 [ -e /etc/corosync/authkey ] || state=new
 [ ! -e /etc/pve/corosync.conf ] || state=member

@@ -1,3 +1,3 @@
-# The host keys by which this node is known.
+# Prints this node's public SSH host keys.
 cat /etc/ssh/ssh_host_*_key.pub /etc/openssh/ssh_host_*_key.pub 2>/dev/null
 :

@@ -1,13 +1,13 @@
-# On a member authorized_keys is a link to the cluster's own, which all members share. A
-# line of ours ends in: pvegen ID on HOST: NODE joins. More than one word there keeps PVE
-# (ssh_merge_keys in Setup.pm) from taking it for the key that the node has for good.
+# On a member, authorized_keys is a link to a file that all members share. A temporary key's comment is "pvegen ID on
+# HOST: NODE joins". Because it has several words, Proxmox VE does not mistake it for the node's permanent key
+# (ssh_merge_keys in Setup.pm).
 keys=$(readlink -f /root/.ssh/authorized_keys)
 host=$(uname -n)
 
-# forget ID: its line goes; false while that cannot be, as without quorum. A join that lost
-# its way half way through would cost the member its quorum: so the lock that node scripts
-# take for a join is taken first, and one that is older than a join can take holds nobody.
-forget() {
+# revoke_key ID: removes a temporary key; fails while that is impossible, for example without quorum. A join that loses
+# its access halfway would cost the member its quorum, so this first takes the node scripts' join lock. A lock that is
+# older than the longest possible join is ignored.
+revoke_key() {
     lock=/etc/pve/priv/pvegen-join locked=''
     if mkdir "$lock" 2>/dev/null; then
         locked=yes
@@ -15,16 +15,17 @@ forget() {
     elif [ -z "$(find "$lock" -prune -mmin "+$join_minutes" 2>/dev/null)" ]; then
         return 1
     fi
-    without "$1" <"$keys" >"$keys.pvegen" && mv -f "$keys.pvegen" "$keys"
-    forgotten=$?
-    [ "$forgotten" -eq 0 ] || rm -f "$keys.pvegen"
+    filter_out_key "$1" <"$keys" >"$keys.pvegen" && mv -f "$keys.pvegen" "$keys"
+    revoke_status=$?
+    [ "$revoke_status" -eq 0 ] || rm -f "$keys.pvegen"
     [ -z "$locked" ] || rm -r "$lock"
-    return "$forgotten"
+    return "$revoke_status"
 }
 
-# without ID: the lines of standard input but for that one. Before PVE 5.2 nothing but the ssh-copy-id of pvecm add lets a
-# new member's key in for good, and that finds it there already: so a node that is a member now keeps a line of its own.
-without() {
+# filter_out_key ID: copies standard input without that key. Before Proxmox VE 5.2, only the ssh-copy-id in pvecm add
+# authorizes a new member permanently, and it skips a key that is already there. A node that has joined therefore keeps
+# a permanent line.
+filter_out_key() {
     awk -v id="$1" -v members="$(tr -d ' \t\n' 2>/dev/null </etc/pve/.members)" '
         { for (i = 3; i < NF; i++) if ($i == "pvegen" && $(i + 1) == id) { type = $(i - 2); key = $(i - 1); node = $(NF - 1); next } }
         { print; lines = lines " " $0 " " }

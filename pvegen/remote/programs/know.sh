@@ -1,4 +1,4 @@
-# Lines of known_hosts come on standard input; those that are there stay as they are.
+# Adds the lines on standard input to root's known_hosts, unless they are already there.
 umask 077
 mkdir -p /root/.ssh && cd /root/.ssh || exit
 [ ! -s known_hosts ] || [ -z "$(tail -c 1 known_hosts)" ] || echo >>known_hosts

@@ -1,4 +1,4 @@
-# What a member knows of its cluster.
+# Prints the corosync configuration, the member list and the node directories.
 echo pvegen-cluster
 cat /etc/pve/corosync.conf
 echo pvegen-members

@@ -1,3 +1,3 @@
-# Root's public key. Where there is none yet, the script makes it, as it would on its way.
+# Prints root's public key. If there is none, the script's trust step creates it first.
 [ -s /root/.ssh/id_rsa.pub ] || sh "$file" apply --only trust --quiet || exit
 cat /root/.ssh/id_rsa.pub

@@ -1,3 +1,3 @@
-# The receipt stays on the node; what the run was followed by goes.
+# Removes the run's temporary files and prints its receipt, which stays on the node.
 rm -f "/run/pvegen/desk/$id."*
 cat "$receipt"

@@ -1,12 +1,12 @@
-# The script runs by itself: neither its end nor its output hangs on this login.
+# Starts the script in its own session, with its output in a file, so that it survives the end of this login.
 umask 077
 mkdir -p /run/pvegen/desk && cd /run/pvegen/desk || exit
 rm -f "$receipt"
-# Of runs that ended, or whose node was restarted, and whose desk has never come back.
+# Remove the files of old runs that the workstation never collected.
 find . -type f -name '*.status' -mmin +15 | while read -r ended; do rm -f "${ended%.status}".*; done
 find . -type f -mmin +1440 -exec rm -f '{}' +
 true >"$id.lines"
-# What is in the background has /dev/null on 0, unless it is told otherwise.
+# A background job has /dev/null as standard input unless it is redirected.
 exec 3<&0
 # shellcheck disable=SC2016
 setsid sh -c '

@@ -1,4 +1,4 @@
-# The receipt of the node's last look: what its watch has left, else the last verify or apply.
+# Prints the receipt of the latest scheduled check or, failing that, of the latest verify or apply.
 logs=/var/log/pvegen
 for receipt in "$logs/$cluster.watch.receipt" /run/pvegen/watch.receipt; do
     [ ! -s "$receipt" ] || exec cat "$receipt"

@@ -1,2 +1,2 @@
-# What ^C does on a terminal; a process in the background hears TERM alone.
+# The equivalent of Ctrl+C. It sends SIGTERM, because background jobs ignore SIGINT.
 read -r pid <"/run/pvegen/desk/$id.pid" && kill -s TERM -- "-$pid"

@@ -1,6 +1,6 @@
 # Runs update.sh in a session of its own. The first line of standard input is the answer to the script's question.
 # The end of standard input means that pvegen is gone: the script and its children then get SIGTERM. A package
-# installation is a systemd unit, so it is not part of the session and goes on.
+# installation is a systemd unit, so it is not part of the session and keeps running.
 
 # list_groups SESSION: the process groups that are still alive. timeout(1), for example, creates its own group.
 list_groups() {

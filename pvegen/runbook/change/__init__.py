@@ -1,7 +1,7 @@
-"""The runbook of a change: what people type, in order, to bring a running cluster from one description to another.
+"""The runbook of a change: the manual steps that take a running cluster from one description to another.
 
-`CHANGE.md` and `change.html` say the same, of one template of texts (`templates/change.j2`). `change.sh` goes with
-them: it sees on the running cluster which step is due.
+`CHANGE.md` and `change.html` are rendered from `templates/change.j2`. The accompanying `change.sh` inspects the running
+cluster to find out which step is due.
 """
 
 from __future__ import annotations
@@ -17,38 +17,40 @@ from pvegen.runbook.renderer import PageRenderer
 from pvegen.targets import Target
 
 MARKDOWN, HTML = "CHANGE.md", "change.html"
-_TEXTS = "change.j2"
-# Which of a node's steps gives it its addresses.
-_NETWORK = ("bridge", "address")
+_TEMPLATE = "change.j2"
+# The steps that may configure a node's addresses.
+_NETWORK_STEPS = ("bridge", "address")
 
 
 def render_change_runbook(
     old: View, new: View, target: Target, run: list[str], replaced: Sequence[str], digests: Mapping[str, str]
 ) -> dict[str, str]:
-    """The files, by name.
+    """Return the content of the change runbook's files, by file name.
 
-    target: that of the new description; run: the nodes whose scripts are run in the end; replaced: nodes whose place a
-    new machine takes; digests: node -> the digest of its new script.
+    target is that of the new description. run lists the nodes whose scripts are applied at the end, and replaced those
+    that get a new machine. digests maps each node to the digest of its new script.
     """
     found = find_change_parts(old, new, replaced)
-    # corosync before version 3 reads other links only at its start: people change those.
+    # Before version 3, corosync reads its links only at startup, so they must be changed manually.
     by_script = [part for part in found if part.kind != "links" or target.pve["corosync"] == 3]
-    network_of = {
-        one.node: step.name for one in plan_scripts(new, target) for step in one.steps if step.name in _NETWORK
+    network_steps = {
+        one.node: step.name for one in plan_scripts(new, target) for step in one.steps if step.name in _NETWORK_STEPS
     }
-    made = {id(part): one for part, one in zip(by_script, build_change_steps(by_script, network_of), strict=True)}
+    steps_by_part = {
+        id(part): one for part, one in zip(by_script, build_change_steps(by_script, network_steps), strict=True)
+    }
     cluster = new.description.cluster.name
     values = {
-        "what": "Change",
+        "what": "Change runbook",
         "cluster": cluster,
         "version": __version__,
-        "parts": [(part, made.get(id(part), [])) for part in found],
+        "parts": [(part, steps_by_part.get(id(part), [])) for part in found],
         "run": run,
         "first": new.nodes[0].name,
-        "network_of": network_of,
+        "network_steps": network_steps,
     }
-    forms = PageRenderer(_TEXTS)
-    files = {MARKDOWN: forms.render_markdown(values), HTML: forms.render_html(values)}
-    if all_steps := [step for one in made.values() for step in one]:
+    page_renderer = PageRenderer(_TEMPLATE)
+    files = {MARKDOWN: page_renderer.render_markdown(values), HTML: page_renderer.render_html(values)}
+    if all_steps := [step for one in steps_by_part.values() for step in one]:
         files[SCRIPT] = render_change_script(cluster, by_script, all_steps, digests)
     return files

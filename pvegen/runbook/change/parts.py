@@ -1,4 +1,6 @@
-"""A change's parts, with the facts that their steps need: nodes that leave or come, links, versions, what else goes."""
+"""Splits the difference between two descriptions into parts: upgrade, leaving and joining nodes, links, QDevice,
+removals.
+"""
 
 from __future__ import annotations
 
@@ -13,14 +15,14 @@ from pvegen.plan.update import can_upgrade_directly
 
 
 class Part(NamedTuple):
-    """One part of a change: kind is the name of its text in the template."""
+    """One part of a change. kind selects its text in the template and its steps; facts holds the values for both."""
 
     kind: str
     facts: dict[str, Any]
 
 
 class LinkChange(NamedTuple):
-    """One link that comes, with its addresses by node, or goes; rows: what corosync.conf has of each node after it."""
+    """The addition or removal of one corosync link. rows lists each node's links after this change."""
 
     number: int
     adds: bool
@@ -30,7 +32,7 @@ class LinkChange(NamedTuple):
 
 
 class RemovedObject(NamedTuple):
-    """One thing that is no longer described: what removes it, and the line of a file in /etc/pve that goes with it."""
+    """An object that is no longer described, with the command that removes it and its line in a file of /etc/pve."""
 
     table: str
     name: tuple[str, ...]
@@ -40,51 +42,56 @@ class RemovedObject(NamedTuple):
 
 
 def find_change_parts(old: View, new: View, replaced: Sequence[str]) -> list[Part]:
-    """All parts, in an order in which each finds what it needs.
+    """Return all parts of the change, in dependency order.
 
-    A node whose own address is another one leaves and comes anew: Proxmox VE cannot change that of a member.
+    A node whose address changes leaves and joins again, because Proxmox VE cannot change the address of a member.
     """
     moved = [node.name for node in new.nodes if (was := old.node(node.name)) and was.host_address != node.host_address]
-    anew = [node.name for node in new.nodes if old.node(node.name) and node.name in {*moved, *replaced}]
+    rejoining = [node.name for node in new.nodes if old.node(node.name) and node.name in {*moved, *replaced}]
     gone = [node.name for node in old.nodes if new.node(node.name) is None]
     found = []
     if old.description.cluster.target != new.description.cluster.target:
         found.append(Part("upgrade", _describe_upgrade(old, new)))
-    stay = [node.name for node in old.nodes if node.name not in {*gone, *anew}]
+    stay = [node.name for node in old.nodes if node.name not in {*gone, *rejoining}]
     if not stay:
         return [*found, Part("none_stays", {})] if old.is_cluster else found
-    found += plan_node_removals(stay, {name: _get_host_address(old, name) for name in [*gone, *anew]}, anew, moved)
+    found += plan_node_removals(
+        stay, {name: _get_host_address(old, name) for name in [*gone, *rejoining]}, rejoining, moved
+    )
     if old.is_cluster:
         found += plan_link_changes(_get_link_addresses(old, stay), new, stay)
-    inside = list(stay)
+    members = list(stay)
     for node in new.nodes:
-        if node.name not in inside:
-            by = node.member if node.member in inside else inside[0]
-            inside.append(node.name)
-            facts = {"node": node.name, "by": by, "left": len(inside), "others_left": bool(gone or anew)}
-            found.append(Part("comes", {**facts, "anew": node.name in anew, "address": str(node.host_address or "")}))
-    found += plan_qdevice_change(_get_qdevice_address(old), new, inside, found)
+        if node.name not in members:
+            by = node.member if node.member in members else members[0]
+            members.append(node.name)
+            facts = {"node": node.name, "by": by, "left": len(members), "others_left": bool(gone or rejoining)}
+            found.append(
+                Part("comes", {**facts, "rejoins": node.name in rejoining, "address": str(node.host_address or "")})
+            )
+    found += plan_qdevice_change(_get_qdevice_address(old), new, members, found)
     if things := list(_list_removed_objects(old.description, new.description)):
         found.append(Part("things", {"by": stay[0], "things": things}))
     return found
 
 
 def plan_node_removals(
-    stay: Sequence[str], gone: Mapping[str, str], anew: Sequence[str], moved: Sequence[str]
+    stay: Sequence[str], gone: Mapping[str, str], rejoining: Sequence[str], moved: Sequence[str]
 ) -> Iterator[Part]:
-    """A part for each node that leaves.
+    """Yield a part for each node that leaves.
 
-    gone: node -> its address; anew: those of them that come back as new machines; moved: with another address.
+    gone maps these nodes to their addresses. rejoining names those that come back as new machines, and moved those that
+    come back with another address.
     """
     left = len(stay) + len(gone)
     for name, address in gone.items():
         left -= 1
-        facts = {"address": address, "left": left, "back": name in anew, "moved": name in moved}
+        facts = {"address": address, "left": left, "back": name in rejoining, "moved": name in moved}
         yield Part("leaves", {"node": name, "by": stay[0], **facts})
 
 
 def plan_qdevice_change(was: str, new: View, nodes: Sequence[str], found: Sequence[Part]) -> Iterator[Part]:
-    """The part of the quorum device: where another one is described, or it was away while nodes left or joined."""
+    """Yield a part if the QDevice changes, or must be set up again after nodes have left or joined."""
     address = _get_qdevice_address(new)
     if address != was or (address and any(part.kind in ("leaves", "comes") for part in found)):
         options = described_device(new).get("options", [])
@@ -104,22 +111,22 @@ def _describe_upgrade(old: View, new: View) -> dict[str, Any]:
     was, now = (view.description.cluster.target for view in (old, new))
     nodes = [node.name for node in new.nodes if old.node(node.name)]
     by_update = old.is_cluster == new.is_cluster and can_upgrade_directly(was, now)
-    # Proxmox VE reads etcnet's files no more from pve-common 8.2.9 on.
+    # Since pve-common 8.2.9, Proxmox VE no longer reads etcnet's files.
     leaves_etcnet = was.startswith("alt-") and now == "alt-p11"
     return {"old": was, "new": now, "by_update": by_update, "nodes": nodes, "leaves_etcnet": leaves_etcnet}
 
 
 def plan_link_changes(was: dict[int, dict[str, str]], new: View, nodes: list[str]) -> Iterator[Part]:
-    """The part that leads from the links that these nodes have, by number and node, to the described ones, if any."""
+    """Yield a part if the current links (addresses by link number and node) differ from the described ones."""
     if moves := _order_link_changes(was, new, nodes):
         yield Part("links", {"by": nodes[0], "moves": moves, "nodes": list(nodes)})
 
 
 def _order_link_changes(was: dict[int, dict[str, str]], new: View, nodes: list[str]) -> list[LinkChange]:
-    """Each step of that.
+    """Return the link additions and removals, in an order in which corosync always has a working link.
 
-    The address of one cannot be changed in place (corosync, check_things_have_not_changed): the new network is a link
-    of another number first, so that corosync always has one that works.
+    corosync cannot change the address of an existing link (check_things_have_not_changed). If necessary, the new
+    network is therefore added under a temporary link number first.
     """
     now = _get_link_addresses(new, nodes)
     changed = [number for number in now if number in was and was[number] != now[number]]
@@ -127,7 +134,7 @@ def _order_link_changes(was: dict[int, dict[str, str]], new: View, nodes: list[s
     order = [(number, now[number]) for number in now if number not in was]
     for number in changed:
         there = number, now[number]
-        # With a link beside it that stays, it can go and come again.
+        # If another link stays up, this one can simply be removed and added again.
         if free is None or len(now) > len(changed):
             order += [(number, {}), there]
         else:
@@ -143,7 +150,7 @@ def _order_link_changes(was: dict[int, dict[str, str]], new: View, nodes: list[s
 
 
 def _get_link_addresses(view: View, nodes: list[str]) -> dict[int, dict[str, str]]:
-    """The links, by number: node -> its address. Where none is described, its own address is link 0."""
+    """Return the nodes' addresses by link number. If no link is described, a node's own address is link 0."""
     found: dict[int, dict[str, str]] = {}
     for node in view.nodes:
         if node.name in nodes:
@@ -157,7 +164,7 @@ def _get_link_priority(number: int, view: View) -> int | None:
 
 
 def _list_removed_objects(old: Description, new: Description) -> Iterator[RemovedObject]:
-    """What is no longer described; who hangs on others goes first."""
+    """Yield the objects that are no longer described. Dependent objects come first."""
     for table, key, command, file, line in _REMOVED:
         kept = {key(one) for one in getattr(new, table)}
         for name in [key(one) for one in getattr(old, table) if key(one) not in kept]:
@@ -167,7 +174,8 @@ def _list_removed_objects(old: Description, new: Description) -> Iterator[Remove
             )
 
 
-# Commands that each of Proxmox VE 6 to 9 knows; older names are aliases (PVE/CLI/pveum.pm). The line is as grep has it.
+# These commands work on Proxmox VE 6 to 9, where the older names are aliases (PVE/CLI/pveum.pm). The last field is a
+# pattern for grep.
 _REMOVED: tuple[tuple[str, Callable[[Any], tuple[str, ...]], str, str, str], ...] = (
     ("backup", lambda one: (one.id,), "pvesh delete /cluster/backup/{}", "jobs.cfg", "vzdump: {}"),
     ("token", lambda one: (one.user, one.name), "pveum user token remove {} {}", "user.cfg", "token:{}!{}:.*"),

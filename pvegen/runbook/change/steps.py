@@ -1,4 +1,4 @@
-"""A change's steps, in order, and the script that sees which one is due: `change.sh`."""
+"""Turns the parts of a change into numbered steps, and renders `change.sh`, which runs the step that is due."""
 
 from __future__ import annotations
 
@@ -17,67 +17,68 @@ _SHELL = Path(__file__).with_name("shell")
 _change_message = partial(catalogue.format_message, "change")
 _HEAD = """\
 #!/bin/sh
-# A change of the cluster {cluster}: {what}. CHANGE.md beside it says more.
-# Run it as root on any node of the cluster. Only a call with a number changes something.
-#   sh change.sh                 says where the change stands, what is due, and on which console
-#   sh change.sh NUMBER          does this step, or says what has to come first; nothing is done twice
-#   sh change.sh help            says this
+# Guides a change to the cluster {cluster}: {what}. See CHANGE.md for details.
+# Run it as root on any node of the cluster. It changes nothing unless you give it a step number.
+#   sh change.sh                 shows the progress, the next step, and the node to run it on
+#   sh change.sh NUMBER          runs this step, or says what must be done first; a finished step is not repeated
+#   sh change.sh help            shows this help
 """
-# Its functions are called by the name of a step's kind.
-_INDIRECT = "# shellcheck disable=SC2034,SC2317,SC2329\n"
-# Parts that have none here.
+# ShellCheck cannot see that the step functions are called indirectly, by the name of their kind.
+_SHELLCHECK_DIRECTIVE = "# shellcheck disable=SC2034,SC2317,SC2329\n"
+# Parts for which change.sh has no steps.
 _NO_STEPS = ("upgrade", "none_stays")
-_LEAVING = "#   sh change.sh leaving NODE    names what is still on a node\n"
+_LEAVING_USAGE = "#   sh change.sh leaving NODE    lists what must still be moved off a node\n"
 
 
-_MAY_STAY = ("gone", "named")
+_OPTIONAL_KINDS = ("gone", "named")
 
 
 class Step(NamedTuple):
-    """One step: its number, on whose console it is done, and what holds after it.
+    """One step of a change.
 
-    after: the step that it waits for, 0 for none; kind: its file in `shell/`; words: what the functions there get.
+    after is the number of the step that it waits for, or 0. node is where it runs, and result describes the state after
+    it. kind names its file in `shell/`, whose functions receive the arguments.
     """
 
     number: int
     after: int
     node: str
-    what: str
+    result: str
     kind: str
-    words: tuple[str, ...]
+    arguments: tuple[str, ...]
 
 
-def build_change_steps(parts: Sequence[Part], network_of: Mapping[str, str]) -> list[list[Step]]:
-    """Those of each part; numbers go on from part to part.
+def build_change_steps(parts: Sequence[Part], network_steps: Mapping[str, str]) -> list[list[Step]]:
+    """Return the steps of each part, numbered consecutively across all parts.
 
-    Each waits for the one before, but nothing waits for what may also stay as it is (`may_stay` in `shell/frame.sh`).
-    network_of: node -> the step of its script that gives it its addresses.
+    Each step waits for the previous one, unless that is optional (`is_optional` in `shell/frame.sh`). network_steps
+    maps each node to the step of its script that configures its addresses.
     """
-    made: list[list[Step]] = []
+    steps_by_part: list[list[Step]] = []
     after = 0
     for part in parts:
-        first = sum(map(len, made)) + 1
-        made.append([])
+        first = sum(map(len, steps_by_part)) + 1
+        steps_by_part.append([])
         for number, found in enumerate(
-            _STEP_BUILDERS[part.kind]({**part.facts, "network_of": network_of}, first), first
+            _STEP_BUILDERS[part.kind]({**part.facts, "network_steps": network_steps}, first), first
         ):
             step = Step(number, 0 if part.kind == "things" else after, *found)
-            made[-1].append(step)
-            after = after if step.kind in _MAY_STAY else number
-    return made
+            steps_by_part[-1].append(step)
+            after = after if step.kind in _OPTIONAL_KINDS else number
+    return steps_by_part
 
 
 def render_change_script(
     cluster: str, parts: Sequence[Part], all_steps: Sequence[Step], digests: Mapping[str, str] | None = None
 ) -> str:
-    """`change.sh`: its steps as data, and the functions of their kinds.
+    """Return `change.sh`: the table of steps, and the functions for their kinds.
 
-    digests: node -> the digest of its script that goes with the change.
+    digests maps each node to the digest of the script that belongs to this change.
     """
     kinds = list(dict.fromkeys(step.kind for step in all_steps))
     what = ", ".join(_change_message(f"head_{part.kind}", **part.facts) for part in parts if part.kind not in _NO_STEPS)
     lines = [
-        f"    step {one.number} {one.after} {one.node} {shlex.join([one.what, one.kind, *one.words])}\n"
+        f"    step {one.number} {one.after} {one.node} {shlex.join([one.result, one.kind, *one.arguments])}\n"
         for one in all_steps
     ]
     leaving = "empty" in kinds
@@ -90,7 +91,9 @@ def render_change_script(
         "scripts": "'" + "\n".join(f"{node}={digest[:12]}" for node, digest in (digests or {}).items()) + "'\n",
     }
     frame = re.sub("@([a-z]+)@\n?", lambda found: texts[found[1]], (_SHELL / "frame.sh").read_text("utf-8"))
-    return _HEAD.format(cluster=cluster, what=what) + (_LEAVING if leaving else "") + _INDIRECT + frame
+    return (
+        _HEAD.format(cluster=cluster, what=what) + (_LEAVING_USAGE if leaving else "") + _SHELLCHECK_DIRECTIVE + frame
+    )
 
 
 StepRows = Iterator[tuple[str, str, str, tuple[str, ...]]]
@@ -118,7 +121,7 @@ def _list_node_join_steps(facts: dict[str, Any], _: int) -> StepRows:
 def _list_link_change_steps(facts: dict[str, Any], first: int) -> StepRows:
     moves: Sequence[LinkChange] = facts["moves"]
     ends = [(node, address) for move in moves for node, address in move.addresses.items()]
-    new = [f"{node}={address}={facts['network_of'].get(node)}" for node, address in ends]
+    new = [f"{node}={address}={facts['network_steps'].get(node)}" for node, address in ends]
     start = first + 2 if new else first + 1
     if new:
         yield facts["by"], _change_message("reach"), "reach", tuple(dict.fromkeys(new))

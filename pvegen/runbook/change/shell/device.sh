@@ -1,15 +1,16 @@
-# done_device ADDRESS [COMMAND...]: the quorum device is there, or nowhere; COMMAND sets it up.
-done_device() {
+# is_done_device ADDRESS [COMMAND...]: succeeds if the QDevice has this address; "" means no QDevice. COMMAND sets it
+# up.
+is_done_device() {
     [ "$(sed -n 's/^[[:blank:]]*host: *//p' "$conf")" = "$1" ]
 }
-lacks_device() {
-    others=$(off_but '')
-    [ -z "$others" ] || echo "Start $others- pvecm refuses while a node is off."
+list_blockers_device() {
+    others=$(list_offline_nodes '')
+    [ -z "$others" ] || echo "Offline: ${others% }. Start them first, because pvecm needs all nodes online."
 }
 do_device() {
     shift
-    ! has_device || drop_device
-    # What a setup has left that was broken off.
+    ! has_qdevice || remove_qdevice
+    # An interrupted setup leaves a certificate database behind, which only --force replaces.
     case "$* " in ' ' | *' --force '*) ;; *) [ ! -d /etc/corosync/qdevice/net/nssdb ] || set -- "$@" --force ;; esac
     [ "$#" -eq 0 ] || run "$@"
 }

@@ -2,52 +2,53 @@ set -u
 PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
 export PATH LC_ALL
 conf=/etc/pve/corosync.conf cluster=@cluster@
-# The nodes' scripts that go with this change, by the beginning of their digests.
+# The node scripts that belong to this change, as NODE=DIGEST with the first 12 digits of the digest.
 scripts=@scripts@
 
 @steps@
 
-# --- How it goes
+# --- Step processing
 
 refuse() {
     printf '%s\n' 'REFUSED, nothing was changed:' "$1" | sed '2,$s/^/  /' >&2
     exit 78
 }
 
-# run COMMAND...: shows the command, and runs it.
+# run COMMAND...: prints the command, and runs it.
 run() {
     printf '+ %s\n' "$*"
     "$@"
 }
 
-# step NUMBER AFTER CONSOLE WHAT KIND ARG...: what does not hold yet is due, unless it waits for the step AFTER. Each kind has
-# three functions: done_KIND, lacks_KIND, which prints what has to come before, and do_KIND, where it is not typed by hand.
+# step NUMBER AFTER CONSOLE RESULT KIND ARG...: lists or runs one step. A step is due if it is not done and step AFTER
+# is. Each kind defines is_done_KIND, list_blockers_KIND (prints what must be done first) and, unless the step is
+# manual, do_KIND.
 step() {
-    number=$1 after=$2 console=$3 what=$4 kind=$5
+    number=$1 after=$2 console=$3 result=$4 kind=$5
     shift 5
-    if [ -n "$finding" ]; then
-        [ "$kind" != links ] || ! has_links "$conf" "$@" || at=$number
+    if [ -n "$is_first_pass" ]; then
+        [ "$kind" != links ] || ! has_links "$conf" "$@" || last_link_step=$number
         return
     fi
-    see_state "$@"
+    update_state "$@"
     if [ -z "$asked" ]; then
-        printf '  %-5s %2s  %-8s %s\n' "$state" "$number" "$console" "$what"
-        [ "$state" != DUE ] || [ "$due" != "$number" ] || lacks=$("lacks_$kind" "$@")
+        printf '  %-5s %2s  %-8s %s\n' "$state" "$number" "$console" "$result"
+        [ "$state" != DUE ] || [ "$due" != "$number" ] || blockers=$("list_blockers_$kind" "$@")
     elif [ "$number" = "$asked" ]; then
         do_step "$@"
     fi
 }
 
-# see_state ARG...: into $state: done, DUE, open where it may be left out, "-" where a later step makes up for it, or nothing
-# while it waits.
-see_state() {
+# update_state ARG...: sets $state to "done", "DUE", "open" (optional), "-" (skipped, because a later step covers it),
+# or to nothing while the step waits for an earlier one.
+update_state() {
     state='' skipped=''
     case " $undone " in
         *" $after "*) undone="$undone $number" ;;
         *)
-            if "done_$kind" "$@"; then
+            if "is_done_$kind" "$@"; then
                 state=${skipped:-done}
-            elif may_stay "$kind"; then
+            elif is_optional "$kind"; then
                 state=open open="${open:+$open, }sh $0 $number"
             else
                 state=DUE undone="$undone $number"
@@ -57,40 +58,40 @@ see_state() {
     esac
 }
 
-# may_stay KIND: what is not done of it harms nobody: people may leave it out.
-may_stay() {
+# is_optional KIND: succeeds if it is harmless to skip steps of this kind.
+is_optional() {
     case $1 in gone | named) ;; *) return 1 ;; esac
 }
 
-# do_step ARG...: the one that was asked for, unless something has to come first.
+# do_step ARG...: runs the requested step, unless something must be done first.
 do_step() {
-    [ "$state" != "done" ] || { echo "Step $number is done already: $what."; exit 0; }
-    [ -z "$skipped" ] || refuse "Step $number cannot be done now; a later one makes up for it. See: sh $0"
-    [ -n "$state" ] || refuse "Step $due comes first, on $due_on. See: sh $0"
-    lacks=$("lacks_$kind" "$@")
-    [ -z "$lacks" ] || refuse "$lacks"
+    [ "$state" != "done" ] || { echo "Step $number is already done: $result."; exit 0; }
+    [ -z "$skipped" ] || refuse "Step $number cannot be run now; a later step covers it. See: sh $0"
+    [ -n "$state" ] || refuse "Step $due must be done first, on $due_on. See: sh $0"
+    blockers=$("list_blockers_$kind" "$@")
+    [ -z "$blockers" ] || refuse "$blockers"
     "do_$kind" "$@"
-    look
-    "done_$kind" "$@" || { echo "Step $number has not succeeded: see above, and type it again." >&2; exit 1; }
-    printf '%s\n\n' "Done: $what."
+    read_members
+    "is_done_$kind" "$@" || { echo "Step $number failed. Fix the problem shown above, then run it again." >&2; exit 1; }
+    printf '%s\n\n' "Done: $result."
     sh "$0"
     exit 0
 }
 
-# old_script NODE: says so where this is the node, and its script beside this one was built before the change.
-old_script() {
+# warn_if_script_outdated NODE: warns if this is NODE, and its script in this directory predates the change.
+warn_if_script_outdated() {
     [ "$1" = "$host" ] && [ -f "$folder/$1.sh" ] || return 0
     found=$1=$(sed -n "2s/^digest='\(.\{12\}\).*/\1/p" "$folder/$1.sh")
     for known in $scripts; do
         [ "${known%%=*}" != "$1" ] || [ "$known" = "$found" ] ||
-            echo "But $1.sh here is an earlier script, which does not know of this change: bring the new one that pvegen build made."
+            echo "Warning: $1.sh on this node was built before this change. Copy the new one from pvegen build first."
     done
 }
 
-# --- The cluster, as /etc/pve has it on each node
+# --- Cluster state, read from /etc/pve
 
-# look: members changes while nodes come and go.
-look() {
+# read_members: reads the member list, which changes while nodes join and leave.
+read_members() {
     members=$(tr -d ' \t\n' </etc/pve/.members)
 }
 
@@ -102,7 +103,7 @@ wait_for() {
         [ "$left" -gt 0 ] || return 1
         left=$((left - 1))
         sleep 1
-        look
+        read_members
     done
 }
 
@@ -110,39 +111,40 @@ is_quorate() {
     case $members in *'"quorate":1'*) ;; *) return 1 ;; esac
 }
 
-# is_on NODE: corosync sees it.
-is_on() {
+# is_online NODE: succeeds if corosync sees the node.
+is_online() {
     printf '%s\n' "$members" | grep -q -e "\"$1\":{\"id\":[0-9]*,\"online\":1"
 }
 
-listed() {
+list_members() {
     sed -n 's/^[[:blank:]]*name: *//p' "$conf"
 }
 
-is_in() {
-    listed | grep -q -x -e "$1"
+is_member() {
+    list_members | grep -q -x -e "$1"
 }
 
-# has_device: a quorum device votes, too.
-has_device() {
+# has_qdevice: succeeds if a QDevice is configured.
+has_qdevice() {
     grep -q -e '^[[:blank:]]*device *{' "$conf"
 }
 
-# drop_device: pvecm takes it out of corosync.conf first, and may fail after that.
-drop_device() {
+# remove_qdevice: pvecm removes it from corosync.conf first, and may fail after that.
+remove_qdevice() {
     run pvecm qdevice remove ||
-        echo 'It has not finished. On each node: systemctl disable --now corosync-qdevice; rm -rf /etc/corosync/qdevice'
+        echo 'pvecm did not finish removing the QDevice. Run on each node: systemctl disable --now corosync-qdevice; rm -rf /etc/corosync/qdevice'
 }
 
-# has_left NODE: it is out of the cluster, or comes back as a new machine: without a certificate, or with one that is newer
-# than this script.
+# has_left NODE: succeeds if the node is no longer a member, or is being replaced by a new machine. A new machine has no
+# certificate yet, or one that is newer than this script.
 has_left() {
     certificate=/etc/pve/nodes/$1/pve-ssl.pem
-    ! is_in "$1" || [ ! -e "$certificate" ] || [ -n "$(find "$certificate" -newer "$0")" ]
+    ! is_member "$1" || [ ! -e "$certificate" ] || [ -n "$(find "$certificate" -newer "$0")" ]
 }
 
-# answers NODE: it does at one of its addresses. One that corosync does not see may only be cut off, and run its guests.
-answers() {
+# is_reachable NODE: succeeds if the node answers a ping on any link. A node that corosync does not see may only be
+# isolated, and still run its guests.
+is_reachable() {
     awk -v node="$1" '$1 == "name:" { name = $2 } $1 ~ /^ring/ { found = found $2 "\n" }
         /}/ { if (name == node) printf "%s", found; name = found = "" }' "$conf" | {
         while read -r where; do
@@ -152,42 +154,44 @@ answers() {
     }
 }
 
-# is_another_machine NODE ADDRESS: who answers there has a host key, and none that the cluster knows of the node: a new machine
-# that is to take its place.
+# is_another_machine NODE ADDRESS: succeeds if none of the host keys at ADDRESS is known for NODE. The machine there is
+# then the node's replacement.
 is_another_machine() {
     known=$(cat "/etc/pve/nodes/$1/ssh_known_hosts" 2>/dev/null; grep -s -w -e "$1" /etc/pve/priv/known_hosts)
     shown=$(ssh-keyscan -T 3 "$2" 2>/dev/null | grep -o 'AAAA.*')
     [ -n "$known" ] && [ -n "$shown" ] && ! printf '%s\n' "$known" | grep -q -F -e "$shown"
 }
 
-# another NODE: one that is on.
-another() {
-    for other in $(listed); do
-        [ "$other" = "$1" ] || ! is_on "$other" || { echo "$other"; return; }
+# pick_other_node NODE: prints the name of another online node.
+pick_other_node() {
+    for other in $(list_members); do
+        [ "$other" = "$1" ] || ! is_online "$other" || { echo "$other"; return; }
     done
     echo NODE
 }
 
-# half_joined NODE: what to do where pvecm was broken off: the cluster lists the node, which still has its own /etc/pve.
-half_joined() {
+# print_join_recovery NODE: prints how to recover from an interrupted join, after which the cluster lists the node, but
+# the node still has its own /etc/pve.
+print_join_recovery() {
     echo "On another node: pvecm delnode $1. Then on $1: systemctl stop corosync;" \
         "mv /etc/corosync/authkey /root/; rm -f /etc/corosync/corosync.conf; sh $1.sh apply"
 }
 
-# off_but NODE: which others are off. Such a node finds a newer corosync.conf when it comes back, and its corosync ends.
-off_but() {
-    for other in $(listed); do
-        [ "$other" = "$1" ] || is_on "$other" || printf '%s ' "$other"
+# list_offline_nodes NODE: prints the offline members other than NODE. If corosync.conf changes meanwhile, corosync
+# exits on such a node when it comes back.
+list_offline_nodes() {
+    for other in $(list_members); do
+        [ "$other" = "$1" ] || is_online "$other" || printf '%s ' "$other"
     done
 }
 
-# --- The steps
+# --- Step kinds
 
 @kinds@
 
-# --- The call
+# --- Main program
 
-asked=${1:-} anyway=${2:-} due='' due_on='' undone='' open='' lacks='' at=0
+asked=${1:-} anyway=${2:-} due='' due_on='' undone='' open='' blockers='' last_link_step=0
 host=$(uname -n) host=${host%%.*}
 case $0 in */*) folder=${0%/*} ;; *) folder=. ;; esac
 case $asked-$anyway in leaving-* | *- | *-anyway) ;; *) asked=wrong ;; esac
@@ -196,28 +200,29 @@ case $asked in
     leaving | '' | [1-9]*) ;;
     *) sed -n 's/^#   //p' "$0" >&2; exit 64 ;;
 esac
-[ "$(id -u)" = 0 ] || refuse 'Run it as root.'
+[ "$(id -u)" = 0 ] || refuse 'This script must run as root.'
 if [ -e /etc/corosync/authkey ] && [ -L /etc/pve/local ] && [ ! -e "$conf" ]; then
-    refuse "The join of $host was interrupted. $(half_joined "$host")"
+    refuse "The join of $host was interrupted. $(print_join_recovery "$host")"
 fi
-[ -r "$conf" ] && [ -r /etc/pve/.members ] || refuse 'This node is in no cluster, or pve-cluster is down. Ask another node.'
-look
-finding=yes
+[ -r "$conf" ] && [ -r /etc/pve/.members ] || refuse 'This node is not in a cluster, or pve-cluster is not running. Run the script on another node.'
+read_members
+# A first pass finds the last link step that corosync.conf already reflects.
+is_first_pass=yes
 steps
-finding=''
+is_first_pass=''
 case $asked in
 @calls@
     *[!0-9]*) refuse "There is no step $asked. See: sh $0" ;;
-    '') printf '%s\n\n' "Change of $cluster, seen from $host:" ;;
+    '') printf '%s\n\n' "Progress of the change to $cluster, as seen from $host:" ;;
     *) ;;
 esac
 steps
 [ -z "$asked" ] || refuse "There is no step $asked. See: sh $0"
-[ -z "$open" ] || printf '\n%s\n' "What is open waits for nothing, and may stay as it is: $open"
+[ -z "$open" ] || printf '\n%s\n' "Open steps are optional, and can be run at any time: $open"
 if [ -z "$due" ]; then
-    printf '\n%s\n' "All steps are done${open:+, but for these}. Last come the new scripts, as CHANGE.md says."
+    printf '\n%s\n' "All${open:+ required} steps are done. Now apply the new node scripts, as CHANGE.md describes."
     exit 0
 fi
-[ -z "$lacks" ] || printf '\n%s\n%s\n' "Step $due, on $due_on, needs this first:" "$lacks" | sed '3,$s/^/  /'
-[ -n "$lacks" ] || printf '\n%s\n' "Next, on $due_on: sh $0 $due"
+[ -z "$blockers" ] || printf '\n%s\n%s\n' "Step $due, on $due_on, needs this first:" "$blockers" | sed '3,$s/^/  /'
+[ -n "$blockers" ] || printf '\n%s\n' "Next, on $due_on: sh $0 $due"
 exit 2

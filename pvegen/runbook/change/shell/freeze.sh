@@ -1,27 +1,27 @@
 # list_lrm_modes: prints the mode of each member's HA resource manager. Nodes that were removed leave their status behind.
 list_lrm_modes() {
-    for member in $(listed); do
+    for member in $(list_members); do
         sed -n 's/.*"mode" *: *"\([a-z]*\)".*/\1/p' "/etc/pve/nodes/$member/lrm_status" 2>/dev/null | grep .
     done
 }
 
-# ha_rests: nodes with HA guests restart when they lose quorum, unless HA is disarmed, or all of its services were stopped in
-# order (PVE/HA/Manager.pm, handle_disarm; PVE/HA/LRM.pm, shutdown_request).
-ha_rests() {
+# is_ha_suspended: nodes with HA guests are fenced when they lose quorum, unless HA is disarmed or all HA services were
+# stopped cleanly (PVE/HA/Manager.pm, handle_disarm; PVE/HA/LRM.pm, shutdown_request).
+is_ha_suspended() {
     ! grep -q -s -e '^[a-z]*: ' /etc/pve/ha/resources.cfg ||
         grep -q -s -e '"disarm" *: *{[^}]*"disarmed"' /etc/pve/ha/manager_status ||
         ! list_lrm_modes | grep -q -v -x restart
 }
 
-# done_freeze LAST: HA rests, or the links are done, whose last step is LAST.
-done_freeze() {
-    [ "$at" -ge "$1" ] || ha_rests
+# is_done_freeze LAST: succeeds if HA is suspended, or if LAST, the last link step, is done.
+is_done_freeze() {
+    [ "$last_link_step" -ge "$1" ] || is_ha_suspended
 }
-lacks_freeze() {
+list_blockers_freeze() {
     ha-manager help crm-command 2>&1 | grep -q disarm-ha ||
-        echo "On all nodes: systemctl stop pve-ha-lrm; then on all: systemctl stop pve-ha-crm. Guests go on."
+        echo "On all nodes: systemctl stop pve-ha-lrm; then on all: systemctl stop pve-ha-crm. Guests keep running."
 }
 do_freeze() {
     run ha-manager crm-command disarm-ha freeze
-    wait_for 180 ha_rests
+    wait_for 180 is_ha_suspended
 }

@@ -1,15 +1,15 @@
-done_join() {
-    is_in "$1" && is_on "$1"
+is_done_join() {
+    is_member "$1" && is_online "$1"
 }
-lacks_join() {
-    others=$(off_but "$1")
-    [ -z "$others" ] || echo "start $others- who joins changes corosync.conf on all nodes."
+list_blockers_join() {
+    others=$(list_offline_nodes "$1")
+    [ -z "$others" ] || echo "Offline: ${others% }. Start them first, because a join changes corosync.conf on all nodes."
     is_quorate || echo 'There is no quorum. See: pvecm status'
-    if is_in "$1"; then
-        echo "$1 is listed, and not there yet. If its join still runs, wait. If it was interrupted:"
-        half_joined "$1"
+    if is_member "$1"; then
+        echo "$1 is listed as a member, but is not online yet. If its join is still running, wait. If it was interrupted:"
+        print_join_recovery "$1"
     else
         echo "On $1: sh $1.sh apply"
-        old_script "$1"
+        warn_if_script_outdated "$1"
     fi
 }

@@ -1,6 +1,6 @@
-# links_of FILE: "NODE 0=ADDRESS 1=ADDRESS" for each node. Clusters that began with Proxmox VE 4 or 5 may have its name
-# there.
-links_of() {
+# list_links FILE: prints "NODE 0=ADDRESS 1=ADDRESS" for each node. Clusters created with Proxmox VE 4 or 5 may have the
+# node's name in place of an address.
+list_links() {
     awk '$1 == "name:" { name = $2 } $1 ~ /^ring[0-7]_addr:$/ { address[substr($1, 5, 1)] = $2 }
         /}/ {
             for (i = 0; i < 8; i++) if (i in address) { name = name " " i "=" address[i]; delete address[i]; found = 1 }
@@ -12,29 +12,30 @@ links_of() {
     done | sort
 }
 
-# has_links FILE MOVE ROW...: the nodes of the rows have these links.
+# has_links FILE CHANGE ROW...: succeeds if the file has exactly these links for the nodes in the rows.
 has_links() {
-    rows=$(links_of "$1")
+    rows=$(list_links "$1")
     shift 2
     for row do
         printf '%s\n' "$rows" | grep -q -x -F -e "$row" || return 1
     done
 }
 
-# are_connected: this node reaches each other one on each link. Of itself corosync counts but one.
+# are_connected: succeeds if this node reaches every other node on every link. Its own entry is ignored, because
+# corosync reports only one link for it.
 are_connected() {
     id=$(printf '%s' "$members" | sed -n "s/.*\"$host\":{\"id\":\([0-9]*\).*/\1/p")
     up=$(corosync-cmapctl -m stats 2>/dev/null | grep '^stats.knet.node[0-9]*.link[0-9]*.connected .* = 1$' | grep -c -v -e "node${id}[.]")
-    [ "$up" -ge "$(links_of "$conf" | grep -v "^$host " | tr ' ' '\n' | grep -c =)" ]
+    [ "$up" -ge "$(list_links "$conf" | grep -v "^$host " | tr ' ' '\n' | grep -c =)" ]
 }
 
-# done_links MOVE ROW...: MOVE is +NUMBER[:PRIORITY] or -NUMBER, the rows are what it leads to. at is how far the links are.
-done_links() {
-    [ "$at" -ge "$number" ]
+# is_done_links CHANGE ROW...: CHANGE is +NUMBER[:PRIORITY] or -NUMBER; the rows are the resulting links.
+is_done_links() {
+    [ "$last_link_step" -ge "$number" ]
 }
-lacks_links() {
-    others=$(off_but '')
-    [ -z "$others" ] || echo "Start $others- all nodes get the new corosync.conf."
+list_blockers_links() {
+    others=$(list_offline_nodes '')
+    [ -z "$others" ] || echo "Offline: ${others% }. Start them first, because all nodes need the new corosync.conf."
     is_quorate || echo 'There is no quorum. See: pvecm status'
     are_connected || echo 'Not all nodes are connected on all links. See: corosync-cfgtool -s'
 }
@@ -47,12 +48,12 @@ do_links() {
         ring=${row#* "$link"=}
         ends="$ends ${row%% *} ${ring%% *}"
     done
-    # Proxmox VE refuses a file that has such a block for some links alone (PVE/Corosync.pm, verify_conf).
+    # Proxmox VE rejects a file that has an interface block for only some links (PVE/Corosync.pm, verify_conf).
     blocks=''
     if [ -n "$priority" ] || grep -q -e '^[[:blank:]]*interface *{' "$conf"; then
         blocks=$(printf '%s\n' "${1#* }" | tr ' ' '\n' | sed 's/=.*//' | tr '\n' ' ')
     fi
-    kept=/root/corosync.conf.$(awk '$1 == "config_version:" { print $2 }' "$conf")
+    backup=/root/corosync.conf.$(awk '$1 == "config_version:" { print $2 }' "$conf")
     awk -v added="$added" -v gone="$gone" -v priority="$priority" -v ends="$ends" -v blocks="$blocks" '
         BEGIN { count = split(ends, word, " "); for (i = 1; i < count; i += 2) address[word[i]] = word[i + 1] }
         /^[ \t]*#/ { print; next }
@@ -78,15 +79,15 @@ do_links() {
             depth--
         }
         { print }' "$conf" >"$conf.new" || refuse "Cannot write $conf.new"
-    if ! has_links "$conf.new" "$move" "$@" || [ "$(listed | wc -l)" -ne "$#" ]; then
+    if ! has_links "$conf.new" "$move" "$@" || [ "$(list_members | wc -l)" -ne "$#" ]; then
         rm "$conf.new"
-        refuse "The cluster has other links than this change begins with. See: grep ring $conf"
+        refuse "The current links differ from those in the old description. See: grep ring $conf"
     fi
     diff -u "$conf" "$conf.new" | sed 1,2d
-    cp "$conf" "$kept" || refuse "Cannot write $kept"
-    # What reads it sees the old file or the new one, never half of it. pmxcfs brings it to all nodes, and corosync reads it.
+    cp "$conf" "$backup" || refuse "Cannot write $backup"
+    # The rename is atomic. pmxcfs distributes the file to all nodes, and corosync reloads it.
     run mv "$conf.new" "$conf"
-    echo "The old file is $kept."
-    at=$number
+    echo "The old file is saved as $backup."
+    last_link_step=$number
     wait_for 60 are_connected || echo 'Not all nodes are connected on all links yet. See: corosync-cfgtool -s'
 }

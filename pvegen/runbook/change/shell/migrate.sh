@@ -79,17 +79,17 @@ choose_target() {
     replicas=$(awk -v job="$1-" '/^[^ \t#]/ { matches = index($2, job) == 1 } matches && $1 == "target" { print $2 }' \
         /etc/pve/replication.cfg 2>/dev/null)
     for replica in $replicas; do
-        [ "$replica" = "$2" ] || ! is_on "$replica" || { echo "$replica"; return; }
+        [ "$replica" = "$2" ] || ! is_online "$replica" || { echo "$replica"; return; }
     done
-    another "$2"
+    pick_other_node "$2"
 }
 
 # print_preparation KIND NAME [VALUE]: prints how to remove one obstacle of guest $id, if it prevents the migration.
 print_preparation() {
     remove="$tool shutdown $id; $tool set $id --delete $2"
     case $1 in
-        cd) echo "$label qm set $id --$2 none,media=cdrom; its medium is on that node alone" ;;
-        device) echo "$label cannot move with $2, a device of that node. Without it: $remove" ;;
+        cd) echo "$label qm set $id --$2 none,media=cdrom; its medium exists only on that node" ;;
+        device) echo "$label cannot migrate with the host device $2. To remove it: $remove" ;;
         bind)
             echo "$label $2 mounts a path of that node. If $target has the same data there:" \
                 "pct shutdown $id; pct set $id --$2 $3,shared=1. Otherwise: $remove"

@@ -1,5 +1,5 @@
-# named NODE: what is limited to some nodes, and names it, each with its command.
-named() {
+# list_node_references NODE: prints a command for each storage, HA group and HA rule that is restricted to the node.
+list_node_references() {
     for kind in storage:storage.cfg group:ha/groups.cfg rule:ha/rules.cfg; do
         awk -v node="$1" -v kind="${kind%:*}" '
             /^[^ \t#]/ { type = $1; sub(/:/, "", type); id = $2 }
@@ -13,9 +13,9 @@ named() {
             }' "/etc/pve/${kind#*:}" 2>/dev/null
     done
 }
-done_named() {
-    [ -z "$(named "$1")" ]
+is_done_named() {
+    [ -z "$(list_node_references "$1")" ]
 }
-lacks_named() {
-    named "$1"
+list_blockers_named() {
+    list_node_references "$1"
 }

@@ -34,17 +34,17 @@ find_ceph_shortage() {
     [ -n "$short_pools" ]
 }
 
-# explain_ceph_shortage NODE: says so if "ceph osd safe-to-destroy" can never succeed for the node's OSDs.
+# explain_ceph_shortage NODE: warns if "ceph osd safe-to-destroy" can never succeed for the node's OSDs.
 explain_ceph_shortage() {
     find_ceph_shortage "$1" || return 0
     echo "Ceph cannot move its data off $1, so 'ceph osd safe-to-destroy' would never succeed. Other hosts with OSDs: $other_hosts." \
         "These pools need more: $short_pools"
-    echo "  Best: first create OSDs on a further node (pveceph osd create DISK), then run this again."
+    echo "  Best: first create OSDs on another node (pveceph osd create DISK), then run this again."
     if [ -n "$blocked_pools" ]; then
         echo "  Do not remove these OSDs before that: guests could no longer use these pools (min_size): $blocked_pools"
     else
-        echo "  Or go on with fewer copies, with the commands below. Until a further node has OSDs, verify fails, and guests" \
-            "may hang while another node with OSDs is off."
+        echo "  Or continue with fewer copies, with the commands below. Until another node has OSDs, verify fails, and guests" \
+            "may hang while any other node with OSDs is offline."
     fi
 }
 
@@ -73,8 +73,9 @@ list_ceph_services() {
     printf '%s' "$services" | tr -d ' \t\n' | tr '}' '\n' | sed -n "s/.*\"$1\":{.*\"$2\":\[\([^]]*\)\].*/\1/p" | tr -d '"' | tr , ' '
 }
 
-# left_in_ceph NODE: what Ceph has of a node that is out: "mon ADDRESS", "osd NUMBER" and "host NODE", a line each.
-left_in_ceph() {
+# list_ceph_leftovers NODE: prints Ceph's entries for a removed node, one per line: "mon ADDRESS", "osd NUMBER", "host
+# NODE".
+list_ceph_leftovers() {
     timeout 20 ceph mon dump 2>/dev/null | sed -n "s/^[0-9]*: \[\{0,1\}\(v[12]:\)\{0,1\}\(.*\):[0-9]*\/0.* mon[.]$1\$/mon \2/p" | sed 's/:[0-9]*\/.*//'
     if timeout 20 ceph osd ls-tree "$1" >/dev/null 2>&1; then
         timeout 20 ceph osd ls-tree "$1" | sed 's/^/osd /'
@@ -82,33 +83,35 @@ left_in_ceph() {
     fi
 }
 
-# done_no_ceph NODE: Ceph, where there is one, counts nothing of it any more. A dead monitor counts, and keeps a new one out.
-done_no_ceph() {
-    is_in "$1" || [ ! -e /etc/pve/ceph.conf ] || { timeout 20 ceph -s >/dev/null 2>&1 && [ -z "$(left_in_ceph "$1")" ]; }
+# is_done_no_ceph NODE: succeeds if Ceph has no entries for the node. A dead monitor still counts towards the monitor
+# quorum, and blocks a new one.
+is_done_no_ceph() {
+    is_member "$1" || [ ! -e /etc/pve/ceph.conf ] || { timeout 20 ceph -s >/dev/null 2>&1 && [ -z "$(list_ceph_leftovers "$1")" ]; }
 }
-lacks_no_ceph() {
+list_blockers_no_ceph() {
     if ! timeout 20 ceph -s >/dev/null 2>&1; then
         echo 'Ceph does not answer. See: ceph -s'
     elif [ -z "$anyway" ] && timeout 20 ceph health detail | grep -q -e PG_AVAILABILITY; then
-        echo "Ceph lacks data that may be on $1 alone: ceph health detail"
-        echo "If $1 can start again, it has them. If they are given up: sh $0 $number anyway"
+        echo "Some Ceph data is unavailable, and may exist only on $1. See: ceph health detail"
+        echo "Start $1 to recover it, if possible. To accept the data loss: sh $0 $number anyway"
     fi
 }
 do_no_ceph() {
     if find_ceph_shortage "$1"; then
-        echo "These Ceph pools lack copies, and verify fails, until a further node has OSDs: $short_pools"
+        echo "These Ceph pools lack copies, and verify fails, until another node has OSDs: $short_pools"
     fi
-    left_in_ceph "$1" | while read -r kind what; do
+    list_ceph_leftovers "$1" | while read -r kind what; do
         case $kind in
             osd) run ceph osd purge "$what" --yes-i-really-mean-it ;;
             host) run ceph osd crush remove "$what" ;;
-            *) run ceph mon remove "$1" && forget_monitor "$1" "$what" ;;
+            *) run ceph mon remove "$1" && remove_monitor_from_config "$1" "$what" ;;
         esac </dev/null
     done
 }
 
-# forget_monitor NODE ADDRESS: pveceph would do it only on the node itself (PVE/API2/Ceph/MON.pm, destroymon).
-forget_monitor() {
+# remove_monitor_from_config NODE ADDRESS: pveceph can do this only on the node itself (PVE/API2/Ceph/MON.pm,
+# destroymon).
+remove_monitor_from_config() {
     awk -v section="[mon.$1]" -v address="$2" '
         /^[ \t]*\[/ { inside = $1 == section }
         inside { next }

@@ -1,10 +1,11 @@
-# done_no_device KIND NODE: a quorum device is away while the node leaves or joins. pvecm removes it only while all are on.
-done_no_device() {
-    ! has_device || "done_$1" "$2" || { [ -n "$(off_but '')" ] && skipped='-'; }
+# is_done_no_device KIND NODE: the QDevice must be removed while a node leaves or joins. pvecm can remove it only while
+# all nodes are online.
+is_done_no_device() {
+    ! has_qdevice || "is_done_$1" "$2" || { [ -n "$(list_offline_nodes '')" ] && skipped='-'; }
 }
-lacks_no_device() {
+list_blockers_no_device() {
     :
 }
 do_no_device() {
-    drop_device
+    remove_qdevice
 }

@@ -1,23 +1,23 @@
-done_out() {
+is_done_out() {
     has_left "$1"
 }
-lacks_out() {
-    [ "$host" != "$1" ] || echo "$1 cannot take itself out: type it on another node."
-    others=$(off_but "$1")
+list_blockers_out() {
+    [ "$host" != "$1" ] || echo "$1 cannot remove itself. Run this step on another node."
+    others=$(list_offline_nodes "$1")
     if is_quorate; then
-        [ -z "$others" ] || [ -n "$anyway" ] || echo "Off, too: $others- start them first. If they stay off: sh $0 $number anyway"
+        [ -z "$others" ] || [ -n "$anyway" ] || echo "Also offline: ${others% }. Start them first. If they cannot be started: sh $0 $number anyway"
     elif [ -n "$others" ]; then
-        echo "There is no quorum: start $others"
+        echo "There is no quorum. Start these nodes: ${others% }"
     fi
-    [ -n "$anyway" ] || [ -z "$(guests_on "$1")" ] || {
-        echo "$1 is off, and has these guests: $(guests_on "$1" | sed 's#.*/##; s/.conf//' | tr '\n' ' ')"
-        echo "If it can start again: start it, and begin with them. If it is dead for good: sh $0 $number anyway"
+    [ -n "$anyway" ] || [ -z "$(list_guest_configs "$1")" ] || {
+        echo "$1 is offline, and still has these guests: $(list_guest_configs "$1" | sed 's#.*/##; s/.conf//' | tr '\n' ' ')"
+        echo "If possible, start it and migrate them first. If it is permanently dead: sh $0 $number anyway"
     }
 }
 do_out() {
-    # One of two nodes has no quorum alone.
+    # In a two-node cluster, the remaining node has no quorum.
     is_quorate || { run pvecm expected 1 && wait_for 30 is_quorate; } || return
-    # "Could not kill node" is no failure: it is off, as it has to be. The result is what counts.
+    # "Could not kill node" is expected, because the node is powered off. Only the resulting member list is checked.
     run pvecm delnode "$1"
-    wait_for 10 done_out "$1"
+    wait_for 10 is_done_out "$1"
 }

@@ -1,0 +1,101 @@
+"""Tests root's ssh login to a node, and explains how to fix a failed one."""
+
+from __future__ import annotations
+
+import re
+import shutil
+import subprocess
+import threading
+from collections.abc import Callable, Sequence
+from pathlib import Path
+from typing import NamedTuple
+
+from pvegen.remote import run_message
+from pvegen.remote.nodes import Node
+from pvegen.remote.shell import build_remote_command
+from pvegen.remote.ssh import LOST
+
+# OpenSSH's report of a changed host key (sshconnect.c, warn_changed_key). Its lines end with CR LF.
+_NEW_HOST_KEY = re.compile(r"fingerprint for the (\w+) key sent by the remote host is\s+(\S+)\.\s")
+LOGIN_TIMEOUT = 60.0
+"""Seconds within which the login shell must respond. ssh's own timeout covers only the connection."""
+LOGIN_NOTICE_DELAY = 10.0
+"""Seconds after which a message names the node that has not answered yet."""
+
+
+class Login(NamedTuple):
+    """The result of a login test.
+
+    error is the message for the user, or "" on success. state is "member", "new" (never in a cluster) or "".
+    ssh_error is the last line that ssh printed, if the login failed for an ordinary reason.
+    """
+
+    node: Node
+    error: str = ""
+    state: str = ""
+    ssh_error: str = ""
+
+
+def check_login(node: Node, print_line: Callable[[str], None], *, may_be_joining: bool) -> Login:
+    """Log in to the node as root. may_be_joining: an earlier apply may still be running there."""
+    destination = node.ssh.destination
+    notice = run_message("login_waits", destination=destination, seconds=round(LOGIN_TIMEOUT))
+    timer = threading.Timer(LOGIN_NOTICE_DELAY, print_line, [notice])
+    timer.daemon = True
+    timer.start()
+    try:
+        result = node.ssh.run(build_remote_command("greet"), timeout=LOGIN_TIMEOUT)
+    except subprocess.TimeoutExpired:
+        seconds = round(LOGIN_TIMEOUT)
+        return Login(node, run_message("login_hangs", node=node.name, destination=destination, seconds=seconds))
+    finally:
+        timer.cancel()
+    if "IDENTIFICATION HAS CHANGED" in result.err:
+        return Login(node, _explain_changed_host_key(node, result.err))
+    answers = [line.split()[1:] for line in result.out.splitlines() if line.startswith("pvegen-node ")]
+    if not answers and may_be_joining and "Permission denied" in result.err:
+        return Login(node, run_message("still_runs", node=node.name))
+    if not answers:
+        why = (result.err if result.status == LOST else result.out + result.err).strip().rpartition("\n")[2]
+        return Login(node, run_message("unreachable", node=node.name, destination=destination, why=why), ssh_error=why)
+    uid, state = [*answers[-1], "", ""][:2]
+    if uid != "0":
+        return Login(node, run_message("not_root", node=node.name, destination=destination, user=uid))
+    return Login(node, state=state)
+
+
+def _explain_changed_host_key(node: Node, ssh_output: str) -> str:
+    known = node.ssh.get_host_key_name() or node.ssh.destination.rpartition("@")[2]
+    new_key = _NEW_HOST_KEY.search(ssh_output)
+    kind, fingerprint = (new_key[1].lower(), new_key[2]) if new_key else ("ed25519", "unknown")
+    file = f"/etc/*ssh/ssh_host_{kind}_key.pub"
+    return run_message("other_host_key", node=node.name, shown=fingerprint, file=file, known=known)
+
+
+def explain_failed_logins(logins: Sequence[Login]) -> str:
+    """Return the error of each login, followed by the advice that applies to them."""
+    lines = [*(login.error for login in logins), run_message("nothing_done")]
+    # ssh prefixes its own name to errors of name resolution and of the TCP connection.
+    if any(login.ssh_error.startswith("ssh: ") for login in logins):
+        lines.append(run_message("other_name"))
+    if rejected := [login.node for login in logins if _is_ssh_key_error(login.ssh_error)]:
+        key = "copy_id" if shutil.which("ssh-copy-id") else "copy_id_by_hand"
+        commands = [] if _has_ssh_key() else [run_message("new_key")]
+        commands += [run_message(key, destination=node.ssh.destination) for node in rejected]
+        lines.append(run_message("let_yourself_in"))
+        lines += [f"  {command}" for command in commands]
+        lines.append(run_message("password_refused"))
+    return "\n".join(lines)
+
+
+def _is_ssh_key_error(ssh_error: str) -> bool:
+    """Return whether ssh reports that the user's key is not authorized, or that the host key is unknown."""
+    return "Permission denied" in ssh_error or "Host key verification failed" in ssh_error
+
+
+def _has_ssh_key() -> bool:
+    """Return whether the user has a key that ssh-copy-id can install, in ~/.ssh or in the agent."""
+    if any((Path.home() / ".ssh").glob("id*.pub")):
+        return True
+    ssh_add = shutil.which("ssh-add")
+    return ssh_add is not None and subprocess.run([ssh_add, "-L"], capture_output=True, check=False).returncode == 0
