@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='20038ba6c2ea6edc21cfd59cacbeb590aa549735bb4494842e20bbf724ef1615'
+digest='ef248a14490137d2549f24728ede156cbaff8fcc28bc9b1d79d08aa68fdd4780'
 # Sets up node pve3 of the Proxmox VE cluster depot: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1223,7 +1223,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 08b51816740c15918bfa01584a7769dfdc417b885ac2109e534d38f1ba8ac1c7
+# RUNTIME 0.3.0 ifupdown2 25dd6a16787a3fbbd91903e2e7694d55fb5e27bb18af2c24c6f5021be14f5d38
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -6298,7 +6298,7 @@ awk_interfaces_model='
 #
 # Setting[setting, FIELD]: an option, or one of the shell commands in a hook.
 # "gateway G" and "up ip route add default via G" yield the same setting.
-#   line      where it stands
+#   line      the line that contains it
 #   text      its share of that line
 #   scope     what becomes of it when the addresses move to another interface:
 #             link     it stays with the device
@@ -6439,7 +6439,7 @@ function get_interface(line) {
     return Stanza[Line[line, "stanza"], "name"]
 }
 
-# Returns the interface in whose stanza SETTING stands.
+# Returns the interface whose stanza contains SETTING.
 function get_owner(setting) {
     return get_interface(Setting[setting, "line"])
 }
@@ -6460,7 +6460,7 @@ function is_option(setting) {
     return Line[Setting[setting, "line"], "type"] == "option"
 }
 
-# Returns true if SETTING stands in a stanza with the label and family of STANZA.
+# Returns true if SETTING is in a stanza with the label and family of STANZA.
 function is_in_like_stanza(setting, stanza,    own) {
     own = get_stanza(setting)
     return Stanza[own, "label"] == Stanza[stanza, "label"] && Stanza[own, "family"] == Stanza[stanza, "family"]
@@ -7861,7 +7861,7 @@ function ensure_default_mtu(name, size,    stanza) {
 # record its interface as changed.
 
 # Classic ifupdown brings interfaces up in file order and skips ports that do not
-# exist yet, so a new port goes before whatever stands on it.
+# exist yet, so a new port goes before its bridge or bond.
 function create_stanza(name, text,    upper_line) {
     upper_line = find_first_upper_line(name)
     if (!upper_line) return append_stanza(text)

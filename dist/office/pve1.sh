@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='214cdc6fe6636a6a26a8001b01e1fef0a3c88ef850c5b8153948c4d45b9d828e'
+digest='0142e6552f9f9a7e5445ef6f952a01e267c54d99ad562e373c6fac41b0faf669'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -863,7 +863,7 @@ accepts_writes() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 08b51816740c15918bfa01584a7769dfdc417b885ac2109e534d38f1ba8ac1c7
+# RUNTIME 0.3.0 ifupdown2 25dd6a16787a3fbbd91903e2e7694d55fb5e27bb18af2c24c6f5021be14f5d38
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5938,7 +5938,7 @@ awk_interfaces_model='
 #
 # Setting[setting, FIELD]: an option, or one of the shell commands in a hook.
 # "gateway G" and "up ip route add default via G" yield the same setting.
-#   line      where it stands
+#   line      the line that contains it
 #   text      its share of that line
 #   scope     what becomes of it when the addresses move to another interface:
 #             link     it stays with the device
@@ -6079,7 +6079,7 @@ function get_interface(line) {
     return Stanza[Line[line, "stanza"], "name"]
 }
 
-# Returns the interface in whose stanza SETTING stands.
+# Returns the interface whose stanza contains SETTING.
 function get_owner(setting) {
     return get_interface(Setting[setting, "line"])
 }
@@ -6100,7 +6100,7 @@ function is_option(setting) {
     return Line[Setting[setting, "line"], "type"] == "option"
 }
 
-# Returns true if SETTING stands in a stanza with the label and family of STANZA.
+# Returns true if SETTING is in a stanza with the label and family of STANZA.
 function is_in_like_stanza(setting, stanza,    own) {
     own = get_stanza(setting)
     return Stanza[own, "label"] == Stanza[stanza, "label"] && Stanza[own, "family"] == Stanza[stanza, "family"]
@@ -7501,7 +7501,7 @@ function ensure_default_mtu(name, size,    stanza) {
 # record its interface as changed.
 
 # Classic ifupdown brings interfaces up in file order and skips ports that do not
-# exist yet, so a new port goes before whatever stands on it.
+# exist yet, so a new port goes before its bridge or bond.
 function create_stanza(name, text,    upper_line) {
     upper_line = find_first_upper_line(name)
     if (!upper_line) return append_stanza(text)

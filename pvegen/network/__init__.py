@@ -1,4 +1,4 @@
-"""The network of a node: as files, for whoever manages it there, and what must be true of it once it runs."""
+"""Renders a node's network as configuration files for etcnet or ifupdown, and as the expected running state."""
 
 from pvegen.network.common import list_nic_macs, replace_macs_with_nic_names
 from pvegen.network.etcnet import render_etcnet_lines, render_masquerade_hook

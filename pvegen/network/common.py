@@ -1,4 +1,4 @@
-"""What the files of every manager of the network have in common."""
+"""Network settings that are the same for etcnet and ifupdown."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from pvegen.shell import quote
 
 
 def format_resolv_conf(view: View) -> list[str]:
-    """Lines of a resolv.conf; none where the description states no name servers."""
+    """Return the lines of resolv.conf, or none if the description specifies no DNS servers."""
     network = view.description.network
     if not network.nameservers:
         return []
@@ -20,10 +20,9 @@ def format_resolv_conf(view: View) -> list[str]:
 
 
 def list_forwarding_sysctls(node: NodeView, interface: Interface) -> list[str]:
-    """The kernel's settings, below /proc/sys, that have it route between guests on a bridge and the world.
+    """Return the paths below /proc/sys that must be 1 so that the node routes for the guests on this bridge.
 
-    Guests with addresses of the node's own network are found by others because the node answers for them (proxy_arp;
-    PVE's manual, "Routed Configuration").
+    Guests with addresses in the node's own subnet also need proxy ARP (Proxmox VE manual, "Routed Configuration").
     """
     if not (interface.masquerade or interface.routed):
         return []
@@ -36,10 +35,10 @@ def list_forwarding_sysctls(node: NodeView, interface: Interface) -> list[str]:
 
 
 def list_masquerade_rules(node: NodeView, interface: Interface) -> list[tuple[str, str, str]]:
-    """The rules of iptables that masquerade guests on a bridge: table, how it is added, and the rule.
+    """Return the iptables rules that masquerade the guests on this bridge, as (table, -A or -I, rule).
 
-    The second one lets the guests' own firewall see their connections apart from the masqueraded ones (PVE's manual,
-    "Masquerading (NAT) with iptables").
+    The second rule gives the guests' firewall its own conntrack zone (Proxmox VE manual, "Masquerading (NAT) with
+    iptables").
     """
     if not (interface.masquerade and interface.address):
         return []
@@ -50,12 +49,12 @@ def list_masquerade_rules(node: NodeView, interface: Interface) -> list[tuple[st
 
 
 def list_nic_macs(node: NodeView) -> list[str]:
-    """The NICs that the description knows by their MAC addresses."""
+    """Return the MAC addresses of the NICs that the description identifies by MAC address instead of by name."""
     return [interface.name for interface in node.interfaces if interface.kind == "nic" and ":" in interface.name]
 
 
 def replace_macs_with_nic_names(value: Any, known: list[str]) -> Any:
-    """A value for a snippet in which the name that a NIC has on the node stands for its MAC address, at any depth."""
+    """Replace these MAC addresses, at any depth of a template value, with placeholders for the NICs' actual names."""
     if isinstance(value, str):
         for mac in known:
             value = re.sub(f"(?<![0-9a-f:]){mac}(?![0-9a-f:])", quote.make_nic_placeholder(mac), value)

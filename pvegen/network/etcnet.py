@@ -1,7 +1,4 @@
-"""The network of a node as etcnet is to read it.
-
-Facts of its files: facts, "etcnet" and "Measured on real pvecm".
-"""
+"""Renders a node's network as configuration files for etcnet, the ALT Linux network manager."""
 
 from __future__ import annotations
 
@@ -12,7 +9,7 @@ from pvegen.describe.derivation.interface_view import Interface
 from pvegen.describe.derivation.views import NodeView
 from pvegen.network.common import list_forwarding_sysctls, list_masquerade_rules
 
-# The kernel's numbers of the bonding modes (Documentation/networking/bonding).
+# The kernel's numbers for the bonding modes (Documentation/networking/bonding).
 BOND_MODES = {
     "balance-rr": 0, "active-backup": 1, "balance-xor": 2, "broadcast": 3, "802.3ad": 4, "balance-tlb": 5,
     "balance-alb": 6,
@@ -20,10 +17,11 @@ BOND_MODES = {
 
 
 def render_etcnet_lines(node: NodeView, network: Any, domain: str, facts: dict[str, Any]) -> list[str]:
-    """What etcnet's files are to say, as lines FILE:LINE, those of upper interfaces first.
+    """Return the described content of /etc/net/ifaces as lines FILE:LINE, with upper interfaces first.
 
-    A line FILE?LINE is for a file that is made; FILE~LINE is what etcnet does by itself, so that nothing but another
-    value is changed.
+    Other marks can take the place of the colon. FILE?LINE is a default, written only into a new file. FILE+LINE is a
+    default that is also added to an existing file. FILE~LINE is etcnet's own default, written only into a new file or
+    to replace another value.
     """
     return [
         f"{interface.name}/{line}"
@@ -33,9 +31,9 @@ def render_etcnet_lines(node: NodeView, network: Any, domain: str, facts: dict[s
 
 
 def render_masquerade_hook(node: NodeView, interface: Interface) -> list[str]:
-    """The hook of a bridge whose guests are masqueraded; etcnet has no other place for a rule of one interface.
+    """Return the ifup-post script of a bridge whose guests are masqueraded, or no lines for any other interface.
 
-    (Its own firewall, CONFIG_FW, would be turned on for all of them: config-fw.)
+    etcnet has no other place for the rules of one interface: its own firewall, CONFIG_FW, applies to all (config-fw).
     """
     rules = list_masquerade_rules(node, interface)
     if not rules:
@@ -54,12 +52,12 @@ def render_masquerade_hook(node: NodeView, interface: Interface) -> list[str]:
 def _render_interface_files(
     interface: Interface, node: NodeView, network: Any, domain: str, facts: dict[str, Any]
 ) -> list[str]:
-    """Those of one interface. `options`, without which etcnet passes the interface over, is the last."""
+    """Return the lines of one interface. `options` is last: etcnet skips an interface until that file exists."""
     lines = []
     if interface.kind == "bridge":
         if facts["bridge_options"] == "brctl":
             lines += ["brctl?stp AUTO off", "brctl?setfd AUTO 0"]
-        # With a dot in it process_sysctl_conf takes a name as it is, and sysctl either spelling.
+        # process_sysctl_conf takes a key with a dot literally, and sysctl accepts both spellings.
         lines += [f"sysctl.conf:{format_sysctl_name(path)}=1" for path in list_forwarding_sysctls(node, interface)]
     if interface.mtu:
         lines.append(f"iplink:mtu {interface.mtu}")
@@ -74,15 +72,15 @@ def _render_interface_files(
 
 
 def format_sysctl_name(path: str) -> str:
-    """A setting below /proc/sys as sysctl is to be told of it; with slashes where a name in it has a dot."""
+    """Return the sysctl key for a path below /proc/sys. It keeps its slashes if an interface name in it has a dot."""
     return path if "." in path else path.replace("/", ".")
 
 
 def format_ipv4address_lines(interface: Interface) -> list[str]:
-    """The lines of `ipv4address`; a network of two addresses has no broadcast address.
+    """Return the lines of the file `ipv4address`. A /31 or /32 network has no broadcast address.
 
-    The word is written whole: etcnet adds it itself on Ethernet interfaces, unless it stands there, and on
-    anything but TYPE=eth no address gets one by itself.
+    "broadcast" is spelled out, or etcnet would add it a second time on Ethernet interfaces. On other types it adds
+    none.
     """
     return [
         f"{address} broadcast +" if address.network.prefixlen < 31 else str(address)
@@ -92,9 +90,9 @@ def format_ipv4address_lines(interface: Interface) -> list[str]:
 
 
 def format_route_lines(interface: Interface, version: int) -> list[str]:
-    """The lines of `ipv4route` or `ipv6route`.
+    """Return the lines of the file `ipv4route` or `ipv6route`.
 
-    A router outside of the interface's networks gets a route of its own first: `onlink` is known for IPv6 only from
+    A router outside the interface's subnets first gets a host route, because `onlink` works for IPv6 only from
     Linux 4.16 on.
     """
     gateway = interface.gateway if version == 4 else interface.gateway6
@@ -112,7 +110,7 @@ def format_route_lines(interface: Interface, version: int) -> list[str]:
 
 
 def format_options_lines(interface: Interface, facts: dict[str, Any]) -> list[str]:
-    """The lines of `options`, each behind a mark (`etcnet`)."""
+    """Return the lines of the file `options`, each with one of the marks that `render_etcnet_lines` explains."""
     versions = {one.version for one in [*interface.all_addresses, *(way.to for way in interface.ways)]}
     lines = [":BOOTPROTO=keep" if interface.keep else "~BOOTPROTO=static", "?CONFIG_WIRELESS=no"]
     lines.append(f"{'~' if interface.keep or 4 in versions else '?'}CONFIG_IPV4=yes")
@@ -121,26 +119,26 @@ def format_options_lines(interface: Interface, facts: dict[str, Any]) -> list[st
     if interface.lowers or interface.kind == "bridge":
         lines.append(f"{':' if interface.lowers else '~'}HOST='{' '.join(interface.lowers)}'")
     kind = {"nic": "eth", "bond": "bond", "vlan": "vlan", "bridge": "bri"}[interface.kind]
-    # name2type in etcnet's functions.
+    # etcnet derives the type from a name like this (name2type in its functions).
     mark = "~" if re.fullmatch(f"{kind}[0-9].*", interface.name) else ":"
-    # What keeps its address may be of any kind.
+    # An interface that keeps its address may be of any type.
     lines += ["~ONBOOT=yes", f"{'?' if interface.keep and kind == 'eth' else mark}TYPE={kind}"]
     if interface.kind == "bond":
         lines += _format_bond_options(interface)
     if interface.kind == "vlan":
         lines.append(f":VID={interface.vlan_id}")
     if interface.kind == "bridge" and facts["bridge_options"] == "options":
-        # Where nothing waits for a port, a bridge that is there stays as it is.
+        # An existing bridge without ports is left unchanged: nothing waits for a port to forward.
         lines.append(f"{'+' if interface.lowers else '?'}BRIDGE_OPTIONS='stp_state 0 forward_delay 0'")
     return lines
 
 
 def _format_bond_options(interface: Interface) -> list[str]:
-    """The mode of a bond and its options; setup-bond sets a primary NIC only where the mode is called by its name."""
+    """Return the mode and options of a bond. setup-bond sets a primary NIC only if the mode is given by name."""
     policy, primary = interface.bond_hash, interface.bond_primary
     options = {"miimon": interface.bond_miimon, "xmit_hash_policy": policy, "primary": primary}
     words = {key: f"{key}={value}" for key, value in options.items() if value}
-    # What nobody has stated is for a new bond.
+    # Options that the description does not specify are written only for a new bond.
     stated = [word for key, word in words.items() if key == "primary" or key.removeprefix("xmit_") in interface.stated]
     mode = interface.bond_mode if primary else BOND_MODES[interface.bond_mode]
     mark = ":" if "mode" in interface.stated else "?"

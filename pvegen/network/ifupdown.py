@@ -1,6 +1,6 @@
-"""The network of a node as ifupdown2, classic ifupdown and PVE's web interface are to read it.
+"""Renders a node's network as stanzas for ifupdown2, classic ifupdown and the Proxmox VE web interface.
 
-Facts: interfaces(5) of ifupdown2 and "Network: which subsystem owns vmbr0".
+The format is that of interfaces(5). snippets/awk/README.md explains how a script merges them into the node's file.
 """
 
 from __future__ import annotations
@@ -13,9 +13,9 @@ from pvegen.network.common import format_resolv_conf, list_forwarding_sysctls, l
 
 
 def render_interfaces_file(view: View, node: NodeView, *, whole: bool = True) -> list[str]:
-    """The described stanzas of /etc/network/interfaces; the method "keep" takes over the address that is there.
+    """Return the described stanzas of /etc/network/interfaces. The method "keep" stands for the existing address.
 
-    whole: also those that say nothing, of ports without options.
+    If `whole` is false, the empty stanzas of ports are left out.
     """
     lines: list[str] = []
     lowers = {lower for interface in node.interfaces for lower in interface.lowers}
@@ -26,13 +26,11 @@ def render_interfaces_file(view: View, node: NodeView, *, whole: bool = True) ->
     return lines
 
 
-# Behind a line for an interface that has no stanza yet: what nobody states stays on one that is there.
-NEW = " # if new"
+# Marks a default: a line that is written only for a new interface, and never replaces an existing one.
+IF_NEW = " # if new"
 
-# What a pve-common that needs the mirror knows an option by, and by nothing else: an option
-# by another name is none of the bridge's or bond's. Nor does it take a length behind an
-# address. Its INotify.pm of 2013 has these alone; the names of today came after 5.0-34 of 2018,
-# for ifupdown2 (pve-common's changelog).
+# The only option names that an old pve-common recognizes (INotify.pm of 2013). It does not accept a prefix length
+# either. The current names came for ifupdown2, after 5.0-34 of 2018 (pve-common's changelog).
 _LEGACY_OPTION_NAMES = {
     "bridge-ports": "bridge_ports", "bridge-stp": "bridge_stp", "bridge-fd": "bridge_fd", "bond-slaves": "slaves",
     "bond-miimon": "bond_miimon", "bond-mode": "bond_mode", "bond-xmit-hash-policy": "bond_xmit_hash_policy",
@@ -40,14 +38,14 @@ _LEGACY_OPTION_NAMES = {
 
 
 def render_legacy_interfaces_file(view: View, node: NodeView) -> list[str]:
-    """/etc/network/interfaces, as a pve-common before 4.0.63 reads it; nobody runs commands of it."""
+    """Return /etc/network/interfaces for pve-common before 4.0.63, which only reads it and runs no commands."""
     lines = ["auto lo", "iface lo inet loopback", "", *render_interfaces_file(view, node)]
     lines = [line.partition(" # ")[0].replace(" inet keep", " inet manual") for line in lines]
-    return [line for today in lines if "post-up " not in today for line in convert_to_legacy_syntax(today)]
+    return [old for line in lines if "post-up " not in line for old in convert_to_legacy_syntax(line)]
 
 
 def convert_to_legacy_syntax(line: str) -> list[str]:
-    """One line of today's as the lines that it was then."""
+    """Convert one line for pve-common before 4.0.63: old option names, and a netmask instead of a prefix length."""
     option, _, value = line.strip().partition(" ")
     if option == "address":
         address = ip_interface(value)
@@ -57,10 +55,10 @@ def convert_to_legacy_syntax(line: str) -> list[str]:
 
 
 def _render_stanza(view: View, node: NodeView, interface: Interface, is_lower: bool) -> list[str]:
-    """The stanzas of one interface; is_lower: whether another one stands on it."""
+    """Return the stanzas of one interface. `is_lower` says whether it is a port or the parent of a VLAN."""
     method = "keep" if interface.keep else "static" if interface.address else "manual"
-    # As PVE itself writes it: a NIC without address is brought up by what stands on it, but the MTU of its stanza
-    # only with the stanza; nor does classic ifupdown give it to what a VLAN stands on.
+    # Like Proxmox VE, omit `auto` for a NIC without an address: its bridge, bond or VLAN brings it up. An MTU needs
+    # `auto`, because it is applied only with the stanza, and classic ifupdown does not pass it down from a VLAN.
     bare = is_lower and interface.kind == "nic" and method == "manual" and not interface.mtu
     commands = _list_post_up_commands(node, interface)
     lines = [] if bare else [f"auto {interface.name}"]
@@ -83,10 +81,10 @@ def _render_stanza(view: View, node: NodeView, interface: Interface, is_lower: b
 
 
 def _list_post_up_commands(node: NodeView, interface: Interface) -> dict[int, list[str]]:
-    """What an interface has beyond the options of its stanzas, by IP version: commands, which can be given again.
+    """Return the post-up lines of an interface by IP version. Each command can safely run twice.
 
-    The web interface keeps the last `address` of a stanza alone (__read_etc_network_interfaces of
-    PVE/Network/Interfaces.pm), and all `post-up` lines.
+    Additional addresses are commands too, because the web interface keeps only the last `address` of a stanza, but all
+    `post-up` lines (__read_etc_network_interfaces in PVE/Network/Interfaces.pm).
     """
     name = interface.name
     found: dict[int, list[str]] = {4: [], 6: []}
@@ -109,7 +107,7 @@ def _list_post_up_commands(node: NodeView, interface: Interface) -> dict[int, li
 
 
 def _format_dns_options(view: View) -> list[str]:
-    """Name servers as resolvconf's hook of ifupdown2 takes them: one line of all."""
+    """Return the dns- options that resolvconf's hook reads, with all servers on one line."""
     lines = format_resolv_conf(view)
     if not lines:
         return []
@@ -121,16 +119,16 @@ def _format_dns_options(view: View) -> list[str]:
 
 
 def _mark_if_default(stated: object) -> str:
-    """What stands behind a line whose value is the description's, or only ours for a new interface."""
-    return "" if stated else NEW
+    """Return the suffix that marks a line as a default, or nothing if the description specifies its value."""
+    return "" if stated else IF_NEW
 
 
 def _list_link_options(interface: Interface) -> list[str]:
-    """What makes the interface a bridge, a bond or a VLAN."""
+    """Return the options that make the interface a bridge, a bond or a VLAN."""
     stated = interface.stated
     if interface.kind == "bridge":
         ports = " ".join(interface.lowers)
-        lines = [f"bridge-ports {ports or 'none'}", f"bridge-stp off{NEW}", f"bridge-fd 0{NEW}"]
+        lines = [f"bridge-ports {ports or 'none'}", f"bridge-stp off{IF_NEW}", f"bridge-fd 0{IF_NEW}"]
         if interface.vlan_aware:
             return [
                 *lines,
@@ -148,5 +146,5 @@ def _list_link_options(interface: Interface) -> list[str]:
         policy = f"bond-xmit-hash-policy {interface.bond_hash}{_mark_if_default('hash_policy' in stated)}"
         return [*lines, policy] if interface.bond_hash else lines
     if interface.kind == "vlan":
-        return [f"vlan-raw-device {interface.lowers[0]}{NEW}", f"vlan-id {interface.vlan_id}{NEW}"]
+        return [f"vlan-raw-device {interface.lowers[0]}{IF_NEW}", f"vlan-id {interface.vlan_id}{IF_NEW}"]
     return []

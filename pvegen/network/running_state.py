@@ -1,4 +1,4 @@
-"""What must be true of a node's network once it runs: commands that have nothing to do then."""
+"""The expected running state of a node's network, as the commands that would establish it."""
 
 from __future__ import annotations
 
@@ -10,13 +10,13 @@ from pvegen.network.common import list_forwarding_sysctls, list_masquerade_rules
 
 
 def list_expected_ip_commands(node: NodeView) -> list[str]:
-    """Those of `ip`, lower interfaces first."""
+    """Return the `ip` commands that describe the node's links, addresses and routes, with lower interfaces first."""
     above = {lower: upper for upper in node.interfaces if upper.kind in ("bridge", "bond") for lower in upper.lowers}
     return [f"ip {words}" for one in node.interfaces for words in _list_interface_ip_commands(one, above.get(one.name))]
 
 
 def _list_interface_ip_commands(interface: Interface, upper: Interface | None) -> Iterator[str]:
-    """One interface; upper: the bridge or bond that it belongs to."""
+    """Yield the arguments of `ip` for one interface. `upper` is the bridge or bond that it is a port of."""
     name = interface.name
     yield f"link set {name} up"
     if interface.mtu:
@@ -37,14 +37,14 @@ def _list_interface_ip_commands(interface: Interface, upper: Interface | None) -
 
 
 def _format_route_command(name: str, way: InterfaceRoute) -> str:
-    """A static route; ip shows a single address without its length."""
+    """Return the arguments of `ip` for a static route. A host route has no prefix length, as in the output of `ip`."""
     to = way.to.network_address if way.to.prefixlen == way.to.max_prefixlen else way.to
     via, metric = f" via {way.via}" if way.via else "", f" metric {way.metric}" if way.metric else ""
     return f"-{way.to.version} route add {to}{via} dev {name}{metric}"
 
 
 def list_routing_commands(node: NodeView) -> list[list[str]]:
-    """What the kernel is told for guests between whom and the world the node routes, each thing once."""
+    """Return the sysctl and iptables commands, without duplicates, that make the node route for its guests."""
     bridges = [interface for interface in node.interfaces if interface.kind == "bridge"]
     paths = dict.fromkeys(path for one in bridges for path in list_forwarding_sysctls(node, one))
     rules = dict.fromkeys(rule for one in bridges for rule in list_masquerade_rules(node, one))

@@ -1,4 +1,4 @@
-"""The steps of a node's network."""
+"""Plans the steps that configure a node's network."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from pvegen.targets import Target
 
 
 def list_underlying_nics(node: NodeView, name: str) -> list[str]:
-    """The NICs that an interface stands on in the end."""
+    """Return the physical NICs below an interface, through any bridges, bonds and VLANs."""
     interface = node.interface(name)
     if interface is None or interface.kind == "nic":
         return [name]
@@ -21,20 +21,21 @@ def list_underlying_nics(node: NodeView, name: str) -> list[str]:
 
 
 def resolve_step_macs(node: NodeView, step: Step) -> Step:
-    """A step in which NICs that are known by their MAC addresses have the names that they have on the node."""
+    """Return the step with placeholders for the names of the NICs that are identified by MAC address."""
     known = network.list_nic_macs(node)
     macs = [{"digits": mac.replace(":", ""), "address": mac} for mac in known]
-    # What the step's title says is for people.
-    told = {"carrier": node.main.name}
+    # The step's title keeps the name from the description.
+    titles = {"carrier": node.main.name}
     return Step(
-        step.name, step.snippet, {**network.replace_macs_with_nic_names(step.values, known), "macs": macs, **told}
+        step.name, step.snippet, {**network.replace_macs_with_nic_names(step.values, known), "macs": macs, **titles}
     )
 
 
 def plan_network(view: View, target: Target, node: NodeView) -> Step:
+    """Return the step that configures all described interfaces, for the network manager of the target."""
     main = node.main
     manager = target.network["manager"]
-    # By what carries the node's own address; all else is the same.
+    # The two templates differ only in their title: the node's address is on a bridge, or on another interface.
     kind = "bridge" if main.kind == "bridge" else "address"
     bridges = [i for i in node.interfaces if i.kind == "bridge"]
     uppers = " ".join(i.name for i in node.interfaces if i.kind in ("bridge", "bond"))
@@ -44,7 +45,7 @@ def plan_network(view: View, target: Target, node: NodeView) -> Step:
         "keep": main.keep,
         "beside_kept": any(i.keep and i.all_addresses for i in node.interfaces),
         "address": str(main.address) if main.address else "",
-        # What keeps its address may be anything, such as a port of Open vSwitch; without an address it is refused.
+        # An interface that keeps its address need not be a NIC: it may be an Open vSwitch port, for example.
         "nics": [i.name for i in node.interfaces if i.kind == "nic" and not i.keep],
         "uppers": uppers,
         "made": [i.name for i in node.interfaces if i.kind in ("bond", "vlan")],
@@ -66,7 +67,7 @@ def plan_network(view: View, target: Target, node: NodeView) -> Step:
         values["brctl"] = bool(target.network["bridge_command"])
         values["bridge_options"] = target.network["bridge_options"] == "options"
         values["restart"] = target.network["restart_unit"]
-        # udev gives them from systemd 242 on, which is of that month.
+        # udev assigns a MAC address to each bridge from systemd 242 on, which was released in that month.
         values["bridges_have_macs"] = target.pve["released"] >= date(2019, 4, 1)
         values["files"] = "".join(
             f"{line}\n" for line in network.render_etcnet_lines(node, view.description.network, domain, target.network)
@@ -78,7 +79,7 @@ def plan_network(view: View, target: Target, node: NodeView) -> Step:
         ]
         return Step("bridge", f"{kind}_etcnet", values)
     values["described"] = "\n".join(network.render_interfaces_file(view, node, whole=False)) + "\n"
-    # What the system has to have for classic ifupdown; no question where ifupdown2 has to be there.
+    # The preconditions of classic ifupdown are checked only on targets that may lack ifupdown2.
     values["may_be_classic"] = target.may_be_classic
     values["has_ipv6"] = any(address.version == 6 for i in node.interfaces for address in i.all_addresses)
     values["kinds"] = sorted({kind for i in node.interfaces for kind in _list_required_ifupdown_features(i)})
@@ -87,10 +88,10 @@ def plan_network(view: View, target: Target, node: NodeView) -> Step:
 
 
 def _list_required_ifupdown_features(interface: Interface) -> list[str]:
-    """What an interface is that classic ifupdown does not bring up by itself, in the words of `need_brings_up`.
+    """Return the arguments of `need_brings_up` for what classic ifupdown cannot create by itself.
 
-    It makes a VLAN PARENT.ID itself, the package vlan one called vlanID, with up to four digits filled up by zeros;
-    for other names nothing makes one (if-pre-up.d/vlan of vlan 2.0.5).
+    It creates a VLAN called PARENT.ID itself. The package vlan creates one called vlanID, also with the ID padded to
+    four digits. Nothing creates a VLAN with any other name (if-pre-up.d/vlan of vlan 2.0.5).
     """
     if interface.kind == "vlan":
         if interface.name == f"{interface.lowers[0]}.{interface.vlan_id}":
@@ -102,6 +103,7 @@ def _list_required_ifupdown_features(interface: Interface) -> list[str]:
 
 
 def plan_interfaces_mirror(view: View, target: Target, node: NodeView) -> Step:
+    """Return the step that copies etcnet's configuration to /etc/network/interfaces for an old Proxmox VE."""
     return Step(
         "mirror",
         "mirror",

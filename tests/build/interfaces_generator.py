@@ -156,7 +156,7 @@ class _Generator:
                 self._keep("vmbr0", "bridge-ports eno9")
             structure["vmbr0"] = [f"bridge{spelling}ports {' '.join(ports)}", self._keep("vmbr0", "bridge-fd 4")]
 
-        # A new address can be told to replace the old one only if that is on the way to the same interface.
+        # A new address replaces the old one only if both end up on the same interface.
         node, network, prefix = self._parts
         on_the_way = sample.holder == sample.heir or (self._may_renumber and sample.holder == "eno1")
         if on_the_way and self._chance(0.3):

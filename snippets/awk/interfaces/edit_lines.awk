@@ -2,7 +2,7 @@
 # record its interface as changed.
 
 # Classic ifupdown brings interfaces up in file order and skips ports that do not
-# exist yet, so a new port goes before whatever stands on it.
+# exist yet, so a new port goes before its bridge or bond.
 function create_stanza(name, text,    upper_line) {
     upper_line = find_first_upper_line(name)
     if (!upper_line) return append_stanza(text)

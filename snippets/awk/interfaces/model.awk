@@ -25,7 +25,7 @@
 #
 # Setting[setting, FIELD]: an option, or one of the shell commands in a hook.
 # "gateway G" and "up ip route add default via G" yield the same setting.
-#   line      where it stands
+#   line      the line that contains it
 #   text      its share of that line
 #   scope     what becomes of it when the addresses move to another interface:
 #             link     it stays with the device
@@ -166,7 +166,7 @@ function get_interface(line) {
     return Stanza[Line[line, "stanza"], "name"]
 }
 
-# Returns the interface in whose stanza SETTING stands.
+# Returns the interface whose stanza contains SETTING.
 function get_owner(setting) {
     return get_interface(Setting[setting, "line"])
 }
@@ -187,7 +187,7 @@ function is_option(setting) {
     return Line[Setting[setting, "line"], "type"] == "option"
 }
 
-# Returns true if SETTING stands in a stanza with the label and family of STANZA.
+# Returns true if SETTING is in a stanza with the label and family of STANZA.
 function is_in_like_stanza(setting, stanza,    own) {
     own = get_stanza(setting)
     return Stanza[own, "label"] == Stanza[stanza, "label"] && Stanza[own, "family"] == Stanza[stanza, "family"]
