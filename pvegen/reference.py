@@ -143,7 +143,7 @@ def render_functions_page() -> str:
         if name in steps:
             call, told = parse_function_comment(name, function)
             rows.append(f"| {format_code_span(call)} | {escape_markdown(_strip_reasons(told))} |")
-    return "\n".join(["| Word | For what |", "|---|---|", *rows, ""])
+    return "\n".join(["| Function | What it does |", "|---|---|", *rows, ""])
 
 
 def _strip_reasons(told: str) -> str:

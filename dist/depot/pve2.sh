@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f4e9020704cadae2984bd303852d75263d231db91f2205d1aa3d69e7dd5f46ec'
+digest='9d9f18e0da812482bc8de5fac1892a338be4a48a935bf9c5ff679734421605f8'
 # Sets up node pve2 of the Proxmox VE cluster depot: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1019,7 +1019,7 @@ list_root_login_blockers() {
 
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health 4367a83c35ab4e315f9ebed4533171358e713d5775c719e5e93e20c2cff4ed3c
+# CHAPTER storage-health 2d50a5835af0829e55eb723e30784bc610e50947eef5ebd497409d4b3cdab23d
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -1091,7 +1091,7 @@ list_boot_guests() {
 }
 
 # storages_are_active ID...: returns whether they all are, and sets $storages_now. One pvesm call with a time limit
-# tests them, because direct access would hang on a dead server.
+# tests them, because a dead server would block direct access.
 storages_are_active() {
     if storages_now=$(timeout -k 10 300 pvesm status 2>&1); then
         has_storage_status=yes

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6eb938ceb9cc5f19d36820852f11b7df6c9518377efc30607c7409e7a129a5e7'
+digest='639190c2241bd09b8bde9cc610b93125f6f22aa325580dbf9200778ade482c19'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -781,7 +781,7 @@ list_root_login_blockers() {
 
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health 4367a83c35ab4e315f9ebed4533171358e713d5775c719e5e93e20c2cff4ed3c
+# CHAPTER storage-health 2d50a5835af0829e55eb723e30784bc610e50947eef5ebd497409d4b3cdab23d
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -853,7 +853,7 @@ list_boot_guests() {
 }
 
 # storages_are_active ID...: returns whether they all are, and sets $storages_now. One pvesm call with a time limit
-# tests them, because direct access would hang on a dead server.
+# tests them, because a dead server would block direct access.
 storages_are_active() {
     if storages_now=$(timeout -k 10 300 pvesm status 2>&1); then
         has_storage_status=yes

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f0b1b76410c6892ee4f508a9854baa7c84f095ddc85315a2d49f822db256faf2'
+digest='a8ef66b27f2feae37ca3e7633a3eb59b03677a70ea68441a14dda8b19e30886c'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -995,7 +995,7 @@ list_root_login_blockers() {
 
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health 4367a83c35ab4e315f9ebed4533171358e713d5775c719e5e93e20c2cff4ed3c
+# CHAPTER storage-health 2d50a5835af0829e55eb723e30784bc610e50947eef5ebd497409d4b3cdab23d
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -1067,7 +1067,7 @@ list_boot_guests() {
 }
 
 # storages_are_active ID...: returns whether they all are, and sets $storages_now. One pvesm call with a time limit
-# tests them, because direct access would hang on a dead server.
+# tests them, because a dead server would block direct access.
 storages_are_active() {
     if storages_now=$(timeout -k 10 300 pvesm status 2>&1); then
         has_storage_status=yes

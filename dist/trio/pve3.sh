@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6cf86649bd4a01f35682ad7bc4be89c7880ad33b16c9bf3e8ef4469e68781844'
+digest='24cab72ab766376f1a753869cce5a5ddade25deead9caefb9666ea9ab4c14c13'
 # Sets up node pve3 of the Proxmox VE cluster trio: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node joins through pve2: apply its script after that of pve2, one node
@@ -1105,7 +1105,7 @@ list_root_login_blockers() {
 
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health 4367a83c35ab4e315f9ebed4533171358e713d5775c719e5e93e20c2cff4ed3c
+# CHAPTER storage-health 2d50a5835af0829e55eb723e30784bc610e50947eef5ebd497409d4b3cdab23d
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -1177,7 +1177,7 @@ list_boot_guests() {
 }
 
 # storages_are_active ID...: returns whether they all are, and sets $storages_now. One pvesm call with a time limit
-# tests them, because direct access would hang on a dead server.
+# tests them, because a dead server would block direct access.
 storages_are_active() {
     if storages_now=$(timeout -k 10 300 pvesm status 2>&1); then
         has_storage_status=yes

@@ -148,7 +148,7 @@ def test_the_first_advice_is_to_start_what_is_off(node: Node) -> None:
 def test_a_node_that_is_cut_off_from_a_living_cluster_gets_no_quorum_by_itself(node: Node) -> None:
     node.others(off=["pve3"], quorate=True)
     status, said = node.run()
-    assert status == 1 and "The cluster lives, on pve2" in said and "sh dead_cluster.sh quorum" not in said
+    assert status == 1 and "The cluster is working on pve2" in said and "sh dead_cluster.sh quorum" not in said
     assert node.run("quorum", "pve3")[0] == 78 and node.ran("pvecm") == ""
 
 
@@ -184,7 +184,7 @@ def test_guests_are_taken_over_where_their_disks_are_shared(node: Node) -> None:
     lines = dict(line.split("  ", 1) for line in said.splitlines()[:6])
     assert lines["100"] == "is here now. Start it: qm start 100"
     assert lines["101"] == "its disks are not on this node: local:101/vm-101-disk-0.raw. It needs pve2, or a backup"
-    assert lines["102"].startswith("can start here: ") and lines["103"].startswith("high availability")
+    assert lines["102"].startswith("can start here: ") and lines["103"].startswith("HA recovers")
     assert lines["104"].startswith("can start here, with its disks as they were at the last replication: ")
     assert lines["105"].endswith("or starts on pve3, which has replicas")
     node.says("ssh-keyscan", "echo 10.0.0.2 ssh-ed25519 AAAA")
@@ -224,8 +224,8 @@ def test_high_availability_brings_back_only_what_it_is_to_start(node: Node) -> N
         "etc/pve/ha/resources.cfg", "\n".join(f"vm: {number}\n\tgroup a\n{state}" for number, state in states.items())
     )
     said = [line.split("  ", 1)[1] for line in node.run("guests", "pve2")[1].splitlines()]
-    back, free = "high availability brings it back by itself", "can start here: sh dead_cluster.sh guests pve2 "
-    stopped = "high availability brings it to another node, and leaves it stopped"
+    back, free = "HA recovers it automatically", "can start here: sh dead_cluster.sh guests pve2 "
+    stopped = "HA moves it to another node, and leaves it stopped"
     assert said == [back, f"{free}101", f"{free}102", stopped, back]
 
 
@@ -259,7 +259,7 @@ def test_ha_guests_that_are_never_recovered_are_named(
     add_ha_guest(node, state, lrm_mode, **more)
     output = node.run("guests", "pve2")[1]
     assert f"HA does not recover it: {reason}" in output and "sh dead_cluster.sh guests pve2 100" in output
-    assert "by itself" not in output
+    assert "automatically" not in output
 
 
 @pytest.mark.parametrize(
@@ -267,7 +267,7 @@ def test_ha_guests_that_are_never_recovered_are_named(
 )
 def test_ha_guests_that_will_be_recovered_are_left_to_ha(node: Node, state: str, lrm_mode: str) -> None:
     add_ha_guest(node, state, lrm_mode)
-    assert node.run("guests", "pve2", "100")[1].startswith("100  high availability brings it back by itself\n")
+    assert node.run("guests", "pve2", "100")[1].startswith("100  HA recovers it automatically\n")
     assert (node.root / "etc/pve/nodes/pve2/qemu-server/100.conf").exists()
 
 
@@ -275,7 +275,7 @@ def test_an_ha_guest_with_local_disks_is_not_promised(node: Node) -> None:
     add_ha_guest(node, "started")
     node.write("etc/pve/nodes/pve2/qemu-server/100.conf", "scsi0: local:100/a.raw\n")
     output = node.run("guests", "pve2")[1]
-    assert "local:100/a.raw" in output and "by itself" not in output
+    assert "local:100/a.raw" in output and "automatically" not in output
 
 
 @pytest.mark.parametrize("manager_runs", [True, False])
@@ -302,7 +302,7 @@ def test_a_frozen_guest_stays_if_ha_does_not_release_it(node: Node) -> None:
 
 
 def test_a_copy_is_unpacked_and_restored(node: Node) -> None:
-    assert "There are: \n" in node.run("restore", DATE)[1]
+    assert "Available: \n" in node.run("restore", DATE)[1]
     node.copy(authkey="key", corosync_conf="then\n")
     assert node.run("restore") == (0, f"{DATE}\n")
     status, said = node.run("unpack", DATE, str(node.root / "out"))
@@ -321,4 +321,4 @@ def test_a_copy_is_unpacked_and_restored(node: Node) -> None:
 def test_a_machine_of_another_name_takes_nobody_s_place(node: Node) -> None:
     node.copy()
     node.says("uname", "echo pve9")
-    assert "knows no node pve9" in node.run("restore", DATE)[1]
+    assert "has no node pve9" in node.run("restore", DATE)[1]

@@ -57,12 +57,12 @@ def test_a_host_where_all_is_well(tmp_path: Path, call: str) -> None:
 @pytest.mark.parametrize(
     ("said", "fails"),
     [
-        ({"ip": "2: eth0    inet 10.0.0.99/24 scope global eth0"}, "this host has the address 10.0.0.9"),
-        ({"corosync_qnetd": None}, "corosync-qnetd is installed"),
-        ({"ss": "LISTEN 0 128 *:54030 *:*"}, "it listens on tcp port 5403"),
+        ({"ip": "2: eth0    inet 10.0.0.99/24 scope global eth0"}, "this host does not have the address 10.0.0.9"),
+        ({"corosync_qnetd": None}, "corosync-qnetd is not installed"),
+        ({"ss": "LISTEN 0 128 *:54030 *:*"}, "nothing listens on TCP port 5403"),
         (
             {"sshd": "permitrootlogin prohibit-password\npasswordauthentication yes"},
-            "root of a node can log in here by ssh",
+            "root cannot log in over SSH from any node",
         ),
     ],
 )
@@ -73,6 +73,6 @@ def test_what_is_missing_is_named(tmp_path: Path, said: dict[str, str | None], f
 def test_a_device_that_gives_no_vote_or_lacks_a_node_is_not_healthy(tmp_path: Path) -> None:
     status, fails = run(tmp_path, "verify", corosync_qnetd_tool=NODE.format(1, "NACK"))
     assert status == 1 and [fail.split(" of ")[0].split(" for ")[0] for fail in fails] == [
-        "all nodes",
-        "the device votes",
+        "some nodes",
+        "the QDevice does not vote",
     ]

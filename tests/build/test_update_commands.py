@@ -211,6 +211,20 @@ def test_an_earlier_failure_is_recognized_although_its_value_has_changed(node: S
     assert node.call("require_no_new_failures").returncode == 0
 
 
+def test_an_earlier_failure_is_recognized_by_its_id(node: ScriptedNode) -> None:
+    def set_failure(failure_id: str, text: str) -> None:
+        tap = f"# Subtest: requirements\n    # id: {failure_id}\n    not ok 1 - host: {text}"
+        (node.folder / "pve1.sh").write_text(f"echo '{tap}'; exit 1")
+
+    set_failure("need.version|package=a|found=1", "a 1 is too old")
+    node.write(LOCK, f"{EVACUATED}failure {node.call('list_verify_failures').stdout}")
+    set_failure("need.version|package=a|found=2", "a 2 ist zu alt")
+    assert node.call("require_no_new_failures").returncode == 0
+    set_failure("need.version|package=b|found=1", "a 1 is too old")
+    blocked = node.call("require_no_new_failures")
+    assert blocked.returncode == 1 and "  requirements: host: a 1 is too old\n" in blocked.stderr
+
+
 def test_an_upgrade_must_repair_the_described_repositories(node: ScriptedNode) -> None:
     (node.folder / "pve1.sh").write_text("printf '%s\\n' '# Subtest: packages' '    not ok 1 - sources'; exit 1")
     assert node.run("kind=packages-first; list_earlier_failures").stdout == "packages: sources\n"

@@ -6,6 +6,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 
 import pytest
+from history import build_with_release
 from sandbox import Sandbox
 
 from pvegen.receipts.parser import parse_receipt
@@ -290,6 +291,21 @@ def test_check_says_what_comes_and_rollback_takes_it_away() -> None:
         assert box.run("systemctl is-failed pvegen-watch").status != 0
         left = support.untouched(before, support.picture(box, skip=[support.LOG]))
         assert [change for change in left if "watch" in change.path or "pvegen" in change.path] == []
+
+
+def test_findings_accepted_before_failure_ids_stay_accepted() -> None:
+    with Sandbox("pve-8") as box:
+        box.put(support.PLACE, build_with_release("9929fbd0", text())["pve1"])
+        support.apply(box).expect(0)
+        box.run("echo Europe/Berlin >/etc/timezone; systemctl stop cron").check()
+        for step in "time", "services":
+            support.run(box, "watch", "accept", step, tap=False).expect(0)
+        box.put(support.PLACE, support.build(text())["pve1"])
+        support.apply(box, "--only", "watch").expect(0)
+        assert (look(box).status, mails(box)) == (0, [])
+        assert "cron is not running: accepted" in support.run(box, "watch", tap=False).expect(0).stdout
+        box.run("systemctl stop chrony").check()
+        assert told(box) == ["pve1 (alone): not as described: time"]
 
 
 def test_a_later_description_without_it_ends_it() -> None:

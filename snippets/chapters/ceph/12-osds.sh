@@ -39,7 +39,7 @@ need_usable_disk() {
 need_usable_volume() {
     osd_state=$(get_osd_state)
     if [ -z "$osd_cluster" ]; then
-        # Without tags, only Ceph can tell whether the volume is in use.
+        # Without tags, only Ceph knows whether the volume is in use.
         if [ -z "$osd_map" ] && has_ceph_monitor; then return 0; fi
         if [ -n "$osd_state" ] && ! is_word new "$osd_state"; then return 0; fi
         refuse_unfinished_osd "${osd_state%% *}"

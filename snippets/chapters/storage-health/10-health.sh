@@ -70,7 +70,7 @@ list_boot_guests() {
 }
 
 # storages_are_active ID...: returns whether they all are, and sets $storages_now. One pvesm call with a time limit
-# tests them, because direct access would hang on a dead server.
+# tests them, because a dead server would block direct access.
 storages_are_active() {
     if storages_now=$(timeout -k 10 300 pvesm status 2>&1); then
         has_storage_status=yes
