@@ -88,7 +88,7 @@ def test_the_script_and_sshd_agree_and_the_advice_is_enough(two: tuple[Nodes, st
         return
     ((what, advice),) = wrong.items()
     for word in (line.split()[0] for line in lines.splitlines() if "PasswordAuth" not in line):
-        assert "let" in what and word.lower() in advice.partition("Match")[0]
+        assert "does not allow" in what and word.lower() in advice.partition("Match")[0]
     # As it says: a block at the end of sshd's file.
     configure(box, box.read(SSHD) + advice[advice.index("\nMatch ") :] + "\n")
     assert refusals(nodes) == {}
