@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9d9f18e0da812482bc8de5fac1892a338be4a48a935bf9c5ff679734421605f8'
+digest='a6aabab1c13a252dd93fa6094a1c53537ca344b6c87500581d2b160df13e4958'
 # Sets up node pve2 of the Proxmox VE cluster depot: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1223,7 +1223,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 25dd6a16787a3fbbd91903e2e7694d55fb5e27bb18af2c24c6f5021be14f5d38
+# RUNTIME 0.3.0 ifupdown2 a5c1a62e51cf1ad9437297bdaac0222b801bf559967d86665a619570f3109afc
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -2302,7 +2302,7 @@ finish() {
     case $call-$changes-$changes_left-$others_changes in
         check-0-0-0) end 0 'Nothing to do: the node is as described.' ;;
         check-0-0-*) end 0 "Nothing to do on this node. Pending changes for another node's script: $others_changes; see: check --text" ;;
-        check-0-*) end 2 "Manual tasks: $changes_left. apply has nothing to change." ;;
+        check-0-*) end 2 "Manual tasks: $changes_left. There is nothing for apply to change." ;;
         check-*) end 2 "Pending changes: $changes. To apply them:  sh $again apply$repeated_options" ;;
         apply-*-0-*) end 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}" ;;
         apply-*) end 0 "Changes: $changes. Manual tasks: $changes_left; see TO DO above." ;;

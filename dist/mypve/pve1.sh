@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='639190c2241bd09b8bde9cc610b93125f6f22aa325580dbf9200778ade482c19'
+digest='2ef8e7d0f0c591564b4b652ba234e976d0375e56805f874e9b84383c2764519d'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -985,7 +985,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet 0d777770a0a9c67c877a7311d74b6e687632c62f93ec8c4ee0ee9a7334f541fc
+# RUNTIME 0.3.0 etcnet d9c7302f3ba8b13f491b18c21d27fb0ca02baa6392e5d9f4beaa2e25ea957ac0
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -2063,7 +2063,7 @@ finish() {
     case $call-$changes-$changes_left-$others_changes in
         check-0-0-0) end 0 'Nothing to do: the node is as described.' ;;
         check-0-0-*) end 0 "Nothing to do on this node. Pending changes for another node's script: $others_changes; see: check --text" ;;
-        check-0-*) end 2 "Manual tasks: $changes_left. apply has nothing to change." ;;
+        check-0-*) end 2 "Manual tasks: $changes_left. There is nothing for apply to change." ;;
         check-*) end 2 "Pending changes: $changes. To apply them:  sh $again apply$repeated_options" ;;
         apply-*-0-*) end 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}" ;;
         apply-*) end 0 "Changes: $changes. Manual tasks: $changes_left; see TO DO above." ;;

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9cc64b0d093db00d3db8890482bec1e15099c114919611f4055b0f030564fab2'
+digest='1595eb27901e400ee0bbbe69200230d3993f0ed3c5a1a8dd37f05d987f81814a'
 # Sets up node pve1 of the Proxmox VE cluster trio: ALT p11, Proxmox VE 8.4
 # and 9, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -1864,7 +1864,7 @@ call_watch() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 25dd6a16787a3fbbd91903e2e7694d55fb5e27bb18af2c24c6f5021be14f5d38
+# RUNTIME 0.3.0 ifupdown2 a5c1a62e51cf1ad9437297bdaac0222b801bf559967d86665a619570f3109afc
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -2943,7 +2943,7 @@ finish() {
     case $call-$changes-$changes_left-$others_changes in
         check-0-0-0) end 0 'Nothing to do: the node is as described.' ;;
         check-0-0-*) end 0 "Nothing to do on this node. Pending changes for another node's script: $others_changes; see: check --text" ;;
-        check-0-*) end 2 "Manual tasks: $changes_left. apply has nothing to change." ;;
+        check-0-*) end 2 "Manual tasks: $changes_left. There is nothing for apply to change." ;;
         check-*) end 2 "Pending changes: $changes. To apply them:  sh $again apply$repeated_options" ;;
         apply-*-0-*) end 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}" ;;
         apply-*) end 0 "Changes: $changes. Manual tasks: $changes_left; see TO DO above." ;;

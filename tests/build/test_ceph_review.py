@@ -96,11 +96,11 @@ def test_diff_gives_each_change_its_risk(
 def test_diff_says_that_disks_are_erased_when_ceph_or_a_node_is_new(tmp_path: Path) -> None:
     before = workstation.view_of(workstation.small(target="pve-9", nodes=NODES), tmp_path)
     text = told(compared(before, workstation.view_of(describe(), tmp_path)), before)
-    assert all(f"  {node}: ceph (Ceph on the nodes): each added disk is erased" in text for node in ONE_EACH), text
+    assert all(f"  {node}: ceph (Ceph): each added disk is erased" in text for node in ONE_EACH), text
     assert "order of the nodes" not in text
     before = workstation.view_of(describe(nodes=NODES[:3]), tmp_path)
     text = told(compared(before, workstation.view_of(describe(ONE_EACH | {"pve4": ["D"]}), tmp_path)), before)
-    assert "  pve4: ceph (Ceph on the nodes): each added disk is erased" in text, text
+    assert "  pve4: ceph (Ceph): each added disk is erased" in text, text
 
 
 def test_the_runbook_covers_installation_disks_and_ports(tmp_path: Path) -> None:

@@ -19,7 +19,7 @@ from .told import Told, said
 from .words import Words, additions
 
 PLACE = "/root/pve1.sh"
-NOTHING_TO_DO = "Nothing to do|apply has nothing to change"
+NOTHING_TO_DO = "Nothing to do|There is nothing for apply to change"
 """The latter where a password is left to people."""
 TO_SWITCH = 50 * LONGEST
 """An emulated machine on a busy host takes minutes to switch."""

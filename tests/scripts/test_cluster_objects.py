@@ -58,7 +58,7 @@ def test_the_first_node_makes_it_and_the_other_looks(pair: Nodes) -> None:
     pair["pve2"].run("pveum groupmod admins --comment other").check()
     pair["pve2"].forget_calls()
     seen = support.check(pair["pve2"], path="/root/pve2.sh").expect(0)
-    assert "# Nothing to do here. Not as described, and made by another node's script: 1" in seen.stdout
+    assert "# Nothing to do on this node. Pending changes for another node's script: 1" in seen.stdout
     assert "group/admins # SKIP not as described; apply the script of pve1" in seen.stdout
     assert pair.verify("pve2").status == 1
     assert support.apply(pair["pve2"], "--only", "access", path="/root/pve2.sh").expect(0).changes == 1
@@ -90,10 +90,10 @@ def test_without_quorum_nothing_is_tried(pair: Nodes) -> None:
         # A run of all steps waits for the other nodes, and says so at once.
         pair["pve1"].run(
             "sh /root/pve1.sh apply >/root/said 2>&1 & run=$!\n"
-            "until grep -q 'at most: .* with quorum' /root/said || ! kill -0 $run; do sleep 0.1; done; kill $run; wait $run"
+            "until grep -q 'waiting up to .* s: .* with quorum' /root/said || ! kill -0 $run; do sleep 0.1; done; kill $run; wait $run"
         )
         said = pair["pve1"].read("/root/said")
-        assert "at most: pve1 is in cluster mypve, with quorum" in said and "Bail out! INTERRUPTED" in said
+        assert " s: pve1 is in cluster mypve, with quorum" in said and "Bail out! INTERRUPTED" in said
         assert writes(pair, "pve1") == []
     finally:
         pair["pve2"].boot()

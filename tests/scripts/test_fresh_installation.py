@@ -172,7 +172,7 @@ def test_a_first_node_that_was_set_up_anew_makes_no_second_cluster() -> None:
         anew.put("/root/.ssh/id_rsa.pub", public)
         done = nodes.apply("pve1")
         assert done.status == 1 and "already in a cluster: pve2" in bail(done), done
-        assert "there, pvecm delnode pve1" in str(done.tap.failures()[0].yaml["help"])
+        assert "run on a member: pvecm delnode pve1" in str(done.tap.failures()[0].yaml["help"])
         assert anew.calls("pvecm") == [] and not anew.exists("/etc/pve/corosync.conf")
         assert nodes.call("pve2", "apply", "--new-cluster", tap=False).status == 64
         nodes.apply("pve1", "--new-cluster").expect(0)

@@ -146,7 +146,7 @@ CONDITIONS: dict[str, tuple[Condition, str]] = {
     "another_node_offline": (ghost_is_offline, "a node of the cluster is offline"),
     "listed_already": (listed_already, "the cluster already lists pve2, but"),
     "guests_are_left": (guests_are_left, "pve1 still has guests of an earlier pve2"),
-    "other_series": (other_series, "pve1 runs Proxmox VE 7.4-1, this node"),
+    "other_series": (other_series, "pve1 runs Proxmox VE 7.4-1, but this node"),
     "address_taken": (address_taken, "a node of the cluster already has the address 10.0.0.252"),
     "same_machine_id": (same_machine_id, "the same machine ID or SSH host key as pve1: one is a clone of the other"),
     "same_host_key": (same_host_key, "the same machine ID or SSH host key as pve1"),

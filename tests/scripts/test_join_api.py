@@ -308,7 +308,7 @@ def test_a_machine_that_comes_in_between_gets_no_password() -> None:
         nodes["pve2"].run(opened).check()
         nodes["pve2"].put("/tmp/go", "")
         thread.join()
-        assert ended[0].status == 1 and "pve1 issued no ticket" in bail(ended[0]), str(ended[0])
+        assert ended[0].status == 1 and "pve1 issued no authentication ticket" in bail(ended[0]), str(ended[0])
         assert "password" not in nodes["pve1"].read("/tmp/received")
         assert "POST" not in nodes["pve1"].read("/tmp/received")
         assert adds(nodes["pve2"]) == []

@@ -113,7 +113,9 @@ def test_close_says_whom_it_waits_for(make: Make) -> None:
         "mkdir -p /run/pvegen; flock /run/pvegen/lock sleep 4 >/dev/null 2>&1 & while flock -n /run/pvegen/lock true; do :; done"
     ).check()
     done = support.run(box, "close", tap=False)
-    assert done.status == 0 and "60 s at most: another pvegen script is running" in " ".join(done.stdout.split()), done
+    assert done.status == 0 and "waiting up to 60 s: another pvegen script is running" in " ".join(
+        done.stdout.split()
+    ), done
     assert "flock /run/pvegen/lock sleep 4" in " ".join(done.stdout.split())
 
 

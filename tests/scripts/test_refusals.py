@@ -86,7 +86,7 @@ def test_the_described_machine(make: Make) -> None:
     box = make(MACHINE, held=HELD)
     be_machine(box)
     run = support.check(box).expect(2)
-    assert run.tap.find(f"the MAC address of eth0 is {MAC}").ok and run.tap.find(f"the machine id is {ID}").ok
+    assert run.tap.find(f"the MAC address of eth0 is {MAC}").ok and run.tap.find(f"the machine ID is {ID}").ok
 
 
 def test_the_described_machine_with_its_bridge(make: Make) -> None:
@@ -308,7 +308,7 @@ def test_options_that_would_do_nothing(make: Make) -> None:
     ):  # fmt: skip
         run = support.run(box, *words, tap=False)
         assert (run.status, run.stdout) == (64, ""), run
-        assert re.search("one too many|does not take", run.stderr), run
+        assert re.search("Unknown, repeated or invalid argument|does not accept", run.stderr), run
     assert support.run(box, "-h", "apply", tap=False).expect(0).stdout == support.run(box, "help", tap=False).stdout
 
 
@@ -369,7 +369,7 @@ def test_a_copy_with_windows_line_ends(make: Make, shell: str) -> None:
     for call in ("check", "apply"):
         run = support.run(box, call, shell=shell, tap=False)
         assert (run.status, run.stdout, run.stderr.count("\n")) == (78, "", 2), run
-        assert "Windows line ends" in run.stderr
+        assert "Windows line endings" in run.stderr
     assert support.untouched(before, support.picture(box)) == []
     assert box.calls() == []
 
@@ -756,7 +756,7 @@ def test_a_bridge_that_would_take_the_port_at_a_boot_is_no_change_and_not_health
     box = make(ALONE["alt-p8"], held=HELD)
     support.apply(box, "--only", "bridge").expect(0)
     box.run("cp -r /etc/net/ifaces/vmbr0 /etc/net/ifaces/vmbr0.bak").check()
-    said = "by its files vmbr0.bak would take eth0"
+    said = "vmbr0.bak is configured to take over eth0"
     assert f"# also: {said}" in support.run(box, "check", "--only", "bridge").expect(0).stdout
     assert said in support.run(box, "verify", "--only", "bridge").expect(1).failures[0]
     assert said in support.run(box, "rollback").expect(1).failures[0]

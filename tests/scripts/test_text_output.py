@@ -46,11 +46,11 @@ def test_a_first_node_from_check_to_rollback() -> None:
         assert re.search(r"\n  \.\.\.     create        timeout -k 10 \d+ pvecm create mypve", done.stdout)
         assert "\n  FAILED  create        pvecm create did not create the cluster\n" in done.stdout
         assert len(re.findall(r"^  done .*root-login", done.stdout, re.M)) == 1, done.stdout
-        assert "pvecm said: no space" in done.stdout.replace("\n" + " " * 17, " ")
+        assert "pvecm printed: no space" in done.stdout.replace("\n" + " " * 17, " ")
         assert "\nSTOPPED in step create: pvecm create did not create the cluster\n" in done.stdout
         assert "\nChanges already made: " in done.stdout
         assert "to undo them: sh /root/pve1.sh rollback" in " ".join(done.stdout.split())
-        assert re.search(r"\nnot ok \d+ - create: cluster mypve is created\nBail out! ", box.read(LOG))
+        assert re.search(r"\nnot ok \d+ - create: create cluster mypve\nBail out! ", box.read(LOG))
         box.run("mv /usr/bin/pvecm.real /usr/bin/pvecm").check()
 
         done = said(box, "apply")

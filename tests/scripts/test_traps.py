@@ -534,7 +534,7 @@ def test_a_broken_sshd_config(make: Make) -> None:
     box.forget_calls()
     run = support.apply(box, "--only", "ssh")
     assert run.status in (1, 78) and len(run.failures) == 1, run
-    assert "sshd accepts" in run.failures[0] and run.tap.failures()[0].yaml["help"]
+    assert "the sshd configuration is invalid" in run.failures[0] and run.tap.failures()[0].yaml["help"]
     assert support.untouched(before, support.picture(box, skip=[support.LOG, support.STATE])) == []
     assert support.unit_calls(box) == []
     assert is_on(box, "sshd")[1] == "active"

@@ -63,7 +63,7 @@ def test_a_server_that_has_gone_is_told_and_hangs_nobody(formed: Lab) -> None:
     for name in nodes.node:
         storage(nodes, name, "check").expect(0)
         failed = storage(nodes, name, "verify")
-        assert (failed.status, failed.failures) == (1, ["storage data is active on this node"]), str(failed)
+        assert (failed.status, failed.failures) == (1, ["storage data is not active on this node"]), str(failed)
         assert "storage 'data' is not online" in failed.stdout
     server.reachable(now=True)
     for name, box in nodes.node.items():
