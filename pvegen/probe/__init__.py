@@ -1,4 +1,4 @@
-"""From a running cluster to its description: what nodes tell of themselves, and what that comes to."""
+"""Imports a running cluster: the probe prints each node's facts, and this package turns them into a description."""
 
 from __future__ import annotations
 
@@ -7,4 +7,4 @@ from functools import partial
 from pvegen import catalogue
 
 import_message = partial(catalogue.format_message, "import")
-"""A message by its name, with its facts by theirs."""
+"""Format a message of the [import] catalogue, given its key and its placeholders."""

@@ -1,4 +1,4 @@
-"""domains.cfg and user.cfg to the tables of people and rights."""
+"""Imports realms, users, groups, tokens, roles, pools and ACLs from domains.cfg and user.cfg."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ Notes = dict[Path, list[str]]
 
 
 def import_realms(lines: Sequence[str]) -> tuple[list[ImportedTable], list[str]]:
-    """[[realm]] of the lines of domains.cfg; and what others there are. PVE's own two are left as they are."""
+    """Return the [[realm]] tables for domains.cfg, and the realms of unknown types. pam and pve are skipped."""
     found, others = [], []
     for section in parse_config_sections(lines):
         if section.type not in known.REALMS:
@@ -39,7 +39,7 @@ def import_realms(lines: Sequence[str]) -> tuple[list[ImportedTable], list[str]]
 
 
 def import_realm_sync_jobs(lines: Sequence[str], realms: Sequence[ImportedTable]) -> set[str]:
-    """Into the realms' tables: when their people are synced, by the lines of jobs.cfg; the ids of those jobs."""
+    """Add the daily sync jobs in jobs.cfg to their [[realm]] tables, and return the IDs of those jobs."""
     told = {"realm", "schedule", "scope", "remove-vanished", "enabled"}
     taken = set()
     for section in parse_config_sections(lines):
@@ -48,14 +48,14 @@ def import_realm_sync_jobs(lines: Sequence[str], realms: Sequence[ImportedTable]
         if section.type != "realm-sync" or one is None or "sync_time" in one.table:
             continue
         daily = re.fullmatch("[0-9]{2}:[0-9]{2}", words.get("schedule", "")) and words.get("enabled") == "1"
-        # Scripts would change any other one.
+        # A node script would change a job with any other schedule or options.
         if not daily or not told <= words.keys():
             continue
         removes = sorted(word for word in words["remove-vanished"].split(";") if word != "none")
         one.table.update(
             _drop_empty_values(sync_time=words["schedule"], sync_scope=words["scope"], sync_removes=removes)
         )
-        # What it does by itself need not be said.
+        # enable-new=1 is the default, so it needs no comment.
         more = words.keys() - told - ({"enable-new"} if words.get("enable-new") == "1" else set())
         one.left.extend(f"{section.type} {option}" for option in sorted(more))
         taken.add(section.id)
@@ -63,7 +63,7 @@ def import_realm_sync_jobs(lines: Sequence[str], realms: Sequence[ImportedTable]
 
 
 def find_directory_realms(realms: Sequence[str], jobs: Sequence[str]) -> dict[str, bool]:
-    """The realms of LDAP and AD, by the lines of domains.cfg and jobs.cfg; whether each is synced."""
+    """Map each LDAP or Active Directory realm to whether its users are synced."""
     synced = {dict(job.options).get("realm") for job in parse_config_sections(jobs) if job.type == "realm-sync"}
     return {
         realm.id: realm.id in synced or any(option.startswith("sync") for option, _ in realm.options)
@@ -73,9 +73,9 @@ def find_directory_realms(realms: Sequence[str], jobs: Sequence[str]) -> dict[st
 
 
 def import_user_config(lines: Sequence[str], directories: Mapping[str, bool]) -> tuple[Tables, Notes]:
-    """The other tables, of the lines of user.cfg, and comments on them; what is as PVE makes it is not said.
+    """Return the tables for user.cfg, and comments for them. Values that are Proxmox VE's defaults are omitted.
 
-    directories: realm of LDAP or AD -> whether it is synced.
+    `directories` maps each LDAP or Active Directory realm to whether it is synced.
     """
     made: Tables = {name: [] for name in ("role", "group", "user", "token", "pool", "acl")}
     groups: dict[str, list[str]] = {}
@@ -103,7 +103,7 @@ def import_user_config(lines: Sequence[str], directories: Mapping[str, bool]) ->
         elif kind == "acl":
             made[kind].append(_parse_acl(fields))
     for table in made["user"]:
-        # Root has all rights as it is.
+        # root@pam has all permissions anyway.
         if table["name"] in groups and table["name"] != "root@pam":
             table["groups"] = groups[table["name"]]
     made["user"] = [table for table in made["user"] if table != {"name": "root@pam"}]
@@ -112,9 +112,9 @@ def import_user_config(lines: Sequence[str], directories: Mapping[str, bool]) ->
 
 
 def _drop_directory_accounts(made: Tables, directories: Mapping[str, bool]) -> Notes:
-    """Leave of a directory's users and groups those that have something here; the others are told by their number.
+    """Remove the directory users and groups that no ACL, token or local group refers to, and count them in comments.
 
-    A sync calls a group NAME-REALM, and brings its users' names and addresses along (PVE::API2::Domains).
+    A sync names its groups NAME-REALM, and sets the names and email addresses of its users (PVE::API2::Domains).
     """
     synced = tuple(f"-{realm}" for realm, is_synced in directories.items() if is_synced)
     named = {name for acl in made["acl"] for key in ("users", "groups") for name in acl.get(key, ())}
@@ -155,7 +155,7 @@ def _parse_user(fields: Sequence[str]) -> dict[str, Any]:
 
 
 def _parse_acl(fields: Sequence[str]) -> dict[str, Any]:
-    """Who has the same rights shares a line: "1:/vms:@admins,anna@pve:PVEAdmin,Ops"."""
+    """Convert an ACL line, which may name several users and groups: "1:/vms:@admins,anna@pve:PVEAdmin,Ops"."""
     who = _split_list(fields[2])
     table = _drop_empty_values(
         path=fields[1],
@@ -168,7 +168,7 @@ def _parse_acl(fields: Sequence[str]) -> dict[str, Any]:
 
 
 def _drop_empty_values(**values: Any) -> dict[str, Any]:
-    """Those that say something."""
+    """Return the keyword arguments, without empty strings and empty lists."""
     return {name: value for name, value in values.items() if value not in ("", [])}
 
 
@@ -177,7 +177,7 @@ def _split_list(text: str) -> list[str]:
 
 
 def _format_expiry(seconds: str) -> str:
-    """The day that an account ends on, or the moment; "" for never."""
+    """Format an expiry time as a date, or as a timestamp if it is not midnight UTC. Return "" for never."""
     if not re.fullmatch(r"[1-9][0-9]{0,10}", seconds):
         return ""
     end = datetime.fromtimestamp(int(seconds), UTC)

@@ -1,4 +1,4 @@
-"""Where a node's own address is: on a bridge, on a NIC, or on a VLAN of either."""
+"""Finds the interface that has a node's main address: a bridge, a NIC, or a VLAN on either."""
 
 from __future__ import annotations
 
@@ -12,9 +12,10 @@ _NAMES = {"nic": kinds.NIC, "bond": kinds.BOND, "vlan": kinds.VLAN_NAME, "bridge
 
 
 class AddressLocation(NamedTuple):
-    """The interface with the address, and what it stands on: the main bridge, or the NIC in its place.
+    """The place of a node's main address.
 
-    keys: of the node's table, that say so; is_kept: no key describes the interface, so that it stays as it is.
+    carrier: the interface that has the address. main: the main bridge, or the NIC that is used instead of one.
+    keys: the [[node]] keys that describe this. is_kept: no key can describe the interface, so it is left unchanged.
     """
 
     carrier: str
@@ -24,12 +25,12 @@ class AddressLocation(NamedTuple):
 
 
 def locate_address(facts: Facts, address: str) -> AddressLocation | None:
-    """Where the address is that the others know the node by; None where no description can have it there."""
+    """Return the place of the node's main address, or None if a description cannot express it."""
     carrier = _find_interface_with_address(facts, address)
     link = facts.links.get(carrier, {})
     parent, number = link.get("parent", ""), link.get("id", "")
     on_vlan = link.get("kind") == "vlan" and carrier == f"{parent}.{number}" and number.isdecimal()
-    # A parent with an address of its own is an interface by itself.
+    # A parent that has its own address is described as a separate interface.
     if on_vlan and parent in facts.links and not any(one.link == parent for one in facts.addresses):
         main, keys = parent, {"address_vlan": int(number)}
     else:
@@ -42,7 +43,7 @@ def locate_address(facts: Facts, address: str) -> AddressLocation | None:
 
 
 def _locate_unmanaged_address(carrier: str) -> AddressLocation | None:
-    """The place of an address on what no table describes, such as a port of Open vSwitch: it can stay."""
+    """Return the place of an address on an interface that pvegen does not manage, such as an Open vSwitch port."""
     try:
         kinds.NIC.parse(carrier)
     except kinds.InvalidValue:
@@ -51,7 +52,7 @@ def _locate_unmanaged_address(carrier: str) -> AddressLocation | None:
 
 
 def _find_interface_with_address(facts: Facts, address: str) -> str:
-    """The interface with an address; of several that have it the one that leads out, or to most neighbours."""
+    """Return the interface that has the address. Of several, prefer a default route, then the largest network."""
     outside = {route.link for route in facts.routes if route.to == "default"}
     found = [one for one in facts.addresses if str(one.value.ip) == address]
     found.sort(key=lambda one: (one.link not in outside, one.value.network.prefixlen))
@@ -59,7 +60,7 @@ def _find_interface_with_address(facts: Facts, address: str) -> str:
 
 
 def has_describable_name(facts: Facts, name: str) -> bool:
-    """Whether a description can have an interface of this kind by this name."""
+    """Return whether a description accepts this name for this kind of interface."""
     try:
         _NAMES[facts.links[name]["kind"]].parse(name)
     except (KeyError, kinds.InvalidValue):

@@ -1,4 +1,4 @@
-"""What the nodes have of Ceph, to `[ceph]` and their `ceph_disks`."""
+"""Imports the nodes' Ceph configuration into `[ceph]` and `ceph_disks`."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from pvegen.probe.facts import Facts
 
 
 def import_ceph(ordered: Sequence[Facts], data: dict[str, Any]) -> list[str]:
-    """Adds the nodes' own Ceph to a description's data, and returns the comments for its table."""
+    """Add the cluster's own Ceph to the description data, and return the comments for `[ceph]`."""
     own = {facts.node: _parse_ceph_facts(facts) for facts in ordered}
     if not (first := next((one for one in own.values() if "public" in one), None)):
         return []
@@ -43,7 +43,7 @@ def _parse_ceph_facts(facts: Facts) -> dict[str, list[str]]:
 
 
 def _normalize_network(text: str) -> str:
-    """Proxmox's web interface writes down an address of a node, with its prefix."""
+    """Return the network address. The web interface stores a node's address with its prefix length instead."""
     try:
         return str(ipaddress.ip_network(text, strict=False))
     except ValueError:

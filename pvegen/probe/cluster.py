@@ -1,4 +1,4 @@
-"""The facts of all nodes to one description: what they have in common stands once, the rest with each node."""
+"""Combines the facts of all nodes into one description. Settings that all nodes share are written once."""
 
 from __future__ import annotations
 
@@ -25,20 +25,20 @@ from pvegen.probe.storage import import_storages
 from pvegen.targets import Targets
 
 Notes = dict[Path, list[str]]
-# Keys that [network] has as well: said there where all nodes say the same.
+# These node keys move to [network] if all nodes have the same value.
 _COMMON = (
     "gateway", "gateway6", "nic", "ports", "address_on", "address_vlan", "bridge_name", "mtu", "vlan_aware", "vlans",
     "nameservers", "search",
 )  # fmt: skip
-# These have no key of a node's own.
+# These keys exist only in [network], not for a single node.
 _FOR_ALL = ("nameservers", "search")
 _DEFAULTS = {"bridge_name": "vmbr0"}
 
 
 def import_cluster(all_facts: Sequence[Facts], targets: Targets) -> tuple[dict[str, Any], Notes]:
-    """A description's data, and comments for its tables.
+    """Return the description data and the comments for its tables.
 
-    all_facts: of every node of one cluster; Refused where nodes are missing or too many.
+    `all_facts` must cover every node of exactly one cluster; otherwise UserError is raised.
     """
     configuration = corosync.parse_corosync_conf(
         next(filter(None, (facts.lines["corosync"] for facts in all_facts)), [])
@@ -80,7 +80,7 @@ def import_cluster(all_facts: Sequence[Facts], targets: Targets) -> tuple[dict[s
 
 
 def _sort_by_node_id(all_facts: Sequence[Facts], configuration: CorosyncConfig) -> list[Facts]:
-    """By corosync's numbers: the first node is the one that created the cluster, as far as anybody knows."""
+    """Sort the facts by corosync node ID, so that the node that presumably created the cluster comes first."""
     names = {corosync.parse_corosync_conf(facts.lines["corosync"]).name for facts in all_facts}
     if len(names) > 1 or (names == {""} and len(all_facts) > 1):
         raise UserError(import_message("several", clusters=", ".join(sorted(name or "-" for name in names))))
@@ -92,7 +92,7 @@ def _sort_by_node_id(all_facts: Sequence[Facts], configuration: CorosyncConfig) 
 
 
 def _find_host_address(facts: Facts, ordered: Sequence[Facts], configuration: CorosyncConfig) -> str:
-    """The address by which the others know a node: what its name means, else that of corosync's first link."""
+    """Return a node's main address: the one that its name resolves to, or else that of its first corosync link."""
     if any(str(one.value.ip) == facts.one.get("known-as") and one.value.version == 4 for one in facts.addresses):
         return facts.one["known-as"]
     for one in (facts, *ordered):
@@ -103,7 +103,7 @@ def _find_host_address(facts: Facts, ordered: Sequence[Facts], configuration: Co
     if member and re.fullmatch(r"[0-9.]+", member.links.get(0, "")):
         return member.links[0]
     routed = [route.link for route in facts.routes if route.to == "default" and ":" not in route.via]
-    # The bridge that PVE and node scripts write first, unless it is there for guests behind the node; else a NIC.
+    # Fall back on the first bridge in the network files that is not for masqueraded or routed guests, then on a NIC.
     order = [name for name in dict.fromkeys((*facts.configured, *facts.links)) if name in facts.links]
     order = [name for name in order if not facts.configured.get(name, {}).keys() & {"masquerade", "routed"}]
     order.sort(key=lambda name: facts.links[name].get("kind") != "bridge")
@@ -125,7 +125,7 @@ def _import_cluster_table(
     table["domain"] = _find_domain(first) or "localdomain"
     table["timezone"] = first.one.get("timezone") or "UTC"
     lacking = [facts.node for facts in ordered if not _has_all_hosts_entries(facts, hosts)]
-    # DNS knows nobody in no domain.
+    # Without a domain, the other nodes cannot be in DNS.
     if lacking and (len(ordered) == 1 or _find_domain(first)):
         table["names"] = "dns"
         notes[("cluster",)].append(import_message("names_dns", nodes=", ".join(lacking)))
@@ -140,7 +140,7 @@ def _import_cluster_table(
 
 
 def _find_domain(facts: Facts) -> str:
-    """Behind the node's name, as all nodes are to be known; else what the system says."""
+    """Return the domain of the node's name in /etc/hosts, or else the domain that `hostname -d` reports."""
     for names in facts.hosts.values():
         for name in names:
             if name.startswith(f"{facts.node}."):
@@ -153,8 +153,10 @@ def _has_all_hosts_entries(facts: Facts, hosts: dict[str, str]) -> bool:
 
 
 def _list_conflicting_hosts_lines(facts: Facts, hosts: dict[str, str], domain: str) -> list[str]:
-    """Lines of /etc/hosts that no script with names = "hosts" would leave as they are: they give a node the address of
-    the loopback or of another machine, or begin its own line with something else than its whole name."""
+    """Return the lines of /etc/hosts that a script with names = "hosts" would change.
+
+    They give a node a loopback address or another machine's address, or do not start with the node's full name.
+    """
     own = {str(one.value.ip) for one in facts.addresses}
     others = {there: names for there, names in facts.hosts.items() if there not in own and ":" not in there}
     others["(loopback)"] = facts.one.get("on-loopback", "").split()
@@ -170,7 +172,7 @@ def _list_conflicting_hosts_lines(facts: Facts, hosts: dict[str, str], domain: s
 
 
 def _detect_target(facts: Facts, targets: Targets) -> str:
-    """The system that a node runs, by its release file and the series of its Proxmox VE."""
+    """Return the target that matches the node's release file and its major version of Proxmox VE."""
     series = facts.one["pve"].partition(".")[0]
     for name in targets.list_names():
         target = targets.load(name)
@@ -184,7 +186,7 @@ def _detect_target(facts: Facts, targets: Targets) -> str:
 def _import_corosync_links(
     ordered: Sequence[Facts], configuration: CorosyncConfig, hosts: dict[str, str]
 ) -> tuple[list[dict[str, Any]], list[str]]:
-    """[[link]]: every link of corosync's but the nodes' own addresses; and comments on those that no table can have."""
+    """Return a [[link]] table for each corosync link that needs one, and comments on links that cannot be described."""
     tables, notes = [], []
     following = 1
     for number in sorted({number for member in configuration.members for number in member.links}):
@@ -214,7 +216,7 @@ def _get_member(configuration: CorosyncConfig, name: str) -> Member:
 
 
 def _get_link_address(facts: Facts, member: Member, number: int, hosts: dict[str, str]) -> str:
-    """The address of a node's end of a link, which may stand there by a name of /etc/hosts."""
+    """Return a node's address on a corosync link. A host name in corosync.conf is looked up in /etc/hosts."""
     said_there = member.links.get(number, "")
     if number == 0 and said_there in ("", member.name):
         return hosts[member.name]
@@ -223,7 +225,7 @@ def _get_link_address(facts: Facts, member: Member, number: int, hosts: dict[str
 
 
 def _find_network_of_address(facts: Facts, address: str) -> str:
-    """The network that one of the node's addresses lies in, "" where none of its interfaces has it."""
+    """Return the network of one of the node's addresses, or "" if no interface has that address."""
     return next((str(one.value.network) for one in facts.addresses if str(one.value.ip) == address), "")
 
 
@@ -239,7 +241,7 @@ def _import_ssh_keys(facts: Facts, made: ImportedNode, data: dict[str, Any]) -> 
 
 
 def _import_node_id_and_votes(configuration: CorosyncConfig, name: str, usual: int) -> dict[str, int]:
-    """corosync's number and votes of a node, where they are not what pvecm gives by itself."""
+    """Return a node's corosync ID and votes, if they differ from the defaults of pvecm."""
     member = next((member for member in configuration.members if member.name == name), None)
     if member is None:
         return {}
@@ -249,7 +251,7 @@ def _import_node_id_and_votes(configuration: CorosyncConfig, name: str, usual: i
 
 
 def _import_cluster_objects(facts: Facts, data: dict[str, Any], notes: Notes, targets: Targets) -> None:
-    """What belongs to the whole cluster, as its first node has it."""
+    """Add the cluster-wide objects, such as storages, users and jobs, from the facts of one node."""
     target = targets.load(data["cluster"]["target"])
     _add_imported_tables("storage", import_storages(facts.lines["storage"], target), data, notes)
     found, others = import_realms(facts.lines["realm"])
@@ -279,7 +281,7 @@ def _import_cluster_objects(facts: Facts, data: dict[str, Any], notes: Notes, ta
 def _add_imported_tables(
     name: str, read: tuple[list[ImportedTable], list[str]], data: dict[str, Any], notes: Notes
 ) -> None:
-    """Tables of one kind, with what their keys cannot say; and what no table can."""
+    """Add tables of one kind to the data, with comments for the options and objects that cannot be described."""
     found, others = read
     notes[(name,)] = [import_message("other_thing", thing=other) for other in others]
     if found:
@@ -289,7 +291,7 @@ def _add_imported_tables(
 
 
 def _hoist_common_settings(data: dict[str, Any]) -> None:
-    """What all nodes say alike is said once, for all; what is the default is not said."""
+    """Move the settings that all nodes share into [network], and drop those that equal the default."""
     nodes = data["node"]
     for key in _COMMON:
         values = [table.get(key) for table in nodes]

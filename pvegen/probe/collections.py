@@ -1,4 +1,4 @@
-"""Files of sections to the tables of what is data: `pvegen/pve/collections.toml` says which keys they have."""
+"""Imports the cluster objects that `pvegen/pve/collections.toml` defines, such as HA rules and SDN zones."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ Notes = dict[Path, list[str]]
 
 
 def import_collection_objects(lines: Sequence[str], data: dict[str, Any]) -> Notes:
-    """Into a description's data: what the lines say, each "FILE LINE"; comments on what no table says."""
+    """Add the objects in the "FILE LINE" facts to the description data, and return comments on the rest."""
     files: dict[str, list[str]] = {}
     notes: Notes = {}
     for line in lines:
@@ -49,7 +49,7 @@ def _belongs_to_collection(section: Section, one: Collection) -> bool:
 
 
 def _get_collection_tables(data: dict[str, Any], name: str) -> list[dict[str, Any]]:
-    """The tables of a collection in a description's data."""
+    """Return the list of a collection's tables in the description data, creating it if necessary."""
     *above, last = name.split(".")
     for part in above:
         data = data.setdefault(part, {})
@@ -58,13 +58,13 @@ def _get_collection_tables(data: dict[str, Any], name: str) -> list[dict[str, An
 
 
 def _import_object(one: Collection, section: Section) -> ImportedTable:
-    """An object's table."""
+    """Convert one section of a configuration file into a table."""
     kind: Any = Description
     for part in one.name.split("."):
         kind = kind.KEYS[part].kind
     found = ImportedTable({one.id: f"{section.type}:{section.id}" if one.type == "of id" else section.id}, [])
     if one.type == "subnet":
-        # It is called by its zone, too: simple-10.1.0.0-24.
+        # The ID of a subnet includes its zone: simple-10.1.0.0-24.
         found.table[one.id] = "/".join(section.id.partition("-")[2].rsplit("-", 1))
     if one.types:
         found.table["type"] = section.type
@@ -73,6 +73,6 @@ def _import_object(one: Collection, section: Section) -> ImportedTable:
             assert isinstance(kind.KEYS[option].kind, ListOf)
             found.table.setdefault(option, []).append(text)
         elif option != "source" or one.name != "replication":
-            # The source of a replication follows the guest.
+            # The source of a replication job changes when the guest migrates, so it is not imported.
             import_option(found, kind.KEYS, {name: name for name in one.keys}, option, text)
     return found

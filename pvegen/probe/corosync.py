@@ -1,4 +1,4 @@
-"""corosync.conf as PVE writes it: which cluster, which nodes, by which links."""
+"""Parses corosync.conf: the cluster name, its members and their links."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 
 class Member(NamedTuple):
-    """A node of the cluster; links: number -> address or name."""
+    """A cluster member. `links` maps each link number to an address or host name."""
 
     name: str
     number: int
@@ -18,7 +18,7 @@ class Member(NamedTuple):
 
 @dataclass
 class CorosyncConfig:
-    """A cluster's configuration; priorities: link -> priority; device: the quorum device's host."""
+    """The content of corosync.conf. `priorities` is by link number; `device` is the host of the QDevice."""
 
     name: str = ""
     members: list[Member] = field(default_factory=list)
@@ -28,7 +28,7 @@ class CorosyncConfig:
 
 
 def parse_corosync_conf(lines: Sequence[str]) -> CorosyncConfig:
-    """What its lines say; whatever is not understood is passed over."""
+    """Parse the lines of corosync.conf, skipping any that are not understood."""
     found, sections = CorosyncConfig(), list[tuple[str, dict[str, str]]]()
     for line in lines:
         if line.endswith("{"):

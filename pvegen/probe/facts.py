@@ -1,4 +1,4 @@
-"""One node's facts: the text that `probe.sh` prints, which may have been cut, edited or re-coded on its way."""
+"""Parses the output of the probe, which may have been truncated, edited or re-encoded in transit."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from pvegen import textfile
 FORMAT = 1
 MAX_SIZE = 1 << 20
 _HEAD = re.compile(r"((?:> ?)*)pvegen-facts ([0-9]{1,4})\s*")
-# Fewer may be there: people take out what is nobody else's business.
+# The file may have fewer lines than this count, because users remove confidential ones.
 _COUNT = re.compile(r"lines ([0-9]{1,7})")
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._:@-]{0,63}")
 _COLOURS = re.compile(r"\x1b\[[0-9;?]*[A-Za-z]")
-# Of each kind; a node has some ten interfaces, a cluster some 32 nodes.
+# The limit for each kind of fact. A node has about ten interfaces, and a cluster up to about 32 nodes.
 _MOST = 1000
 
 
@@ -24,12 +24,12 @@ _ONCE = ("time-server", "host-key")
 LINES = (
     *_ONCE, "corosync", "storage", "realm", "job", "cron", "firewall", "option", "account", "object", "ceph", "other",
 )  # fmt: skip
-"""Lines of these configurations; object: of further files, "FILE LINE"; other: files of the cluster's, each with what
-is in it; ceph: "WHAT VALUE" of the node's Ceph."""
+"""The facts that repeat, mostly once for each line of a configuration file. The value of `object` is "FILE LINE", that
+of `other` is a file with the names of its sections, and that of `ceph` is "KEY VALUE"."""
 
 
 class BrokenFacts(Exception):
-    """They cannot be used; reason: a name of the catalogue's [import]."""
+    """The facts cannot be used. `reason` is the key of a message in the [import] catalogue."""
 
     def __init__(self, reason: str) -> None:
         super().__init__(reason)
@@ -37,7 +37,7 @@ class BrokenFacts(Exception):
 
 
 class Address(NamedTuple):
-    """An address of an interface; dynamic: it came by DHCP or an announcement."""
+    """An address of an interface. `dynamic` means that it came from DHCP or a router advertisement."""
 
     link: str
     value: ipaddress.IPv4Interface | ipaddress.IPv6Interface
@@ -45,7 +45,7 @@ class Address(NamedTuple):
 
 
 class Route(NamedTuple):
-    """A route that somebody set; to: a network, or "default"; via and link: "-" where there is none; metric: 0 too."""
+    """A running route. `to` is a network or "default"; a missing router or interface is "-", a missing metric 0."""
 
     to: str
     via: str
@@ -55,10 +55,15 @@ class Route(NamedTuple):
 
 @dataclass
 class Facts:
-    """What a node is.
+    """The facts of one node.
 
-    release: the release file -> its first line; links: interface -> key -> value; configured: the same of the
-    network's files; hosts: address -> names; lines: what there may be many lines of, by their first word (`LINES`).
+    one: the facts that occur once. release: the first line of each release file. links: the attributes of each running
+    interface. hosts: the names of each address in /etc/hosts. lines: the facts that repeat, by keyword (`LINES`).
+
+    configured: what the network files set for each interface. Its keys are method, method6, mtu, bridge-vids,
+    dns-nameservers, dns-search, masquerade and routed; in (the included file that has the stanza); below (ports);
+    has (addresses); way (routes, as DESTINATION@ROUTER); net-has and net-way (the same from etcnet); and further (the
+    names of other options or files).
     """
 
     source: str
@@ -73,16 +78,16 @@ class Facts:
     lines: dict[str, list[str]] = field(default_factory=lambda: {name: [] for name in LINES})
 
     def list_addresses(self, link: str, version: int) -> list[Address]:
-        """The addresses of an interface, of IPv4 or IPv6."""
+        """Return the IPv4 or IPv6 addresses of an interface."""
         return [address for address in self.addresses if address.link == link and address.value.version == version]
 
 
 def parse_facts(source: str, data: bytes) -> Facts:
-    """The facts in a file's bytes; raises BrokenFacts, and nothing else, whatever they are."""
+    """Parse the content of a facts file. Any unusable input raises BrokenFacts and no other exception."""
     if len(data) > MAX_SIZE:
         raise BrokenFacts("too_large")
     lines = _decode_lines(data)
-    # A login may greet before, and a mail program quote it all.
+    # A login banner may precede the facts, and a mail program may have quoted them.
     heads = ((number, _HEAD.fullmatch(line)) for number, line in enumerate(lines))
     start, head = next(((number, head) for number, head in heads if head), (0, None))
     if head is None:
@@ -113,8 +118,7 @@ def parse_facts(source: str, data: bytes) -> Facts:
 
 
 def _decode_lines(data: bytes) -> list[str]:
-    """The lines as the node said them: mail programs make blanks unbreakable, a recorded terminal has colours, and PVE
-    has names in Latin-1."""
+    """Decode the facts, undoing a mail program's no-break spaces and terminal colours. Lines may be in Latin-1."""
     try:
         text = textfile.decode_text(data)
     except UnicodeDecodeError:
@@ -141,7 +145,7 @@ def _parse_release_fact(facts: Facts, value: str) -> None:
 
 
 def _parse_interface_fact(links: dict[str, dict[str, str]], value: str) -> None:
-    """NAME KEY VALUE; a key that comes again adds to its value."""
+    """Record a "NAME KEY VALUE" fact. The values of a repeated key are joined with spaces."""
     name, key, *rest = [*value.split(maxsplit=2), "", ""][:3]
     if _NAME.fullmatch(name) and key and len(links) < _MOST:
         found = links.setdefault(name, {})
@@ -172,7 +176,7 @@ def _parse_hosts_fact(facts: Facts, value: str) -> None:
 
 def _add_config_line(facts: Facts, key: str, value: str) -> None:
     found = facts.lines[key]
-    # In a configuration a line may come again.
+    # A configuration file may contain the same line twice.
     if value and len(found) < 10 * _MOST and (key not in _ONCE or value not in found):
         found.append(value)
 

@@ -1,4 +1,4 @@
-"""cluster.fw to [firewall], where it lets in all that scripts would have it let in."""
+"""Imports cluster.fw as [firewall], if it already allows everything that node scripts would allow."""
 
 from __future__ import annotations
 
@@ -11,17 +11,17 @@ from pvegen.probe.validation import validate_imported_data
 from pvegen.targets import Targets
 
 _HEAD = re.compile(r"\[(\w+)(?: +([^\] ]+))? *\]")
-# As scripts have them made, in the group pvegen.
+# The form of the rules that node scripts create in the security group pvegen.
 _RULE = re.compile(r"IN ACCEPT(?: -source (\S+))? -p (tcp|udp) -dport ([0-9:]+)")
 
-# An address of RFC 5737, which no node has.
+# A documentation address (RFC 5737), which no node has.
 _NOBODY = "192.0.2.1/32"
 
 
 def import_firewall(lines: Sequence[str], data: Mapping[str, Any], targets: Targets) -> dict[str, Any] | None:
-    """The table by which scripts would leave the firewall as it is; None where there is none.
+    """Return a [firewall] table with which scripts would leave the firewall unchanged, or None if there is none.
 
-    lines: those of cluster.fw; data: what else is described.
+    `lines` are those of cluster.fw, and `data` is the rest of the description.
     """
     found = _parse_firewall_sections(lines)
     members, group = found.get("ipset management", []), found.get("group pvegen", [])
@@ -29,7 +29,7 @@ def import_firewall(lines: Sequence[str], data: Mapping[str, Any], targets: Targ
     if "enable: 1" not in found.get("options", []) or not members or None in rules:
         return None
     there = [f"{rule[1] or 'any'} {rule[2]} {rule[3]}" for rule in rules if rule]
-    # What scripts let in of their own accord is not stated.
+    # Find what scripts allow by default, which the table need not list.
     first = _plan_candidate_firewall({"management": [_NOBODY]}, data, targets)
     if first is None:
         return None
@@ -44,7 +44,7 @@ def import_firewall(lines: Sequence[str], data: Mapping[str, Any], targets: Targ
 
 
 def _parse_firewall_sections(lines: Sequence[str]) -> dict[str, list[str]]:
-    """ "options", "ipset NAME", "rules", "group NAME", each with its lines."""
+    """Group the lines of cluster.fw by section: "options", "ipset NAME", "rules" or "group NAME"."""
     found: dict[str, list[str]] = {}
     section: list[str] = []
     for line in lines:
@@ -56,18 +56,18 @@ def _parse_firewall_sections(lines: Sequence[str]) -> dict[str, list[str]]:
 
 
 def _add_prefix_length(member: str) -> str:
-    """A member of an IP set with the prefix that a description wants."""
+    """Add /32 or /128 to an IP set member that has no prefix length."""
     return member if "/" in member else f"{member}/128" if ":" in member else f"{member}/32"
 
 
 def _format_allow_entry(rule: str) -> str:
-    """A rule as `allow` says it."""
+    """Convert a rule "SOURCE PROTOCOL PORTS" into an entry of the `allow` key."""
     source, protocol, ports = rule.split(" ")
     return f"{ports}/{protocol}" + ("" if source == "any" else f" from {_add_prefix_length(source)}")
 
 
 def _plan_candidate_firewall(table: dict[str, Any], data: Mapping[str, Any], targets: Targets) -> dict[str, Any] | None:
-    """What scripts of such a description want; None where the table has mistakes."""
+    """Return the firewall that scripts would set up for this [firewall] table, or None if the table has errors."""
     come_to = validate_imported_data({**data, "firewall": table}, targets)
     if any(path[:1] == ("firewall",) for path in come_to.invalid_tables):
         return None

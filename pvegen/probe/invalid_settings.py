@@ -1,4 +1,4 @@
-"""What runs may be what no description allows: it is taken out of the data, and told in a comment with the reason."""
+"""Removes imported settings that a description does not allow, and leaves a comment with the reason for each."""
 
 from __future__ import annotations
 
@@ -16,13 +16,13 @@ from pvegen.targets import Targets
 Data = dict[str, Any]
 Notes = dict[Path, list[str]]
 
-# Each name in such a list stands for itself; of any other list a part would say something else.
+# A single item can be removed from these lists. In any other list, that would change the meaning of the rest.
 _APART = ("groups", "users", "tokens")
 _NAMES = ("name", "id", "to", "network")
 
 
 def drop_invalid_settings(data: Data, notes: Notes, targets: Targets) -> None:
-    """Leave only what can be built. A node's name and address stay, whatever is wrong with them."""
+    """Remove invalid settings until the description can be built. A node's name and address are never removed."""
     reasons: dict[int, str] = {}
     had = _collect_acl_roles(data)
     while True:
@@ -38,7 +38,7 @@ def drop_invalid_settings(data: Data, notes: Notes, targets: Targets) -> None:
 
 
 def _collect_acl_roles(data: Data) -> dict[tuple[str, str], set[str]]:
-    """The roles that each has on a path."""
+    """Map each pair of an ACL path and a user, group or token to its roles."""
     found: dict[tuple[str, str], set[str]] = {}
     for acl in data.get("acl", ()):
         for who in (f"{key}:{one}" for key in _APART for one in acl.get(key, ())):
@@ -47,7 +47,7 @@ def _collect_acl_roles(data: Data) -> dict[tuple[str, str], set[str]]:
 
 
 def _drop_incomplete_acls(data: Data, notes: Notes, had: dict[tuple[str, str], set[str]]) -> bool:
-    """Take out whoever is described with only some of his roles on a path: scripts would take the others away."""
+    """Remove the ACL entries that have lost some of their roles on a path, because scripts would revoke those."""
     parts = {place for place, roles in _collect_acl_roles(data).items() if roles != had[place]}
     for number, acl in reversed([*enumerate(data.get("acl", ()))] if parts else []):
         for key in _APART:
@@ -64,15 +64,15 @@ def _drop_incomplete_acls(data: Data, notes: Notes, had: dict[tuple[str, str], s
 
 
 def _get_path_sort_key(path: Path) -> list[tuple[bool, int, str]]:
-    """Numbers among names: what is taken out last must not move what is yet to be taken out."""
+    """Return a key that sorts list indexes numerically, so that items can be removed from last to first."""
     return [(isinstance(part, int), part if isinstance(part, int) else 0, str(part)) for part in path]
 
 
 def _locate_setting(data: Data, path: Path) -> tuple[Path, str, int | None]:
-    """The table that a path leads to, the key there, and which item of its list."""
+    """Split the path of an error into the path of its table, the key, and the index within the key's list."""
     here: Any = data
     for number, part in enumerate(path):
-        if isinstance(here, list) and int(part) >= len(here):  # it has just been taken out
+        if isinstance(here, list) and int(part) >= len(here):  # the table has just been removed
             return path[: number + 1], "", None
         inner = here.get(part) if isinstance(here, dict) else here[part]
         if not isinstance(inner, dict) and not (isinstance(inner, list) and inner and isinstance(inner[0], dict)):
@@ -85,7 +85,7 @@ def _locate_setting(data: Data, path: Path) -> tuple[Path, str, int | None]:
 def _drop_setting(
     data: Data, notes: Notes, place: tuple[Path, str, int | None], mistake: Diagnostic, reasons: dict[int, str]
 ) -> bool:
-    """Take out the least that is wrong: an item, a key or the table; whether there was any such thing."""
+    """Remove the smallest invalid part: a list item, a key or a table. Return whether anything was removed."""
     path, key, item = place
     table = _get_value_at(data, path)
     why = reasons.get(id(table)) or format_error_reason(mistake)
@@ -117,7 +117,7 @@ def _get_value_at(data: Data, path: Path) -> Any:
 
 
 def _is_required(path: Path, key: str) -> bool:
-    """Whether a table cannot do without the key."""
+    """Return whether the key is required in the table at this path."""
     kind: Any = Description
     for part in path:
         kind = kind.KEYS[part].kind if isinstance(part, str) else kind
@@ -126,7 +126,7 @@ def _is_required(path: Path, key: str) -> bool:
 
 
 def _remove_table(data: Data, notes: Notes, path: Path) -> list[str]:
-    """Take one table of several out; its comments. Those of the tables behind it go on belonging to them."""
+    """Remove one table from an array of tables and return its comments. Later tables keep their comments."""
     above, number = path[:-1], int(path[-1])
     tables = _get_value_at(data, above)
     del tables[number]

@@ -1,4 +1,4 @@
-"""datacenter.cfg and jobs.cfg to [datacenter] and [[backup]]."""
+"""Imports datacenter.cfg as [datacenter], and the backup jobs as [[backup]]."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ _NAMES = {
 
 
 def import_datacenter_options(lines: Sequence[str]) -> ImportedTable:
-    """[datacenter] of the lines of datacenter.cfg."""
+    """Return the [datacenter] table for the lines of datacenter.cfg."""
     found = ImportedTable({}, [])
     keys = {(option.name, option.part): key for key, option in known.OPTIONS.items()}
     for line in lines:
@@ -44,7 +44,7 @@ def import_datacenter_options(lines: Sequence[str]) -> ImportedTable:
             found.table[keys[name, ""]] = convert_to_toml_value(Datacenter.KEYS[keys[name, ""]].kind, text)
             continue
         for part in text.split(","):
-            # The type of a migration may stand without its name.
+            # The migration type may be given without "type=".
             key, _, said = part.rpartition("=") if "=" not in part else part.partition("=")
             key = key or "type"
             if (name, key) in keys:
@@ -55,7 +55,7 @@ def import_datacenter_options(lines: Sequence[str]) -> ImportedTable:
 
 
 class _Job(NamedTuple):
-    """What runs at times; id: "" where jobs have no names."""
+    """A scheduled job. `id` is empty for a job in vzdump.cron."""
 
     type: str
     id: str
@@ -65,7 +65,7 @@ class _Job(NamedTuple):
 def import_backup_jobs(
     facts: Facts, target: Target, told_already: Container[str] = ()
 ) -> tuple[list[ImportedTable], list[str]]:
-    """[[backup]] of the jobs; and the others, in a few words. told_already: the ids of jobs that are none of these."""
+    """Return the [[backup]] tables, and a short text for each other job. Jobs in `told_already` are skipped."""
     has_names = not target_lacks_feature(target, known.NAMED_JOBS_SINCE)
     named = [_Job(*section) for section in parse_config_sections(facts.lines["job"]) if section.id not in told_already]
     names = _NAMES | list_legacy_options(target)
@@ -80,7 +80,7 @@ def import_backup_jobs(
 
 
 def _import_backup_job(job: _Job, number: int, names: Mapping[str, str]) -> ImportedTable | None:
-    """What a table says of it; None where it is no backup, or none can say when it runs."""
+    """Return the table for a job, or None if it is not a backup job or its schedule cannot be described."""
     schedule = _SCHEDULE.fullmatch(dict(job.options).get("schedule", ""))
     days = _parse_weekdays(schedule[1] or "") if schedule else None
     if job.type != "vzdump" or schedule is None or days is None:
@@ -94,7 +94,7 @@ def _import_backup_job(job: _Job, number: int, names: Mapping[str, str]) -> Impo
 
 
 def _parse_weekdays(text: str) -> list[str] | None:
-    """The days of a schedule: "mon..fri,sun" (PVE::CalendarEvent), in a line for cron "1-5,7"; None for any others."""
+    """Return the weekdays in "mon..fri,sun" (PVE::CalendarEvent) or "1-5,7" (cron), or None for any other form."""
     numbers = {name: number for number, day in enumerate(known.DAYS) for name in (day, str(number + 1))} | {"0": 6}
     found: list[str] = []
     for span in text.split(",") if text else ():
@@ -107,7 +107,7 @@ def _parse_weekdays(text: str) -> list[str] | None:
 
 
 def _parse_vzdump_cron_line(line: str) -> _Job:
-    """A line of vzdump.cron, where jobs have no names: "0 21 * * 1,2 root vzdump 100 101 --storage data"."""
+    """Parse a line of vzdump.cron, such as "0 21 * * 1,2 root vzdump 100 101 --storage data"."""
     minute, hour, _, _, days, _, command, *words = [*line.replace("'", "").split(), *["-"] * 7]
     options, guests, rest = [], [], iter(words[:-7])
     for word in rest:

@@ -1,4 +1,4 @@
-"""Interfaces to the tables of a node: what each kind of them says."""
+"""Converts the facts about bridges, bonds and VLANs into keys of a description."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ _ALL_VLANS = "2-4094"
 
 
 def import_bridge_options(facts: Facts, name: str) -> dict[str, Any]:
-    """What a bridge of its own and the main one have in common."""
+    """Return the VLAN keys of a bridge, which are the same for the main bridge and additional ones."""
     configured = facts.configured.get(name, {})
     table: dict[str, Any] = {}
     if facts.links[name].get("vlan-aware") == "1":
@@ -22,13 +22,13 @@ def import_bridge_options(facts: Facts, name: str) -> dict[str, Any]:
 
 
 def list_bridge_ports(facts: Facts, name: str) -> list[str]:
-    """The ports of a bridge, in the order of the network's file."""
+    """Return the ports of a bridge, in the order of the network configuration."""
     found = [one for one, link in facts.links.items() if link.get("master") == name]
     return _sort_in_file_order(facts, name, found)
 
 
 def import_bond(facts: Facts, name: str) -> dict[str, Any]:
-    """The kernel says mode and policy with their numbers: "active-backup 1"."""
+    """Return the table for a bond. The kernel reports mode and hash policy with a number: "active-backup 1"."""
     link = facts.links[name]
     table: dict[str, Any] = {"name": name, "nics": _sort_in_file_order(facts, name, link.get("nics", "").split())}
     mode, policy = (link.get(key, "").partition(" ")[0] for key in ("mode", "hash-policy"))
@@ -44,7 +44,7 @@ def import_bond(facts: Facts, name: str) -> dict[str, Any]:
 
 
 def import_vlan(facts: Facts, name: str) -> dict[str, Any]:
-    """A VLAN whose name says neither parent nor number has it as a key."""
+    """Return the table for a VLAN. It has a `name` only if the interface is not called PARENT.ID."""
     link = facts.links[name]
     number = link.get("id", "")
     table: dict[str, Any] = {"parent": link.get("parent", ""), "id": int(number) if number.isdecimal() else 0}
@@ -54,21 +54,22 @@ def import_vlan(facts: Facts, name: str) -> dict[str, Any]:
 
 
 def get_configured_mtu(facts: Facts, name: str) -> int | None:
-    """What the network's file gives to it."""
-    # An interface has a stanza for each family.
+    """Return the MTU that the network files set for an interface, or None if they set none or several."""
+    # An interface may have one stanza for each address family.
     given = set(facts.configured.get(name, {}).get("mtu", "").split())
     return int(min(given)) if len(given) == 1 and re.fullmatch(r"[0-9]{1,6}", min(given)) else None
 
 
 def list_ports_with_smaller_mtu(facts: Facts, name: str, mtu: int) -> list[str]:
-    """The ports of a bridge or bond that take smaller frames: a described MTU would be for them, too."""
+    """Return the ports of a bridge or bond that have a smaller MTU. A described MTU would apply to them too."""
     below = {one: link.get("mtu", "") for one, link in facts.links.items() if link.get("master") == name}
     return [one for one, given in below.items() if given.isdecimal() and int(given) < mtu]
 
 
 def _sort_in_file_order(facts: Facts, name: str, found: list[str]) -> list[str]:
-    """The interfaces below one: those that its file names, in that order, where it does so (not by a pattern)."""
+    """Return the running ports that the network files list, in that order, or all of them if none is listed by name."""
     below = facts.configured.get(name, {}).get("below", "").split()
-    if below == ["none"]:
+    # A bond with `bond-slaves none` gets its NICs from their own `bond-master` lines.
+    if below == ["none"] and facts.links[name].get("kind") != "bond":
         return []
     return [one for one in dict.fromkeys(below) if one in found] or found

@@ -1,4 +1,4 @@
-"""One node's facts to its table of a description; what no key can say becomes a comment there."""
+"""Converts one node's facts into its [[node]] table. Settings that no key can express become comments."""
 
 from __future__ import annotations
 
@@ -15,18 +15,18 @@ from pvegen.probe.facts import Address, Facts, Route
 
 @dataclass
 class ImportedNode:
-    """A node's table. table: its keys; notes: path below the table -> comments."""
+    """A [[node]] table and its comments, which are keyed by their path below the table."""
 
     table: dict[str, Any] = field(default_factory=dict)
     notes: dict[Path, list[str]] = field(default_factory=dict)
 
     def add_note(self, path: Path, text: str, **facts: object) -> None:
-        """A comment at a place of the table."""
+        """Add the message with the key `text` as a comment at a path below the table."""
         self.notes.setdefault(path, []).append(import_message(text, **facts))
 
 
 def import_node(facts: Facts, address: str) -> ImportedNode:
-    """What a node's table says. address: by which the others know the node."""
+    """Return the [[node]] table of a node whose main address is `address`."""
     made = ImportedNode({"name": facts.node})
     where = locate_address(facts, address)
     if where is None:
@@ -46,7 +46,7 @@ def import_node(facts: Facts, address: str) -> ImportedNode:
 
 
 def _import_main_interface(facts: Facts, made: ImportedNode, where: AddressLocation, address: str) -> None:
-    """The node's own keys: its addresses, gateways and name servers, and what carries them."""
+    """Add the node's main addresses, gateways and DNS servers, and the interface that has them."""
     table, configured = made.table, facts.configured.get(where.carrier, {})
     _import_addresses(facts, table, where.carrier, address)
     if (
@@ -60,7 +60,7 @@ def _import_main_interface(facts: Facts, made: ImportedNode, where: AddressLocat
         key = "gateway6" if ":" in route.via else "gateway"
         if _is_gateway(route, where) and table["address"] != "keep":
             table.setdefault(key, route.via)
-            # 1024 is the kernel's own for IPv6.
+            # 1024 is the kernel's default metric for IPv6.
             if route.metric not in (0, 1024 if ":" in route.via else 0):
                 made.add_note((), "metric", via=route.via, metric=route.metric)
     if facts.links[where.main]["kind"] == "bridge":
@@ -74,7 +74,7 @@ def _import_main_interface(facts: Facts, made: ImportedNode, where: AddressLocat
 
 
 def _import_dns_servers(facts: Facts, made: ImportedNode, configured: dict[str, str]) -> None:
-    """Those of the network's files, where they are asked: without resolvconf nobody reads these lines."""
+    """Add the DNS servers from the network files, if they are in use. Without resolvconf those lines have no effect."""
     servers, search = (configured.get(f"dns-{name}", "").split() for name in ("nameservers", "search"))
     if "name-servers" in facts.one and not {*servers} <= {*facts.one["name-servers"].split()}:
         made.add_note((), "other_servers", key="dns-nameservers", values=" ".join(servers))
@@ -88,12 +88,12 @@ def _is_gateway(route: Route, where: AddressLocation) -> bool:
 
 
 def _import_other_interfaces(facts: Facts, made: ImportedNode, where: AddressLocation) -> None:
-    """The tables below the node's: bonds, VLANs, further bridges, NICs with addresses."""
-    # In the order of the network's file, which is the scripts' as well.
+    """Add the tables for bonds, VLANs, additional bridges and NICs that have an address."""
+    # Keep the order of the network files, which is also the order that scripts use.
     order = [*(name for name in facts.configured if name in facts.links), *facts.links]
     for name in dict.fromkeys(order):
         kind = facts.links[name].get("kind", "")
-        # The main bridge and the VLAN on it are said by the node's own keys; a bond or VLAN in its place has a table.
+        # The node's own keys describe the main bridge and its VLAN. A bond or VLAN used instead needs a table.
         own = name == where.main or name == where.carrier
         if own and (where.is_kept or kind in ("bridge", "nic") or name != where.main):
             continue
@@ -123,7 +123,7 @@ def _import_bridge(facts: Facts, name: str) -> dict[str, Any]:
 def _add_interface_table(
     facts: Facts, made: ImportedNode, kind: str, name: str, table: dict[str, Any], own: bool
 ) -> None:
-    """One more table of a kind, with the addresses of its interface; own: those are the node's, and stand there."""
+    """Add the table of one interface. If `own` is true, its addresses and MTU are already in the [[node]] table."""
     tables = made.table.setdefault(kind, [])
     tables.append(table)
     path = (kind, len(tables) - 1)
@@ -137,7 +137,7 @@ def _add_interface_table(
 
 
 def _import_mtu(facts: Facts, made: ImportedNode, table: dict[str, Any], path: Path, name: str) -> None:
-    """What the interface is given is a key; what it has from another is told."""
+    """Add the configured MTU of an interface as a key. Any other unusual MTU becomes a comment."""
     given, has = links.get_configured_mtu(facts, name), facts.links[name].get("mtu", "")
     if given is not None and (smaller := links.list_ports_with_smaller_mtu(facts, name, given)):
         made.add_note(path, "mtu_of_ports", link=name, mtu=given, ports=", ".join(smaller))
@@ -148,7 +148,7 @@ def _import_mtu(facts: Facts, made: ImportedNode, table: dict[str, Any], path: P
 
 
 def _import_addresses(facts: Facts, table: dict[str, Any], link: str, known_as: str = "") -> None:
-    """The first address of each family is a key of its own, or the one that a node is known by; others are a list."""
+    """Add `address` and `address6`, preferring the address `known_as`, and list the others in `addresses`."""
     further = []
     for version, key in ((4, "address"), (6, "address6")):
         static = sorted(
@@ -163,12 +163,12 @@ def _import_addresses(facts: Facts, table: dict[str, Any], link: str, known_as: 
 
 
 def _filter_static_addresses(addresses: Iterable[Address]) -> list[Address]:
-    """Those of IPv6 that somebody announced come by themselves; a lease of IPv4 is the node's."""
+    """Drop the IPv6 addresses that were configured automatically. An IPv4 lease is kept."""
     return [one for one in addresses if one.value.version == 4 or not one.dynamic]
 
 
 def _import_static_routes(facts: Facts, made: ImportedNode, where: AddressLocation) -> None:
-    """Static routes; the way to a router that lies outside of all networks comes with the route that needs it."""
+    """Add the static routes. A host route to a router is omitted, because scripts add it where it is needed."""
     routers = {route.via for route in facts.routes}
     for route in facts.routes:
         if _is_gateway(route, where) or route.to in routers:
@@ -179,14 +179,14 @@ def _import_static_routes(facts: Facts, made: ImportedNode, where: AddressLocati
             made.add_note((), "route", to=route.to, via=route.via, link=route.link)
             continue
         table["via"] = route.link if route.via == "-" else route.via
-        # The kernel's own for IPv6.
+        # 1024 is the kernel's default metric for IPv6.
         if route.metric and not (":" in route.to and route.metric == 1024):
             table["metric"] = route.metric
         made.table.setdefault("route", []).append(table)
 
 
 def _add_nic_comments(facts: Facts, made: ImportedNode) -> None:
-    """Which NIC is which, for whoever reads the description in front of the machine."""
+    """Add a comment with the MAC address, driver and link state of each NIC."""
     for name, link in facts.links.items():
         if link.get("kind") == "nic":
             state = "nic_up" if link.get("carrier") == "1" else "nic_down"

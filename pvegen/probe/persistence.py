@@ -1,7 +1,7 @@
-"""What of a running network is there again after the next boot: no more than that is described.
+"""Limits the imported network to the parts that survive a reboot.
 
-The rest was made by hand or by a program (Docker, keepalived, the SDN). A description that had it would write it into
-the network's files. So an address or route is described where the running network and its files say the same.
+The rest was set up manually or by a program such as Docker, keepalived or the SDN. Describing it would write it into
+the network files. An address or route is therefore imported only if it is both running and configured.
 """
 
 from __future__ import annotations
@@ -15,17 +15,16 @@ from pvegen.probe.facts import Address, Facts, Route
 
 
 def filter_persistent(facts: Facts, address: str, *, is_etcnet: bool) -> tuple[Facts, list[str]]:
-    """The facts without what only runs, and a comment for each such thing.
+    """Return the facts without the state that is only running, and a comment for each omitted item.
 
-    address: the node's own, which stays in any case. Facts of older probes, which say nothing of the files' addresses,
-    stay as they are.
+    The node's main `address` is always kept. Facts of older probes lack the configured addresses, and are not filtered.
     """
     if "tells" not in facts.one:
         return facts, []
     where = locate_address(facts, address)
-    left = _find_excluded_interfaces(facts, _list_main_interface_stack(facts, where) if where else set())
+    left = _find_excluded_interfaces(facts, _list_main_interface_stack(facts, where) if where else set(), is_etcnet)
     notes = list(left.values())
-    # Of several interfaces with one address the node's own comes first.
+    # If several interfaces have the same address, the main interface keeps it.
     every = sorted(facts.addresses, key=lambda one: where is None or one.link != where.carrier)
     addresses = _filter_persistent_addresses(
         facts, [one for one in every if one.link not in left], address, is_etcnet, notes
@@ -37,11 +36,11 @@ def filter_persistent(facts: Facts, address: str, *, is_etcnet: bool) -> tuple[F
     return replace(facts, links=links, addresses=addresses, routes=routes), notes
 
 
-def _find_excluded_interfaces(facts: Facts, own: set[str]) -> dict[str, str]:
-    """The interfaces that are not to be described, each with the reason; own: those that have to be."""
+def _find_excluded_interfaces(facts: Facts, own: set[str], is_etcnet: bool) -> dict[str, str]:
+    """Map each interface that must not be described to the reason. Those in `own` are always described."""
     left = {}
     for name, link in facts.links.items():
-        if name not in own and (why := _explain_exclusion(facts, name, link.get("kind", ""))):
+        if name not in own and (why := _explain_exclusion(facts, name, link.get("kind", ""), is_etcnet)):
             left[name] = why
     for name, link in facts.links.items():
         upper = link.get("master", "")
@@ -53,7 +52,7 @@ def _find_excluded_interfaces(facts: Facts, own: set[str]) -> dict[str, str]:
 def _filter_persistent_addresses(
     facts: Facts, every: list[Address], own: str, is_etcnet: bool, notes: list[str]
 ) -> list[Address]:
-    """Those that last, each on one interface; notes: what is to be said of the others."""
+    """Return the addresses that survive a reboot, each on one interface only. Comments on the others go to `notes`."""
     found: dict[str, Address] = {}
     kept = []
     for one in every:
@@ -68,7 +67,7 @@ def _filter_persistent_addresses(
 
 
 def _filter_persistent_routes(facts: Facts, every: list[Route], is_etcnet: bool, notes: list[str]) -> list[Route]:
-    """Those that last; the way to a router comes with the route that needs it."""
+    """Return the configured routes and the host routes to routers. Comments on the others go to `notes`."""
     routers = {route.via for route in facts.routes}
     found = [route for route in every if route.to in routers or _is_route_configured(facts, route, is_etcnet)]
     for route in every:
@@ -79,7 +78,7 @@ def _filter_persistent_routes(facts: Facts, every: list[Route], is_etcnet: bool,
 
 
 def _list_main_interface_stack(facts: Facts, where: AddressLocation) -> set[str]:
-    """The interface with the node's own address, and all that it stands on."""
+    """Return the interface with the node's main address, and all interfaces below it."""
     found = [where.carrier, where.main]
     for name in found:
         lowers = [one for one, link in facts.links.items() if link.get("master") == name]
@@ -88,18 +87,28 @@ def _list_main_interface_stack(facts: Facts, where: AddressLocation) -> set[str]
     return set(found)
 
 
-def _explain_exclusion(facts: Facts, name: str, kind: str) -> str:
-    """Why an interface is not to be described, "" where it has a stanza or folder of its own, or is only hardware."""
+def _explain_exclusion(facts: Facts, name: str, kind: str, is_etcnet: bool) -> str:
+    """Return why an interface must not be described, or "" if it can be."""
     configured = facts.configured.get(name, {})
     if "in" in configured and (kind != "nic" or "has" in configured):
         return import_message("sourced", link=name, file=configured["in"].split()[0])
+    if kind == "vlan" and not is_etcnet and _is_created_for_port(facts, name):
+        return ""
     if kind in ("bridge", "bond", "vlan") and not configured.keys() & {"method", "method6"}:
         return import_message("made", link=name, kind=kind)
     return ""
 
 
+def _is_created_for_port(facts: Facts, name: str) -> bool:
+    """Return whether ifupdown creates this VLAN without a stanza, because a bridge lists it as the port PARENT.ID."""
+    link = facts.links[name]
+    upper = facts.configured.get(link.get("master", ""), {})
+    is_listed = name in upper.get("below", "").split() and "in" not in upper
+    return is_listed and name == f"{link.get('parent')}.{link.get('id')}"
+
+
 def _get_configured_values(facts: Facts, link: str, key: str, is_etcnet: bool) -> list[str]:
-    """What the files give to an interface, also under the name of an alias ("eth0:0")."""
+    """Return the values of a fact from the network files, for an interface and its aliases such as "eth0:0"."""
     key = f"net-{key}" if is_etcnet else key
     names = [name for name in facts.configured if name.partition(":")[0] == link]
     return [word for name in names for word in facts.configured[name].get(key, "").split()]
@@ -116,7 +125,7 @@ def _is_address_configured(facts: Facts, address: Address, is_etcnet: bool) -> b
 
 
 def _is_route_configured(facts: Facts, route: Route, is_etcnet: bool) -> bool:
-    """Whether the files bring a route; a lease has a gateway that they do not name."""
+    """Return whether the network files configure the route. A DHCP lease counts as configuring a default route."""
     configured = facts.configured.get(route.link, {})
     methods = {*configured.get("method", "").split(), *configured.get("method6", "").split()}
     if route.to == "default" and methods & {"dhcp", "auto"}:

@@ -1,4 +1,4 @@
-"""PVE's files of the whole cluster, as their lines come from a node: sections, and values for TOML."""
+"""Parses Proxmox VE's section-based configuration files, and converts their values to TOML."""
 
 from __future__ import annotations
 
@@ -11,20 +11,20 @@ from pvegen.describe.model.declarations import Key
 from pvegen.describe.model.kinds import Kind, ListOf
 
 _HEAD = re.compile(r"([a-z0-9-]+): *(\S+)")
-# parse_boolean of PVE::JSONSchema; "disable" may stand alone.
+# parse_boolean of PVE::JSONSchema; "disable" may appear without a value.
 _SWITCH = dict.fromkeys(("", "1", "on", "yes", "true"), True) | dict.fromkeys(("0", "off", "no", "false"), False)
 _KEEP = re.compile(r"(keep-[a-z]+)=([0-9]{1,5})")
 
 
 class ImportedTable(NamedTuple):
-    """What a description can have: its table, and the options for which there is no key."""
+    """A table of the description, and the options that no key can express."""
 
     table: dict[str, Any]
     left: list[str]
 
 
 class Section(NamedTuple):
-    """ "type: id", and the options below it."""
+    """A "type: id" header and the options below it."""
 
     type: str
     id: str
@@ -32,7 +32,7 @@ class Section(NamedTuple):
 
 
 def parse_config_sections(lines: Sequence[str]) -> Iterator[Section]:
-    """The sections of storage.cfg, domains.cfg or jobs.cfg."""
+    """Yield the sections of a file such as storage.cfg, domains.cfg or jobs.cfg."""
     last: Section | None = None
     for line in lines:
         if head := _HEAD.fullmatch(line):
@@ -49,9 +49,9 @@ def parse_config_sections(lines: Sequence[str]) -> Iterator[Section]:
 def import_option(
     one: ImportedTable, keys: Mapping[str, Key], names: Mapping[str, str], option: str, text: str
 ) -> None:
-    """One option into a table, or among what is left.
+    """Add one option to the table, or to its leftover options if it has no key.
 
-    keys: those of the table's kind; names: PVE's option -> the key that says it.
+    `keys` are the declared keys of the table, and `names` maps Proxmox VE's option names to them.
     """
     if option == "prune-backups":
         for part in text.split(","):
@@ -69,7 +69,7 @@ def import_option(
 
 
 def convert_to_toml_value(kind: Kind | ListOf | type, text: str) -> Any:
-    """PVE's text as a value of TOML; text where it is none of its kind, for the description's checks to tell."""
+    """Convert an option's text to the type of its key. Invalid text is returned as it is, for validation to report."""
     if isinstance(kind, ListOf):
         return [convert_to_toml_value(kind.item, part) for part in re.split(r"[,; ]+", text) if part]
     base = kind.base if isinstance(kind, Kind) else ""

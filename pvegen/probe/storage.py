@@ -1,4 +1,4 @@
-"""storage.cfg to [[storage]]: the description's keys are PVE's own words."""
+"""Imports storage.cfg as [[storage]] tables, whose keys are named after Proxmox VE's options."""
 
 from __future__ import annotations
 
@@ -10,12 +10,12 @@ from pvegen.probe.sections import ImportedTable, import_option, parse_config_sec
 from pvegen.pve import storage as known
 from pvegen.targets import Target
 
-# What PVE has by itself needs no table as long as it is as the installer left it.
+# The content types of the storage `local` after installation. With these it needs no table.
 _FIRST = {"backup", "iso", "vztmpl"}
 
 
 def import_storages(lines: Sequence[str], target: Target) -> tuple[list[ImportedTable], list[str]]:
-    """Those of the lines of storage.cfg; and what others there are, as "type: id"."""
+    """Return the [[storage]] tables for storage.cfg, and "type: id" for each storage of an unknown type."""
     found, others = [], []
     for section in parse_config_sections(lines):
         if section.type not in known.TYPES:
@@ -28,9 +28,9 @@ def import_storages(lines: Sequence[str], target: Target) -> tuple[list[Imported
         names |= known.list_legacy_options(target)
         one = ImportedTable({"id": section.id, "type": section.type}, [])
         for option, text in section.options:
-            # With more slashes than it needs it is the same path.
+            # Redundant slashes do not change a path.
             value = re.sub(r"/+", "/", text).rstrip("/") or "/" if option in ("path", "export") else text
-            # Where PVE mounts it by itself.
+            # The default mount point is omitted.
             if (option, value) != ("path", f"/mnt/pve/{section.id}"):
                 import_option(one, Storage.KEYS, names, option, value)
         if section.id in known.OWN and one.table.pop("path", "") and _is_installer_default(one):

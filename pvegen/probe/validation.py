@@ -1,4 +1,4 @@
-"""What scripts built from imported facts would want of the cluster's files: no more is described than is there."""
+"""Validates imported data, so that the importer can tell what scripts built from it would do."""
 
 from __future__ import annotations
 
@@ -13,25 +13,25 @@ from pvegen.targets import Targets
 
 
 class Validation(NamedTuple):
-    """view: a description with all that is derived; mistakes: what no build would let pass."""
+    """The description with its derived values, and the errors that would prevent a build."""
 
     view: View
     mistakes: list[Diagnostic]
 
     @property
     def invalid_tables(self) -> set[Path]:
-        """The tables that have mistakes, each as ("backup", 0)."""
+        """The paths of the tables that have errors, such as ("backup", 0)."""
         return {mistake.path[:2] for mistake in self.mistakes}
 
 
 def validate_imported_data(data: dict[str, Any], targets: Targets) -> Validation:
-    """What a description's data comes to, whatever mistakes it has."""
+    """Derive the description from its data and collect its errors, without raising an exception for them."""
     view, mistakes = validate_description(Source("", ""), data, targets)
     return Validation(view, [mistake for mistake in mistakes if not mistake.is_warning])
 
 
 def format_error_reason(mistake: Diagnostic) -> str:
-    """What is wrong, in one line; without the numbers of lines, for those are of a text that nobody sees."""
+    """Format an error on one line. Line numbers are avoided, because imported data has no source text."""
     texts = catalogue.load_catalogue()
     entry = texts.get_entry(mistake.code)
     if any(isinstance(fact, LineReference) for fact in mistake.facts.values()):

@@ -16,6 +16,7 @@
 #                       any other         first word   remaining words
 #                     A line that does not fit its file's row has the key "other" and all its words as value.
 #   router, metric    of a route
+#   attributes        of a route: its words besides the destination, the router and the device
 #   unclear           true if the line may set an option that we rely on, in a way that we cannot read
 #   is_unfinished     true if an open quote or a backslash continues the option on the next physical line
 #   mark              of a wanted line: when to write it (main.awk)

@@ -22,7 +22,8 @@ function read_file_line(record,    at, name, file, text, last) {
 function parse_line(line, text,    file, words) {
     file = Line[line, "file"]
     Line[line, "text"] = text
-    Line[line, "key"] = Line[line, "value"] = Line[line, "router"] = Line[line, "metric"] = ""
+    define_line(line, "", "")
+    Line[line, "router"] = Line[line, "metric"] = Line[line, "attributes"] = ""
     Line[line, "unclear"] = Line[line, "is_unfinished"] = 0
     if (file ~ /^options/) {
         parse_option(line, text)
@@ -76,6 +77,7 @@ function parse_route_line(line, words,    destination, device, table) {
     define_line(line, "route", destination)
     Line[line, "router"] = parse_address(find_word_after(words, "via"))
     Line[line, "metric"] = find_word_after(words, "metric")
+    Line[line, "attributes"] = drop_pair(drop_pair(drop_first_word(words), "via"), "dev")
 }
 
 function parse_plain_line(line, words,    value) {

@@ -1,0 +1,16 @@
+"""Builds the probe, the read-only script that prints a node's facts."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+from pvegen.shell.awk import quote_program
+
+_AWK_FILES = re.compile(r"\{\{ awk\(([^)]*)\) \}\}")
+
+
+def build_probe_script() -> str:
+    """Return probe.sh with each `{{ awk("NAME", ...) }}` replaced by those files of snippets/awk, as in node scripts."""
+    template = Path(__file__).with_name("probe.sh").read_text("utf-8")
+    return _AWK_FILES.sub(lambda found: quote_program(*re.findall(r'"([^"]+)"', found[1])), template)
