@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ffe1eebe01624c19658f4bceca54c095cbf51ce453be82c56bd8746f613db754'
+digest='37d010304df697f789507b40f743588f4d41adbc4f427db780fdc4c2e4dbe6b6'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1260,7 +1260,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet d9c7302f3ba8b13f491b18c21d27fb0ca02baa6392e5d9f4beaa2e25ea957ac0
+# RUNTIME 0.3.0 etcnet 85b3cdb515af713f9685a24043043fb4d4b1488b81759b6fbc502e8649156bd3
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -6309,6 +6309,7 @@ files_of() {
 #                       any other         first word   remaining words
 #                     A line that does not fit its file'\''s row has the key "other" and all its words as value.
 #   router, metric    of a route
+#   attributes        of a route: its words besides the destination, the router and the device
 #   unclear           true if the line may set an option that we rely on, in a way that we cannot read
 #   is_unfinished     true if an open quote or a backslash continues the option on the next physical line
 #   mark              of a wanted line: when to write it (main.awk)
@@ -6451,7 +6452,8 @@ function read_file_line(record,    at, name, file, text, last) {
 function parse_line(line, text,    file, words) {
     file = Line[line, "file"]
     Line[line, "text"] = text
-    Line[line, "key"] = Line[line, "value"] = Line[line, "router"] = Line[line, "metric"] = ""
+    define_line(line, "", "")
+    Line[line, "router"] = Line[line, "metric"] = Line[line, "attributes"] = ""
     Line[line, "unclear"] = Line[line, "is_unfinished"] = 0
     if (file ~ /^options/) {
         parse_option(line, text)
@@ -6505,6 +6507,7 @@ function parse_route_line(line, words,    destination, device, table) {
     define_line(line, "route", destination)
     Line[line, "router"] = parse_address(find_word_after(words, "via"))
     Line[line, "metric"] = find_word_after(words, "metric")
+    Line[line, "attributes"] = drop_pair(drop_pair(drop_first_word(words), "via"), "dev")
 }
 
 function parse_plain_line(line, words,    value) {
@@ -6911,10 +6914,8 @@ function replace_router(line, want,    text, attributes) {
     if (Line[line, "router"] != "" && Line[want, "router"] != "") {
         sub(/via[ \t]+[^ \t]+/, "via " Line[want, "router"], text)
     } else {
-        attributes = get_code(text)
-        sub(/^((add|append|replace|change) )?(to )?(unicast )?[^ ]+/, "", attributes)
+        attributes = " " drop_pair(drop_pair(Line[line, "attributes"], "metric"), "scope")
         sub(/ onlink/, "", attributes)
-        attributes = drop_pair(drop_pair(drop_pair(drop_pair(attributes, "via"), "dev"), "metric"), "scope")
         text = squeeze_spaces(Line[want, "text"] " " attributes)
     }
     parse_line(line, text)

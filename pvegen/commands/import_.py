@@ -6,13 +6,13 @@ import sys
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
-from pvegen import probe as package
 from pvegen.bundle import file
 from pvegen.describe.writing import commented_toml
 from pvegen.errors import UserError, print_error
 from pvegen.probe import import_message
 from pvegen.probe.cluster import import_cluster
 from pvegen.probe.facts import MAX_SIZE, BrokenFacts, Facts, parse_facts
+from pvegen.probe.script import build_probe_script
 from pvegen.remote.nodes import default_to_root_user, is_valid_ssh_destination
 from pvegen.remote.ssh import Ssh
 from pvegen.targets import Targets
@@ -20,7 +20,7 @@ from pvegen.targets import Targets
 
 def write_probe_script(output: Path | None) -> int:
     """Give the script that runs on a node, its lines ending as a node needs them on every desk."""
-    text = _read_probe_script().encode()
+    text = build_probe_script().encode()
     if output:
         file.write_atomically(output, text)
     else:
@@ -51,10 +51,6 @@ def import_description(paths: Sequence[Path], hosts: Sequence[str], output: Path
     return check_descriptions([str(output)], targets=targets, strict=False, form="text")
 
 
-def _read_probe_script() -> str:
-    return Path(package.__file__).with_name("probe.sh").read_text("utf-8")
-
-
 def _read_fact_files(paths: Sequence[Path]) -> Iterator[tuple[str, bytes | str]]:
     """Each file's name and content, or why it cannot be read."""
     for path in paths:
@@ -71,7 +67,7 @@ def _fetch_facts_over_ssh(hosts: Sequence[str]) -> Iterator[tuple[str, bytes | s
         if not is_valid_ssh_destination(host):
             yield host, import_message("no_destination", host=host)
             continue
-        done = Ssh(default_to_root_user(host)).run(_read_probe_script())
+        done = Ssh(default_to_root_user(host)).run(build_probe_script())
         if done.status:
             yield (
                 host,

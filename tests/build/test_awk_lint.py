@@ -23,6 +23,8 @@ ETCNET_EDITS = ("edit", "edit_moves", "edit_addresses", "edit_options", "print",
 PROGRAMS = {
     "etcnet-merge": (*STATE, HEIRS, *ETCNET_MODEL, *(f"etcnet/{name}" for name in ETCNET_EDITS)),
     "etcnet-queries": (*COMMON, *ETCNET_MODEL, "etcnet/queries"),
+    "probe-interfaces": (*COMMON, *MODEL, "probe/routes", "probe/guest_routing", "probe/interfaces"),
+    "probe-etcnet": (*COMMON, *ETCNET_MODEL, "probe/routes", "probe/guest_routing", "probe/etcnet"),
     "read-ip-output": ("running/read_ip_output",),
     "read-settings": ("running/read_settings",),
     "missing": (*STATE, "running/missing"),

@@ -12,6 +12,8 @@ from pathlib import Path
 import pytest
 from scripts.support import Run
 
+from pvegen.probe.script import build_probe_script
+
 from .ceph import NODES, CephLab, describe_ceph, disk_of, start_ceph_cluster
 
 pytestmark = [pytest.mark.lab, pytest.mark.xdist_group("ceph")]
@@ -95,7 +97,7 @@ def test_a_full_pool_fails_verify(nodes: CephLab) -> None:
 def test_import_leaves_out_an_erasure_coded_pool(nodes: CephLab, tmp_path: Path) -> None:
     nodes.ceph("osd", "pool", "create", "bulk", "1", "1", "erasure")
     nodes.ceph("osd", "pool", "application", "enable", "bulk", "rbd")
-    probe = (PROJECT / "pvegen/probe/probe.sh").read_text()
+    probe = build_probe_script()
     for name, node in nodes.node.items():
         node.put("/root/probe.sh", probe)
         (tmp_path / f"{name}.facts").write_text(node.run("sh /root/probe.sh", timeout=300).check().stdout)

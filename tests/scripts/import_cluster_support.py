@@ -2,6 +2,6 @@
 
 from __future__ import annotations
 
-from scripts import support
+from pvegen.probe.script import build_probe_script
 
-PROBE = (support.ROOT / "pvegen" / "probe" / "probe.sh").read_text("utf-8")
+PROBE = build_probe_script()

@@ -8,12 +8,13 @@ from sandbox import Sandbox
 from pvegen.describe.writing import commented_toml
 from pvegen.probe.cluster import import_cluster
 from pvegen.probe.facts import parse_facts
+from pvegen.probe.script import build_probe_script
 from pvegen.targets import get_builtin_targets
 from scripts import support
 from scripts.conftest import Make
 
 pytestmark = pytest.mark.sandbox
-PROBE = (support.ROOT / "pvegen" / "probe" / "probe.sh").read_text("utf-8")
+PROBE = build_probe_script()
 
 
 def imported(box: Sandbox) -> str:

@@ -26,6 +26,7 @@ from sandbox import Sandbox, Switch
 from pvegen.describe.writing import commented_toml
 from pvegen.probe.cluster import import_cluster
 from pvegen.probe.facts import parse_facts
+from pvegen.probe.script import build_probe_script
 from pvegen.targets import get_builtin_targets
 
 from . import support
@@ -33,7 +34,7 @@ from . import support
 pytestmark = pytest.mark.sandbox
 
 NODES = sorted((support.ROOT / "tests" / "fixtures" / "running").glob("*.toml"))
-PROBE = (support.ROOT / "pvegen" / "probe" / "probe.sh").read_text("utf-8")
+PROBE = build_probe_script()
 CI = {"storage-below-a-mount-point", "way-to-its-own-network"}
 """Those that each submission runs."""
 HOSTS = "127.0.0.1 localhost.localdomain localhost\n10.0.0.251 pve1.example.org pve1\n"

@@ -7,17 +7,17 @@ import subprocess
 import tomllib
 from pathlib import Path
 
-import workstation
 from import_facts_support import text_of, with_lines
 from scripts.ceph_support import MockCeph
 
+from pvegen.probe.script import build_probe_script
 from pvegen.shell.call_graph import split_functions
 
 
 def import_ceph(ceph: MockCeph) -> str:
     ceph.conf.write_text("[global]\n\tpublic_network = 10.0.0.0/24\n")
-    probe = dict(split_functions((workstation.ROOT / "pvegen/probe/probe.sh").read_text()))
-    script = f"{probe['fact']}{probe['ceph_here']}ceph_here".replace("/etc/pve/ceph.conf", str(ceph.conf))
+    probe = dict(split_functions(build_probe_script()))
+    script = f"{probe['fact']}{probe['print_ceph']}print_ceph".replace("/etc/pve/ceph.conf", str(ceph.conf))
     script = script.replace("/dev/disk/by-id", str(ceph.conf.parent / "no-disks")).replace(
         "/var/lib/ceph", str(ceph.conf.parent)
     )

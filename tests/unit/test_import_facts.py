@@ -205,10 +205,13 @@ def test_what_no_key_can_say_is_told_at_its_place() -> None:
     more += ["link bond0 kind bond"]
     text = text_of(with_lines(*more))
     node = text.partition("[[node]]")[2]
-    assert "# Left as it is: bond bond0: nics needs at least 1 item.\n# bond0 has 10.0.0.12/24, too.\n" in node
-    assert "# A route: default via 10.0.0.9 on eno1\n" in node
+    assert (
+        "# Left unchanged: bond bond0: nics needs at least 1 item.\n# bond0 also has the address 10.0.0.12/24.\n"
+        in node
+    )
+    assert "# Route that cannot be described: default via 10.0.0.9 on eno1\n" in node
     assert "# wg0 (other) is not described.\n# br-lan (bridge) is not described.\n" in node
-    assert "# eno1: 52:54:00:00:00:01, e1000e, cable plugged in\n" in node
+    assert "# eno1: 52:54:00:00:00:01, e1000e, link up\n" in node
 
 
 def test_storages_are_described_by_pves_own_words() -> None:
@@ -257,10 +260,10 @@ def test_files_that_do_not_make_a_cluster(tmp_path: Path, capsys: pytest.Capture
             import_description([paths.get(name, tmp_path / name) for name in names], [], None, targets=None)
         return str(why.value)
 
-    assert "pve2 of cluster mypve are missing" in refused("one")
+    assert "cluster mypve are missing: pve2" in refused("one")
     assert "several clusters: else, mypve" in refused("one", "other")
-    assert "are both of pve1" in refused("one", "again")
-    assert "has no facts in it" in refused("broken", "nowhere") and "nowhere: No such file" in refused(
+    assert "both contain the facts of pve1" in refused("one", "again")
+    assert "contains no node facts" in refused("broken", "nowhere") and "nowhere: No such file" in refused(
         "broken", "nowhere"
     )
     assert import_description([paths["user"]], [], None, targets=None) == 0
@@ -279,9 +282,9 @@ def test_nodes_are_asked_over_ssh(
     monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
     assert import_description([], ["10.0.0.11"], None, targets=None) == 0
     assert 'name = "pve1"' in capsys.readouterr().out
-    with pytest.raises(UserError, match=r"root@10\.0\.0\.12 cannot be reached: shut"):
+    with pytest.raises(UserError, match=r"cannot connect to root@10\.0\.0\.12: shut"):
         import_description([], ["10.0.0.12"], None, targets=None)
-    with pytest.raises(UserError, match="say how ssh calls the node"):
+    with pytest.raises(UserError, match="not a valid SSH destination"):
         import_description([], ["-oProxyCommand=x"], None, targets=None)
 
 
@@ -338,7 +341,7 @@ def test_people_rights_and_options_are_described() -> None:
         }
     ]  # fmt: skip
     text = text_of(with_lines(*lines))
-    assert "# Left as it is: realm-sync: corp 6:00\n" in text and "[datacenter]\n# crs: ha=static\n" in text
+    assert "# Left unchanged: realm-sync: corp 6:00\n" in text and "[datacenter]\n# crs: ha=static\n" in text
 
 
 def test_of_a_directory_only_those_are_described_who_have_something_here() -> None:
@@ -367,9 +370,10 @@ def test_of_a_directory_only_those_are_described_who_have_something_here() -> No
     ]  # fmt: skip
     assert [group["name"] for group in made["group"]] == ["ops-corp", "admins"]
     text = text_of(facts)
-    assert "\n# Users of corp that no right, token or group names: 497. The directory knows them.\n" in text
+    assert "\n# Users of corp that no ACL, token or local group refers to, and that are not imported: 497.\n" in text
     assert (
-        "\n# Groups that the directory has, and no right names: 1.\n" in text and "# In the groups all-corp.\n" in text
+        "\n# Synced groups that no ACL refers to, and that are not imported: 1.\n" in text
+        and "# Member of the groups all-corp.\n" in text
     )
 
 
@@ -382,7 +386,8 @@ def test_options_of_an_interface_are_told_by_their_names() -> None:
             "configured lo further up",
         )
     )
-    assert "# vmbr0 also has hwaddress, up: left as it is.\n# lo also has up: left as it is.\n" in text
+    also = "also has these settings, which are left unchanged:"
+    assert f"# vmbr0 {also} hwaddress, up\n# lo {also} up\n" in text
 
 
 def before_7(*lines: str) -> str:
@@ -408,16 +413,16 @@ WHOLE = "--all 1 --mode snapshot --compress lzo --storage local --prune-backups 
         (f"0 21 * * * root vzdump {WHOLE} --bwlimit 9000", {"time": "21:00"}, "bwlimit 9000"),
         (f"0 21 * * * root vzdump {WHOLE} --exclude '9'", {"time": "21:00"}, "exclude = [9]: 9 is out of range for exclude."),
         # None can say when it runs.
-        (f"0 21 * * 5-1 root vzdump {WHOLE}", None, "Left as it is: vzdump: 5-1 21:00"),
-        (f"*/15 2 * * * root vzdump {WHOLE}", None, "Left as it is: vzdump: 2:*/15"),
-        ("x root vzdump", None, "Left as it is: vzdump: - root:0x"),
+        (f"0 21 * * 5-1 root vzdump {WHOLE}", None, "Left unchanged: vzdump: 5-1 21:00"),
+        (f"*/15 2 * * * root vzdump {WHOLE}", None, "Left unchanged: vzdump: 2:*/15"),
+        ("x root vzdump", None, "Left unchanged: vzdump: - root:0x"),
     ],
 )  # fmt: skip
 def test_jobs_without_names_are_described(line: str, keys: dict[str, Any] | None, comment: str) -> None:
     facts = before_7(f"cron {line}")
     rest = {"id": "job1", "mode": "snapshot", "compress": "lzo", "storage": "local", "keep_last": 3}
     assert described(facts).get("backup") == (None if keys is None else [rest | keys])
-    assert f"\n# {comment}\n" in text_of(facts) if comment else "Left as it is" not in text_of(facts)
+    assert f"\n# {comment}\n" in text_of(facts) if comment else "Left unchanged" not in text_of(facts)
 
 
 @pytest.mark.parametrize(
@@ -458,7 +463,7 @@ PORTS = ["[group pvegen]", "IN ACCEPT -source 10.0.6.7 -p tcp -dport 9100", "IN 
 def test_a_firewall_is_described_where_scripts_would_leave_it(lines: list[str], table: dict[str, Any] | None) -> None:
     facts = with_lines(*(f"firewall {line}" for line in lines))
     assert described(facts).get("firewall") == table
-    assert ("# Left as it is: firewall\n" in text_of(facts)) == (table is None)
+    assert ("# Left unchanged: firewall\n" in text_of(facts)) == (table is None)
 
 
 def test_ceph_on_the_nodes_is_described() -> None:

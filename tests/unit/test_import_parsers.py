@@ -12,13 +12,16 @@ from hypothesis import strategies as st
 from properties import examples
 
 from pvegen.probe.corosync import CorosyncConfig, Member, parse_corosync_conf
+from pvegen.probe.script import build_probe_script
 
-PROBE = (Path(__file__).parents[2] / "pvegen" / "probe" / "probe.sh").read_text("utf-8").rpartition("\nmain")[0]
+PROBE = build_probe_script().removesuffix("main\n")
 
 
 def probed(folder: Path, call: str) -> list[str]:
     """What one function of the probe prints."""
-    done = subprocess.run(["sh", "-c", f"{PROBE}\n{call}"], cwd=folder, capture_output=True, text=True, check=True)
+    done = subprocess.run(
+        ["sh", "-s"], input=f"{PROBE}\n{call}", cwd=folder, capture_output=True, text=True, check=True
+    )
     assert done.stderr == ""
     return done.stdout.splitlines()
 
@@ -57,9 +60,7 @@ def stanza(draw: st.DrawFn, name: str) -> tuple[list[str], set[str]]:
             ])))  # fmt: skip
         if how != "other":
             key = "way" if how == "route" else "has"
-            facts.add(
-                f"configured {name} {key} {address}/{ {'mask': MASKS[length], 'route': '32@10.0.0.9'}.get(how, length) }"
-            )
+            facts.add(f"configured {name} {key} {address}/{ {'route': '32@10.0.0.9'}.get(how, length) }")
     indent = draw(BLANK)
     return [lines[0], *(indent + line.replace(" ", draw(BLANK), 1) + draw(END) for line in lines[1:])], facts
 
@@ -79,8 +80,43 @@ def test_the_addresses_and_routes_of_interfaces_are_found(
     folder = tmp_path_factory.getbasetemp()
     text = start + "\n".join(["auto eth0", *first[0], "", "auto vmbr0", *second[0]])
     (folder / "interfaces").write_text(text, newline="")
-    said = probed(folder, "in_interfaces interfaces")
+    said = probed(folder, "print_ifupdown_files interfaces")
     assert {line for line in said if line.split()[2] in ("has", "way")} == first[1] | second[1], text
+
+
+def test_probe_finds_the_routes_that_the_runtime_understands(tmp_path: Path) -> None:
+    (tmp_path / "interfaces").write_text(
+        "source more\niface vmbr0 inet static\n"
+        "  netmask 255.255.255.0\n  address 10.0.0.5\n"
+        "  up route add -net 10.1.0.0 netmask 255.255.0.0 gw 10.0.0.2\n"
+        "  up ip r a 10.2.0.0/16 \\\n    via 10.0.0.2 && ip route add 10.3.0.0/16 via 10.0.0.3 2>/dev/null\n"
+        "  up ip -6 route add FD00:0:1:0::/64 via fd00::0001 # ip route add 10.4.0.0/16 via 10.0.0.2\n"
+        "  up vpn --password \\\n  secret\n"
+    )
+    (tmp_path / "more").write_text("source nested\n")
+    (tmp_path / "nested").write_text("iface eth5 inet manual\n")
+    assert [line.removeprefix("configured ") for line in probed(tmp_path, "print_ifupdown_files interfaces")] == [
+        "vmbr0 method static",
+        "vmbr0 has 10.0.0.5/24",
+        "vmbr0 way 10.1.0.0/16@10.0.0.2",
+        "vmbr0 way 10.2.0.0/16@10.0.0.2",
+        "vmbr0 way 10.3.0.0/16@10.0.0.3",
+        "vmbr0 way fd00:0:1::/64@fd00::1",
+        "vmbr0 further up",
+        "eth5 method manual",
+        "eth5 in nested",
+    ]
+
+
+def test_etcnet_bridge_without_bootproto_is_configured(tmp_path: Path) -> None:
+    for name, text in {"default": "BOOTPROTO=static\n", "vmbr1": "TYPE=bri\n", "vmbr2": "ONBOOT=no\n"}.items():
+        (tmp_path / name).mkdir()
+        (tmp_path / name / "options").write_text(text)
+    (tmp_path / "vmbr1" / "qos").mkdir()
+    assert probed(tmp_path, "print_etcnet_files .") == [
+        "configured vmbr1 method static",
+        "configured vmbr1 further qos",
+    ]
 
 
 NAMES = st.lists(st.from_regex(r"[a-z][a-z0-9.-]{0,9}", fullmatch=True), min_size=1, max_size=4)
@@ -96,8 +132,8 @@ def test_etcnets_files_are_read(tmp_path: Path) -> None:
     (tmp_path / "vmbr0").mkdir()
     for name, text in files.items():
         (tmp_path / "vmbr0" / name).write_text(text, newline="")
-    said = {line.removeprefix("configured vmbr0 ") for line in probed(tmp_path, "in_etcnet vmbr0/")}
-    ways = {"net-way default@10.0.0.1", "net-way 10.8.0.0/16@10.0.0.2", "net-way 10.10.0.1@-"}
+    said = {line.removeprefix("configured vmbr0 ") for line in probed(tmp_path, "print_etcnet_files .")}
+    ways = {"net-way default@10.0.0.1", "net-way 10.8.0.0/16@10.0.0.2", "net-way 10.10.0.1/32@-"}
     assert said == ways | {
         "method static",
         "below eth0 eth1",
@@ -119,7 +155,7 @@ def test_the_names_of_machines_are_found(
     wanted = [
         f"host {address} {' '.join(names)}" for address, names, _, _ in hosts if address not in ("127.0.1.1", "::1")
     ]
-    assert probed(folder, "in_hosts hosts") == wanted
+    assert probed(folder, "print_hosts_file hosts") == wanted
 
 
 MEMBERS = st.lists(
