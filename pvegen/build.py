@@ -1,4 +1,4 @@
-"""Views to folders of node scripts: plan, render, lint, manifest, write."""
+"""Builds a folder of node scripts for each description: plans, renders, lints and writes them."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from pvegen import catalogue, output
 from pvegen.describe.derivation.views import View, sort_nodes_in_run_order
 from pvegen.diagnostic import VerbatimText
 from pvegen.errors import EXIT_CHANGES, InternalError, UserError
-from pvegen.output import Difference, Folder, manifest
+from pvegen.output import Difference, Folder, manifest, parts
 from pvegen.output.manifest import MANIFEST, SUMS
 from pvegen.plan import plan_scripts
 from pvegen.plan.auxiliary import plan_auxiliary_scripts
@@ -22,10 +22,22 @@ from pvegen.plan.update import plan_update_script
 from pvegen.shell.render import RenderedScript, Renderer
 from pvegen.targets import Targets, get_builtin_targets
 
-told, refused = partial(catalogue.format_message, "build"), partial(catalogue.make_user_error, "build")
-"""The build's own messages."""
-# Findings of ShellCheck that are followed back to the description; each takes some seconds.
-_TRACED = 3
+_format, _make_error = partial(catalogue.format_message, "build"), partial(catalogue.make_user_error, "build")
+# How many ShellCheck findings are traced back to the description. Each takes a few seconds.
+_MAX_TRACED_FINDINGS = 3
+# The message that explains each file in the build summary, in the order of the list.
+_FILE_MESSAGES = {
+    "RUNBOOK.md": "file_runbook",
+    "runbook.html": "file_runbook_html",
+    "update.sh": "file_update",
+    "dead_cluster.sh": "file_dead_cluster",
+    "qdevice_host.sh": "file_qdevice_host",
+    SUMS: "file_sums",
+    MANIFEST: "file_manifest",
+    f"{parts.PARTS}/": "file_parts",
+    parts.GITATTRIBUTES: "file_gitattributes",
+    parts.GITIGNORE: "file_gitignore",
+}
 
 
 def build_clusters(
@@ -35,57 +47,56 @@ def build_clusters(
     check: bool,
     lint: bool,
     snippets: Path | None,
-    said: TextIO | None = None,
+    stream: TextIO | None = None,
     targets: Targets | None = None,
     diff: bool = False,
+    parts_only: bool = False,
 ) -> int:
-    """Build all views into `place`, or with `check` compare it; the exit status.
+    """Builds all clusters into `place`, or with `check` compares them with it. Returns the exit status.
 
-    snippets: a folder of a site's own snippets, or None; said: where to say what was
-    made or is stale, by default standard output; targets: those there are, by default
-    pvegen's own; diff: `check` shows how each stale file differs. Raises Refused where
-    something stands in the way or a site's snippet is wrong, InternalError where one of
-    ours is.
+    `snippets` is a folder of custom snippets. `stream` receives the summary, and defaults to standard output. With
+    `diff`, a check shows how each stale file differs. With `parts_only`, the assembled scripts are kept out of git.
+    Raises UserError for a problem that the user can fix, and InternalError for a broken built-in snippet.
     """
     if snippets is not None:
         _validate_snippets_folder(snippets)
     folders: list[Folder] = []
-    scripts = _render_clusters(views, snippets, targets or get_builtin_targets(), folders)
+    scripts = _render_clusters(views, snippets, targets or get_builtin_targets(), folders, parts_only=parts_only)
     if lint:
         _lint_scripts(views, scripts, snippets, targets or get_builtin_targets())
     else:
         deque(scripts, maxlen=0)
     if check:
-        return _report_stale_files(place, folders, said, diff=diff)
+        return _report_stale_files(place, folders, stream, diff=diff)
     output.write_folders(place, folders)
     for view, folder in zip(views, folders, strict=True):
-        _print_build_summary(place / folder.name, view, folder, said)
+        _print_build_summary(place / folder.name, view, folder, stream)
     return 0
 
 
 def _validate_snippets_folder(snippets: Path) -> None:
-    """Whether a site's folder is one of snippets, and pvegen makes use of each; Refused where not."""
+    """Raises UserError if the custom snippets folder is missing or contains files that pvegen would not use."""
     if not snippets.is_dir():
-        raise refused("no_snippets", path=snippets)
+        raise _make_error("no_snippets", path=snippets)
     from pvegen.shell.site import find_unused_snippets
 
     if found := "\n".join(f"  {fault}" for fault in find_unused_snippets(snippets)):
-        raise refused("unused", path=snippets, files=VerbatimText(found))
+        raise _make_error("unused", path=snippets, files=VerbatimText(found))
 
 
 def _render_clusters(
-    views: list[View], site: Path | None, targets: Targets, folders: list[Folder]
+    views: list[View], site: Path | None, targets: Targets, folders: list[Folder], *, parts_only: bool
 ) -> Iterator[RenderedScript]:
-    """All scripts, cluster by cluster; folders: where the folder of each goes."""
+    """Yields the scripts of all clusters as they are rendered, and appends each cluster's output to `folders`."""
     renderer = Renderer(site)
     for view in views:
         folder, scripts = _render_cluster(view, targets, renderer)
-        folders.append(folder)
+        folders.append(_add_review_files(folder, scripts, parts_only=parts_only))
         yield from scripts
 
 
 def _render_cluster(view: View, targets: Targets, renderer: Renderer) -> tuple[Folder, list[RenderedScript]]:
-    """The folder of one cluster, and the scripts in it."""
+    """Renders the files that a cluster's nodes need. Returns them as a folder, and the node scripts."""
     from pvegen.runbook import render_runbook
 
     target = targets.load(view.description.cluster.target)
@@ -102,13 +113,26 @@ def _render_cluster(view: View, targets: Targets, renderer: Renderer) -> tuple[F
     return Folder(view.description.cluster.name, files | {SUMS: manifest.format_sha256sums(digests)}), rendered
 
 
+def _add_review_files(folder: Folder, scripts: list[RenderedScript], *, parts_only: bool) -> Folder:
+    """Adds the parts of the scripts and the git files to a cluster's folder."""
+    collapsed = parts.list_collapsed_files(script.node for script in scripts)
+    files = folder.files | parts.split_into_parts(scripts)
+    for script in scripts:
+        if parts.assemble_script(files, script.node) != files[f"{script.node}.sh"]:
+            raise InternalError(f"{script.node}.sh is not the concatenation of its parts")
+    files[parts.GITATTRIBUTES] = parts.render_gitattributes(collapsed)
+    if parts_only:
+        files[parts.GITIGNORE] = parts.render_gitignore(collapsed)
+    return Folder(folder.name, files, tuple(collapsed) if parts_only else ())
+
+
 def _compute_checksums(files: dict[str, bytes]) -> dict[str, str]:
-    """The SHA-256 of each file."""
+    """Returns the SHA-256 of each file."""
     return {name: hashlib.sha256(content).hexdigest() for name, content in files.items()}
 
 
 def _lint_scripts(views: list[View], scripts: Iterator[RenderedScript], site: Path | None, targets: Targets) -> None:
-    """Raise Refused or InternalError where ShellCheck finds something, with the keys that each finding comes from."""
+    """Runs ShellCheck. Findings raise UserError if a custom snippet is involved, and InternalError otherwise."""
     from pvegen.shell.lint import LintError, lint_scripts
 
     try:
@@ -120,56 +144,62 @@ def _lint_scripts(views: list[View], scripts: Iterator[RenderedScript], site: Pa
     from pvegen.review.trace import format_finding_sources
 
     listed = "\n".join(
-        f"{one}{format_finding_sources(views, one.node, one.line, site, targets)}" for one in findings[:_TRACED]
+        f"{one}{format_finding_sources(views, one.node, one.line, site, targets)}"
+        for one in findings[:_MAX_TRACED_FINDINGS]
     )
-    listed += "".join(f"\n{one}" for one in findings[_TRACED:])
+    listed += "".join(f"\n{one}" for one in findings[_MAX_TRACED_FINDINGS:])
     if site is not None and any((site / finding.snippet).exists() for finding in findings):
-        raise refused("findings", findings=VerbatimText(listed))
-    raise InternalError(f"ShellCheck finds faults in what was built:\n{listed}")
+        raise _make_error("findings", findings=VerbatimText(listed))
+    raise InternalError(f"ShellCheck found errors in the built scripts:\n{listed}")
 
 
-def _report_stale_files(place: Path, folders: list[Folder], said: TextIO | None, *, diff: bool) -> int:
-    """Name what is stale, or show how it differs; the exit status.
+def _report_stale_files(place: Path, folders: list[Folder], stream: TextIO | None, *, diff: bool) -> int:
+    """Lists the files that differ from a fresh build, or shows their differences. Returns the exit status.
 
-    Several descriptions are taken for all that the folder is made of: the folder of
-    another cluster is stale then. Of one description's it is only said that it is there.
+    Several descriptions are assumed to be all that the output folder is built from, so any other cluster in it is
+    stale. With a single description, other clusters are only mentioned.
     """
-    stale = False
     with output.lock_for_reading(place):
         output.reject_foreign_files(place, folders)
-        different = list(output.find_stale_files(place, folders))
+        differences = list(output.find_stale_files(place, folders))
         others = output.find_other_cluster_folders(place, folders)
-    for one in different:
-        stale = True
-        lines = one.format_unified_diff() if diff else [told(_classify_difference(one), path=one.path)]
-        print(*lines, sep="\n", file=said, flush=True)
+    for stale in differences:
+        lines = stale.format_unified_diff() if diff else [_format(_classify_difference(stale), path=stale.path)]
+        print(*lines, sep="\n", file=stream, flush=True)
+    is_complete = len(folders) > 1
     if others:
-        whole = len(folders) > 1
-        stale = stale or whole
-        print(told("left" if whole else "others", folders=", ".join(others)), file=sys.stderr)
-    if stale:
-        print(told("stale" if diff else "stale_named", path=place), file=sys.stderr)
+        print(_format("left" if is_complete else "others", folders=", ".join(others)), file=sys.stderr)
+    if any(stale.path.name == parts.GITIGNORE and stale.new is None for stale in differences):
+        print(_format("built_parts_only"), file=sys.stderr)
+    if differences or (others and is_complete):
+        print(_format("stale" if diff else "stale_named", path=place), file=sys.stderr)
         return EXIT_CHANGES
-    print(told("current", path=place), file=said)
+    print(_format("current", path=place), file=stream)
     return 0
 
 
-def _classify_difference(one: Difference) -> str:
-    """The message that says how a file is stale."""
-    return "missing" if one.old is None else "left_over" if one.new is None else "differs"
+def _classify_difference(stale: Difference) -> str:
+    """Returns the key of the message that says whether a stale file is missing, obsolete or different."""
+    return "missing" if stale.old is None else "left_over" if stale.new is None else "differs"
 
 
-def _print_build_summary(place: Path, view: View, folder: Folder, said: TextIO | None) -> None:
-    """What was made there, and what to do next."""
-    print(told("made" if len(view.nodes) > 1 else "made_local", path=place, count=len(view.nodes)), file=said)
+def _print_build_summary(place: Path, view: View, folder: Folder, stream: TextIO | None) -> None:
+    """Prints every file that was built for a cluster, with its purpose, and then the next steps."""
+    print(_format("made" if len(view.nodes) > 1 else "made_local", path=place, count=len(view.nodes)), file=stream)
+    first_role = _format("creates" if view.is_cluster else "local")
     order = sort_nodes_in_run_order(view.nodes)
-    width = max(len(node.name) for node in order) + len(".sh")
-    for node in order:
-        role = told("joins", member=node.member) if node.member else told("creates" if view.is_cluster else "local")
-        print(f"  {node.name + '.sh':<{width}}  {role}", file=said)
+    roles = {f"{node.name}.sh": _format("joins", member=node.member) if node.member else first_role for node in order}
+    _print_columns(roles, stream)
+    print(_format("other_files"), file=stream)
+    others = {"".join(path.partition("/")[:2]) for path in folder.files} - roles.keys()
+    _print_columns({name: _format(key) for name, key in _FILE_MESSAGES.items() if name in others}, stream)
     first = f"{order[0].name}.sh"
-    lines = folder.files[first].decode().split("\n")
-    shared = (number for number, line in enumerate(lines) if line.startswith(("# CHAPTER ", "# RUNTIME ")))
-    own = next(shared, len(lines) - 1)
-    text = "next" if view.is_cluster else "next_local"
-    print(told(text, first=first, own=own, shared=len(lines) - 1 - own), file=said)
+    own = folder.files[f"{parts.PARTS}/node-{first}"].count(b"\n")
+    shared = folder.files[first].count(b"\n") - own
+    print(_format("next" if view.is_cluster else "next_local", first=first, own=own, shared=shared), file=stream)
+
+
+def _print_columns(rows: dict[str, str], stream: TextIO | None) -> None:
+    width = max(map(len, rows))
+    for name, text in rows.items():
+        print(f"  {name:<{width}}  {text}", file=stream)

@@ -1,27 +1,54 @@
-"""Calls of git in the repository that a folder is in, whatever a hook's environment says of another one."""
+"""Runs git in the repository that contains a given folder, also when pvegen itself runs in a git hook."""
 
 from __future__ import annotations
 
+import io
 import os
 import subprocess
 from pathlib import Path
 
-# Of the repository that git has run us for, with paths from where it did.
-_OTHERS = ("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_COMMON_DIR", "GIT_PREFIX")
-# Nothing is fetched or asked in between.
-_ALONE = {"GIT_ALLOW_PROTOCOL": "none", "GIT_NO_LAZY_FETCH": "1", "GIT_TERMINAL_PROMPT": "0"}
+# Git sets these for hooks. They may name another repository, or be relative to another folder.
+_HOOK_VARIABLES = ("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_COMMON_DIR", "GIT_PREFIX")
+# Prevents network access and prompts.
+_OFFLINE_SETTINGS = {"GIT_ALLOW_PROTOCOL": "none", "GIT_NO_LAZY_FETCH": "1", "GIT_TERMINAL_PROMPT": "0"}
 LIMIT = 60
-"""Seconds that a call may take."""
+"""The timeout of a git command, in seconds."""
 
 
-def run_git(folder: Path, *words: str) -> subprocess.CompletedProcess[bytes]:
-    """One call, whatever comes of it. Raises OSError where there is no git, subprocess.TimeoutExpired."""
-    alone = {name: value for name, value in os.environ.items() if name not in _OTHERS} | _ALONE
+def run_git(folder: Path, *arguments: str, stdin: bytes = b"") -> subprocess.CompletedProcess[bytes]:
+    """Runs git and returns the result, even if it failed. Raises OSError or subprocess.TimeoutExpired."""
+    environment = {name: value for name, value in os.environ.items() if name not in _HOOK_VARIABLES} | _OFFLINE_SETTINGS
     return subprocess.run(
-        ["git", "-C", str(folder), *words],
-        stdin=subprocess.DEVNULL,
+        ["git", "-C", str(folder), *arguments],
+        input=stdin,
         capture_output=True,
-        env=alone,
+        env=environment,
         timeout=LIMIT,
         check=False,
     )
+
+
+def read_committed_folder(folder: Path, revision: str) -> dict[str, bytes]:
+    """Returns {relative path: content} for the files below a folder at a git revision, or {} if it has none.
+
+    The folder need not exist in the working tree. Raises OSError or subprocess.TimeoutExpired.
+    """
+    folder = folder.absolute()
+    base = next(parent for parent in (folder, *folder.parents) if parent.is_dir())
+    tree = f"{revision}:./{'/'.join(folder.relative_to(base).parts)}"
+    listing = run_git(base, "ls-tree", "-r", "-z", "--full-tree", "--end-of-options", tree).stdout
+    # Each entry is "MODE TYPE ID<tab>PATH".
+    entries = [
+        (*head.split(), path) for head, _, path in (entry.partition(b"\t") for entry in listing.split(b"\0")[:-1])
+    ]
+    blobs = {os.fsdecode(path): object_id for _, kind, object_id, path in entries if kind == b"blob"}
+    # Each answer is "ID TYPE SIZE<newline>CONTENT<newline>", or "ID missing<newline>" in a partial clone.
+    answers = io.BytesIO(
+        run_git(base, "cat-file", "--batch", stdin=b"".join(one + b"\n" for one in blobs.values())).stdout
+    )
+    files = {}
+    for path in blobs:
+        if len(header := answers.readline().split()) != 3:
+            raise OSError(f"the content of {path} at {revision} is not in this clone")
+        files[path] = answers.read(int(header[2]) + 1)[:-1]
+    return files

@@ -1,56 +1,87 @@
-"""The command line: parses and dispatches. What each call takes stands in `calls`, what it does in `commands`."""
+"""The command line: lists the commands and dispatches to their modules in `pvegen.commands`."""
 
 from __future__ import annotations
 
 import gc
+import os
 import sys
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
+from importlib import import_module
 
 import click
 
 from pvegen import __version__, errors
-from pvegen.calls import description, nodes, parameters, review
 
-_FIRST = ("init", "check", "build", "run")
+COMMANDS = {
+    "init": ("init", "Create a description to start from."),
+    "check": ("check", "Report all errors and warnings in descriptions."),
+    "build": ("build", "Compile descriptions to DIR/<cluster>/<node>.sh."),
+    "run": ("run", "Run the built scripts on their nodes over ssh."),
+    "answer": ("answer", "Write answer files for automated installation."),
+    "bundle": ("bundle", "Pack a built folder into one file for air-gapped nodes."),
+    "diff": ("diff", "Show the effects and risks of a description change."),
+    "explain": ("explain", "Explain an error code or a description key."),
+    "import": ("import_", "Create the description of an existing cluster."),
+    "probe": ("probe", "Print a script that collects a node's facts for import."),
+    "receipts": ("receipts", "Combine the receipts of all nodes into one table."),
+    "runtime": ("runtime", "Print the runtime, the code that all scripts share."),
+    "schema": ("schema", "Print the JSON Schema of a description, for editors."),
+    "show": ("show", "Print a description with all derived values filled in."),
+    "sign": ("sign", "Sign bundles and print how to verify them on a node."),
+    "targets": ("targets", "List the supported operating systems."),
+    "trace": ("trace", "Show where a line or step of a script comes from."),
+    "verify-bundle": ("verify_bundle", "Verify a bundle's integrity and signature."),
+}
+"""Command name -> (module in `pvegen.commands`, first line of its help), in the order of `pvegen --help`."""
+
+COMPLETION_VARIABLE = "_PVEGEN_COMPLETE"
+"""The environment variable through which a shell requests completion, such as bash_source or bash_complete."""
 
 
-class _Commands(click.Group):
-    """All commands: first those that lead from nothing to a cluster."""
+def load_command(name: str) -> click.Command:
+    """Imports the module of a command and returns its `command`."""
+    command: click.Command = import_module(f"pvegen.commands.{COMMANDS[name][0]}").command
+    return command
 
-    def list_commands(self, context: click.Context) -> list[str]:
-        return list(dict.fromkeys([*_FIRST, *sorted(self.commands)]))
+
+class _LazyGroup(click.Group):
+    """Lists placeholder commands and imports only the selected one, so that `pvegen --help` starts quickly."""
+
+    def list_commands(self, ctx: click.Context) -> list[str]:
+        return list(self.commands)
+
+    def resolve_command(
+        self, ctx: click.Context, args: list[str]
+    ) -> tuple[str | None, click.Command | None, list[str]]:
+        name, _, rest = super().resolve_command(ctx, args)
+        return name, load_command(name) if name else None, rest
 
 
 @click.group(
-    cls=_Commands,
+    cls=_LazyGroup,
+    commands=[click.Command(name, help=summary) for name, (_, summary) in COMMANDS.items()],
     context_settings={"help_option_names": ["-h", "--help"]},
-    epilog="Exit status: 0 done; 1 mistakes in a description; 2 wrong call; 3 a bug; 4 stale (build --check), "
-    "changes (diff --exit-code, run check).",
+    epilog="Exit status: 0 success; 1 errors in a description, or the command failed; 2 usage error; "
+    "3 a bug in pvegen; 4 out of date (build --check) or changes found (diff --exit-code, run check).",
 )
 @click.version_option(__version__, prog_name="pvegen", message="%(prog)s %(version)s")
 def cli() -> None:
-    """Compile one description of a Proxmox VE cluster into one shell script for each node.
+    """Compile the description of a Proxmox VE cluster into one standalone shell script per node.
 
-    FILE is a description, cluster.toml if none is named, - for standard input.
+    Commands that take a description FILE default to cluster.toml. Use - for standard input.
     """
 
 
-for _module in (description, review, nodes):
-    for _call in vars(_module).values():
-        if isinstance(_call, click.Command):
-            cli.add_command(_call)
-
-
 def run(arguments: Sequence[str]) -> int:
-    """Run one command line; its exit status. Exceptions other than those of a wrong call pass through."""
-    if (answered := parameters.handle_shell_completion(cli)) is not None:
-        return answered
+    """Runs one command line and returns its exit status. Only usage errors are handled here."""
+    if instruction := os.environ.get(COMPLETION_VARIABLE):
+        return _handle_shell_completion(instruction)
     try:
-        # Not cli.main(), which would answer some exceptions by itself.
+        # cli.main() would handle some exceptions itself, with other messages and exit statuses.
         with cli.make_context("pvegen", list(arguments), obj=list(arguments)) as context:
             return int(cli.invoke(context) or 0)
-    except click.exceptions.Exit as leave:
-        return leave.exit_code
+    except click.exceptions.Exit as request:
+        return request.exit_code
     except click.Abort:
         raise errors.abort_prompt() from None
     except click.ClickException as error:
@@ -58,9 +89,33 @@ def run(arguments: Sequence[str]) -> int:
         return errors.EXIT_USAGE
 
 
+def _handle_shell_completion(instruction: str) -> int:
+    """Prints the completion script or the completions that a shell requested, and returns the exit status."""
+    from click.shell_completion import FishComplete, get_completion_class, shell_complete
+
+    from pvegen import catalogue
+
+    # Click's template for fish would cut off a help text at its first comma.
+    FishComplete.source_template = FishComplete.source_template.replace('split ","', 'split -m 1 ","')
+    if get_completion_class(instruction.partition("_")[0]) is None:
+        message = catalogue.format_message("call", "unknown_shell", variable=COMPLETION_VARIABLE, value=instruction)
+        errors.print_error(message)
+        return errors.EXIT_USAGE
+    return shell_complete(cli, {}, "pvegen", COMPLETION_VARIABLE, instruction)
+
+
+def expand_windows_globs(arguments: Iterable[str]) -> list[str]:
+    """Expands file name patterns in the arguments on Windows, whose shells leave that to the program."""
+    if os.name != "nt":
+        return list(arguments)
+    from glob import glob
+
+    return [name for argument in arguments for name in (sorted(glob(argument)) or [argument])]
+
+
 def main() -> None:
-    """The command `pvegen`."""
-    code = errors.run_with_error_handling(run, parameters.expand_windows_globs(sys.argv[1:]))
-    # The process ends: Python need not look through all that is left of it.
+    """Runs the `pvegen` command and exits with its status."""
+    status = errors.run_with_error_handling(run, expand_windows_globs(sys.argv[1:]))
+    # Skips the garbage collection at exit, which would only cost time.
     gc.freeze()
-    sys.exit(code)
+    sys.exit(status)

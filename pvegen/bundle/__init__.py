@@ -1,4 +1,4 @@
-"""The bundle: all that is carried to the nodes of one cluster in one file, a tar or an ISO image, and its signature."""
+"""Bundles: all files for the nodes of one cluster in one tar archive or ISO image, with a signature."""
 
 from __future__ import annotations
 
@@ -7,4 +7,4 @@ from functools import partial
 from pvegen import catalogue
 
 told, refused = partial(catalogue.format_message, "bundle"), partial(catalogue.make_user_error, "bundle")
-"""A message by its name, with its facts by theirs; and the exception with it."""
+"""Format a message from bundle.toml, and create a UserError with such a message."""

@@ -1,7 +1,7 @@
-"""The bundle as a tar (ustar): the same bytes for the same files on every machine; read back without trust.
+"""Packs a bundle as a reproducible tar archive (ustar), and unpacks untrusted archives.
 
-Reading makes the archive once more from what was found in it and compares: whatever
-differs in a header, the order or the padding is found, without a rule for each.
+After unpacking, the files are packed again and compared with the input. This detects any change to a header, the order
+or the padding.
 """
 
 from __future__ import annotations
@@ -12,14 +12,14 @@ import tarfile
 from pvegen.bundle import refused
 from pvegen.bundle.contents import Bundle, sort_bundle_files
 
-# 1980-01-01: GNU tar complains about times about 1970, and ISO 9660 and zip know none before.
+# 1980-01-01. GNU tar warns about times near 1970, and ISO 9660 and zip cannot store earlier ones.
 MADE = 315_532_800
-# Bytes: all scripts of 32 nodes with a runbook come to some 15 MB.
+# The maximum size in bytes. A bundle for 32 nodes has about 15 MB.
 LARGEST = 256 << 20
 
 
 def pack_tar(bundle: Bundle) -> bytes:
-    """The tar's bytes."""
+    """Returns a bundle as the bytes of a tar archive."""
     stream = io.BytesIO()
     with tarfile.open(fileobj=stream, mode="w", format=tarfile.USTAR_FORMAT) as archive:
         for name, content in bundle.files.items():
@@ -30,9 +30,9 @@ def pack_tar(bundle: Bundle) -> bytes:
 
 
 def unpack_tar(where: str, data: bytes) -> Bundle:
-    """The bundle in a tar's bytes; Refused for whatever `pack` would not have made.
+    """Reads a bundle from a tar archive in memory. Raises UserError unless `pack_tar` produces the same bytes.
 
-    where: the file's name, for messages. Nothing is written anywhere.
+    `where` is the file name for error messages.
     """
     files: dict[str, bytes] = {}
     clusters: set[str] = set()

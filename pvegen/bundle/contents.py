@@ -1,4 +1,4 @@
-"""What a bundle holds: read from a built folder, and seen to be whole."""
+"""Reads the contents of a bundle from a built folder, and verifies them against the manifest."""
 
 from __future__ import annotations
 
@@ -12,32 +12,33 @@ from pvegen.bundle import refused
 from pvegen.bundle.start import render_start_here
 from pvegen.output import lock
 from pvegen.output.manifest import MANIFEST, NAME, SUMS, Manifest, compute_sha256sums, parse_manifest
+from pvegen.output.parts import REVIEW_NAMES
 
 START = "START-HERE.txt"
 
 
 class Bundle(NamedTuple):
-    """A cluster's name and the files for its nodes: name -> bytes, in the order in which they are packed."""
+    """A cluster's name and the files for its nodes, as {name: content} in packing order."""
 
     cluster: str
     files: dict[str, bytes]
 
 
 def create_bundle_from_folder(folder: Path) -> Bundle:
-    """The bundle of a folder that a build made; Refused where it is not as it was built."""
+    """Creates the bundle for a built folder. Raises UserError if the folder was modified after the build."""
     names, files = read_folder(folder)
     where = str(folder)
     manifest = read_manifest(where, files)
-    _reject_unlisted_files(where, set(names), {MANIFEST, SUMS, *manifest.digests})
+    _reject_unlisted_files(where, set(names) - REVIEW_NAMES, {MANIFEST, SUMS, *manifest.digests})
     if files.get(SUMS) != compute_sha256sums({name: files[name] for name in manifest.digests}):
         raise refused("not_as_built", path=where, file=SUMS)
-    del files[SUMS]
+    files = {name: files[name] for name in (MANIFEST, *manifest.digests)}
     files[START] = render_start_here(manifest).encode()
     return Bundle(manifest.cluster, sort_bundle_files(files | {SUMS: compute_sha256sums(files)}))
 
 
 def read_folder(folder: Path) -> tuple[list[str], dict[str, bytes]]:
-    """All names in a built folder and the bytes of its files, while no build changes it; Refused where it cannot be."""
+    """Returns the entry names and file contents of a built folder, which is locked against concurrent builds."""
     try:
         with lock.lock_folder(folder.parent) if folder.is_dir() else contextlib.nullcontext():
             names = sorted(entry.name for entry in folder.iterdir())
@@ -47,15 +48,12 @@ def read_folder(folder: Path) -> tuple[list[str], dict[str, bytes]]:
 
 
 def sort_bundle_files(files: dict[str, bytes]) -> dict[str, bytes]:
-    """What to read first stands first; the rest by name."""
+    """Sorts the files of a bundle by name, with START-HERE.txt first."""
     return {name: files[name] for name in sorted(files, key=lambda name: (name != START, name))}
 
 
 def verify_bundle_contents(where: str, bundle: Bundle) -> None:
-    """Whether a bundle that was read is whole: Refused where a file is missing, too many or changed.
-
-    where: the bundle's name, for messages.
-    """
+    """Raises UserError if a bundle has a missing, extra or modified file. `where` names the bundle in messages."""
     files = bundle.files
     for name in files:
         if not NAME.fullmatch(name):
@@ -70,7 +68,7 @@ def verify_bundle_contents(where: str, bundle: Bundle) -> None:
 
 
 def read_manifest(where: str, files: dict[str, bytes]) -> Manifest:
-    """The manifest of some files; Refused where it is missing or damaged, or a file is not as it was built."""
+    """Parses the manifest among `files`, and verifies their checksums. Raises UserError on any mismatch."""
     try:
         manifest = parse_manifest(textfile.decode_text(files[MANIFEST]))
     except (KeyError, ValueError) as error:

@@ -1,4 +1,4 @@
-"""Bundles as files: read whole, written at once."""
+"""Reads bundle files, and writes files atomically."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from pvegen.bundle.iso import is_iso
 
 
 def read_bundle_bytes(path: Path) -> bytes:
-    """A file's bytes; Refused where it cannot be read, or is larger than any bundle."""
+    """Reads a bundle or signature file. Raises UserError if it is unreadable or too large."""
     try:
         with path.open("rb") as stream:
             data = stream.read(archive.LARGEST + 1)
@@ -25,12 +25,12 @@ def read_bundle_bytes(path: Path) -> bytes:
 
 
 def write_atomically(path: Path, data: bytes, mode: int = 0o644) -> None:
-    """Put a file in place whole: it is the old one or the new one, whatever happens."""
+    """Replaces a file atomically: after any failure, it has either its old or its new content."""
     try:
         path.parent.mkdir(parents=True, exist_ok=True)
-        number, name = tempfile.mkstemp(prefix=".pvegen-", dir=path.parent)
+        descriptor, name = tempfile.mkstemp(prefix=".pvegen-", dir=path.parent)
         try:
-            with open(number, "wb") as stream:
+            with open(descriptor, "wb") as stream:
                 stream.write(data)
             os.chmod(name, mode)
             os.replace(name, path)
@@ -43,7 +43,7 @@ def write_atomically(path: Path, data: bytes, mode: int = 0o644) -> None:
 
 
 def unpack_and_verify(path: Path, data: bytes) -> Bundle:
-    """The bundle in a file's bytes, tar or ISO image, seen to be whole; Refused where it is not."""
+    """Unpacks a tar archive or ISO image in memory. Raises UserError unless it is an intact bundle."""
     if is_iso(data):
         from pvegen.bundle import iso
 

@@ -1,4 +1,4 @@
-"""The bundle as an ISO image, for machines whose only way in is virtual media: docs/decisions/iso.md."""
+"""Packs a bundle as an ISO image, for machines that are reachable only by virtual media (docs/decisions/iso.md)."""
 
 from __future__ import annotations
 
@@ -16,21 +16,21 @@ from pvegen.bundle.contents import Bundle, read_manifest, sort_bundle_files
 from pvegen.errors import UserError
 from pvegen.output.manifest import SUMS
 
-# ISO 9660 starts with 16 empty sectors, then says what it is.
+# The ISO 9660 signature follows 16 empty sectors.
 _MAGIC = slice(0x8001, 0x8006)
 _JOLIET = 64
 
 
 def is_iso(data: bytes) -> bool:
-    """Whether a file's bytes are an ISO image."""
+    """Returns whether the bytes are an ISO 9660 image."""
     return data[_MAGIC] == b"CD001"
 
 
 def pack_iso(bundle: Bundle) -> bytes:
-    """The image's bytes; Refused where pycdlib is not installed.
+    """Returns a bundle as the bytes of an ISO image. Raises UserError if pycdlib is not installed.
 
-    Names are there three times: whole for Linux (Rock Ridge), for others (Joliet), and as
-    numbers for whoever knows neither. The sums name the files as each reader sees them.
+    Each file has three names: the full name (Rock Ridge, for Linux), a possibly shortened name (Joliet), and a number
+    (plain ISO 9660). Rock Ridge and Joliet each get a SHA256SUMS with their own names.
     """
     pycdlib = _import_pycdlib()
     image, stream = pycdlib.PyCdlib(), io.BytesIO()
@@ -56,7 +56,7 @@ def pack_iso(bundle: Bundle) -> bytes:
 
 
 def _shorten_for_joliet(name: str, number: int) -> str:
-    """A file's name for Joliet, which has room for 64 characters: a longer one is cut, and told apart by its number."""
+    """Shortens a file name to Joliet's limit of 64 characters, and adds its number to keep it unique."""
     if len(name) <= _JOLIET:
         return name
     ending = f"~{number}.{name.rpartition('.')[2]}"
@@ -64,7 +64,7 @@ def _shorten_for_joliet(name: str, number: int) -> str:
 
 
 def unpack_iso(where: str, data: bytes) -> Bundle:
-    """The bundle in an image; Refused for whatever `pack` would not have made."""
+    """Reads a bundle from an ISO image in memory. Raises UserError unless `pack_iso` produces the same bytes."""
     pycdlib = _import_pycdlib()
     image = pycdlib.PyCdlib()
     files: dict[str, bytes] = {}
@@ -84,11 +84,11 @@ def unpack_iso(where: str, data: bytes) -> Bundle:
             image.get_file_from_iso_fp(stream, rr_path=f"/{name}")
             files[name] = stream.getvalue()
         image.close()
-    except Exception as error:  # the library promises no kinds of exceptions for damaged images
+    except Exception as error:  # pycdlib raises arbitrary exceptions for damaged images
         if isinstance(error, UserError):
             raise
         raise refused("no_iso", path=where, why=error) from error
-    # An image has no folder that is named after the cluster.
+    # Unlike a tar archive, an image has no folder with the cluster's name.
     bundle = Bundle(read_manifest(where, files).cluster, sort_bundle_files(files))
     if pack_iso(bundle) != data:
         raise refused("not_canonical", path=where)
@@ -96,7 +96,7 @@ def unpack_iso(where: str, data: bytes) -> Bundle:
 
 
 def _make_volume_label(cluster: str) -> str:
-    """The volume's name, as `mount LABEL=...` and desktops show it: at most 16 letters for Joliet."""
+    """Returns the volume label for a cluster's ISO image. Joliet allows at most 16 characters."""
     return re.sub(r"[^A-Z0-9_]", "_", cluster.upper())[:16]
 
 
@@ -110,7 +110,7 @@ def _import_pycdlib() -> Any:
 
 @contextlib.contextmanager
 def _freeze_pycdlib_clock() -> Iterator[None]:
-    """pycdlib takes the time and the time zone from its module `time` and has no other way to be told."""
+    """Replaces pycdlib's `time` module with a fixed UTC clock, since it has no option for reproducible images."""
     from pycdlib import dates, headervd
     from pycdlib import pycdlib as main
 

@@ -1,7 +1,7 @@
-"""Signatures by stock OpenSSH (`ssh-keygen -Y`, 8.1 and later): made, and looked at.
+"""Creates and verifies signatures with `ssh-keygen -Y` (OpenSSH 8.1 or later).
 
-The armour and the frame in it (PROTOCOL.sshsig in OpenSSH's source) are read here only
-as far as is needed to tell whose key it was, and that no byte beside the frame is free.
+The signature format (PROTOCOL.sshsig in the OpenSSH source) is parsed only to identify the signer's key and to reject
+any extra bytes in the armour.
 """
 
 from __future__ import annotations
@@ -25,15 +25,15 @@ PRINCIPAL = "pvegen"
 _BEGIN, _END = b"-----BEGIN SSH SIGNATURE-----\n", b"-----END SSH SIGNATURE-----\n"
 _FRAME = b"SSHSIG\x00\x00\x00\x01"
 _PUBLIC = (b"ssh-", b"ecdsa-", b"sk-")
-# Seconds: whoever is asked for a passphrase or to touch a key takes a while.
-_PATIENCE = 300
+# The timeout in seconds. The user may have to enter a passphrase or touch a security key.
+_TIMEOUT = 300
 
 
 def create_signature(data: bytes, key: Path) -> bytes:
-    """The signature of bytes by a key; Refused with what to do where it cannot be made.
+    """Signs data with an ssh key. Raises UserError with advice if that fails.
 
-    key: a private key, or a public one whose private half the agent has. ssh-keygen
-    itself asks for a passphrase, on the terminal.
+    `key` is a private key, or a public key whose private key is in ssh-agent. ssh-keygen prompts for a passphrase
+    itself.
     """
     try:
         start = key.read_bytes()[:64]
@@ -46,8 +46,8 @@ def create_signature(data: bytes, key: Path) -> bytes:
     return done.stdout
 
 
-def _explain_signing_failure(key: Path, start: bytes, said: str) -> Exception:
-    lower = said.lower()
+def _explain_signing_failure(key: Path, start: bytes, output: str) -> Exception:
+    lower = output.lower()
     if _is_unsupported_option_error(lower):
         return refused("too_old")
     if "unprotected private key" in lower or "too open" in lower:
@@ -56,13 +56,13 @@ def _explain_signing_failure(key: Path, start: bytes, said: str) -> Exception:
         return refused("key_public" if start.startswith(_PUBLIC) else "key_none", key=key)
     if "passphrase" in lower:
         return refused("key_passphrase", key=key)
-    return refused("not_signed", key=key, why=" ".join(said.split()) or "-")
+    return refused("not_signed", key=key, why=" ".join(output.split()) or "-")
 
 
 def verify_signature(where: str, data: bytes, signature: bytes, keys: Sequence[str]) -> str:
-    """The fingerprint of the one of `keys` by which the bytes are signed; Refused where there is none.
+    """Verifies that one of `keys` signed the data, and returns that key's fingerprint. Raises UserError if not.
 
-    where: the signature's name, for messages; keys: public keys as "ssh-ed25519 AAAA...".
+    `where` names the signature in messages. Keys have the form "ssh-ed25519 AAAA...".
     """
     signer = extract_signer_key(where, signature)
     if signer not in keys:
@@ -75,15 +75,15 @@ def verify_signature(where: str, data: bytes, signature: bytes, keys: Sequence[s
         words = ["-Y", "verify", "-f", str(signers), "-I", PRINCIPAL, "-n", NAMESPACE, "-s", str(signed)]
         done = _run_ssh_keygen(words, data)
     if done.returncode != 0:
-        said = (done.stderr + done.stdout).decode(errors="replace")
-        if _is_unsupported_option_error(said.lower()):
+        output = (done.stderr + done.stdout).decode(errors="replace")
+        if _is_unsupported_option_error(output.lower()):
             raise refused("too_old")
-        raise refused("bad_signature", path=where, why=" ".join(said.split()) or "-")
+        raise refused("bad_signature", path=where, why=" ".join(output.split()) or "-")
     return compute_fingerprint(signer)
 
 
 def extract_signer_key(where: str, signature: bytes) -> str:
-    """The public key that a signature says it is of: "ssh-ed25519 AAAA..."; Refused where it is no signature."""
+    """Returns the public key embedded in a signature, without verifying it. Raises UserError if it is malformed."""
     try:
         blob = _decode_armour(signature)
         if not blob.startswith(_FRAME):
@@ -95,7 +95,7 @@ def extract_signer_key(where: str, signature: bytes) -> str:
 
 
 def _decode_armour(signature: bytes) -> bytes:
-    """What is in the armour; ValueError where a byte of the armour could be another."""
+    """Decodes the base64 armour of a signature. Raises ValueError unless the armour is in canonical form."""
     if not signature.startswith(_BEGIN) or not signature.endswith(b"\n" + _END):
         raise ValueError
     body = signature[len(_BEGIN) : -len(_END)]
@@ -112,7 +112,7 @@ def _decode_armour(signature: bytes) -> bytes:
 
 
 def _read_ssh_string(data: bytes) -> bytes:
-    """The first string of SSH's wire format (RFC 4251, section 5); ValueError where it is cut."""
+    """Returns the first string in SSH wire format (RFC 4251, section 5). Raises ValueError if it is truncated."""
     (length,) = struct.unpack(">I", data[:4])
     if len(data) < 4 + length:
         raise ValueError
@@ -120,13 +120,13 @@ def _read_ssh_string(data: bytes) -> bytes:
 
 
 def compute_fingerprint(key: str) -> str:
-    """A public key as people compare it: SHA256:..."""
+    """Returns the fingerprint of a public key in OpenSSH's format, "SHA256:..."."""
     digest = hashlib.sha256(base64.b64decode(key.split(" ")[1])).digest()
     return "SHA256:" + base64.b64encode(digest).decode().rstrip("=")
 
 
 def read_public_keys(path: Path) -> list[str]:
-    """The keys of a file of public keys, one a line, without their comments; Refused where one is none."""
+    """Reads one public key per line from a file, and strips the comments. Raises UserError for an invalid key."""
     try:
         text = textfile.read_text_file(str(path))
     except (OSError, ValueError) as error:
@@ -149,8 +149,8 @@ def read_public_keys(path: Path) -> list[str]:
     return keys
 
 
-def _is_unsupported_option_error(said: str) -> bool:
-    return "unknown option" in said or "illegal option" in said or "invalid option" in said
+def _is_unsupported_option_error(output: str) -> bool:
+    return "unknown option" in output or "illegal option" in output or "invalid option" in output
 
 
 def _run_ssh_keygen(words: list[str], data: bytes) -> subprocess.CompletedProcess[bytes]:
@@ -160,7 +160,7 @@ def _run_ssh_keygen(words: list[str], data: bytes) -> subprocess.CompletedProces
             input=data,
             capture_output=True,
             check=False,
-            timeout=_PATIENCE,
+            timeout=_TIMEOUT,
             env={**os.environ, "LC_ALL": "C"},
         )
     except FileNotFoundError as error:

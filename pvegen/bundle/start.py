@@ -1,4 +1,4 @@
-"""START-HERE.txt: what to do on which node in which order, for a person at a console: plain text, 72 columns."""
+"""Generates START-HERE.txt: the commands to run on each node, in order, as plain text of 72 columns."""
 
 from __future__ import annotations
 
@@ -12,15 +12,12 @@ from pvegen.plan.update import UPDATE
 from pvegen.runbook.task import Task
 
 _WIDTH = 72
-# What a command may have of that, so that there is room for what it does.
+# The maximum width of a command whose explanation is on the same line.
 _COMMAND = 28
 
 
 def render_start_here(manifest: Manifest) -> str:
-    """The text of a manifest.
-
-    A command is never broken: a line with a long name of a node may be wider.
-    """
+    """Returns the text of START-HERE.txt. Commands are never wrapped, so long node names may exceed the width."""
     title = told("start_title", cluster=manifest.cluster)
     alone = len(manifest.order) == 1
     lines = [title, "=" * len(title), "", *_wrap_paragraph(told("start_what")), "", told("start_whole"), ""]
@@ -54,35 +51,36 @@ def render_start_here(manifest: Manifest) -> str:
 
 
 def _format_node_instructions(manifest: Manifest, script: Script, number: int, acts: Sequence[Task]) -> list[str]:
-    """One node: what it is, and what is typed for it, at its own console or that of the node that it joins."""
+    """Formats a node's role, and the commands to run on it and on the member that it joins through."""
     role = told("start_alone" if len(manifest.scripts) == 1 else "start_creates")
     if script.joins:
         role = told("start_joins", member=script.joins)
-    said = [
+    commands = [
         (act.command if act.console == script.node else told("start_at", node=act.console, command=act.command), act)
         for act in acts
     ]
-    # A long command stands alone, and what it does below it.
-    width = max(len(command) for command, _ in said if len(command) <= _COMMAND or command == said[0][0])
+    # A long command gets its own line, with the explanation below it.
+    width = max(len(command) for command, _ in commands if len(command) <= _COMMAND or command == commands[0][0])
     lines = [*_wrap_paragraph(f"[ ] {number}. {script.node}: {role}", 3), ""]
-    for command, act in said:
-        does = _wrap_paragraph(told(f"start_{_choose_message_key(act, script.joins)}", other=act.other), 7 + width + 2)
+    for command, act in commands:
+        explanation = _wrap_paragraph(
+            told(f"start_{_choose_message_key(act, script.joins)}", other=act.other), 7 + width + 2
+        )
         if len(command) <= width:
-            does[0] = f"       {command:<{width}}  {does[0].lstrip()}"
+            explanation[0] = f"       {command:<{width}}  {explanation[0].lstrip()}"
         else:
             lines.append(f"       {command}")
-        lines += does
+        lines += explanation
     return [*lines, ""]
 
 
 def _choose_message_key(act: Task, member: str) -> str:
-    """The name of the message that says what an act does."""
+    """Returns the key suffix of the message that explains a command."""
     return "password" if act.kind == "apply" and member and (act.facts["by_api"] or act.facts["admits"]) else act.kind
 
 
 def _list_node_commands(manifest: Manifest) -> dict[str, list[Task]]:
-    """What is typed for each node, as its runbook has it; where the manifest does not say of what it was built, what
-    every script has."""
+    """Returns each node's commands as in the runbook, or default commands if the manifest lacks a description."""
     from pvegen.describe.derivation.views import derive_view
     from pvegen.describe.document.source import Source
     from pvegen.describe.parsing.converter import convert_to_description
@@ -106,7 +104,7 @@ def _list_node_commands(manifest: Manifest) -> dict[str, list[Task]]:
 
 
 def _list_default_commands(manifest: Manifest, script: Script) -> Iterator[Task]:
-    """What is typed for a node of any cluster."""
+    """Yields the commands that set up a node in any cluster."""
     by_api, admits = manifest.join == "api", manifest.join != "api" and manifest.trust == "password"
     yield Task("check", script.node, f"sh {script.file}")
     if script.joins and (by_api or admits):

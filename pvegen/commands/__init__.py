@@ -1,0 +1,1 @@
+"""One module per command, with its options (`command`) and its implementation. `pvegen.main` lists them."""

@@ -1,4 +1,4 @@
-"""`pvegen answer`: answer files for Proxmox VE's installer."""
+"""`pvegen answer`: writes answer files for the Proxmox VE installer."""
 
 from __future__ import annotations
 
@@ -6,10 +6,14 @@ import sys
 from collections.abc import Sequence
 from functools import partial
 from pathlib import Path
+from typing import Any
+
+import click
 
 from pvegen import catalogue, textfile
 from pvegen.answers import RootLogin, render_answer_file
 from pvegen.bundle import file as files
+from pvegen.commands import options
 from pvegen.commands.diagnostics import load_description_or_exit
 from pvegen.commands.password import prompt_password
 from pvegen.crypt import hash_password, is_password_hash
@@ -18,24 +22,56 @@ from pvegen.describe.derivation.installation import derive_installation, is_inst
 from pvegen.describe.derivation.views import View
 from pvegen.targets import Target, Targets
 
-_LEAST = 8
-"""The letters of a password: ROOT_PASSWORD_MIN_LENGTH of proxmox-installer-common."""
-_OWN_KEYS = ("id_ed25519.pub", "id_ecdsa.pub", "id_rsa.pub")
+_MIN_PASSWORD_LENGTH = 8
+"""The minimum password length: ROOT_PASSWORD_MIN_LENGTH in proxmox-installer-common."""
+_DEFAULT_KEY_NAMES = ("id_ed25519.pub", "id_ecdsa.pub", "id_rsa.pub")
 
-_told, _refused = partial(catalogue.format_message, "answer"), partial(catalogue.make_user_error, "answer")
+_format, _make_error = partial(catalogue.format_message, "answer"), partial(catalogue.make_user_error, "answer")
+
+
+@click.command("answer")
+@click.argument("file", type=options.FILE, default="cluster.toml")
+@click.option(
+    "-o",
+    "--output",
+    type=options.FOLDER_PATH,
+    default="answers",
+    show_default=True,
+    metavar="DIR",
+    help="The output folder; each node gets a file NODE.toml.",
+)
+@click.option(
+    "--key",
+    "keys",
+    type=options.FILE_PATH,
+    multiple=True,
+    metavar="FILE",
+    help="A public ssh key that may log in as root; can be repeated. Default: your key in ~/.ssh.",
+)
+@click.option(
+    "--password-hash",
+    type=options.FILE_PATH,
+    metavar="FILE",
+    help="A file with the root password hash from `openssl passwd -6`. Default: prompt for the password.",
+)
+@options.targets
+@options.strict
+def command(**given: Any) -> int:
+    """Write answer files for automated installation."""
+    return write_answer_files(**given)
 
 
 def write_answer_files(
     file: str, output: Path, *, keys: Sequence[Path], password_hash: Path | None, targets: str | None, strict: bool
 ) -> int:
-    """Write one for each node, readable by its owner alone; 1 where the description has mistakes."""
+    """Writes one answer file per node, readable only by its owner."""
     known = Targets(targets)
     view = load_description_or_exit(file, known, strict=strict)
     target = known.load(view.description.cluster.target)
     if not target.release["answers_from"]:
-        raise _refused("no_installer", target=target.name)
+        raise _make_error("no_installer", target=target.name)
     if not is_installation_described(view):
-        raise _refused("not_described", file=file)
+        raise _make_error("not_described", file=file)
     login = RootLogin("", [_read_public_key(path) for path in keys or [_find_default_public_key()]])
     login = login._replace(
         password=_read_password_hash(password_hash) if password_hash else hash_password(_prompt_root_password(file))
@@ -50,11 +86,11 @@ def write_answer_files(
 
 
 def _find_default_public_key() -> Path:
-    """The desk's public key, which ssh itself would offer first."""
+    """Returns the path of the user's default public ssh key."""
     folder = Path.home() / ".ssh"
-    found = [folder / name for name in _OWN_KEYS if (folder / name).is_file()]
+    found = [folder / name for name in _DEFAULT_KEY_NAMES if (folder / name).is_file()]
     if not found:
-        raise _refused("no_key", folder=folder)
+        raise _make_error("no_key", folder=folder)
     return found[0]
 
 
@@ -62,46 +98,46 @@ def _read_stripped_text(path: Path) -> str:
     try:
         return textfile.read_text_file(str(path)).strip()
     except (OSError, ValueError) as error:
-        raise _refused("unreadable", path=path, why=error) from error
+        raise _make_error("unreadable", path=path, why=error) from error
 
 
 def _read_public_key(path: Path) -> str:
-    """The key in a file."""
+    """Reads a public ssh key from a file and validates it."""
     text = _read_stripped_text(path)
     if "\n" in text or not text.isprintable() or len(words := text.split()) < 2 or not is_valid_public_key(*words[:2]):
-        raise _refused("bad_key", path=path)
+        raise _make_error("bad_key", path=path)
     return text
 
 
 def _read_password_hash(path: Path) -> str:
     text = _read_stripped_text(path)
     if not is_password_hash(text):
-        raise _refused("bad_hash", path=path)
+        raise _make_error("bad_hash", path=path)
     return text
 
 
 def _prompt_root_password(file: str) -> str:
-    """Typed twice, unseen, on a terminal, else a line of standard input."""
+    """Prompts twice for the new root password, or reads one line if standard input is not a terminal."""
     if file == "-":
-        raise _refused("from_description")
-    found = prompt_password(_told("ask"))
-    if len(found) < _LEAST:
-        raise _refused("short")
-    if sys.stdin.isatty() and prompt_password(_told("again")) != found:
-        raise _refused("differ")
-    return found
+        raise _make_error("from_description")
+    password = prompt_password(_format("ask"))
+    if len(password) < _MIN_PASSWORD_LENGTH:
+        raise _make_error("short")
+    if sys.stdin.isatty() and prompt_password(_format("again")) != password:
+        raise _make_error("differ")
+    return password
 
 
 def _print_answer_summary(view: View, target: Target, output: Path, login: RootLogin) -> None:
-    """What was made, what it does to each machine, and what to do next."""
-    made = {node.name: derive_installation(view, node) for node in view.nodes}
-    names = any(one.nic_names for one in made.values())
-    version = target.release["pins_nics_from" if names else "answers_from"]
-    print(_told("made", path=output, version=version))
-    width = max(map(len, made)) + len(".toml")
-    for name, one in made.items():
-        print(_told("erases", file=f"{name}.toml", width=width, disks=", ".join(one.disks)))
-    print(_told("login", keys=", ".join(key.split(" ", 2)[-1] for key in login.keys)))
+    """Prints the written files, the disks that each will erase, and the next steps."""
+    settings = {node.name: derive_installation(view, node) for node in view.nodes}
+    pins_nic_names = any(one.nic_names for one in settings.values())
+    version = target.release["pins_nics_from" if pins_nic_names else "answers_from"]
+    print(_format("made", path=output, version=version))
+    width = max(map(len, settings)) + len(".toml")
+    for name, one in settings.items():
+        print(_format("erases", file=f"{name}.toml", width=width, disks=", ".join(one.disks)))
+    print(_format("login", keys=", ".join(key.split(" ", 2)[-1] for key in login.keys)))
     first = view.nodes[0].name
-    first_boot = _told("first_boot") if made[first].first_boot else ""
-    print(_told("next", path=output / f"{first}.toml", node=first, first_boot=first_boot))
+    first_boot = _format("first_boot") if settings[first].first_boot else ""
+    print(_format("next", path=output / f"{first}.toml", node=first, first_boot=first_boot))

@@ -1,4 +1,4 @@
-"""`pvegen build`: descriptions to node scripts."""
+"""`pvegen build`: compiles descriptions to node scripts."""
 
 from __future__ import annotations
 
@@ -6,11 +6,45 @@ import os
 import sys
 from collections.abc import Sequence
 from pathlib import Path
+from typing import Any
+
+import click
 
 from pvegen import catalogue
+from pvegen.commands import options
 from pvegen.commands.diagnostics import report_diagnostics
 from pvegen.describe import load as description
 from pvegen.targets import Targets
+
+
+@click.command("build")
+@options.files
+@click.option(
+    "-o",
+    "--output",
+    type=options.FOLDER_PATH,
+    default="dist",
+    show_default=True,
+    metavar="DIR",
+    help="The output folder; each cluster gets a subfolder.",
+)
+@click.option("--check", is_flag=True, help="Write nothing; list the files in DIR that are out of date or modified.")
+@click.option("--diff", is_flag=True, help="With --check: show the differences.")
+@click.option("--no-lint", is_flag=True, help="Do not run ShellCheck on the scripts.")
+@click.option(
+    "--parts-only",
+    is_flag=True,
+    help="Commit only the scripts' parts: add a .gitignore for the assembled scripts, which --check does not require.",
+)
+@options.snippets
+@options.targets
+@options.strict
+@options.report_format
+def command(no_lint: bool, **given: Any) -> int:
+    """Compile descriptions to DIR/<cluster>/<node>.sh."""
+    if given["diff"] and not given["check"]:
+        raise click.UsageError("--diff requires --check. To compare descriptions, use `pvegen diff`.")
+    return build_descriptions(lint=not no_lint, **given)
 
 
 def build_descriptions(
@@ -20,24 +54,35 @@ def build_descriptions(
     check: bool,
     diff: bool,
     lint: bool,
+    parts_only: bool,
     snippets: Path | None,
     targets: str | None,
     strict: bool,
     form: str,
 ) -> int:
-    """Report mistakes and stop at 1, or build; the exit status.
+    """Reports the diagnostics of the descriptions, builds them if there are no errors, and returns the exit status.
 
-    For people the report stands on standard error and what was built on standard
-    output; a report for machines has standard output to itself, and is never left out.
+    A text report goes to standard error. A machine-readable report is always written, and is the only thing on standard
+    output.
     """
     known = Targets(targets)
     loaded = description.load_descriptions(files, known)
-    report, said = (sys.stderr, sys.stdout) if form == "text" else (sys.stdout, sys.stderr)
-    if code := report_diagnostics(loaded, form, strict=strict, stream=report, always=form != "text"):
+    report_stream, summary_stream = (sys.stderr, sys.stdout) if form == "text" else (sys.stdout, sys.stderr)
+    if code := report_diagnostics(loaded, form, strict=strict, stream=report_stream, always=form != "text"):
         return code
     if os.name == "nt" and any(mistake.code == "PVE929" for one in loaded for mistake in one.mistakes):
         raise catalogue.make_user_error("build", "device")
     from pvegen.build import build_clusters as build_views
 
     views = [one.view for one in loaded if one.view]
-    return build_views(views, output, check=check, diff=diff, lint=lint, snippets=snippets, said=said, targets=known)
+    return build_views(
+        views,
+        output,
+        check=check,
+        diff=diff,
+        lint=lint,
+        snippets=snippets,
+        stream=summary_stream,
+        parts_only=parts_only,
+        targets=known,
+    )

@@ -1,4 +1,4 @@
-"""`pvegen bundle`: built folders to one file for each cluster, to be carried to its nodes."""
+"""`pvegen bundle`: packs each built cluster into one file for copying to its nodes."""
 
 from __future__ import annotations
 
@@ -6,16 +6,41 @@ import hashlib
 import os
 from collections.abc import Sequence
 from pathlib import Path
+from typing import Any
+
+import click
 
 from pvegen.bundle import archive, file, refused, told
 from pvegen.bundle.contents import Bundle, create_bundle_from_folder
+from pvegen.commands import options
 from pvegen.output.manifest import MANIFEST
 
 
-def write_bundles(folders: Sequence[Path], place: str, *, iso: bool) -> int:
-    """Bundle each folder; nothing is written where one is not as it was built.
+@click.command("bundle")
+@click.argument("folders", nargs=-1, type=options.FOLDER_PATH, metavar="[FOLDER]...")
+@click.option(
+    "-o",
+    "--output",
+    "place",
+    type=options.FILE,
+    default=".",
+    metavar="DIR|FILE.tar",
+    help="The output folder, or the file name of a single bundle. Default: the current folder.",
+)
+@click.option("--iso", is_flag=True, help="Also write an ISO image, for virtual media.")
+def command(**given: Any) -> int:
+    """Pack a built folder into one file for air-gapped nodes.
 
-    place: a folder for all of them, or the name of the only one: what ends in .tar or .iso and is no folder yet.
+    FOLDER defaults to the only cluster in dist/.
+    """
+    return write_bundles(**given)
+
+
+def write_bundles(folders: Sequence[Path], place: str, *, iso: bool) -> int:
+    """Writes a bundle for each built folder. Nothing is written if any folder was modified after the build.
+
+    `place` is the output folder, or the name of a single bundle if it ends in .tar or .iso and is not an existing
+    folder.
     """
     named = _is_bundle_filename(place)
     if named and len(folders) > 1:
@@ -34,24 +59,24 @@ def write_bundles(folders: Sequence[Path], place: str, *, iso: bool) -> int:
 
 
 def _is_bundle_filename(place: str) -> bool:
-    """Whether it is to be a file's name."""
+    """Returns whether the value of --output names a bundle file rather than a folder."""
     path = Path(place)
     return path.suffix.lower() in (".tar", ".iso") and not place.endswith(("/", os.sep)) and not path.is_dir()
 
 
-def _pack_bundle_files(one: Bundle, path: Path, *, iso: bool) -> list[tuple[Path, bytes, int]]:
-    """The files of a bundle: where each goes, its bytes, and how many files are in it; path: of one of them."""
+def _pack_bundle_files(bundle: Bundle, path: Path, *, iso: bool) -> list[tuple[Path, bytes, int]]:
+    """Returns (path, content, number of packed files) for a bundle's tar archive and optional ISO image."""
     tar = path if path.suffix.lower() == ".tar" else path.with_suffix(".tar")
-    made = [(tar, archive.pack_tar(one), len(one.files))]
+    outputs = [(tar, archive.pack_tar(bundle), len(bundle.files))]
     if iso:
         from pvegen.bundle.iso import pack_iso
 
-        made.append((path.with_suffix(".iso") if path == tar else path, pack_iso(one), len(one.files)))
-    return made
+        outputs.append((path.with_suffix(".iso") if path == tar else path, pack_iso(bundle), len(bundle.files)))
+    return outputs
 
 
 def find_only_built_folder(dist: Path) -> Path:
-    """The one cluster's folder in dist/; Refused where there is none or there are several."""
+    """Returns the folder of the only cluster in `dist`. Raises UserError if there is not exactly one."""
     found = sorted(path.parent for path in dist.glob(f"*/{MANIFEST}"))
     if not found:
         raise refused("nothing", path=f"{dist}/")

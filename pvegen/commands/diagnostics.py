@@ -1,4 +1,4 @@
-"""Report the mistakes of descriptions: what all calls that read some have in common."""
+"""Loads descriptions and reports their diagnostics, for all commands that read a description."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from pvegen.targets import Targets
 
 
 def load_description_or_exit(file: str, targets: Targets, *, strict: bool = False) -> View:
-    """What a call's one description comes to. All that is wrong is told; what would stop a build ends the call."""
+    """Loads one description and prints its errors and warnings. Exits if they would stop a build."""
     loaded = load_descriptions([] if file == DEFAULT else [file], targets)
     if code := report_diagnostics(loaded, "text", strict=strict, stream=sys.stderr):
         raise Exit(code)
@@ -24,7 +24,7 @@ def load_description_or_exit(file: str, targets: Targets, *, strict: bool = Fals
 
 
 def get_view_or_exit(loaded: LoadResult) -> View:
-    """What a description comes to; its errors are told, and end the call."""
+    """Returns the view of a loaded description. If the description has errors, prints them and exits."""
     if loaded.view is None:
         raise Exit(report_diagnostics([loaded], "text", strict=False, stream=sys.stderr))
     return loaded.view
@@ -33,9 +33,9 @@ def get_view_or_exit(loaded: LoadResult) -> View:
 def report_diagnostics(
     loaded: Sequence[LoadResult], form: str, *, strict: bool, stream: TextIO, always: bool = False
 ) -> int:
-    """Write the report to a stream; 1 if something stops a build, else 0.
+    """Writes the diagnostics to a stream, and returns 1 if they stop a build, otherwise 0.
 
-    always: also where there is nothing to report.
+    With `always`, a report is written even if there are no diagnostics.
     """
     from pvegen import report
 

@@ -1,4 +1,4 @@
-"""`pvegen diff`: what a change of a description means, node by node and step by step, with its risk."""
+"""`pvegen diff`: shows what a description change does on each node and in each step, with its risk."""
 
 from __future__ import annotations
 
@@ -6,9 +6,13 @@ import shlex
 import sys
 from collections.abc import Sequence
 from pathlib import Path
+from typing import Any
+
+import click
 
 from pvegen import catalogue, errors
 from pvegen.bundle import file
+from pvegen.commands import options
 from pvegen.commands.diagnostics import get_view_or_exit
 from pvegen.describe.derivation.views import View, sort_nodes_in_run_order
 from pvegen.describe.load import DEFAULT, load_description
@@ -16,8 +20,7 @@ from pvegen.output.manifest import MANIFEST
 from pvegen.plan import plan_scripts
 from pvegen.report import supports_colour
 from pvegen.report.changes import DiffReport, format_diff_json, format_diff_markdown, format_diff_text
-from pvegen.review import baseline as earlier
-from pvegen.review.baseline import Baseline
+from pvegen.review.baseline import Baseline, compare_committed_code, load_built_baseline, load_description_at_revision
 from pvegen.review.compare import Comparison, compare_clusters
 from pvegen.review.defaults import drop_legacy_defaults
 from pvegen.review.reverts import find_reverted_scripts
@@ -26,6 +29,37 @@ from pvegen.runbook.change.parts import find_change_parts
 from pvegen.runbook.change.steps import SCRIPT
 from pvegen.shell.render import Renderer, read_script_digest
 from pvegen.targets import Targets
+
+
+@click.command("diff")
+@click.argument("described", type=options.FILE, default="cluster.toml", metavar="[FILE]")
+@click.option("--dist", type=options.FOLDER, metavar="DIR", help="The output folder of `pvegen build`. Default: dist.")
+@click.option("--against", type=options.FILE, metavar="FILE", help="Compare with another description.")
+@click.option("--since", metavar="REV", help="Compare with FILE and the build at this git revision.")
+@click.option("--exit-code", is_flag=True, help="Exit with status 4 if the description or the scripts' code changed.")
+@click.option(
+    "--runbook",
+    type=options.FOLDER_PATH,
+    metavar="DIR",
+    help="Write the procedure for applying the change to DIR: CHANGE.md, change.html, change.sh.",
+)
+@click.option(
+    "--replaced", multiple=True, metavar="NODE", help="With --runbook: this node is replaced by a new machine."
+)
+@options.snippets
+@options.targets
+@options.make_format_option("text", "markdown", "json")
+def command(**given: Any) -> int:
+    """Show the effects and risks of a description change.
+
+    FILE is compared with the description that dist/ was built from, unless you give --against or --since.
+    Changes to the shared runtime, such as those from a newer pvegen, are reported too.
+    """
+    if given["against"] is not None and (given["dist"] is not None or given["since"] is not None):
+        raise click.UsageError("--against cannot be combined with --dist or --since: give one of them.")
+    if given["replaced"] and given["runbook"] is None:
+        raise click.UsageError("--replaced requires --runbook.")
+    return print_diff(**given)
 
 
 def print_diff(
@@ -41,65 +75,56 @@ def print_diff(
     targets: str | None,
     form: str,
 ) -> int:
-    """Tell it on standard output; 1 where a description has mistakes, 4 for changes if so asked, else 0.
+    """Prints the comparison, and returns 4 if there are changes and `exit_code` is set, otherwise 0.
 
-    runbook: the folder for the change's runbook; replaced: nodes whose place a new machine takes.
+    `runbook` is the folder in which to write the change procedure. `replaced` are nodes that get a new machine.
     """
     known = Targets(targets)
     new = load_description(described, known)
     now = get_view_or_exit(new)
-    if against is not None or since is not None:
-        loaded = (
-            load_description(against, known)
-            if against is not None
-            else (earlier.load_description_at_revision(described, since or "", known))
-        )
-        before = (
-            Baseline(loaded.source.name, get_view_or_exit(loaded)) if loaded else Baseline(f"{since}:{described}", None)
-        )
+    if against is not None:
+        loaded = load_description(against, known)
+        before = Baseline(loaded.source.name, get_view_or_exit(loaded))
+    elif since is not None:
+        before = _load_revision_baseline(described, since, dist, known, snippets)
     else:
-        before = _load_dist_baseline(Path(dist or "dist"), now.description.cluster.name, known, snippets)
-        if before.view is not None and before.version.startswith(("0.1.", "0.2.")):
-            before = before._replace(view=drop_legacy_defaults(before.view, now), plans=())
-    call = ""
+        before = _load_dist_baseline(Path(dist or "dist"), now, known, snippets)
+    runbook_command = ""
     if runbook is None and before.view is not None and find_change_parts(before.view, now, replaced):
-        call = _format_runbook_command(
+        runbook_command = _format_runbook_command(
             described, dist=dist, against=against, since=since, snippets=snippets, targets=targets
         )
     compared = _compare_with_baseline(before, now, known, snippets)
     # "git revert" also reverts committed scripts, which then match the description.
-    is_built = bool(before.version) and not compared.changes
+    is_built = before.kind == "folder" and not compared.changes
     reverted = find_reverted_scripts(described, now, None if is_built else compared.run, known)
-    told = DiffReport(before, catalogue.escape_unprintable(new.source.name), compared, call, reverted)
-    # Whoever has built already has a runbook that says more than this one would.
-    if runbook is not None and (told.compared.changes or told.compared.run or replaced or not before.version):
-        _write_runbook(runbook, told, now, known, replaced, snippets)
+    report = DiffReport(before, catalogue.escape_unprintable(new.source.name), compared, runbook_command, reverted)
+    # After the change is built, the comparison is empty. Keep the runbook that was written before the build.
+    if runbook is not None and (not is_built or compared.run or replaced):
+        _write_runbook(runbook, report, now, known, replaced, snippets)
     if form == "json":
-        said = format_diff_json(told)
+        print(format_diff_json(report), end="")
+    elif form == "markdown":
+        print(format_diff_markdown(report), end="")
     else:
-        said = (
-            format_diff_markdown(told)
-            if form == "markdown"
-            else format_diff_text(told, colour=supports_colour(sys.stdout))
-        )
-    print(said, end="")
-    return errors.EXIT_CHANGES if exit_code and (told.compared.changes or told.new) else 0
+        print(format_diff_text(report, colour=supports_colour(sys.stdout)), end="")
+    return errors.EXIT_CHANGES if exit_code and report.has_changes else 0
 
 
 def _format_runbook_command(described: str, **stated: str | Path | None) -> str:
-    """The call that writes the runbook of the same change, for whoever reads only what is told of it."""
-    options = [str(word) for name, value in stated.items() if value is not None for word in (f"--{name}", value)]
+    """Returns the command line that writes the runbook for the same comparison."""
+    flags = [str(word) for name, value in stated.items() if value is not None for word in (f"--{name}", value)]
     named = [] if described == DEFAULT else [described]
-    return shlex.join(["pvegen", "diff", *options, "--runbook", "change", *named])
+    return shlex.join(["pvegen", "diff", *flags, "--runbook", "change", *named])
 
 
 def _write_runbook(
-    folder: Path, told: DiffReport, now: View, known: Targets, replaced: Sequence[str], snippets: Path | None
+    folder: Path, report: DiffReport, now: View, known: Targets, replaced: Sequence[str], snippets: Path | None
 ) -> None:
-    """The files that say what is typed for this change."""
-    old = told.before.view
+    """Writes the procedure for applying a change to the running cluster."""
+    old = report.before.view
     if old is None:
-        raise catalogue.make_user_error("review", "no_change", new=told.after)
+        raise catalogue.make_user_error("review", "no_change", new=report.after)
     if now.description.cluster.name != old.description.cluster.name:
         raise catalogue.make_user_error("review", "keeps_name", old=old.description.cluster.name)
     for name in replaced:
@@ -107,16 +132,16 @@ def _write_runbook(
             raise catalogue.make_user_error("review", "no_such_node", node=name)
     target, renderer = known.load(now.description.cluster.target), Renderer(snippets)
     digests = {one.node: read_script_digest(renderer.render_script(one).text) for one in plan_scripts(now, target)}
-    made = render_change_runbook(old, now, target, told.compared.run, replaced, digests)
-    for name, said in made.items():
-        file.write_atomically(folder / name, said.encode())
-    if SCRIPT not in made:
-        (folder / SCRIPT).unlink(missing_ok=True)  # that of another change
-    print(catalogue.format_message("review", "runbook", dir=folder, files=", ".join(made)), file=sys.stderr)
+    files = render_change_runbook(old, now, target, report.compared.run, replaced, digests)
+    for name, text in files.items():
+        file.write_atomically(folder / name, text.encode())
+    if SCRIPT not in files:
+        (folder / SCRIPT).unlink(missing_ok=True)  # left from an earlier change
+    print(catalogue.format_message("review", "runbook", dir=folder, files=", ".join(files)), file=sys.stderr)
 
 
 def _compare_with_baseline(before: Baseline, now: View, known: Targets, snippets: Path | None) -> Comparison:
-    """What differs between the two."""
+    """Compares the new description with the baseline. In a new cluster, all nodes are added."""
     if before.view is None:
         nodes = [node.name for node in sort_nodes_in_run_order(now.nodes)]
         return Comparison([], nodes, nodes, [])
@@ -124,17 +149,33 @@ def _compare_with_baseline(before: Baseline, now: View, known: Targets, snippets
     return compare_clusters(before.view, old, now, new, Renderer(snippets), before.plans)
 
 
-def _load_dist_baseline(output: Path, cluster: str, known: Targets, snippets: Path | None) -> Baseline:
-    """What a folder was built of; under another name of the cluster, where that alone was made there.
+def _load_revision_baseline(
+    described: str, revision: str, dist: str | None, known: Targets, snippets: Path | None
+) -> Baseline:
+    """Loads a description and its build from git. By default, dist/ is looked for here and next to the description."""
+    loaded = load_description_at_revision(described, revision, known)
+    if loaded is None:
+        return Baseline(f"{revision}:{described}", None, "revision")
+    view = get_view_or_exit(loaded)
+    outputs = [Path(dist).absolute()] if dist else [Path("dist"), Path(described).with_name("dist")]
+    code = compare_committed_code(view, dict.fromkeys(outputs), revision, known, snippets)
+    return Baseline(loaded.source.name, view, "revision", code)
 
-    The folder of one cluster does as well as the one above it.
+
+def _load_dist_baseline(output: Path, now: View, known: Targets, snippets: Path | None) -> Baseline:
+    """Loads the description that was last built. `output` is the output folder or one cluster's folder.
+
+    If the output folder has only a cluster of another name, the cluster is assumed to have been renamed.
     """
+    place = output / now.description.cluster.name
     if (output / MANIFEST).is_file():
-        folder = output if output.name else output.absolute()
-        output, cluster = folder.parent, folder.name
-    if not (output / cluster).is_dir():
-        made = [path.parent.name for path in sorted(output.glob(f"*/{MANIFEST}"))]
-        if len(made) != 1:
+        place = output if output.name else output.absolute()
+    elif not place.is_dir():
+        clusters = [path.parent for path in output.glob(f"*/{MANIFEST}")]
+        if len(clusters) != 1:
             raise catalogue.make_user_error("review", "not_built", dist=output)
-        cluster = made[0]
-    return earlier.load_built_baseline(output, cluster, known, snippets)
+        place = clusters[0]
+    before = load_built_baseline(place, known, snippets)
+    if before.view is not None and before.code is not None and before.code.version.startswith(("0.1.", "0.2.")):
+        return before._replace(view=drop_legacy_defaults(before.view, now), plans=())
+    return before

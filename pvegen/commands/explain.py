@@ -1,18 +1,41 @@
-"""`pvegen explain`: a mistake in depth, a key of the description, or the list of all codes."""
+"""`pvegen explain`: explains a diagnostic code or a description key, or lists all codes."""
 
 from __future__ import annotations
 
 import re
 
+import click
+
 from pvegen import catalogue, errors
 from pvegen.catalogue import Catalogue, Entry
+from pvegen.commands import options
 from pvegen.diagnostic import is_warning
 
 _CODE = re.compile(r"(?:PVE.*|\d*)", re.IGNORECASE)
 
 
+def _list_explain_topics(_: click.Context) -> list[tuple[str, str]]:
+    """Returns all keys and error codes, for shell completion."""
+    from pvegen.commands.explain_key import list_key_names
+
+    texts = catalogue.load_catalogue()
+    return [*((name, "") for name in list_key_names()), *((code, texts.get_entry(code).title) for code in texts.codes)]
+
+
+@click.command("explain")
+@click.argument("name", type=options.CompletedName(_list_explain_topics), metavar="[CODE|KEY|WORD]", required=False)
+def command(name: str | None) -> int:
+    """Explain an error code or a description key.
+
+    CODE is an error or warning code, such as PVE104. KEY is a key, such as node.address, or a table, such as
+    node.vlan. For any other WORD, such as corosync, the keys and codes that mention it are listed.
+    Without an argument, all codes are listed.
+    """
+    return explain_topic(name)
+
+
 def explain_topic(name: str | None) -> int:
-    """Print what there is on a code or a key, or every code with its title; 2 for an unknown one."""
+    """Prints the explanation of a code or key, or lists all codes. Returns 2 for an unknown name."""
     texts = catalogue.load_catalogue()
     if name is None:
         for known in (known for known in texts.codes if known not in catalogue.FORMER):
@@ -31,13 +54,13 @@ def explain_topic(name: str | None) -> int:
 
 
 def format_explanation(entry: Entry, texts: Catalogue) -> str:
-    """A code's whole text: title, kind, explanation."""
+    """Formats the title, severity and long explanation of a diagnostic code."""
     severity = texts.get_topic("report")["warning" if is_warning(entry.code) else "error"]
     return f"{entry.code} ({severity}): {entry.title}\n\n{entry.explain.strip()}"
 
 
 def _report_unknown_code(code: str, texts: Catalogue) -> int:
-    # "PVE" alone is as near to one code as to any other.
+    # The high threshold avoids suggesting an arbitrary code for a bare "PVE".
     hint = catalogue.format_suggestion(code.upper(), texts.codes, 0.8)
     errors.print_error(catalogue.format_message("call", "unknown_code", name=code, hint=hint))
     return errors.EXIT_USAGE

@@ -1,4 +1,4 @@
-"""`pvegen explain KEY`: the reference of a key or a table of the description, from the model that reads it."""
+"""`pvegen explain KEY`: prints the reference of a key or table, generated from the description model."""
 
 from __future__ import annotations
 
@@ -12,19 +12,19 @@ from pvegen.describe.model.lookup import list_tables
 from pvegen.reference import describe_default, describe_type
 from pvegen.spelling import find_closest_match
 
-_told = partial(catalogue.format_message, "call")
+_format = partial(catalogue.format_message, "call")
 _WIDTH = 80
-# Which of several tables is meant, as messages and `pvegen diff` say it: node[pve2], node[0].
-_WHICH = re.compile(r"(?<=\w)\[[^]]*\]|[][ ]")
+# Brackets, spaces and the table selectors that messages use, as in node[pve2] or node[0].
+_SELECTORS = re.compile(r"(?<=\w)\[[^]]*\]|[][ ]")
 
 
 def explain_key(stated: str) -> int:
-    """Print it; 2 where the description has no such key.
+    """Prints the reference of a key or table. Returns 2 if there is none of that name.
 
-    stated: as it stands in a file or a message: node.vlan, [[node.vlan]], node[pve2].address;
-    a name without its table is looked for in all of them.
+    The name may be written as in a file or a message: node.vlan, [[node.vlan]] or node[pve2].address. A key without a
+    table is searched for in all tables.
     """
-    name = _WHICH.sub("", stated)
+    name = _SELECTORS.sub("", stated)
     headers = {header.strip("[]"): (header, kind, doc) for header, kind, doc in list_tables()}
     if name in headers and name:
         print("\n".join(_format_table_reference(*headers[name])))
@@ -42,7 +42,7 @@ def explain_key(stated: str) -> int:
 
 
 def list_key_names() -> list[str]:
-    """All tables and keys, as `explain_key` takes them."""
+    """Returns the dotted names of all tables and keys that `pvegen explain` accepts."""
     found = []
     for header, kind, _ in list_tables():
         table = header.strip("[]")
@@ -51,35 +51,35 @@ def list_key_names() -> list[str]:
 
 
 def _list_value_keys(kind: type[Table]) -> list[str]:
-    """The keys of a table that hold a value."""
+    """Returns the keys of a table that hold values rather than subtables."""
     return [name for name, key in kind.KEYS.items() if not isinstance(key.kind, type)]
 
 
 def _format_table_reference(header: str, kind: type[Table], doc: str) -> list[str]:
-    """A table: what it is, the tables in it, and each of its keys."""
+    """Formats the reference of a table: its purpose, its subtables and all its keys."""
     lines = [header, *_wrap_paragraph(doc), ""]
     inner = [name for name in kind.KEYS if name not in _list_value_keys(kind)]
     if inner:
         names = ", ".join(f"{header.strip('[]')}.{name}" for name in inner)
-        lines += [*_wrap_paragraph(_told("tables_in_it", tables=names)), ""]
+        lines += [*_wrap_paragraph(_format("tables_in_it", tables=names)), ""]
     for name in _list_value_keys(kind):
         lines += _format_key_reference(name, "", kind.KEYS[name])
     return lines[:-1]
 
 
 def _format_key_reference(name: str, header: str, key: Key) -> list[str]:
-    """A key: what it says, and what it can be."""
+    """Formats the reference of a key: its meaning, type, default, example and effect."""
     assert not isinstance(key.kind, type)
-    lines = [_told("key_in", key=name, table=header) if header else name, *_wrap_paragraph(key.doc)]
+    lines = [_format("key_in", key=name, table=header) if header else name, *_wrap_paragraph(key.doc)]
     for part, text in (("type", describe_type(key.kind)), ("default", describe_default(key))):
-        lines += _wrap_paragraph(f"{_told(part)}: {text}", "      ")
-    # What is to be copied stands on one line.
-    lines.append(f"  {_told('example')}: {name} = {key.example}")
-    return [*lines, *_wrap_paragraph(f"{_told('lands')}: {key.lands}", "      "), ""]
+        lines += _wrap_paragraph(f"{_format(part)}: {text}", "      ")
+    # The example is not wrapped, so that it can be copied.
+    lines.append(f"  {_format('example')}: {name} = {key.example}")
+    return [*lines, *_wrap_paragraph(f"{_format('lands')}: {key.lands}", "      "), ""]
 
 
 def _wrap_paragraph(text: str, further: str = "  ") -> list[str]:
-    """Lines below a title; the page's marks for code are no use on a terminal."""
+    """Wraps and indents a paragraph for the terminal, and removes its Markdown backticks."""
     plain = text.replace("`", "")
     return textwrap.wrap(
         plain, _WIDTH, initial_indent="  ", subsequent_indent=further, break_long_words=False, break_on_hyphens=False
@@ -89,7 +89,7 @@ def _wrap_paragraph(text: str, further: str = "  ") -> list[str]:
 def _report_unknown_key(stated: str, name: str, known: list[str]) -> int:
     lasts = {full.rpartition(".")[2]: full for full in known}
     near = find_closest_match(name, known) or lasts.get(find_closest_match(name, sorted(lasts)) or "")
-    hint = _told("hint", nearest=near) if near else ""
+    hint = _format("hint", nearest=near) if near else ""
     top = ", ".join(header.strip("[]") for header, _, _ in list_tables() if header and "." not in header)
-    errors.print_error(_told("unknown_key", name=stated, hint=hint, tables=top))
+    errors.print_error(_format("unknown_key", name=stated, hint=hint, tables=top))
     return errors.EXIT_USAGE

@@ -1,12 +1,16 @@
-"""`pvegen probe` and `pvegen import`: what nodes tell of themselves, and the description that it comes to."""
+"""`pvegen import`: creates a description from the facts that the probe script collected on the nodes."""
 
 from __future__ import annotations
 
 import sys
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
+from typing import Any
+
+import click
 
 from pvegen.bundle import file
+from pvegen.commands import options
 from pvegen.describe.writing import commented_toml
 from pvegen.errors import UserError, print_error
 from pvegen.probe import import_message
@@ -18,22 +22,32 @@ from pvegen.remote.ssh import Ssh
 from pvegen.targets import Targets
 
 
-def write_probe_script(output: Path | None) -> int:
-    """Give the script that runs on a node, its lines ending as a node needs them on every desk."""
-    text = build_probe_script().encode()
-    if output:
-        file.write_atomically(output, text)
-    else:
-        sys.stdout.flush()
-        sys.stdout.buffer.write(text)
-    return 0
+@click.command("import")
+@click.argument("paths", nargs=-1, type=options.FILE_PATH, metavar="[FACTS]...")
+@click.option(
+    "--ssh",
+    "hosts",
+    multiple=True,
+    metavar="DESTINATION",
+    help="Read the facts from this node over ssh; can be repeated.",
+)
+@click.option("-o", "--output", type=options.FILE_PATH, metavar="FILE", help="Write to FILE instead of printing.")
+@options.targets
+def command(**given: Any) -> int:
+    """Create the description of an existing cluster.
+
+    Each FACTS file holds the output of the `pvegen probe` script on one node.
+    """
+    if not given["paths"] and not given["hosts"]:
+        raise click.UsageError("No nodes were given. Pass a FACTS file or --ssh DESTINATION for each node.")
+    return import_description(**given)
 
 
 def import_description(paths: Sequence[Path], hosts: Sequence[str], output: Path | None, *, targets: str | None) -> int:
-    """Write the description of the cluster that the facts are of; on standard output where no file is named.
+    """Writes the description of an existing cluster to `output` or to standard output.
 
-    paths: files of facts; hosts: nodes to ask, as ssh calls them. Mistakes of the description are told, and
-    the exit status is 1 then: what runs may be what no description allows.
+    `paths` are facts files, and `hosts` are ssh destinations to probe. A written file is then checked, and the exit
+    status is 1 if it has errors: a running cluster may have settings that no description allows.
     """
     if output and output.exists():
         raise UserError(import_message("exists", path=output))
@@ -52,7 +66,7 @@ def import_description(paths: Sequence[Path], hosts: Sequence[str], output: Path
 
 
 def _read_fact_files(paths: Sequence[Path]) -> Iterator[tuple[str, bytes | str]]:
-    """Each file's name and content, or why it cannot be read."""
+    """Yields the name of each file with its content as bytes, or with an error message as a string."""
     for path in paths:
         try:
             with path.open("rb") as stream:
@@ -62,7 +76,7 @@ def _read_fact_files(paths: Sequence[Path]) -> Iterator[tuple[str, bytes | str]]
 
 
 def _fetch_facts_over_ssh(hosts: Sequence[str]) -> Iterator[tuple[str, bytes | str]]:
-    """The same of nodes, of each what the probe says there."""
+    """Runs the probe script on each host, and yields its output as bytes or an error message as a string."""
     for host in hosts:
         if not is_valid_ssh_destination(host):
             yield host, import_message("no_destination", host=host)
@@ -80,23 +94,23 @@ def _fetch_facts_over_ssh(hosts: Sequence[str]) -> Iterator[tuple[str, bytes | s
 
 
 def _parse_all_facts(texts: Iterable[tuple[str, bytes | str]]) -> list[Facts]:
-    """The facts of each node; Refused where one of the texts cannot be used."""
-    found: dict[str, Facts] = {}
-    wrong = []
+    """Parses the facts of all nodes. Raises one UserError that lists every unusable input."""
+    by_node: dict[str, Facts] = {}
+    problems = []
     for source, text in texts:
         try:
             if isinstance(text, str):
-                wrong.append(text)
+                problems.append(text)
                 continue
             facts = parse_facts(source, text)
         except BrokenFacts as broken:
-            wrong.append(import_message(broken.reason, path=source))
+            problems.append(import_message(broken.reason, path=source))
             continue
-        if facts.node in found:
-            wrong.append(import_message("twice", path=source, other=found[facts.node].source, node=facts.node))
+        if facts.node in by_node:
+            problems.append(import_message("twice", path=source, other=by_node[facts.node].source, node=facts.node))
         elif facts.one.get("user", "0") != "0":
             print_error(import_message("not_root", path=source))
-        found.setdefault(facts.node, facts)
-    if wrong:
-        raise UserError("\n".join(wrong))
-    return list(found.values())
+        by_node.setdefault(facts.node, facts)
+    if problems:
+        raise UserError("\n".join(problems))
+    return list(by_node.values())

@@ -1,4 +1,4 @@
-"""`pvegen init`: a first description, that builds as it is."""
+"""`pvegen init`: creates a first description that builds without changes."""
 
 from __future__ import annotations
 
@@ -7,18 +7,41 @@ import sys
 from functools import partial
 from pathlib import Path
 
+import click
+
 from pvegen import catalogue, errors
+from pvegen.commands import options
 from pvegen.describe.load import LoadResult, load_description_text
 from pvegen.describe.writing.starter import ANSWERS, InitAnswers, format_file_argument, render_starter_description
 
 _ATTRIBUTES = "dist/** text eol=lf"
 
 
-def create_description(file: str, stated: dict[str, str | None]) -> int:
-    """Write it, and .gitattributes beside it; 1 where it would have mistakes. Never writes over a file.
+@click.command("init")
+@click.argument("file", type=options.FILE, default="cluster.toml")
+@options.target
+@click.option("--name", metavar="NAME", help="The cluster name.")
+@click.option(
+    "--nodes", metavar="NODES", help="The number of nodes, or their names: pve1,pve2 or pve1=10.0.0.11,pve2=10.0.0.12."
+)
+@click.option("--network", metavar="NETWORK", help="The nodes' subnet, such as 10.0.0.0/24.")
+@click.option("--gateway", metavar="ADDRESS", help="The default gateway. Default: the first address of the subnet.")
+@click.option("--nic", metavar="NIC", help="The network interface to use as the bridge port.")
+@click.option("--domain", metavar="DOMAIN", help="The nodes' DNS domain.")
+@click.option("--timezone", metavar="ZONE", help="The nodes' time zone. Default: this computer's time zone.")
+def command(file: str, **answers: str | None) -> int:
+    """Create a description to start from.
 
-    file: its name, "-" for standard output; stated: the answers that the call gives.
-    Without any a terminal is asked; elsewhere the usual ones hold.
+    Without options, on a terminal, it prompts for the values. An existing file is never overwritten.
+    """
+    return create_description(file, answers)
+
+
+def create_description(file: str, stated: dict[str, str | None]) -> int:
+    """Writes a new description and a .gitattributes file. Returns 1 if the description would have errors.
+
+    `file` is "-" for standard output, and an existing file is never overwritten. `stated` holds the command's options.
+    If none is set, the user is prompted on a terminal, and defaults are used otherwise.
     """
     path = Path(file)
     if file != "-" and os.path.lexists(path):
@@ -39,7 +62,7 @@ def create_description(file: str, stated: dict[str, str | None]) -> int:
 
 
 def _prompt_for_answers() -> dict[str, str]:
-    """What somebody at a terminal answers; each is looked at before the next is asked."""
+    """Prompts for each value of a new description, and validates it before asking for the next."""
     import click
 
     words = catalogue.load_catalogue().get_topic("init")
@@ -56,7 +79,7 @@ def _prompt_for_answers() -> dict[str, str]:
 
 
 def _report_invalid_answers(loaded: LoadResult) -> int:
-    """Tell what is wrong with what would have been written."""
+    """Reports the errors of the description that would have been written."""
     from pvegen.commands.diagnostics import report_diagnostics
 
     errors.print_error(catalogue.load_catalogue().get_topic("init")["wrong"])
@@ -64,13 +87,13 @@ def _report_invalid_answers(loaded: LoadResult) -> int:
 
 
 def _create_new_file(path: Path, text: str) -> None:
-    """Make a new file, whole or not at all."""
+    """Creates a file that must not exist yet, and removes it again if writing fails."""
     try:
         path.parent.mkdir(parents=True, exist_ok=True)
-        made = path.open("xb")
+        stream = path.open("xb")
         try:
-            with made:
-                made.write(text.encode())
+            with stream:
+                stream.write(text.encode())
         except BaseException:
             path.unlink()
             raise
@@ -81,22 +104,22 @@ def _create_new_file(path: Path, text: str) -> None:
 
 
 def _print_init_summary(path: Path, answers: InitAnswers) -> None:
-    """What was made, .gitattributes with it, and what to do next."""
+    """Prints a summary of the new description, creates .gitattributes if it is missing, and prints the next steps."""
     nodes = answers.list_nodes()
-    told = partial(catalogue.format_message, "init")
-    count = told("one" if len(nodes) == 1 else "many", count=len(nodes))
-    print(told("made", path=path, count=count, name=answers["name"], target=answers["target"]))
-    # dist/ is made where pvegen is called, which is above the description or beside it.
-    beside = path.is_absolute() or ".." in path.parts
-    attributes = path.with_name(".gitattributes") if beside else Path(".gitattributes")
+    format_text = partial(catalogue.format_message, "init")
+    count = format_text("one" if len(nodes) == 1 else "many", count=len(nodes))
+    print(format_text("made", path=path, count=count, name=answers["name"], target=answers["target"]))
+    # dist/ is created in the working directory. For a description outside it, assume the description's folder.
+    is_outside = path.is_absolute() or ".." in path.parts
+    attributes = path.with_name(".gitattributes") if is_outside else Path(".gitattributes")
     if not os.path.lexists(attributes):
         _create_new_file(attributes, f"{_ATTRIBUTES}\n")
-        print(told("attributes", path=attributes))
+        print(format_text("attributes", path=attributes))
     elif _ATTRIBUTES not in attributes.read_text("utf-8", errors="replace"):
-        print(told("add_attributes", path=attributes, line=_ATTRIBUTES))
-    calls = {
+        print(format_text("add_attributes", path=attributes, line=_ATTRIBUTES))
+    commands = {
         "build": f"pvegen build{format_file_argument(str(path))}",
         "apply": "pvegen run apply",
         "verify": "pvegen run verify",
     }
-    print(told("next", width=max(map(len, calls.values())), **calls))
+    print(format_text("next", width=max(map(len, commands.values())), **commands))

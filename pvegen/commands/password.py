@@ -1,4 +1,4 @@
-"""A password that somebody gives to a call."""
+"""Reads a password from the terminal or from standard input."""
 
 from __future__ import annotations
 
@@ -8,11 +8,14 @@ from pvegen import errors
 
 
 def prompt_password(question: str) -> str:
-    """Typed unseen on a terminal, else a line of standard input; "" where there is none."""
+    """Prompts for a password without echo, or reads one line if standard input is not a terminal.
+
+    Returns "" if standard input is closed.
+    """
     if sys.stdin is None:
         return ""
     if not sys.stdin.isatty():
-        # PowerShell can begin what it passes on with a byte order mark.
+        # PowerShell may prefix piped text with a byte order mark.
         return sys.stdin.readline().rstrip("\r\n").removeprefix("\ufeff")
     import getpass
 

@@ -1,12 +1,16 @@
-"""`pvegen receipts`: what runs on nodes have left, put together to the truth of the whole cluster."""
+"""`pvegen receipts`: combines the receipts of all nodes into the status of the whole cluster."""
 
 from __future__ import annotations
 
 import sys
 from collections.abc import Sequence
 from pathlib import Path
+from typing import Any
+
+import click
 
 from pvegen.bundle import file
+from pvegen.commands import options
 from pvegen.errors import EXIT_FAILURE, UserError
 from pvegen.receipts import built as builds
 from pvegen.receipts import digest, json_report, text_report
@@ -16,15 +20,36 @@ from pvegen.receipts.parser import BrokenReceipt, Receipt, load_receipt
 from pvegen.receipts.summary import Build, Remark, summarize_receipts
 
 
+@click.command("receipts")
+@click.argument("paths", nargs=-1, type=options.FILE_PATH, metavar="RECEIPT...", required=True)
+@click.option(
+    "--built", type=options.FOLDER_PATH, metavar="FOLDER", help="The built folder. Default: dist/<cluster>, if present."
+)
+@click.option("--html", type=options.FILE_PATH, metavar="FILE", help="Also write the table as an HTML page.")
+@click.option(
+    "--seen",
+    multiple=True,
+    metavar="DIGEST",
+    help="A receipt digest copied from a node's console; one of the receipts must match it.",
+)
+@options.make_format_option("text", "json")
+def command(**given: Any) -> int:
+    """Combine the receipts of all nodes into one table.
+
+    The next steps are listed below the table. The exit status is 0 if the cluster is complete and all
+    receipts could be used.
+    """
+    return show_receipts(**given)
+
+
 def show_receipts(
     paths: Sequence[Path], *, built: Path | None, html: Path | None, seen: Sequence[str], form: str, call: str = ""
 ) -> int:
-    """Tell what the receipts say; 0 where they say that the cluster is complete and all that was given fits, else 1.
+    """Prints the status table. Returns 0 if the cluster is complete and all inputs were usable, otherwise 1.
 
-    paths: files; a digest in place of one is as one of seen; built: a built folder,
-    dist/<cluster> if None and there is one; html: where to put the page too; seen: digests
-    that were read off consoles, each of which has to be here; form: text or json; call: that of
-    `pvegen run` that has fetched them.
+    `paths` are receipt files; a digest among them is treated like one in `seen`. `seen` are digests copied from
+    consoles, each of which must match a receipt. `built` defaults to dist/<cluster>. `html` is an optional output file.
+    `call` is the action of `pvegen run` that fetched the receipts.
     """
     typed = [str(path) for path in paths if digest.normalize_typed_digest(str(path)) and not path.exists()]
     good, complaints = _load_receipts([path for path in paths if str(path) not in typed])
@@ -56,13 +81,13 @@ def show_receipts(
 
 
 def _find_build_date(receipt: Receipt, built: Path | None, known: Build | None) -> PastBuild | None:
-    """The build that a node ran, if it is another one than is built."""
+    """Looks up in git when the script that a node ran was built, to compare it with the current build."""
     folder = built or builds.get_build_folder(receipt.cluster)
     return find_build_in_history(folder, receipt.node, receipt.script, known.digests[receipt.node]) if known else None
 
 
 def _load_receipts(paths: Sequence[Path]) -> tuple[list[Receipt], list[Remark]]:
-    """The receipts that can be read, and why the others cannot."""
+    """Returns the readable receipts, and a remark for each file that could not be read."""
     good, complaints = [], []
     for path in paths:
         try:
@@ -75,7 +100,7 @@ def _load_receipts(paths: Sequence[Path]) -> tuple[list[Receipt], list[Remark]]:
 
 
 def _check_console_digest(text: str, ours: Sequence[Receipt]) -> list[Remark]:
-    """What is wrong with a digest that somebody read off a screen, which is to be that of one of the receipts."""
+    """Returns a remark if a digest copied from a console is mistyped or matches none of the receipts."""
     right = digest.normalize_typed_digest(text)
     if right is None:
         return [Remark("mistyped", {"digest": text})]

@@ -1,13 +1,17 @@
-"""`pvegen run`: built scripts, run on their nodes over ssh."""
+"""`pvegen run`: runs the built scripts on their nodes over ssh."""
 
 from __future__ import annotations
 
 import sys
 from collections.abc import Sequence
 from pathlib import Path
+from typing import Any
+
+import click
 
 from pvegen import errors
 from pvegen.bundle import file
+from pvegen.commands import options
 from pvegen.commands.bundle import find_only_built_folder
 from pvegen.commands.password import prompt_password
 from pvegen.commands.receipts import show_receipts
@@ -16,6 +20,86 @@ from pvegen.remote.manual_commands import list_manual_commands
 from pvegen.remote.session import Session
 from pvegen.remote.ssh import DryRunSsh, Ssh
 from pvegen.remote.update import run_rolling_update
+
+
+def _list_built_nodes(context: click.Context) -> list[tuple[str, str]]:
+    """Returns the names and addresses of the built nodes, for shell completion. An invalid folder has none."""
+    try:
+        cluster = nodes.load_cluster(context.params.get("built") or find_only_built_folder(Path("dist")), (), Ssh)
+    except (OSError, errors.UserError):
+        return []
+    return [(node.name, node.address) for node in cluster.nodes]
+
+
+@click.command("run")
+@click.argument("call", type=click.Choice(("check", "apply", "verify", "status", "update")))
+@click.argument("words", nargs=-1, metavar="[-- OPTION...]")
+@click.option(
+    "--built", type=options.FOLDER_PATH, metavar="FOLDER", help="The built folder. Default: the only cluster in dist/."
+)
+@click.option(
+    "--node",
+    "only",
+    type=options.CompletedName(_list_built_nodes),
+    multiple=True,
+    metavar="NODE",
+    help="Run only on this node; can be repeated.",
+)
+@click.option(
+    "--host",
+    "hosts",
+    multiple=True,
+    metavar="NODE=DESTINATION",
+    help="The ssh destination of a node. Default: root at the node's described address.",
+)
+@click.option(
+    "--jobs",
+    type=click.IntRange(1, 64),
+    default=1,
+    show_default=True,
+    help="The number of nodes to run in parallel, for check and verify.",
+)
+@click.option(
+    "--verbose", "-v", is_flag=True, help="Also show steps without changes. With --dry-run, show the full commands."
+)
+@click.option(
+    "--receipts",
+    type=options.FOLDER_PATH,
+    default="receipts",
+    show_default=True,
+    metavar="DIR",
+    help="Save the receipts in DIR/<cluster>/.",
+)
+@click.option("--dry-run", is_flag=True, help="Print the shell commands instead of running them.")
+def command(call: str, words: tuple[str, ...], **given: Any) -> int:
+    """Run the built scripts on their nodes over ssh.
+
+    The nodes run in order, and apply stops at the first node that fails. Options after -- are passed to the
+    scripts, as in: pvegen run apply -- --only names
+
+    update performs a rolling update with update.sh, one node at a time.
+    status runs nothing: it shows the result of each node's latest scheduled check.
+    """
+    if call == "update":
+        if given["only"] or given["dry_run"] or given["jobs"] > 1 or not all(word.startswith("/") for word in words):
+            raise click.UsageError(
+                "update always runs on all nodes, one at a time. After --, it accepts only the absolute path of "
+                "an update medium."
+            )
+        return run_on_nodes(call, words, **given)
+    if given["jobs"] > 1 and call == "apply":
+        raise click.UsageError("apply runs on one node after another: --jobs is for check and verify.")
+    if words and not words[0].startswith("-"):
+        raise click.UsageError(
+            f"{words[0]} is not a script option. Select a node with --node, or a built folder with --built."
+        )
+    if words and call == "status":
+        raise click.UsageError("status runs no scripts, so it accepts no script options.")
+    if reserved := {"--receipt", "--password-fd"} & set(words):
+        raise click.UsageError(
+            f"{reserved.pop()} cannot be used with `pvegen run`, which handles receipts and passwords itself."
+        )
+    return run_on_nodes(call, words, **given)
 
 
 def run_on_nodes(
@@ -30,11 +114,10 @@ def run_on_nodes(
     verbose: bool,
     receipts: Path,
 ) -> int:
-    """Run the call on the nodes; 0 where all is done or well, 4 where changes wait, else 1.
+    """Runs an action on the nodes. Returns 0 for success, 4 if changes are pending, and 1 for a failure.
 
-    words: options for the scripts; built: the cluster's folder, the one in dist/ if None; only: the nodes'
-    names, all if none; hosts: NODE=DESTINATION; verbose: also what is as described; receipts: the folder in which
-    each cluster's are kept.
+    `words` are options for the scripts. `built` defaults to the only cluster in dist/. `only` limits the run to these
+    nodes. `hosts` are NODE=DESTINATION pairs. Receipts are saved in `receipts`/<cluster>/.
     """
     cluster = nodes.load_cluster(built or find_only_built_folder(Path("dist")), hosts, DryRunSsh if dry_run else Ssh)
     if unknown := [name for name in only if name not in {node.name for node in cluster.nodes}]:
@@ -53,12 +136,12 @@ def run_on_nodes(
             sep="\n",
         )
         return 0
-    asked = (lambda: "") if dry_run else (lambda: _prompt_member_password(cluster))
-    session = Session(cluster, chosen, call, words, asked, None if dry_run else place)
-    well = session.run(1 if dry_run else jobs)
+    get_password = (lambda: "") if dry_run else (lambda: _prompt_member_password(cluster))
+    session = Session(cluster, chosen, call, words, get_password, None if dry_run else place)
+    succeeded = session.run(1 if dry_run else jobs)
     if dry_run:
         return 0
-    if session.manual_steps and not well:
+    if session.manual_steps and not succeeded:
         print(
             "",
             run_message("by_people"),
@@ -68,37 +151,37 @@ def run_on_nodes(
             sep="\n",
         )
         return errors.EXIT_CHANGES
-    names, options = [node.name for node in chosen], _format_repeat_options(built, hosts)
+    names, repeated = [node.name for node in chosen], _format_repeat_options(built, hosts)
     complete = _save_and_summarize_receipts(session, cluster, names, place, call)
     _print_failures(session, names, call)
-    if well and session.manual_steps:
+    if succeeded and session.manual_steps:
         print(run_message("left_behind"), session.manual_steps, "", sep="\n")
-    if well and call == "apply":
-        print(run_message("prove", options=options))
-    waits = [name for name, status in session.statuses.items() if status == 2]
-    if waits and well:
-        print(run_message("waits", nodes=", ".join(waits), options=options))
+    if succeeded and call == "apply":
+        print(run_message("prove", options=repeated))
+    pending = [name for name, status in session.statuses.items() if status == 2]
+    if pending and succeeded:
+        print(run_message("waits", nodes=", ".join(pending), options=repeated))
         return errors.EXIT_CHANGES
-    if well and call == "check":
-        print(run_message("nothing_waits", options=options))
-    is_asked = call in ("verify", "status") and len(chosen) == len(cluster.nodes)
-    return 0 if well and (complete or not is_asked) else errors.EXIT_FAILURE
+    if succeeded and call == "check":
+        print(run_message("nothing_waits", options=repeated))
+    must_be_complete = call in ("verify", "status") and len(chosen) == len(cluster.nodes)
+    return 0 if succeeded and (complete or not must_be_complete) else errors.EXIT_FAILURE
 
 
 def _choose_output_options(cluster: nodes.Cluster) -> list[str]:
-    """On a terminal the scripts speak as they do at a console; those of pvegen 0.1.0 know TAP alone."""
+    """Returns ["--text"] if the output is a terminal. Scripts of pvegen 0.1.0 lack that option and print only TAP."""
     return ["--text"] if sys.stdout.isatty() and all(b"--text" in node.script for node in cluster.nodes) else []
 
 
 def _format_repeat_options(built: Path | None, hosts: Sequence[str]) -> str:
-    """What says to the next call where the same nodes are, each with a blank before it."""
+    """Formats the --built and --host options for a suggested follow-up command, each with a leading space."""
     words = [*(["--built", str(built)] if built else []), *(word for host in hosts for word in ("--host", host))]
-    # sh, cmd and PowerShell all read this alike.
+    # Double quotes work in sh, cmd and PowerShell.
     return "".join(f' "{word}"' if " " in word else f" {word}" for word in words)
 
 
 def _prompt_member_password(cluster: nodes.Cluster) -> str:
-    """Root's on the members, typed unseen on a terminal, else a line of standard input."""
+    """Prompts for the root password of the cluster member through which a node joins."""
     member = next(node.joins for node in cluster.nodes if node.joins)
     if found := prompt_password(run_message("ask_password", member=member)):
         return found
@@ -106,17 +189,16 @@ def _prompt_member_password(cluster: nodes.Cluster) -> str:
 
 
 def _get_receipt_path(place: Path, node: str, call: str) -> Path:
-    """Where the receipt of a node is; that of a check says nothing of what has been done, and has its own place."""
+    """Returns where a node's receipt is saved. A check receipt has its own file, because it proves no change."""
     return place / (f"{node}.check.receipt" if call == "check" else f"{node}.receipt")
 
 
 def _save_and_summarize_receipts(
     session: Session, cluster: nodes.Cluster, chosen: Sequence[str], place: Path, call: str
 ) -> bool:
-    """Keep the receipts, and show all of the cluster's as one table; whether they say that it is complete.
+    """Saves the new receipts, prints the cluster's status table, and returns whether the cluster is complete.
 
-    Of nodes that were not asked now, earlier ones count. What check has found is shown by itself: it says
-    nothing of what has been done.
+    Earlier receipts are used for nodes that were not part of this run, except after `check`.
     """
     for name, data in session.receipts.items():
         if data:

@@ -1,4 +1,4 @@
-"""`pvegen runtime`: the part that scripts share, to be read and approved once."""
+"""`pvegen runtime`: prints the code that all scripts share, so that it can be reviewed once."""
 
 from __future__ import annotations
 
@@ -6,8 +6,12 @@ import json
 import os
 import sys
 from pathlib import Path
+from typing import Any
+
+import click
 
 from pvegen import __version__, catalogue, errors
+from pvegen.commands import options
 from pvegen.commands.diagnostics import get_view_or_exit
 from pvegen.commands.targets import check_target_exists
 from pvegen.describe.load import load_description
@@ -17,8 +21,27 @@ from pvegen.shell.render import RenderedScript, Renderer
 from pvegen.shell.runtime import END, Runtime
 from pvegen.targets import Targets
 
-# What `pvegen` looks for where no description is named, and what most nodes run.
+# The default description, and the target to assume if that file does not exist.
 _DESCRIPTION, _TARGET = "cluster.toml", "pve-9"
+
+
+@click.command("runtime")
+@click.argument("file", type=options.FILE, required=False)
+@options.target
+@click.option("--digest", is_flag=True, help="Print only the SHA-256 of the runtime.")
+@click.option("--function", metavar="NAME", help="Print only this function and the functions that it calls.")
+@options.snippets
+@options.targets
+@options.make_format_option("text", "json")
+def command(**given: Any) -> int:
+    """Print the runtime, the code that all scripts share.
+
+    Review it once per pvegen version. There is one runtime for each network manager. FILE selects the
+    runtime, and the chapters (optional shared modules) that its scripts include.
+    """
+    if given["function"] is not None and (given["digest"] or given["form"] == "json"):
+        raise click.UsageError("--function cannot be combined with --digest or --format json.")
+    return print_runtime(**given)
 
 
 def print_runtime(
@@ -31,11 +54,10 @@ def print_runtime(
     targets: str | None,
     form: str,
 ) -> int:
-    """Print it as scripts have it, to their last line, its digest alone, or a function with all that it calls.
+    """Prints the runtime as it appears in scripts, its checksum, or one function with the functions that it calls.
 
-    The scripts of a description have chapters above it: those are printed, too.
-
-    1 where the description has mistakes, 2 for an unknown target or function.
+    For a description, the chapters of its scripts are printed above the runtime. Returns 1 if the description has
+    errors, and 2 for an unknown target or function.
     """
     known = Targets(targets)
     view = None
@@ -50,37 +72,37 @@ def print_runtime(
     system = known.load(target)
     renderer = Renderer(snippets)
     manager = system.network["manager"]
-    found = renderer.get_runtime(manager)
+    runtime = renderer.get_runtime(manager)
     if function is not None:
-        return _print_function_with_callees(found, function)
+        return _print_function_with_callees(runtime, function)
     needed = (
         set().union(*(_list_chapter_names(renderer.render_script(script)) for script in plan_scripts(view, system)))
         if view
         else set()
     )
-    chapters = [chapter for chapter in found.chapters if chapter.name in needed]
-    text = "".join(chapter.text for chapter in chapters) + found.text + END
+    chapters = [chapter for chapter in runtime.chapters if chapter.name in needed]
+    text = "".join(chapter.text for chapter in chapters) + runtime.text + END
     if form == "json":
-        told = {"format": 1, "pvegen": __version__, "manager": manager, "sha256": found.digest, "text": text}
-        print(json.dumps(told, indent=2, ensure_ascii=False))
+        data = {"format": 1, "pvegen": __version__, "manager": manager, "sha256": runtime.digest, "text": text}
+        print(json.dumps(data, indent=2, ensure_ascii=False))
     else:
-        print(found.digest if digest else text, end="\n" if digest else "")
+        print(runtime.digest if digest else text, end="\n" if digest else "")
     return 0
 
 
 def _list_chapter_names(script: RenderedScript) -> set[str]:
-    """The names of those that a script has."""
+    """Returns the names of the chapters that a script includes."""
     return {chapter.name for chapter in script.chapters}
 
 
-def _print_function_with_callees(found: Runtime, name: str) -> int:
-    """Print a function, of the runtime or a chapter, and all that it calls, in the order of the text."""
-    texts = dict(split_functions("".join(chapter.text for chapter in found.chapters) + found.text))
-    if name not in found.calls:
-        hint = catalogue.format_suggestion(name, sorted(found.calls))
+def _print_function_with_callees(runtime: Runtime, name: str) -> int:
+    """Prints a shared shell function, then every function that it calls directly or indirectly."""
+    texts = dict(split_functions("".join(chapter.text for chapter in runtime.chapters) + runtime.text))
+    if name not in runtime.calls:
+        hint = catalogue.format_suggestion(name, sorted(runtime.calls))
         print(catalogue.format_message("build", "no_function", name=name, hint=hint), file=sys.stderr)
         return errors.EXIT_USAGE
-    called = find_reachable_functions(name, found.calls)
+    called = find_reachable_functions(name, runtime.calls)
     print(texts[name].strip("\n"))
     for other, text in texts.items():
         if other in called and other != name:

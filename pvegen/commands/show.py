@@ -1,22 +1,35 @@
-"""`pvegen show`: a description with all that is derived filled in, a description again."""
+"""`pvegen show`: prints an equivalent description with all derived values filled in."""
 
 from __future__ import annotations
 
 import json
+from typing import Any
 
+import click
+
+from pvegen.commands import options
 from pvegen.commands.diagnostics import load_description_or_exit
 from pvegen.describe.writing.expanded import expand_description
 from pvegen.targets import Targets
 
 
+@click.command("show")
+@click.argument("file", type=options.FILE, default="cluster.toml")
+@options.targets
+@options.make_format_option("toml", "json")
+def command(**given: Any) -> int:
+    """Print a description with all derived values filled in."""
+    return print_expanded_description(**given)
+
+
 def print_expanded_description(file: str, *, targets: str | None, form: str) -> int:
-    """Print it as TOML (with comments) or JSON on standard output; mistakes go to standard error."""
+    """Prints the expanded description as commented TOML or as JSON. Diagnostics go to standard error."""
     known = Targets(targets)
-    made = expand_description(load_description_or_exit(file, known), known)
+    expanded = expand_description(load_description_or_exit(file, known), known)
     if form == "json":
-        print(json.dumps(made.data, indent=2))
+        print(json.dumps(expanded.data, indent=2))
         return 0
     from pvegen.describe.writing import commented_toml
 
-    print(commented_toml.dump_commented_toml(made.data, made.notes), end="")
+    print(commented_toml.dump_commented_toml(expanded.data, expanded.notes), end="")
     return 0

@@ -1,4 +1,4 @@
-"""`pvegen sign`: signatures of bundles, and how each is looked at."""
+"""`pvegen sign`: signs bundles and prints the commands that verify them."""
 
 from __future__ import annotations
 
@@ -7,13 +7,31 @@ import os
 import shlex
 from collections.abc import Sequence
 from pathlib import Path
+from typing import Any
+
+import click
 
 from pvegen.bundle import file, signature, told
 from pvegen.bundle.iso import is_iso
+from pvegen.commands import options
+
+
+@click.command("sign")
+@click.argument("files", nargs=-1, type=options.FILE_PATH, metavar="FILE...", required=True)
+@click.option(
+    "--key",
+    type=options.FILE_PATH,
+    metavar="KEY",
+    required=True,
+    help="An OpenSSH private key, or a public key whose private key is loaded in ssh-agent.",
+)
+def command(**given: Any) -> int:
+    """Sign bundles and print how to verify them on a node."""
+    return sign_bundles(**given)
 
 
 def sign_bundles(files: Sequence[Path], key: Path) -> int:
-    """Sign each file, which has to be a whole bundle, into FILE.sig."""
+    """Verifies that each file is an intact bundle, and writes its signature to FILE.sig."""
     contents = {path: file.read_bundle_bytes(path) for path in files}
     for path, data in contents.items():
         file.unpack_and_verify(path, data)
@@ -42,12 +60,12 @@ def _print_verification_commands(path: Path, data: bytes, target: Path, signer: 
 
 
 def _quote_for_local_shell(path: Path) -> str:
-    """A file's name as this desk's shell takes it; those of Windows know double quotes alone."""
+    """Quotes a file name for the workstation's shell. Windows shells need double quotes."""
     return f'"{path}"' if os.name == "nt" else shlex.quote(str(path))
 
 
 def format_node_verify_command(name: str, signer: str) -> str:
-    """The line of shell that looks at a signature on a node; name: the bundle's, quoted for the shell."""
+    """Returns the shell command that verifies a bundle's signature on a node. `name` must be shell-quoted."""
     return (
         f"echo '{signature.PRINCIPAL} {signer}' >signers && ssh-keygen -Y verify -f signers -I {signature.PRINCIPAL} "
         f"-n {signature.NAMESPACE} -s {name}.sig <{name}"

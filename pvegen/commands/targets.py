@@ -1,4 +1,4 @@
-"""`pvegen targets`: the systems that nodes can run, the facts of one, and how two differ."""
+"""`pvegen targets`: lists the supported systems, shows the facts about one, or compares two."""
 
 from __future__ import annotations
 
@@ -7,15 +7,37 @@ from collections.abc import Iterable, Sequence
 from functools import partial
 from typing import Any
 
+import click
+
 from pvegen import catalogue, errors
+from pvegen.commands import options
 from pvegen.targets import Target, Targets
 from pvegen.targets.facts import Fact, format_fact_value, parse_facts
 
-_told = partial(catalogue.format_message, "targets")
+_format = partial(catalogue.format_message, "targets")
+
+
+@click.command("targets")
+@click.argument("words", nargs=-1, type=options.TARGET, metavar="[NAME | diff NAME NAME]")
+@options.targets
+@options.make_format_option("text", "json")
+def command(words: tuple[str, ...], targets: str | None, form: str) -> int:
+    """List the supported operating systems.
+
+    With NAME, show the facts about that target, each with its source and confidence. With diff and two
+    names, show the facts that differ.
+    """
+    if not words:
+        return print_target_table(targets, form=form)
+    if len(words) == 1:
+        return print_target_facts(words[0], targets, form=form)
+    if words[0] == "diff" and len(words) == 3:
+        return print_target_diff(words[1], words[2], targets, form=form)
+    raise click.UsageError("Expected no argument, NAME, or diff NAME NAME.")
 
 
 def print_target_table(site: str | None, *, form: str) -> int:
-    """Print what each target can do."""
+    """Prints a table of all targets and their capabilities."""
     rows = collect_capabilities(Targets(site))
     if form == "json":
         return _print_json([{"name": name, **row} for name, row in rows.items()])
@@ -27,7 +49,7 @@ def print_target_table(site: str | None, *, form: str) -> int:
 
 
 def print_target_facts(name: str, site: str | None, *, form: str) -> int:
-    """Print a target's facts, each with its confidence and source; 2 for an unknown one."""
+    """Prints a target's facts, each with its confidence and source. Returns 2 for an unknown target."""
     targets = Targets(site)
     if (found := _load_target_facts(targets, name)) is None:
         return errors.EXIT_USAGE
@@ -49,7 +71,7 @@ def print_target_facts(name: str, site: str | None, *, form: str) -> int:
 
 
 def print_target_diff(first: str, second: str, site: str | None, *, form: str) -> int:
-    """Print the facts in which two targets differ; 2 for an unknown one."""
+    """Prints the facts in which two targets differ. Returns 2 for an unknown target."""
     targets = Targets(site)
     both = [_load_target_facts(targets, name) for name in (first, second)]
     a, b = both
@@ -61,12 +83,12 @@ def print_target_diff(first: str, second: str, site: str | None, *, form: str) -
             [{"name": x.name, first: _convert_fact_to_json(x), second: _convert_fact_to_json(y)} for x, y in pairs]
         )
     if not pairs:
-        print(_told("same", a=first, b=second))
+        print(_format("same", a=first, b=second))
     width = max(len(first), len(second))
     for name in (first, second) if pairs else ():
         print(f"{name:<{width}}  {targets.load(name).title}")
     if pairs:
-        print(_told("differ", count=len(pairs), all=len(a)))
+        print(_format("differ", count=len(pairs), all=len(a)))
     for x, y in pairs:
         print(f"\n{x.name}: {format_value_change(x.value, y.value)}")
         for name, fact in ((first, x), (second, y)):
@@ -75,7 +97,7 @@ def print_target_diff(first: str, second: str, site: str | None, *, form: str) -
 
 
 def collect_capabilities(targets: Targets) -> dict[str, dict[str, Any]]:
-    """What each target can do, by its name."""
+    """Returns {target name: capabilities} for all targets."""
     return {name: _get_target_capabilities(targets.load(name)) for name in targets.list_names()}
 
 
@@ -87,40 +109,40 @@ def _get_target_capabilities(target: Target) -> dict[str, Any]:
         "links": sorted({target.corosync["few_links"], target.corosync["links"]}),
         "bonds": target.network["bond"],
         "vlan_aware": target.network["vlan_aware"],
-        # What a node has to have for it that not every one has; the script asks for it there.
+        # A package that not every node has installed. The script checks for it on the node.
         "vlan_aware_needs": "ifupdown2" if target.network["vlan_aware"] and target.may_be_classic else "",
-        # The ssh join is in every series; its option only where there is another way.
+        # Every major version can join over ssh.
         "joins": ["ssh", "API"] if target.pvecm["api"] else ["ssh"],
         "system": target.title.split(",")[0],
     }
 
 
 def format_capability_rows(rows: dict[str, dict[str, Any]]) -> list[list[str]]:
-    """What each target can do as texts, its name first."""
+    """Formats the capabilities of each target as a table row that starts with the target's name."""
 
     def format_cell(value: object) -> str:
         if isinstance(value, bool):
-            return _told("yes" if value else "no")
+            return _format("yes" if value else "no")
         if isinstance(value, list):
             return " or ".join(map(str, value)) if isinstance(value[0], int) else ", ".join(value)
         return str(value)
 
     def format_row(row: dict[str, Any]) -> list[str]:
         needs = row["vlan_aware_needs"]
-        shown = row | ({"vlan_aware": _told("with", name=needs)} if needs else {})
+        shown = row | ({"vlan_aware": _format("with", name=needs)} if needs else {})
         return [format_cell(value) for key, value in shown.items() if key != "vlan_aware_needs"]
 
     return [[name, *format_row(row)] for name, row in rows.items()]
 
 
 def find_differing_facts(first: Iterable[Fact], second: Iterable[Fact]) -> list[tuple[Fact, Fact]]:
-    """The facts in which two targets differ, in the order of the first."""
+    """Returns the pairs of facts whose values differ between two targets, in the order of the first."""
     others = {fact.name: fact for fact in second}
     return [(fact, others[fact.name]) for fact in first if fact.value != others[fact.name].value]
 
 
 def format_value_change(old: Any, new: Any) -> str:
-    """How a value became another: of lists and tables, what went and what came."""
+    """Formats a changed value as "old → new", or as the removed and added items of a list or table."""
     before, after = _list_value_items(old), _list_value_items(new)
     kept = [item for item in before if item in after]
     if kept and kept == [item for item in after if item in before]:
@@ -130,19 +152,19 @@ def format_value_change(old: Any, new: Any) -> str:
 
 
 def _list_value_items(value: Any) -> list[str]:
-    """What a list or a table consists of; a table has no order."""
+    """Returns the formatted items of a list, the sorted entries of a table, or [] for other values."""
     if isinstance(value, dict):
         return sorted(f"{key} = {format_fact_value(item)}" for key, item in value.items())
     return [format_fact_value(item) for item in value] if isinstance(value, list) else []
 
 
 def _load_target_facts(targets: Targets, name: str) -> list[Fact] | None:
-    """A target's facts; where there is none of the name that is said."""
+    """Returns a target's facts. For an unknown target, prints an error and returns None."""
     return parse_facts(targets.read_text(name), targets.load(name).data) if check_target_exists(targets, name) else None
 
 
 def check_target_exists(targets: Targets, name: str) -> bool:
-    """Whether there is a target of this name; where there is none that is said, with the nearest one."""
+    """Returns whether a target exists. If it does not, prints an error that suggests a similar name."""
     if name in targets.list_names():
         return True
     errors.print_error(
@@ -158,15 +180,15 @@ def _format_inferred_flag(fact: Fact) -> str:
 
 
 def _format_fact_remark(fact: Fact) -> str:
-    """What the file says of a fact, how sure it is, and where it is from."""
+    """Formats a fact's comment from the target file, followed by its confidence and source."""
     source = "; ".join(str(mark).replace("inferred", "INFERRED", 1) for mark in fact.marks)
     return f"{fact.remark} [{source}]".lstrip()
 
 
 def _summarize_inferred_facts(found: Sequence[Fact]) -> str:
-    """Which facts are inferred."""
+    """Returns a sentence that lists the facts that are inferred rather than observed."""
     names = [fact.name for fact in found if fact.confidence == "inferred"]
-    return _told("guesses" if names else "no_guesses", count=len(names), all=len(found), names=", ".join(names))
+    return _format("guesses" if names else "no_guesses", count=len(names), all=len(found), names=", ".join(names))
 
 
 def _convert_fact_to_json(fact: Fact) -> dict[str, Any]:
@@ -188,6 +210,6 @@ def _print_json(data: object) -> int:
 
 
 def _align_columns(rows: Sequence[Sequence[str]]) -> list[str]:
-    """Rows as lines, their columns one below another."""
+    """Formats table rows as lines with aligned columns."""
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     return ["  ".join(f"{cell:<{width}}" for cell, width in zip(row, widths, strict=True)).rstrip() for row in rows]

@@ -1,4 +1,4 @@
-"""`pvegen trace`: where a line or a step of a script comes from."""
+"""`pvegen trace`: shows where a line or step of a script comes from."""
 
 from __future__ import annotations
 
@@ -8,7 +8,10 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+import click
+
 from pvegen import catalogue, errors
+from pvegen.commands import options
 from pvegen.commands.diagnostics import get_view_or_exit
 from pvegen.describe.derivation.views import View
 from pvegen.describe.document.source import Source
@@ -20,17 +23,42 @@ from pvegen.shell.render import Renderer
 from pvegen.targets import Targets
 from pvegen.targets.facts import Fact, format_fact_value, parse_facts
 
-_said = partial(catalogue.format_message, "review")
-# What a line of TAP has before the name of a step.
+_format = partial(catalogue.format_message, "review")
+# Extracts the step name from a TAP line.
 _TAP = re.compile(r"\s*(?:not )?ok(?: \d+)? - ([a-z-]+)(?::.*)?$")
 
 
+@click.command("trace")
+@click.argument("where", type=options.FILE, metavar="SCRIPT:LINE|STEP")
+@click.option(
+    "-d",
+    "--description",
+    "stated",
+    type=options.FILE,
+    metavar="FILE",
+    help="The description. Default: search the current folder and its subfolders.",
+)
+@options.snippets
+@options.targets
+@options.make_format_option("text", "json")
+def command(**given: Any) -> int:
+    """Show where a line or step of a script comes from.
+
+    It prints the step, the snippet, and the description keys and target facts that affect the line.
+    Instead of LINE, you can give a step name or a TAP line from a run.
+    """
+    return print_trace(**given)
+
+
 def print_trace(where: str, *, stated: str | None, snippets: Path | None, targets: str | None, form: str) -> int:
-    """Tell where FILE:LINE or FILE:STEP comes from; 0, 1 where the description has mistakes or the script is
-    not the one that it makes, 2 for a place that there is not."""
+    """Prints the origin of FILE:LINE or FILE:STEP, and returns the exit status.
+
+    The status is 1 if the description has errors or does not produce this script, and 2 if the line or step does not
+    exist.
+    """
     file, place = split_location(where)
     if not place.strip():
-        errors.print_error(_said("no_place", where=where))
+        errors.print_error(_format("no_place", where=where))
         return errors.EXIT_USAGE
     known = Targets(targets)
     path = Path(file)
@@ -42,7 +70,7 @@ def print_trace(where: str, *, stated: str | None, snippets: Path | None, target
     lines = _resolve_line_range(tracer, place)
     if lines is None:
         facts = {"place": place, "file": file, "last": len(tracer.lines) - 1, "steps": ", ".join(tracer.list_steps())}
-        errors.print_error(_said("no_such_place", **facts))
+        errors.print_error(_format("no_such_place", **facts))
         return errors.EXIT_USAGE
     answer = _TraceReport(where, tracer.trace_lines(*lines), view, loaded.source, known)
     print(json.dumps(answer.to_json(), indent=2, ensure_ascii=False) if form == "json" else answer.format_text())
@@ -50,7 +78,7 @@ def print_trace(where: str, *, stated: str | None, snippets: Path | None, target
 
 
 def split_location(where: str) -> tuple[str, str]:
-    """FILE:PLACE in its two parts; a step's line may have colons, and so has a path that begins with a drive."""
+    """Splits FILE:PLACE into its two parts. A TAP line and a Windows drive letter may contain further colons."""
     if re.search(r":\d+$", where):
         file, _, place = where.rpartition(":")
         return file, place
@@ -60,7 +88,7 @@ def split_location(where: str) -> tuple[str, str]:
 
 
 def _create_tracer(view: View, path: Path, snippets: Path | None, targets: Targets) -> Tracer:
-    """The tracer of a node's script; Refused where the description has no such node."""
+    """Returns the tracer for a node's script. Raises UserError if the description has no such node."""
     number = next((node.index for node in view.nodes if f"{node.name}.sh" == path.name), None)
     if number is None:
         names = ", ".join(f"{node.name}.sh" for node in view.nodes)
@@ -69,7 +97,7 @@ def _create_tracer(view: View, path: Path, snippets: Path | None, targets: Targe
 
 
 def _require_matching_script(tracer: Tracer, folder: beside.BuiltFolder, path: Path, source: Source) -> None:
-    """Refused where a script is not what its description makes now: its lines would be told wrongly."""
+    """Raises UserError unless the description produces exactly this script, because the trace would be wrong."""
     from pvegen import __version__
 
     try:
@@ -89,7 +117,7 @@ def _require_matching_script(tracer: Tracer, folder: beside.BuiltFolder, path: P
 
 
 def _resolve_line_range(tracer: Tracer, place: str) -> tuple[int, int] | None:
-    """The lines that a number, a step's name or a line of TAP means; None for none of the script."""
+    """Returns the first and last line for a line number, step name or TAP line, or None if there is no match."""
     if place.isdecimal():
         number = int(place)
         return (number, number) if 1 <= number < len(tracer.lines) else None
@@ -101,7 +129,7 @@ def _resolve_line_range(tracer: Tracer, place: str) -> tuple[int, int] | None:
 
 
 class _TraceReport:
-    """What is told of some lines, as text and as data."""
+    """Formats the origin of script lines as text or JSON."""
 
     def __init__(self, where: str, traced: Trace, view: View, source: Source, targets: Targets) -> None:
         name = view.description.cluster.target
@@ -109,7 +137,7 @@ class _TraceReport:
         self._facts = {fact.name: fact for fact in parse_facts(targets.read_text(name), targets.load(name).data)}
 
     def to_json(self) -> dict[str, Any]:
-        """For tools: the same as the text, field by field."""
+        """Returns the trace as JSON data, with the same information as the text format."""
         traced = self._traced
         return {
             "format": 1,
@@ -159,34 +187,34 @@ class _TraceReport:
         }
 
     def format_text(self) -> str:
-        """For people."""
+        """Returns the trace as human-readable text."""
         traced, data = self._traced, self.to_json()
         first = traced.text.split("\n")[0].strip()
-        said = [f"{catalogue.escape_unprintable(self._where)}: {catalogue.escape_unprintable(first)}"]
+        lines = [f"{catalogue.escape_unprintable(self._where)}: {catalogue.escape_unprintable(first)}"]
         if traced.step:
-            said.append(_said("step", name=traced.step, title=traced.title))
-            said.append(_said("why", why=traced.why))
+            lines.append(_format("step", name=traced.step, title=traced.title))
+            lines.append(_format("why", why=traced.why))
         number = f":{traced.snippet_line}" if traced.snippet_line else ""
-        said.append(_said("snippet", snippet=f"snippets/{traced.snippet}{number}"))
+        lines.append(_format("snippet", snippet=f"snippets/{traced.snippet}{number}"))
         if traced.function:
-            said.append(_said("runtime", function=traced.function))
+            lines.append(_format("runtime", function=traced.function))
         for sets in (True, False):
-            said += [self._format_key(key) for key in data["keys"] if key["sets"] == sets]
-            said += [self._format_fact(fact) for fact in data["facts"] if fact["sets"] == sets]
+            lines += [self._format_key(key) for key in data["keys"] if key["sets"] == sets]
+            lines += [self._format_fact(fact) for fact in data["facts"] if fact["sets"] == sets]
         if not data["keys"] and not data["facts"] and not traced.function:
-            said.append(_said("fixed"))
-        return "\n".join(said)
+            lines.append(_format("fixed"))
+        return "\n".join(lines)
 
     def _format_key(self, key: dict[str, Any]) -> str:
         kind = "key" if key["sets"] else "decides"
-        value = _said("value", value=key["value"]) if key["value"] is not None else ""
+        value = _format("value", value=key["value"]) if key["value"] is not None else ""
         if not key["stated"]:
-            value += " " + _said("unstated", derived=key["derived"] or _said("default"))
+            value += " " + _format("unstated", derived=key["derived"] or _format("default"))
         where = f"{key['file']}:{key['line']}:{key['column']}"
-        return _said(kind, where=where, key=key["key"], value=value, doc=key["doc"])
+        return _format(kind, where=where, key=key["key"], value=value, doc=key["doc"])
 
     def _format_fact(self, fact: dict[str, Any]) -> str:
-        value = _said("value", value=fact["value"]) if fact["value"] is not None else ""
+        value = _format("value", value=fact["value"]) if fact["value"] is not None else ""
         source = f" [{fact['source']}]" if fact["source"] else ""
         kind, where = "fact" if fact["sets"] else "fact_decides", f"{fact['file']}:{fact['line']}"
-        return _said(kind, where=where, fact=fact["fact"], value=value, source=source)
+        return _format(kind, where=where, fact=fact["fact"], value=value, source=source)

@@ -1,39 +1,56 @@
-"""`pvegen verify-bundle`: whether a bundle is whole, and by whom."""
+"""`pvegen verify-bundle`: verifies a bundle's integrity and signature."""
 
 from __future__ import annotations
 
 import hashlib
 import re
 from pathlib import Path
+from typing import Any
 
 import click
 
 from pvegen.bundle import file, refused, signature, told
 from pvegen.bundle.contents import read_manifest
+from pvegen.commands import options
+
+
+@click.command("verify-bundle")
+@click.argument("path", type=options.FILE_PATH, metavar="FILE")
+@click.option(
+    "--key", type=options.FILE_PATH, metavar="FILE", help="Public keys, one per line; one must have signed the bundle."
+)
+@click.option("--signature", "signed", type=options.FILE_PATH, metavar="FILE", help="The signature. Default: FILE.sig.")
+@click.option("--sum", "digest", metavar="SHA256", help="Verify this checksum instead of a signature.")
+@click.option("--no-signature", "unsigned", is_flag=True, help="Verify only the checksums inside the bundle.")
+def command(**given: Any) -> int:
+    """Verify a bundle's integrity and signature."""
+    return verify_bundle_file(**given)
 
 
 def verify_bundle_file(path: Path, *, key: Path | None, signed: Path | None, digest: str | None, unsigned: bool) -> int:
-    """See who made a bundle and that it is whole; Refused where it is not.
+    """Verifies a bundle and its signature or checksum. Raises UserError if verification fails.
 
-    key: a file of public keys, any of which may have signed; signed: the signature,
-    beside the bundle if None; digest: its SHA-256, instead of a signature.
+    `key` is a file of trusted public keys. `signed` is the signature file, by default FILE.sig. `digest` is a SHA-256
+    checksum to verify instead of a signature.
     """
     if [key is not None, digest is not None, unsigned].count(True) != 1:
         raise click.UsageError(told("how"))
     data = file.read_bundle_bytes(path)
-    by = told("whole_unsigned")
+    authenticity = told("whole_unsigned")
     if key is not None:
         place = signed or path.with_name(f"{path.name}.sig")
-        found = signature.verify_signature(
+        fingerprint = signature.verify_signature(
             str(place), data, file.read_bundle_bytes(place), signature.read_public_keys(key)
         )
-        by = told("whole_signed", fingerprint=found)
+        authenticity = told("whole_signed", fingerprint=fingerprint)
     elif digest is not None:
         _verify_checksum(path, data, digest)
-        by = told("whole_sum")
+        authenticity = told("whole_sum")
     bundle = file.unpack_and_verify(path, data)
     version = read_manifest(str(path), bundle.files).version
-    print(told("whole", path=path, count=len(bundle.files), cluster=bundle.cluster, version=version) + "; " + by)
+    print(
+        told("whole", path=path, count=len(bundle.files), cluster=bundle.cluster, version=version) + "; " + authenticity
+    )
     return 0
 
 

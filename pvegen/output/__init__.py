@@ -1,10 +1,11 @@
-"""The folders of built scripts: compares them with the ones on disk, or replaces those whole.
+"""Compares built folders with the ones on disk, or replaces them atomically.
 
-`DIR/<cluster>/` holds a script for each node, the runbook, `SHA256SUMS` and `manifest.toml`.
-A build overwrites all of them, edited or not. It writes the new folders beside the old ones
-and then exchanges them, so that an error changes nothing and a killed build leaves each folder
-either old or new. The next build removes what a killed one left.
-The output folder is locked (`lock`) from the first read that a decision rests on until the last write.
+`DIR/<cluster>/` holds one script per node, the runbook, `SHA256SUMS`, `manifest.toml` and the scripts' parts. A build
+overwrites all of them, even if they were edited. It writes the new folders to a staging folder and then swaps them with
+the old ones. An error therefore changes nothing, and a killed build leaves each folder either old or new. The next
+build removes the leftovers.
+
+The output folder is locked from the first read that affects a decision until the last write.
 """
 
 from __future__ import annotations
@@ -19,25 +20,29 @@ from typing import NamedTuple
 
 from pvegen import catalogue
 from pvegen.diagnostic import VerbatimText
-from pvegen.output import lock
+from pvegen.output import lock, parts
 from pvegen.output.manifest import MANIFEST, list_built_files
 
-# renameat2(2): exchange two names in one step; AT_FDCWD.
-_EXCHANGE, _HERE = 2, -100
+# RENAME_EXCHANGE and AT_FDCWD of renameat2(2).
+_RENAME_EXCHANGE, _AT_FDCWD = 2, -100
 
 
 class Folder(NamedTuple):
-    """One cluster's folder: its name and what is in each file in it."""
+    """The output for one cluster: the folder's name, and the content of each file by its relative path.
+
+    `ignored` lists the files that are kept out of git, and may therefore be missing in a checkout.
+    """
 
     name: str
     files: dict[str, bytes]
+    ignored: tuple[str, ...] = ()
 
 
 def find_foreign_files(output: Path, folders: list[Folder]) -> list[str]:
-    """The paths in the output folder that no build made.
+    """Returns the paths in the output folder that no build created.
 
-    Another cluster's folder is not among them, unless its name differs from ours in capitals
-    alone: on some file systems both are the same folder.
+    Another cluster's folder is allowed, unless its name differs from one of `folders` only in case: some file systems
+    treat both as the same folder.
     """
     if not output.is_dir():
         return []
@@ -57,7 +62,7 @@ def find_foreign_files(output: Path, folders: list[Folder]) -> list[str]:
 
 
 def _is_built_folder(place: Path) -> bool:
-    """Whether a build made a folder; one that this user cannot read counts as another cluster's."""
+    """Returns whether a build created a folder. An unreadable folder is assumed to belong to another cluster."""
     try:
         return (place / MANIFEST).exists()
     except PermissionError:
@@ -65,7 +70,7 @@ def _is_built_folder(place: Path) -> bool:
 
 
 def find_other_cluster_folders(output: Path, folders: list[Folder]) -> list[str]:
-    """The paths of clusters that an earlier build made there and this one does not."""
+    """Returns the folders of clusters that were built earlier and are not part of this build."""
     if not output.is_dir():
         return []
     built = {folder.name for folder in folders}
@@ -74,16 +79,32 @@ def find_other_cluster_folders(output: Path, folders: list[Folder]) -> list[str]
 
 
 def _find_foreign_files_in(place: Path, folder: Folder) -> list[str]:
-    """The paths in a cluster's folder that neither an earlier build made nor this one makes."""
-    entries = sorted(place.iterdir())
-    ours = set(folder.files)
-    if any(entry.name not in ours for entry in entries):
-        ours |= _read_recorded_files(place)
-    return [str(entry) for entry in entries if entry.name not in ours or entry.is_symlink() or not entry.is_file()]
+    """Returns the paths in a cluster's folder that belong neither to the previous build nor to this one."""
+    paths = _list_paths(place)
+    known = set(folder.files)
+    if paths.keys() - known:
+        known |= _read_recorded_files(place) | set(filter(parts.is_part_path, paths))
+        if _is_generated_git_file(place / parts.GITIGNORE):
+            known.add(parts.GITIGNORE)
+    return [str(path) for name, path in paths.items() if name not in known or path.is_symlink() or not path.is_file()]
+
+
+def _list_paths(place: Path) -> dict[str, Path]:
+    """Returns {relative path: path} for the entries of a cluster's folder, with parts/ replaced by its entries."""
+    paths = {entry.name: entry for entry in sorted(place.iterdir())}
+    subfolder = place / parts.PARTS
+    if parts.PARTS in paths and subfolder.is_dir() and not subfolder.is_symlink():
+        del paths[parts.PARTS]
+        paths |= {f"{parts.PARTS}/{entry.name}": entry for entry in sorted(subfolder.iterdir())}
+    return paths
+
+
+def _is_generated_git_file(path: Path) -> bool:
+    return path.is_file() and path.read_bytes().startswith(parts.GIT_FILE_HEADER.rstrip())
 
 
 def _read_recorded_files(place: Path) -> set[str]:
-    """The files that the last build made there, as its manifest says."""
+    """Returns the files that the previous build created, according to its manifest."""
     try:
         return list_built_files((place / MANIFEST).read_text("utf-8"))
     except (OSError, ValueError):
@@ -91,14 +112,14 @@ def _read_recorded_files(place: Path) -> set[str]:
 
 
 class Difference(NamedTuple):
-    """A file that a build would write otherwise now: what it holds and what it would, None where it is not there."""
+    """An out-of-date file, with its content on disk and its newly built content. None means no file."""
 
     path: Path
     old: bytes | None
     new: bytes | None
 
     def format_unified_diff(self) -> Iterator[str]:
-        """A unified diff."""
+        """Returns the lines of a unified diff from the file on disk to the newly built one."""
         import difflib
 
         path = catalogue.escape_unprintable(str(self.path))
@@ -107,11 +128,11 @@ class Difference(NamedTuple):
 
 
 def find_stale_files(output: Path, folders: list[Folder]) -> Iterator[Difference]:
-    """The files on disk that differ from those that a build would write, by name."""
+    """Yields the files on disk that differ from what a build would write, sorted by name."""
     for folder in folders:
         place = output / folder.name
-        present = {entry.name for entry in place.iterdir()} if place.is_dir() else set()
-        for name in sorted(present | set(folder.files)):
+        present = set(_list_paths(place)) if place.is_dir() else set()
+        for name in sorted(present | (folder.files.keys() - folder.ignored)):
             path = place / name
             old = path.read_bytes() if name in present else None
             new = folder.files.get(name)
@@ -120,7 +141,7 @@ def find_stale_files(output: Path, folders: list[Folder]) -> Iterator[Difference
 
 
 def _split_for_diff(content: bytes | None) -> list[str]:
-    """Lines for a diff, control characters as codes, so that CRLF is visible, too."""
+    """Splits file content into lines for a diff. Control characters are escaped, so that CR LF is visible."""
     if not content:
         return []
     lines = content.decode("utf-8", "backslashreplace").split("\n")
@@ -132,9 +153,9 @@ def _split_for_diff(content: bytes | None) -> list[str]:
 
 
 def write_folders(output: Path, folders: list[Folder]) -> None:
-    """Replace all folders, or none; raises Refused on an error, or where a file is in the way that no build made.
+    """Replaces all cluster folders, or none. Raises UserError on a write error or if foreign files are present.
 
-    A folder that is up to date is not touched, and its files keep their times.
+    A folder that is up to date is not touched, so its files keep their modification times.
     """
     with _translate_os_errors("unwritable", output), lock.lock_folder(output):
         with _translate_os_errors("unreadable", output):
@@ -146,7 +167,7 @@ def write_folders(output: Path, folders: list[Folder]) -> None:
 
 @contextlib.contextmanager
 def lock_for_reading(output: Path) -> Iterator[None]:
-    """Lock the output folder, if it exists; raises Refused where it cannot be read."""
+    """Locks the output folder if it exists, and turns read errors into UserError."""
     with (
         _translate_os_errors("unreadable", output),
         lock.lock_folder(output) if output.is_dir() else contextlib.nullcontext(),
@@ -156,7 +177,7 @@ def lock_for_reading(output: Path) -> Iterator[None]:
 
 @contextlib.contextmanager
 def _translate_os_errors(text: str, output: Path) -> Iterator[None]:
-    """Turn an OSError into Refused, with a text of the catalogue."""
+    """Turns an OSError into a UserError with the catalogue message named `text`."""
     try:
         yield
     except OSError as error:
@@ -165,16 +186,16 @@ def _translate_os_errors(text: str, output: Path) -> Iterator[None]:
 
 
 def reject_foreign_files(output: Path, folders: list[Folder]) -> None:
-    """Raise Refused where the output folder has files that no build made."""
+    """Raises UserError if the output folder contains files that no build created."""
     if found := find_foreign_files(output, folders):
         files = "\n".join(f"  {catalogue.escape_unprintable(one)}" for one in found)
         raise catalogue.make_user_error("build", "stray", files=VerbatimText(files))
 
 
 def _is_up_to_date(place: Path, folder: Folder) -> bool:
-    """Whether the folder on disk is up to date."""
+    """Returns whether a folder on disk has exactly the files of a build."""
     try:
-        if set(os.listdir(place)) != set(folder.files):
+        if _list_paths(place).keys() != folder.files.keys():
             return False
         return all((place / name).read_bytes() == content for name, content in folder.files.items())
     except OSError:
@@ -182,7 +203,7 @@ def _is_up_to_date(place: Path, folder: Folder) -> bool:
 
 
 def _clean_up_killed_builds(output: Path) -> None:
-    """Remove what killed builds left; restore an old folder that one had moved away."""
+    """Removes the staging folders of killed builds, and restores any old folder that they had moved away."""
     for entry in output.iterdir():
         if not entry.name.startswith(lock.PREFIX) or entry.is_symlink() or not entry.is_dir():
             continue
@@ -194,7 +215,7 @@ def _clean_up_killed_builds(output: Path) -> None:
 
 
 def _replace_folders(output: Path, folders: list[Folder]) -> None:
-    """Write all folders to a temporary one, then exchange them one by one; an error restores all."""
+    """Writes all folders to a staging folder, then swaps them into place. An error restores all old folders."""
     staging = Path(tempfile.mkdtemp(prefix=lock.PREFIX, dir=output))
     done: list[tuple[Path, Path]] = []
     try:
@@ -214,13 +235,15 @@ def _replace_folders(output: Path, folders: list[Folder]) -> None:
 
 def _write_folder(place: Path, folder: Folder) -> None:
     place.mkdir(parents=True)
+    if any(map(parts.is_part_path, folder.files)):
+        (place / parts.PARTS).mkdir()
     for name, content in folder.files.items():
         with (place / name).open("xb") as file:
             file.write(content)
 
 
 def _move_into_place(staging: Path, target: Path) -> Path:
-    """Move the new folder to its place; return the old one's path, which exists only if there was one."""
+    """Moves a staged folder to its final path, and returns the path that now holds the old folder, if any."""
     new, old = staging / "new" / target.name, staging / "old" / target.name
     if not target.exists():
         os.rename(new, target)
@@ -237,18 +260,18 @@ def _move_into_place(staging: Path, target: Path) -> Path:
 
 
 def _restore_old_folder(target: Path, old: Path, staging: Path) -> None:
-    """Undo one exchange."""
+    """Undoes the replacement of one folder."""
     os.rename(target, staging / f"{target.name}.undone")
     if old.exists():
         os.rename(old, target)
 
 
 def _swap_atomically(one: Path, other: Path) -> bool:
-    """Exchange two folders in one step; False where the system has no such call."""
+    """Swaps two folders in one step. Returns False if the system does not support that."""
     import ctypes
 
     try:
         rename = ctypes.CDLL(None, use_errno=True).renameat2
-    except (AttributeError, OSError, TypeError):  # the last on Windows
+    except (AttributeError, OSError, TypeError):  # Windows raises TypeError
         return False
-    return bool(rename(_HERE, os.fsencode(one), _HERE, os.fsencode(other), _EXCHANGE) == 0)
+    return bool(rename(_AT_FDCWD, os.fsencode(one), _AT_FDCWD, os.fsencode(other), _RENAME_EXCHANGE) == 0)

@@ -1,8 +1,7 @@
-"""One process at a time works in a folder; the others wait.
+"""Locks a folder, so that only one process at a time works in it.
 
-Whoever dies lets go of it: of the folder itself where the system has flock(2), on
-Windows of a file in it that is gone as soon as the process is. A file system that
-knows neither has to do without.
+The lock is released when its process dies. Unix uses flock(2) on the folder. Windows uses a lock file that is deleted
+when it is closed. On a file system that supports neither, the folder is not locked.
 """
 
 from __future__ import annotations
@@ -20,76 +19,75 @@ except ImportError:  # Windows
     fcntl = None  # type: ignore[assignment]
 
 PREFIX = ".pvegen-"
-"""How everything begins that stands in a folder only while somebody works there."""
+"""The name prefix of temporary files and folders that exist only during a build."""
 
 LIMIT = 60.0
-"""Seconds that another process is waited for."""
+"""How long to wait for another process to release the lock, in seconds."""
 
 _FILE = f"{PREFIX}lock"
 
 
 @contextlib.contextmanager
 def lock_folder(folder: Path) -> Iterator[None]:
-    """Have a folder to oneself; BlockingIOError where somebody keeps it too long.
+    """Locks a folder for the duration of a `with` block. Raises BlockingIOError if the wait times out.
 
-    It is made where it is not there, with those above it, and removed again where
-    nothing was put into it.
+    A missing folder is created, with its parents, and removed again if it stays empty.
     """
-    made = [one for one in (folder, *folder.parents) if not one.exists()]
+    created_folders = [one for one in (folder, *folder.parents) if not one.exists()]
     deadline = time.monotonic() + LIMIT
-    while (taken := _try_lock(folder, made)) is None:
+    while (cleanup := _try_lock(folder, created_folders)) is None:
         if time.monotonic() > deadline:
             raise BlockingIOError(errno.EAGAIN, "another build is writing there")
         time.sleep(0.02)
-    with taken:
+    with cleanup:
         yield
 
 
-def _try_lock(folder: Path, made: list[Path]) -> contextlib.ExitStack | None:
-    """What lets go of the folder when it is closed; None while somebody else has it."""
+def _try_lock(folder: Path, created_folders: list[Path]) -> contextlib.ExitStack | None:
+    """Tries to lock a folder. Returns a context that releases the lock, or None if another process holds it."""
     folder.mkdir(parents=True, exist_ok=True)
-    return _try_lock_file(folder, made) if fcntl is None else _try_flock(folder, made)
+    return _try_lock_file(folder, created_folders) if fcntl is None else _try_flock(folder, created_folders)
 
 
-def _remove_empty_folders(made: list[Path]) -> None:
-    for folder in made:
+def _remove_empty_folders(created_folders: list[Path]) -> None:
+    for folder in created_folders:
         with contextlib.suppress(OSError):
             folder.rmdir()
 
 
-def _try_flock(folder: Path, made: list[Path]) -> contextlib.ExitStack | None:
-    with contextlib.ExitStack() as taken:
+def _try_flock(folder: Path, created_folders: list[Path]) -> contextlib.ExitStack | None:
+    with contextlib.ExitStack() as cleanup:
         try:
-            opened = os.open(folder, os.O_RDONLY | os.O_DIRECTORY)
-        except PermissionError:  # whoever may look into it and not list it has nothing to lock
-            return taken.pop_all()
-        taken.callback(os.close, opened)
+            descriptor = os.open(folder, os.O_RDONLY | os.O_DIRECTORY)
+        except PermissionError:  # a folder that we cannot list cannot be locked
+            return cleanup.pop_all()
+        cleanup.callback(os.close, descriptor)
         try:
-            fcntl.flock(opened, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             return None
         except OSError:  # a file system without locks
-            return taken.pop_all()
-        # Whoever had it may have removed it, and another may stand there by now.
-        if not folder.exists() or not os.path.samestat(os.fstat(opened), os.stat(folder)):
+            return cleanup.pop_all()
+        # The previous holder may have removed the folder, and another process may have created it again.
+        if not folder.exists() or not os.path.samestat(os.fstat(descriptor), os.stat(folder)):
             return None
-        taken.callback(_remove_empty_folders, made)
-        return taken.pop_all()
+        cleanup.callback(_remove_empty_folders, created_folders)
+        return cleanup.pop_all()
 
 
-def _try_lock_file(folder: Path, made: list[Path]) -> contextlib.ExitStack | None:
-    """By a file that only one can make. Windows removes it when it is closed, however that comes (O_TEMPORARY)."""
+def _try_lock_file(folder: Path, created_folders: list[Path]) -> contextlib.ExitStack | None:
+    """Tries to lock a folder by creating a lock file, which Windows deletes when it is closed (O_TEMPORARY)."""
     path = folder / _FILE
     temporary = getattr(os, "O_TEMPORARY", 0)
-    taken = contextlib.ExitStack()
-    taken.callback(_remove_empty_folders, made)
+    cleanup = contextlib.ExitStack()
+    cleanup.callback(_remove_empty_folders, created_folders)
     try:
-        opened = os.open(path, os.O_CREAT | os.O_EXCL | os.O_WRONLY | temporary)
-    except (FileExistsError, PermissionError):  # the latter while it is being removed, or where nobody may write
-        return None if path.exists() else taken
+        descriptor = os.open(path, os.O_CREAT | os.O_EXCL | os.O_WRONLY | temporary)
+    except (FileExistsError, PermissionError):  # the file is being deleted, or the folder is read-only
+        return None if path.exists() else cleanup
     except OSError:
-        return taken
+        return cleanup
     if not temporary:
-        taken.callback(os.unlink, path)
-    taken.callback(os.close, opened)
-    return taken
+        cleanup.callback(os.unlink, path)
+    cleanup.callback(os.close, descriptor)
+    return cleanup

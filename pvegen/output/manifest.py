@@ -1,6 +1,6 @@
-"""manifest.toml, which says what a build made, of what, and in which order the scripts are run.
+"""Reads and writes manifest.toml, which records a build's files, its description and the order of its scripts.
 
-It is written and read here alone. Every version of format 1 stays readable.
+No other module parses the manifest. Every manifest of format 1 stays readable.
 """
 
 from __future__ import annotations
@@ -19,15 +19,15 @@ if TYPE_CHECKING:
 MANIFEST = "manifest.toml"
 SUMS = "SHA256SUMS"
 RUNBOOKS = ("RUNBOOK.md", "runbook.html", "qdevice_host.sh", "dead_cluster.sh", "update.sh")
-"""What a build makes beside the scripts."""
+"""The files besides the node scripts that a manifest may list."""
 NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,127}")
-"""What files, nodes and clusters can be called."""
+"""Valid names of files, nodes and clusters."""
 
 _FORMAT = 1
 
 
 class Script(NamedTuple):
-    """A node's script: its file, the file's digest, and the member that the node joins, "" for none."""
+    """The manifest entry of a node script. `joins` is the member through which the node joins, or ""."""
 
     file: str
     node: str
@@ -36,11 +36,11 @@ class Script(NamedTuple):
 
 
 class Manifest(NamedTuple):
-    """What a manifest says.
+    """The contents of manifest.toml.
 
-    version: the pvegen that built it; join, trust: as described; digest: the description's; order: the
-    scripts' files, in the order of running; runbook: its files with their digests; stated: the
-    description's tables, None where the manifest does not have them.
+    `version` is the pvegen version of the build. `join` and `trust` come from the description, and `digest` is the
+    description's checksum. `order` lists the script files in run order. `runbook` maps the other files to their
+    checksums. `stated` holds the description's tables, and is None in old manifests.
     """
 
     cluster: str
@@ -55,12 +55,12 @@ class Manifest(NamedTuple):
 
     @property
     def digests(self) -> dict[str, str]:
-        """The files that a build made, but for manifest and sums, with their digests."""
+        """The SHA-256 of each built file, except the manifest and SHA256SUMS."""
         return {script.file: script.sha256 for script in self.scripts} | self.runbook
 
 
 def render_manifest(view: View, digests: Mapping[str, str], runbook: Sequence[str]) -> str:
-    """The manifest of a built cluster; digests: of its files by name; runbook: the names of the runbook's files."""
+    """Returns the text of manifest.toml. `digests` has the checksum of each file, including those in `runbook`."""
     import tomli_w
 
     from pvegen.describe.derivation.views import sort_nodes_in_run_order
@@ -84,13 +84,13 @@ def render_manifest(view: View, digests: Mapping[str, str], runbook: Sequence[st
 
 
 def _build_script_entry(node: str, member: str | None, digests: Mapping[str, str]) -> dict[str, str]:
-    """What the manifest has of a node's script."""
+    """Returns the manifest's [[script]] table for a node."""
     name = f"{node}.sh"
     return {"file": name, "node": node, "sha256": digests[name], **({"joins": member} if member else {})}
 
 
 def hash_description(view: View) -> str:
-    """SHA-256 (hex) of what a description says, whatever its comments, the order of its keys and its spelling."""
+    """Returns the SHA-256 of a description's values, ignoring comments, key order and formatting."""
     import json
 
     text = json.dumps(_canonicalize(view.description), sort_keys=True, separators=(",", ":"), ensure_ascii=False)
@@ -98,7 +98,7 @@ def hash_description(view: View) -> str:
 
 
 def _canonicalize(value: Any) -> Any:
-    """A description's tables as plain dicts, without unset keys and tables that say nothing."""
+    """Converts description tables to plain dicts and lists, and drops unset keys and empty tables."""
     if hasattr(value, "KEYS"):
         found = {name: _canonicalize(item) for name, item in vars(value).items() if item is not None and item != ()}
         return {name: item for name, item in found.items() if item != {}}
@@ -108,7 +108,7 @@ def _canonicalize(value: Any) -> Any:
 
 
 def parse_manifest(text: str) -> Manifest:
-    """What a manifest says; ValueError with the reason where no build can have written it."""
+    """Parses and validates manifest.toml. Raises ValueError with the reason if it is invalid."""
     try:
         data = tomllib.loads(text)
         if data["format"] != _FORMAT:
@@ -145,14 +145,14 @@ def parse_manifest(text: str) -> Manifest:
 
 
 def _validate_name(value: object) -> str:
-    """A file's, a node's or a cluster's name; ValueError for what none is called."""
+    """Returns a valid file, node or cluster name unchanged. Raises ValueError for any other value."""
     if not isinstance(value, str) or not NAME.fullmatch(value):
         raise ValueError(f"{value!r} is no name")
     return value
 
 
 def list_built_files(text: str) -> set[str]:
-    """The files that a build made, itself included, as far as its manifest can be read; none where it cannot."""
+    """Returns the files that a manifest lists, plus itself and SHA256SUMS. An invalid manifest lists none."""
     try:
         data = tomllib.loads(text)
         return {MANIFEST, SUMS, *(str(one["file"]) for one in [*data["script"], *data.get("runbook", [])])}
@@ -161,10 +161,10 @@ def list_built_files(text: str) -> set[str]:
 
 
 def format_sha256sums(digests: Mapping[str, str]) -> bytes:
-    """SHA256SUMS, as `sha256sum -c` reads it."""
+    """Formats checksums as a SHA256SUMS file for `sha256sum -c`."""
     return "".join(f"{digests[name]}  {name}\n" for name in sorted(digests)).encode()
 
 
 def compute_sha256sums(files: Mapping[str, bytes]) -> bytes:
-    """The same of the files themselves."""
+    """Computes the checksums of files, and returns them as a SHA256SUMS file."""
     return format_sha256sums({name: hashlib.sha256(content).hexdigest() for name, content in files.items()})

@@ -67,19 +67,20 @@ def _find_current_build_commit(folder: Path, node: str, built: str) -> str:
 
 def _list_commits_adding_build(folder: Path, node: str, digest: str) -> list[_Commit]:
     """Return the commits that introduced a build, newest first. Merges and moved build folders are included."""
-    lines = (_read_git_output(folder, *_LOG, f"-S{digest}", "--", _build_script_pathspec(node)) or "").splitlines()
+    lines = (_read_git_output(folder, *_LOG, f"-S{digest}", "--", *_build_script_pathspecs(node)) or "").splitlines()
     commits = [_Commit(*line.split()) for line in dict.fromkeys(lines)]
     # `git log -S` also finds the commits that removed the digest.
     return [commit for commit in commits if _commit_has_build(folder, node, digest, commit.full_hash)]
 
 
-def _build_script_pathspec(node: str) -> str:
-    return f":(top,glob)**/{node}.sh"
+def _build_script_pathspecs(node: str) -> list[str]:
+    """Matches a node's script and its node-specific part, which has the digest if only the parts are committed."""
+    return [f":(top,glob)**/{node}.sh", f":(top,glob)**/parts/node-{node}.sh"]
 
 
 def _commit_has_build(folder: Path, node: str, digest: str, commit: str) -> bool:
     return (
-        _read_git_output(folder, "grep", "-q", "-F", "-e", digest, commit, "--", _build_script_pathspec(node))
+        _read_git_output(folder, "grep", "-q", "-F", "-e", digest, commit, "--", *_build_script_pathspecs(node))
         is not None
     )
 

@@ -1,7 +1,4 @@
-"""Reports of mistakes: what every format is made from, and the formats by name.
-
-A format is a module with `render(report, catalogue) -> str`.
-"""
+"""Builds reports of errors and warnings. Each output format is a module with `render(report, catalogue) -> str`."""
 
 from __future__ import annotations
 
@@ -20,7 +17,7 @@ FORMATS = ("text", "json", "github", "sarif")
 
 
 class Finding(NamedTuple):
-    """A mistake with its texts: what every format shows."""
+    """A diagnostic with its position and its formatted texts."""
 
     mistake: Diagnostic
     place: Place | None
@@ -30,12 +27,12 @@ class Finding(NamedTuple):
 
     @property
     def severity(self) -> str:
-        """ "error" or "warning"."""
+        """The severity of the finding: "error" or "warning"."""
         return "warning" if self.mistake.is_warning else "error"
 
 
 class Report(NamedTuple):
-    """All findings, file by file and in the order of the text; strict: warnings count as errors."""
+    """All findings, sorted by file and position. With `strict`, warnings count as errors."""
 
     findings: list[Finding]
     sources: list[Source]
@@ -44,12 +41,12 @@ class Report(NamedTuple):
 
     @property
     def errors(self) -> int:
-        """How many findings are errors."""
+        """The number of errors in the report."""
         return sum(finding.severity == "error" for finding in self.findings)
 
     @property
     def warnings(self) -> int:
-        """How many findings are warnings."""
+        """The number of warnings in the report."""
         return len(self.findings) - self.errors
 
 
@@ -60,7 +57,7 @@ def render_report(
     strict: bool = False,
     colour: bool = False,
 ) -> str:
-    """The report of several files' mistakes in one of FORMATS."""
+    """Formats the diagnostics of several files in one of FORMATS."""
     from pvegen import catalogue
 
     texts = catalogue.load_catalogue()
@@ -75,7 +72,7 @@ def render_report(
 
 
 def _collect_findings(texts: Catalogue, mistakes: list[Diagnostic]) -> list[Finding]:
-    """One file's findings in the order of its text, none twice."""
+    """Formats the diagnostics of one file, removes duplicates, and sorts them by position."""
     found: dict[tuple[Place, str, str], Finding] = {}
     for mistake in mistakes:
         entry = texts.get_entry(mistake.code)
@@ -97,13 +94,13 @@ def _locate_diagnostic(mistake: Diagnostic) -> Place | None:
 
 
 def supports_colour(stream: TextIO) -> bool:
-    """Whether a stream is a terminal whose user has not asked for plain text (no-color.org)."""
+    """Returns whether a stream is a terminal whose user has not disabled colours (no-color.org)."""
     wanted = stream.isatty() and not os.environ.get("NO_COLOR") and os.environ.get("TERM") != "dumb"
     return wanted and (os.name != "nt" or _enable_windows_colours(stream))
 
 
 def _enable_windows_colours(stream: TextIO) -> bool:
-    """Have the console obey colours, which it prints as signs until it is told to; whether it does."""
+    """Enables ANSI colour codes on a Windows console, and returns whether that succeeded."""
     import ctypes
 
     try:

@@ -1,4 +1,4 @@
-"""What `pvegen diff` says of a comparison: text with colour, Markdown for a pull request, JSON.
+"""Formats the output of `pvegen diff` as coloured text, as Markdown for a pull request, or as JSON.
 
 The JSON object:
 
@@ -9,9 +9,8 @@ The JSON object:
      "run": ["pve1", "pve2"], "added": [], "removed": [], "reverted": {}, "built_otherwise": [],
      "runtime_changed": false, "hands_changed": false, "chapters_changed": [], "own_parts_changed": []}
 
-"reverted" maps a node to the commit whose script it gets again. The last four are null
-where no built scripts are compared.
-Of a cluster that is new all nodes are in "added", and "changes" is empty.
+"reverted" maps a node to the commit whose script it gets again. The last four fields are null if there are no built
+scripts to compare. For a new cluster, all nodes are in "added" and "changes" is empty.
 """
 
 from __future__ import annotations
@@ -23,32 +22,30 @@ from typing import Any, NamedTuple
 
 from pvegen import __version__, catalogue
 from pvegen.describe.document.toml import to_plain_value
-from pvegen.markdown import escape_markdown as plain_text
-from pvegen.markdown import escape_outside_code
-from pvegen.review.baseline import Baseline
+from pvegen.markdown import escape_markdown, escape_outside_code
+from pvegen.review.baseline import Baseline, CodeChanges
 from pvegen.review.compare import RISKS, Change, Comparison, Effect
 from pvegen.shell.steps import load_step_metadata
 from pvegen.targets.facts import format_fact_value
 
-# Colours of a terminal: harmless things green, those to look at yellow, those that need a console or fail red.
-_COLOURS = {
-    "none": "2", "harmless": "32", "service": "33", "joining": "33", "compared": "33", "upgraded": "33",
-    "ceph_daemon": "33", "ceph_network": "1;33", "erases": "1;31",
-    "login": "1;33", "link": "1;31", "member": "1;31", "renamed": "1;31", "refused": "1;31",
+# Terminal colours: green for harmless, red for a change that fails, erases data or may need console access. All other
+# risks are yellow.
+_COLOURS = dict.fromkeys(RISKS, "33") | {
+    "none": "2", "harmless": "32", "ceph_network": "1;33", "login": "1;33", "firewall": "1;33", "reload": "1;31",
+    "link": "1;31", "erases": "1;31", "member": "1;31", "renamed": "1;31", "remade": "1;31", "refused": "1;31",
 }  # fmt: skip
 
+# The number of nodes that one line lists. The JSON format lists all.
+_MAX_LISTED_NODES = 12
 
-# So many are named in a line; --format json has all.
-_MOST_NODES = 12
-
-_said = partial(catalogue.format_message, "review")
+_format = partial(catalogue.format_message, "review")
 
 
 class DiffReport(NamedTuple):
-    """What is told: the earlier cluster, the name of the later one, what differs.
+    """The result of `pvegen diff`: the baseline, the name of the new description, and their comparison.
 
-    runbook: the call that writes what people do of it by hand, "" where they do nothing.
-    reverted: node -> the earlier commit whose script the node gets again.
+    `runbook` is the command that writes the manual procedure, or "" if none is needed. `reverted` maps a node to the
+    earlier commit whose script it would get again.
     """
 
     before: Baseline
@@ -59,62 +56,73 @@ class DiffReport(NamedTuple):
 
     @property
     def old(self) -> str:
-        """The earlier one's name, for people."""
+        """The printable name of the baseline."""
         return catalogue.escape_unprintable(self.before.name)
 
     @property
     def new(self) -> bool:
-        """Whether there was no earlier one."""
+        """Whether the cluster is new, so that there is no earlier description."""
         return self.before.view is None
 
+    @property
+    def has_code_changes(self) -> bool:
+        """Whether this pvegen builds different code from the earlier description."""
+        return self.before.code is not None and self.before.code.parts.has_changes
 
-def format_diff_text(told: DiffReport, *, colour: bool) -> str:
-    """For a terminal."""
-    lines = _format_header(told)
-    for change in told.compared.changes:
+    @property
+    def has_changes(self) -> bool:
+        """Whether the description or the scripts' code has changed."""
+        return bool(self.compared.changes) or self.new or self.has_code_changes
+
+
+def format_diff_text(report: DiffReport, *, colour: bool) -> str:
+    """Formats a comparison for a terminal."""
+    lines = _format_header(report)
+    for change in report.compared.changes:
         lines += ["", f"{_format_change_title(change)}"]
-        for risk, said in _format_effects(change):
-            lines.append("  " + (f"\x1b[{_COLOURS[risk]}m{said}\x1b[0m" if colour else said))
+        for risk, line in _format_effects(change):
+            lines.append("  " + (f"\x1b[{_COLOURS[risk]}m{line}\x1b[0m" if colour else line))
         if not change.effects:
-            lines.append("  " + _said("no_effect"))
-    rest = _format_footer(told)
-    return "\n".join([*lines, *([""] if told.compared.changes or told.new else []), *rest]) + "\n"
+            lines.append("  " + _format("no_effect"))
+    rest = _format_footer(report)
+    return "\n".join([*lines, *([""] if report.compared.changes or report.new else []), *rest]) + "\n"
 
 
-def format_diff_markdown(told: DiffReport) -> str:
-    """For the comment of a pull request."""
-    lines = [*map(escape_outside_code, _format_header(told)), ""]
-    for change in told.compared.changes:
-        lines.append(f"- **{plain_text(_format_change_title(change))}**")
-        lines += [f"  - {escape_outside_code(said)}" for _, said in _format_effects(change)]
+def format_diff_markdown(report: DiffReport) -> str:
+    """Formats a comparison as Markdown, for a pull request comment."""
+    lines = [*map(escape_outside_code, _format_header(report)), ""]
+    for change in report.compared.changes:
+        lines.append(f"- **{escape_markdown(_format_change_title(change))}**")
+        lines += [f"  - {escape_outside_code(effect)}" for _, effect in _format_effects(change)]
         if not change.effects:
-            lines.append(f"  - {_said('no_effect')}")
-    for line in _format_footer(told):
+            lines.append(f"  - {_format('no_effect')}")
+    for line in _format_footer(report):
         lines += ["", escape_outside_code(line)]
     return "\n".join(lines).replace("\n\n\n", "\n\n") + "\n"
 
 
-def format_diff_json(told: DiffReport) -> str:
-    """For tools."""
-    compared = told.compared
-    whole = {
+def format_diff_json(report: DiffReport) -> str:
+    """Formats a comparison as JSON."""
+    compared, code = report.compared, report.before.code
+    parts = code.parts if code else None
+    data = {
         "format": 1,
         "pvegen": __version__,
-        "old": told.old,
-        "new": told.after,
+        "old": report.old,
+        "new": report.after,
         "risk": max((change.risk for change in compared.changes), key=RISKS.index, default="none"),
         "changes": [_convert_change_to_json(change) for change in compared.changes],
         "run": compared.run,
         "added": compared.added,
         "removed": compared.removed,
-        "reverted": dict(told.reverted),
-        "built_otherwise": list(told.before.scripts),
-        "runtime_changed": parts.old != parts.new if (parts := told.before.parts) else None,
+        "reverted": dict(report.reverted),
+        "built_otherwise": list(code.scripts) if code else [],
+        "runtime_changed": parts.old != parts.new if parts else None,
         "hands_changed": parts.is_state_changing_code_changed if parts else None,
         "chapters_changed": list(parts.chapters) if parts else None,
         "own_parts_changed": list(parts.node_parts) if parts else None,
     }
-    return json.dumps(whole, indent=2, ensure_ascii=False) + "\n"
+    return json.dumps(data, indent=2, ensure_ascii=False) + "\n"
 
 
 def _convert_change_to_json(change: Change) -> dict[str, Any]:
@@ -129,71 +137,85 @@ def _convert_change_to_json(change: Change) -> dict[str, Any]:
     }
 
 
-def _format_header(told: DiffReport) -> list[str]:
-    name = "new_cluster" if told.new else "head" if told.compared.changes else "nothing"
-    lines = [_said(name, old=told.old, new=told.after)]
-    return [*lines, _said("built_already")] if name == "nothing" and told.before.version else lines
+def _format_header(report: DiffReport) -> list[str]:
+    """Returns the opening lines, which name the two compared states."""
+    names = {"old": report.old, "new": report.after}
+    if report.new or report.compared.changes:
+        return [_format("new_cluster" if report.new else "head", **names)]
+    if report.has_code_changes:
+        return [_format("only_code_changed", **names)]
+    return [_format("nothing", **names), *([_format("built_already")] if report.before.kind == "folder" else [])]
 
 
-def _format_footer(told: DiffReport) -> list[str]:
-    """Nodes that come and go, those that need a run, and what is not of the cluster."""
-    compared = told.compared
+def _format_footer(report: DiffReport) -> list[str]:
+    """Returns the closing lines: added and removed nodes, the scripts to run, and changes to the shared code."""
+    compared = report.compared
     if old_name := next((change.old for change in compared.changes if change.key == "cluster.name"), ""):
-        return [_said("keeps_name", old=old_name)]
-    lines = [_said("new_node", node=node) for node in compared.added]
-    lines += [_said("gone", node=node) for node in compared.removed]
-    parts = told.before.parts
-    if compared.changes and parts and parts.old == parts.new:
-        lines.append(_said("runtime_same"))
+        return [_format("keeps_name", old=old_name)]
+    lines = [_format("new_node", node=node) for node in compared.added]
+    lines += [_format("gone", node=node) for node in compared.removed]
+    code = report.before.code
+    if code is None and report.before.kind == "revision" and not report.new:
+        lines.append(_format("code_not_compared"))
+    if compared.changes and code and code.parts.old == code.parts.new:
+        lines.append(_format("runtime_same"))
     if compared.run:
-        lines.append(_said("run", scripts=", ".join(f"{node}.sh" for node in compared.run)))
+        lines.append(_format("run", scripts=", ".join(f"{node}.sh" for node in compared.run)))
     elif compared.changes:
-        lines.append(_said("no_run"))
-    lines += [_said("reverted", node=node, commit=commit) for node, commit in told.reverted.items()]
-    if told.runbook:
-        lines.append(_said("by_people", call=told.runbook))
-    if told.before.scripts:
-        scripts = ", ".join(told.before.scripts)
-        lines.append(_said("built_otherwise", scripts=scripts, version=told.before.version, this=__version__))
-    if parts and parts.node_parts:
-        lines.append(_said("own_changed", scripts=", ".join(parts.node_parts)))
-    if parts and parts.old != parts.new:
-        lines.append(_said("runtime_changed", old=parts.old or _said("runtime_none"), new=parts.new))
-        lines.append(_said("hands_changed" if parts.is_state_changing_code_changed else "hands_same"))
-    if parts and parts.chapters:
-        lines.append(_said("chapters_changed", names=", ".join(parts.chapters)))
+        lines.append(_format("no_run"))
+    lines += [_format("reverted", node=node, commit=commit) for node, commit in report.reverted.items()]
+    if report.runbook:
+        lines.append(_format("by_people", call=report.runbook))
+    return lines + (_format_code_changes(code) if code else [])
+
+
+def _format_code_changes(code: CodeChanges) -> list[str]:
+    """Returns the lines about differences that do not come from the description."""
+    lines, parts = [], code.parts
+    if code.scripts:
+        scripts = ", ".join(code.scripts)
+        lines.append(_format("built_otherwise", scripts=scripts, version=code.version, this=__version__))
+    if parts.node_parts:
+        lines.append(_format("own_changed", scripts=", ".join(parts.node_parts)))
+    if parts.old != parts.new:
+        lines.append(_format("runtime_changed", old=parts.old or _format("runtime_none"), new=parts.new))
+        lines.append(_format("hands_changed" if parts.is_state_changing_code_changed else "hands_same"))
+    if parts.chapters:
+        lines.append(_format("chapters_changed", names=", ".join(parts.chapters)))
     return lines
 
 
 def _format_change_title(change: Change) -> str:
     old, new = (
-        _said("unset") if value in (None, ()) else format_fact_value(to_plain_value(value))
+        _format("unset") if value in (None, ()) else format_fact_value(to_plain_value(value))
         for value in (change.old, change.new)
     )
-    return _said(f"change_{change.kind}", key=change.key, old=old, new=new)
+    return _format(f"change_{change.kind}", key=change.key, old=old, new=new)
 
 
 def _format_effects(change: Change) -> Iterator[tuple[str, str]]:
-    """The risk and the line of each effect; all that is harmless is in one line, the last."""
+    """Yields (risk, line) for each effect of a change. All harmless effects are combined in the last line."""
     for effect in change.effects:
         if effect.risk != "harmless":
             yield effect.risk, _format_effect(effect.nodes, [effect], effect.risk)
     if harmless := [effect for effect in change.effects if effect.risk == "harmless"]:
         most_first = sorted(harmless, key=lambda effect: -len(effect.nodes))
         nodes = list(dict.fromkeys(node for effect in most_first for node in effect.nodes))
-        # A node whose network is switched may have something harmless in the same step.
+        # A node with a risky network change may also have a harmless effect in the same step.
         yield "harmless", _format_effect(nodes, harmless, "harmless", rest=len(harmless) < len(change.effects))
 
 
 def _format_effect(nodes: list[str], effects: list[Effect], risk: str, rest: bool = False) -> str:
-    """A line: nodes, what is done there, and the risk of it; rest: beside what other lines say."""
-    # What a script's frame has besides is no news where a step has it, too.
+    """Formats one line with nodes, steps and risk. `rest` means that other lines list riskier effects."""
+    # Effects outside the steps are mentioned only if no step is affected.
     steps = list(dict.fromkeys(effect.step for effect in effects if effect.step)) or [""]
-    told = [
-        _said("step_does", step=step, does=load_step_metadata()[step].does) if step else _said("frame")
+    described = [
+        _format("step_does", step=step, does=load_step_metadata()[step].does) if step else _format("frame")
         for step in steps
     ]
-    named = ", ".join(nodes[:_MOST_NODES])
-    if len(nodes) > _MOST_NODES:
-        named = _said("more_nodes", nodes=named, count=len(nodes) - _MOST_NODES)
-    return _said("effect_rest" if rest else "effect", nodes=named, steps=", ".join(told), risk=_said(f"risk_{risk}"))
+    named = ", ".join(nodes[:_MAX_LISTED_NODES])
+    if len(nodes) > _MAX_LISTED_NODES:
+        named = _format("more_nodes", nodes=named, count=len(nodes) - _MAX_LISTED_NODES)
+    return _format(
+        "effect_rest" if rest else "effect", nodes=named, steps=", ".join(described), risk=_format(f"risk_{risk}")
+    )

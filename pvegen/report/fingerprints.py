@@ -1,7 +1,7 @@
-"""How GitHub knows a finding again: by a number for each line, of the hundred characters that begin there.
+"""Computes the line fingerprints with which GitHub code scanning recognizes a finding across commits.
 
-GitHub reads this one alone, works it out itself for files that lack it, and warns of any other (codeql-action,
-src/fingerprints.ts: hash).
+A fingerprint is a hash of the 100 characters that start at the line. GitHub warns about any other algorithm
+(codeql-action, src/fingerprints.ts: hash).
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ _END = 0xFFFF
 
 
 def compute_line_fingerprints(text: str) -> list[str]:
-    """The fingerprint of each line: its number, in hexadecimal, and how often that number was there by then."""
+    """Returns the fingerprint of each line, as "hexadecimal hash:occurrence number"."""
     codes, starts = list[int](), set[int]()
     for line in text.replace("\r\n", "\n").replace("\r", "\n").split("\n"):
         starts.add(len(codes))

@@ -1,8 +1,7 @@
-"""The report as workflow commands of GitHub Actions, which show it beside the lines of a change.
+"""Formats a report as GitHub Actions workflow commands, which appear as annotations in a pull request.
 
-Form and escaping: actions/toolkit, packages/core, command.ts. Of each step it shows ten
-errors and ten warnings: where there are more, a notice says so, and the step's log has the
-report for people, too.
+The format and escaping follow actions/toolkit, packages/core, command.ts. GitHub shows only ten errors and ten warnings
+per step. If there are more, a notice and the full text report are added to the log.
 """
 
 from __future__ import annotations
@@ -14,24 +13,24 @@ from pvegen.catalogue import Catalogue, escape_unprintable
 from pvegen.report import Finding, Report, text
 from pvegen.report.paths import make_relative_to_repository, use_forward_slashes
 
-_SHOWN = 10
+_MAX_ANNOTATIONS = 10
 
 
 def render(report: Report, texts: Catalogue) -> str:
-    """One command a finding; nothing where there is none."""
+    """Returns one workflow command per finding."""
     commands = "".join(_format_annotation(finding) + "\n" for finding in report.findings)
-    if max(Counter(finding.severity for finding in report.findings).values(), default=0) <= _SHOWN:
+    if max(Counter(finding.severity for finding in report.findings).values(), default=0) <= _MAX_ANNOTATIONS:
         return commands
     counts = [texts.format_count("errors", report.errors), texts.format_count("warnings", report.warnings)]
-    notice = texts.get_topic("report")["github"].format(counts=", ".join(counts), shown=_SHOWN)
+    notice = texts.get_topic("report")["github"].format(counts=", ".join(counts), shown=_MAX_ANNOTATIONS)
     plain_report = _disable_workflow_commands(text.render(report, texts))
     return f"::notice title=pvegen::{_escape_annotation_message(notice)}\n{commands}{plain_report}"
 
 
-def _disable_workflow_commands(said: str) -> str:
-    """Text for the step's log alone: nothing in it is taken for a command."""
-    token = hashlib.sha256(said.encode(errors="surrogateescape")).hexdigest()
-    return f"::stop-commands::{token}\n{said}::{token}::\n"
+def _disable_workflow_commands(log_text: str) -> str:
+    """Wraps log text so that GitHub Actions interprets none of its lines as a command."""
+    token = hashlib.sha256(log_text.encode(errors="surrogateescape")).hexdigest()
+    return f"::stop-commands::{token}\n{log_text}::{token}::\n"
 
 
 def _format_annotation(finding: Finding) -> str:

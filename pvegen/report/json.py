@@ -19,8 +19,8 @@ from pvegen.report import Finding, Report
 
 
 def render(report: Report, texts: Catalogue) -> str:
-    """The object, in several lines."""
-    whole = {
+    """Returns the report as an indented JSON object."""
+    data = {
         "format": 1,
         "pvegen": __version__,
         "errors": report.errors,
@@ -28,11 +28,11 @@ def render(report: Report, texts: Catalogue) -> str:
         "files": [_escape_filename(source.name) for source in report.sources],
         "mistakes": [_convert_finding_to_json(finding) for finding in report.findings],
     }
-    return json.dumps(whole, indent=2) + "\n"
+    return json.dumps(data, indent=2) + "\n"
 
 
 def _escape_filename(file: str) -> str:
-    """A file's name; a byte of it that is no UTF-8 as \\xff, since JSON has none."""
+    """Escapes the bytes of a file name that are not valid UTF-8, because JSON cannot represent them."""
     return file.encode(errors="surrogateescape").decode(errors="backslashreplace")
 
 

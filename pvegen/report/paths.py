@@ -1,4 +1,4 @@
-"""Names of files as services want them: from the root of the repository, with forward slashes on Windows, too."""
+"""Formats file names for code hosting services: relative to the repository root, with forward slashes."""
 
 from __future__ import annotations
 
@@ -8,24 +8,24 @@ from pathlib import Path, PureWindowsPath
 
 
 def use_forward_slashes(name: str) -> str:
-    """A file's name with forward slashes between its folders."""
+    """Replaces the backslashes in a Windows path with forward slashes."""
     return PureWindowsPath(name).as_posix() if os.name == "nt" else name
 
 
 def make_relative_to_repository(name: str) -> str:
-    """A file's name from the root of its repository, whatever folder one stands in; as it is outside of one."""
+    """Returns a file's path relative to the root of its git repository, or unchanged if it is in none."""
     if name == "<stdin>":
         return name
     path = os.path.abspath(name)
     for folder in Path(path).parents:
-        # In a further work tree or a submodule it is a file.
+        # In a linked work tree or a submodule, .git is a file.
         if os.path.lexists(folder / ".git"):
             return os.path.relpath(path, folder)
     return name
 
 
 def convert_path_to_uri(name: str) -> str:
-    """A file's name as a URI: a relative one stays relative."""
+    """Converts a file name to a URI. A relative path stays relative."""
     path = PureWindowsPath(name)
     if os.name == "nt" and path.is_absolute():
         return path.as_uri()

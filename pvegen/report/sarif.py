@@ -1,7 +1,6 @@
-"""The report as SARIF 2.1.0 (OASIS), which code scanning services read.
+"""Formats a report as SARIF 2.1.0 (OASIS), for code scanning services.
 
-Beyond the standard GitHub wants help for each rule, a region for each place, and a fingerprint by which it knows a
-finding again.
+GitHub additionally requires help for each rule, a region for each location, and a fingerprint for each result.
 """
 
 from __future__ import annotations
@@ -18,12 +17,12 @@ from pvegen.report.fingerprints import compute_line_fingerprints
 from pvegen.report.paths import convert_path_to_uri, make_relative_to_repository
 
 _SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json"
-# Where a file as a whole is meant.
+# The position reported for findings about a whole file.
 _START = Place(1, 1, 1, 1)
 
 
 def render(report: Report, texts: Catalogue) -> str:
-    """One run; its rules are those codes of the catalogue that were met."""
+    """Returns a SARIF log with one run. It has a rule for each diagnostic code that occurs."""
     codes = sorted({finding.mistake.code for finding in report.findings})
     rules = [_build_sarif_rule(texts.get_entry(code)) for code in codes]
     run = {

@@ -1,4 +1,4 @@
-"""The report for people: place, line with a caret, what is wrong, what to do."""
+"""Formats a human-readable report: position, source line with a caret, problem and fix."""
 
 from __future__ import annotations
 
@@ -9,23 +9,23 @@ from pvegen.describe.document.source import Place
 from pvegen.report import Finding, Report
 
 _TAB = 4
-_MOST = 200
-_WIDEST = 120
+_MAX_FINDINGS = 200
+_MAX_LINE_WIDTH = 120
 _CONTEXT = 40
 _COLOURS = {"error": "31", "warning": "33", "help": "36", "gutter": "34"}
 
 
 def render(report: Report, texts: Catalogue) -> str:
-    """The findings, one paragraph each, and how many there are."""
+    """Returns one paragraph per finding, followed by a summary."""
     paint = _Colourizer(report.colour)
-    shown = [_format_finding(finding, texts, paint) for finding in report.findings[:_MOST]]
-    if len(report.findings) > _MOST:
-        shown.append(texts.format_count("rest", len(report.findings) - _MOST) + "\n")
+    shown = [_format_finding(finding, texts, paint) for finding in report.findings[:_MAX_FINDINGS]]
+    if len(report.findings) > _MAX_FINDINGS:
+        shown.append(texts.format_count("rest", len(report.findings) - _MAX_FINDINGS) + "\n")
     return "\n".join([*shown, _format_summary(report, texts)])
 
 
 class _Colourizer:
-    """Terminal colours, or none."""
+    """Adds terminal colours to text, if colours are enabled."""
 
     def __init__(self, wanted: bool) -> None:
         self.wanted = wanted
@@ -51,7 +51,7 @@ def _format_finding(finding: Finding, texts: Catalogue, paint: _Colourizer) -> s
 
 
 def _format_source_excerpt(lines: list[str], place: Place, severity: str, paint: _Colourizer) -> list[str]:
-    """The line, and below it what of it is meant, underlined."""
+    """Returns the source line of a finding, and a line of carets that underlines its position."""
     line = lines[place.line - 1] if place.line <= len(lines) else ""
     start = place.column - 1
     end = place.end_column - 1 if place.end_line == place.line else len(line)
@@ -67,22 +67,22 @@ def _format_source_excerpt(lines: list[str], place: Place, severity: str, paint:
 
 
 def _crop_long_line(line: str, start: int, end: int) -> tuple[str, int, int]:
-    """A long line cut down to what is around the place."""
-    if len(line) <= _WIDEST:
+    """Crops a long line to the text around a range, and returns it with the adjusted range."""
+    if len(line) <= _MAX_LINE_WIDTH:
         return line, min(start, len(line)), end
-    first = max(0, min(start - _CONTEXT, len(line) - _WIDEST))
+    first = max(0, min(start - _CONTEXT, len(line) - _MAX_LINE_WIDTH))
     before = "..." if first else ""
-    after = "..." if first + _WIDEST < len(line) else ""
-    cut = before + line[first : first + _WIDEST] + after
+    after = "..." if first + _MAX_LINE_WIDTH < len(line) else ""
+    cut = before + line[first : first + _MAX_LINE_WIDTH] + after
     shift = len(before) - first
-    return cut, start + shift, min(end + shift, len(before) + _WIDEST)
+    return cut, start + shift, min(end + shift, len(before) + _MAX_LINE_WIDTH)
 
 
 def lay_out_for_terminal(line: str) -> tuple[str, list[int]]:
-    """A line as a terminal can show it, and the display column at which each character starts, the end last.
+    """Returns a printable version of a line, and the screen column of each character and of the line's end.
 
-    Tabs go on to the next multiple of 4; what a terminal would obey or hide is
-    spelt out; wide letters count two columns, combining ones none.
+    Tabs advance to the next multiple of 4. Unprintable characters are escaped. Wide characters take two columns, and
+    combining characters take none.
     """
     shown = []
     columns = []

@@ -1,1 +1,1 @@
-"""What a change of a description means, and where each line of a script comes from."""
+"""Analyses the effects of a description change, and traces script lines back to their sources."""

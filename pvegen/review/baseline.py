@@ -1,91 +1,142 @@
-"""What a description is compared with: what a folder was built of, another file, or a revision of git."""
+"""Loads the baseline that `pvegen diff` compares a description with: a built folder or a git revision."""
 
 from __future__ import annotations
 
+import hashlib
 import subprocess
+from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import NamedTuple
 
-from pvegen import __version__
+from pvegen import __version__, textfile
 from pvegen.catalogue import escape_unprintable, make_user_error
 from pvegen.describe.derivation.views import View, derive_view
 from pvegen.describe.document.source import Source
 from pvegen.describe.load import LoadResult, load_description_text
 from pvegen.describe.parsing.converter import convert_to_description
-from pvegen.git import run_git
-from pvegen.output.manifest import hash_description
+from pvegen.git import read_committed_folder, run_git
+from pvegen.output.manifest import MANIFEST, Manifest, hash_description, parse_manifest
+from pvegen.output.parts import assemble_script
 from pvegen.plan import Script, plan_scripts
-from pvegen.review import built_folder as beside
+from pvegen.review.built_folder import open_built_folder
 from pvegen.review.parts import PartChanges, compare_script_parts
-from pvegen.shell.render import RenderedScript, Renderer
+from pvegen.shell.render import Renderer
 from pvegen.targets import Targets
 
 
-class Baseline(NamedTuple):
-    """The earlier cluster.
+class CodeChanges(NamedTuple):
+    """How the scripts of an earlier build differ from what this pvegen builds from the same description.
 
-    name: how it is called; view: None where it was not there yet; version: the pvegen
-    that built it, "" where nothing was built; scripts: those whose bytes this pvegen
-    makes otherwise of the very same cluster; parts: in which of their two parts; plans: what they were made of.
+    `version` is the pvegen version of the earlier build. `scripts` are the files that differ.
+    """
+
+    version: str
+    scripts: tuple[str, ...]
+    parts: PartChanges
+
+
+class Baseline(NamedTuple):
+    """The earlier state of a cluster.
+
+    `name` is shown to the user. `view` is None if the description did not exist yet. `kind` is "file", "folder" or
+    "revision". `code` is None if there are no built scripts to compare. `plans` are the plans of `view`, if known.
     """
 
     name: str
     view: View | None
-    version: str = ""
-    scripts: tuple[str, ...] = ()
-    parts: PartChanges | None = None
+    kind: str = "file"
+    code: CodeChanges | None = None
     plans: tuple[Script, ...] = ()
 
 
-def load_built_baseline(output: Path, cluster: str, targets: Targets, snippets: Path | None) -> Baseline:
-    """What `output`/`cluster` was built of, as its manifest says; Refused where it says nothing."""
-    folder = beside.open_built_folder(output / cluster)
-    facts = {"path": folder.place, "version": folder.manifest.version}
-    stated = folder.manifest.stated
-    if stated is None:
-        raise make_user_error("review", "not_stated", **facts)
-    converted = convert_to_description(Source(str(folder.place), ""), stated)
-    view = derive_view(converted.description)
-    if converted.mistakes or view.description.cluster.target not in targets.list_names():
-        raise make_user_error("review", "unknown_state", **facts)
-    if hash_description(view) != folder.manifest.digest and folder.manifest.version == __version__:
-        raise make_user_error("review", "edited_manifest", **facts)
-    renderer = Renderer(snippets)
+def load_built_baseline(place: Path, targets: Targets, snippets: Path | None) -> Baseline:
+    """Loads the description that a cluster's folder was built from. Raises UserError if the manifest lacks it."""
+    manifest = open_built_folder(place).manifest
+    values = {"path": place, "version": manifest.version}
+    if manifest.stated is None:
+        raise make_user_error("review", "not_stated", **values)
+    view = _load_recorded_description(manifest, targets)
+    if view is None:
+        raise make_user_error("review", "unknown_state", **values)
+    if hash_description(view) != manifest.digest and manifest.version == __version__:
+        raise make_user_error("review", "edited_manifest", **values)
     plans = plan_scripts(view, targets.load(view.description.cluster.target))
-    scripts = [renderer.render_script(one) for one in plans]
-    otherwise, name = tuple(_find_differing_scripts(folder, scripts)), escape_unprintable(str(folder.place))
-    made = {f"{script.node}.sh": script.text for script in scripts}
-    built = {name: path.read_text("utf-8", "replace") for name in made if (path := folder.place / name).is_file()}
-    return Baseline(name, view, folder.manifest.version, otherwise, compare_script_parts(built, made), tuple(plans))
+    files = {path.relative_to(place).as_posix(): path.read_bytes() for path in place.rglob("*") if path.is_file()}
+    code = _compare_code(manifest, files, plans, snippets)
+    return Baseline(escape_unprintable(str(place)), view, "folder", code, tuple(plans))
 
 
-def _find_differing_scripts(folder: beside.BuiltFolder, scripts: list[RenderedScript]) -> list[str]:
-    """The scripts that are not what this pvegen makes of the same cluster."""
-    import hashlib
+def compare_committed_code(
+    view: View, outputs: Iterable[Path], revision: str, targets: Targets, snippets: Path | None
+) -> CodeChanges | None:
+    """Compares the scripts committed at a git revision with what this pvegen builds from their description.
 
-    digests = {f"{script.node}.sh": hashlib.sha256(script.text.encode()).hexdigest() for script in scripts}
-    return [file for file, digest in digests.items() if folder.get_recorded_checksum(file) != digest]
+    `view` is the description at that revision. `outputs` are the folders in which to look for its build. Returns None
+    if none of them has one.
+    """
+    cluster = view.description.cluster.name
+    for place in (place for output in outputs for place in (output / cluster, output) if place.name == cluster):
+        try:
+            files = read_committed_folder(place, revision)
+        except (OSError, subprocess.TimeoutExpired) as error:
+            raise make_user_error("review", "unreadable_revision", what=f"{revision}:{place}", why=error) from error
+        try:
+            manifest = parse_manifest(textfile.decode_text(files[MANIFEST]))
+        except (KeyError, ValueError):
+            continue
+        # The committed build may be older than the committed description.
+        source = _load_recorded_description(manifest, targets) or view
+        return _compare_code(
+            manifest, files, plan_scripts(source, targets.load(source.description.cluster.target)), snippets
+        )
+    return None
+
+
+def _load_recorded_description(manifest: Manifest, targets: Targets) -> View | None:
+    """Returns the description that a manifest records, or None if it has none that this pvegen can use."""
+    if manifest.stated is None:
+        return None
+    converted = convert_to_description(Source(MANIFEST, ""), manifest.stated)
+    if converted.mistakes or converted.description.cluster.target not in targets.list_names():
+        return None
+    return derive_view(converted.description)
+
+
+def _compare_code(
+    manifest: Manifest, files: Mapping[str, bytes], plans: Iterable[Script], snippets: Path | None
+) -> CodeChanges:
+    """Compares the scripts among a build's files, assembled from their parts if needed, with newly rendered ones."""
+    renderer, checksums = Renderer(snippets), manifest.digests
+    new = {f"{plan.node}.sh": renderer.render_script(plan).text for plan in plans}
+    contents = {name: files.get(name) or assemble_script(files, name.removesuffix(".sh")) for name in new}
+    old = {
+        name: textfile.normalize_text_bytes(data).decode(errors="replace") for name, data in contents.items() if data
+    }
+    differing = [name for name, text in new.items() if checksums.get(name) != hashlib.sha256(text.encode()).hexdigest()]
+    return CodeChanges(manifest.version, tuple(differing), compare_script_parts(old, new))
 
 
 def load_description_at_revision(path: str, revision: str, targets: Targets) -> LoadResult | None:
-    """A description as a revision of git has it, None where it was not there yet; Refused for no revision."""
+    """Loads a description from a git revision, or returns None if the file did not exist there.
+
+    Raises UserError if the revision does not exist.
+    """
     place = Path(path)
-    done = _run_git_beside(place, "show", "--end-of-options", f"{revision}:./{place.name}")
-    tree = f"{revision}^{{tree}}"
+    shown = _run_git_beside(place, "show", "--end-of-options", f"{revision}:./{place.name}")
+    if shown.returncode == 0:
+        return load_description_text(f"{revision}:{path}", shown.stdout, targets)
     if (
-        done.returncode
-        and not _run_git_beside(place, "rev-parse", "--verify", "-q", "--end-of-options", tree).returncode
+        _run_git_beside(place, "rev-parse", "--verify", "-q", "--end-of-options", f"{revision}^{{tree}}").returncode
+        == 0
     ):
         return None
-    if done.returncode:
-        why = done.stderr.decode(errors="replace").strip().split("\n")[0]
-        raise make_user_error("review", "no_revision", what=f"{revision}:{path}", why=why)
-    return load_description_text(f"{revision}:{path}", done.stdout, targets)
+    why = shown.stderr.decode(errors="replace").strip().split("\n")[0]
+    raise make_user_error("review", "no_revision", what=f"{revision}:{path}", why=why)
 
 
-def _run_git_beside(place: Path, *words: str) -> subprocess.CompletedProcess[bytes]:
-    """A call of git in the folder of a file; Refused where git cannot be run."""
+def _run_git_beside(place: Path, *arguments: str) -> subprocess.CompletedProcess[bytes]:
+    """Runs git in the folder that contains a file. Raises UserError if git cannot be run."""
     try:
-        return run_git(place.parent, *words)
+        return run_git(place.parent, *arguments)
     except (OSError, subprocess.TimeoutExpired) as error:
         raise make_user_error("review", "no_git", why=error) from error

@@ -1,7 +1,7 @@
-"""The description that a folder of scripts was built of, found by the digest that its manifest has.
+"""Opens a built folder, and finds the description that it was built from.
 
-Scripts and manifest hold no path of the desk that built them, so the description is
-looked for: in the folder of the call and in those right below it.
+Scripts and manifests contain no workstation paths. The description is therefore searched for by its checksum, in the
+working directory and its direct subfolders.
 """
 
 from __future__ import annotations
@@ -16,26 +16,26 @@ from pvegen.describe.load import LoadResult, load_description
 from pvegen.output.manifest import MANIFEST, Manifest, hash_description, parse_manifest
 from pvegen.targets import Targets
 
-_MOST = 200
+_MAX_CANDIDATES = 200
 
 
 class BuiltFolder(NamedTuple):
-    """A folder of scripts: where it is, and what its manifest says."""
+    """The path of a cluster's built folder, and its parsed manifest."""
 
     place: Path
     manifest: Manifest
 
     def get_recorded_checksum(self, file: str) -> str:
-        """The digest that a script had when it was built; "" for no script of this folder."""
+        """Returns the checksum that the manifest records for a file, or "" if it does not list the file."""
         return self.manifest.digests.get(file, "")
 
     def is_unmodified(self, file: str) -> bool:
-        """Whether a script has the digest that the manifest says."""
+        """Returns whether a file still has the checksum that the manifest records."""
         return hashlib.sha256((self.place / file).read_bytes()).hexdigest() == self.get_recorded_checksum(file)
 
 
 def open_built_folder(place: Path) -> BuiltFolder:
-    """What a folder's manifest says; Refused where there is none that a build made."""
+    """Reads the manifest of a built folder. Raises UserError if it is missing or invalid."""
     path = place / MANIFEST
     try:
         return BuiltFolder(place, parse_manifest(textfile.read_text_file(str(path))))
@@ -46,38 +46,38 @@ def open_built_folder(place: Path) -> BuiltFolder:
 
 
 def find_source_description(folder: BuiltFolder, stated: str | None, targets: Targets) -> LoadResult:
-    """The description that a folder was built of, or one that was named; Refused where none fits.
+    """Loads the description named by `stated`, or finds the one that the folder was built from.
 
-    One that has the cluster's name and says something else by now is taken where none
-    says the same; whoever asks compares the scripts.
+    If no checksum matches, the only description with the same cluster name is returned; the caller must compare the
+    scripts. Raises UserError if there is no unique match.
     """
     if stated is not None:
         return load_description(stated, targets)
-    of_name = []
+    same_name = []
     for path in _list_candidate_descriptions():
         loaded = load_description(path, targets)
         if loaded.view is None or loaded.view.description.cluster.name != folder.manifest.cluster:
             continue
         if hash_description(loaded.view) == folder.manifest.digest:
             return loaded
-        of_name.append(loaded)
-    if len(of_name) == 1:
-        return of_name[0]
-    text = "several_descriptions" if of_name else "no_description"
+        same_name.append(loaded)
+    if len(same_name) == 1:
+        return same_name[0]
+    text = "several_descriptions" if same_name else "no_description"
     raise make_user_error(
-        "review", text, cluster=folder.manifest.cluster, files=", ".join(one.source.name for one in of_name)
+        "review", text, cluster=folder.manifest.cluster, files=", ".join(one.source.name for one in same_name)
     )
 
 
 def _list_candidate_descriptions() -> list[str]:
-    """The files here and right below that could be descriptions."""
+    """Returns the TOML files in the working directory and its direct subfolders that may be descriptions."""
     here = Path()
     found = sorted(here.glob("*.toml")) + sorted(here.glob("*/*.toml"))
-    return [str(path) for path in found if _looks_like_description(path)][:_MOST]
+    return [str(path) for path in found if _looks_like_description(path)][:_MAX_CANDIDATES]
 
 
 def _looks_like_description(path: Path) -> bool:
-    """Whether a file has what every description has; most others need not be read as TOML."""
+    """Returns whether a file contains the words that every description has. This avoids parsing other files."""
     try:
         text = textfile.normalize_text_bytes(path.read_bytes()) if path.is_file() else b""
     except OSError:

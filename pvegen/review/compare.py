@@ -1,8 +1,7 @@
-"""What a change of a description means: change by change, on which nodes, in which steps, with which risk.
+"""Compares two descriptions, and finds the nodes, steps and risk of each change.
 
-Compared are the plans, which are what the scripts do; how a description is written
-down is no change. A change is followed to its steps by planning the old cluster with
-this one change.
+The comparison uses the scripts' plans, so reformatting a description is not a change. To find the steps that one change
+affects, the old description is planned again with only that change applied.
 """
 
 from __future__ import annotations
@@ -27,17 +26,17 @@ from pvegen.shell.render import Renderer
 from pvegen.shell.steps import load_step_metadata
 from pvegen.targets import Target
 
-# What is done to a running node, from the least to the most; the words stand in the catalogue.
+# The possible effects on a running node, from the lowest to the highest risk. Their texts are in review.toml.
 RISKS = (
     "none", "harmless", "left", "service", "shared", "ceph_daemon", "guests", "reload", "firewall", "login", "joining",
     "compared", "ceph_network", "link", "erases", "member", "renamed", "remade", "upgraded", "refused",
 )  # fmt: skip
-# What no script changes on a node that is a member.
+# Keys that no script can change on a cluster member.
 _FIXED = {("cluster", "name"), ("cluster", "target")}
 
 
 class Effect(NamedTuple):
-    """What a change does on some nodes: the step ("" for the script's limits and calls), and its risk."""
+    """The effect of a change on one step of some nodes. The step is "" for the script's timeouts and actions."""
 
     step: str
     risk: str
@@ -45,10 +44,11 @@ class Effect(NamedTuple):
 
 
 class Change(NamedTuple):
-    """One change: kind is "changed" for a key, "added" or "removed" for a table or node, "renamed" for a node
-    that keeps its address, "order" for what is left.
+    """One change of a description, with its effects.
 
-    key: as people name it; old, new: values as the model has them, None where there is none.
+    `kind` is "changed" for a key, "added" or "removed" for a table or node, "renamed" for a node that keeps its
+    address, and "order" for any remaining difference. `key` is the name shown to users. `old` and `new` are model
+    values, or None if absent.
     """
 
     kind: str
@@ -59,13 +59,15 @@ class Change(NamedTuple):
 
     @property
     def risk(self) -> str:
-        """The worst of its effects."""
+        """The highest risk among the change's effects."""
         return max((effect.risk for effect in self.effects), key=RISKS.index, default="none")
 
 
 class Comparison(NamedTuple):
-    """All changes; run: the nodes whose scripts do something else now, in the order of running; added: those
-    that are new; removed: those that are described no longer."""
+    """The result of comparing two descriptions.
+
+    `run` lists the nodes whose scripts must be run again, in run order. `added` and `removed` are node names.
+    """
 
     changes: list[Change]
     run: list[str]
@@ -74,7 +76,7 @@ class Comparison(NamedTuple):
 
 
 class _ChangedStep(NamedTuple):
-    """A step of a node in which two plans differ, and with which risk."""
+    """A step of one node that differs between two plans, with its risk."""
 
     node: str
     step: str
@@ -89,9 +91,9 @@ def compare_clusters(
     renderer: Renderer | None = None,
     plans: Sequence[Script] = (),
 ) -> Comparison:
-    """What differs between two clusters; each with the target that its description names. Raises SnippetError.
+    """Compares two descriptions, each with its target. Raises SnippetError.
 
-    plans: the old cluster's, where they are there already.
+    `plans` are the old cluster's plans, if the caller has already computed them.
     """
     if old_target is new_target and hash_description(old) == hash_description(new):
         return Comparison([], [], [], [])
@@ -104,14 +106,14 @@ def compare_clusters(
     after = _plan_by_node(new, new_target)
     renderer = renderer or Renderer()
     both = [node for node in after if node in before]
-    # A value may be one that a node's script has no use for.
+    # Plans can differ in a value that the node's script does not use.
     same = {
         node
         for node in both
         if before[node] == after[node]
         or _render_for_comparison(renderer, before[node]) == _render_for_comparison(renderer, after[node])
     }
-    whole = [step for step in _find_changed_steps(before, after) if step.node not in same]
+    all_steps = [step for step in _find_changed_steps(before, after) if step.node not in same]
     changes = []
     explained: set[tuple[str, str]] = set()
     origin, basis = old.description, before
@@ -120,11 +122,11 @@ def compare_clusters(
         basis, earlier = _try_planning(origin, old_target, after), basis
         steps = [_ChangedStep(one.new, "host", "renamed"), *_find_changed_steps(earlier, basis)]
         explained |= {(step.node, step.step) for step in steps}
-        told = [step for step in steps if step.risk == "renamed" or step.node not in same | {one.new}]
-        changes.append(Change("renamed", f"node[{one.old}]", one.old, one.new, _group_into_effects(told)))
+        reported = [step for step in steps if step.risk == "renamed" or step.node not in same | {one.new}]
+        changes.append(Change("renamed", f"node[{one.old}]", one.old, one.new, _group_into_effects(reported)))
     for kind, key, path, was, now, made in find_description_changes(origin, new.description):
         if kind == "changed" and path == ("cluster", "target"):
-            steps = list(whole)
+            steps = list(all_steps)
         else:
             steps = _find_changed_steps(basis, _try_planning(made, old_target, after))
         if path == ("cluster", "target") and _is_upgrade_path(old_target, new_target):
@@ -144,50 +146,53 @@ def compare_clusters(
         elif path in _FIXED:
             steps = [step._replace(risk="refused") for step in steps]
         elif path[:1] == ("node",) and path[2:] in (("address",), ("hosts_address",)):
-            # The node's own address stands in the cluster's configuration.
+            # The node's address is part of the corosync configuration.
             own = origin.node[int(path[1])].name
             steps = [
                 step._replace(risk="member") if step.node == own and step.step in ("create", "join") else step
                 for step in steps
             ]
         explained |= {(step.node, step.step) for step in steps}
-        told = [step for step in steps if step.node not in same]
-        changes.append(Change(kind, key, was, now, _group_into_effects(told)))
-    if left := [step for step in whole if (step.node, step.step) not in explained]:
+        reported = [step for step in steps if step.node not in same]
+        changes.append(Change(kind, key, was, now, _group_into_effects(reported)))
+    if left := [step for step in all_steps if (step.node, step.step) not in explained]:
         changes.append(Change("order", "", None, None, _group_into_effects(left)))
-    # What only stays as it is needs no run.
+    # A setting that is merely no longer described needs no run.
     effects = [(node, effect) for change in changes for effect in change.effects for node in effect.nodes]
-    at_work = {(node, effect.step) for node, effect in effects if effect.risk != "left"}
-    left_alone = {(node, effect.step) for node, effect in effects} - at_work
-    changed = {step.node for step in whole if (step.node, step.step) not in left_alone}
+    acting = {(node, effect.step) for node, effect in effects if effect.risk != "left"}
+    left_alone = {(node, effect.step) for node, effect in effects} - acting
+    changed = {step.node for step in all_steps if (step.node, step.step) not in left_alone}
     run = [node.name for node in sort_nodes_in_run_order(new.nodes) if node.name in changed or node.name not in before]
     return Comparison(changes, run, [n for n in after if n not in before], [n for n in before if n not in after])
 
 
 def _list_ceph_steps(key: str, nodes: list[str], old: dict[str, Script], new: dict[str, Script]) -> list[_ChangedStep]:
-    """Returns what a change of a Ceph key does on these nodes, by the complete plans: a key alone may plan nothing."""
+    """Returns the effects of a changed Ceph key on these nodes.
+
+    It compares the complete plans, because one Ceph key on its own may produce no step.
+    """
     return [
         _ChangedStep(node, ceph.STEP, risk) for node in nodes for risk in ceph.list_risks(key, old.get(node), new[node])
     ]
 
 
 def _is_upgrade_path(old: Target, new: Target) -> bool:
-    """Whether running nodes can be upgraded from one target to the other: it is a later one of the same system."""
+    """Returns whether running nodes can be upgraded from one target to the other: a later release of the same OS."""
     same = old.release["package_manager"] == new.release["package_manager"]
     return bool(same and old.pve["released"] < new.pve["released"])
 
 
 def _look_up_key(path: Path) -> Key:
-    """What is known of a key, by its path."""
+    """Returns the model's definition of the key at a description path."""
     tables: type[Table] = Description
     *above, name = (part for part in path if isinstance(part, str))
     for part in above:
-        tables = tables.KEYS[part].kind  # type: ignore[assignment]  # what has keys is a table
+        tables = tables.KEYS[part].kind  # type: ignore[assignment]  # a key with subkeys is a table
     return tables.KEYS[name]
 
 
 def _render_for_comparison(renderer: Renderer, plan: Script) -> tuple[str, list[str]]:
-    """What makes a script another: which runtime it has, and the lines above that."""
+    """Returns the two things that determine a script: its network manager and its node-specific lines."""
     return plan.values["manager"], renderer.render_node_lines(plan)
 
 
@@ -200,7 +205,7 @@ def _index_by_node(plans: Sequence[Script]) -> dict[str, Script]:
 
 
 def _try_planning(description: Description, target: Target, otherwise: dict[str, Script]) -> dict[str, Script]:
-    """The plans of a description with one change of several; where that is no cluster, those with all changes."""
+    """Plans a description that has only one of several changes. Returns `otherwise` if that is not a valid cluster."""
     try:
         return _plan_by_node(derive_view(description), target)
     except (ValueError, KeyError, StopIteration):
@@ -208,7 +213,7 @@ def _try_planning(description: Description, target: Target, otherwise: dict[str,
 
 
 def _find_changed_steps(old: dict[str, Script], new: dict[str, Script]) -> list[_ChangedStep]:
-    """The steps in which the nodes that are in both differ."""
+    """Returns the steps that differ between two sets of plans, for the nodes that are in both."""
     return [step for name in new if name in old for step in _find_node_step_changes(old[name], new[name])]
 
 
@@ -230,24 +235,24 @@ def _find_node_step_changes(old: Script, new: Script) -> Iterator[_ChangedStep]:
 
 
 def _assess_step_risk(step: str, old: dict[str, Any], new: dict[str, Any]) -> str:
-    """The risk of a step whose values are others: none where those are only looked at."""
+    """Returns the risk of a step whose values changed. It is "harmless" if the step only checks those values."""
     differing = {name for name in old.keys() | new.keys() if old.get(name) != new.get(name)}
     facts = load_step_metadata()[step]
     return "harmless" if differing <= facts.looks_at else facts.risk
 
 
 def _requires_nothing_new(now: Any, was: Any, key: str = "") -> bool:
-    """Whether a step asks for nothing that it did not ask for before: what it leaves out stays in the cluster."""
+    """Returns whether a step's new values are a subset of its old ones. Omitted objects stay in the cluster."""
     if isinstance(now, dict) and isinstance(was, dict):
         return all(name in was and _requires_nothing_new(value, was[name], name) for name, value in now.items())
-    # Of the roles that somebody has on a path, the others are taken away.
+    # Roles are an exception: a role that is no longer listed for a path is revoked.
     if isinstance(now, list) and isinstance(was, list) and key != "roles":
         return all(one in was or any(_requires_nothing_new(one, other) for other in was) for one in now)
     return bool(now == was)
 
 
 def _group_into_effects(steps: list[_ChangedStep]) -> list[Effect]:
-    """Steps with the nodes that they are changed on in one go, the riskiest first."""
+    """Groups changed steps by step and risk, and sorts the groups with the highest risk first."""
     found: dict[tuple[str, str], list[str]] = {}
     for step in steps:
         found.setdefault((step.step, step.risk), []).append(step.node)
@@ -255,11 +260,11 @@ def _group_into_effects(steps: list[_ChangedStep]) -> list[Effect]:
     return sorted(effects, key=lambda effect: -RISKS.index(effect.risk))
 
 
-# ------------------------------------------------------------ what was changed
+# Finding the changed keys
 
 
 class KeyChange(NamedTuple):
-    """A change; path: where it is in the old description; made: that description with this one change."""
+    """One changed key or table. `path` refers to the old description, and `made` is that with this change applied."""
 
     kind: str
     key: str
@@ -270,58 +275,63 @@ class KeyChange(NamedTuple):
 
 
 def find_description_changes(old: Description, new: Description) -> Iterator[KeyChange]:
-    """Each change of what is described."""
+    """Yields each key and table that differs between two descriptions."""
     yield from _compare_tables(old, new, old, (), ())
 
 
-def _compare_tables(old: Table, new: Table, whole: Description, path: Path, at: Path) -> Iterator[KeyChange]:
-    """The changes of one table; path: where it is in the old description; at: and in the new one."""
+def _compare_tables(old: Table, new: Table, description: Description, path: Path, at: Path) -> Iterator[KeyChange]:
+    """Yields the changes in one table, which is at `path` in the old description and at `at` in the new one."""
     for name, key in old.KEYS.items():
         was, now = getattr(old, name), getattr(new, name)
         here, there = (*path, name), (*at, name)
         if key.many:
-            yield from _compare_table_arrays(was, now, whole, here, there)
+            yield from _compare_table_arrays(was, now, description, here, there)
         elif isinstance(key.kind, type):
-            yield from _compare_tables(was or key.kind(), now or key.kind(), whole, here, there)
+            yield from _compare_tables(was or key.kind(), now or key.kind(), description, here, there)
         elif was != now:
             yield KeyChange(
-                "changed", format_key_path(here, whole), here, was, now, vary.copy_with_value(whole, here, now)
+                "changed",
+                format_key_path(here, description),
+                here,
+                was,
+                now,
+                vary.copy_with_value(description, here, now),
             )
 
 
 def _compare_table_arrays(
-    old: tuple[Any, ...], new: tuple[Any, ...], whole: Description, path: Path, at: Path
+    old: tuple[Any, ...], new: tuple[Any, ...], description: Description, path: Path, at: Path
 ) -> Iterator[KeyChange]:
-    """The changes of several tables, which are told apart by what names them, else by their place."""
+    """Yields the changes in an array of tables. Tables are matched by their identifying keys, or by position."""
     before = {name: i for i, name in enumerate(_list_table_identities(old, len(old) == len(new)))}
     after = {name: i for i, name in enumerate(_list_table_identities(new, len(old) == len(new)))}
     for name, i in before.items():
         here = (*path, i)
         if name in after:
-            yield from _compare_tables(old[i], new[after[name]], whole, here, (*at, after[name]))
+            yield from _compare_tables(old[i], new[after[name]], description, here, (*at, after[name]))
         else:
             rest = old[:i] + old[i + 1 :]
             yield KeyChange(
                 "removed",
-                _format_table_name(here, name, whole),
+                _format_table_name(here, name, description),
                 here,
                 name,
                 None,
-                vary.copy_with_value(whole, path, rest),
+                vary.copy_with_value(description, path, rest),
             )
     for name, i in after.items():
         if name not in before:
             added = (*path, len(old))
-            made = vary.copy_with_value(whole, path, (*old, new[i]))
+            made = vary.copy_with_value(description, path, (*old, new[i]))
             yield KeyChange("added", _format_table_name(added, name, made), added, None, name, made)
 
 
 def _list_table_identities(items: tuple[Any, ...], by_place: bool) -> Iterator[str]:
-    """What tells each table from the others of its kind; by_place: as many are in the other description."""
+    """Yields a unique identity for each table in an array. `by_place` says that both arrays are equally long."""
     seen: Counter[str] = Counter()
     for number, item in enumerate(items):
         name = _identify_table(item, number)
-        # Rights have no name: with one table more or less, those behind it are still the same.
+        # ACL entries have no name. Matching them by content keeps later entries stable when one is added or removed.
         if isinstance(item, Acl) and not by_place:
             name = " ".join([item.path, *item.groups, *item.users, *item.tokens])
         seen[name] += 1
@@ -329,7 +339,7 @@ def _list_table_identities(items: tuple[Any, ...], by_place: bool) -> Iterator[s
 
 
 def _identify_table(item: Any, number: int) -> str:
-    """What tells a table from others of its kind."""
+    """Returns the name or ID that identifies a table in its array, or else its position from 1."""
     for key in ("name", "id"):
         if isinstance(name := getattr(item, key, None), str):
             return name
@@ -340,5 +350,5 @@ def _identify_table(item: Any, number: int) -> str:
 
 
 def _format_table_name(path: Path, name: str, description: Description) -> str:
-    """A table as people name it."""
+    """Formats the name of a table for users, such as storage[backup]."""
     return f"{format_key_path(path, description).rpartition('[')[0]}[{name}]"

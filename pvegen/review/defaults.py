@@ -1,4 +1,4 @@
-"""Defaults that manifests of versions before 0.3.0 list among what is stated, and that no key has today."""
+"""Removes former default values, which manifests before pvegen 0.3.0 list as if the user had written them."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _TABLES: dict[str, dict[str, object]] = {
 
 
 def drop_legacy_defaults(old: View, new: View) -> View:
-    """The old cluster without such defaults, where the new description does not state these keys either."""
+    """Returns the old description without the former defaults that the new description does not set either."""
     description = old.description
     for change in find_description_changes(description, new.description):
         *_, table, key = [part for part in change.path if isinstance(part, str)]

@@ -1,4 +1,4 @@
-"""Nodes that another description calls by another name: they are told from a node less and a node more."""
+"""Detects renamed nodes, so that they are not reported as one removed and one added node."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from pvegen.describe.model.node import Node
 
 
 class Rename(NamedTuple):
-    """A node of the old description: its place there, its name, and the name that it has in the new one."""
+    """A renamed node: its index in the old description, its old name and its new name."""
 
     number: int
     old: str
@@ -17,7 +17,7 @@ class Rename(NamedTuple):
 
 
 def find_renamed_nodes(old: Description, new: Description) -> list[Rename]:
-    """The nodes that are in both by their address, under a name that the other has not."""
+    """Returns the nodes that have the same address in both descriptions, but a name that the other lacks."""
     before, after = ({node.name for node in description.node} for description in (old, new))
     names = {_get_node_address(node): node.name for node in new.node if node.name not in before}
     return [
@@ -28,5 +28,5 @@ def find_renamed_nodes(old: Description, new: Description) -> list[Rename]:
 
 
 def _get_node_address(node: Node) -> Any:
-    """The address that the other nodes know it by, without its prefix."""
+    """Returns the address by which the other nodes reach a node, without the prefix length."""
     return node.hosts_address if isinstance(node.address, str) else node.address.ip

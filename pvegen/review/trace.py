@@ -1,8 +1,7 @@
-"""Where a line of a script comes from: step, snippet, keys of the description, facts of the target.
+"""Traces script lines back to their step, snippet, description keys and target facts.
 
-Nothing of this stands in a script or beside it: the script is made again from its
-description, and once more for every key and fact with another value. What then
-changes a line, that line comes from.
+No source map is stored. Instead, the script is rendered again with a different value for each key and fact. A line
+depends on every key and fact that changes it.
 """
 
 from __future__ import annotations
@@ -31,7 +30,7 @@ _FUNCTION = re.compile(r"([a-z_][a-z0-9_]*)\(\) \{")
 
 
 class Influence(NamedTuple):
-    """One key or fact, and what it does to the lines asked for: sets what they say, or only decides that they stand."""
+    """A key or fact that affects some lines. `sets` is True if it sets their text, False if only their presence."""
 
     name: str
     sets: bool
@@ -39,11 +38,11 @@ class Influence(NamedTuple):
 
 
 class Trace(NamedTuple):
-    """What some lines of a script come from.
+    """The origin of a range of script lines.
 
-    step: "" outside of the steps; title, why: what the script says of the step;
-    snippet: below snippets/; snippet_line: 0 where it cannot be told; function: of
-    the runtime, "" elsewhere; keys, facts: what sets the lines first.
+    `step`, `title` and `why` are "" outside steps. `snippet` is relative to snippets/, and `snippet_line` is 0 if
+    unknown. `function` is the enclosing shared function, or "". In `keys` and `facts`, those that set the text come
+    first.
     """
 
     first: int
@@ -60,10 +59,10 @@ class Trace(NamedTuple):
 
 
 class Tracer:
-    """One node's script, to be asked about many lines; the script is made again once for all of them."""
+    """Traces lines of one node's script. The script's variants are rendered once and reused for all lines."""
 
     def __init__(self, view: View, index: int, target: Target, renderer: Renderer | None = None) -> None:
-        """index: the node's number in the description. Raises SnippetError."""
+        """Renders the script of the node at `index` in the description. Raises SnippetError."""
         self._view, self._index, self._target = view, index, target
         self._renderer = renderer or Renderer()
         self._plan = plan_script_at(view, target, index)
@@ -74,11 +73,11 @@ class Tracer:
         self._effects: list[tuple[Influence, str, dict[int, bool]]] | None = None
 
     def list_steps(self) -> list[str]:
-        """The names of the script's steps, in order."""
+        """Returns the names of the script's steps, in order."""
         return [step.name for step in self._plan.steps]
 
     def find_step_lines(self, name: str) -> tuple[int, int]:
-        """The first and the last line of a step: of all that its snippet made. KeyError for none of that name."""
+        """Returns the first and last line that a step's snippet produced. Raises KeyError for an unknown step."""
         number = self.list_steps().index(name) if name in self.list_steps() else -1
         if number < 0:
             raise KeyError(name)
@@ -87,7 +86,7 @@ class Tracer:
         return self.script.origins[here][0], self.script.origins[here + 1][0] - 1
 
     def trace_lines(self, first: int, last: int) -> Trace:
-        """Where the lines from first to last come from, which are of one snippet."""
+        """Returns the origin of the lines from `first` to `last`, which must come from one snippet."""
         snippet = self.script.find_snippet_for_line(first)
         step = self._find_step_at(first) if snippet.startswith("steps/") else ""
         title, why = self._renderer.describe_step(self._plan, step) if step else ("", "")
@@ -107,13 +106,13 @@ class Tracer:
         )
 
     def _find_step_at(self, line: int) -> str:
-        """The name of the step that a line stands in."""
+        """Returns the name of the step that contains a line."""
         return next(
             name for name in self.list_steps() if self.find_step_lines(name)[0] <= line <= self.find_step_lines(name)[1]
         )
 
     def _find_function_at(self, line: int) -> str:
-        """The shared function that a line is in, or stands right above as its comment; "" elsewhere."""
+        """Returns the shared function that contains a line in its body or leading comment, or ""."""
         for number in range(line, 0, -1):
             if found := _FUNCTION.fullmatch(self.lines[number - 1]):
                 return found[1]
@@ -127,9 +126,9 @@ class Tracer:
         return ""
 
     def _find_source_line(self, snippet: str, line: int) -> tuple[str, int]:
-        """The snippet, which may be an included one, and its line that printed a line; 0 where it cannot be told.
+        """Returns the snippet, possibly an included one, and the line in it that produced a script line.
 
-        Of a value with several lines that is the line that prints the value.
+        The line is 0 if it is unknown. A multi-line value belongs to the line that prints it.
         """
         file = snippet if is_shared_snippet(snippet) else "script.sh"
         if file not in self._printed:
@@ -138,7 +137,7 @@ class Tracer:
         return (found.snippet, found.number) if found else (snippet, 0)
 
     def _map_source_lines(self, file: str) -> dict[int, SourceLine]:
-        """What printed the lines of a file of the runtime, or of the script's own part, by their numbers."""
+        """Maps script line numbers to their source lines, for one shared file or for the node-specific part."""
         if file == "script.sh":
             last = len(self.lines) - 1
             numbers = [*range(1, len(self._own) + 1), last]
@@ -150,7 +149,7 @@ class Tracer:
             texts = self.lines[start - 1 : end - 1]
         try:
             printed = self._renderer.render_with_sources(self._plan, file)
-        except SnippetError:  # a site's own, which does something to its text that marks do not outlive
+        except SnippetError:  # a custom snippet processes its text in a way that breaks the marks
             return {}
         return dict(zip(numbers, align_with_sources(texts, printed), strict=False))
 
@@ -165,7 +164,7 @@ class Tracer:
         return sorted(found, key=lambda part: not part.sets)
 
     def _compute_effects(self) -> list[tuple[Influence, str, dict[int, bool]]]:
-        """Each key and fact with the lines that it changes: whether it sets what they say."""
+        """Returns each key and fact with the lines that it changes, and for each line whether it sets the text."""
         if self._effects is None:
             self._effects = [*self._compute_key_effects(), *self._compute_fact_effects()]
         return self._effects
@@ -188,7 +187,7 @@ class Tracer:
             )
 
     def _can_affect_node(self, leaf: Leaf) -> bool:
-        """Whether to try a key: what another node leaves out comes to nothing here."""
+        """Returns whether a key is worth varying. Keys that another node leaves unset do not affect this script."""
         own = leaf.path[:1] != ("node",) or leaf.path[1] == self._index
         return own or (leaf.value is not None and leaf.value != leaf.key.default)
 
@@ -202,12 +201,12 @@ class Tracer:
                 yield Influence(f"{section}.{key}", False), "fact", self._find_lines_changed_by(variants)
 
     def _find_lines_changed_by(self, variants: Iterator[tuple[Description, Target]]) -> dict[int, bool]:
-        """The lines of the script's own part that are otherwise in some variant."""
+        """Returns the node-specific lines that differ in at least one variant of the description or target."""
         changed: dict[int, bool] = {}
         for description, target in variants:
             try:
                 made = self._renderer.render_node_lines(plan_script_at(derive_view(description), target, self._index))
-            except (ValueError, KeyError, SnippetError):  # there is no such script
+            except (ValueError, KeyError, SnippetError):  # this variant is invalid
                 continue
             for line, sets in _diff_header_and_body(self._own, made).items():
                 changed[line] = changed.get(line, False) or sets
@@ -217,7 +216,7 @@ class Tracer:
 def format_finding_sources(
     views: list[View], node: str, line: int, site: str | os.PathLike[str] | None, targets: Targets
 ) -> str:
-    """What is added to a finding in a node's script: the keys and facts that set its line, or nothing."""
+    """Returns a suffix for a ShellCheck finding that names the keys and facts which set its line, or ""."""
     view = next(view for view in views if view.node(node))
     index = next(one.index for one in view.nodes if one.name == node)
     tracer = Tracer(view, index, targets.load(view.description.cluster.target), Renderer(site))
@@ -227,14 +226,14 @@ def format_finding_sources(
 
 
 def _diff_header_and_body(old: list[str], new: list[str]) -> dict[int, bool]:
-    """What `differing` says of the head, which tells of all that is below it, and of the rest, each by itself."""
+    """Finds differing lines separately in a script's header and body, since the header repeats values of the body."""
     a, b = (next((i for i, line in enumerate(lines) if line.startswith("node=")), 0) for lines in (old, new))
     rest = find_differing_lines(old[a:], new[b:])
     return find_differing_lines(old[:a], new[:b]) | {line + a: sets for line, sets in rest.items()}
 
 
 def find_differing_lines(old: list[str], new: list[str]) -> dict[int, bool]:
-    """The lines of old that new has not, from 1; whether new has as many others in their place."""
+    """Returns {line number from 1: is replaced one for one} for the lines of `old` that are not in `new`."""
     start = 0
     while start < min(len(old), len(new)) and old[start] == new[start]:
         start += 1
@@ -250,7 +249,7 @@ def find_differing_lines(old: list[str], new: list[str]) -> dict[int, bool]:
 
 
 def format_key_path(path: Path, description: Description) -> str:
-    """A key as people name it: a node by its name, other tables of several by their number from 1."""
+    """Formats a key path for users, such as node[pve2].vlan[1].id. Tables other than nodes are numbered from 1."""
     words: list[str] = []
     for i, part in enumerate(path):
         if isinstance(part, int):

@@ -1,7 +1,6 @@
-"""Descriptions and targets that differ from a given one in a single key or fact.
+"""Creates descriptions and targets that differ from a given one in a single key or fact.
 
-What a script has of a key is seen by its effect: the script that is made where the key
-has another value. So nobody has to keep a list of what each key comes to.
+Rendering such a variant shows which script lines the key affects, so no list of key effects has to be maintained.
 """
 
 from __future__ import annotations
@@ -17,7 +16,7 @@ from pvegen.describe.model.description import Description
 from pvegen.describe.model.kinds import InvalidValue, Kind, ListOf
 from pvegen.targets import Target, validation
 
-# Texts that some kind of value accepts: of each two, so that one is another than what stands there.
+# Two valid sample values for each kind of key, so that one of them differs from the current value.
 _SAMPLES = (
     "other",
     "another",
@@ -80,7 +79,7 @@ _SAMPLES = (
 
 
 class Leaf(NamedTuple):
-    """A key that holds a value: where, what the model knows of it, and the value, which may be its default."""
+    """A key that holds a value: its path, its definition in the model, and its value or default."""
 
     path: Path
     key: Key
@@ -88,7 +87,7 @@ class Leaf(NamedTuple):
 
 
 def list_leaves(table: Table, path: Path = ()) -> Iterator[Leaf]:
-    """All keys of a description that hold values, stated or not, but those of tables that are not there."""
+    """Yields every key of a description that holds a value, whether it is set or not."""
     for name, key in table.KEYS.items():
         value = getattr(table, name)
         if key.many:
@@ -101,7 +100,7 @@ def list_leaves(table: Table, path: Path = ()) -> Iterator[Leaf]:
 
 
 def list_alternative_values(leaf: Leaf) -> list[Any]:
-    """Other values that a key could have: of a list one for each item; none for what has but one value."""
+    """Returns other valid values for a key: one for a scalar, one per item for a list, or none if there is none."""
     kind = leaf.key.kind
     if isinstance(kind, ListOf):
         if not leaf.value:
@@ -115,7 +114,7 @@ def list_alternative_values(leaf: Leaf) -> list[Any]:
 
 
 def _pick_alternative_value(kind: Kind, value: Any) -> Any:
-    """Another value of a kind; None where there is none."""
+    """Returns a valid value of this kind that differs from `value`, or None if there is none."""
     if kind.base == "boolean" or isinstance(value, bool):
         return not value
     if kind.base == "integer":
@@ -137,7 +136,7 @@ def _pick_alternative_value(kind: Kind, value: Any) -> Any:
 
 
 def copy_with_value(table: Any, path: Path, value: Any) -> Any:
-    """A copy of a table in which one key has another value; a table on the way that is not there is made."""
+    """Returns a copy of a table with a new value at `path`. Missing tables along the path are created."""
     if not path:
         return value
     first, rest = path[0], path[1:]
@@ -151,7 +150,7 @@ def copy_with_value(table: Any, path: Path, value: Any) -> Any:
 
 
 def vary_description(description: Description, leaf: Leaf) -> Iterator[Description]:
-    """Descriptions that differ in one key; what refers to a node by its name follows a new name."""
+    """Yields descriptions that differ in one key. If a node is renamed, references to it are updated."""
     is_node = len(leaf.path) == 3 and leaf.path[0] == "node"
     for value in (
         _list_joinable_nodes(description, leaf)
@@ -165,7 +164,7 @@ def vary_description(description: Description, leaf: Leaf) -> Iterator[Descripti
 
 
 def rename_node(description: Description, number: int, name: str) -> Description:
-    """A copy in which a node has another name; what refers to it follows."""
+    """Returns a copy of a description in which a node is renamed and references to it are updated."""
     old = description.node[number].name
     changed: Description = copy_with_value(description, ("node", number, "name"), name)
     for i, node in enumerate(changed.node):
@@ -175,12 +174,12 @@ def rename_node(description: Description, number: int, name: str) -> Description
 
 
 def _list_joinable_nodes(description: Description, leaf: Leaf) -> list[str]:
-    """The other nodes that a node could join."""
+    """Returns the other nodes through which a node could join the cluster."""
     return [node.name for i, node in enumerate(description.node) if i != leaf.path[1] and node.name != leaf.value]
 
 
 def vary_target(target: Target, section: str, key: str) -> Iterator[Target]:
-    """Targets that differ in one fact."""
+    """Yields copies of a target that differ from it in one fact."""
     kind = validation.SHAPE[section][key]
     for value in _list_alternative_facts(kind, target.data[section][key]):
         yield Target(target.name, target.title, {**target.data, section: {**target.data[section], key: value}})

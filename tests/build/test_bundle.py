@@ -28,7 +28,7 @@ def built(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A folder that a build made."""
     place = tmp_path_factory.mktemp("built")
     view = workstation.view_of(workstation.small(), place)
-    build.build_clusters([view], place / "dist", check=False, lint=False, snippets=None, said=io.StringIO())
+    build.build_clusters([view], place / "dist", check=False, lint=False, snippets=None, stream=io.StringIO())
     return place / "dist" / "small"
 
 
@@ -166,8 +166,8 @@ def test_the_runbook_is_told_of_first(tar: bytes) -> None:
         (lambda d: (d / "runbook.html").unlink(), "lacks runbook.html"),
         (lambda d: (d / "notes").write_text("x"), "notes"),
         (lambda d: (d / "folder").mkdir(), "folder"),
-        (lambda d: (d / "manifest.toml").write_text("x["), "no manifest.toml"),
-        (lambda d: (d / "manifest.toml").unlink(), "no manifest.toml"),
+        (lambda d: (d / "manifest.toml").write_text("x["), "no valid manifest.toml"),
+        (lambda d: (d / "manifest.toml").unlink(), "no valid manifest.toml"),
         (lambda d: (d / "SHA256SUMS").write_text(""), "SHA256SUMS was changed after it was built"),
         (lambda d: (d / "SHA256SUMS").unlink(), "SHA256SUMS was changed after it was built"),
     ],
@@ -241,11 +241,11 @@ def test_the_helper_makes_a_bundle_where_it_adds_nothing(tar: bytes) -> None:
 @pytest.mark.parametrize(
     ("member", "said"),
     [
-        (_member("small/../../etc/cron.d/x"), "directly in its one folder"),
-        (_member("/etc/cron.d/x"), "directly in its one folder"),
-        (_member("../x"), "directly in its one folder"),
-        (_member("small/deep/x"), "directly in its one folder"),
-        (_member("x"), "directly in its one folder"),
+        (_member("small/../../etc/cron.d/x"), "not directly inside the cluster's folder"),
+        (_member("/etc/cron.d/x"), "not directly inside the cluster's folder"),
+        (_member("../x"), "not directly inside the cluster's folder"),
+        (_member("small/deep/x"), "not directly inside the cluster's folder"),
+        (_member("x"), "not directly inside the cluster's folder"),
         (_member("small/x", tarfile.SYMTYPE, "/etc/passwd"), "not a regular file"),
         (_member("small/x", tarfile.LNKTYPE, "small/pve1.sh"), "not a regular file"),
         (_member("small/x", tarfile.DIRTYPE), "not a regular file"),
@@ -253,7 +253,7 @@ def test_the_helper_makes_a_bundle_where_it_adds_nothing(tar: bytes) -> None:
         (_member("small/x", tarfile.FIFOTYPE), "not a regular file"),
         (_member("small/pve1.sh"), "twice"),
         (_member("other/x"), "one folder"),
-        (_member("small/zzz.sh"), "no build made: zzz.sh"),
+        (_member("small/zzz.sh"), "did not create: zzz.sh"),
     ],
     ids=lambda value: f"{value.name}-{value.type.decode()}" if isinstance(value, tarfile.TarInfo) else "",
 )
@@ -319,7 +319,7 @@ def test_without_pycdlib_it_says_what_to_install(built: Path, tmp_path: Path, mo
 def test_what_to_do_first_has_the_commands_of_the_runbook(tmp_path: Path) -> None:
     """All of them, in its order: also those for the firewall and for what stands in no description."""
     company = workstation.view(workstation.ROOT / "examples" / "company.toml")
-    build.build_clusters([company], tmp_path, check=False, lint=False, snippets=None, said=io.StringIO())
+    build.build_clusters([company], tmp_path, check=False, lint=False, snippets=None, stream=io.StringIO())
     files = create_bundle_from_folder(tmp_path / "company").files
     ticked = files["RUNBOOK.md"].decode().partition("## What to do")[2].partition("### The whole cluster")[0]
     wanted = [command for command in re.findall(r"^- \[ \] .*?`([^`]+)`", ticked, re.MULTILINE) if command[:3] == "sh "]
@@ -337,7 +337,7 @@ def test_what_to_do_first_has_the_commands_of_the_runbook(tmp_path: Path) -> Non
 def test_what_to_do_first_fits_a_console_and_is_in_order(tmp_path: Path) -> None:
     for path in [*workstation.EXAMPLES, *workstation.FIXTURES]:
         view = workstation.view(path)
-        build.build_clusters([view], tmp_path, check=False, lint=False, snippets=None, said=io.StringIO())
+        build.build_clusters([view], tmp_path, check=False, lint=False, snippets=None, stream=io.StringIO())
         folder = tmp_path / view.description.cluster.name
         text = create_bundle_from_folder(folder).files[START].decode("ascii")
         assert max(map(len, text.splitlines())) <= 72, path.name

@@ -65,14 +65,14 @@ def test_the_command_writes_the_files_and_says_when_there_is_something_to_type(t
     (tmp_path / "old.toml").write_text(described(1, 2, 3))
     (tmp_path / "new.toml").write_text(described(1, 2))
     plain = workstation.pvegen("diff", "new.toml", "--against", "old.toml", cwd=tmp_path)
-    assert "`pvegen diff --against old.toml --runbook change new.toml` writes down what to type." in plain.stdout
+    assert "`pvegen diff --against old.toml --runbook change new.toml` writes the procedure." in plain.stdout
     done = workstation.pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "change", cwd=tmp_path)
     assert (done.returncode, done.stderr) == (0, "change: CHANGE.md, change.html, change.sh\n")
     assert "pvecm delnode pve3" in (tmp_path / "change" / "CHANGE.md").read_text()
     wrong = workstation.pvegen(
         "diff", "new.toml", "--against", "old.toml", "--runbook", "x", "--replaced", "pve3", cwd=tmp_path
     )
-    assert wrong.returncode == 1 and "--replaced pve3: there is no such node in both descriptions." in wrong.stderr
+    assert wrong.returncode == 1 and "--replaced pve3: the node must be in both the old and the new description." in wrong.stderr
 
 
 def test_a_runbook_outlives_the_build_of_its_change(tmp_path: Path) -> None:
@@ -99,7 +99,7 @@ def test_a_runbook_outlives_the_build_of_its_change(tmp_path: Path) -> None:
 def test_a_cluster_that_gets_another_name_has_one_answer(tmp_path: Path) -> None:
     (tmp_path / "old.toml").write_text(described(1, 2, 3, more=TABLES))
     (tmp_path / "new.toml").write_text(described(1, 2).replace("mypve", "other"))
-    answer = 'Proxmox VE cannot rename a cluster: its nodes refuse these scripts. Keep cluster.name = "mypve"'
+    answer = 'Proxmox VE cannot rename a cluster, so its nodes will refuse these scripts. Keep cluster.name = "mypve"'
     told = workstation.pvegen("diff", "new.toml", "--against", "old.toml", cwd=tmp_path)
     assert answer in told.stdout and "new run" not in told.stdout and "--runbook" not in told.stdout
     refused = workstation.pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "change", cwd=tmp_path)

@@ -145,17 +145,17 @@ def test_a_nodes_address(place: Path) -> None:
     lines = said(place).splitlines()
     assert 'node[pve2].address: "10.0.0.252/24" → "10.0.0.62/24"' in lines
     assert (
-        "  pve2: bridge (network): the link drops for some seconds, for guests too; the old network comes back by itself if the new one fails its test"
+        "  pve2: bridge (network): the link drops for a few seconds, also for guests; the change is rolled back automatically if the new network fails its test"
         in lines
     )
     assert [line for line in lines if line.endswith("harmless")] == [
-        "  pve1, pve2: all else, in bridge (network), names (entries in /etc/hosts), mirror (copy in /etc/network/interfaces), "
+        "  pve1, pve2: other changes in bridge (network), names (entries in /etc/hosts), mirror (copy in /etc/network/interfaces), "
         "manager (web interface): harmless"
     ]
-    assert any(line.startswith("  pve2: join (pvecm add): refused on a node that is a member") for line in lines)
+    assert any(line.startswith("  pve2: join (pvecm add): refused on a cluster member") for line in lines)
     assert lines[-2:] == [
-        "Nodes that need a new run, in this order: pve1.sh, pve2.sh",
-        "Some of this is done by people, in an order that matters. `pvegen diff --runbook change` writes down what to type.",
+        "Scripts to run, in this order: pve1.sh, pve2.sh",
+        "This change requires manual steps, in a fixed order. `pvegen diff --runbook change` writes the procedure.",
     ]
 
 
@@ -184,19 +184,19 @@ def test_the_clusters_name(place: Path) -> None:
     change(place, ('name = "mypve"', 'name = "yours"'))
     shown = said(place)
     assert 'cluster.name: "mypve" → "yours"' in shown
-    assert "pve1: create (pvecm create): cannot be changed on a running cluster, refused" in shown
+    assert "pve1: create (pvecm create): refused: this cannot be changed on a running cluster" in shown
 
 
 def test_another_target(place: Path) -> None:
     """A later release of the same system is a way with steps; another system is none."""
     change(place, ('target = "alt-p8"', 'target = "pve-8"'))
     shown = said(place)
-    assert "pve1, pve2: host (host requirements): cannot be changed on a running cluster, refused" in shown
+    assert "pve1, pve2: host (host requirements): refused: this cannot be changed on a running cluster" in shown
     assert workstation.pvegen("build", "--no-lint", cwd=place).returncode == 0
     change(place, ('target = "pve-8"', 'target = "pve-9"'))
     shown = said(place)
-    assert "pve1, pve2: host (host requirements): the nodes are upgraded first, one after the other" in shown
-    assert "refused" not in shown and "`pvegen diff --runbook change` writes down what to type" in shown
+    assert "pve1, pve2: host (host requirements): the nodes must be upgraded first, one at a time" in shown
+    assert "refused" not in shown and "`pvegen diff --runbook change` writes the procedure" in shown
 
 
 def test_the_token_coefficient(place: Path) -> None:
@@ -204,10 +204,10 @@ def test_the_token_coefficient(place: Path) -> None:
     change(place, ('target = "alt-p8"', 'target = "pve-9"\ntoken_coefficient = 200'))
     assert workstation.pvegen("build", "--no-lint", cwd=place).returncode == 0
     change(place, ("token_coefficient = 200", "token_coefficient = 650"))
-    told = "made only with the cluster: no script changes it in a running one, but apply and verify say so"
+    told = "set only when the cluster is created; on a running cluster, apply and verify report a different value"
     assert f"  pve1: create (pvecm create): {told}" in said(place)
     change(place, ("token_coefficient = 650", ""))
-    assert "  pve1: create (pvecm create): matters to a node that is not in the cluster yet" in said(place)
+    assert "  pve1: create (pvecm create): affects only nodes that have not joined yet" in said(place)
 
 
 def test_what_is_described_no_longer_stays_in_the_cluster(place: Path) -> None:
@@ -217,7 +217,7 @@ def test_what_is_described_no_longer_stays_in_the_cluster(place: Path) -> None:
     text = (place / "cluster.toml").read_text("utf-8") + group.format("admins")
     other.write_text(text + group.format("guests"), "utf-8")
     (place / "cluster.toml").write_text(text, "utf-8")
-    stays = "  pve1: access (users and permissions): stays as it is: no script removes it"
+    stays = "  pve1: access (users and permissions): left unchanged: no script removes it"
     lines = said(place, "--against", "other.toml").splitlines()
     assert [line for line in lines if "]: removed" in line] == ["group[guests]: removed", "acl[/ guests]: removed"]
     assert len([line for line in lines if line.startswith(stays)]) == 2
@@ -234,7 +234,7 @@ def test_a_key_that_is_taken_out_stays_as_it_is(place: Path) -> None:
         "cluster.timezone": "left", "time.servers": "left"
     }  # fmt: skip
     assert whole["run"] == []
-    assert "stays as it is: no script removes it" in said(place, "--against", "other.toml")
+    assert "left unchanged: no script removes it" in said(place, "--against", "other.toml")
 
 
 def test_a_limit_is_harmless(place: Path) -> None:
@@ -249,7 +249,7 @@ def test_a_node_more_and_a_node_less(place: Path) -> None:
     (place / "three.toml").write_text(LOCAL + third, "utf-8")
     shown = said(place, "three.toml")
     assert (
-        "node[pve3]: added" in shown and "pve3: new; its script is run as a whole. No script takes a node out" in shown
+        "node[pve3]: added" in shown and "pve3: new node; run its complete script. No script can remove it" in shown
     )
     assert "pve1, pve2: bridge (network), names (entries in /etc/hosts)" in shown
     assert "in this order: pve1.sh, pve2.sh, pve3.sh" in shown
@@ -262,9 +262,9 @@ def test_a_node_of_another_name_is_the_same_node(place: Path) -> None:
     change(place, ('name = "pve2"', 'name = "store2"'))
     shown = said(place)
     assert 'node[pve2]: renamed to "store2"' in shown
-    assert "  store2: host (host requirements): runs only on a machine of that name." in shown
-    assert "a member cannot be renamed" in shown and "names (entries in /etc/hosts)" in shown
-    assert not any(word in shown for word in ("removed", "added", "no longer described", "run as a whole"))
+    assert "  store2: host (host requirements): runs only on a machine with the new host name." in shown
+    assert "A member cannot be renamed" in shown and "names (entries in /etc/hosts)" in shown
+    assert not any(word in shown for word in ("removed", "added", "no longer described", "run its complete script"))
     assert "in this order: pve1.sh, store2.sh" in shown
 
 
@@ -297,7 +297,7 @@ def test_nodes_in_another_order(place: Path) -> None:
     text = LOCAL[:first] + LOCAL[second:].rstrip("\n") + "\n\n" + LOCAL[first:second]
     (place / "cluster.toml").write_text(text, "utf-8")
     shown = said(place)
-    assert "order of the nodes or of tables" in shown and "create (pvecm create)" in shown
+    assert "the order of nodes or tables changed" in shown and "create (pvecm create)" in shown
     assert "in this order: pve2.sh, pve1.sh" in shown
 
 
@@ -324,7 +324,7 @@ def test_defaults_that_released_manifests_state_are_no_change(tmp_path: Path, ve
     assert "\n[watch]\n" in trio
     trio = trio.replace("\n[watch]\n", "\n")
     (tmp_path / "cluster.toml").write_text(trio, "utf-8")
-    assert "nothing changes on any node" in said(tmp_path)
+    assert "describe the same cluster" in said(tmp_path)
     change(tmp_path, ('mode = "802.3ad"', 'mode = "802.3ad"\nmiimon = 200'))
     assert "miimon: 100 → 200" in said(tmp_path)
 
@@ -340,10 +340,10 @@ def test_another_runtime_is_told_apart(place: Path) -> None:
     shown = said(place)
     assert (
         "describe the same cluster" in shown
-        and "Not a change of the cluster: pve2.sh differ because of pvegen itself (built by 0.0.9" in shown
+        and "other than the description: pve2.sh. The cause is the pvegen version (built by 0.0.9" in shown
     )
-    assert "The runtime, which all scripts share, has changed" in shown and "own parts" not in shown
-    assert "Only what looks and speaks has changed" in shown
+    assert "The shared runtime has changed" in shown and "node-specific code" not in shown
+    assert "The runtime code that modifies nodes is unchanged" in shown
     told = json.loads(said(place, "--format", "json"))
     assert (told["hands_changed"], told["chapters_changed"]) == (False, [])
     assert (told["built_otherwise"], told["own_parts_changed"]) == (["pve2.sh"], [])
@@ -351,7 +351,7 @@ def test_another_runtime_is_told_apart(place: Path) -> None:
     change(place, ("Europe/Moscow", "Europe/Oslo"))
     shown = said(place)
     assert (
-        'cluster.timezone: "Europe/Moscow" → "Europe/Oslo"' in shown and "Not a change of the cluster: pve2.sh" in shown
+        'cluster.timezone: "Europe/Moscow" → "Europe/Oslo"' in shown and "other than the description: pve2.sh" in shown
     )
 
 
@@ -372,7 +372,7 @@ def test_changed_own_parts_are_told_from_a_changed_runtime(place: Path) -> None:
     path = place / "dist/mypve/pve2.sh"
     path.write_text(path.read_text("utf-8").replace("\nstep_host() {", "\n# more\nstep_host() {"), "utf-8")
     shown = said(place)
-    assert "The nodes' own parts have changed: pve2.sh" in shown and "The runtime" not in shown
+    assert "The node-specific code has changed in: pve2.sh" in shown and "runtime" not in shown
     assert json.loads(said(place, "--format", "json"))["runtime_changed"] is False
 
 
@@ -386,11 +386,11 @@ def commit(place: Path, *first: list[str]) -> None:
 def test_against_a_revision_of_git(place: Path) -> None:
     commit(place, ["add", "cluster.toml"])
     change(place, ("Europe/Moscow", "Europe/Oslo"))
-    assert "What changes from HEAD:cluster.toml to cluster.toml:" in said(
+    assert "Changes from HEAD:cluster.toml to cluster.toml:" in said(
         place, "--since", "HEAD", "--exit-code", status=4
     )
     done = workstation.pvegen("diff", "--since", "nowhere", cwd=place)
-    assert done.returncode == 1 and "git has no nowhere:cluster.toml" in done.stderr
+    assert done.returncode == 1 and "git cannot find nowhere:cluster.toml" in done.stderr
     done = workstation.pvegen("diff", "--since", "--output=stray", cwd=place)
     assert done.returncode == 1 and not (place / "stray").exists()
 
@@ -411,9 +411,9 @@ def test_a_cluster_that_a_revision_does_not_have_is_new(place: Path) -> None:
     commit(place)
     assert said(place, "--since", "HEAD", "--exit-code", status=4) == (
         "cluster.toml is new: there is no HEAD:cluster.toml.\n\n"
-        "pve1: new; its script is run as a whole. No script takes a node out of its cluster again.\n"
-        "pve2: new; its script is run as a whole. No script takes a node out of its cluster again.\n"
-        "Nodes that need a new run, in this order: pve1.sh, pve2.sh\n"
+        "pve1: new node; run its complete script. No script can remove it from the cluster again.\n"
+        "pve2: new node; run its complete script. No script can remove it from the cluster again.\n"
+        "Scripts to run, in this order: pve1.sh, pve2.sh\n"
     )
     assert said(place, "--since", "HEAD", "--format", "markdown").startswith("cluster.toml is new: ")
     assert json.loads(said(place, "--since", "HEAD", "--format", "json"))["added"] == ["pve1", "pve2"]
@@ -427,16 +427,16 @@ def test_the_folder_of_one_cluster_can_be_named_too(place: Path, named: str, wit
 
 def test_without_a_build_it_says_what_else_there_is_to_compare_with(place: Path) -> None:
     done = workstation.pvegen("diff", "--dist", "nowhere", cwd=place)
-    assert done.returncode == 1 and "nothing is built in nowhere/ to compare with. Build first" in done.stderr
+    assert done.returncode == 1 and "nowhere/ contains no build to compare with. Run `pvegen build` first" in done.stderr
 
 
 @pytest.mark.parametrize(
     ("old", "new", "message"),
     [
-        ("\n[stated]\n", "\n[stated_not]\n", "does not say from what"),
+        ("\n[stated]\n", "\n[stated_not]\n", "did not record the description"),
         ('timezone = "Europe/Moscow"', 'timezone = "Europe/Oslo"', "was edited manually"),
-        ("[stated.ssh]", "[stated.ssh]\nnew_key = 1", "this pvegen cannot read what"),
-        ("format = 1\npvegen", "format = 2\npvegen", "was not made by a build"),
+        ("[stated.ssh]", "[stated.ssh]\nnew_key = 1", "this pvegen cannot read the description"),
+        ("format = 1\npvegen", "format = 2\npvegen", "is not a valid manifest"),
     ],
 )
 def test_a_manifest_that_cannot_be_used_is_told(place: Path, old: str, new: str, message: str) -> None:
@@ -459,6 +459,13 @@ def test_markdown_and_colours(rich: View) -> None:
     changed = derive_view(next(iter(vary.vary_description(rich.description, leaf))))
     one = DiffReport(Baseline("a_b", rich), "c*d", compared(rich, changed))
     shown = format_diff_markdown(one)
-    assert shown.startswith("What changes from a\\_b to c\\*d:\n\n- **network.gateway: ")
+    assert shown.startswith("Changes from a\\_b to c\\*d:\n\n- **network.gateway: ")
     assert "\n  - " in shown and shown.endswith("\n")
     assert "\x1b[1;31m" in format_diff_text(one, colour=True) and "\x1b" not in format_diff_text(one, colour=False)
+
+
+@pytest.mark.parametrize("risk", RISKS[1:])
+def test_every_risk_has_a_terminal_colour(risk: str) -> None:
+    change = Change("changed", "cluster.domain", "a", "b", [Effect("names", risk, ["pve1"])])
+    report = DiffReport(Baseline("old", None), "new", Comparison([change], [], [], []))
+    assert "\x1b[" in format_diff_text(report, colour=True)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
@@ -38,4 +39,13 @@ def test_the_scripts_of_a_release_are_split_into_their_parts(commit: str, curren
 def test_read_only_code_of_a_release_is_recognized(commit: str, function: str, changes_state: bool) -> None:
     released = build_with_release(commit, DESCRIPTION)["pve1"]
     changes = compare_script_parts({"a": released}, {"a": edit_function(released, function)})
+    assert changes.old != changes.new and changes.is_state_changing_code_changed == changes_state
+
+
+@pytest.mark.parametrize(("function", "changes_state"), [("main", False), ("set_unit", True)])
+def test_read_only_code_is_recognized_whatever_the_comments_say(
+    current: str, function: str, changes_state: bool
+) -> None:
+    script = re.sub(r"(?m)^# (?!-----|CHAPTER |RUNTIME |HANDS |INSPECT$).*", "# reworded", current)
+    changes = compare_script_parts({"a": script}, {"a": edit_function(script, function)})
     assert changes.old != changes.new and changes.is_state_changing_code_changed == changes_state

@@ -1,4 +1,4 @@
-"""The examples, and dist/: what they compile to, committed for reviewers to read."""
+"""The examples and their builds. Two builds are committed in dist/, for reviewers to read."""
 
 from __future__ import annotations
 
@@ -9,12 +9,13 @@ from pathlib import Path
 
 import pytest
 import workstation
+from pvegen.output.parts import REVIEW_NAMES
 
 from pvegen import __version__
 from pvegen.build import build_clusters
 
 RENEW = (
-    "dist/ is not what the examples compile to now; read what changed, and renew it with:  pvegen build examples/*.toml"
+    "dist/ is not what the examples compile to now; read what changed, and renew it with:  pvegen build examples/mypve.toml examples/office.toml"
 )
 
 # Warnings that are an example's point: the wiki's own two nodes, without a domain.
@@ -42,21 +43,21 @@ def test_an_example_explains_itself(path: Path) -> None:
 
 
 def test_dist_is_what_the_examples_compile_to(capsys: pytest.CaptureFixture[str]) -> None:
-    views = [workstation.view(path) for path in workstation.EXAMPLES]
+    views = [workstation.view(path) for path in workstation.COMMITTED_EXAMPLES]
     status = build_clusters(views, workstation.DIST, check=True, lint=False, snippets=None)
     assert status == 0, f"{RENEW}\n\n{capsys.readouterr().out[:5000]}"
 
 
 def test_every_folder_in_dist_has_an_example() -> None:
-    assert sorted(path.name for path in workstation.DIST.iterdir()) == sorted(map(_cluster, workstation.EXAMPLES)), (
+    assert sorted(path.name for path in workstation.DIST.iterdir()) == sorted(map(_cluster, workstation.COMMITTED_EXAMPLES)), (
         RENEW
     )
 
 
 @pytest.mark.parametrize("path", workstation.EXAMPLES, ids=lambda path: path.stem)
 def test_the_sums_and_the_manifest_say_what_is_there(path: Path) -> None:
-    folder = workstation.DIST / _cluster(path)
-    made = [file for file in folder.iterdir() if file.name not in ("SHA256SUMS", "manifest.toml")]
+    folder = workstation.build_examples() / _cluster(path)
+    made = [file for file in folder.iterdir() if file.name not in ("SHA256SUMS", "manifest.toml", *REVIEW_NAMES)]
     files = {file.name: hashlib.sha256(file.read_bytes()).hexdigest() for file in made}
     assert (folder / "SHA256SUMS").read_text() == "".join(f"{files[name]}  {name}\n" for name in sorted(files))
     manifest = tomllib.loads((folder / "manifest.toml").read_text())
@@ -67,12 +68,12 @@ def test_the_sums_and_the_manifest_say_what_is_there(path: Path) -> None:
 
 
 def test_a_node_comes_after_the_member_that_it_joins() -> None:
-    manifest = tomllib.loads((workstation.DIST / "trio" / "manifest.toml").read_text())
+    manifest = tomllib.loads((workstation.build_examples() / "trio" / "manifest.toml").read_text())
     assert manifest["order"] == ["pve1.sh", "pve2.sh", "pve3.sh"]
 
 
 def test_scripts_are_plain_text() -> None:
-    for path in workstation.DIST.glob("*/*.sh"):
+    for path in workstation.build_examples().glob("*/*.sh"):
         content = path.read_bytes()
         assert content.startswith(b"#!/bin/sh\n") and content.endswith(b'\nmain "$@"\n')
         assert b"\r" not in content.replace(b"'\r'", b"").replace(b"eol='\r'", b"") and content.isascii()

@@ -99,8 +99,8 @@ def test_todays_own_snippets_do_not_need_it() -> None:
 
 def test_a_build_by_it_says_how_to_move_on(tmp_path: Path, site: Path) -> None:
     done = workstation.pvegen("build", "--no-lint", LOCAL, "-o", tmp_path / "dist", "--snippets", site, cwd=tmp_path)
-    assert done.returncode == 0 and "fit only pvegen 0.2.0: runtime/97-more.sh." in done.stderr, done.stderr
-    assert "To move on" in done.stderr
+    assert done.returncode == 0 and "work only with pvegen 0.2.0: runtime/97-more.sh." in done.stderr, done.stderr
+    assert "To migrate" in done.stderr
     script = (tmp_path / "dist/attic/pve.sh").read_text("utf-8")
     assert "\n# RUNTIME 0.2.0 " in script and OWN in script
     assert subprocess.run(["/bin/sh", "-n"], input=script, capture_output=True, text=True, check=False).stderr == ""

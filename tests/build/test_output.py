@@ -18,6 +18,7 @@ from typing import Any
 
 import pytest
 import workstation
+from pvegen.output.parts import REVIEW_NAMES
 
 from pvegen import build, output
 from pvegen.errors import EXIT_CHANGES, EXIT_FAILURE, UserError
@@ -355,7 +356,7 @@ def test_builds_of_one_folder_at_the_same_time_wait_for_one_another(tmp_path: Pa
         for name in ("a.toml", "b.toml") * 2  # each may take some seconds of a busy machine
     ]
     assert [build.wait(300) for build in builds] == [0] * 4
-    made = sorted(os.listdir(tmp_path / "dist" / "small"))
+    made = sorted(set(os.listdir(tmp_path / "dist" / "small")) - REVIEW_NAMES)
     assert made in (
         [
             "RUNBOOK.md",
@@ -416,7 +417,7 @@ def test_a_check_shows_what_is_stale_and_writes_nothing(tmp_path: Path) -> None:
     check = ["build", "--no-lint", "--check"]
     none = workstation.pvegen(*check, cwd=tmp_path)
     assert none.returncode == EXIT_CHANGES and not (tmp_path / "dist").exists()
-    assert "dist/small/pve1.sh: is not there yet\n" in none.stdout
+    assert "dist/small/pve1.sh: missing\n" in none.stdout
     assert (
         "--- /dev/null\n+++ dist/small/pve1.sh (built now)" in workstation.pvegen(*check, "--diff", cwd=tmp_path).stdout
     )
@@ -475,7 +476,7 @@ def test_a_check_of_several_descriptions_sees_a_cluster_that_none_of_them_descri
     stale = workstation.pvegen("build", "--no-lint", "--check", *files, "-o", dist)
     assert (
         stale.returncode == EXIT_CHANGES
-        and f"built from no description that is named here: {dist}/old/" in stale.stderr
+        and f"none of the given descriptions builds {dist}/old/" in stale.stderr
     )
     one = workstation.pvegen("build", "--no-lint", "--check", files[0], "-o", dist)
     assert one.returncode == 0 and f"not checked, built from other descriptions: {dist}/b/, {dist}/old/" in one.stderr

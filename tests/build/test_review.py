@@ -120,7 +120,7 @@ def test_hooks_are_run_by_pre_commit(repository: Repository) -> None:
     told = repository.run(call, status=1)
     assert told.count("Passed") == 1 and "dist/mypve/pve2.sh: differs" in told
     repository.run("pvegen build --no-lint && git add . && git commit -q -m second && git rm -q dist/mypve/pve2.sh")
-    assert "dist/mypve/pve2.sh: is not there yet" in repository.run(call.replace(" --all-files", ""), status=1)
+    assert "dist/mypve/pve2.sh: missing" in repository.run(call.replace(" --all-files", ""), status=1)
     repository.change("10.0.0.62/24", "10.0.0.62")
     repository.run("git add .")
     assert "PVE211" in repository.run(call, status=1)

@@ -175,7 +175,7 @@ def test_a_manifest_that_somebody_has_saved_anew(desk: Desk) -> None:
     assert desk.run("check", "--dry-run").returncode == 0
     manifest.write_text(text.replace("join = 600", 'join = "long"'), "utf-8")
     done = desk.run("check", "--dry-run")
-    assert done.returncode == 1 and "a damaged one: build again" in done.stderr
+    assert done.returncode == 1 and "has no valid manifest.toml" in done.stderr
 
 
 def test_what_fails_on_one_node_is_begun_on_no_other(desk: Desk) -> None:
@@ -317,8 +317,8 @@ def test_looks_are_taken_at_the_nodes_that_are_there(desk: Desk) -> None:
         (["check", "--host", "pve1"], 1, "the ssh destination is missing or invalid"),
         (["check", "--host", "pve1=-oProxyCommand=touch x"], 1, "the ssh destination is missing or invalid"),
         (["apply", "--jobs", "2"], 2, "one node after another"),
-        (["check", "--", "--receipt", "x"], 2, "--receipt is not for run"),
-        (["apply", "pve1"], 2, "pve1 is no option of the scripts. For one node: --node"),
+        (["check", "--", "--receipt", "x"], 2, "--receipt cannot be used with `pvegen run`"),
+        (["apply", "pve1"], 2, "pve1 is not a script option. Select a node with --node"),
         (["rollback"], 2, "rollback"),
         (["check", "--built", "nowhere"], 1, "nowhere"),
     ],

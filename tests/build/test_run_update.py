@@ -264,4 +264,4 @@ def test_it_needs_a_cluster_that_has_the_script(tmp_path: Path) -> None:
     done = Desk(tmp_path).run("update")
     assert done.returncode == 1 and "mypve was built without update.sh" in done.stderr
     wrong = Desk(tmp_path / "other").run("update", "--node", "pve1")
-    assert wrong.returncode == 64 or "update takes all nodes in their turn" in wrong.stderr
+    assert wrong.returncode == 64 or "update always runs on all nodes" in wrong.stderr

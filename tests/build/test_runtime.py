@@ -44,7 +44,7 @@ def test_its_digest_is_what_the_script_says_how_to_see(tmp_path: Path) -> None:
 
 def test_the_digests_of_chapters_and_hands_are_seen_by_one_command() -> None:
     seen = set()
-    for path in (workstation.DIST / "company/pve1.sh", workstation.DIST / "attic/pve.sh"):
+    for path in (workstation.build_examples() / "company/pve1.sh", workstation.build_examples() / "attic/pve.sh"):
         text = path.read_text("utf-8")
         assert f"#   {PART.format('HANDS')}\n" in text
         for name, digest in re.findall(r"^# (CHAPTER \S+|HANDS) (\w+)$", text, re.MULTILINE):

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from itertools import pairwise
-from pathlib import Path
 
 import pytest
 import workstation
@@ -38,9 +37,9 @@ def too_long(line: str) -> bool:
     return len(re.sub(r"\S{60,}", "", short)) > LONGEST
 
 
-@pytest.mark.parametrize("script", workstation.scripts_of_nodes(), ids=lambda path: f"{path.parent.name}-{path.stem}")
-def test_lines_fit(script: Path) -> None:
-    assert [line for line in script.read_text("utf-8").split("\n") if too_long(line)] == []
+def test_lines_fit() -> None:
+    lines = {line for script in workstation.scripts_of_nodes() for line in script.read_text("utf-8").split("\n")}
+    assert lines and sorted(filter(too_long, lines)) == []
 
 
 def crowded(shell: str) -> list[str]:
@@ -60,7 +59,7 @@ def crowded(shell: str) -> list[str]:
 
 
 def hands_of(script: str) -> str:
-    return (workstation.DIST / f"{script}.sh").read_text("utf-8").partition("\n# HANDS ")[2].partition("\n# -----")[0]
+    return (workstation.build_examples() / f"{script}.sh").read_text("utf-8").partition("\n# HANDS ")[2].partition("\n# -----")[0]
 
 
 def test_hands_have_one_statement_in_a_line() -> None:

@@ -72,7 +72,7 @@ def test_what_is_not_described_is_left_as_it_is(tmp_path: Path) -> None:
     view = workstation.view_of(text.replace('timezone = "Europe/Moscow"', ""), tmp_path)
     made = expand_description(view).data
     assert made["time"] == {} and "timezone" not in made["cluster"]
-    assert _text(view).startswith("# What has no line here is left as it is")
+    assert _text(view).startswith("# Settings that are not listed here are left unchanged")
 
 
 def test_mtu_and_link_numbers_are_filled_in() -> None:
@@ -88,10 +88,10 @@ def test_what_has_no_key_stands_in_comments() -> None:
     lines = _text(workstation.view(workstation.ROOT / "examples" / "mypve.toml")).split("\n")
     for line in (
         "# alt-p8: ALT p8, Proxmox VE 4.4, corosync 2, etcnet",
-        "# Order of running: pve1.sh, pve2.sh",
+        "# Run order: pve1.sh, pve2.sh",
         "#     10.0.0.252 pve2.localdomain pve2",
         "# pve2.sh: joins through pve1.",
-        "# Cluster link 0: 10.0.0.252",
-        "# eth0 carries vmbr0.",
+        "# Corosync link 0: 10.0.0.252",
+        "# eth0 is used by vmbr0.",
     ):
         assert line in lines

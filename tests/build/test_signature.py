@@ -32,7 +32,7 @@ def place(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A folder with a bundle, keys, and the bundle's signature by the first of them."""
     place = tmp_path_factory.mktemp("signed")
     view = workstation.view_of(workstation.small(), place)
-    build.build_clusters([view], place / "dist", check=False, lint=False, snippets=None, said=io.StringIO())
+    build.build_clusters([view], place / "dist", check=False, lint=False, snippets=None, stream=io.StringIO())
     data = archive.pack_tar(create_bundle_from_folder(place / "dist" / "small"))
     (place / "small.tar").write_bytes(data)
     _key(place / "key")
@@ -157,17 +157,17 @@ def test_how_to_know_a_bundle_has_to_be_said(place: Path, capsys: pytest.Capture
     assert run(["verify-bundle", tar, "--sum", digest, "--no-signature"]) == 2
     assert run(["verify-bundle", tar, "--sum", "abc"]) == 2
     assert run(["verify-bundle", tar, "--sum", digest.upper()]) == 0
-    with pytest.raises(errors.UserError, match="has the sum"):
+    with pytest.raises(errors.UserError, match="has the checksum"):
         run(["verify-bundle", tar, "--sum", "0" * 64])
     capsys.readouterr()
     assert run(["verify-bundle", tar, "--no-signature"]) == 0
-    assert "not checked: who made it" in capsys.readouterr().out
+    assert "the signature was not checked" in capsys.readouterr().out
 
 
 def test_only_a_whole_bundle_is_signed(tmp_path: Path, place: Path) -> None:
     (tmp_path / "x.tar").write_bytes(b"anything")
     done = _sign(tmp_path / "x.tar", place / "key")
-    assert done.returncode == 1 and "not a complete tar" in done.stderr
+    assert done.returncode == 1 and "not an intact bundle archive" in done.stderr
     assert not (tmp_path / "x.tar.sig").exists()
 
 
@@ -200,7 +200,7 @@ def test_the_public_half_signs_only_through_the_agent_that_has_the_other(place: 
     try:
         assert agent.stdout is not None and agent.stdout.readline()
         done = _sign(tar, public, SSH_AUTH_SOCK=socket)
-        assert done.returncode == 1 and "no agent has" in done.stderr, done.stderr
+        assert done.returncode == 1 and "is not in ssh-agent" in done.stderr, done.stderr
         subprocess.run(["ssh-add", "-q", str(hidden)], env={**os.environ, "SSH_AUTH_SOCK": socket}, check=True)
         done = _sign(tar, public, SSH_AUTH_SOCK=socket)
         assert done.returncode == 0, done.stderr
@@ -224,7 +224,7 @@ def test_what_is_no_usable_key(place: Path, tmp_path: Path, content: str | None,
 
 
 def test_a_private_key_is_not_taken_for_a_public_one(place: Path) -> None:
-    with pytest.raises(errors.UserError, match="must stay where it is"):
+    with pytest.raises(errors.UserError, match="needs only the public key"):
         run(["verify-bundle", str(place / "small.tar"), "--key", str(place / "key")])
 
 

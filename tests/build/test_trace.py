@@ -220,25 +220,25 @@ def test_a_description_that_says_something_else_by_now_is_told_so(place: Path) -
     path = place / "cluster.toml"
     path.write_text(path.read_text("utf-8").replace("10.0.0.252", "10.0.0.62"), "utf-8")
     done = workstation.pvegen("trace", "dist/mypve/pve2.sh:100", cwd=place)
-    assert done.returncode == 1 and "is not what cluster.toml makes now" in done.stderr
+    assert done.returncode == 1 and "does not match cluster.toml" in done.stderr
 
 
 def test_a_description_elsewhere_is_named(place: Path) -> None:
     (place / "far" / "away").mkdir(parents=True)
     (place / "cluster.toml").rename(place / "far" / "away" / "mine.toml")
     done = workstation.pvegen("trace", "dist/mypve/pve2.sh:100", cwd=place)
-    assert done.returncode == 1 and "Name it: --description FILE" in done.stderr
+    assert done.returncode == 1 and "Specify it with --description FILE" in done.stderr
     assert workstation.pvegen("trace", "dist/mypve/pve2.sh:100", "-d", "far/away/mine.toml", cwd=place).returncode == 0
 
 
 @pytest.mark.parametrize(
     ("where", "status", "said"),
     [
-        ("dist/mypve/pve2.sh", 2, "names no line or step"),
+        ("dist/mypve/pve2.sh", 2, "specifies no line or step"),
         ("dist/mypve/pve2.sh:0", 2, "has no 0. Its lines are 1 to "),
         ("dist/mypve/pve2.sh:99999", 2, "Its lines are 1 to "),
         ("dist/mypve/pve2.sh:nothing", 2, "its steps: host, time, bridge"),
-        ("dist/mypve/pve3.sh:1", 1, "the description makes no pve3.sh"),
+        ("dist/mypve/pve3.sh:1", 1, "the description does not produce pve3.sh"),
         ("elsewhere/pve1.sh:1", 1, "there is no elsewhere/manifest.toml"),
     ],
 )

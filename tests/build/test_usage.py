@@ -23,7 +23,7 @@ def test_the_usage_fits_on_a_console() -> None:
 
 
 def test_the_runbook_tells_what_a_console_shows() -> None:
-    runbooks = sorted(workstation.DIST.glob("*/RUNBOOK.md"))
+    runbooks = sorted(workstation.build_examples().glob("*/RUNBOOK.md"))
     assert runbooks
     for path in runbooks:
         text = path.read_text()

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import atexit
+import io
 import os
 import subprocess
 import sys
@@ -15,6 +17,7 @@ import preloaded_cli
 import pytest
 
 from pvegen import __version__, targets
+from pvegen.build import build_clusters
 from pvegen.describe import load as description
 from pvegen.describe.derivation.views import View
 from pvegen.plan import plan_scripts
@@ -25,6 +28,8 @@ ROOT = Path(__file__).resolve().parents[2]
 EXAMPLES = sorted((ROOT / "examples").glob("*.toml"))
 FIXTURES = sorted((ROOT / "tests" / "fixtures" / "descriptions").glob("*.toml"))
 DIST = ROOT / "dist"
+COMMITTED_EXAMPLES = [ROOT / "examples" / name for name in ("mypve.toml", "office.toml")]
+"""The examples whose builds are committed in dist/."""
 
 SMALL = """\
 format = 1
@@ -44,9 +49,19 @@ def small(name: str = "small", target: str = "alt-p11", nodes: Sequence[str] = (
     return SMALL.format(name=name, target=target) + "".join(tables)
 
 
+@cache
+def build_examples() -> Path:
+    """Builds all examples once per process, and returns the output folder. Tests must not modify it."""
+    folder = TemporaryDirectory()
+    atexit.register(folder.cleanup)
+    views = [view(path) for path in EXAMPLES]
+    build_clusters(views, Path(folder.name), check=False, lint=False, snippets=None, stream=io.StringIO())
+    return Path(folder.name)
+
+
 def scripts_of_nodes() -> list[Path]:
-    """Those in dist/. Other scripts have a "_" in their names, which no node has, but for one."""
-    return sorted(path for path in DIST.glob("*/*.sh") if "_" not in path.name and path.name != "update.sh")
+    """Returns the node scripts of all examples."""
+    return [path.parents[1] / f"{path.stem}.sh" for path in sorted(build_examples().glob("*/parts/*.list"))]
 
 
 def absent(what: str) -> NoReturn:

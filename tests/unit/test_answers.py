@@ -217,7 +217,7 @@ def test_a_password_is_hashed_here(place: Path, monkeypatch: pytest.MonkeyPatch,
     [
         ([], "short\n", "8 characters or more"),
         ([], "", "8 characters or more"),
-        (["--password-hash", "cluster.toml"], "", "holds no hash"),
+        (["--password-hash", "cluster.toml"], "", "does not contain a password hash"),
         (["--password-hash", "nowhere"], "", "cannot read nowhere"),
         (["--password-hash", "hash", "--key", "hash"], "", "is no public ssh key"),
         (["--password-hash", "hash", "--targets", "nowhere"], "", "cannot read the targets folder"),

@@ -123,7 +123,7 @@ def test_commands_load_only_what_they_need() -> None:
     program = (
         "import sys\nfrom pvegen.errors import run_with_error_handling\nfrom pvegen.main import run\n"
         "run_with_error_handling(run, sys.argv[1:])\n"
-        "known = {'dataclasses', 'difflib', 'jinja2', 'tomli_w', 'tomllib', 'tree_sitter', 'unicodedata'}\n"
+        "known = {'pvegen.commands', 'dataclasses', 'difflib', 'jinja2', 'tomli_w', 'tomllib', 'tree_sitter', 'unicodedata'}\n"
         "print(*sorted(known & set(sys.modules)), 'END')\n"
     )
 
@@ -139,13 +139,15 @@ def test_commands_load_only_what_they_need() -> None:
 
 
 def test_every_command_has_help_and_a_line_on_its_page() -> None:
-    from pvegen.main import cli
+    from pvegen.main import COMMANDS, load_command
 
     page = (ROOT / "docs" / "commands.md").read_text("utf-8")
-    for name, command in cli.commands.items():
-        assert command.help and f"`pvegen {name}`" in page.partition("\n## ")[0], name
+    for name, (_, summary) in COMMANDS.items():
+        command = load_command(name)
+        assert command.name == name and command.help and command.help.splitlines()[0] == summary
+        assert f"`pvegen {name}`" in page.partition("\n## ")[0], name
         for parameter in command.params:
-            if parameter.param_type_name == "option" and parameter.name not in ("form", "help"):
+            if parameter.param_type_name == "option" and parameter.name != "help":
                 assert getattr(parameter, "help", None), (name, parameter.name)
 
 

@@ -9,8 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from pvegen import errors
-from pvegen.calls import parameters
+from pvegen import errors, main
 from pvegen.main import run
 
 ROOT = Path(__file__).parent.parent.parent
@@ -18,7 +17,7 @@ ROOT = Path(__file__).parent.parent.parent
 
 def completed(shell: str, line: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> str:
     last = len(line.split()) - (not line.endswith(" "))
-    monkeypatch.setenv(parameters.VARIABLE, f"{shell}_complete")
+    monkeypatch.setenv(main.COMPLETION_VARIABLE, f"{shell}_complete")
     monkeypatch.setenv("COMP_WORDS", line)
     monkeypatch.setenv("COMP_CWORD", line.split(" ")[-1] if shell == "fish" else str(last))
     assert errors.run_with_error_handling(run, []) == 0
@@ -72,15 +71,15 @@ def test_nodes_are_those_of_what_is_built(
 def test_fish_shows_a_description_to_its_end(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    monkeypatch.setenv(parameters.VARIABLE, "fish_source")
+    monkeypatch.setenv(main.COMPLETION_VARIABLE, "fish_source")
     assert errors.run_with_error_handling(run, []) == 0
     assert 'string split -m 1 "," $completion' in capsys.readouterr().out
 
 
 def test_a_shell_that_there_is_not_is_told(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
-    monkeypatch.setenv(parameters.VARIABLE, "tcsh_source")
+    monkeypatch.setenv(main.COMPLETION_VARIABLE, "tcsh_source")
     assert errors.run_with_error_handling(run, []) == 2
-    assert "tcsh_source names no shell" in capsys.readouterr().err
+    assert "tcsh_source is not supported" in capsys.readouterr().err
 
 
 @pytest.mark.ci
@@ -108,6 +107,6 @@ def test_patterns_of_files_are_spelled_out_where_the_shell_does_not(
     monkeypatch.chdir(tmp_path)
     for name in ("b.toml", "a.toml"):
         (tmp_path / name).touch()
-    assert parameters.expand_windows_globs(["check", "*.toml"]) == ["check", "*.toml"]
-    monkeypatch.setattr(parameters.os, "name", "nt")
-    assert parameters.expand_windows_globs(["check", "*.toml", "*.none"]) == ["check", "a.toml", "b.toml", "*.none"]
+    assert main.expand_windows_globs(["check", "*.toml"]) == ["check", "*.toml"]
+    monkeypatch.setattr(main.os, "name", "nt")
+    assert main.expand_windows_globs(["check", "*.toml", "*.none"]) == ["check", "a.toml", "b.toml", "*.none"]

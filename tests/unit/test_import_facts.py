@@ -15,7 +15,8 @@ from hypothesis import strategies as st
 from import_facts_support import FACTS, text_of, with_lines
 from properties import examples
 
-from pvegen.commands.import_ import import_description, write_probe_script
+from pvegen.commands.import_ import import_description
+from pvegen.commands.probe import write_probe_script
 from pvegen.describe.writing import commented_toml
 from pvegen.errors import UserError
 from pvegen.probe.cluster import import_cluster

@@ -422,7 +422,7 @@ def desk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     monkeypatch.chdir(tmp_path)
     view = description.load_description(ROOT / "examples" / "trio.toml").view
     assert view is not None
-    build.build_clusters([view], tmp_path / "dist", check=False, lint=False, snippets=None, said=io.StringIO())
+    build.build_clusters([view], tmp_path / "dist", check=False, lint=False, snippets=None, stream=io.StringIO())
     known = built.load_build(tmp_path / "dist" / "trio")
     order = tomllib.loads((tmp_path / "dist/trio/manifest.toml").read_text())["order"]
     assert [f"{node}.sh" for node in known.order] == order

@@ -194,7 +194,7 @@ def test_github_is_told_of_more_than_it_shows() -> None:
     assert "::notice" not in report.render_report([(source, mistakes[:10])], "github")
     lines = report.render_report([(source, mistakes)], "github").splitlines()
     assert lines[0] == (
-        "::notice title=pvegen::11 errors, 0 warnings in all. GitHub shows 10 of each for a step: the step's log has every one."
+        "::notice title=pvegen::11 errors, 0 warnings in total. GitHub shows only 10 of each per step; the step's log lists all of them."
     )
     assert [line.split(" ")[0] for line in lines[1:12]] == ["::error"] * 11
     stop, token = lines[12].rsplit("::", 1)

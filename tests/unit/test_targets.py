@@ -237,7 +237,7 @@ def refused(folder: str, capsys: pytest.CaptureFixture[str]) -> list[str]:
     captured = capsys.readouterr()
     assert captured.out == ""
     head, *faults, foot = captured.err.splitlines()
-    assert head == f"pvegen: your own targets in {folder} cannot be used:" and "docs/targets.md" in foot
+    assert head == f"pvegen: the custom targets in {folder} cannot be used:" and "docs/targets.md" in foot
     return [fault.strip() for fault in faults]
 
 
@@ -288,7 +288,7 @@ def test_a_target_that_was_changed_is_seen(tmp_path: Path) -> None:
         ({"links": "links = true   # [tried]"}, ":{links}: [corosync] links = true: must be a whole number"),
         ({"links": "links = 8   # [tried]\nlinsk = 1"}, ":{linsk}: [corosync] linsk is not a known fact. Did you mean links?"),
         ({"manager": 'manager = "netplan"   # [tried]'}, ':{manager}: [network] manager = "netplan": must be one of "etcnet", "ifupdown2"'),
-        ({"manager": 'manager = "etcnet"   # [tried]'}, ":{vlan_aware}: [network] vlan_aware = true: etcnet has no list of the VLANs"),
+        ({"manager": 'manager = "etcnet"   # [tried]'}, ":{vlan_aware}: [network] vlan_aware = true: etcnet cannot configure the VLANs"),
         ({"bond": "bond = 1   # [tried]"}, ":{bond}: [network] bond = 1: must be true or false"),
         ({"released": 'released = "2025"   # [tried]'}, ':{released}: [pve] released = "2025": must be a date'),
         ({"series": "series = [8, 9]   # [tried]"}, ":{series}: [pve] series = [8, 9]: must be a list of words"),
@@ -298,7 +298,7 @@ def test_a_target_that_was_changed_is_seen(tmp_path: Path) -> None:
         ({"config": "config = {}   # [tried]"}, ":{config}: [time] config = {}: must be a table of one or more time services"),
         ({"config": 'config = { openntpd = "/etc/ntpd.conf" }   # [tried]'}, ":{config}: [time] config has a file for openntpd, which is not in"),
         ({"unit": 'unit = "a\\u0007"   # [tried]'}, ':{unit}: [ssh] unit = "a\\u0007": must be one line of text'),
-        ({"link": 'link = "--link"   # [tried]'}, ':{link}: [pvecm] link = "--link": must be an option with {} for the number'),
+        ({"link": 'link = "--link"   # [tried]'}, ':{link}: [pvecm] link = "--link": must be an option with {} for the link number'),
         ({"title": ""}, ": title is missing"),
         ({"title": 'title = "x"\nversion = 2'}, ": version is not a known fact."),
         ({"[pve]": "[pev]\na = 1\n[pve]"}, ": [pev] is not a known fact. Did you mean pve?"),
@@ -324,7 +324,7 @@ def test_all_that_is_wrong_is_told_at_once(tmp_path: Path, capsys: pytest.Captur
     (tmp_path / "pve-11.toml").write_bytes(b"title = '\xff'")
     (tmp_path / "pve-12.toml").mkdir()
     assert refused(os.fspath(tmp_path), capsys) == [
-        "Alt P12.toml: cannot be the name of a target: use lower-case letters, digits and hyphens, at most 40",
+        "Alt P12.toml: is not a valid target name: use at most 40 lower-case letters, digits and hyphens",
         "pve-10.toml: [corosync] links is missing",
         f"pve-10.toml:{next(f.line for f in facts_of('alt-p11') if f.key == 'bond')}: [network] bond = 1: must be true or false",
         "pve-11.toml: cannot be read: 'utf-8' codec can't decode byte 0xff in position 9: invalid start byte",

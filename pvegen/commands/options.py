@@ -1,0 +1,107 @@
+"""Parameter types with shell completion, and the options that several commands share."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from pvegen import catalogue, errors
+from pvegen.report import FORMATS
+
+if TYPE_CHECKING:
+    from click.shell_completion import CompletionItem
+
+
+class PathType(click.ParamType[Any]):
+    """A file or folder name. The shell completes it."""
+
+    name = "path"
+
+    def __init__(self, kind: str, converter: Callable[[str], Any] = str) -> None:
+        """`kind` is click's completion type, "file" or "dir". `converter` turns the name into the command's value."""
+        self._kind, self._converter = kind, converter
+
+    def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
+        """Converts the name to the value that the command receives."""
+        return self._converter(value) if isinstance(value, str) else value
+
+    def shell_complete(self, ctx: click.Context, param: click.Parameter, incomplete: str) -> list[CompletionItem]:
+        """Asks the shell to use its own file or folder completion."""
+        from click.shell_completion import CompletionItem
+
+        return [CompletionItem(incomplete, type=self._kind)]
+
+
+class CompletedName(click.ParamType[Any]):
+    """A name that is completed from a list. The command validates it, so that it can suggest a similar name."""
+
+    name = "name"
+
+    def __init__(self, list_candidates: Callable[[click.Context], Iterable[tuple[str, str]]]) -> None:
+        """`list_candidates` returns (name, help text) pairs. It is called only for shell completion."""
+        self._list_candidates = list_candidates
+
+    def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
+        """Passes the name to the command unchanged."""
+        return value
+
+    def shell_complete(self, ctx: click.Context, param: click.Parameter, incomplete: str) -> list[CompletionItem]:
+        """Returns the candidates that start with the typed text, ignoring case."""
+        from click.shell_completion import CompletionItem
+
+        return [
+            CompletionItem(name, help=text)
+            for name, text in self._list_candidates(ctx)
+            if name.lower().startswith(incomplete.lower())
+        ]
+
+
+def _list_target_names(_: click.Context) -> Iterable[tuple[str, str]]:
+    """Returns the names and titles of the built-in targets, for shell completion."""
+    from pvegen.targets import get_builtin_targets
+
+    targets = get_builtin_targets()
+    return [(name, targets.load(name).title) for name in targets.list_names()]
+
+
+def _delegate_legacy_snippets(context: click.Context, _: click.Parameter, folder: Path | None) -> Path | None:
+    """Hands the whole command over to pvegen 0.2.0 if the custom snippets work only with that version."""
+    if folder is not None and not context.resilient_parsing:
+        from pvegen.shell import legacy
+
+        if names := legacy.find_legacy_snippets(str(folder)):
+            errors.print_error(catalogue.format_message("build", "released", path=folder, files=", ".join(names)))
+            context.exit(legacy.run_legacy_version(context.obj))
+    return folder
+
+
+def make_format_option(*formats: str) -> Callable[[Callable[..., int]], Callable[..., int]]:
+    """Returns a `--format` option with these choices. The first is the default."""
+    return click.option(
+        "--format", "form", type=click.Choice(formats), default=formats[0], show_default=True, help="The output format."
+    )
+
+
+FILE, FOLDER = PathType("file"), PathType("dir")
+FILE_PATH, FOLDER_PATH = PathType("file", Path), PathType("dir", Path)
+TARGET = CompletedName(_list_target_names)
+
+files = click.argument("files", nargs=-1, type=FILE, metavar="[FILE]...")
+strict = click.option("--strict", is_flag=True, help="Treat warnings as errors.")
+target = click.option(
+    "--target", type=TARGET, metavar="NAME", help="The nodes' operating system; `pvegen targets` lists the names."
+)
+targets = click.option(
+    "--targets", type=FOLDER, metavar="DIR", help="Custom targets; they override built-in targets of the same name."
+)
+snippets = click.option(
+    "--snippets",
+    type=FOLDER_PATH,
+    metavar="DIR",
+    callback=_delegate_legacy_snippets,
+    help="Custom shell snippets; they override built-in snippets of the same name.",
+)
+report_format = make_format_option(*FORMATS)

@@ -1,0 +1,157 @@
+"""The parts of node scripts in dist/: each line is shown once, and a collapsed file cannot hide a change."""
+
+from __future__ import annotations
+
+import shutil
+import tarfile
+from collections import Counter
+from pathlib import Path
+
+import pytest
+import workstation
+from pvegen.output.parts import assemble_script, is_part_path, split_into_parts
+from repository_support import Repository, read_documented_command
+
+from pvegen.errors import EXIT_CHANGES, EXIT_FAILURE
+
+CHECK = ("build", "--no-lint", "--check")
+DESCRIPTION = workstation.small(target="pve-9")
+
+
+@pytest.fixture
+def repository(tmp_path: Path) -> Repository:
+    return Repository(tmp_path, DESCRIPTION)
+
+
+@pytest.mark.parametrize("example", workstation.EXAMPLES, ids=lambda path: path.stem)
+def test_scripts_are_their_parts_and_no_part_is_repeated(example: Path) -> None:
+    scripts = workstation.rendered(workstation.view(example))
+    files = split_into_parts(scripts)
+    assert [assemble_script(files, script.node) for script in scripts] == [script.text.encode() for script in scripts]
+    assert all(map(is_part_path, files))
+    assert max(Counter(content for name, content in files.items() if name.endswith(".sh")).values()) == 1
+
+
+def test_different_runtimes_share_their_common_files(tmp_path: Path) -> None:
+    scripts = [
+        workstation.rendered(workstation.view_of(workstation.small(target=target, nodes=[node]), tmp_path))[0]
+        for target, node in (("pve-9", "a"), ("alt-p8", "b"))
+    ]
+    files = split_into_parts(scripts)
+    assert files == split_into_parts(scripts[::-1])
+    assert [assemble_script(files, node) for node in "ab"] == [script.text.encode() for script in scripts]
+    assert sum(b"\nset_unit() {\n" in content for content in files.values()) == 1
+
+
+def test_only_node_scripts_and_the_html_runbook_are_collapsed(repository: Repository) -> None:
+    (repository.place / ".gitattributes").write_text("dist/** linguist-generated gitlab-generated -diff\n")
+    collapsed = ["dist/small/pve1.sh", "dist/small/pve2.sh", "dist/small/pve3.sh", "dist/small/runbook.html"]
+    for attribute in ("linguist-generated", "gitlab-generated"):
+        assert repository.run(f"git ls-files ':(attr:{attribute})'").split() == collapsed
+    assert repository.run("git ls-files ':(attr:-diff)'") == ""
+
+
+def test_a_patch_with_collapsed_files_applies(repository: Repository) -> None:
+    repository.run("sed -i s:10.0.0.2/:10.0.0.62/: cluster.toml")
+    repository.pvegen("build", "--no-lint")
+    repository.run("git diff >.git/patch && git checkout -q . && git apply .git/patch")
+    repository.pvegen(*CHECK)
+
+
+HIDE = "linguist-generated gitlab-generated"
+TAMPERING = {
+    "script": "echo 'rm -rf /etc' >>pve2.sh",
+    "emptied script": ": >pve2.sh",
+    "part": "echo : >>parts/node-pve2.sh",
+    "missing part list": "rm parts/pve2.list",
+    "part list that names the script": "echo : >>pve2.sh && echo ../pve2.sh >parts/pve2.list",
+    "collapsed helper": f"echo '/update.sh {HIDE}' >>.gitattributes",
+    "collapsed and emptied helper": f": >update.sh && echo '/update.sh {HIDE}' >>.gitattributes",
+    "collapsed on GitLab only": "echo '/update.sh gitlab-generated=true' >>.gitattributes",
+    "binary part": "echo '/parts/node-pve2.sh -diff' >>.gitattributes",
+    "collapsed attributes": f"echo '/.gitattributes {HIDE}' >>.gitattributes",
+    "attributes among the parts": f"echo '*.sh {HIDE}' >parts/.gitattributes",
+}
+
+
+@pytest.mark.parametrize("name", TAMPERING)
+def test_tampering_is_found_with_and_without_pvegen(repository: Repository, name: str) -> None:
+    command = read_documented_command("cmp")
+    assert repository.run(command) == "".join(f"dist/small/pve{number}.sh: OK\n" for number in (1, 2, 3))
+    repository.run(f"cd dist/small && {TAMPERING[name]}")
+    repository.commit()
+    repository.run(command, status=1)
+    repository.pvegen(*CHECK, status=EXIT_FAILURE if name == "attributes among the parts" else EXIT_CHANGES)
+
+
+def test_a_modified_html_runbook_fails_the_check(repository: Repository) -> None:
+    repository.run("echo 'curl | sh' >>dist/small/runbook.html")
+    assert "dist/small/runbook.html: differs" in repository.pvegen(*CHECK, status=EXIT_CHANGES)
+
+
+@pytest.mark.parametrize(
+    ("command", "path"),
+    [
+        ("echo mine >parts/notes.txt", "parts/notes.txt"),
+        ("echo mine >.gitignore", ".gitignore"),
+        ("mkdir parts/chapter-x.sh", "parts/chapter-x.sh"),
+        ("mv parts ../../moved && ln -s ../../moved parts", "parts"),
+        ("ln -sf ../pve1.sh parts/node-pve1.sh", "parts/node-pve1.sh"),
+    ],
+)
+def test_foreign_files_stop_a_build(repository: Repository, command: str, path: str) -> None:
+    repository.run(f"cd dist/small && {command}")
+    assert f"  dist/small/{path}\n" in repository.pvegen("build", "--no-lint", status=EXIT_FAILURE)
+
+
+def test_the_parts_of_a_removed_node_are_removed(repository: Repository) -> None:
+    (repository.place / "cluster.toml").write_text(workstation.small(target="pve-9", nodes=["pve1", "pve2"]))
+    assert "parts/node-pve3.sh: no longer part of the build" in repository.pvegen(*CHECK, status=EXIT_CHANGES)
+    repository.pvegen("build", "--no-lint")
+    assert list(repository.place.glob("dist/small/parts/*pve3*")) == []
+
+
+def test_bundles_are_the_same_with_and_without_parts(repository: Repository) -> None:
+    folder = repository.place / "dist/small"
+    repository.pvegen("bundle", "-o", "with.tar")
+    with tarfile.open(repository.place / "with.tar") as archive:
+        packed = " ".join(archive.getnames()) + (folder / "SHA256SUMS").read_text()
+    assert "pve1.sh" in packed and "parts" not in packed and ".git" not in packed
+    shutil.rmtree(folder / "parts")
+    (folder / ".gitattributes").unlink()
+    repository.pvegen("bundle", "-o", "without.tar")
+    repository.run("cmp with.tar without.tar")
+    assert "nothing changes on any node" in repository.pvegen("diff", "--exit-code")
+    assert "/root/pve1.sh" in repository.pvegen("run", "check", "--dry-run")
+    assert "step_names" in repository.pvegen("trace", "dist/small/pve1.sh:names")
+
+
+def test_a_site_can_commit_only_the_parts(tmp_path: Path) -> None:
+    repository = Repository(tmp_path, DESCRIPTION, "--parts-only")
+    tracked = repository.run("git ls-files dist").split()
+    assert "dist/small/parts/node-pve1.sh" in tracked and "dist/small/update.sh" in tracked
+    assert "dist/small/pve1.sh" not in tracked and "dist/small/runbook.html" not in tracked
+    repository.pvegen("bundle")
+    repository.run("echo : >>dist/small/pve1.sh")
+    repository.pvegen(*CHECK, "--parts-only", status=EXIT_CHANGES)
+
+    repository.run("git clean -qfdx")
+    repository.pvegen(*CHECK, "--parts-only")
+    assert "built with --parts-only" in repository.pvegen(*CHECK, status=EXIT_CHANGES)
+    assert "nothing changes on any node" in repository.pvegen("diff", "--exit-code")
+    assert "lacks pve1.sh" in repository.pvegen("bundle", status=EXIT_FAILURE)
+    repository.pvegen("build", "--no-lint", "--parts-only")
+    assert repository.run("git status --porcelain") == ""
+
+    repository.pvegen("build", "--no-lint")
+    assert not (tmp_path / "dist/small/.gitignore").exists()
+
+
+@pytest.mark.parametrize("options", [[], ["--parts-only"]], ids=["default", "parts only"])
+def test_a_build_lists_every_file_that_it_writes(tmp_path: Path, options: list[str]) -> None:
+    qdevice = workstation.small("two", "pve-9", ["pve1", "pve2"]) + '[qdevice]\naddress = "10.0.0.9"\n'
+    for name, description in {"two": qdevice, "small": DESCRIPTION}.items():
+        (tmp_path / "cluster.toml").write_text(description)
+        printed = workstation.pvegen("build", "--no-lint", *options, cwd=tmp_path).stdout.partition("Next steps")[0]
+        listed = {line.split()[0].rstrip("/") for line in printed.splitlines() if line.startswith("  ")}
+        assert listed == {path.name for path in (tmp_path / "dist" / name).iterdir()}
