@@ -1,3 +1,3 @@
-"""pvegen: one description of a Proxmox VE cluster in, one shell script a node out."""
+"""pvegen compiles the description of a Proxmox VE cluster into one shell script per node."""
 
-__version__ = "0.3.0"
+__version__ = "0.4.0"

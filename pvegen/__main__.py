@@ -1,6 +1,6 @@
-"""The command `pvegen`, also as `python -m pvegen`.
+"""The entry point of `pvegen` and `python -m pvegen`.
 
-What it is made of is loaded inside, so that ^C meets no traceback even before anything runs.
+The rest of the package is imported inside `main`, so that Ctrl-C during start-up prints no traceback.
 """
 
 from __future__ import annotations
@@ -10,8 +10,8 @@ import sys
 
 
 def main() -> None:
-    """Run the command line; ends the process."""
-    # What a short run leaves lying costs less than looking for it again and again.
+    """Runs the command line and exits the process."""
+    # The process is short-lived, so frequent garbage collection would cost more than it saves.
     gc.set_threshold(100_000)
     try:
         from pvegen import main as command

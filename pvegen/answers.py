@@ -1,4 +1,4 @@
-"""Answer files of Proxmox VE's installer: what a description says, in the spelling of the target's series."""
+"""Generates answer files for the Proxmox VE installer, in the format of the target's major version."""
 
 from __future__ import annotations
 
@@ -11,9 +11,9 @@ from pvegen.targets import Target
 
 
 class RootLogin(NamedTuple):
-    """How root gets into a node that is just installed; neither stands in a description.
+    """The root credentials of a newly installed node. They are never part of a description.
 
-    password: its hash, as crypt(5) has it; keys: public ssh keys.
+    `password` is a crypt(5) hash, and `keys` are public ssh keys.
     """
 
     password: str
@@ -21,68 +21,75 @@ class RootLogin(NamedTuple):
 
 
 def render_answer_file(view: View, target: Target, node: NodeView, login: RootLogin) -> str:
-    """The text of one node's answer file."""
+    """Returns the text of one node's answer file."""
     import tomli_w
 
-    found = derive_installation(view, node)
-    # Sections and the properties of udev have one spelling, whatever the installer.
+    settings = derive_installation(view, node)
+    # Section names and udev properties are spelled the same in all installer versions.
     sections = {
-        "global": _apply_key_spelling(_build_global_section(view, target, node, found, login), target),
-        "network": _build_network_section(view, node, found),
-        "disk-setup": _apply_key_spelling(_build_disk_section(found), target),
+        "global": _apply_key_spelling(_build_global_section(view, target, node, settings, login), target),
+        "network": _build_network_section(view, node, settings),
+        "disk-setup": _apply_key_spelling(_build_disk_section(settings), target),
     }
-    if found.first_boot:
-        sections["first-boot"] = {"source": "from-iso", "ordering": found.first_boot}
+    if settings.first_boot:
+        sections["first-boot"] = {"source": "from-iso", "ordering": settings.first_boot}
     cluster = view.description.cluster.name
-    head = f"# Answers for the installer: {node.name} of the cluster {cluster}. It erases {', '.join(found.disks)}.\n"
+    head = (
+        f"# Answers for the installer: {node.name} of the cluster {cluster}. It erases {', '.join(settings.disks)}.\n"
+    )
     return f"{head}\n{tomli_w.dumps(sections)}"
 
 
 def _apply_key_spelling(section: dict[str, Any], target: Target) -> dict[str, Any]:
+    """Rewrites the keys of a section with hyphens or underscores, as the target's installer expects."""
     return {name.replace("-", target.release["answer_keys"]): value for name, value in section.items()}
 
 
 def _build_global_section(
-    view: View, target: Target, node: NodeView, found: Installation, login: RootLogin
+    view: View, target: Target, node: NodeView, settings: Installation, login: RootLogin
 ) -> dict[str, Any]:
     zone = view.description.cluster.timezone or "UTC"
-    # What another installer lacks the node's script sets.
-    made = {
-        "country": found.country,
+    # If the installer does not know the time zone, the node script sets it later.
+    section = {
+        "country": settings.country,
         "fqdn": node.fqdn,
-        "keyboard": found.keyboard,
-        "mailto": found.mailto,
+        "keyboard": settings.keyboard,
+        "mailto": settings.mailto,
         "timezone": zone if is_installer_timezone(zone) else "UTC",
         "root-password-hashed": login.password,
         "root-ssh-keys": login.keys,
     }
-    # The medium would install the node anew at each boot that finds it. 8.3 knows no such answer.
-    return made | ({"reboot-mode": "power-off"} if target.release["answer_keys"] == "-" else {})
+    # Powering off prevents a second installation from the same medium. The 8.3 installer lacks this option.
+    return section | ({"reboot-mode": "power-off"} if target.release["answer_keys"] == "-" else {})
 
 
-def _build_network_section(view: View, node: NodeView, found: Installation) -> dict[str, Any]:
-    """One exact property: the installer takes the first NIC that any of them fits (get_single_udev_index)."""
-    by_mac = {"ID_NET_NAME_MAC": f"*{found.nic.replace(':', '')}"}
-    made: dict[str, Any] = {
+def _build_network_section(view: View, node: NodeView, settings: Installation) -> dict[str, Any]:
+    """Returns the [network] section of an answer file.
+
+    The filter has exactly one property, because the installer takes the first NIC that matches any of them
+    (get_single_udev_index).
+    """
+    by_mac = {"ID_NET_NAME_MAC": f"*{settings.nic.replace(':', '')}"}
+    section: dict[str, Any] = {
         "source": "from-answer",
         "cidr": str(node.main.address),
         "dns": str(view.description.network.nameservers[0]),
         "gateway": str(node.main.gateway),
-        "filter": by_mac if ":" in found.nic else {"INTERFACE": found.nic},
+        "filter": by_mac if ":" in settings.nic else {"INTERFACE": settings.nic},
     }
-    if found.nic_names:
-        mapping = {one.mac: one.name for one in found.nic_names}
-        made["interface-name-pinning"] = {"enabled": True, "mapping": mapping}
-    return made
+    if settings.nic_names:
+        mapping = {one.mac: one.name for one in settings.nic_names}
+        section["interface-name-pinning"] = {"enabled": True, "mapping": mapping}
+    return section
 
 
-def _build_disk_section(found: Installation) -> dict[str, Any]:
-    """Several properties, each of another name, are several disks: one that fits any of them is taken."""
-    made: dict[str, Any] = {"filesystem": found.filesystem}
-    if "=" in found.disks[0]:
-        made["filter"] = dict(disk.split("=", 1) for disk in found.disks)
+def _build_disk_section(settings: Installation) -> dict[str, Any]:
+    """Returns the [disk-setup] section. The installer uses every disk that matches any property of the filter."""
+    section: dict[str, Any] = {"filesystem": settings.filesystem}
+    if "=" in settings.disks[0]:
+        section["filter"] = dict(disk.split("=", 1) for disk in settings.disks)
     else:
-        made["disk-list"] = list(found.disks)
-    if found.raid:
-        made[found.filesystem] = {"raid": found.raid}
-    return made
+        section["disk-list"] = list(settings.disks)
+    if settings.raid:
+        section[settings.filesystem] = {"raid": settings.raid}
+    return section

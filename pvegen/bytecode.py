@@ -1,4 +1,4 @@
-"""Jinja's compiled templates among what is kept from call to call."""
+"""Stores compiled Jinja templates in the user's cache folder."""
 
 from __future__ import annotations
 
@@ -11,15 +11,15 @@ _MAGIC = bc_magic + f" {jinja2.__version__} ".encode()
 
 
 class TemplateCache(jinja2.BytecodeCache):
-    """For an environment; each template has a file of its own."""
+    """A Jinja bytecode cache with one file per template."""
 
     def __init__(self) -> None:
         self._kept = Cache()
 
     def load_bytecode(self, bucket: Bucket) -> None:
-        """Take the bucket's code from its file, if that is as it should be."""
+        """Loads a compiled template from the cache, if a valid one exists."""
         bucket.code = self._kept.load(bucket.key, _MAGIC + bucket.checksum.encode())
 
     def dump_bytecode(self, bucket: Bucket) -> None:
-        """Keep the bucket's code."""
+        """Stores a compiled template in the cache."""
         self._kept.store(bucket.key, _MAGIC + bucket.checksum.encode(), bucket.code)

@@ -1,15 +1,11 @@
-"""All that `pvegen` says, `messages/<language>/*.toml`, and a mistake's text made from it.
+"""Loads and formats the messages of the `pvegen` command from `messages/<language>/*.toml`.
 
-A mistake has a code, which never changes its meaning; codes from PVE900 on are
-warnings. Its entry holds, with {facts} that the check gives:
+Each diagnostic has a code whose meaning never changes. Codes from PVE900 on are warnings. Its entry has four texts,
+with {placeholders} for the values that the check provides: `title` (a few words, for lists), `what` (the problem), `do`
+(the fix, with the corrected line if it is known) and `explain` (the text of `pvegen explain CODE`).
 
-    title    a few words, for lists
-    what     what is wrong here
-    do       what to do about it, with the line put right where that can be told
-    explain  what `pvegen explain CODE` says beyond that
-
-Read only when there is something to say. Another language is one more folder, named by
-its two letters; what it lacks is said in English.
+Files are read on first use. To add a language, add a folder named by its two-letter code. Missing messages fall back to
+English.
 """
 
 from __future__ import annotations
@@ -25,13 +21,13 @@ from pvegen.diagnostic import Diagnostic, GlossaryTerm, LineReference, VerbatimT
 from pvegen.errors import UserError
 
 _MESSAGES = os.path.join(os.path.dirname(__file__), "messages")
-_LONGEST = 120
+_MAX_VALUE_LENGTH = 120
 FORMER = ("PVE007", "PVE008", "PVE668")
-"""Codes that earlier versions gave: explained to whoever has an old report, and given no more."""
+"""Retired codes. They are no longer reported, but `pvegen explain` still explains them."""
 
 
 class Entry(NamedTuple):
-    """One code: its title, what is wrong and what to do (with {facts}), and the long explanation."""
+    """The texts of one diagnostic code: its title, the problem, the fix and the long explanation."""
 
     code: str
     title: str
@@ -41,45 +37,42 @@ class Entry(NamedTuple):
 
 
 class Catalogue:
-    """Every text in one language, read when it is asked for.
-
-    folders: of the catalogues, the first one being asked first.
-    """
+    """All messages of one language, loaded on demand from a list of folders. Earlier folders take precedence."""
 
     def __init__(self, folders: list[str]) -> None:
         self._folders = folders
 
     def get_topic(self, name: str) -> dict[str, Any]:
-        """The messages of one table, as [run] in run.toml."""
+        """Returns the messages of one topic, such as the [run] table of run.toml."""
         return self._merge_table(name, name)
 
     @property
     def codes(self) -> list[str]:
-        """All codes, in ascending order."""
+        """All diagnostic codes, in ascending order."""
         return sorted(_read_message_tables(self._folders[-1], "errors-*"))
 
     def get_entry(self, code: str) -> Entry:
-        """The texts of a code; KeyError for an unknown one."""
+        """Returns the texts of a diagnostic code. Raises KeyError for an unknown code."""
         if found := self._merge_table("errors-*", code):
             return Entry(code, **found)
         raise KeyError(code)
 
     def _merge_table(self, files: str, name: str) -> dict[str, Any]:
-        """A table of these files, with what the first folder has of it and, for the rest, those behind it."""
+        """Returns a message table merged from all folders, so that untranslated messages fall back to English."""
         found: dict[str, Any] = {}
         for folder in reversed(self._folders):
             found |= _read_message_tables(folder, files).get(name, {})
         return found
 
     def format_count(self, name: str, number: int) -> str:
-        """ "3 errors": a counted word in its right form."""
+        """Formats a number with the correct singular or plural noun, such as "3 errors"."""
         import gettext
 
         report = self.get_topic("report")
         return str(report[name][gettext.c2py(report["plural"])(number)].format(n=number))
 
     def format_diagnostic(self, template: str, mistake: Diagnostic) -> str:
-        """A text with the mistake's facts filled in."""
+        """Fills the placeholders of a message template with the values of a diagnostic."""
         facts = {name: self._format_fact(value, mistake) for name, value in mistake.facts.items()}
         return template.format_map(facts)
 
@@ -97,42 +90,44 @@ class Catalogue:
 
 
 def _truncate_value(value: object) -> str:
-    """A value as text of bearable length."""
+    """Converts a value to a string that is short enough for a message."""
     try:
         text = str(value)
-    except ValueError:  # an integer of more digits than Python prints
-        text = hex(value)[:_LONGEST] if isinstance(value, int) else "?"
-    if mapped := getattr(value, "ipv4_mapped", None):  # Pythons before 3.13 write such an address otherwise
+    except ValueError:  # the integer has more digits than Python converts
+        text = hex(value)[:_MAX_VALUE_LENGTH] if isinstance(value, int) else "?"
+    if mapped := getattr(value, "ipv4_mapped", None):  # Python before 3.13 formats these addresses differently
         text = f"::ffff:{mapped}{''.join(text.partition('/')[1:])}"
-    return text if len(text) <= _LONGEST else text[: _LONGEST - 3] + "..."
+    return text if len(text) <= _MAX_VALUE_LENGTH else text[: _MAX_VALUE_LENGTH - 3] + "..."
 
 
 def escape_unprintable(text: str) -> str:
-    """The text with whatever a terminal would obey or hide made visible: \\x1b, \\u202e."""
+    """Replaces control characters and invisible characters with escapes, such as \\x1b or \\u202e."""
     if text.isprintable():
         return text
     return "".join(c if c.isprintable() else c.encode("unicode_escape").decode() for c in text)
 
 
 def _escape_lines(sample: VerbatimText) -> str:
-    """A sample, which may repeat what somebody wrote, with its lines as they are and each of them visible."""
+    """Escapes the unprintable characters of a text, but keeps its line breaks."""
     return "\n".join(map(escape_unprintable, sample.split("\n")))
 
 
 def format_message(topic: str, text: str, /, **facts: object) -> str:
-    """A message of a topic. Whatever a terminal would obey is made visible in its facts; an OSError is told by its
-    reason."""
-    shown = {
+    """Returns message `text` of a topic with its placeholders filled in.
+
+    Unprintable characters in the values are escaped. An OSError is shown as its `strerror`.
+    """
+    values = {
         name: _escape_lines(fact)
         if isinstance(fact, VerbatimText)
         else escape_unprintable(str(getattr(fact, "strerror", None) or fact))
         for name, fact in facts.items()
     }
-    return str(load_catalogue().get_topic(topic)[text].format(**shown)).strip("\n")
+    return str(load_catalogue().get_topic(topic)[text].format(**values)).strip("\n")
 
 
 def format_suggestion(word: str, known: Sequence[str], likeness: float = 0.6) -> str:
-    """ " Did you mean ...?", for the end of a message: the known word that is nearest to one that is not known."""
+    """Returns " Did you mean X?" for the known word that is closest to an unknown one, or "" if none is close."""
     from pvegen.spelling import find_closest_match
 
     near = find_closest_match(word, known, likeness)
@@ -140,18 +135,18 @@ def format_suggestion(word: str, known: Sequence[str], likeness: float = 0.6) ->
 
 
 def make_user_error(topic: str, text: str, /, **facts: object) -> UserError:
-    """What to raise where something cannot be done, with such a message."""
+    """Returns a UserError with a message from the catalogue, for the caller to raise."""
     return UserError(format_message(topic, text, **facts))
 
 
 def list_languages() -> list[str]:
-    """All languages with a catalogue."""
+    """Returns the codes of all languages that have a message catalogue."""
     return sorted(os.listdir(_MESSAGES))
 
 
 @cache
 def load_catalogue(language: str | None = None) -> Catalogue:
-    """The catalogue of a language, by default the environment's (LC_ALL, LC_MESSAGES, LANG)."""
+    """Returns the message catalogue of a language. The default comes from LC_ALL, LC_MESSAGES or LANG."""
     language = language or _detect_language()
     wanted = [language] if language != "en" and language in list_languages() else []
     return Catalogue([os.path.join(_MESSAGES, name) for name in [*wanted, "en"]])
@@ -164,7 +159,7 @@ def _detect_language() -> str:
 
 @cache
 def _read_message_tables(folder: str, files: str) -> dict[str, Any]:
-    """The tables of a folder's files of this name, which may be a pattern."""
+    """Parses all message files in a folder whose names match a glob pattern."""
     source = b""
     for file in fnmatch.filter(sorted(os.listdir(folder)), f"{files}.toml"):
         with open(os.path.join(folder, file), "rb") as stream:

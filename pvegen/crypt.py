@@ -1,4 +1,4 @@
-"""Hashes of passwords as Linux keeps them: crypt(5), sha512crypt. Python has no module for it any more."""
+"""Computes sha512crypt password hashes (see crypt(5)). Python 3.13 removed its `crypt` module."""
 
 from __future__ import annotations
 
@@ -8,32 +8,36 @@ from hashlib import sha512
 
 _DIGITS = "./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 _ROUNDS = 5000
-# yescrypt, bcrypt, sha512crypt, sha256crypt: what Debian 12 and later let in.
+# The hash types that Debian 12 and later accept: yescrypt, bcrypt, sha512crypt and sha256crypt.
 _HASH = re.compile(r"\$(?:y|gy|7|2[aby]|6|5)\$[./A-Za-z0-9$=,]{20,}")
 
 
 def is_password_hash(text: str) -> bool:
-    """Whether a text is a hash that a node can compare a password with."""
+    """Returns whether a string is a password hash in a format that the nodes accept."""
     return _HASH.fullmatch(text) is not None
 
 
 def hash_password(password: str, salt: str = "") -> str:
-    """The hash of a password, by the steps of "Unix crypt using SHA-256 and SHA-512"; salt: a new one if ""."""
+    """Hashes a password as specified in "Unix crypt using SHA-256 and SHA-512". The default salt is random."""
     salt = salt or "".join(secrets.choice(_DIGITS) for _ in range(16))
-    word, grain = password.encode(), salt.encode()
-    other = sha512(word + grain + word).digest()
-    first = sha512(word + grain + _repeat_to_length(other, len(word)))
-    length = len(word)
+    key, salt_bytes = password.encode(), salt.encode()
+    alternate = sha512(key + salt_bytes + key).digest()
+    first = sha512(key + salt_bytes + _repeat_to_length(alternate, len(key)))
+    length = len(key)
     while length:
-        first.update(other if length & 1 else word)
+        first.update(alternate if length & 1 else key)
         length >>= 1
     digest = first.digest()
-    words = _repeat_to_length(sha512(word * len(word)).digest(), len(word))
-    grains = _repeat_to_length(sha512(grain * (16 + digest[0])).digest(), len(grain))
+    key_sequence = _repeat_to_length(sha512(key * len(key)).digest(), len(key))
+    salt_sequence = _repeat_to_length(sha512(salt_bytes * (16 + digest[0])).digest(), len(salt_bytes))
     for number in range(_ROUNDS):
         odd = number % 2
-        parts = [words if odd else digest, grains if number % 3 else b"", words if number % 7 else b""]
-        digest = sha512(b"".join([*parts, digest if odd else words])).digest()
+        parts = [
+            key_sequence if odd else digest,
+            salt_sequence if number % 3 else b"",
+            key_sequence if number % 7 else b"",
+        ]
+        digest = sha512(b"".join([*parts, digest if odd else key_sequence])).digest()
     return f"$6${salt}${_encode_digest(digest)}"
 
 
@@ -42,7 +46,7 @@ def _repeat_to_length(digest: bytes, length: int) -> bytes:
 
 
 def _encode_digest(digest: bytes) -> str:
-    """64 bytes as 86 letters: three bytes that are 21 apart are four letters."""
+    """Encodes a 64-byte digest as 86 characters. Every three bytes that are 21 apart become four characters."""
     text, (a, b, c) = "", (0, 21, 42)
     for _ in range(21):
         text += _encode_base64_digits(digest[a] << 16 | digest[b] << 8 | digest[c], 4)

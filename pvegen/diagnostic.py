@@ -1,4 +1,4 @@
-"""What a mistake in a description is. The texts stand in the catalogue, `messages/`."""
+"""Diagnostics: the errors and warnings found in a description. Their texts are in `messages/`."""
 
 from __future__ import annotations
 
@@ -10,17 +10,17 @@ from pvegen.describe.document.source import Path, Place, Source
 
 
 def is_warning(code: str) -> bool:
-    """Whether a code is a warning's: those from PVE900 on are, all others are errors."""
+    """Returns whether a diagnostic code is a warning (PVE900 and above) rather than an error."""
     return code >= "PVE9"
 
 
 @dataclass(eq=False)
 class Diagnostic:
-    """One mistake: its code, where it is, and the facts that its text needs.
+    """An error or warning in a description: its code, its position and the values for its message.
 
-    path: what of the description it is about; part: "key" or "value" of it, or
-    "file" for the file as a whole; inside: characters of a string's value;
-    place: where it is, for text that could not be read as TOML and has no paths.
+    `path` identifies the key. `part` selects its "key" or its "value", or is "file" for the whole file. `inside` is a
+    character range within a string value. `place` is the position in text that is not valid TOML and therefore has no
+    paths.
     """
 
     code: str
@@ -33,29 +33,29 @@ class Diagnostic:
 
     @property
     def is_warning(self) -> bool:
-        """Whether it lets a build go on."""
+        """Whether this is a warning, which does not stop a build."""
         return is_warning(self.code)
 
 
 class LineReference(NamedTuple):
-    """A fact that names another place of the same file: its text is the line's number."""
+    """A message value that refers to another key in the same file. It is shown as that key's line number."""
 
     path: Path
     part: str = "value"
 
 
 class GlossaryTerm(str):
-    """A fact whose text stands in the catalogue's [words]."""
+    """A message value that is looked up in the [words] table of the message catalogue."""
 
     __slots__ = ()
 
 
 class VerbatimText(str):
-    """A fact that is text to copy, of one line or several: its lines stay."""
+    """A message value that the user may copy. It is not shortened, and its line breaks are kept."""
 
     __slots__ = ()
 
 
 def has_errors(mistakes: Iterable[Diagnostic], strict: bool = False) -> bool:
-    """Whether there is one that stops a build; when strict, a warning is one."""
+    """Returns whether any diagnostic stops a build. With `strict`, warnings do too."""
     return any(strict or not mistake.is_warning for mistake in mistakes)

@@ -1,8 +1,7 @@
-"""Exceptions to what the user reads and the exit status: the one place.
+"""The exit statuses of pvegen, and the translation of exceptions into messages and exit statuses.
 
-0 done; 1 mistakes in a description, or a file that cannot be written; 2 a wrong
-call; 3 a bug in pvegen, with a report to paste; 130 after ^C; 141 when the
-reader of the output has gone.
+0: success. 1: errors in a description, or the command failed. 2: usage error. 3: a bug in pvegen. 4: changes were
+found. 130: interrupted by Ctrl-C. 141: the output pipe was closed.
 """
 
 from __future__ import annotations
@@ -23,33 +22,30 @@ EXIT_BROKEN_PIPE = 141
 
 
 class UserError(Exception):
-    """What was asked for cannot be done, for a reason outside of pvegen: one clear message, exit status 1.
-
-    message: what is wrong and what to do, one line or several.
-    """
+    """A failure that the user can fix. Its message states the problem and the fix, and the exit status is 1."""
 
 
 class InternalError(Exception):
-    """A bug in pvegen that it noticed itself; message: what, for the report that the user pastes."""
+    """A bug that pvegen detected in itself. Its message becomes part of the bug report."""
 
 
 def print_error(message: str) -> None:
-    """One message about a call, on standard error."""
+    """Prints an error message to standard error, prefixed with "pvegen:"."""
     print(f"pvegen: {message}", file=sys.stderr)
 
 
 def abort_prompt() -> KeyboardInterrupt:
-    """What ^C and ^D at a question are; its line, which is open still, ends here."""
+    """Ends the line of a prompt that the user aborted with Ctrl-C or Ctrl-D, and returns the exception to raise."""
     print(file=sys.stderr)
     return KeyboardInterrupt()
 
 
 def run_with_error_handling(call: Callable[[Sequence[str]], int], arguments: Sequence[str]) -> int:
-    """Run a command line; its exit status, whatever happens."""
+    """Runs a command line and returns its exit status. Every exception becomes a message and a status."""
     _reopen_closed_streams()
     for stream in (sys.stdout, sys.stderr):
-        # A name that this terminal's encoding lacks must not end in a traceback. Elsewhere
-        # TOML, JSON and shell are UTF-8 with Unix line ends on every desk.
+        # Characters that the terminal's encoding lacks must not cause a traceback. Redirected output (TOML, JSON,
+        # shell) is UTF-8 with Unix line endings on every platform.
         form = {} if stream.isatty() else {"encoding": "utf-8", "newline": "\n"}
         getattr(stream, "reconfigure", lambda **_: None)(errors="backslashreplace", **form)
     try:
@@ -65,7 +61,7 @@ def run_with_error_handling(call: Callable[[Sequence[str]], int], arguments: Seq
     except BrokenPipeError:
         return _discard_pending_output(EXIT_BROKEN_PIPE)
     except OSError as error:
-        # What Windows says instead of a broken pipe.
+        # Windows reports a broken pipe as EINVAL.
         if os.name == "nt" and error.errno == errno.EINVAL and not error.filename:
             return _discard_pending_output(EXIT_BROKEN_PIPE)
         name = f"{error.filename}: " if error.filename else ""
@@ -77,28 +73,28 @@ def run_with_error_handling(call: Callable[[Sequence[str]], int], arguments: Seq
 
 
 def _reopen_closed_streams() -> None:
-    """Whoever closed an output (>&-) does not want to read it: it goes nowhere, and is no fault."""
+    """Redirects standard output and standard error to the null device if the caller closed them (>&-)."""
     for name in ("stdout", "stderr"):
         if getattr(sys, name) is None:
             setattr(sys, name, open(os.devnull, "w"))  # noqa: SIM115 - open until the end
 
 
 def _discard_pending_output(code: int) -> int:
-    """Keep Python from trying to write the rest of the output once more when it ends."""
+    """Stops Python from retrying a failed write to standard output at exit, and returns `code`."""
     os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
     return code
 
 
 def _format_bug_report(error: Exception) -> str:
-    """A report of a bug in pvegen, ready to paste."""
+    """Formats an unexpected exception as a bug report that the user can paste."""
     import platform
     import traceback
 
     trace = "".join(traceback.format_exception(error)).rstrip()
     return "\n".join(
         [
-            "pvegen: this is a bug in pvegen, not a mistake in your description.",
-            "Please report it with everything below and, if you may, the description.",
+            "pvegen: this is a bug in pvegen, not an error in your description.",
+            "Please report it with the text below and, if possible, your description.",
             "",
             f"pvegen {__version__}, Python {platform.python_version()}, {platform.platform()}",
             f"arguments: {sys.argv[1:]!r}",

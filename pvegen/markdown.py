@@ -1,4 +1,4 @@
-"""Data in Markdown: whatever somebody wrote is shown as that text, by GitHub's renderer, too."""
+"""Escapes text for Markdown, so that user input is displayed literally, also on GitHub."""
 
 from __future__ import annotations
 
@@ -6,33 +6,33 @@ import re
 
 from pvegen.catalogue import escape_unprintable
 
-# What Markdown, or the HTML that may stand in it, could take for its own.
+# Characters with a special meaning in Markdown or inline HTML.
 _SPECIAL = re.compile(r"[\\`*_\[\]<>#|~]|&(?=[#\w])|^[-+=]")
-# What would begin a numbered list.
+# The start of a numbered list.
 _NUMBER = re.compile(r"^(\d+)([.)])(?=\s|$)")
-# GitHub makes an address into a link before it takes escapes off, and would show them.
+# GitHub turns URLs into links before it processes escapes, and would then show the backslashes.
 _ADDRESS = re.compile(r":(?=//)|(?<=www)\.", re.IGNORECASE)
 
 
 def escape_markdown(value: object) -> str:
-    """Data as it may stand in a line, wherever in it."""
+    """Escapes a value so that it is displayed literally at any position in a Markdown line."""
     text = _SPECIAL.sub(lambda found: "\\" + found[0], escape_unprintable(str(value)))
     return _ADDRESS.sub(lambda found: "\\" + found[0], _NUMBER.sub(r"\1\\\2", text))
 
 
 def escape_outside_code(message: str) -> str:
-    """A message of ours, in which commands stand between backquotes."""
+    """Escapes one of pvegen's messages for Markdown, except for the commands between backticks."""
     return "`".join(part if number % 2 else escape_markdown(part) for number, part in enumerate(message.split("`")))
 
 
 def format_code_span(value: object) -> str:
-    """Data as code in a line; what cannot be that in every place, as text."""
+    """Formats a value as inline code, or as escaped text if inline code would break, for example in a table."""
     text = escape_unprintable(str(value))
     return escape_markdown(text) if re.search(r"[`|]|^\s|\s$|^$", text) else f"`{text}`"
 
 
 def format_code_block(lines: list[str], kind: str) -> str:
-    """Lines as a block of code; the fence is longer than any in them."""
+    """Formats lines as a fenced code block. The fence is longer than any run of backticks in them."""
     shown = [escape_unprintable(str(line)) for line in lines]
     longest = max((len(found) for line in shown for found in re.findall("`+", line)), default=0)
     fence = "`" * max(3, longest + 1)

@@ -1,6 +1,6 @@
-"""The lists of docs/: keys from the model, mistakes and messages from the catalogues, words of steps from the snippets.
+"""Generates the reference pages in docs/: description keys, diagnostics, script messages and shell functions.
 
-`python -m pvegen.reference` writes them anew; a test tells when they are stale.
+Run `python -m pvegen.reference` to update them. A test fails if they are out of date.
 """
 
 from __future__ import annotations
@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 import os
 import re
-from collections import Counter
+from itertools import groupby
 from pathlib import Path
 
 from pvegen import catalogue
@@ -25,36 +25,29 @@ from pvegen.shell.legacy import find_command_words
 from pvegen.shell.render import Renderer
 from pvegen.shell.snippets import DO, FAILED, find_snippets_folder, list_snippet_files, read_normalized_bytes
 
-# What is above this line of a page is written by hand, what is below it made here.
-_MADE = "<!-- Made by `python -m pvegen.reference`. -->\n"
+# The text above this line of a page is written manually, and the text below it is generated.
+_MARKER = "<!-- Made by `python -m pvegen.reference`. -->\n"
+_TABLE_PAGES = "description"
 
 
-def render_description_page() -> str:
-    """docs/description.md."""
-    sections = "\n".join(_render_table_section(header, kind, doc) for header, kind, doc in list_tables())
-    return f"{_render_table_of_contents(sections)}\n{sections}"
-
-
-def _render_table_of_contents(sections: str) -> str:
-    """All tables, with links to their sections. Anchors of headings that are alike have a number from the second on."""
-    links: dict[str, str] = {}
-    alike: Counter[str] = Counter()
-    for heading in re.findall(r"^###? `(.+)`$", sections, re.MULTILINE):
-        anchor = re.sub(r"[^\w-]", "", heading.lower())
-        links[heading] = f"[`{heading}`](#{anchor}{f'-{alike[anchor]}' if alike[anchor] else ''})"
-        alike[anchor] += 1
-    rows = ["## All tables", "", "| Table | For | Tables in it |", "|---|---|---|"]
-    found = [(header, doc) for header, _, doc in list_tables() if header]
-    for header, doc in found:
-        if "." not in header:
-            inner = [links[other] for other, _ in found if other.strip("[]").startswith(f"{header.strip('[]')}.")]
-            rows.append(f"| {links[header]} | {doc} | {' '.join(inner)} |")
-    return "\n".join([*rows, ""])
+def render_description_pages() -> dict[str, str]:
+    """Returns the index for docs/description.md, and one page in docs/description/ for each top-level table."""
+    index = ["## All tables", "", "| Table | Purpose | Subtables |", "|---|---|---|"]
+    pages = {}
+    top_level, *tables = list_tables()
+    for name, group in groupby(tables, key=lambda table: table[0].strip("[]").partition(".")[0]):
+        sections = list(group)
+        (header, _, doc), page = sections[0], f"{_TABLE_PAGES}/{name}.md"
+        links = [f"[`{inner}`]({page}#{re.sub(r'[][.]', '', inner)})" for inner, _, _ in sections[1:]]
+        index.append(f"| [`{header}`]({page}) | {doc} | {' '.join(links)} |")
+        texts = [_render_table_section(*section) for section in sections]
+        pages[page] = "\n".join([*texts, "[All tables](../description.md#all-tables)\n"])
+    return {"description.md": "\n".join([*index, "", _render_table_section(*top_level)])} | pages
 
 
 def _render_table_section(header: str, kind: type[Table], doc: str) -> str:
-    title = f"`{header}`" if header else "Top of the file"
-    lines = [f"## {title}", "", doc, ""]
+    title = f"`{header}`" if header else "Top-level keys"
+    lines = [f"{'#' if header and '.' not in header else '##'} {title}", "", doc, ""]
     values = {name: key for name, key in kind.KEYS.items() if not isinstance(key.kind, type)}
     for name, key in values.items():
         lines += _render_key_section(name, key)
@@ -71,13 +64,13 @@ def _render_key_section(name: str, key: Key) -> list[str]:
         f"- Type: {describe_type(key.kind)}",
         f"- Default: {describe_default(key)}",
         f"- Example: `{name} = {key.example}`",
-        f"- Ends up in: {key.lands}",
+        f"- Applied to: {key.lands}",
         "",
     ]
 
 
 def describe_type(kind: Kind | ListOf) -> str:
-    """What a key's values are, in words."""
+    """Describes the type of a key's value in words."""
     if isinstance(kind, ListOf):
         least = f", at least {kind.at_least}" if kind.at_least else ""
         return f"list{least}, of: {kind.item.name}"
@@ -85,7 +78,7 @@ def describe_type(kind: Kind | ListOf) -> str:
 
 
 def describe_default(key: Key) -> str:
-    """What holds where a key is left out, in words."""
+    """Describes in words what applies if a key is not set."""
     if key.default is REQUIRED:
         return "none, the key is required"
     if key.default not in (None, ()):
@@ -95,7 +88,7 @@ def describe_default(key: Key) -> str:
 
 
 def render_errors_page(texts: Catalogue) -> str:
-    """docs/errors.md."""
+    """Returns the generated part of docs/errors.md, which explains every diagnostic code."""
     lines = [
         "```text",
         (json_format.__doc__ or "").strip(),
@@ -115,12 +108,12 @@ _NOT_FAULTS = {"access.version", "backup.version", "cluster.coefficient", "clust
 
 
 def render_messages_page() -> str:
-    """docs/messages.md."""
+    """Returns the generated part of docs/messages.md: each script failure with its fix."""
     renderer = Renderer()
-    said, known = ScriptMessages(renderer, {}), renderer.messages.fields
+    format_text, known = ScriptMessages(renderer, {}), renderer.messages.fields
     rows = [
-        f"| {escape_markdown(said(message + FAILED if message + FAILED in known else message))} "
-        f"| {escape_markdown(said(name))} |"
+        f"| {escape_markdown(format_text(message + FAILED if message + FAILED in known else message))} "
+        f"| {escape_markdown(format_text(name))} |"
         for name in known
         if name.endswith(DO) and (message := name.removesuffix(DO)) in known and message not in _NOT_FAULTS
     ]
@@ -128,49 +121,56 @@ def render_messages_page() -> str:
 
 
 def render_functions_page() -> str:
-    """docs/words.md."""
-    ours = {
+    """Returns the generated part of docs/words.md: the shell functions that steps can call."""
+    snippets = {
         name: read_normalized_bytes(os.path.join(find_snippets_folder(), name)).decode()
         for name in sorted(list_snippet_files(find_snippets_folder()))
         if name.endswith(".sh")
     }
-    shared = [text for name, text in ours.items() if name.startswith(("runtime/", "chapters/"))]
-    # Some are there for steps of others alone.
-    of_steps = ("steps/", "chapters/custom-steps/")
-    steps = {word for name, text in ours.items() if name.startswith(of_steps) for word in find_command_words(text)}
+    shared = [text for name, text in snippets.items() if name.startswith(("runtime/", "chapters/"))]
+    # Some functions are provided only for custom steps.
+    step_folders = ("steps/", "chapters/custom-steps/")
+    steps = {
+        word for name, text in snippets.items() if name.startswith(step_folders) for word in find_command_words(text)
+    }
     rows = []
     for name, function in sorted(split_functions("\n".join(shared))):
         if name in steps:
-            call, told = parse_function_comment(name, function)
-            rows.append(f"| {format_code_span(call)} | {escape_markdown(_strip_reasons(told))} |")
+            call, summary = parse_function_comment(name, function)
+            rows.append(f"| {format_code_span(call)} | {escape_markdown(summary)} |")
     return "\n".join(["| Function | What it does |", "|---|---|", *rows, ""])
 
 
-def _strip_reasons(told: str) -> str:
-    """What a word is for, without the reasons: `pvegen runtime --function` shows them."""
-    return re.split(r": |, (?:as|so|for|since|because|without which) ", re.sub(r" \([^)]*\)", "", told))[0]
-
-
 def render_reference_pages() -> dict[str, str]:
-    """What is made of each page: name in docs/ -> text."""
+    """Returns {path in docs/: generated text} for all reference pages."""
     return {
-        "description.md": render_description_page(),
+        **render_description_pages(),
         "errors.md": render_errors_page(catalogue.load_catalogue("en")),
         "messages.md": render_messages_page(),
         "words.md": render_functions_page(),
     }
 
 
-def replace_generated_part(page: Path, made: str) -> str:
-    """A page, as it should be."""
-    return page.read_text("utf-8").partition(_MADE)[0] + _MADE + "\n" + made
+def replace_generated_part(page: Path, generated: str) -> str:
+    """Returns the text of a page with a new generated part. The manually written introduction is kept."""
+    introduction = page.read_text("utf-8").partition(_MARKER)[0] if page.exists() else ""
+    return introduction + _MARKER + "\n" + generated
+
+
+def find_obsolete_pages(docs: Path, pages: dict[str, str]) -> list[Path]:
+    """Returns the generated pages in docs/description/ whose tables no longer exist."""
+    others = [page for page in (docs / _TABLE_PAGES).glob("*.md") if f"{_TABLE_PAGES}/{page.name}" not in pages]
+    return [page for page in others if _MARKER in page.read_text("utf-8")]
 
 
 def main() -> None:
-    """Write all pages of a checkout."""
-    for name, made in render_reference_pages().items():
+    """Updates all reference pages in the working directory, and removes those of tables that no longer exist."""
+    pages = render_reference_pages()
+    for page in find_obsolete_pages(Path("docs"), pages):
+        page.unlink()
+    for name, generated in pages.items():
         page = Path("docs", name)
-        page.write_text(replace_generated_part(page, made), encoding="utf-8")
+        page.write_text(replace_generated_part(page, generated), encoding="utf-8")
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""The known word that is nearest to one that is not known."""
+"""Finds the closest match for a misspelled word."""
 
 from __future__ import annotations
 
@@ -7,9 +7,9 @@ from collections.abc import Sequence
 
 
 def find_closest_match(word: str, known: Sequence[str], likeness: float = 0.6) -> str | None:
-    """The most similar of the known words, small and large letters being alike; None if none is similar.
+    """Returns the known word that is most similar to `word`, ignoring case, or None if none is similar.
 
-    likeness: from 0 to 1, how alike the two must be.
+    `likeness` is the minimum similarity, from 0 to 1.
     """
     by_fold = {name.casefold(): name for name in known}
     found = difflib.get_close_matches(word.casefold(), by_fold, n=1, cutoff=likeness)

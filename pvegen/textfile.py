@@ -1,7 +1,7 @@
-"""The text of a file as people's programs save it: with a byte order mark, in UTF-16, with any line ends.
+"""Decodes text files regardless of byte order mark, UTF-16 encoding or line endings.
 
-All files that people write or carry are read through here, so that one from Notepad,
-PowerShell or a mail program says what a clean one says, each line at its own number.
+Every file that users write or copy is read through this module. A file saved by Notepad, PowerShell or a mail program
+then has the same content and line numbers as a plain UTF-8 file.
 """
 
 from __future__ import annotations
@@ -9,22 +9,22 @@ from __future__ import annotations
 import codecs
 import re
 
-# A program that takes CR LF for text writes CR CR LF.
+# Converting CR LF to Windows line endings a second time produces CR CR LF.
 _ENDS = re.compile("\r+\n")
 _UTF_16 = {codecs.BOM_UTF16_LE: "utf-16-le", codecs.BOM_UTF16_BE: "utf-16-be"}
 
 
 def decode_text(data: bytes) -> str:
-    """The text, its lines ending in "\\n"; UnicodeDecodeError where it is neither UTF-8 nor marked UTF-16.
+    """Decodes UTF-8, or UTF-16 with a byte order mark, and normalizes line endings. Raises UnicodeDecodeError.
 
-    A lone carriage return ends a line where nothing else does; among other line ends it
-    is left as it is, since editors do not agree on what is there.
+    A lone carriage return counts as a line ending only if the text has no line feeds, because editors disagree about
+    mixed files.
     """
     return normalize_line_endings(decode_without_bom(data))
 
 
 def normalize_text_bytes(data: bytes) -> bytes:
-    """The bytes that the same text has in a clean file; what is no text is left as it is."""
+    """Converts text to UTF-8 with Unix line endings. Bytes that are not text are returned unchanged."""
     if b"\r" not in data and not data.startswith((codecs.BOM_UTF8, *_UTF_16)):
         return data
     try:
@@ -34,19 +34,19 @@ def normalize_text_bytes(data: bytes) -> bytes:
 
 
 def decode_without_bom(data: bytes) -> str:
-    """The text without its byte order mark, its line ends as they are."""
+    """Decodes text and removes its byte order mark. Line endings are left unchanged."""
     encoding = _UTF_16.get(data[:2])
     return data[2:].decode(encoding) if encoding else data.removeprefix(codecs.BOM_UTF8).decode()
 
 
-def normalize_line_endings(said: str) -> str:
-    """The text with every line end made "\\n"."""
-    if "\r" not in said:
-        return said
-    return _ENDS.sub("\n", said) if "\n" in said else said.replace("\r", "\n")
+def normalize_line_endings(text: str) -> str:
+    """Converts Windows and classic Mac line endings to Unix line endings."""
+    if "\r" not in text:
+        return text
+    return _ENDS.sub("\n", text) if "\n" in text else text.replace("\r", "\n")
 
 
 def read_text_file(path: str) -> str:
-    """The text of a file that this user wrote; OSError, or ValueError where it is no text."""
+    """Reads a user's text file. Raises OSError, or ValueError if the file is not text."""
     with open(path, "rb") as stream:
         return decode_text(stream.read())

@@ -52,7 +52,7 @@ def unpack_tar(where: str, data: bytes) -> Bundle:
     except (tarfile.TarError, OSError, EOFError, ValueError, OverflowError) as error:
         raise refused("no_tar", path=where, why=error) from error
     if len(clusters) != 1:
-        raise refused("no_tar", path=where, why="it does not hold one folder")
+        raise refused("no_tar", path=where, why="it does not contain exactly one folder")
     bundle = Bundle(clusters.pop(), files)
     try:
         same = pack_tar(Bundle(bundle.cluster, sort_bundle_files(files))) == data

@@ -130,7 +130,7 @@ def read_public_keys(path: Path) -> list[str]:
     try:
         text = textfile.read_text_file(str(path))
     except (OSError, ValueError) as error:
-        raise refused("key_unreadable", key=path, why=getattr(error, "strerror", None) or "no text") from error
+        raise refused("key_unreadable", key=path, why=getattr(error, "strerror", None) or "not a text file") from error
     if "PRIVATE KEY" in text:
         raise refused("key_private", key=path)
     keys = []

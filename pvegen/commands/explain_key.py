@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import textwrap
+from collections.abc import Mapping, Sequence
 from functools import partial
 
 from pvegen import catalogue, errors
@@ -14,6 +15,7 @@ from pvegen.spelling import find_closest_match
 
 _format = partial(catalogue.format_message, "call")
 _WIDTH = 80
+_MIN_SEARCH_LENGTH = 3
 # Brackets, spaces and the table selectors that messages use, as in node[pve2] or node[0].
 _SELECTORS = re.compile(r"(?<=\w)\[[^]]*\]|[][ ]")
 
@@ -36,7 +38,9 @@ def explain_key(stated: str) -> int:
     }
     found = [full for full in known if full == name] or [full for full in known if full.endswith(f".{name}")]
     if not found:
-        return _report_unknown_key(stated, name, [*known, *filter(None, headers)])
+        texts = {table: (doc,) for table, (_, _, doc) in headers.items() if table}
+        texts_of_keys = {full: (key.doc, key.lands) for full, (_, _, key) in known.items()}
+        return _report_unknown_key(stated, name, {**texts, **texts_of_keys})
     print("\n".join(line for full in found for line in _format_key_reference(*known[full])).strip())
     return 0
 
@@ -86,10 +90,37 @@ def _wrap_paragraph(text: str, further: str = "  ") -> list[str]:
     )
 
 
-def _report_unknown_key(stated: str, name: str, known: list[str]) -> int:
-    lasts = {full.rpartition(".")[2]: full for full in known}
-    near = find_closest_match(name, known) or lasts.get(find_closest_match(name, sorted(lasts)) or "")
+def _report_unknown_key(stated: str, name: str, docs: Mapping[str, Sequence[str]]) -> int:
+    """Reports an unknown name, and lists the keys and codes that mention it. `docs` has the texts of each key."""
+    texts = catalogue.load_catalogue()
+    entries = [texts.get_entry(code) for code in texts.codes if code not in catalogue.FORMER]
+    keys = _find_mentions(stated, docs)
+    codes = _find_mentions(stated, {one.code: (one.title, one.what, one.do, one.explain) for one in entries})
+    # A word from the documentation is probably no typo, so only a very similar key is suggested.
+    likeness = 0.85 if keys or codes else 0.6
+    by_last_part = {full.rpartition(".")[2]: full for full in docs}
+    near = find_closest_match(name, list(docs), likeness)
+    near = near or by_last_part.get(find_closest_match(name, sorted(by_last_part), likeness) or "")
     hint = _format("hint", nearest=near) if near else ""
-    top = ", ".join(header.strip("[]") for header, _, _ in list_tables() if header and "." not in header)
-    errors.print_error(_format("unknown_key", name=stated, hint=hint, tables=top))
+    if not keys and not codes:
+        tables = ", ".join(header.strip("[]") for header, _, _ in list_tables() if header and "." not in header)
+        errors.print_error(_format("unknown_key", name=stated, hint=hint, tables=tables))
+        return errors.EXIT_USAGE
+    errors.print_error(_format("only_mentioned", name=stated, hint=hint))
+    for heading, summaries in (("mentioned_by_keys", keys), ("mentioned_by_codes", codes)):
+        if summaries:
+            print(f"\n{_format(heading)}")
+            width = max(map(len, summaries))
+            for topic, summary in summaries.items():
+                print(f"  {topic:<{width}}  {textwrap.shorten(summary, max(_WIDTH - width, 40), placeholder=' ...')}")
     return errors.EXIT_USAGE
+
+
+def _find_mentions(word: str, topics: Mapping[str, Sequence[str]]) -> dict[str, str]:
+    """Returns {topic: its first text} for the topics whose name or texts contain a word that starts with `word`."""
+    if len(word.strip()) < _MIN_SEARCH_LENGTH:
+        return {}
+    pattern = re.compile(rf"(?<![a-z0-9]){re.escape(word)}", re.IGNORECASE)
+    return {
+        name: texts[0].replace("`", "") for name, texts in topics.items() if any(map(pattern.search, (name, *texts)))
+    }

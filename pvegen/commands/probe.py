@@ -7,9 +7,9 @@ from pathlib import Path
 
 import click
 
-from pvegen.probe.script import build_probe_script
 from pvegen.bundle import file
 from pvegen.commands import options
+from pvegen.probe.script import build_probe_script
 
 
 @click.command("probe")

@@ -156,7 +156,7 @@ class _TraceReport:
 
     def _convert_key_to_json(self, part: Influence) -> dict[str, Any]:
         if part.leaf is None:
-            raise InternalError(f"{part.name} is no key")
+            raise InternalError(f"{part.name} is not a description key")
         value = part.leaf.value
         stated = self._source.has_path(part.leaf.path)
         place = self._source.locate(part.leaf.path)

@@ -123,7 +123,7 @@ def parse_manifest(text: str) -> Manifest:
         order = [_validate_name(file) for file in data["order"]]
         files = {script.file for script in scripts}
         if sorted(order) != sorted(files) or len(files) < len(scripts) or not runbook.keys() <= set(RUNBOOKS):
-            raise ValueError("it lists other files than a build makes")
+            raise ValueError("its file lists are inconsistent")
         if any(script.file != f"{script.node}.sh" for script in scripts):
             raise ValueError("a script is not named after its node")
         stated = data.get("stated")
@@ -147,7 +147,7 @@ def parse_manifest(text: str) -> Manifest:
 def _validate_name(value: object) -> str:
     """Returns a valid file, node or cluster name unchanged. Raises ValueError for any other value."""
     if not isinstance(value, str) or not NAME.fullmatch(value):
-        raise ValueError(f"{value!r} is no name")
+        raise ValueError(f"{value!r} is not a valid name")
     return value
 
 

@@ -1,12 +1,12 @@
-"""The report as one JSON object, for editors and scripts.
+"""The JSON report format, for editors and scripts.
 
-    {"format": 1, "pvegen": "0.3.0", "errors": 1, "warnings": 0, "files": ["cluster.toml"],
+    {"format": 1, "pvegen": "0.4.0", "errors": 1, "warnings": 0, "files": ["cluster.toml"],
      "mistakes": [{"code": "PVE106", "severity": "error", "file": "cluster.toml",
                    "line": 14, "column": 7, "end_line": 14, "end_column": 13,
                    "path": ["node", 0, "mtu"], "title": "...", "what": "...", "do": "..."}]}
 
-Lines and columns count from 1, columns in characters, the end is not included;
-all four are null where a file could not be read.
+Lines and columns start at 1, columns count characters, and the end is exclusive.
+All four position fields are null if the file could not be read.
 """
 
 from __future__ import annotations

@@ -67,7 +67,7 @@ def _identify_runtime(script: str) -> str:
 
 
 def _extract_state_changing_code(script: str) -> str:
-    """Returns the runtime code that can modify a node: all below the HANDS marker except the read-only section."""
+    """Returns the runtime code that can modify a node: all below `# HANDS` except the read-only section."""
     marker = _STATE_CHANGING_MARKER.search(script)
     if not marker:
         return ""

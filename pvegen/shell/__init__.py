@@ -1,1 +1,1 @@
-"""Shell: the snippets, what they print with its quotes, and ShellCheck's word on it."""
+"""Renders shell scripts from snippets, quotes their data, and checks them with ShellCheck."""

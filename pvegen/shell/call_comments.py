@@ -1,4 +1,7 @@
-"""What the words of steps are for: the comment above each function says it, and scripts do where they first use one."""
+"""Adds a comment to the first call of each shared function in a script's steps.
+
+The comment is the first sentence of the comment above the function's definition.
+"""
 
 from __future__ import annotations
 
@@ -8,69 +11,71 @@ from collections.abc import Mapping
 from pvegen.shell import quote
 
 _WIDTH = 116
-# What arguments usually take of that.
+# The typical width of a call's arguments.
 _ARGUMENTS = 32
-# A call that begins a line of a step.
+# A function call at the start of a line in a step.
 _CALL = re.compile(r"( {4,})([a-z_][a-z0-9_]*)(?= |$|\ue003)")
-# Of `marks`: where a piece of text is from.
+# A source mark (see `source_marks`).
 _MARK = re.compile("\ue003.*?\ue004")
 _HEREDOC = re.compile(r"<<'?(\w+)'?")
-# What has quotes in pairs, or in which they mean nothing; one that is left opens a text of several lines.
+# Balanced quotes, escapes and comments. A quote that remains after removing them starts a multi-line string.
 _PAIRED = re.compile(r"""\\.|'[^']*'|"(?:[^"\\]|\\.)*"|(?<!\S)#.*""")
 
 
 def parse_function_comment(name: str, function: str) -> tuple[str, str]:
-    """A function's call with its arguments, and what that is for; function: its text, with the comment above it."""
+    """Returns the synopsis and the first sentence from the comment "NAME ARGUMENTS: text" above a shell function."""
     above = f"\n{function}".partition(f"\n{name}() {{")[0].split("\n")
     comment = " ".join(line.lstrip("# ") for line in above).strip()
-    call, _, told = comment.partition(": ") if comment.startswith(name) else (name, "", comment)
-    return call, told.partition(". ")[0].rstrip(".")
+    call, _, summary = comment.partition(": ") if comment.startswith(name) else (name, "", comment)
+    return call, summary.partition(". ")[0].rstrip(".")
 
 
 def annotate_first_calls(step: str, uses: Mapping[str, str], known: set[str]) -> str:
-    """A step with a comment at the first use of each word that is not known yet; uses: what to say of each."""
+    """Adds a comment from `uses` to the first call of each function that is not in `known`, and updates `known`."""
     lines: list[str] = []
-    end, goes_on, opened = "", False, ""
+    heredoc_end, is_continuation, open_quote = "", False, ""
     for line in step.split("\n"):
         bare = _MARK.sub("", line)
-        goes_on = bool(end or opened) or goes_on
-        opened = "" if end else _find_unclosed_quote(opened + bare)
+        is_continuation = bool(heredoc_end or open_quote) or is_continuation
+        open_quote = "" if heredoc_end else _find_unclosed_quote(open_quote + bare)
         found = _CALL.match(line)
-        if found and not goes_on and found[2] in uses and found[2] not in known:
+        if found and not is_continuation and found[2] in uses and found[2] not in known:
             known.add(found[2])
-            if not opened and (
-                beside := _format_trailing_comment(
+            if not open_quote and (
+                trailing := _format_trailing_comment(
                     found[0], quote.strip_data_marks(bare), uses[found[2]].partition(": ")[2]
                 )
             ):
-                line += beside
+                line += trailing
             else:
                 lines.append(f"{found[1]}# {_truncate_at_clause(uses[found[2]], _WIDTH - len(found[1]))}")
         lines.append(line)
-        goes_on = bare.endswith("\\")
-        if end:
-            end = "" if quote.strip_data_marks(bare) == end else end
+        is_continuation = bare.endswith("\\")
+        if heredoc_end:
+            heredoc_end = "" if quote.strip_data_marks(bare) == heredoc_end else heredoc_end
         elif begun := _HEREDOC.search(bare):
-            end = begun[1]
+            heredoc_end = begun[1]
     return "\n".join(lines)
 
 
 def _find_unclosed_quote(line: str) -> str:
-    """The quote that a line opens and does not close; "" for none."""
+    """Returns the quote character that a line opens without closing it, or ""."""
     left = re.search("[\"']", _PAIRED.sub("", line))
     return left[0] if left else ""
 
 
-def _format_trailing_comment(word: str, line: str, told: str) -> str:
-    """What is said behind a line that begins with the word; "" where it stands above. Nodes with longer names or
-    addresses have it in the same place."""
-    has_room = line == word or len(word + told) < _WIDTH - _ARGUMENTS
-    fits = len(line + told) + 3 <= _WIDTH and not re.search(r"#|\\$", line)
-    return f" # {told}" if has_room and fits else ""
+def _format_trailing_comment(word: str, line: str, summary: str) -> str:
+    """Returns a comment for the end of the line, or "" if the comment must go above the line.
+
+    The choice assumes typical arguments, so that nodes with longer names or addresses get the same layout.
+    """
+    has_room = line == word or len(word + summary) < _WIDTH - _ARGUMENTS
+    fits = len(line + summary) + 3 <= _WIDTH and not re.search(r"#|\\$", line)
+    return f" # {summary}" if has_room and fits else ""
 
 
 def _truncate_at_clause(text: str, width: int) -> str:
-    """As much of what is said as fits into a line, to the end of a thought."""
+    """Shortens text to `width` characters, at the end of a clause if possible."""
     if len(text) <= width:
         return text
     ends = [at for at in (text.rfind(mark, 0, width) for mark in (": ", "; ", ", ")) if at > 0]

@@ -1,4 +1,4 @@
-"""The functions of the runtime, and which of them a script can come to by the names that its own part calls."""
+"""Finds the shell functions of the shared code, and which of them a script can reach."""
 
 from __future__ import annotations
 
@@ -6,10 +6,10 @@ import re
 
 _FUNCTION = re.compile(r"^([a-z_][a-z0-9_]*)\(\) \{$")
 _NAME = re.compile(r"[a-z_][a-z0-9_]*")
-# What names no function: comments, the patterns of "case", and variables with what stands in for them.
+# Text that cannot name a function: comments, "case" patterns and parameter expansions.
 _NO_NAME = re.compile(r"^\s*(?:#.*|[\w |*-]+\))|\$\{[^{}]*\}", re.MULTILINE)
-# The same within a function, where quotes are in pairs: texts, too, but those of "trap", and what variables are called,
-# set to or compared with.
+# The same within a function body, where quotes are balanced. It also matches quoted strings (except "trap" commands),
+# variable names, and values that are assigned or compared.
 _NO_CALL = re.compile(
     r"^\s*#.*|(?<=\s)#\s.*|(?P<kept>trap '[^']*')|'[^']*'|"
     r"^\s*[\w |*-]+\)|\$\{[^{}]*\}|\$\w+|\b\w+=(?!\$\()|= [\w-]+ \]|^\w+\(\)",
@@ -18,14 +18,14 @@ _NO_CALL = re.compile(
 
 
 def build_call_graph(texts: dict[str, str]) -> dict[str, frozenset[str]]:
-    """Which others each function may call; texts: by their names."""
+    """Returns {function name: names of the functions that it may call} for {function name: shell code}."""
     return {
         name: frozenset((_find_identifiers(text, _NO_CALL) & texts.keys()) - {name}) for name, text in texts.items()
     }
 
 
 def find_reachable_functions(own: str, calls: dict[str, frozenset[str]]) -> set[str]:
-    """The functions that a script can come to; own: its own part, or some of it."""
+    """Returns the functions that the shell code `own` may call, directly or indirectly."""
     waiting, found = _find_identifiers(own) & calls.keys(), set[str]()
     while waiting:
         name = waiting.pop()
@@ -34,14 +34,16 @@ def find_reachable_functions(own: str, calls: dict[str, frozenset[str]]) -> set[
     return found
 
 
-def _find_identifiers(text: str, but: re.Pattern[str] = _NO_NAME) -> set[str]:
-    """All words of a text that could be names of functions."""
-    return set(_NAME.findall(but.sub(lambda found: found.groupdict().get("kept") or "", text)))
+def _find_identifiers(text: str, ignored: re.Pattern[str] = _NO_NAME) -> set[str]:
+    """Returns the words in shell code that could be function names, ignoring the matches of a pattern."""
+    return set(_NAME.findall(ignored.sub(lambda found: found.groupdict().get("kept") or "", text)))
 
 
 def split_functions(text: str) -> list[tuple[str, str]]:
-    """A file of ours as (function name, text) pairs; text that is in no function has
-    the name "". A comment right above a function belongs to it, and a program in quotes is one piece."""
+    """Splits a shell file into (function name, text) pairs. Text outside functions has the name "".
+
+    A comment directly above a function belongs to it. A quoted multi-line program is kept in one piece.
+    """
     parts: list[tuple[str, str]] = []
     lines: list[str] = []
     name, is_quoted = "", False

@@ -1,7 +1,7 @@
-"""A site's own snippets that fit none but those of pvegen 0.2.0: that version itself goes on building with them.
+"""Runs the packed pvegen 0.2.0 for custom snippets that work only with that version.
 
-Until then a site could replace every function of the runtime. A folder that does so, or names
-what has gone since, is given to that version as it was released (RELEASED), which nobody develops.
+Up to 0.2.0, a site could replace any runtime function. If a snippets folder does that, or uses a name that has since
+been removed, the command is handed over to the unchanged 0.2.0 release.
 """
 
 from __future__ import annotations
@@ -23,37 +23,37 @@ from jinja2 import nodes
 from pvegen.shell.render import SYNTAX
 from pvegen.shell.snippets import find_snippets_folder, list_snippet_files, read_normalized_bytes
 
-# The packages `pvegen` and `snippets` of its commit.
+# The `pvegen` and `snippets` folders of the 0.2.0 release.
 RELEASED = os.path.join(os.path.dirname(os.path.abspath(__file__)), "released-0.2.0.zip")
 _START = "import sys; sys.path.insert(0, sys.argv[1]); del sys.argv[:2]; from pvegen.__main__ import main; main()"
 
 _FUNCTION = re.compile(r"^([a-z_][a-z0-9_]*) ?\(\)", re.MULTILINE)
 _MESSAGE = re.compile(r"\b[mt]\(\"([\w.-]+)\"")
-# What calls nothing: what Jinja fills in, texts, comments, variables with what stands in for them.
+# Text that cannot be a call: Jinja expressions, quoted strings, comments and variables.
 _NO_CALL = re.compile(r"\{\{.*?\}\}|\{%.*?%\}|'[^']*'|^\s*#.*?$|\$\{[^{}]*\}|\$\w+", re.DOTALL | re.MULTILINE)
 _WORD = re.compile(r"(?<![\w./-])[a-z_][a-z0-9_]*(?![\w./=-])")
 
 
 def run_legacy_version(arguments: Sequence[str]) -> int:
-    """Have that version do a call; its exit status."""
+    """Runs a command line with pvegen 0.2.0, and returns its exit status."""
     with tempfile.TemporaryDirectory(prefix="pvegen-") as folder:
         with zipfile.ZipFile(RELEASED) as archive:
             archive.extractall(folder)
-        # What it keeps for its next start is of a folder that is gone by then.
+        # Its cache entries would refer to the temporary folder, so they are deleted with it.
         environment = {**os.environ, "XDG_CACHE_HOME": os.path.join(folder, "cache")}
-        # By -P nothing is loaded of the folder of the call.
+        # -P prevents imports from the working directory.
         words = [sys.executable, "-P", "-c", _START, folder, sys.argv[0], *arguments]
         return subprocess.run(words, env=environment, check=False).returncode
 
 
 def find_legacy_snippets(site: str) -> list[str]:
-    """The files of a site's folder that fit the snippets of 0.2.0 alone, by their names in it."""
+    """Returns the files in a custom snippets folder that work only with pvegen 0.2.0."""
     found = [name for name in sorted(list_snippet_files(site)) if os.path.isfile(os.path.join(site, name))]
     return [name for name in found if _is_legacy_snippet(site, name)]
 
 
 def _is_legacy_snippet(site: str, name: str) -> bool:
-    """Whether a file has a part in the runtime or the frame, or names what has gone."""
+    """Returns whether a custom snippet overrides the runtime or script.sh, or uses a removed name."""
     if name.startswith("runtime/") or name == "script.sh" or name in find_removed_names():
         return True
     try:
@@ -63,25 +63,25 @@ def _is_legacy_snippet(site: str, name: str) -> bool:
         named = {*_MESSAGE.findall(text), *find_command_words(text), *_list_template_values(text)} - {
             *_FUNCTION.findall(text)
         }
-    except (ValueError, jinja2.TemplateSyntaxError):  # that is told where it is read
+    except (ValueError, jinja2.TemplateSyntaxError):  # reported later, when the file is loaded
         return False
     return name.endswith(".sh") and not find_removed_names().isdisjoint(named)
 
 
 def find_command_words(snippet: str) -> list[str]:
-    """The words of a step's snippet that may call something."""
+    """Returns the words in a step snippet that may be commands or function calls."""
     return _WORD.findall(_NO_CALL.sub(" ", snippet))
 
 
 def _list_message_names(catalogue: str) -> set[str]:
-    """The messages of a catalogue, and what each is filled in with, as "message {name}"."""
+    """Returns the keys in a message file, and each of their placeholders as "key {placeholder}"."""
     found = tomllib.loads(catalogue)
     gaps = {f"{name} {{{gap}}}" for name, text in found.items() for _, gap, _, _ in Formatter().parse(str(text)) if gap}
     return found.keys() | gaps
 
 
 def _list_template_values(snippet: str) -> set[str]:
-    """What a snippet is filled in with, as "{name}": values, and parts of them, also as "{of.name}"."""
+    """Returns the template values that a snippet reads, as "{name}", "{attribute}" and "{name.attribute}"."""
     tree = jinja2.Environment(**SYNTAX).parse(snippet)
     names = {kind: {node.name for node in tree.find_all(nodes.Name) if node.ctx == kind} for kind in ("load", "store")}
     found = names["load"] - names["store"]
@@ -92,7 +92,7 @@ def _list_template_values(snippet: str) -> set[str]:
 
 @cache
 def find_removed_names() -> frozenset[str]:
-    """What a site's own snippets could name of those of 0.2.0, and cannot of today's."""
+    """Returns the files, functions, messages and template values of pvegen 0.2.0 that no longer exist."""
     with zipfile.ZipFile(RELEASED) as archive:
         names = [name for name in archive.namelist() if name.startswith("snippets/") and not name.endswith("/")]
         released = {name.removeprefix("snippets/"): archive.read(name).decode() for name in names}
@@ -103,7 +103,7 @@ def find_removed_names() -> frozenset[str]:
 
 
 def _collect_snippet_names(texts: Mapping[str, str]) -> frozenset[str]:
-    """Files, functions, messages and values of some snippets."""
+    """Returns the names of the files, functions, messages and template values in a set of snippets."""
     found = set(texts)
     for name, text in texts.items():
         if name.startswith("messages/"):

@@ -1,7 +1,7 @@
-"""The two halves of a script, a node's own part and what scripts share, each to be looked at without the other.
+"""Lets ShellCheck check the node-specific part of a script without the shared code, or the reverse.
 
-A linter that sees one of them has to know what the other assigns, reads and calls:
-that is said in a few lines which stand in for it.
+ShellCheck must know which variables the omitted part assigns and reads, and which functions it calls. A short stub
+function provides that.
 """
 
 from __future__ import annotations
@@ -19,9 +19,9 @@ _FUNCTION = re.compile(rf"^({_NAME})\(\)", re.MULTILINE)
 
 
 def build_lint_input(script: RenderedScript) -> str:
-    """The node's own part, which comes first, and what stands in for the rest."""
+    """Returns the node-specific part of a script, followed by a stub that replaces the shared code."""
     assigned, read, words = scan_identifiers(script.shared)
-    # A variable above the steps may be for scripts that do more.
+    # Variables defined above the steps may be read only by chapters that this script does not include.
     above = script.head.partition("\nstep_")[0]
     called = sorted(words & set(_FUNCTION.findall(script.head)))
     return script.head + build_stub_function(assigned, read | scan_identifiers(above)[0], called) + END
@@ -29,13 +29,13 @@ def build_lint_input(script: RenderedScript) -> str:
 
 @cache
 def scan_identifiers(text: str) -> tuple[set[str], set[str], set[str]]:
-    """The variables that a text assigns, those that it reads, and all words that could be names of functions."""
+    """Returns the variables that shell code assigns, the variables that it reads, and all its identifiers."""
     assigned = {name for found in _ASSIGNED.findall(text) for group in found for name in group.split()}
     return assigned, set(_READ.findall(text)), set(re.findall(_NAME, text))
 
 
 def build_stub_function(assigned: set[str], read: set[str], called: list[str], name: str = "main") -> str:
-    """A function that does all of that."""
+    """Returns a shell function that assigns and reads the given variables and calls the given functions."""
     lines = [":", *(f"{variable}=''" for variable in sorted(assigned))]
     lines += [f': "${{{variable}:-}}"' for variable in sorted(assigned | read)]
     lines += [f'{function} "$@"' for function in called]

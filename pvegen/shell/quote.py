@@ -1,9 +1,8 @@
-"""Text by type: what is shell, what is data, and how data gets into shell.
+"""Quotes data for shell scripts. The Python type of a string says whether it is data or shell code.
 
-A plain `str` is data. It enters a script only through `word`, `string`, `heredoc`,
-`message` or `comment`, which quote it; what they return is `Sh`, shell text. Data in
-a script stands between two marks until the very end, so that two scripts that differ
-in their data alone can be told from scripts that differ in their text (`without_data`).
+A plain `str` is data. It enters a script only through the quoting functions of this module, which return `Sh`. Quoted
+data stays between two marks until rendering ends, so that `strip_data` can show whether two scripts differ only in
+their data.
 """
 
 from __future__ import annotations
@@ -14,15 +13,15 @@ from collections.abc import Iterable
 from string import Formatter
 from typing import Any
 
-# Private-use characters, which `_refuse_unprintable` keeps out of all data.
-_OPEN, _CLOSE, _REMARK = "\ue000", "\ue001", "\ue002"
-_MARKED = re.compile(f"{_REMARK}[^\n]*|{_OPEN}.*?{_CLOSE}", re.DOTALL)
+# Private-use characters. `_reject_unprintable` ensures that data never contains them.
+_OPEN, _CLOSE, _COMMENT = "\ue000", "\ue001", "\ue002"
+_MARKED = re.compile(f"{_COMMENT}[^\n]*|{_OPEN}.*?{_CLOSE}", re.DOTALL)
 
-# In data, with the digits of a MAC address behind it: the name that the NIC with this address has on the node.
+# This character and the digits of a MAC address are a placeholder for the name of that NIC on the node.
 _NIC = "\ue003"
-_NAMED = re.compile(f"{_NIC}([0-9a-f]{{12}})")
+_NIC_PLACEHOLDER = re.compile(f"{_NIC}([0-9a-f]{{12}})")
 
-# What every POSIX shell takes as one plain word, and people read without quotes: behind a command, a=b is one, too.
+# Text that every POSIX shell reads as one literal word. It may contain "=", because it is used as an argument.
 _BARE = re.compile(r"[A-Za-z0-9_./:@%+,-][A-Za-z0-9_./:@%+,=-]*")
 _RESERVED = frozenset((
     "!", "[[", "]]", "case", "coproc", "do", "done", "elif", "else", "esac", "fi", "for", "function", "if", "in",
@@ -31,37 +30,37 @@ _RESERVED = frozenset((
 _ADDRESSES = (
     ipaddress.IPv4Address, ipaddress.IPv6Address, ipaddress.IPv4Interface, ipaddress.IPv6Interface,
 )  # fmt: skip
-_WORDS = (str, int, *_ADDRESSES)
+_WORD_TYPES = (str, int, *_ADDRESSES)
 _VARIABLE = re.compile(r"\$(?:[a-z_][a-z0-9_]*|[*0-9])|\$\{(?:[a-z_][a-z0-9_]*|[0-9])[^{}$`\"\\]*\}")
 _NAMES = re.compile(r"[A-Za-z0-9_ -]*")
 
 _WIDTH = 76
-# "  name   what it is": a line of a listing, up to its last column.
+# The indent and first column of a line in a two-column list, such as "  name   explanation".
 _LISTING = re.compile(r" +(?:(?:\S| \S)+ {2,})?")
 
 
 class Sh(str):
-    """Shell text: goes into a script as it stands."""
+    """Shell code, which is inserted into a script unchanged."""
 
     __slots__ = ()
 
 
 class Data(str):
-    """Text of the description: never anything but data, whatever it holds."""
+    """Text from the description. It is always quoted, whatever it contains."""
 
     __slots__ = ()
 
 
 class Expansion(str):
-    """Text of a snippet with shell variables in it, which the shell is to expand."""
+    """Text from a snippet that contains shell variables for the shell to expand."""
 
     __slots__ = ()
 
 
 def mark_as_data(value: Any) -> Any:
-    """A value for a template: every text in it, at any depth, is made `Data`.
+    """Converts every string in a template value, at any depth, to `Data`.
 
-    Raises TypeError for what a template has no business with.
+    Raises TypeError for types that templates must not receive.
     """
     if isinstance(value, str):
         return value if isinstance(value, Sh) else Data(value)
@@ -73,52 +72,48 @@ def mark_as_data(value: Any) -> Any:
         return [mark_as_data(item) for item in value]
     if isinstance(value, _ADDRESSES):
         return Data(value)
-    raise TypeError(f"{type(value).__name__} is not for templates")
+    raise TypeError(f"{type(value).__name__} cannot be passed to templates")
 
 
 def make_nic_placeholder(mac: str) -> str:
-    """What stands in data for the name of a NIC that is known by its MAC address: a variable of the script's own."""
+    """Returns a placeholder for the name of the NIC with this MAC address. It is rendered as a shell variable."""
     return _NIC + mac.replace(":", "")
 
 
 def mark_as_shell(value: str) -> Sh:
-    """Text that a snippet puts into the script unquoted: names and blanks, nothing else.
-
-    Raises ValueError for anything that could be more than a word to a shell.
-    """
+    """Marks text to be inserted without quotes. Raises ValueError unless it has only names and spaces."""
     if isinstance(value, Sh):
         return value
     if not _NAMES.fullmatch(value):
-        raise ValueError(f"{value!r} cannot stand unquoted")
+        raise ValueError(f"{value!r} cannot be used without quotes")
     return Sh(value)
 
 
 def mark_as_expansion(text: str) -> Expansion:
-    """Text with shell variables that stay alive in a message; TypeError for text of the description."""
+    """Marks text whose shell variables are to be expanded in a message. Raises TypeError for description data."""
     if isinstance(text, Data):
-        raise TypeError(f"{text!r} is data: no variable in it may come alive")
+        raise TypeError(f"{text!r} is description data, so variables in it must not be expanded")
     if "$" in _VARIABLE.sub("", text):
-        raise ValueError(f"{text!r} has a variable of a form that no message can carry")
+        raise ValueError(f"{text!r} contains a variable form that messages do not support")
     return Expansion(text)
 
 
 def quote_word(value: object) -> Sh:
-    """Quote one piece of data as one shell word; a list becomes several words.
+    """Quotes a value as one shell word, or a list as several words.
 
-    Raises TypeError for what has no meaning in a shell, ValueError for text that
-    no shell can carry.
+    Raises TypeError for an unsupported type, and ValueError for unprintable text.
     """
     if isinstance(value, Sh):
         return value
     if isinstance(value, (list, tuple)):
         return Sh(" ".join(quote_word(item) for item in value))
-    if isinstance(value, bool) or not isinstance(value, _WORDS):
+    if isinstance(value, bool) or not isinstance(value, _WORD_TYPES):
         raise TypeError(f"{value!r} has no meaning as a shell word")
     return Sh(_OPEN + quote_if_needed(str(value)) + _CLOSE)
 
 
 def quote_if_needed(text: str) -> str:
-    """The text as one shell word, bare where it can be."""
+    """Returns text as one shell word, with quotes only if it needs them."""
     _reject_unprintable(text)
     if _BARE.fullmatch(text) and text not in _RESERVED:
         return text
@@ -126,21 +121,21 @@ def quote_if_needed(text: str) -> str:
 
 
 def quote_string(text: str) -> Sh:
-    """The text as one word that is always in quotes, for variables and messages."""
+    """Returns text as one shell word that is always quoted, for variables and messages."""
     _reject_unprintable(text)
     return Sh(_OPEN + _add_quotes(text) + _CLOSE)
 
 
 def quote_lines(text: str) -> Sh:
-    """Several lines as one word in quotes, without the last line break."""
+    """Returns multi-line text as one quoted shell word, without its final line break."""
     _reject_unprintable(text.replace("\n", ""))
     return Sh(_OPEN + _add_quotes(text.removesuffix("\n")) + _CLOSE)
 
 
 def format_heredoc(text: str) -> Sh:
-    """A here-document of the text, nothing in it expanded; ends with its delimiter line."""
+    """Returns a here-document with the literal text, including the delimiter line."""
     if text and not text.endswith("\n"):
-        raise ValueError("a here-document ends with a line break")
+        raise ValueError("a here-document must end with a line break")
     _reject_unprintable(text.replace("\n", "").replace("\t", ""))
     end = "END"
     while end in text.split("\n"):
@@ -152,10 +147,10 @@ def format_heredoc(text: str) -> Sh:
 
 
 def quote_message(template: str, values: dict[str, object]) -> Sh:
-    """A message of the catalogue as one shell word.
+    """Fills in a message template and returns it as one shell word.
 
-    `{name}` in the template is data; where the value is an `Expansion`, its shell
-    variables stay alive and the word is in double quotes.
+    Placeholder values are quoted as data. If a value is an `Expansion`, the word is double-quoted and that value's
+    shell variables are expanded.
     """
     parts: list[tuple[str, str]] = []
     for literal, name in _split_template(template):
@@ -178,22 +173,22 @@ def quote_message(template: str, values: dict[str, object]) -> Sh:
 
 
 def _split_template(template: str) -> list[tuple[str, str | None]]:
-    """A message's own words, each piece with the name of the data behind it."""
+    """Splits a message template into pairs of literal text and the name of the following placeholder."""
     return [(literal, name) for literal, name, _, _ in Formatter().parse(template)]
 
 
 def format_comment(text: str, width: int = _WIDTH) -> Sh:
-    """The text as comment lines of at most this width, without "# "; a list keeps its lines."""
-    text = _NAMED.sub(lambda found: ":".join(re.findall("..", found[1])), text)
+    """Formats text as shell comment lines, wrapped at `width` characters. Existing line breaks are kept."""
+    text = _NIC_PLACEHOLDER.sub(lambda found: ":".join(re.findall("..", found[1])), text)
     _reject_unprintable(text.replace("\n", ""))
     lines = [line for paragraph in text.split("\n") for line in _wrap_paragraph(paragraph, width)]
     if lines[-1] == "":
         lines.pop()
-    return Sh("\n".join(f"{_REMARK}# {_defuse_shellcheck_directive(line)}".rstrip() for line in lines))
+    return Sh("\n".join(f"{_COMMENT}# {_defuse_shellcheck_directive(line)}".rstrip() for line in lines))
 
 
 def _wrap_paragraph(paragraph: str, width: int) -> list[str]:
-    """Lines of at most this width; those after a listing's first stand below its last column."""
+    """Wraps a paragraph at `width` characters. Continuation lines of a list are indented to its last column."""
     found = _LISTING.match(paragraph)
     indent = " " * min(len(found[0]) if found else 0, width // 2)
     lines = []
@@ -207,19 +202,19 @@ def _wrap_paragraph(paragraph: str, width: int) -> list[str]:
 
 
 def _defuse_shellcheck_directive(line: str) -> str:
-    """A comment line that ShellCheck cannot take for an order to it."""
+    """Prefixes a comment line that ShellCheck would otherwise read as a directive."""
     return f"- {line}" if line.lstrip(" ").startswith("shellcheck") else line
 
 
 def _expand_nic_placeholders(text: str) -> str:
-    """Text that the shell is to expand, with the variables that hold NICs' names."""
-    return _NAMED.sub(r"${nic_\1}", text)
+    """Replaces NIC placeholders with the shell variables that hold the NIC names."""
+    return _NIC_PLACEHOLDER.sub(r"${nic_\1}", text)
 
 
 def _add_quotes(text: str) -> str:
     if _NIC in text:
         return f'"{_expand_nic_placeholders(_escape_shell_specials(text))}"'
-    # Text for people may have what ShellCheck would take for a slip between single quotes.
+    # ShellCheck warns about "$" and "`" in single quotes.
     if "$" in text or "`" in text:
         return f'"{_escape_shell_specials(text)}"'
     return "'" + text.replace("'", "'\\''") + "'"
@@ -231,9 +226,9 @@ def _escape_for_single_quotes(kind: str, text: str) -> str:
 
 
 def _escape_for_double_quotes(kind: str, text: str, after: str) -> str:
-    """One part of a message in double quotes; only shell variables stay alive in it.
+    """Escapes one part of a double-quoted message. Only a "variable" part keeps its shell variables.
 
-    after: what follows, which must not become part of a variable's name.
+    `after` is the following text, which must not become part of a variable name.
     """
     if kind == "text":
         return _escape_shell_specials(text)
@@ -254,15 +249,15 @@ def _escape_shell_specials(text: str) -> str:
 
 
 def _reject_unprintable(text: str) -> None:
-    """Text with line breaks, control or invisible characters, or our own marks is a fault of the checks."""
-    text = _NAMED.sub("", text)
+    """Raises ValueError for line breaks, control characters and marks, which validation should have rejected."""
+    text = _NIC_PLACEHOLDER.sub("", text)
     if not text.isprintable():
         found = next(character for character in text if not character.isprintable())
         raise ValueError(f"character {found!r} in {text!r}")
 
 
 def split_into_rows(words: Iterable[str], width: int = 90) -> list[list[str]]:
-    """The words in as many lists as it takes for each to fit into a line."""
+    """Splits words into rows that each fit into a line of the given width."""
     found: list[list[str]] = []
     for word in words:
         if not found or len(" ".join([*found[-1], word])) > width:
@@ -272,10 +267,10 @@ def split_into_rows(words: Iterable[str], width: int = 90) -> list[list[str]]:
 
 
 def strip_data_marks(marked: str) -> str:
-    """The script itself: the text without the marks."""
-    return marked.replace(_OPEN, "").replace(_CLOSE, "").replace(_REMARK, "")
+    """Removes the marks around data and comments, which gives the final script text."""
+    return marked.replace(_OPEN, "").replace(_CLOSE, "").replace(_COMMENT, "")
 
 
 def strip_data(marked: str) -> str:
-    """The text without any data, and without what comments say."""
+    """Removes all data and generated comments from marked script text, which leaves only the code."""
     return _MARKED.sub("", marked)

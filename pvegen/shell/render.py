@@ -1,7 +1,6 @@
-"""Scripts from plans: the snippets spelled out, and the runtime below them.
+"""Renders node scripts from their plans: the step snippets, followed by the shared code.
 
-Snippets are Jinja templates. Whatever they print is quoted by its type
-(`quote`): a snippet cannot forget to.
+Snippets are Jinja templates. Every value that they print is quoted automatically (see `quote`).
 """
 
 from __future__ import annotations
@@ -26,7 +25,7 @@ from pvegen.shell.snippets import Messages, SnippetError, SnippetLoader, find_sn
 if TYPE_CHECKING:
     from pvegen.shell.source_marks import SourceLine
 
-# How snippets are written. The shell has {# itself, in ${#name}.
+# The Jinja syntax of snippets. The default comment marker {# would clash with the shell's ${#name}.
 SYNTAX: dict[str, Any] = {
     "trim_blocks": True,
     "lstrip_blocks": True,
@@ -35,22 +34,22 @@ SYNTAX: dict[str, Any] = {
     "comment_end_string": "#!}",
 }
 
-# The time limits that the runtime has by itself.
+# The default timeouts, which the runtime defines itself.
 _LIMITS = {name: known.default for name, known in Limits.KEYS.items()}
-# How the frame ends: what scripts share comes between it and its last line.
+# The end of script.sh. The shared code replaces the placeholder.
 _REST = f"@runtime@\n{END}"
 _DIGEST = re.compile(r"\b[0-9a-f]{64}$", re.MULTILINE)
-# The function of a step.
+# The definition of a step function.
 _STEP = re.compile(r"^step_(\w+)\s*\(\)", re.MULTILINE)
-# The calls that not every script knows, by which of its values it does, and the chapter's function.
+# Optional actions: name -> (the script value that enables it, the chapter function that implements it).
 _CALLS = {
     "keys": ("has_trust", "call_keys"), "fingerprint": ("fingerprints", "call_fingerprint"),
     "admit": ("admits", "call_admit"), "close": ("admits", "call_close"), "secret": ("secrets", "call_secret"),
     "watch": ("watches", "call_watch"),
 }  # fmt: skip
-# The functions of chapters that the runtime itself calls, by the manager of networks whose files it edits with them.
+# The chapter functions that the runtime itself calls, by network manager.
 _OF_MANAGER = {"etcnet": ["want_absent", "make_directory"]}
-# The options that not every script knows, by what messages call them: by which of its values it does, and the function.
+# Optional options: name in message keys -> (the script values that enable it, its chapter function).
 _OPTIONS = {
     "new": (("creates_cluster",), ""),
     "fingerprint": (("by_api",), "option_fingerprint"),
@@ -61,10 +60,10 @@ _OPTIONS = {
 
 
 class RenderedScript(NamedTuple):
-    """A script.
+    """A rendered node script.
 
-    head: its own part; own: the same without any data; chapters: those that it needs, below that; runtime: the
-    rest; origins: (first line, snippet) pairs in ascending order.
+    `head` is the node-specific part, and `own` is the same text without data. `chapters` and `runtime` are the shared
+    code below it. `origins` lists (first line, snippet) pairs in ascending order.
     """
 
     node: str
@@ -76,16 +75,16 @@ class RenderedScript(NamedTuple):
 
     @property
     def shared(self) -> str:
-        """All that is not its own, but for the last lines."""
+        """The shared code of the script: its chapters and the runtime, without the final call of `main`."""
         return "".join(chapter.text for chapter in self.chapters) + self.runtime.text
 
     @property
     def text(self) -> str:
-        """The whole script."""
+        """The complete text of the script."""
         return "".join((self.head, self.shared, END))
 
     def find_snippet_for_line(self, line: int) -> str:
-        """The snippet that a line of the script comes from."""
+        """Returns the name of the snippet that produced a line of the script."""
         found = "script.sh"
         for first, snippet in self.origins:
             if first > line:
@@ -95,15 +94,15 @@ class RenderedScript(NamedTuple):
 
 
 class Renderer:
-    """Spells out scripts from one set of snippets, in one language."""
+    """Renders scripts from one set of snippets, in one language."""
 
     def __init__(
         self, site: str | os.PathLike[str] | None = None, language: str = "en", *, marked: bool = False
     ) -> None:
-        """Raises SnippetError.
+        """Loads the snippets and messages. Raises SnippetError.
 
-        site: a folder whose snippets stand in for ours of the same name; marked: the snippets print
-        what `lines` reads, for `printed` alone.
+        `site` is a folder of custom snippets that override the built-in ones. With `marked`, the output contains source
+        marks for `render_with_sources`.
         """
         self._site = os.fspath(site) if site else None
         self._language = language
@@ -115,7 +114,7 @@ class Renderer:
         self._runtimes = RuntimeBuilder(self._folders, self.messages, self._render_shared_file)
 
     def _make_snippet_error(self, name: str, line: int, why: str) -> SnippetError:
-        """What is wrong with a snippet, which is a site's own if there is one of its name."""
+        """Returns the error for a broken snippet: a user error for a custom one, otherwise an internal error."""
         of_site = self._site is not None and os.path.exists(os.path.join(self._site, name))
         return make_snippet_error(self._site if of_site else None, name, line, why)
 
@@ -126,7 +125,7 @@ class Renderer:
             extensions=["pvegen.shell.source_marks.SourceMarks"] if marked else [],
             auto_reload=False,
             autoescape=False,
-            # Nothing of `quote` may be worked out ahead: what is compiled outlives this version of it.
+            # Quoting must not be evaluated at compile time, because cached templates outlive changes to `quote`.
             optimized=False,
             undefined=jinja2.StrictUndefined,
             finalize=finalize,
@@ -151,7 +150,7 @@ class Renderer:
         return environment
 
     def render_script(self, script: Script) -> RenderedScript:
-        """Spell out one node's script. Raises SnippetError."""
+        """Renders the script of one node. Raises SnippetError."""
         own, parts = self._render_node_part(script)
         head = own.removesuffix(_REST)
         runtime = self.get_runtime(script.values["manager"])
@@ -170,25 +169,25 @@ class Renderer:
         )
 
     def render_auxiliary_script(self, name: str, values: dict[str, Any]) -> str:
-        """A script that is no node's, and stands by itself. Raises SnippetError."""
+        """Renders a standalone helper script, such as update.sh. Raises SnippetError."""
         return quote.strip_data_marks(self._render_snippet(name, quote.mark_as_data(values)))
 
     def render_node_lines(self, script: Script) -> list[str]:
-        """The lines of a script above its runtime, without its digest. Raises SnippetError."""
+        """Returns the lines of a script's node-specific part, with a zero checksum. Raises SnippetError."""
         return quote.strip_data_marks(self._render_node_part(script)[0].removesuffix(_REST)).split("\n")[:-1]
 
     def get_runtime(self, manager: str) -> Runtime:
-        """The runtime for nodes whose network this manager has."""
+        """Returns the runtime for nodes that use this network manager."""
         return self._runtimes.get_runtime(manager)
 
     def _render_shared_file(self, name: str, manager: str, digest: str = NO_DIGEST) -> str:
-        """The text of a file of the runtime or of a chapter."""
+        """Renders one file of the runtime or of a chapter."""
         values: dict[str, Any] = {"version": __version__, "manager": manager, "digest": digest}
         values |= {"steps": list(steps.load_step_metadata().values()), "limits": _LIMITS}
         return quote.strip_data_marks(self._shared.get_template(name).render(values))
 
     def _render_node_part(self, script: Script) -> tuple[str, list[dict[str, Any]]]:
-        """A script's own part with @runtime@ where the rest is to stand, and its steps."""
+        """Returns a script's node-specific text, with a placeholder for the shared code, and its rendered steps."""
         values = quote.mark_as_data(script.values)
         parts = [self._render_step(step, values) for step in script.steps]
         uses, known = self.get_runtime(script.values["manager"]).uses, set[str]()
@@ -205,7 +204,7 @@ class Renderer:
         return self._render_snippet("script.sh", values), parts
 
     def render_with_sources(self, script: Script, snippet: str = "script.sh") -> list[SourceLine]:
-        """What the snippets print for a script, or one file of the runtime for it, each line with where it is from.
+        """Renders a script's node-specific part or one shared file, and returns each line with its source position.
 
         Raises SnippetError.
         """
@@ -224,7 +223,7 @@ class Renderer:
         return parse_marked_lines(quote.strip_data_marks(made))
 
     def describe_step(self, script: Script, name: str) -> tuple[str, str]:
-        """The title of a step and its reason, as a script says them. Raises SnippetError."""
+        """Returns the title of a step and the explanation of its purpose. Raises SnippetError."""
         step = next(step for step in script.steps if step.name == name)
         why = f"step.{step.snippet}.why"
         return self.format_step_title(script, step), self.messages.format_plain(
@@ -232,7 +231,7 @@ class Renderer:
         )
 
     def _render_step(self, step: Step, common: dict[str, Any]) -> dict[str, Any]:
-        """One step's function, its title and what the reader is told about it."""
+        """Renders a step's shell function, title and explanation, as values for script.sh."""
         values = common | quote.mark_as_data(step.values)
         if step.name == "time":
             configs = values["config_of"]
@@ -256,7 +255,7 @@ class Renderer:
         }
 
     def _pick_message_values(self, message: str, *tables: dict[str, Any]) -> dict[str, Any]:
-        """What a message names of a step's values, texts and numbers; the first table that has one is right."""
+        """Returns the strings and numbers for a message's placeholders, each from the first table that has it."""
         found = {}
         for name in self.messages.fields.get(message, ()):
             value = next((table[name] for table in tables if name in table), None)
@@ -265,44 +264,44 @@ class Renderer:
         return found
 
     def _render_usage(self, script: Script) -> str:
-        """The usage: calls and options that this script knows."""
+        """Returns a script's usage text, which lists its actions and options."""
         lines: list[str] = [self.messages.format_plain("usage.short", node=script.node, script=f"{script.node}.sh")]
         lines += [f"  {call:<12} {text}" for call, text in self.list_actions(script)]
         lines += [f"  {text}" for text in self.list_options(script)]
         return "\n".join(lines) + "\n"
 
     def list_actions(self, script: Script) -> list[tuple[str, str]]:
-        """The calls that a script knows, and what the usage says of each."""
+        """Returns (name, help text) for each action that a script supports."""
         shown = ["check", "apply", "verify", "confirm", "rollback", *_list_extra_actions(script), "steps", "help"]
         return [
             (call, self.messages.format_plain(f"usage.{call}", minutes=script.values["open_minutes"])) for call in shown
         ]
 
     def list_options(self, script: Script) -> list[str]:
-        """The options that a script knows, as the usage says them: name, blanks, text."""
+        """Returns the usage line of each option that a script supports."""
         options = ["only", "quiet", "text", "receipt", "overwrite", "back", "within", "confirm", "activate"]
         options += [option for option in _list_extra_options(script) if option != "secret"]
         return [self.messages.format_plain(f"usage.option_{option}") for option in options]
 
     def format_step_title(self, script: Script, step: Step) -> str:
-        """A step's title, as a run of the script says it."""
+        """Returns the title of a step, as the script prints it."""
         title = f"step.{step.snippet}.title"
         return self.messages.format_plain(title, **self._pick_message_values(title, step.values, script.values))
 
     def _render_snippet(self, name: str, values: dict[str, Any]) -> str:
-        """A snippet with its values; data is marked, but in configuration files, which are data as a whole."""
+        """Renders a snippet. Data is quoted and marked, except in configuration files, which are quoted as a whole."""
         environment = self._files if name.startswith("files/") else self._environment
         try:
             return environment.get_template(name).render(values)
         except SnippetError:
             raise
-        except Exception as error:  # a snippet is a program: it can fail in any way
+        except Exception as error:  # a template can raise any exception
             raise self._make_snippet_error(
                 *self._locate_snippet_error(error, name), _describe_render_error(error)
             ) from error
 
     def _render_config_file(self, name: str, values: dict[str, Any]) -> quote.Data:
-        """A configuration file, which must be text that a script can carry."""
+        """Renders a configuration file, and verifies that it can be embedded in a here-document."""
         text = quote.Data(self._render_snippet(name, values))
         try:
             quote.format_heredoc(text)
@@ -311,7 +310,7 @@ class Renderer:
         return text
 
     def _locate_snippet_error(self, error: Exception, name: str) -> tuple[str, int]:
-        """The snippet and the line at which rendering a snippet failed: a site's own, if one has part in it."""
+        """Returns the snippet and line at which rendering failed, preferring a custom snippet in the traceback."""
         if isinstance(error, jinja2.TemplateSyntaxError):
             return error.name or name, error.lineno
         import traceback
@@ -326,19 +325,19 @@ class Renderer:
 
 
 def _list_extra_options(script: Script) -> list[str]:
-    """The options of a script that not every script knows, as messages call them."""
+    """Returns the names of the optional command-line options that this script supports."""
     known = script.values | {"creates_cluster": script.values["creates"] and script.values["is_cluster"]}
     return [name for name, (values, _) in _OPTIONS.items() if any(known[value] for value in values)]
 
 
 def _list_extra_actions(script: Script) -> list[str]:
-    """The calls of a script that not every script knows."""
+    """Returns the names of the optional actions that this script supports."""
     return [call for call, (value, _) in _CALLS.items() if script.values[value]]
 
 
 @jinja2.pass_context
 def _quote_template_value(_: jinja2.runtime.Context, value: Any) -> str:
-    """What `{{ }}` prints in a script: shell text as it is, all else quoted."""
+    """Formats the value of `{{ }}` in a script: shell code is kept, and everything else is quoted."""
     if isinstance(value, jinja2.Undefined):
         return str(value)
     return quote.quote_word(value)
@@ -346,7 +345,7 @@ def _quote_template_value(_: jinja2.runtime.Context, value: Any) -> str:
 
 @jinja2.pass_context
 def _validate_config_value(_: jinja2.runtime.Context, value: Any) -> str:
-    """What `{{ }}` prints in a configuration file: the text, which must be one line."""
+    """Formats the value of `{{ }}` in a configuration file. Raises ValueError unless it is one printable line."""
     text = str(value)
     if not text.isprintable():
         raise ValueError(f"control character in {text!r}")
@@ -354,30 +353,30 @@ def _validate_config_value(_: jinja2.runtime.Context, value: Any) -> str:
 
 
 def _describe_render_error(error: Exception) -> str:
-    """What is wrong, in a few words."""
+    """Returns a short explanation of an exception that a template raised."""
     if type(error) is KeyError:
         return f"no message {error}"
     if isinstance(error, jinja2.TemplateNotFound):
         return f"there is no snippet {error.name}"
     if isinstance(error, RecursionError):
-        return "includes itself without end"
+        return "includes itself recursively"
     return str(error) or type(error).__name__
 
 
 def insert_script_digest(head: str, rest: str = "") -> str:
-    """A script, or the first part of one, with the digest of all other lines in its second line."""
+    """Writes the SHA-256 of all other lines, including `rest`, into the second line of a script."""
     first, _, others = head.split("\n", 2)
     digest = hashlib.sha256(f"{first}\n{others}{rest}".encode()).hexdigest()
     return f"{first}\ndigest='{digest}'\n{others}"
 
 
 def read_script_digest(script: str) -> str:
-    """The digest that a script has in its second line."""
+    """Returns the checksum from the second line of a script."""
     return script.split("\n", 2)[1].removeprefix("digest='").removesuffix("'")
 
 
 def _locate_steps(head: str, steps: list[dict[str, Any]]) -> Iterator[tuple[int, str]]:
-    """Where the steps begin, and where the frame goes on after each."""
+    """Yields (line number, snippet) for the start of each step, and for the return to script.sh after it."""
     at, line = 0, 1
     for step in steps:
         start = head.find(step["text"], at)
@@ -389,7 +388,7 @@ def _locate_steps(head: str, steps: list[dict[str, Any]]) -> Iterator[tuple[int,
 
 
 def _locate_shared_files(line: int, pieces: list[Piece]) -> Iterator[tuple[int, str]]:
-    """Where the files of what scripts share begin, the first at a line, and what comes after them."""
+    """Yields (line number, snippet) for the start of each shared file, counting from `line`, and for the end."""
     for piece in pieces:
         yield line, piece.name
         line += piece.lines

@@ -1,7 +1,8 @@
-"""What scripts share: the runtime, one text for every node whose network one manager has, and chapters.
+"""Builds the shared code of node scripts: the runtime and the chapters.
 
-A chapter is a fixed text, too, which only those scripts carry whose own part comes to it. Each of these texts,
-and the part of the runtime that can change a node, has a line with the SHA-256 of what is below that.
+The runtime is the same for all nodes with the same network manager. A chapter is an optional module that a script
+includes only if it calls one of its functions. The runtime, its state-changing part and each chapter have a marker line
+with the SHA-256 of the text below it.
 """
 
 from __future__ import annotations
@@ -18,7 +19,7 @@ from pvegen.shell.call_comments import parse_function_comment
 from pvegen.shell.call_graph import build_call_graph, find_reachable_functions, split_functions
 from pvegen.shell.snippets import Messages, list_folder, make_cache_key, read_normalized_bytes
 
-# What makes the text, beside the snippets and the messages.
+# The Python files that affect the rendered text. They are part of the cache key.
 _MAKERS = (
     "quote.py", "call_graph.py", "render.py", "runtime.py", "snippets.py", "steps.py",
     "awk.py", "call_comments.py", "../describe/model/description.py",
@@ -28,19 +29,19 @@ CHANGE_FOLDER, INSPECT_FOLDER = "runtime/change", "runtime/inspect"
 # Takes the place of the network manager in scripts that manage no interface. Their runtime has no network code.
 NO_NETWORK = "none"
 CHAPTERS = "chapters"
-# Stands in a text for the SHA-256 of all lines below this one, while that is not known.
+# The placeholder for a checksum that has not been computed yet.
 NO_DIGEST = "0" * 64
-# The last line of every script, which the runtime's digest covers, too.
+# The last line of every script. The runtime's checksum includes it.
 END = 'main "$@"\n'
 
 
 def is_shared_snippet(snippet: str) -> bool:
-    """Whether a snippet is of what scripts share."""
+    """Returns whether a snippet belongs to the runtime or to a chapter."""
     return snippet.startswith(("runtime/", f"{CHAPTERS}/"))
 
 
 class Piece(NamedTuple):
-    """What a file of the runtime has given to it; lines: how many it is."""
+    """The rendered text of one shared snippet file, with its name and number of lines."""
 
     name: str
     text: str
@@ -48,7 +49,7 @@ class Piece(NamedTuple):
 
 
 class Chapter(NamedTuple):
-    """A text that not every script has, and the files that it is made of."""
+    """An optional module of shared code, and the snippet files that it consists of."""
 
     name: str
     text: str
@@ -56,11 +57,11 @@ class Chapter(NamedTuple):
 
 
 class Runtime(NamedTuple):
-    """The text and the digest that is told of it.
+    """The rendered runtime, its checksum, and an index of all shared functions.
 
-    pieces: what it is made of, in order; chapters: all there are; inside: the functions of chapters, and of which;
-    calls: of each function, of chapters too, those that it may call; between: the same of functions of chapters alone;
-    uses: of each function how it is called, and for what.
+    `pieces` are its files, in order. `chapters` are all available chapters, and `inside` maps each chapter function to
+    its chapter. `calls` is the call graph of all functions, and `between` is that of the chapter functions only. `uses`
+    maps a function to its one-line documentation.
     """
 
     text: str
@@ -73,24 +74,24 @@ class Runtime(NamedTuple):
     uses: dict[str, str]
 
     def select_chapters(self, own: str) -> list[Chapter]:
-        """The chapters that a script needs; own: its own part, or all names in it that matter."""
+        """Returns the chapters that are needed by the shell code `own`, directly or through other chapters."""
         found = {self.inside[name] for name in find_reachable_functions(own, self.between)}
-        # A chapter comes with all that its functions call, whichever of them the script comes to.
+        # An included chapter needs the callees of all its functions, including those that this script never calls.
         beside = " ".join(name for name, chapter in self.inside.items() if chapter in found)
         found |= {self.inside[name] for name in find_reachable_functions(beside, self.between)}
         return [chapter for chapter in self.chapters if chapter.name in found]
 
 
 class RuntimeBuilder:
-    """The runtime for each manager of networks, from our snippets."""
+    """Builds and caches the runtime for each network manager."""
 
     def __init__(self, folders: list[str], messages: Messages, render: Callable[..., str]) -> None:
-        """folders: ours is the last; render: a file's text, by its name and the manager."""
+        """`folders` are the snippet folders, the built-in one last. `render` renders a file for a network manager."""
         self._folders, self._messages, self._render = folders, messages, render
         self._made: dict[str, Runtime] = {}
 
     def get_runtime(self, manager: str) -> Runtime:
-        """The runtime of a manager."""
+        """Returns the runtime for a network manager, from the cache if possible."""
         if manager not in self._made:
             source = b"\0".join([__version__.encode(), self._messages.source, *self._read_cache_inputs(manager)])
             kept = Cache().get_or_compute(
@@ -105,7 +106,7 @@ class RuntimeBuilder:
         return self._made[manager]
 
     def _list_runtime_files(self, manager: str) -> Iterator[str]:
-        """The files of the runtime, in its order."""
+        """Yields the snippet files of the runtime, in script order."""
         variants = [manager] if manager == NO_NETWORK else ["network", manager]
         places = ["runtime"]
         for folder in (CHANGE_FOLDER, INSPECT_FOLDER):
@@ -115,7 +116,7 @@ class RuntimeBuilder:
             yield from (f"{place}/{name}" for name in names if name.endswith(".sh"))
 
     def _list_chapter_files(self) -> Iterator[str]:
-        """The files of all chapters."""
+        """Yields the snippet files of all chapters."""
         for name in sorted(list_folder(os.path.join(self._folders[-1], CHAPTERS))):
             place = f"{CHAPTERS}/{name}"
             yield from (f"{place}/{file}" for file in sorted(list_folder(os.path.join(self._folders[-1], place))))
@@ -128,7 +129,7 @@ class RuntimeBuilder:
             yield name.encode() + b"\0" + read_normalized_bytes(os.path.join(self._folders[-1], name))
 
     def _build_runtime(self, manager: str) -> dict[str, Any]:
-        """Its pieces, the chapters and what is known of their functions, as plain data."""
+        """Renders the runtime and the chapters, indexes their functions, and returns plain data for the cache."""
         pieces = [_make_piece(name, self._render(name, manager)) for name in self._list_runtime_files(manager)]
         hands = [piece for piece in pieces if piece.name.startswith(CHANGE_FOLDER)]
         pieces[1 : 1 + len(hands)] = _insert_checksum(hands)[0]
@@ -148,7 +149,7 @@ class RuntimeBuilder:
         }
 
     def _build_chapters(self, manager: str) -> Iterator[Chapter]:
-        """All chapters, in the order of their names."""
+        """Renders all chapters, sorted by name."""
         made: dict[str, list[Piece]] = {}
         for name in self._list_chapter_files():
             made.setdefault(name.split("/")[1], []).append(_make_piece(name, self._render(name, manager)))
@@ -158,7 +159,7 @@ class RuntimeBuilder:
 
 
 def _insert_checksum(pieces: list[Piece], end: str = "") -> tuple[list[Piece], str]:
-    """Pieces whose first one has a line for the SHA-256 of all that is below it, with that; and the SHA-256."""
+    """Writes the SHA-256 of the following text into the first piece's marker line. Returns pieces and checksum."""
     first, *others = pieces
     below = "".join([first.text.partition(f" {NO_DIGEST}\n")[2], *(piece.text for piece in others), end])
     digest = hashlib.sha256(below.encode()).hexdigest()
@@ -166,6 +167,6 @@ def _insert_checksum(pieces: list[Piece], end: str = "") -> tuple[list[Piece], s
 
 
 def _make_piece(name: str, text: str) -> Piece:
-    """A file's text with one empty line behind it."""
+    """Returns a rendered file as a Piece that ends with exactly one empty line."""
     text = text.strip("\n") + "\n\n"
     return Piece(name, text, text.count("\n"))

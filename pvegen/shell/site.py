@@ -1,7 +1,7 @@
-"""Finds files among a site's own snippets that pvegen does not use.
+"""Finds files in a custom snippets folder that pvegen would not use.
 
-Each must replace one of ours or be included by another one. Without this check, a file with a
-misspelt name would be ignored without a message.
+Each file must override a built-in snippet or be included by another one. Without this check, a file with a misspelled
+name would be ignored silently.
 """
 
 from __future__ import annotations
@@ -15,34 +15,34 @@ from pvegen.shell.runtime import is_shared_snippet
 from pvegen.shell.snippets import FOLDERS, find_snippets_folder
 from pvegen.spelling import find_closest_match
 
-# A site's own messages can stand in one file, whereas ours are in a folder of that name.
+# Custom messages may be in a single file, whereas the built-in ones are in a folder.
 _MESSAGES = {"messages/en.toml"}
 
 
 def find_unused_snippets(site: Path) -> list[str]:
-    """The unused files of a site's folder, one line each."""
+    """Returns one message line for each unused file in a custom snippets folder."""
     place = Path(find_snippets_folder())
-    ours = {
+    builtin = {
         name for name in _list_snippet_paths(place) if (place / name).is_file() and not is_shared_snippet(name)
     } | _MESSAGES
     found = sorted(_list_snippet_paths(site))
     included = _find_included_snippets(site, found)
-    said = []
+    problems = []
     for name in found:
         path = site / name
-        if path.is_dir() and name not in ours:
+        if path.is_dir() and name not in builtin:
             continue
         if not path.is_file():
-            said.append(catalogue.format_message("build", "unused_kind", name=name))
-        elif name not in ours and name not in included:
-            near = find_closest_match(name, sorted(ours))
+            problems.append(catalogue.format_message("build", "unused_kind", name=name))
+        elif name not in builtin and name not in included:
+            near = find_closest_match(name, sorted(builtin))
             shown = catalogue.escape_unprintable(name)
-            said.append(catalogue.format_message("build", "unused_near", name=name, near=near) if near else shown)
-    return said
+            problems.append(catalogue.format_message("build", "unused_near", name=name, near=near) if near else shown)
+    return problems
 
 
 def _list_snippet_paths(folder: Path) -> Iterator[str]:
-    """All that is in the folders of snippets, but for hidden files, and the shell beside them: paths from here."""
+    """Yields the relative paths of top-level .sh files and of all non-hidden entries in the snippet subfolders."""
     todo = [name for name in os.listdir(folder) if name in FOLDERS or name.endswith(".sh")]
     while todo:
         name = todo.pop()
@@ -52,7 +52,7 @@ def _list_snippet_paths(folder: Path) -> Iterator[str]:
 
 
 def _find_included_snippets(site: Path, names: list[str]) -> set[str]:
-    """The snippets that a site's own ones include; what cannot be parsed is told when it is rendered."""
+    """Returns the snippets that custom snippets include. Syntax errors are reported later, during rendering."""
     import jinja2
     from jinja2 import meta
 
@@ -68,7 +68,7 @@ def _find_included_snippets(site: Path, names: list[str]) -> set[str]:
         except (jinja2.TemplateError, ValueError):
             continue
         for used in meta.find_referenced_templates(parsed):
-            if used is None:  # worked out while rendering: it may be any
+            if used is None:  # a computed name could be any file
                 return set(names)
             found.add(used)
     return found

@@ -1,4 +1,4 @@
-"""The folders of snippets, a site's own over ours: what is wrong in them, and the messages that they say."""
+"""Loads snippets and script messages. Files in a custom snippets folder override the built-in ones."""
 
 from __future__ import annotations
 
@@ -19,39 +19,39 @@ from pvegen.cache import Cache
 from pvegen.errors import InternalError, UserError
 from pvegen.shell import quote
 
-# What a script says of a step, of all that stands beside its snippet.
+# The keys of steps/NAME.toml that scripts print.
 STEP_WORDS = ("title", "why")
 
-# What messages of pvegen 0.1.0 were filled in with and are no more: a site's own may name it.
+# Placeholders that only pvegen 0.1.0 filled in. Custom messages may still use them.
 _EARLIER = frozenset({"seen"})
 
-# How the names of messages end that say what to do.
+# The key suffix of messages that give the fix for a failure.
 DO = "_do"
 # The suffix of the message that states the fault when the condition in another message does not hold.
 FAILED = "_failed"
-# What a field of a message takes of its value: {name.part}, {name[0]}.
+# The attribute or index part of a placeholder, as in {name.part} or {name[0]}.
 _INNER = re.compile(r"[.\[].*")
-# How a message fails that cannot be filled in.
+# The exceptions that filling in a message can raise.
 _UNFILLED = (KeyError, IndexError, AttributeError, TypeError, ValueError)
 
 
 class SnippetError(Exception):
-    """A snippet or a catalogue that cannot be used."""
+    """A snippet or message file is invalid."""
 
 
 class _SiteSnippetError(SnippetError, UserError):
-    """A site's own: it has to mend it."""
+    """A custom snippet is invalid, which the user must fix."""
 
 
 class _BuiltinSnippetError(SnippetError, InternalError):
-    """One of pvegen's: a bug."""
+    """A built-in snippet is invalid, which is a bug in pvegen."""
 
 
 def make_snippet_error(site: str | None, name: str, line: int, why: str) -> SnippetError:
-    """What to raise for a snippet.
+    """Returns the exception to raise for an invalid snippet.
 
-    site: the folder of a site's own, None for ours; name: the file below the snippets' folder; line: 0 where none is to
-    blame; why: what is wrong with it.
+    `site` is the custom snippets folder, or None for a built-in snippet. `name` is relative to that folder. `line` is 0
+    if it is unknown.
     """
     text = f"snippets/{name}{f':{line}' if line else ''}: {why}"
     if site is None:
@@ -60,7 +60,7 @@ def make_snippet_error(site: str | None, name: str, line: int, why: str) -> Snip
 
 
 def find_snippets_folder() -> str:
-    """Our snippets: inside the installed package, or beside it in a checkout."""
+    """Returns the folder of the built-in snippets: inside the installed package, or next to it in a checkout."""
     package = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
     for folder in (os.path.join(package, "snippets"), os.path.join(os.path.dirname(package), "snippets")):
         if os.path.exists(os.path.join(folder, "script.sh")):
@@ -68,24 +68,24 @@ def find_snippets_folder() -> str:
     raise FileNotFoundError("pvegen was installed without its snippets")
 
 
-# The folders that hold nothing but snippets.
+# The subfolders that contain only snippets.
 FOLDERS = ("steps", "files", "messages", "runtime", "chapters")
 
 
 def read_normalized_bytes(path: str) -> bytes:
-    """What a file of text holds, whatever an editor or git on Windows has made of its line ends."""
+    """Reads a text file as UTF-8 with Unix line endings, even if an editor or git on Windows converted it."""
     with open(path, "rb") as file:
         return textfile.normalize_text_bytes(file.read())
 
 
 class SnippetLoader(jinja2.BaseLoader):
-    """Snippets by their names, from the first of some folders that has one."""
+    """A Jinja loader that takes each snippet from the first folder that contains it."""
 
     def __init__(self, folders: Sequence[str]) -> None:
         self._folders = folders
 
     def get_source(self, environment: jinja2.Environment, template: str) -> tuple[str, str, None]:
-        """A snippet's text and where it stands; jinja2.TemplateNotFound, or ValueError where it is no text."""
+        """Returns a snippet's text and path. Raises jinja2.TemplateNotFound, or ValueError if it is not text."""
         for folder in self._folders:
             path = os.path.join(folder, *split_template_path(template))
             if os.path.isfile(path):
@@ -94,7 +94,7 @@ class SnippetLoader(jinja2.BaseLoader):
 
 
 def list_folder(folder: str) -> list[str]:
-    """The names in a folder; none where there is no such folder."""
+    """Returns the names in a folder, or [] if the folder does not exist."""
     try:
         return os.listdir(folder)
     except (FileNotFoundError, NotADirectoryError):
@@ -102,7 +102,7 @@ def list_folder(folder: str) -> list[str]:
 
 
 def list_snippet_files(folder: str, place: str = "") -> Iterator[str]:
-    """The snippets in a folder and in those below it; what else a site keeps there is its own affair."""
+    """Yields the relative paths of all snippets in a folder. Unrelated files and subfolders are skipped."""
     for name in list_folder(os.path.join(folder, place) if place else folder):
         if name.endswith((".sh", ".toml", ".conf")) and (place or name.endswith(".sh")):
             yield place + name
@@ -111,18 +111,18 @@ def list_snippet_files(folder: str, place: str = "") -> Iterator[str]:
 
 
 def make_cache_key(*paths: str) -> str:
-    """A name for what is made of these places."""
+    """Returns a cache file name that is unique for these paths."""
     return hashlib.sha256("\0".join(map(os.path.abspath, paths)).encode(errors="surrogateescape")).hexdigest()[:40]
 
 
 class Messages:
-    """What scripts say, from the catalogues of the folders: a site's own before ours.
+    """The messages that scripts print. Custom messages override the built-in ones.
 
-    source: all that the catalogues hold.
+    `source` holds the bytes of all message files, for use in cache keys.
     """
 
     def __init__(self, folders: Sequence[str], language: str) -> None:
-        """folders: ours is the last one. Raises SnippetError."""
+        """Loads the messages of all snippet folders; the built-in folder is the last. Raises SnippetError."""
         self._texts: dict[str, str] = {}
         self._of_site: dict[str, str] = {}
         self._site = folders[0] if len(folders) > 1 else None
@@ -135,7 +135,7 @@ class Messages:
             )
 
     def _load_folder(self, folder: str, names: list[str], *, is_site: bool) -> None:
-        """The messages of a folder, from the files of these names."""
+        """Adds the messages from the named files of one snippets folder."""
         site = folder if is_site else None
         sources = {name: read_normalized_bytes(os.path.join(folder, name)) for name in names}
         source = b"\0".join([*map(str.encode, names), *sources.values()])
@@ -154,7 +154,7 @@ class Messages:
             self._texts |= found
 
     def format_quoted(self, name: str, /, **values: object) -> quote.Sh:
-        """A message as one shell word."""
+        """Fills in a message and returns it as one quoted shell word."""
         try:
             return quote.quote_message(self._texts[name], self._fill_missing_values(name, values))
         except _UNFILLED as error:
@@ -184,7 +184,7 @@ class Messages:
         return quote.Sh(f"{fault} \\\n        {self.format_quoted(name, **values)}")
 
     def format_plain(self, name: str, /, **values: object) -> quote.Data:
-        """A message as plain text."""
+        """Fills in a message and returns it as plain text."""
         shown = {k: ", ".join(v) if isinstance(v, list) else v for k, v in values.items()}
         try:
             return quote.Data(self._texts[name].format_map(self._fill_missing_values(name, shown)))
@@ -192,7 +192,7 @@ class Messages:
             raise self._attribute_format_error(name, error) from error
 
     def _fill_missing_values(self, name: str, values: dict[str, object]) -> dict[str, object]:
-        """The values, with dots for what a site's snippet or message of an earlier version does not know of."""
+        """Adds "..." for placeholders that have no value because a custom snippet was written for an older version."""
         if self._site is None:
             return values
         left = self.fields.get(name, frozenset()) - values.keys()
@@ -202,14 +202,14 @@ class Messages:
 
     @cached_property
     def fields(self) -> dict[str, frozenset[str]]:
-        """The names of all messages, and what each has to be filled in with."""
+        """The placeholder names of each message, by message key."""
         return {
             name: frozenset(_INNER.sub("", field) for _, field, _, _ in Formatter().parse(text) if field)
             for name, text in self._texts.items()
         }
 
     def _attribute_format_error(self, name: str, error: Exception) -> Exception:
-        """A message of a site's own that names what is not there is its catalogue's fault, not that of who says it."""
+        """Returns the exception to raise for a formatting error. For a custom message, it names the message file."""
         if name not in self._of_site:
             return error
         why = f"there is no {{{error.args[0]}}}" if isinstance(error, KeyError) else str(error)
@@ -217,19 +217,19 @@ class Messages:
 
 
 def _list_step_metadata_files(folder: str) -> list[str]:
-    """What is said of the steps, which stands beside each (`pvegen.shell.steps`); in English."""
+    """Returns the steps/NAME.toml files of a snippets folder, which hold the English step titles."""
     return [f"steps/{name}" for name in sorted(list_folder(os.path.join(folder, "steps"))) if name.endswith(".toml")]
 
 
 def _list_message_files(folder: str, language: str) -> list[str]:
-    """The files of a folder's catalogue: one named by the language, or any in the folder of that name."""
+    """Returns a language's message files: those in messages/LANGUAGE/, then messages/LANGUAGE.toml."""
     place = f"messages/{language}"
     several = [f"{place}/{name}" for name in sorted(list_folder(os.path.join(folder, place))) if name.endswith(".toml")]
     return several + ([f"{place}.toml"] if f"{language}.toml" in list_folder(os.path.join(folder, "messages")) else [])
 
 
 def _parse_message_file(site: str | None, name: str, source: bytes) -> dict[str, Any]:
-    """The messages of one file; site: the folder of a site's own. Raises SnippetError."""
+    """Returns the messages of one TOML file. `site` is the custom folder, if any. Raises SnippetError."""
     try:
         found = tomllib.loads(source.decode())
     except ValueError as error:
@@ -241,11 +241,11 @@ def _parse_message_file(site: str | None, name: str, source: bytes) -> dict[str,
 
 
 def _find_message_defect(text: object) -> str:
-    """Why this can be no message; nothing where it can."""
+    """Returns why a value is not a valid message template, or "" if it is valid."""
     if not isinstance(text, str):
-        return "is no text"
+        return "is not a string"
     try:
         list(Formatter().parse(text))
     except ValueError as error:
         return f"cannot be filled in: {error}"
-    return "" if text.replace("\n", "").isprintable() else "holds a character that cannot be printed"
+    return "" if text.replace("\n", "").isprintable() else "contains an unprintable character"

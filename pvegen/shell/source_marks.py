@@ -1,6 +1,7 @@
-"""Which line of which snippet printed a line.
+"""Maps rendered lines back to the snippet lines that produced them.
 
-Behind its own text a snippet prints a mark, which is taken out again.
+A Jinja extension appends a mark with the snippet's name and line number to its literal text. The marks are removed
+after rendering.
 """
 
 from __future__ import annotations
@@ -12,12 +13,12 @@ from typing import NamedTuple
 from jinja2.ext import Extension
 from jinja2.lexer import Token, TokenStream
 
-# Private-use characters, as in `quote`, and others than there.
+# Private-use characters delimit a mark, as in `quote`.
 _MARK = re.compile("\ue003(.*?):([0-9]+)\ue004")
 
 
 class SourceLine(NamedTuple):
-    """A line that was printed: its text, and the snippet and the line there, from 1, that printed it."""
+    """A rendered line, with the name and the line number (from 1) of the snippet that produced it."""
 
     text: str
     snippet: str
@@ -25,10 +26,10 @@ class SourceLine(NamedTuple):
 
 
 class SourceMarks(Extension):
-    """For an environment whose templates are to print marks."""
+    """A Jinja extension that makes templates print source marks."""
 
     def filter_stream(self, stream: TokenStream) -> Iterator[Token]:
-        """The template, with a mark behind each piece of its text; lines are counted as they stand in the file."""
+        """Appends a source mark to each line of literal text in a template."""
         for token in stream:
             if token.type == "data":
                 *whole, rest = token.value.split("\n")
@@ -48,10 +49,9 @@ def _format_source_mark(snippet: str | None, number: int) -> str:
 
 
 def parse_marked_lines(marked: str) -> list[SourceLine]:
-    """The lines of a text with marks.
+    """Splits rendered text into lines, and returns each with the source position from its first mark.
 
-    A line is of the snippet's line that printed its first piece of text; what a value holds is of that which
-    printed the value.
+    A line without a mark is part of a multi-line value, and belongs to the snippet line that printed the value.
     """
     found: list[SourceLine] = []
     waiting: list[str] = []
@@ -65,7 +65,7 @@ def parse_marked_lines(marked: str) -> list[SourceLine]:
 
 
 def align_with_sources(texts: Iterable[str], printed: list[SourceLine]) -> list[SourceLine]:
-    """What printed each text: those among what was printed, in order. It ends before one that was not."""
+    """Finds each line of `texts` among the rendered lines, in order. Stops at the first line that is not found."""
     found: list[SourceLine] = []
     rest = iter(printed)
     for text in texts:

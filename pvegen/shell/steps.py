@@ -1,6 +1,6 @@
-"""What there is to say of each step beside what it does: a file beside its snippet, `snippets/steps/<snippet>.toml`.
+"""Loads the metadata of each step from `snippets/steps/<snippet>.toml`.
 
-title and why are said by scripts, as messages called step.<snippet>.<key>; the rest is for the desk.
+Scripts print `title` and `why`, as the messages step.<snippet>.<key>. The other keys are used on the workstation.
 """
 
 from __future__ import annotations
@@ -14,13 +14,12 @@ from pvegen.shell.snippets import find_snippets_folder, list_folder, read_normal
 
 
 class StepMetadata(NamedTuple):
-    """Of one step.
+    """The metadata of one step.
 
-    name: as --only takes it; snippet: what its file is called; does: in a few words;
-    risk: what a change of it does to a running node, one of `review.compare.RISKS`;
-    looks_at: values that are only looked at, whose change does nothing; of_cluster: one
-    node makes it for the whole cluster; member_undoes: what of it rollback undoes on a
-    node that is in a cluster ("files", "units").
+    `name` is the name for --only, and `snippet` is the file name. `does` is a short summary. `risk` is the effect of a
+    change on a running node, one of `review.compare.RISKS`. `looks_at` lists values that are only checked, so that
+    changing them is harmless. `of_cluster` means that one node applies the step for the whole cluster. `member_undoes`
+    lists what rollback reverts on a cluster member: "files" or "units".
     """
 
     name: str
@@ -34,7 +33,7 @@ class StepMetadata(NamedTuple):
 
 @cache
 def load_step_metadata() -> dict[str, StepMetadata]:
-    """All known steps, by their names."""
+    """Returns the metadata of all built-in steps, by step name."""
     folder = os.path.join(find_snippets_folder(), "steps")
     found = {}
     for file in sorted(name for name in list_folder(folder) if name.endswith(".toml")):

@@ -6,6 +6,7 @@ import hashlib
 import io
 import random
 import re
+import shutil
 import subprocess
 import sys
 import tarfile
@@ -72,7 +73,7 @@ def test_a_bundle_holds_all_and_says_what_to_read_first(built: Path, tar: bytes)
     ]
     bundle = _opened(tar)
     for path in built.iterdir():
-        assert path.name == "SHA256SUMS" or bundle.files[path.name] == path.read_bytes()
+        assert path.name in ("SHA256SUMS", "parts", ".gitattributes") or bundle.files[path.name] == path.read_bytes()
 
 
 @pytest.mark.parametrize("kind", ["tar", "iso"])
@@ -122,7 +123,7 @@ def test_an_image_gets_the_same_name_as_its_bundle(
 
 
 @pytest.mark.parametrize(
-    ("arguments", "said"), [(["-o", "x.iso"], "add --iso"), (["again", "-o", "x.tar"], "2 clusters")]
+    ("arguments", "said"), [(["-o", "x.iso"], "Add --iso"), (["again", "-o", "x.tar"], "2 clusters")]
 )
 def test_a_name_that_does_not_fit_is_refused(
     built: Path, tmp_path: Path, arguments: list[str], said: str, monkeypatch: pytest.MonkeyPatch
@@ -176,9 +177,7 @@ def test_only_what_was_built_is_bundled(
     built: Path, tmp_path: Path, change: Callable[[Path], object], said: str
 ) -> None:
     folder = tmp_path / "small"
-    folder.mkdir()
-    for path in built.iterdir():
-        (folder / path.name).write_bytes(path.read_bytes())
+    shutil.copytree(built, folder)
     change(folder)
     assert said in _refusal(lambda: create_bundle_from_folder(folder))
 
@@ -353,7 +352,7 @@ def test_of_several_clusters_one_has_to_be_named(
     built: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.chdir(tmp_path)
-    assert "build first" in _refusal(lambda: run(["bundle"]))
+    assert "Run `pvegen build` first" in _refusal(lambda: run(["bundle"]))
     (tmp_path / "dist").mkdir()
     (tmp_path / "dist" / "small").symlink_to(built)
     assert run(["bundle"]) == 0

@@ -97,7 +97,7 @@ def test_diff_says_that_disks_are_erased_when_ceph_or_a_node_is_new(tmp_path: Pa
     before = workstation.view_of(workstation.small(target="pve-9", nodes=NODES), tmp_path)
     text = told(compared(before, workstation.view_of(describe(), tmp_path)), before)
     assert all(f"  {node}: ceph (Ceph): each added disk is erased" in text for node in ONE_EACH), text
-    assert "order of the nodes" not in text
+    assert "order of nodes" not in text
     before = workstation.view_of(describe(nodes=NODES[:3]), tmp_path)
     text = told(compared(before, workstation.view_of(describe(ONE_EACH | {"pve4": ["D"]}), tmp_path)), before)
     assert "  pve4: ceph (Ceph): each added disk is erased" in text, text

@@ -72,7 +72,10 @@ def test_the_command_writes_the_files_and_says_when_there_is_something_to_type(t
     wrong = workstation.pvegen(
         "diff", "new.toml", "--against", "old.toml", "--runbook", "x", "--replaced", "pve3", cwd=tmp_path
     )
-    assert wrong.returncode == 1 and "--replaced pve3: the node must be in both the old and the new description." in wrong.stderr
+    assert (
+        wrong.returncode == 1
+        and "--replaced pve3: the node must be in both the old and the new description." in wrong.stderr
+    )
 
 
 def test_a_runbook_outlives_the_build_of_its_change(tmp_path: Path) -> None:

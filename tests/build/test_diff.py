@@ -248,9 +248,7 @@ def test_a_node_more_and_a_node_less(place: Path) -> None:
     third = '\n[[node]]\nname = "pve3"\naddress = "10.0.0.253/24"\nnic = "eth0"\n'
     (place / "three.toml").write_text(LOCAL + third, "utf-8")
     shown = said(place, "three.toml")
-    assert (
-        "node[pve3]: added" in shown and "pve3: new node; run its complete script. No script can remove it" in shown
-    )
+    assert "node[pve3]: added" in shown and "pve3: new node; run its complete script. No script can remove it" in shown
     assert "pve1, pve2: bridge (network), names (entries in /etc/hosts)" in shown
     assert "in this order: pve1.sh, pve2.sh, pve3.sh" in shown
     shown = said(place, "--against", "three.toml")
@@ -386,9 +384,7 @@ def commit(place: Path, *first: list[str]) -> None:
 def test_against_a_revision_of_git(place: Path) -> None:
     commit(place, ["add", "cluster.toml"])
     change(place, ("Europe/Moscow", "Europe/Oslo"))
-    assert "Changes from HEAD:cluster.toml to cluster.toml:" in said(
-        place, "--since", "HEAD", "--exit-code", status=4
-    )
+    assert "Changes from HEAD:cluster.toml to cluster.toml:" in said(place, "--since", "HEAD", "--exit-code", status=4)
     done = workstation.pvegen("diff", "--since", "nowhere", cwd=place)
     assert done.returncode == 1 and "git cannot find nowhere:cluster.toml" in done.stderr
     done = workstation.pvegen("diff", "--since", "--output=stray", cwd=place)
@@ -427,14 +423,16 @@ def test_the_folder_of_one_cluster_can_be_named_too(place: Path, named: str, wit
 
 def test_without_a_build_it_says_what_else_there_is_to_compare_with(place: Path) -> None:
     done = workstation.pvegen("diff", "--dist", "nowhere", cwd=place)
-    assert done.returncode == 1 and "nowhere/ contains no build to compare with. Run `pvegen build` first" in done.stderr
+    assert (
+        done.returncode == 1 and "nowhere/ contains no build to compare with. Run `pvegen build` first" in done.stderr
+    )
 
 
 @pytest.mark.parametrize(
     ("old", "new", "message"),
     [
         ("\n[stated]\n", "\n[stated_not]\n", "did not record the description"),
-        ('timezone = "Europe/Moscow"', 'timezone = "Europe/Oslo"', "was edited manually"),
+        ('timezone = "Europe/Moscow"', 'timezone = "Europe/Oslo"', "was edited"),
         ("[stated.ssh]", "[stated.ssh]\nnew_key = 1", "this pvegen cannot read the description"),
         ("format = 1\npvegen", "format = 2\npvegen", "is not a valid manifest"),
     ],

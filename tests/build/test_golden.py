@@ -9,14 +9,12 @@ from pathlib import Path
 
 import pytest
 import workstation
-from pvegen.output.parts import REVIEW_NAMES
 
 from pvegen import __version__
 from pvegen.build import build_clusters
+from pvegen.output.parts import REVIEW_NAMES
 
-RENEW = (
-    "dist/ is not what the examples compile to now; read what changed, and renew it with:  pvegen build examples/mypve.toml examples/office.toml"
-)
+RENEW = "dist/ is not what the examples compile to now; read what changed, and renew it with:  pvegen build examples/mypve.toml examples/office.toml"
 
 # Warnings that are an example's point: the wiki's own two nodes, without a domain.
 POINT = {"mypve": ["PVE903", "PVE901"]}
@@ -49,9 +47,9 @@ def test_dist_is_what_the_examples_compile_to(capsys: pytest.CaptureFixture[str]
 
 
 def test_every_folder_in_dist_has_an_example() -> None:
-    assert sorted(path.name for path in workstation.DIST.iterdir()) == sorted(map(_cluster, workstation.COMMITTED_EXAMPLES)), (
-        RENEW
-    )
+    assert sorted(path.name for path in workstation.DIST.iterdir()) == sorted(
+        map(_cluster, workstation.COMMITTED_EXAMPLES)
+    ), RENEW
 
 
 @pytest.mark.parametrize("path", workstation.EXAMPLES, ids=lambda path: path.stem)

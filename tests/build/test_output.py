@@ -18,12 +18,12 @@ from typing import Any
 
 import pytest
 import workstation
-from pvegen.output.parts import REVIEW_NAMES
 
 from pvegen import build, output
 from pvegen.errors import EXIT_CHANGES, EXIT_FAILURE, UserError
 from pvegen.output import Folder, lock
 from pvegen.output.manifest import MANIFEST, SUMS
+from pvegen.output.parts import REVIEW_NAMES
 
 
 def _folder(name: str, *files: str, text: str = "new") -> Folder:
@@ -446,7 +446,7 @@ def test_a_check_shows_what_is_stale_and_writes_nothing(tmp_path: Path) -> None:
 )
 def test_a_difference_in_what_is_not_seen_is_shown(dist: Path, old: bytes, shown: str) -> None:
     (dist / "one" / "a.sh").write_bytes(old)
-    assert any(line.startswith(shown) for one in output.find_stale_files(dist, [NEW[0]]) for line in one.lines())
+    assert any(line.startswith(shown) for one in output.find_stale_files(dist, [NEW[0]]) for line in one.format_unified_diff())
 
 
 def test_that_it_is_stale_stands_last_where_both_streams_go_to_one_file(tmp_path: Path) -> None:
@@ -459,7 +459,7 @@ def test_that_it_is_stale_stands_last_where_both_streams_go_to_one_file(tmp_path
 
 def test_a_script_that_is_no_more_described_is_stale(dist: Path) -> None:
     lines = [
-        line for one in output.find_stale_files(dist, [_folder("one", "a.sh", text="old")]) for line in one.lines()
+        line for one in output.find_stale_files(dist, [_folder("one", "a.sh", text="old")]) for line in one.format_unified_diff()
     ]
     assert f"--- {dist}/one/b.sh" in lines and "+++ /dev/null" in lines
 
@@ -474,10 +474,7 @@ def test_a_check_of_several_descriptions_sees_a_cluster_that_none_of_them_descri
     assert (both.returncode, both.stderr) == (0, "")
     shutil.copytree(dist / "a", dist / "old")
     stale = workstation.pvegen("build", "--no-lint", "--check", *files, "-o", dist)
-    assert (
-        stale.returncode == EXIT_CHANGES
-        and f"none of the given descriptions builds {dist}/old/" in stale.stderr
-    )
+    assert stale.returncode == EXIT_CHANGES and f"none of the given descriptions builds {dist}/old/" in stale.stderr
     one = workstation.pvegen("build", "--no-lint", "--check", files[0], "-o", dist)
     assert one.returncode == 0 and f"not checked, built from other descriptions: {dist}/b/, {dist}/old/" in one.stderr
 

@@ -9,10 +9,10 @@ from pathlib import Path
 
 import pytest
 import workstation
-from pvegen.output.parts import assemble_script, is_part_path, split_into_parts
 from repository_support import Repository, read_documented_command
 
 from pvegen.errors import EXIT_CHANGES, EXIT_FAILURE
+from pvegen.output.parts import assemble_script, is_part_path, split_into_parts
 
 CHECK = ("build", "--no-lint", "--check")
 DESCRIPTION = workstation.small(target="pve-9")

@@ -128,14 +128,14 @@ def test_a_variable_does_not_run_into_what_follows() -> None:
 def test_variables_never_come_from_data() -> None:
     with pytest.raises(TypeError):
         quote.mark_as_expansion(Data("$x"))
-    with pytest.raises(ValueError, match="no message can carry"):
+    with pytest.raises(ValueError, match="messages do not support"):
         quote.mark_as_expansion("$1${2:+ $2}")
 
 
 def test_only_names_go_in_unquoted() -> None:
     assert quote.mark_as_shell("step_one two") == "step_one two"
     for text in ("a;b", "$x", "a\nb", "'", "a(", "x=y"):
-        with pytest.raises(ValueError, match="unquoted"):
+        with pytest.raises(ValueError, match="without quotes"):
             quote.mark_as_shell(text)
 
 

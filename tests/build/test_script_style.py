@@ -59,7 +59,12 @@ def crowded(shell: str) -> list[str]:
 
 
 def hands_of(script: str) -> str:
-    return (workstation.build_examples() / f"{script}.sh").read_text("utf-8").partition("\n# HANDS ")[2].partition("\n# -----")[0]
+    return (
+        (workstation.build_examples() / f"{script}.sh")
+        .read_text("utf-8")
+        .partition("\n# HANDS ")[2]
+        .partition("\n# -----")[0]
+    )
 
 
 def test_hands_have_one_statement_in_a_line() -> None:

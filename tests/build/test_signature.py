@@ -194,7 +194,7 @@ def test_the_public_half_signs_only_through_the_agent_that_has_the_other(place: 
     hidden = key.rename(tmp_path / "elsewhere")
     public = Path(f"{key}.pub")
     done = _sign(tar, public)
-    assert done.returncode == 1 and "public half" in done.stderr, done.stderr
+    assert done.returncode == 1 and "is a public key" in done.stderr, done.stderr
     socket = f"/tmp/pvegen-agent.{os.getpid()}"
     agent = subprocess.Popen(["ssh-agent", "-D", "-a", socket], stdout=subprocess.PIPE, text=True)
     try:
@@ -238,7 +238,7 @@ def test_what_is_no_public_key(place: Path, tmp_path: Path, text: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("call", "said"), [("echo 'unknown option -- Y' >&2; exit 1", "8.1 or later"), (None, "Install OpenSSH")]
+    ("call", "said"), [("echo 'unknown option -- Y' >&2; exit 1", "8.1 or later"), (None, "Install the OpenSSH client")]
 )
 def test_an_openssh_that_is_too_old_or_missing(place: Path, tmp_path: Path, call: str | None, said: str) -> None:
     folder = tmp_path / "bin"

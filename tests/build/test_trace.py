@@ -235,11 +235,11 @@ def test_a_description_elsewhere_is_named(place: Path) -> None:
     ("where", "status", "said"),
     [
         ("dist/mypve/pve2.sh", 2, "specifies no line or step"),
-        ("dist/mypve/pve2.sh:0", 2, "has no 0. Its lines are 1 to "),
+        ("dist/mypve/pve2.sh:0", 2, "has no line or step 0. Its lines are 1 to "),
         ("dist/mypve/pve2.sh:99999", 2, "Its lines are 1 to "),
-        ("dist/mypve/pve2.sh:nothing", 2, "its steps: host, time, bridge"),
+        ("dist/mypve/pve2.sh:nothing", 2, "its steps are host, time, bridge"),
         ("dist/mypve/pve3.sh:1", 1, "the description does not produce pve3.sh"),
-        ("elsewhere/pve1.sh:1", 1, "there is no elsewhere/manifest.toml"),
+        ("elsewhere/pve1.sh:1", 1, "elsewhere/manifest.toml does not exist"),
     ],
 )
 def test_what_there_is_not_is_told(place: Path, where: str, status: int, said: str) -> None:

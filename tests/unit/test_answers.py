@@ -219,7 +219,7 @@ def test_a_password_is_hashed_here(place: Path, monkeypatch: pytest.MonkeyPatch,
         ([], "", "8 characters or more"),
         (["--password-hash", "cluster.toml"], "", "does not contain a password hash"),
         (["--password-hash", "nowhere"], "", "cannot read nowhere"),
-        (["--password-hash", "hash", "--key", "hash"], "", "is no public ssh key"),
+        (["--password-hash", "hash", "--key", "hash"], "", "is not a public ssh key"),
         (["--password-hash", "hash", "--targets", "nowhere"], "", "cannot read the targets folder"),
     ],
 )  # fmt: skip
@@ -235,8 +235,8 @@ def test_what_cannot_let_root_in_is_refused(
 @pytest.mark.parametrize(
     ("old", "new", "said"),
     [
-        ("install", "limits", "Add a table, such as"),
-        ("pve-9", "alt-p11", "the installer of alt-p11 reads no answer files"),
+        ("install", "limits", "Add a table such as"),
+        ("pve-9", "alt-p11", "the installer of alt-p11 does not support answer files"),
     ],
 )
 def test_without_what_the_installer_needs_nothing_is_written(

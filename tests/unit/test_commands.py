@@ -293,3 +293,19 @@ def test_what_a_terminal_would_obey_in_a_folders_name_is_spelt_out(
     captured = capsys.readouterr()
     assert "\x1b" not in captured.out + captured.err
     assert "o\\x1b[31m/stray\\x1b[32m" in captured.err
+
+
+def test_explain_lists_the_keys_and_codes_that_mention_a_word(capsys: pytest.CaptureFixture[str]) -> None:
+    assert call("explain", "corosync") == 2
+    captured = capsys.readouterr()
+    topics = [line.split()[0] for line in captured.out.splitlines() if line.startswith("  ")]
+    assert {"link", "cluster.token_coefficient"} <= set(topics) and any(topic.startswith("PVE") for topic in topics)
+    assert "Did you mean" not in captured.err and "time.servers" not in topics
+    assert [call("explain", topic) for topic in topics] == [0] * len(topics)
+
+
+@pytest.mark.parametrize("word", ["(*", "xyzzy", "[]", " ", "\x1b[31m"])
+def test_explain_lists_nothing_for_a_word_that_nothing_mentions(word: str, capsys: pytest.CaptureFixture[str]) -> None:
+    assert call("explain", word) == 2
+    captured = capsys.readouterr()
+    assert captured.out == "" and "lists all codes" in captured.err and "\x1b" not in captured.err

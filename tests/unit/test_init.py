@@ -57,7 +57,7 @@ def test_what_is_stated_stands_in_it(capsys: pytest.CaptureFixture[str]) -> None
     assert "pvegen check new.toml" in text
     told = capsys.readouterr().out.splitlines()[-3:]
     assert told[0].startswith("  2. pvegen build new.toml  ")
-    assert len({line.index(word) for line, word in zip(told, ("makes", "runs", "ends"), strict=True)}) == 1
+    assert len({line.index(word) for line, word in zip(told, ("builds", "runs", "should end"), strict=True)}) == 1
 
 
 def test_it_goes_to_standard_output_too(capsys: pytest.CaptureFixture[str]) -> None:

@@ -51,9 +51,9 @@ def test_a_build_writes_what_is_read() -> None:
     [
         ("format = 1\n", "format = 2\n", "format 2, expected 1"),
         ("format = 1\n", "", "it lacks format"),
-        ('cluster = "trio"', 'cluster = "../trio"', "'../trio' is no name"),
-        ('file = "pve2.sh"', 'file = "pve1.sh"', "it lists other files than a build makes"),
-        ('file = "RUNBOOK.md"', 'file = "README.md"', "it lists other files than a build makes"),
+        ('cluster = "trio"', 'cluster = "../trio"', "'../trio' is not a valid name"),
+        ('file = "pve2.sh"', 'file = "pve1.sh"', "its file lists are inconsistent"),
+        ('file = "RUNBOOK.md"', 'file = "README.md"', "its file lists are inconsistent"),
         ('node = "pve2"', 'node = "pve4"', "a script is not named after its node"),
     ],
 )

@@ -36,3 +36,9 @@ def test_every_word_of_steps_and_every_message_is_explained_whole() -> None:
     assert [row for row in rows if row.endswith("|  |")] == []
     # A gap that is filled in stands apart from the word before it.
     assert [row for row in rows if re.search(r"[a-z]:?[A-Z]{4}", row)] == []
+
+
+def test_no_page_is_left_from_a_removed_table() -> None:
+    assert reference.find_obsolete_pages(DOCS, PAGES) == []
+    without_time = {name: text for name, text in PAGES.items() if name != "description/time.md"}
+    assert reference.find_obsolete_pages(DOCS, without_time) == [DOCS / "description/time.md"]

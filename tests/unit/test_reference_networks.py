@@ -1,4 +1,4 @@
-"""The networks that docs/description.md shows: each is a description that builds on every target that can have it."""
+"""The networks that docs/description/network-examples.md shows build on every target that supports them."""
 
 from __future__ import annotations
 
@@ -11,9 +11,8 @@ from pvegen import targets
 from pvegen.describe.load import load_description
 from pvegen.plan import plan_scripts
 
-PAGE = (Path(__file__).parents[2] / "docs" / "description.md").read_text("utf-8")
-SHOWN = PAGE.partition("## Examples of networks\n")[2].partition("\n## ")[0]
-BLOCKS = re.findall(r"^```toml\n(.*?)^```$", SHOWN, re.MULTILINE | re.DOTALL)
+PAGE = (Path(__file__).parents[2] / "docs" / "description" / "network-examples.md").read_text("utf-8")
+BLOCKS = re.findall(r"^```toml\n(.*?)^```$", PAGE, re.MULTILINE | re.DOTALL)
 HEAD = """format = 1
 [cluster]
 name = "shown"
