@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e95f7595e46a49b5964cb4c5523fb31c51eadc500d3dd83a50b4f033698c29a7'
+digest='4afd307cf5de8a7ff006b5b974e89318aaa535c0806f5e121b521ef5ae1cd756'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -985,7 +985,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 etcnet 85b3cdb515af713f9685a24043043fb4d4b1488b81759b6fbc502e8649156bd3
+# RUNTIME 0.4.0 etcnet b597abf5e554c6c9b5a988921b4cf6e7e3a8694d12e5bd2944fecf3349631307
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -2474,7 +2474,7 @@ short_digest() {
 receipt_lines() {
     printf '%s\n' 'pvegen-receipt 1' "cluster $cluster" "node $node" "call $call" \
         "part ${only:+only $only}${from:+from $from}" "status $1" "script $digest" \
-        'pvegen 0.3.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
+        'pvegen 0.4.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
         "kernel $(uname -r)" "began $receipt_began" "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')"
     printf '%s' "$tap" | awk '
         /^    (not )?ok / { sub(/ [0-9]+ - /, " - "); sub(/^ +/, "point ") }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c2bd1b78a5080e76b4d27c8436a57a20c320b1270bc56eac90c45c40d8bb9f63'
+digest='e3f30dca65ef37a6b8b24fc789e515adbf9a7571b5576322e9f3198359b29b81'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1137,7 +1137,7 @@ accepts_writes() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.3.0 ifupdown2 a5c1a62e51cf1ad9437297bdaac0222b801bf559967d86665a619570f3109afc
+# RUNTIME 0.4.0 ifupdown2 274313aa45cf815cee271320e7e6a39a7b39a3da1533d97e72ce3b56289c3593
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -2627,7 +2627,7 @@ short_digest() {
 receipt_lines() {
     printf '%s\n' 'pvegen-receipt 1' "cluster $cluster" "node $node" "call $call" \
         "part ${only:+only $only}${from:+from $from}" "status $1" "script $digest" \
-        'pvegen 0.3.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
+        'pvegen 0.4.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
         "kernel $(uname -r)" "began $receipt_began" "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')"
     printf '%s' "$tap" | awk '
         /^    (not )?ok / { sub(/ [0-9]+ - /, " - "); sub(/^ +/, "point ") }

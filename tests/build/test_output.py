@@ -446,7 +446,9 @@ def test_a_check_shows_what_is_stale_and_writes_nothing(tmp_path: Path) -> None:
 )
 def test_a_difference_in_what_is_not_seen_is_shown(dist: Path, old: bytes, shown: str) -> None:
     (dist / "one" / "a.sh").write_bytes(old)
-    assert any(line.startswith(shown) for one in output.find_stale_files(dist, [NEW[0]]) for line in one.format_unified_diff())
+    assert any(
+        line.startswith(shown) for one in output.find_stale_files(dist, [NEW[0]]) for line in one.format_unified_diff()
+    )
 
 
 def test_that_it_is_stale_stands_last_where_both_streams_go_to_one_file(tmp_path: Path) -> None:
@@ -459,7 +461,9 @@ def test_that_it_is_stale_stands_last_where_both_streams_go_to_one_file(tmp_path
 
 def test_a_script_that_is_no_more_described_is_stale(dist: Path) -> None:
     lines = [
-        line for one in output.find_stale_files(dist, [_folder("one", "a.sh", text="old")]) for line in one.format_unified_diff()
+        line
+        for one in output.find_stale_files(dist, [_folder("one", "a.sh", text="old")])
+        for line in one.format_unified_diff()
     ]
     assert f"--- {dist}/one/b.sh" in lines and "+++ /dev/null" in lines
 

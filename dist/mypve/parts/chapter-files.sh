@@ -1,0 +1,33 @@
+# ---------------------------------------------------------------------------
+# Files that pvegen manages entirely, and files that must not exist.
+# CHAPTER files 843b3e71d1727e1085db8a397a2c82ee9117ce227f778cb8eba5592490450f60
+
+# want_file PATH [MODE] <<END: ensures that the file has exactly this content.
+want_file() {
+    file_content=$(cat && printf x) || file_content=''
+    want_content "$1" "$file_content" "${2:-}"
+}
+
+# want_absent PATH: ensures that the file does not exist.
+want_absent() {
+    if is_there "$1"; then
+        path_differs "$1" 'remove' "$(difference "$1" /dev/null)" remove_file "$1"
+    elif [ "$phase" = want ]; then
+        same "$1 is absent"
+    fi
+}
+
+# remove_file PATH: saves the original, then removes the file.
+remove_file() {
+    keep "$1" ''
+    rm -f "$1" || cannot_write "$1"
+    flush "${1%/*}/" || cannot_write "$1"
+}
+
+# make_directory PATH: creates the directory and any missing parents.
+make_directory() {
+    if [ ! -d "${1%/*}/" ]; then make_directory "${1%/*}"; fi
+    keep "$1" ''
+    mkdir "$1" || cannot_write "$1"
+}
+

@@ -1,0 +1,80 @@
+# ---------------------------------------------------------------------------
+# A join replaces this node's storage.cfg with the cluster's. That matters if the nodes were installed on different
+# file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
+# CHAPTER join-storages 2a29a3f1ead63b97a84430cab8ac8ac84226c3c32bed333bc785714928ca315d
+
+# warn_of_storages_at_risk: names the installer's storages that a join may remove. It is for check, which does not ask
+# the member.
+warn_of_storages_at_risk() {
+    for storage_id in $(list_installer_storages); do
+        if is_word "$storage_id" "${described_storages:-}"; then continue; fi
+        advise_keeping_storage "$storage_id" "Joining removes storage $storage_id from this node, unless $join_member has it too."
+    done
+}
+
+# warn_of_storage_changes: names the installer's storages that the join removes from this node, and those that it adds
+# without their disks. The member has printed "storage ID NODES" for each of its storages, with "-" for all nodes.
+warn_of_storage_changes() {
+    own_storages=$(list_installer_storages)
+    for storage_id in $own_storages; do
+        if is_word "$storage_id" "${described_storages:-}"; then continue; fi
+        storage_nodes=$(get_member_value "storage $storage_id")
+        case ,$storage_nodes, in
+            ,-, | *",$node,"*) ;;
+            ,,) advise_keeping_storage "$storage_id" "Joining removes storage $storage_id from this node; its data stays on the disks." ;;
+            *) note "also: ""The cluster restricts storage $storage_id to other nodes. To keep it on this node, run after the join: pvesm set $storage_id --nodes $storage_nodes,$node" ;;
+        esac
+    done
+    for storage_id in local-lvm local-zfs local-btrfs; do
+        if is_word "$storage_id" "$own_storages ${described_storages:-}"; then continue; fi
+        if [ "$(get_member_value "storage $storage_id")" != - ]; then continue; fi
+        storage_nodes=$(get_member_value members | grep -o -E -e '"[^"]*":[{]"(id|online)"' |
+            cut -d '"' -f 2 | paste -s -d , -)
+        note "also: ""The cluster has storage $storage_id on all nodes, but this node was installed without it, so it will be inactive here. To restrict it: pvesm set $storage_id --nodes $storage_nodes"
+    done
+    show
+}
+
+# list_installer_storages: prints the IDs of the installer's storages that this node has, on one line.
+list_installer_storages() {
+    if [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
+    awk '/^[a-z]+:/ && $2 ~ /^local-(lvm|zfs|btrfs)$/ { printf "%s ", $2 }' /etc/pve/storage.cfg
+}
+
+# advise_keeping_storage ID WARNING: prints the warning, and how to define the storage in the cluster.
+advise_keeping_storage() {
+    if ! grep -q -E -e "^(lvmthin|zfspool): *$1\$" /etc/pve/storage.cfg; then
+        storage_command=$(format_pvesm_add "$1")
+        note "also: $2 ""To keep it, run after the join: $storage_command"
+        return 0
+    fi
+    note "also: $2 "'To keep it, add these lines to the description, build again, and run apply on the first node:'
+    while read -r storage_line; do note "also: $storage_line"; done <<END
+$(format_storage_table "$1")
+END
+}
+
+# print_storage_options ID: prints "type TYPE", then "KEY VALUE" for each option of the storage except its nodes.
+print_storage_options() {
+    awk -v id="$1" '
+        /^[a-z]+:/ { is_wanted = $2 == id; if (is_wanted) print "type", substr($1, 1, length($1) - 1); next }
+        is_wanted && /^[ \t]+[a-z]/ && $1 != "nodes" { print $1, (NF > 1 ? $2 : 1) }' /etc/pve/storage.cfg
+}
+
+# format_storage_table ID: prints the storage as a table of the description, restricted to this node.
+format_storage_table() {
+    printf '[[storage]]\nid = "%s"\n' "$1"
+    print_storage_options "$1" | awk '
+        $1 == "content" { gsub(/,/, "\", \"", $2); print "content = [\"" $2 "\"]" }
+        $1 ~ /^(sparse|disable)$/ { print $1 " = " ($2 ? "true" : "false") }
+        $1 ~ /^(type|pool|vgname|thinpool|blocksize)$/ { print $1 " = \"" $2 "\"" }'
+    printf 'nodes = ["%s"]\n' "$node"
+}
+
+# format_pvesm_add ID: prints the command that creates the storage, restricted to this node.
+format_pvesm_add() {
+    print_storage_options "$1" | awk -v id="$1" -v node="$node" '
+        { command = NR == 1 ? "pvesm add " $2 " " id : command " --" $1 " " $2 }
+        END { print command " --nodes " node }'
+}
+

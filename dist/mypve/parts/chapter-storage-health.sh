@@ -1,0 +1,140 @@
+# ---------------------------------------------------------------------------
+# Whether this node can use the storages of the cluster.
+# CHAPTER storage-health 2d50a5835af0829e55eb723e30784bc610e50947eef5ebd497409d4b3cdab23d
+
+# expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
+# is meant to be written to. Call storages_are_active first.
+expect_usable_storage() {
+    if ! has_storage_state "$1" 'active|1|inactive|0'; then return 0; fi
+    if ! is_word "$1" "${checked_storages:-}"; then
+        checked_storages="${checked_storages:-} $1"
+        actual=$(printf '%s\n' "$storages_now" | grep -w -F -e "$1")
+        leave_to_people --fault "storage.active|id=$1" "storage $1 is not active on this node" \
+        "storage $1 is active on this node" 'see pvesm status; the remaining steps continue without it' 'See: pvesm status. Check that the server is reachable and accepts this node, then run apply again.' \
+            has_storage_state "$1" 'active|1'
+    fi
+    if ! has_storage_state "$1" 'active|1' || is_word "$1" "${write_tested_storages:-}"; then return 0; fi
+    storage_directory=$(find_written_directory "$1" "${2:-}")
+    if [ -z "$storage_directory" ]; then return 0; fi
+    write_tested_storages="${write_tested_storages:-} $1"
+    leave_to_people --fault "storage.writable|id=$1" "storage $1 is not writable on this node" \
+        "storage $1 is writable on this node" 'allow this node to write to it' 'Allow root on this node to write to it. For NFS, export it with rw, and check root_squash and the directory'\''s owner. If it is meant to be read-only, add ro to its mount options, or remove backup, images and rootdir from its content, and send no backup job there.' \
+        accepts_writes "$storage_directory"
+}
+
+# expect_backup_storages ID...: makes verify test the storages that this node's described backup jobs write to.
+expect_backup_storages() {
+    if [ "$phase $call" != 'want verify' ]; then return 0; fi
+    if [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
+    for storage_id in "$@"; do
+        if has_storage_state "$storage_id" 'active|1|inactive|0'; then
+            expect_usable_storage "$storage_id" is-written
+        elif grep -q -s -E -e "^[a-z0-9]+: *$storage_id\$" /etc/pve/storage.cfg; then
+            # A hook script may enable it for the job, or this node may have no guests.
+            note "also: ""a backup job writes to storage $storage_id, which is disabled on this node"
+        else
+            failed --fault "storage.missing_target|id=$storage_id" "a backup job writes to storage $storage_id, which does not exist" help 'Add that storage to the description and run apply, or give the job another storage.'
+        fi
+    done
+}
+
+# report_other_storages: makes verify list the inactive storages that are not described. Such a storage is a failure if
+# a guest that starts at boot uses it, and otherwise a note: it may be a removable disk, or belong to other nodes.
+report_other_storages() {
+    if [ "$phase $call" != 'want verify' ] || [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
+    # shellcheck disable=SC2046 # IDs have no blanks
+    set -- $(awk -v described=" storage/local ${described:-} " '
+        /^[a-z][a-z0-9]*:/ && !index(described, " storage/" $2 " ") { print $2 }' /etc/pve/storage.cfg)
+    if [ "$#" -gt 0 ] && [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
+    for storage_id in "$@"; do
+        if ! has_storage_state "$storage_id" 'inactive|0'; then continue; fi
+        storage_guests=$(list_boot_guests "$storage_id")
+        if [ -z "$storage_guests" ]; then
+            note "also: ""storage $storage_id is inactive on this node; see: pvesm status. If only other nodes have it, restrict it to them: pvesm set $storage_id --nodes NODE,NODE"
+            continue
+        fi
+        checked_storages="${checked_storages:-} $storage_id"
+        failed --fault "storage.active|id=$storage_id" "storage $storage_id is not active on this node" found "$(printf '%s\n' "$storages_now" | grep -w -F -e "$storage_id")" \
+            help "These guests use it and would not start at the next boot: ${storage_guests% }. Repair the storage, or move their disks to another one."
+    done
+}
+
+# list_boot_guests ID: prints the guests of this node that start at boot and have a volume on the storage.
+list_boot_guests() {
+    for guest_file in /etc/pve/local/qemu-server/*.conf /etc/pve/local/lxc/*.conf; do
+        # Snapshots and pending changes follow the current configuration, in sections.
+        awk -v id="$1" -v guest="${guest_file##*/}" '
+            /^\[/ { exit }
+            $1 == "onboot:" && $2 == 1 { starts = 1 }
+            $1 !~ /^(#|unused)/ && (index($2, id ":") == 1 || index($2, "=" id ":")) { uses = 1 }
+            END { if (starts && uses) printf "%d ", guest }' "$(existing "$guest_file")"
+    done
+}
+
+# storages_are_active ID...: returns whether they all are, and sets $storages_now. One pvesm call with a time limit
+# tests them, because a dead server would block direct access.
+storages_are_active() {
+    if storages_now=$(timeout -k 10 300 pvesm status 2>&1); then
+        has_storage_status=yes
+    else
+        storages_now=$storages_now$line_break$(printf '%s ? inactive \n' "$@")
+    fi
+    for storage_id in "$@"; do
+        if has_storage_state "$storage_id" 'inactive|0'; then return 1; fi
+    done
+}
+
+# has_storage_state ID STATES: returns whether pvesm listed one of these. An unused storage is "disabled" or not listed.
+has_storage_state() {
+    printf '%s\n' "$storages_now" 2>/dev/null | grep -q -E -e "^$1 +[^ ]+ +($2) "
+}
+
+# find_written_directory ID [is-written]: prints the storage's directory for backups, or else for guest disks
+# (get_subdir in PVE::Storage::Plugin). It prints nothing if there is none, or if the storage is mounted with "ro" on
+# purpose and is-written is not given.
+find_written_directory() {
+    awk -v id="$1" -v is_written="${2:-}" '
+        /^[a-z][a-z0-9]*:/ { is_wanted = $2 == id; next }
+        is_wanted && /^[ \t]+[a-z]/ { key = $1; sub(/^[ \t]+[^ \t]+[ \t]*/, ""); option[key] = $0 }
+        END {
+            if (option["path"] == "" || !is_written && ("," option["options"] ",") ~ /,ro,/) exit
+            content = "content" in option ? option["content"] : "images"
+            if (content ~ /backup/) { type = "backup"; directory = "dump" }
+            else if (content ~ /images|rootdir/) type = directory = "images"
+            else exit
+            overrides = "," option["content-dirs"]
+            if (match(overrides, "," type "=[^,]*")) directory = substr(overrides, RSTART + 8, RLENGTH - 8)
+            print option["path"] "/" directory
+        }' "$(existing /etc/pve/storage.cfg)"
+}
+
+# --- The write test of a storage. It is the only write of verify outside its receipt.
+
+# accepts_writes DIRECTORY: returns whether root can create files there; if not, $actual says why. Proxmox VE calls a
+# read-only storage active. A share that is read-only on the server is still mounted "rw", so on a network file system
+# an empty file is created and removed. Signals cannot separate the two, and the next test reuses the name.
+accepts_writes() {
+    # As in pve_answers, a process that a dead server blocks holds neither our lock nor the pipe of this command.
+    # shellcheck disable=SC2016 # for perl
+    actual=$(timeout 30 perl -MFcntl -MPOSIX -e '
+        my ($directory, $node) = @ARGV;
+        pipe my $answer, my $to_parent;
+        if (fork) { close $to_parent; print <$answer>; exit }
+        open STDOUT, ">", "/dev/null";
+        open STDERR, ">", "/dev/null";
+        $SIG{$_} = "IGNORE" for qw(HUP INT TERM);
+        $directory =~ s{/[^/]*$}{} if !-e $directory;
+        my $is_writable = access($directory, W_OK);
+        if ($is_writable) {
+            my $file = "$directory/.pvegen-write-test.$node";
+            open my $stat, "-|", "stat", "-f", "-c", "%T", $directory;
+            if (<$stat> =~ /^(nfs|cifs|smb|ceph|fuse)/) {
+                $is_writable = sysopen my $handle, $file, O_WRONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK, 0600;
+                if ($is_writable) { close $handle; unlink $file }
+            }
+        }
+        print $to_parent $is_writable ? "writable" : "$directory: $!"' "$1" "$node" 7>&- 8>&- 9>&-)
+    if [ -z "$actual" ]; then actual="$1 did not respond within 30 s"; fi
+    [ "$actual" = writable ]
+}
+

@@ -1,0 +1,62 @@
+# ---------------------------------------------------------------------------
+# ALT only: settings in /etc/sysconfig, and corosync's example configuration.
+# CHAPTER sysconfig c4292a245c9b3c72525d5273f91fb2f158dba0ddf2b5e5bdf1d46b28a687b627
+
+# want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.
+want_copy() {
+    copied=$1
+    shift
+    for copy_source in "$@"; do
+        if [ -f "$copy_source" ]; then
+            want_file "$copied" <"$copy_source"
+            return 0
+        fi
+    done
+    if [ "$phase" = need ] && [ ! -f "$copied" ]; then
+        need_failed --fault "file.no_source|path=$copied|sources=$*" "cannot create $copied: none of $* exists" 'Reinstall the package that provides one of these files.'
+    fi
+}
+
+# want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE.
+want_setting() {
+    if [ ! -e "$1" ]; then return 0; fi
+    setting_content=$(awk -v name="$2" -v value="$3" '
+        $0 !~ "^[ \t]*" name "=" { print; next }
+        !done++ {
+            plain = $0
+            gsub(/["\047]/, "", plain)
+            print plain == name "=" value ? $0 : name "=" value
+        }
+        END { if (!done) print name "=" value }
+    ' "$1" && printf x) || setting_content=''
+    want_content "$1" "$setting_content" '' edited
+}
+
+# want_directory PATH: ensures that the directory exists.
+want_directory() {
+    if [ ! -d "$1" ]; then
+        path_differs "$1/" 'create' '' make_directory "$1"
+    elif [ "$phase" = want ]; then
+        same "$1/"
+    fi
+}
+
+# want_no_example: removes the example configuration of the corosync package. At its first start pve-cluster would treat
+# it as a real cluster. Any other corosync.conf is refused, because a new cluster would destroy the one that it belongs
+# to.
+want_no_example() {
+    example=/etc/corosync/corosync.conf
+    if [ ! -e "$example" ] || [ -e /etc/corosync/authkey ] || is_member; then
+        return 0
+    elif is_as_packaged "$example"; then
+        want_absent "$example"
+    elif [ "$phase" = need ] && { [ -n "$other_nodes" ] || [ ! -e /var/lib/pve-cluster/config.db ]; }; then
+        need_failed --fault 'stub.taken' '/etc/corosync/corosync.conf belongs to a cluster that this node is not in, and Proxmox VE would use or overwrite it' 'Inspect the file. If it is not needed, move it away: mv /etc/corosync/corosync.conf /root/'
+    fi
+}
+
+# is_as_packaged FILE: returns whether the file belongs to an RPM package and is unmodified.
+is_as_packaged() {
+    rpm -q -f "$1" >/dev/null 2>&1 && ! rpm -V --nodeps -f "$1" 2>/dev/null | grep -q -e "^..5.* $1\$"
+}
+

@@ -1,0 +1,91 @@
+# --- The store, $state_dir: it records the node's original state, and is flushed to disk before each change
+#   first/PATH       the original file; absent if there was none
+#   written/PATH     the content that we wrote last, unless it is a secret
+#   paths            a heading with "#", then one line for each content written: STEP SERVICE SHA-256 PATH
+#   paths-before.new a backup of "paths", while a network change is in progress
+#   units            one line for each systemctl command, with the state before it: UNIT ENABLED ACTIVE STEP VERB
+#   pending/SERVICE  exists while the service still has to be reloaded
+#   links            the interfaces that were down before the first network change, and all MTUs
+#   STEP/end         a script that a rollback runs to stop what the step has started
+#   index, admitted  from scripts up to 0.2.0: their list of paths, and their marker for root's password login
+
+# open_store: creates the store, or upgrades the store of an earlier version.
+open_store() {
+    # Without the list of paths, the files that we wrote would be mistaken for originals.
+    if [ -n "$(ls -A "$state_dir/first" 2>/dev/null)" ] && ! has_list paths && ! has_list index; then
+        stop "$state_dir/paths, the index of the original files, is damaged" "The original files are in $state_dir/first: restore them manually, or restore $state_dir from a backup. To continue without them: mv $state_dir $state_dir.old"
+    fi
+    if [ -e "$state_dir/admitted" ]; then refuse "an earlier script has enabled root password login on this node; disable it first: sh $state_dir/close.sh close"; fi
+    (umask 077 && mkdir -p "$state_dir/first" "$state_dir/written" "$state_dir/pending") || cannot_write
+    touch "$state_dir/units" || cannot_write
+    # Convert an old index. In a new store this writes only the heading.
+    if has_list index || ! has_list paths; then save "$state_dir/paths" "$(convert_old_index)$line_break"; fi
+    # Scripts up to 0.2.0 stop at an index without a heading, so they cannot damage the store.
+    save "$state_dir/index" "see paths$line_break"
+    tidy
+}
+
+# tidy: removes the temporary files of this run, or of a killed one.
+tidy() {
+    # Before the log is open they may belong to another run. During a network change paths-before.new is still needed.
+    if [ -z "$log" ] || [ "$undo" = end_network_change ]; then return 0; fi
+    while read -r _ _ _ listed; do
+        left=$(beside "$listed")
+        rm -f "$left" "$left.pub" # ssh-keygen creates the .pub file
+    done <"$(existing "$state_dir/paths")"
+    rm -f "$state_dir"/*.new "$state_dir"/sed*
+}
+
+# keep PATH CONTENT [edited]: backs up the original file to first/ (only once), and records CONTENT as about to be
+# written. An "edited" file is shared with other programs or users. Fails if they have changed our lines in it: the
+# caller still writes CONTENT, but it is not recorded, and a rollback leaves the file alone.
+keep() {
+    mkdir -p "$state_dir/first${1%/*}" "$state_dir/written${1%/*}" || cannot_write
+    if ! grep -q -e "$(print_path_pattern "$1")" "$state_dir/paths"; then
+        # An unlisted backup was left by a run that was killed before it changed the file.
+        rm -f "$state_dir/first$1" 2>/dev/null
+        if is_there "$1"; then
+            { copy_whole "$1" "$state_dir/first$1" && flush "$state_dir/first$1"; } || cannot_write
+        fi
+    fi
+    case $on_change in
+        '' | network) ;; # the network change reloads these files itself
+        *) true >"$state_dir/pending/$on_change" || cannot_write ;;
+    esac
+    if [ -n "${3:-}" ]; then merge_into_first "$1" edited || return 1; fi
+    record_content "$1" "$2"
+}
+
+# record_content PATH CONTENT: adds the SHA-256 of CONTENT to "paths". A file with that checksum counts as written by
+# us.
+record_content() {
+    add_line paths "$step ${on_change:--} $(printf '%s' "$2" | sha256sum | cut -c -64) $1"
+}
+
+# take_over PATH CONTENT: records a file as ours after an administrator has given it the described content manually.
+take_over() {
+    record_content "$1" "$2"
+    save "$state_dir/written$1" "$2"
+}
+
+# keep_unit UNIT VERB: records the state that look_at_unit has just read, before "systemctl VERB" changes it.
+keep_unit() {
+    was_active=$unit_active
+    if [ "$unit_state" = busy ]; then was_active=active; fi # systemd is about to start it anyway
+    add_line units "$1 $unit_file $was_active $step $2"
+}
+
+# add_line LIST LINE: appends LINE unless LIST already has it. LIST is replaced atomically, because a full disk could
+# leave a partial line.
+add_line() {
+    if grep -q -F -x -e "$2" "$state_dir/$1"; then return 0; fi
+    # "awk 1" works like cat, but adds a missing final newline.
+    { awk 1 "$state_dir/$1" && printf '%s\n' "$2"; } >"$state_dir/list.new" || cannot_write
+    replace "$state_dir/list.new" "$state_dir/$1" || cannot_write
+}
+
+# save FILE TEXT: writes a file of the store atomically.
+save() {
+    { printf '%s' "$2" >"$state_dir/save.new" && replace "$state_dir/save.new" "$1"; } || cannot_write
+}
+

@@ -1,0 +1,102 @@
+# --- Entry point and main loop
+
+# main WORD...: runs the command given on the command line.
+main() {
+    trap - EXIT # the script has been read completely
+    line_break='
+'
+    state_dir=/var/lib/pvegen/$cluster
+    case $copy in /*) script_file=$copy ;; *) script_file=$PWD/${copy#./} ;; esac
+    again=$node.sh # the default, for a script that is read from a pipe
+    if [ "$copy" = "$0" ]; then again=$(as_typed "$script_file"); fi
+    phase='' step='' subtest='' log='' undo='' stage='' touched='' on_change=''
+    receipt_to='' tap='' shown=0 top=0 bad=0 changes=0 changes_left=0 others_changes=0
+    read_call "$@"
+    cd /
+    umask 022
+    case $call in
+        # Print the comment at the top of the script. A pipe cannot be read a second time.
+        help) if [ -f "$script_file" ]; then sed -n '3,/^[^#]/s/^# \{0,1\}//p' "$script_file"; else say 'The comment at the top of the script lists all commands and options.'; fi ;;
+        steps) phase=list && each_step ;;
+        check | apply | verify | rollback) run_call ;;
+        confirm) confirm_switch ;;
+        network-*) switch_part ;;
+        *) "call_$call" ;; # defined in a chapter
+    esac
+}
+
+# run_call: runs all steps twice: first to test their requirements without any change, then for their desired state.
+run_call() {
+    trap '' PIPE # continue if the reader disconnects: the log and receipt are still written
+    out 'TAP version 14'
+    remark "Node $node, cluster $cluster: $call"
+    need_this_host
+    # Older shells store a here-document in a file below /run, and skip the command if /run is full.
+    read -r _ 2>/dev/null <<END || refuse '/run is full, so the shell cannot create temporary files. See: df /run; du -xm /run | sort -n | tail'
+yes
+END
+    trap 'interrupted 129' HUP
+    trap 'interrupted 130' INT
+    trap 'interrupted 143' TERM
+    need_pve_answers
+    receipt_begin
+    if [ -n "$password_fd" ]; then read_password; fi
+    if [ "$call" = apply ] || [ "$call" = rollback ]; then
+        take_lock 0
+        end_earlier_switch
+    fi
+    if [ "$call" = rollback ]; then roll_back; fi
+    subtest requirements
+    phase=need
+    each_step
+    step=host # this applies to every run, whichever steps it selects
+    need_database_log
+    need_newest
+    subtest_end
+    if [ "$bad" -gt 0 ] && [ "$call" != verify ]; then
+        # Repeat the advice at the end, where it cannot scroll out of sight.
+        if [ -z "$text$quiet" ]; then out "$(printf '%s' "$tap" | people | grep '^#  ')" lines; fi
+        refuse "requirements not met: $bad; nothing was changed"
+    fi
+    if [ "$call" = apply ]; then begin_changes; fi
+    phase=want
+    each_step
+    subtest_end
+    out "1..$top"
+    finish
+}
+
+# step NAME TITLE: returns whether this step is to run now, and starts it if so.
+step() {
+    if [ "$phase" = list ]; then
+        printf '%-12s %s\n' "$1" "$2"
+        return 1
+    fi
+    # The host's requirements are always tested.
+    if [ "$phase $1" != 'need host' ] && ! comes_to "$1"; then return 1; fi
+    if [ "$phase $call" = 'want apply' ]; then need_pve_answers; fi
+    step=$1 touched='' on_change=''
+    if [ "$phase" = want ]; then subtest "$1" "$2"; fi
+}
+
+# comes_to STEP: returns whether --only or --from select this step.
+comes_to() {
+    is_word "$1" "${only:-$from${step_names#*"$from"}}"
+}
+
+# begin_call NAME: prepares a command that does not run the steps.
+begin_call() {
+    need_this_host
+    if [ "$call" != confirm ]; then need_pve_answers; fi
+    step=$1 call=apply phase=want quiet=yes
+    subtest "$1"
+}
+
+# need_this_host: refuses to run as any user but root, or on any node but the one that the script was built for.
+need_this_host() {
+    if [ "$(id -u)" != 0 ]; then refuse 'this script must be run as root'; fi
+    read -r here </proc/sys/kernel/hostname
+    here=${here%%.*}
+    if [ "$here" != "$node" ]; then refuse "this script is for $node, but this host is $here"; fi
+}
+

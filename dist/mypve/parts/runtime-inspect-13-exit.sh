@@ -1,0 +1,76 @@
+# --- The end of a run: finished, refused, stopped part way or interrupted
+
+# finish: prints the summary and exits, after all steps have run.
+finish() {
+    if [ "$bad" -gt 0 ] && [ "$call" != check ]; then end 1 "Failed checks: $bad; see above. To see what apply would change: sh $again check"; fi
+    case $call-$changes-$changes_left-$others_changes in
+        check-0-0-0) end 0 'Nothing to do: the node is as described.' ;;
+        check-0-0-*) end 0 "Nothing to do on this node. Pending changes for another node's script: $others_changes; see: check --text" ;;
+        check-0-*) end 2 "Manual tasks: $changes_left. There is nothing for apply to change." ;;
+        check-*) end 2 "Pending changes: $changes. To apply them:  sh $again apply$repeated_options" ;;
+        apply-*-0-*) end 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}" ;;
+        apply-*) end 0 "Changes: $changes. Manual tasks: $changes_left; see TO DO above." ;;
+        *) end 0 'The node is as described and healthy.' ;;
+    esac
+}
+
+# end STATUS REMARK [MARK]: prints the last line, writes the receipt and exits.
+end() {
+    out "${3:-#} $2"
+    show
+    trap '' HUP INT TERM
+    if [ "$1" = 78 ]; then receipt_to=$receipt_file; fi # the node is unchanged, so its receipt is kept
+    if [ -z "$receipt_to" ]; then exit "$1"; fi
+    # In a subshell, an error cannot end the run and a hanging command does not hold the lock.
+    if ! receipt_sum=$(exec 8>&- 9>&- && write_receipt "$1" 2>/dev/null); then
+        remark "No receipt: $receipt_to could not be written. The result shown above is still valid."
+    elif [ -z "$quiet" ] || [ -n "$receipt_file" ]; then
+        remark "Receipt: $receipt_to, digest $receipt_sum"
+    fi
+    exit "$1"
+}
+
+# end_call STATUS WHY: prints an error and exits, in a command that does not run the steps.
+end_call() {
+    say "$2" >&2
+    exit "$1"
+}
+
+# refuse WHY: ends a run that has changed nothing.
+refuse() {
+    if [ "$call" = verify ]; then end 1 "$1" 'Bail out!'; fi
+    end 78 "$1" 'Bail out!'
+}
+
+# stop WHY [WHAT-TO-DO [FOUND]]: ends an apply part way. Any other run is refused.
+stop() {
+    if [ "$phase" != want ] || [ "$call" = check ]; then
+        if [ -n "$subtest" ]; then need_failed "$1" "${2:-}"; fi
+        subtest_end
+        refuse "$1${2:+; $2}"
+    fi
+    stage='' # nothing is reported while files are being staged
+    failed "$1" found "${3:-}" help "${2:-}"
+    subtest_end
+    abort_run 1 "STOPPED in step $step: $1"
+}
+
+# interrupted STATUS: ends a run that has received a signal.
+interrupted() {
+    trap '' HUP INT TERM
+    tidy
+    # The rollback may take a while, so report it right after Ctrl+C.
+    if [ "$undo" = end_network_change ] && [ -e "$switch/is-trying" ]; then announce 'the old network is being restored; please wait'; fi
+    abort_run "$1" "INTERRUPTED in step $step; no file is partly written"
+}
+
+# abort_run STATUS WHY: undoes the operation that must not stay half done, if any, and exits. Completed changes remain.
+abort_run() {
+    if [ -n "$undo" ]; then "$undo"; fi
+    out "Bail out! $2"
+    if [ -n "$log" ] && [ "$changes" -gt 0 ] && [ "$call" = apply ]; then
+        remark "Changes already made: $changes. Full log: $log; to undo them: sh $again rollback"
+    fi
+    end "$1" "To continue, run again: sh $again $call_typed$repeated_options"
+}
+

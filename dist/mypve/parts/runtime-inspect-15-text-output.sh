@@ -1,0 +1,90 @@
+# --- Text output: narrower than 80 columns and append-only, so that it works on a serial console
+
+# people [SHOWN] <TAP: converts TAP to text: one row for each step with changes and for each failure, and one for all
+# other steps. With --text, each change has its own row. The first SHOWN input lines are already on the screen. With
+# --quiet and TAP output, the rows are printed as TAP comments.
+people() {
+    # These reasons for a skip are common, and are shown only with --text. "@" is the start of a variable part.
+    common_skips=$(printf '%s\n' 'SKIP not on this system' 'SKIP its start condition is not met here' \
+        'SKIP set together with the token @' 'SKIP checked when this node has joined the cluster' \
+        'SKIP not as described; apply the script of @, or this one with --only @' | sed 's/@.*//') \
+        all="Full details:  sh $again check --text | more" \
+        awk -v shown="${1:-0}" -v call="$call" -v form="${text:-tap}" -v quiet="$quiet" '
+        function line(text) { sub(/ +$/, "", text); if (NR > shown) print (form == "tap" ? "# " : "") text }
+        # put FIRST TEXT: wraps TEXT after the prefix FIRST. It avoids breaking a command, which extends from a colon to
+        # a semicolon.
+        function put(first, text,    room, at, command, size) {
+            gsub(/\t/, "  ", text)
+            gsub(/[\001-\037\177]/, "?", text)
+            for (room = 79 - length(first); length(text) > room && form != "tap"; sub(/^ +/, "", text)) {
+                for (at = room; at > 24 && substr(text, at + 1, 1) != " "; at--) {}
+                # Do not split a UTF-8 character.
+                if (at == 24) for (at = room; substr(text, at + 1, 1) ~ /[\200-\277]/; at--) {}
+                for (command = at; command && substr(text, command, 2) != ": "; command--) {}
+                size = index(substr(text, command + 2) "; ", "; ")
+                if (command && command + size > at && size <= room) at = command
+                line(first substr(text, 1, at))
+                text = substr(text, at + 1)
+                first = sprintf("%" length(first) "s", "")
+            }
+            line(first text)
+        }
+        function is_common_skip(    i, skips) {
+            for (i = split(ENVIRON["common_skips"], skips, "\n"); i > 0; i--) if (index($0, " # " skips[i])) return 1
+            return 0
+        }
+        function row(word, text) { put(sprintf("  %-7s %-13s ", word, step), text); rows++ }
+        # end TEXT: prints the summary rows, then TEXT.
+        function end(text) {
+            if (done != "") put("  done    ", substr(done, 3))
+            if (well != "") put("  ok      ", substr(well, 3))
+            if (rows || done well != "") put("", "")
+            if (is_cut && call != "rollback") put("", ENVIRON["all"])
+            put("", text)
+            rows = is_cut = done = well = ""
+        }
+
+        form == "tap" && !/^    |^# Subtest/ { if (NR > shown) print; next }
+        /^TAP version/ { getline; put("", substr($0, 3)); put("", ""); next }
+        /^# Subtest: / { step = $3; names = ""; is_well = 1; next }
+        /^    # ([.][.][.]|also:) / { row($2 == "..." ? $2 : "also", substr($0, 8 + length($2))) }
+        /^    (not )?ok [0-9]+ - / {
+            what = $0
+            sub(/^ *(not )?ok [0-9]+ - /, "", what)
+            gsub(/\\/, "", what)
+            how = word = ""
+            if (match(what, / # (TODO|SKIP) /)) { how = substr(what, RSTART + 8); what = substr(what, 1, RSTART - 1) }
+            if (form != "all" && / # SKIP / && is_common_skip()) next
+            if (/ # SKIP /) word = call == "rollback" ? "kept" : "skipped"
+            else if (/ # TODO /) word = sub(/^by hand: /, "", how) || call != "check" ? "TO DO" : "CHANGE"
+            else if ($1 == "not") word = "FAILED"
+            else if (sub(/^changed: /, "", what)) word = "done"
+            if (sub(/^run /, "", how)) what = how
+            else if (how != "") what = what ": " how
+            sub(/: change$/, "", what)
+            has_details = word == "FAILED" || word == "CHANGE" && form == "all"
+            if (form != "tap" && word == "done" || word == "CHANGE" && form == "screen") {
+                sub(/: run .*| -> [^:]*/, "", what)
+                names = names ", " what
+            } else if (word != "") row(word, what)
+            if (word != "") is_well = 0
+        }
+        /^      [a-z]+: [|]2?$/ { key = $1; lines = 0; next }
+        /^        / && has_details && key != "diff:" {
+            put(sprintf("    %-12s ", key == "help:" && form != "tap" ? "Do" : key), substr($0, 9))
+            key = ""
+        }
+        /^        [-+]/ && has_details && key == "diff:" {
+            if (form == "all" || ++lines < 7) put("              ", substr($0, 9)); else is_cut = 1
+        }
+        /^(not )?ok [0-9]+ - / {
+            if (length(names) > 57 && names ~ /., /) { names = substr(names, 1, 54); sub(/[^ ]*$/, "...", names) }
+            if (is_well && quiet == "") well = well ", " step
+            else if (names != "" && call == "check") { row("CHANGE", substr(names, 3)); is_cut = 1 }
+            else if (names != "" && rows > 4) done = done ", " step
+            else if (names != "") row("done", substr(names, 3))
+        }
+        /^# / { end(substr($0, 3)) }
+        sub(/^Bail out! /, "") { end((/^(STOPPED|INTERRUPTED)/ ? "" : "REFUSED: ") $0) }'
+}
+

@@ -1,0 +1,41 @@
+# --- The history of applied scripts, which keeps an older script from reverting the changes of a newer one
+
+# need_newest: requires that an older script makes only changes that the newest applied one would make too, that is, it
+# only corrects drift.
+need_newest() {
+    if [ "$call" = apply ] && [ -e "$state_dir/watch" ] && [ ! -f "$script_file" ]; then
+        failed --fault 'watch.file' 'drift detection needs a copy of this script, but the script was read from a pipe' help 'Save the script to a file, and run that file.'
+    fi
+    if [ "$bad" -gt 0 ] || [ "$call" = verify ] || [ -n "$take_back" ]; then return 0; fi
+    if [ "$(tail -n 1 "$state_dir/builds" 2>/dev/null)" = "$digest" ]; then return 0; fi
+    if ! grep -q -s -x -e "$digest" "$state_dir/builds"; then return 0; fi
+    reverted_changes=$({
+        # There is no copy if the newest script was read from a pipe.
+        /bin/sh "$state_dir/newest.sh" check --tap ${only:+--only "$only"} ${from:+--from "$from"} 8>&- 9>&-
+        echo 'THIS SCRIPT'
+        print_check_output
+    } 2>/dev/null | awk '
+        /^THIS SCRIPT/ { is_own = 1 }
+        /^# Subtest: / { step = $3 }
+        # A change consists of its result line and the details below it.
+        !/^      / { change = "" }
+        /^    not ok .* # TODO / && !/ # TODO by hand/ {
+            sub(/^    not ok [0-9]+ - /, "")
+            change = step ": " substr($0, 1, index($0, " # TODO ") - 1)
+        }
+        change == "" { next }
+        !is_own { newer[change, $0]; next }
+        !((change, $0) in newer) && !seen[change]++ { found = found ", " change }
+        END { print substr(found, 3) }')
+    if [ -z "$reverted_changes" ]; then return 0; fi
+    failed --fault "need.newest|found=$reverted_changes" "This script is older than the last one applied and would revert: $reverted_changes" help "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
+}
+
+# print_check_output: prints the output of check for this script. It must run in a subshell, because it sets the run's
+# variables.
+print_check_output() {
+    call=check phase=want tap='' text='' quiet='' subtest=''
+    each_step
+    subtest_end
+}
+

@@ -1,0 +1,172 @@
+# --- Files: comparing their content, showing the difference and testing whether they can be replaced
+
+# want_content PATH CONTENT MODE [edited]: ensures that the file has this content. CONTENT ends in an extra "x", which
+# protects its final newlines; an empty CONTENT means that generating it failed. An "edited" file also contains lines
+# that we do not manage.
+want_content() {
+    if [ -z "$2" ]; then stop "cannot generate the new content of $1; the file was not changed" 'Check that each "# BEGIN pvegen" line in the file has its END line. If so, the system may be out of memory or processes. See: dmesg | tail; ulimit -a'; fi
+    set -- "$1" "${2%x}" "${3:-}" "${4:-}"
+    # check changes nothing, so a file that matched in the first phase still matches.
+    case $call-$phase-${matching_files:-} in check-want-*"$1>$2<$1"*) same "$1" && return 0 ;; esac
+    if has_content "$1" "$2" "$3"; then
+        if [ "$phase" = need ]; then matching_files="${matching_files:-}$1>$2<$1"; else same "$1"; fi
+        # A manual edit has since been added to the description.
+        if [ "$phase-$call-$4$stage" = want-apply- ] && ! is_ours "$1"; then take_over "$1" "$2"; fi
+        return 0
+    fi
+    if [ "$phase" = need ] && [ -z "$4$overwrite" ] && ! is_ours "$1"; then
+        need_failed --fault "file.by_hand|path=$1" "$1 was edited manually after this script wrote it" "Add the changes to the description, or discard them: sh $again apply --overwrite" \
+            "$(difference "$state_dir/written$1" "$1")"
+    fi
+    if [ -e "$1" ]; then content_how='change'; else content_how='create'; fi
+    path_differs "$1" "$content_how" "$(printf '%s' "$2" | difference "$1" -)" write_file "$@"
+}
+
+# has_content PATH CONTENT MODE: returns whether the file has this content and mode. A missing final newline is ignored.
+has_content() {
+    if [ ! -f "$1" ] || [ -L "$1" ]; then return 1; fi
+    if [ -n "$3" ] && [ -z "$(find "$1" -prune -perm "$3")" ]; then return 1; fi
+    [ "$(cat "$1")$line_break" = "$2" ] || printf '%s' "$2" | cmp -s - "$1"
+} 2>/dev/null
+
+# path_differs WHAT HOW DIFFERENCE FUNCTION PATH [CONTENT [MODE [edited]]]: works like "differs" for a path. In the
+# first phase it tests whether PATH can be replaced, and during a network change it stages the file.
+path_differs() {
+    if [ -z "$stage" ]; then touched="$touched $on_change"; fi
+    case $phase$stage in
+        need) need_safe "$5" ;;
+        want) if [ "$call" = verify ]; then report_path_fault "$@"; else differs "$@"; fi ;;
+        *) stage_file "$5" "${6:-}" "${8:-}" ;;
+    esac
+}
+
+# report_path_fault WHAT HOW DIFF FUNCTION PATH [CONTENT [MODE]]: fails verify on a difference; see path_differs.
+report_path_fault() {
+    if [ "$4" = remove_file ]; then
+        failed --fault "file.unwanted|path=$1" "$1 exists, but should be absent" diff "$3"
+    elif [ "${7:-}" = link ]; then
+        failed --fault "file.wrong_link|path=$5|target=$6" "$5 is not a link to $6"
+    elif [ -e "$5" ]; then
+        failed --fault "file.differs|path=$1" "$1 differs from the description" diff "$3"
+    else
+        failed --fault "file.missing|path=$1" "$1 is missing" diff "$3"
+    fi
+}
+
+# want_link PATH TARGET: ensures that PATH is a symbolic link to TARGET, or to an identical file.
+want_link() {
+    if [ ! -L "$1" ] || { [ "$phase" = want ] && ! cmp -s "$1" "$2" 2>/dev/null; }; then
+        path_differs "$1 -> $2" 'link' '' write_file "$1" "$2" link
+    elif [ "$phase" = want ]; then
+        same "$1 -> $2"
+    fi
+}
+
+# is_there PATH: returns whether PATH exists, even as a dangling link.
+is_there() {
+    [ -e "$1" ] || [ -L "$1" ]
+}
+
+# existing PATH: prints PATH if it is a file, and /dev/null otherwise.
+existing() {
+    if [ -f "$1" ]; then printf '%s\n' "$1"; else printf '/dev/null\n'; fi
+}
+
+# beside PATH: prints the name of the temporary file that will replace PATH.
+beside() {
+    printf '%s\n' "${1%/*}/.${1##*/}.pvegen"
+}
+
+# difference PATH OTHER: prints a unified diff without its two header lines.
+difference() {
+    diff -u "$(existing "$1")" "$2" | tail -n +3
+}
+
+# sum_of PATH: prints the SHA-256 of a file's content or of a link's target name, and nothing for anything else.
+sum_of() {
+    if [ -L "$1" ]; then
+        printf '%s' "$(readlink "$1")" | sha256sum
+    elif [ -f "$1" ]; then
+        sha256sum <"$1"
+    fi | cut -c -64
+}
+
+# is_first PATH: returns whether PATH is as it was before our first change.
+is_first() {
+    [ "$(sum_of "$1")" = "$(sum_of "$state_dir/first$1")" ]
+}
+
+# print_path_pattern PATH: prints a regular expression that matches the lines for PATH in the store's lists.
+print_path_pattern() {
+    printf '%s\n' " $1" | sed 's/[.*\[]/\\&/g; s/$/$/'
+}
+
+# is_listed_for PATH FILE: returns whether FILE contains the original of PATH, or a content that the store records for
+# PATH.
+is_listed_for() {
+    cmp -s "$2" "$state_dir/first$1" || grep -q -e " $(sum_of "$2")$(print_path_pattern "$1")" "$state_dir/paths"
+}
+
+# is_ours PATH: returns whether PATH contains the original or something that we wrote, and nobody has edited it since.
+is_ours() {
+    # Scripts up to 0.2.0 used the file "index".
+    our_lines=$(grep -s -h -e "$(print_path_pattern "$1")" "$state_dir/paths" "$state_dir/index")
+    if [ -z "$our_lines" ] || ! is_there "$1"; then return 0; fi
+    if [ -n "$(find "$1" -prune -type f -newer "$state_dir/written$1" 2>/dev/null)" ]; then
+        # If it was modified after our last write, even an earlier content of ours is a deliberate edit.
+        cmp -s "$1" "$state_dir/written$1" || return 1
+    fi
+    case $our_lines in *"$(sum_of "$1")"*) ;; *) is_first "$1" ;; esac
+}
+
+# need_safe PATH: requires that the file can be replaced without losing anything.
+need_safe() {
+    kind=$(stat -c %F "$1" 2>/dev/null)
+    if ! need_replaceable "$1"; then
+        return 0
+    elif [ -n "${kind%%regular*}" ]; then
+        need_failed --fault "file.not_plain|path=$1|kind=$kind" "$1 is a $kind, not a regular file" 'The script replaces files and does not follow links. Put a regular file there, or move the link away.'
+    elif [ -z "$overwrite" ] && [ -n "$(find "$(existing "$1")" -prune -type f -links +1)" ]; then
+        need_failed --fault "file.hard_links|path=$1" "$1 has hard links" "The script replaces the file, so its other links would keep the old content. To find them: find / -xdev -samefile $1. If that is acceptable, as for a backup: sh $again apply --overwrite"
+    fi
+}
+
+# need_replaceable PATH: requires that the file system allows replacing PATH, and returns whether it does.
+need_replaceable() {
+    place=${1%/*}
+    until [ -d "$place/" ]; do place=${place%/*}; done
+    # A user who can write to any parent directory can replace the directories below it.
+    above=/
+    directory=$(cd -P "$place/" && pwd -P)
+    while [ -n "${directory%/}" ]; do
+        above="$above $directory"
+        directory=${directory%/*}
+    done
+    # shellcheck disable=SC2086 # split into words
+    open_place=$(others_write $above | head -n 1)
+    protected=$(lsattr -d "$place" "$1" 2>/dev/null | awk '$1 ~ /[ai]/ { print $2; exit }')
+    if grep -q -F -e " $1 " /proc/self/mounts; then
+        need_failed --fault "file.mounted|path=$1" "$1 is a mount point, as is common in containers, and cannot be replaced" "See what is mounted there: findmnt $1. Remove that mount from its configuration, or unmount it: umount $1"
+    elif [ -n "$open_place" ]; then
+        need_failed --fault "file.open_place|path=$1|directory=$open_place" "$1 is under $open_place, which is writable by users other than root" "Another user could replace files while the script runs. See: ls -ld $open_place. If nobody else needs to write there: chown root $open_place && chmod go-w $open_place"
+    elif [ -n "$protected" ]; then
+        need_failed --fault "file.protected|path=$protected" "$protected is immutable or append-only (attribute i or a)" "If this protection is no longer needed: chattr -i -a $protected"
+    elif [ -z "${full:-}" ] && [ -n "$(find "$place/" -prune ! -writable)" ]; then # otherwise need_space has reported it
+        need_failed --fault "file.read_only|path=$1|directory=$place" "$1 is under $place, which is mounted read-only" "To find the cause: findmnt -T $place; dmesg | tail. To make it writable: mount -o remount,rw MOUNTPOINT"
+    else
+        return 0
+    fi
+    return 1
+}
+
+# passes_sshd_test NEW PATH: returns false if PATH is the sshd configuration and sshd rejects NEW, which would lock
+# everyone out.
+passes_sshd_test() {
+    [ "$2" != "$sshd_config" ] || sshd_accepts "$1"
+}
+
+# others_write DIRECTORY...: prints the arguments that are not directories, or that users other than root can write to.
+others_write() {
+    find "$@" -prune ! '(' -type d -user 0 ! -perm -020 ! -perm -002 ')'
+}
+

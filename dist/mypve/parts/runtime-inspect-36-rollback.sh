@@ -1,0 +1,168 @@
+# --- Determining what a rollback undoes and what it keeps
+
+# On a cluster member, a rollback undoes only the files and the units of these steps.
+member_undoes_files='mirror packages rrdcached time watch web'
+member_undoes_units='time watch'
+
+# has_list paths|index: returns whether the store has that list. A valid list starts with a heading.
+has_list() {
+    grep -q -s '^#' "$state_dir/$1"
+}
+
+# convert_old_index: converts the index of scripts up to 0.2.0, if there is one, to the format of "paths". An index line
+# is: STEP:BLOCK,... SERVICE KIND MODE OWNER SHA-256-OF-FIRST SHA-256-OF-OURS PART-OF-OTHERS PATH, with "-" for an empty
+# field.
+convert_old_index() {
+    awk '
+        BEGIN { print "# STEP SERVICE SHA-256 PATH" }
+        !/^#/ && / \// {
+            path = substr($0, index($0, " /"))
+            sum = $8 == "-" ? $7 : "-"
+            gsub(/:[^,]*/, "", $1)
+            for (i = split($1, step, ","); i; i--) print step[i], $2, sum path
+        }' "$(existing "$state_dir/index")"
+}
+
+# list_rollback_steps: prints the steps in reverse order, followed by those that only the store still lists. "bridge"
+# comes before "names", because /etc/hosts must match the network that the node ends up with.
+list_rollback_steps() {
+    {
+        awk '!/^#/ { print (FILENAME ~ /units$/ ? $4 : $1) }' "$state_dir/paths" "$state_dir/units"
+        printf '%s\n' "$step_names" | tr ' ' '\n'
+    } | tac | awk '
+        seen[$0]++ { next }
+        $0 != "names" { print }
+        $0 == "bridge" { print "names" }
+        END { if (("names" in seen) && !("bridge" in seen)) print "names" }'
+}
+
+# list_unit_undos STEP: prints UNIT:VERB for each systemctl command that undoes the step's changes to units, or reloads
+# restored files.
+list_unit_undos() {
+    {
+        cat "$state_dir/units"
+        # That list lacks services that a killed run did not reload, and those whose file an earlier rollback had to
+        # keep.
+        awk '!/^#/ && $2 != "-" && $2 != "network" { print $2, "- active", $1, "tell" }' "$state_dir/paths"
+    } | awk -v step="$1" '
+        # Only the state before our first change matters.
+        !($1 in file) { file[$1] = $2; active[$1] = $3 }
+        $4 != step { next }
+        $5 == "tell" && active[$1] == "active" { undo("reload-or-try-restart") }
+        $5 ~ /^(start|tell)$/ && active[$1] !~ /^(active|reloading)$/ { undo("stop") }
+        $5 == "stop" && active[$1] ~ /^(active|reloading|activating)$/ { undo("start") }
+        $5 == "enable" && file[$1] !~ /^enabled/ { undo("disable") }
+        $5 == "disable" && file[$1] == "enabled" { undo("enable") }
+        $5 == "mask" && file[$1] !~ /^masked/ { undo("unmask") }
+        function undo(verb) { if (!seen[$1, verb]++) print $1 ":" verb }' | tac
+}
+
+# list_for_rollback STEP paths|units|kept: prints the step's paths to restore (a directory after its contents), its unit
+# commands, or the paths and units that are kept because the cluster needs them. A kept unit may still reload restored
+# files.
+list_for_rollback() {
+    path_is=paths unit_is=units reload_is=units
+    # A corosync key without a cluster was left by an interrupted create or join.
+    if is_member || [ -e /etc/corosync/authkey ]; then
+        if ! is_word "$1" "$member_undoes_units"; then unit_is=kept; fi
+        if ! is_word "$1" "$member_undoes_files"; then path_is=kept reload_is=nothing; fi
+    fi
+    if [ "$2" = "$path_is" ]; then sed -n "s/^$1 [^ ]* [^ ]* //p" "$state_dir/paths" | sort -r -u; fi
+    list_unit_undos "$1" | awk -v asked="$2" -v unit="$unit_is" -v reload="$reload_is" 'asked == (/:reload/ ? reload : unit)'
+}
+
+# for_each_line FUNCTION TEXT: calls FUNCTION with each line of TEXT. Lines may contain spaces.
+for_each_line() {
+    IFS=$line_break
+    for each_line in $2; do
+        unset IFS
+        "$1" "$each_line"
+    done
+    unset IFS
+}
+
+# find_blocked_paths STEPS: reports the paths of these steps that cannot be restored, and lists them in $blocked.
+find_blocked_paths() {
+    phase=need blocked=$line_break steps_kept=0
+    for step in $1; do for_each_line need_restorable "$(list_for_rollback "$step" paths)"; done
+    subtest_end
+}
+
+# need_restorable PATH: requires that the original of PATH can be restored.
+need_restorable() {
+    if is_blocked "$1" || is_first "$1"; then return 0; fi
+    if passes_sshd_test "$state_dir/first$1" "$1"; then
+        if need_replaceable "$1"; then return 0; fi
+    else
+        need_failed --fault "file.rejected|path=$1" "the program that reads $1 rejects the new content; the file was not changed" 'Fix the file first: the error is shown above.'
+    fi
+    blocked=$blocked$1$line_break
+}
+
+# is_blocked PATH: returns whether the rollback has already reported that it leaves PATH unchanged.
+is_blocked() {
+    case $blocked in *"$line_break$1$line_break"*) ;; *) return 1 ;; esac
+}
+
+# keep_etc_hosts: excludes /etc/hosts from the rollback, because the network is not rolled back either.
+keep_etc_hosts() {
+    blocked=$blocked/etc/hosts$line_break
+    point ok /etc/hosts 'SKIP kept: it belongs to the network configuration, which was not rolled back'
+}
+
+# resolver_after_rollback: prints the path of the file that /etc/resolv.conf is restored from. That is the original,
+# unless an administrator has edited it since: then it is the current file, which the network change would overwrite.
+# Prints nothing if a program has regenerated it.
+resolver_after_rollback() {
+    if [ ! -e "$state_dir/resolv.first" ] || [ ! -f /etc/resolv.conf ]; then return 0; fi
+    if cmp -s "$state_dir/resolv.last" /etc/resolv.conf; then
+        printf '%s\n' "$state_dir/resolv.first"
+    elif ! grep -q -i -e '^[#;].*generated by' /etc/resolv.conf; then
+        echo /etc/resolv.conf
+    fi
+}
+
+# is_written_by_other_step PATH STEP: returns whether any step other than STEP has also written PATH.
+is_written_by_other_step() {
+    sed "/^$2 /d" "$state_dir/paths" | grep -q -e "$(print_path_pattern "$1")"
+}
+
+# is_needed_by_guests STEP: returns whether this node's guests need the step's services, and reports that as a failure.
+is_needed_by_guests() {
+    guests=$(find /etc/pve/local/[ql]* /run/qemu-server -name '*.conf' -o -name '*.pid' 2>/dev/null)
+    if [ -z "$guests" ] || ! is_word "$1" 'services create join manager'; then return 1; fi
+    failed --fault "rollback.guests|guests=$guests" "the services were not stopped, because this node has guests: $guests" help 'Migrate or remove the guests of this node, then run rollback again.'
+}
+
+# report_kept LINES: reports the paths and units of a step that are kept for the cluster, if any.
+report_kept() {
+    if [ -z "$1" ]; then return 0; fi
+    steps_kept=$((steps_kept + 1))
+    point ok "$(printf '%s\n' "$1" | awk '{ sub(/:[a-z-]*$/, "") } !names[$0]++')" 'SKIP the cluster needs it'
+}
+
+# tell_left PATH: reports that PATH is not restored because others have changed it, and shows how it differs from the
+# original.
+tell_left() {
+    failed --fault "rollback.left|path=$1" "$1 was edited after this script wrote it, so it was not restored" diff "$(difference "$state_dir/first$1" "$(existing "$1")")" \
+        help "The original is saved as $state_dir/first$1. If that copy is missing, the file did not exist originally."
+}
+
+# finish_rollback: prints the summary of a rollback, including what was kept, and exits.
+finish_rollback() {
+    out "1..$top"
+    if [ "$steps_kept" -gt 0 ]; then
+        look_member
+        remark "Kept for the cluster: $steps_kept. rollback never removes a node from cluster $cluster. To remove it manually, run on another member: pvecm delnode $node; clean up this node as the Proxmox VE manual describes; then run rollback here again."
+        if [ "$member_nodes" = "$node" ]; then
+            remark 'This node is the only member. These commands dissolve the cluster, and keep the guests and /etc/pve.'
+            out "$(printf '# %s\n' 'systemctl stop pve-cluster corosync' 'pmxcfs -l' 'rm /etc/pve/corosync.conf' \
+                'rm /etc/corosync/corosync.conf /etc/corosync/authkey' 'killall pmxcfs' \
+                'systemctl start pve-cluster')" lines
+        fi
+    fi
+    if [ "$bad" -gt 0 ]; then end 1 "Not restored: $bad; see above. The original files are in $state_dir/first."; fi
+    if [ "$top$only" = 0 ]; then end 0 'Nothing to restore: no script of this cluster has changed this node.'; fi
+    end 0 "Done. Restored: $changes."
+}
+

@@ -1,0 +1,56 @@
+# --- Requirements
+
+# read_fault [--fault ID TEXT] CONDITION...: sets $fault_id and $fault_text from the first arguments of a check, and
+# $fault_words to the number of arguments to shift. Without --fault, the text says that the condition is not true.
+read_fault() {
+    if [ "$1" = --fault ]; then
+        fault_id=$2 fault_text=$3 fault_words=3
+    else
+        fault_id=$1 fault_text="not true: $1" fault_words=0
+    fi
+}
+
+# need_failed [--fault ID] TEXT [ADVICE [DIFF [FOUND]]]: reports a failed requirement of the current step.
+need_failed() {
+    if [ -z "$subtest" ]; then subtest requirements; fi
+    if [ "$1" = --fault ]; then
+        note "id: $2"
+        shift 2
+    fi
+    failed "$step: $1" found "${4:-}" help "${2:-}" diff "${3:-}"
+}
+
+# need [--fault ID TEXT] CONDITION ADVICE COMMAND...: requires that the command succeeds. It may set $actual to what
+# it found.
+need() {
+    if [ "$phase" != need ]; then return 0; fi
+    read_fault "$@"
+    shift "$fault_words"
+    need_what=$1 need_do=$2 actual=''
+    shift 2
+    if "$@"; then
+        point ok "$step: $need_what"
+    else
+        need_failed --fault "$fault_id" "$fault_text" "$need_do" '' "$actual"
+    fi
+}
+
+# leave_to_people [--fault ID TEXT] CONDITION TASK ADVICE COMMAND...: reports a manual task unless the command succeeds.
+# Only verify fails on it.
+leave_to_people() {
+    read_fault "$@"
+    shift "$fault_words"
+    people_what=$1 people_how=$2 people_do=$3
+    shift 3
+    if "$@"; then
+        same "$people_what"
+        return 0
+    fi
+    case $call in
+        check) point 'not ok' "$fault_text" "TODO by hand: $people_how" ;;
+        apply) point 'not ok' "$fault_text" "TODO $people_how" ;;
+        *) failed --fault "$fault_id" "$fault_text" ;;
+    esac
+    detail found "$actual" help "$people_do"
+}
+

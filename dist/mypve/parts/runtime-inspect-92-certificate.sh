@@ -1,0 +1,36 @@
+# want_certificate: ensures that the node has a certificate from the cluster's CA. pveproxy creates one when it starts,
+# unless /etc/pve is not mounted then. An interrupted join leaves one that another CA has signed.
+want_certificate() {
+    if [ "$phase" = need ] || ! pmxcfs_is_up; then return 0; fi
+    certificate=/etc/pve/local/pve-ssl.pem
+    if [ ! -s "$certificate" ] || is_signed_by_other_cluster "$certificate"; then
+        differs --fault "manager.certificate|path=$certificate" "$certificate is missing, or was signed by another cluster" \
+            "$certificate" 'change' '' make_certificate
+    else
+        same "$certificate"
+    fi
+}
+
+# is_signed_by_other_cluster CERTIFICATE: returns whether the CA of another Proxmox VE installation has signed the
+# certificate. Any other issuer means that an administrator installed it. Other faults, such as expiry, are left to
+# Proxmox VE.
+is_signed_by_other_cluster() {
+    case $(openssl verify -CAfile /etc/pve/pve-root-ca.pem "$1" 2>&1) in
+        *'error 7 '* | *'error 18 '* | *'error 19 '* | *'error 20 '* | *'error 21 '*) ;;
+        *) return 1 ;;
+    esac
+    openssl x509 -noout -issuer -in "$1" 2>/dev/null | grep -q -e 'Proxmox Virtual Environment' -e 'PVE Cluster Manager CA'
+}
+
+# api_answers ADDRESS: returns whether the API responds on port 8006. Without a ticket, the expected status is 401.
+api_answers() {
+    api_address=$1
+    # A standalone node may be behind a local reverse proxy.
+    if [ -z "$other_nodes" ] && grep -q -s -e '^LISTEN_IP=.\{0,1\}127[.]' /etc/default/pveproxy; then
+        api_address=127.0.0.1
+    fi
+    actual=$(printf 'GET /api2/json/version HTTP/1.0\r\n\r\n' |
+        timeout 10 openssl s_client -quiet -connect "$api_address:8006" 2>/dev/null | awk '{ print $2; exit }')
+    [ "$actual" = 200 ] || [ "$actual" = 401 ]
+}
+

@@ -1,0 +1,18 @@
+# need_interface NAME UPPERS: requires a wired NIC that only our bridges and bonds use.
+need_interface() {
+    { [ "$phase" = need ] && nics=$(cd /sys/class/net && echo *); } || return 0
+    need --fault "need.nic|nic=$1" "interface $1 does not exist" \
+        "interface $1 exists" "Correct the name in the description and build again. This node has: $nics. To see their alternative names: ip link" test -d "/sys/class/net/$1"
+    [ ! -d "/sys/class/net/$1/wireless" ] || need --fault "need.nic_wired|nic=$1" "interface $1 is wireless" \
+        "interface $1 is not wireless" 'A wireless interface cannot be a bridge port. Use a wired one.' false
+    need_free "$1" "$2"
+}
+
+# need_free NAME UPPERS: requires that NAME is a port of no bridge or bond except UPPERS.
+need_free() {
+    if [ "$phase" = want ] || [ ! -e "/sys/class/net/$1/master" ]; then return 0; fi
+    nic_master=$(basename "$(readlink "/sys/class/net/$1/master")")
+    need --fault "need.nic_free|nic=$1" "interface $1 belongs to another bridge or bond" \
+        "interface $1 belongs to no other bridge or bond" "It is a port of $nic_master. Remove it from there, also in the network configuration files, or correct the description." is_word "$nic_master" "$2"
+}
+

@@ -1,0 +1,213 @@
+# --- Network change: whether one is needed, and what its test requires
+
+# switch_network: ensures that the network files and the running network match the description.
+switch_network() {
+    if [ "$phase" = need ]; then
+        is_network_as_described
+        network_lacks=$actual
+        own_now=$(getent ahosts "$node")
+        own_now=${own_now%% *}
+        network_files
+        network_differs=$touched
+        need_ports_stay
+        if [ -n "$network_differs$network_lacks" ]; then
+            need_nothing_lost
+            need_safe_network_change
+        fi
+        return 0
+    fi
+    if [ "$call" != apply ] && [ -e "$switch" ]; then report_earlier_network_change; fi
+    # If only the files differ and guests are connected, the files are written without a network change. That does not
+    # work for name servers, which take effect only through one.
+    if [ -n "${servers_lack:-}" ]; then guests=''; fi
+    if [ -n "$network_lacks" ] || { is_word network "$network_differs" && [ -z "$guests" ]; }; then
+        if [ "$call" != apply ]; then network_files; fi
+        if [ "$call" != verify ]; then differs 'running network' 'apply it; systemd restores the old one unless the new one passes its test' "$network_lacks" switch_over; fi
+    else
+        network_files
+    fi
+    expect --fault 'net.runs' 'the running network differs from the description' \
+        'the running network is as described' "$limit_network" 'The commands above show what is missing. See: ip addr; ip route; bridge link. The original files are under /var/lib/pvegen.' is_network_as_described
+}
+
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_conflicts='
+# --- awk/running/conflicts.awk
+# Prints the running state of undescribed interfaces that conflicts with the
+# description: a described address, a second default route, or a described VLAN.
+#
+# Variable Ours: the described interfaces.
+# Input: "described LINE" for each described state line, then "running LINE".
+
+BEGIN { HasDescribedGateway = DuplicateCount = 0 }
+
+{ parse_state_line(strip_tag($0), Item) }
+$1 == "described" { read_described(Item) }
+$1 == "running" { check_running(Item) }
+
+END { print_duplicate_addresses() }
+
+function read_described(item) {
+    record_described(item)
+    if (item["kind"] == "vlan") DescribedVlan[item["key"], item["value"]] = item["interface"]
+    if (item["is_gateway"] && item["family"] == "-4") HasDescribedGateway = 1
+}
+
+function check_running(item) {
+    if (item["kind"] == "vlan" && hides_described_vlan(item)) print item["text"]
+    if (has_word(Ours, item["interface"])) {
+        if (item["kind"] == "address") IsOnOurs[item["address"]] = 1
+    } else if (find_word_after(item["text"], "metric") + 0 > 0) {
+        return    # a fallback, which does not compete
+    } else if (item["kind"] == "address" && (item["address"] in Holder)) {
+        Duplicate[++DuplicateCount] = item["text"]
+    } else if (item["is_gateway"] && item["family"] == "-4" && HasDescribedGateway) {
+        print item["text"]
+    }
+}
+
+# The kernel hands tagged frames to the VLAN on a port, and then none of them
+# to the port'\''s bridge (__netif_receive_skb_core).
+function hides_described_vlan(item,    vlan) {
+    if (!(item["key"] in Upper)) return 0
+    vlan = Upper[item["key"]] SUBSEP item["value"]
+    return (vlan in DescribedVlan) && DescribedVlan[vlan] != item["interface"]
+}
+
+# If a described interface already shares the address, as in a full-mesh storage network, both may keep it.
+function print_duplicate_addresses(    i, item) {
+    for (i = 1; i <= DuplicateCount; i++) {
+        parse_state_line(Duplicate[i], item)
+        if (!(item["address"] in IsOnOurs)) print item["text"]
+    }
+}
+'
+
+# need_safe_network_change: requires that no undescribed interface has a described address or VLAN or a competing
+# default route, and that no guest would lose its network.
+need_safe_network_change() {
+    conflicts=$({
+        # A rollback restores another network than the described one.
+        [ "$call" = rollback ] || printf '%s\n' "$network_state" | sed 's/^/described /'
+        print_running_state | sed 's/^/running /'
+    } | awk -v Ours="$network_interfaces" "$awk_common$awk_state_lines$awk_heirs$awk_conflicts")
+    [ -z "$conflicts" ] || need_failed --fault 'net.rivals' 'an interface that is not in the description already has a described address, default route or VLAN' "$conflicts -- The node would have both. If the description is correct, remove these from the running network and from its configuration (on the console, if your session uses them), or give the other route a higher metric (ifupdown2: metric 100 next to gateway; etcnet: metric 100 in ipv4route). Then run the script again."
+    if [ "$call" = apply ] || [ "$call" = rollback ]; then
+        need --fault 'switch.no_file' 'the network cannot be changed by a script that is read from a pipe' \
+        'this script runs from a file' 'Save the script to a file, then run: sh FILE apply. A copy of that file applies the network, so that the change continues if your session drops.' test -f "$script_file"
+    fi
+    guests=$(print_affected_guests)
+    if [ -n "$network_lacks${servers_lack:-}" ] && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
+        need_failed --fault "net.guests|guests=$guests" "the network change would disconnect guests: $guests" "The bridge goes down, and its guests are not reconnected. Migrate or shut down the guests first, or defer the change to the next boot: sh $again apply --activate reboot"
+    fi
+}
+
+# print_affected_guests: prints the guest ports on each bridge that goes down, or on one of its VLAN bridges (vmbr0v10).
+# Nothing reconnects them afterwards.
+print_affected_guests() {
+    print_running_state | sed -n -E 's/^ip link set ((tap|veth|fwpr|fwln)[^ ]*) master /\1 /p' |
+        while read -r port bridge; do
+            if goes_down "$bridge" || goes_down "${bridge%v[0-9]*}"; then printf '%s\n' "$port on $bridge"; fi
+        done
+}
+
+# need_ports_stay: requires that no undescribed bridge or bond would take a described port at the next start of the
+# network. If the network does not change, check and apply only warn.
+need_ports_stay() {
+    for pair in $(what_boots | sed -n 's/^ip link set \([^ ]*\) master /\1:/p'); do
+        port=${pair%:*} upper=${pair#*:}
+        if [ -e "/sys/class/net/$upper/lower_$port" ] || is_word "$upper" "$network_interfaces"; then continue; fi
+        holder=$(readlink "/sys/class/net/$port/master")
+        is_word "$port" "$network_interfaces" || is_word "${holder##*/}" "$network_interfaces" || continue
+        why="$upper is configured to take over $port the next time the network starts"
+        case $call-${network_differs:-}$network_lacks in check- | apply-) note "also: $why" && continue ;; esac
+        need_failed --fault "net.dormant|port=$port|upper=$upper" "$upper is configured to take over $port the next time the network starts" "If the port belongs in $upper, correct the description. Otherwise remove it from /etc/network/interfaces and the files that it sources (with etcnet: from /etc/net/ifaces/$upper)."
+    done
+}
+
+# can_roll_back_network: returns whether a rollback may change the network, and reports the unmet requirements.
+can_roll_back_network() {
+    phase=need network_lacks=all
+    need_ports_stay
+    need_safe_network_change
+    phase=want
+    [ "$points_bad" = 0 ]
+}
+
+# is_first_network_change: returns whether the step has written no network file yet. Name server files do not count,
+# because they are written without a network change.
+is_first_network_change() {
+    ! sed '/resolv.conf$/d' "$state_dir/paths" | grep -q -e '^bridge '
+}
+
+# waits_for_boot: returns whether this is an apply that would not cancel the change prepared for the next boot.
+waits_for_boot() {
+    if [ "$call" != apply ]; then return 1; fi
+    ! comes_to bridge || grep -q -x -e "digest='$digest'" "$switch/script.sh"
+}
+
+# stage_described_files: stages each network file that differs from the description.
+stage_described_files() {
+    stage=yes
+    network_files
+    stage=''
+}
+
+# print_test_seconds: prints the time limit for the test of a new network. A boot needs extra time. The HA watchdog
+# resets a node that has lost the cluster for a minute (watchdog-mux.c in pve-ha-manager).
+print_test_seconds() {
+    if [ "$activate" = reboot ]; then
+        echo $((confirm_within + 60))
+    elif [ -e /run/watchdog-mux.active ] && [ "$confirm_within" -gt 30 ]; then
+        echo 30
+    else
+        echo "$confirm_within"
+    fi
+}
+
+# print_test_failures: prints the state that the new network lacks, or else the first address that does not answer.
+print_test_failures() {
+    # Kernel settings and links that are to be down are not tested: udev and others may change them at any time.
+    grep -h -v -e '^sysctl' -e ' down$' "$switch/state" "$switch/carried" | filter_missing settings | grep . && return 0
+    while read -r asked asked_on; do
+        if ! answers "$asked" "$asked_on"; then printf '%s\n' "a response from $asked" && break; fi
+    done <"$switch/must-answer"
+}
+
+# print_misplaced_files old|new: prints the paths whose content differs from this set of staged files.
+print_misplaced_files() {
+    while read -r path; do
+        if ! cmp -s "$(existing "$switch/$1$path")" "$(existing "$path")"; then printf '%s\n' "$path"; fi
+    done <"$switch/paths"
+}
+
+# print_created_interfaces: prints the described interfaces that did not exist before the network change.
+print_created_interfaces() {
+    if [ ! -s "$switch/before" ]; then return 0; fi
+    for made in $network_interfaces; do
+        if [ -e "/sys/class/net/$made" ] && ! grep -q -F -e " set $made " "$switch/before"; then echo "$made"; fi
+    done
+}
+
+# who_answers LOGIN-ADDRESS: prints the addresses that the new network must reach. These are the described
+# gateways, and whichever of the other nodes, the login address and the present gateway answer now.
+who_answers() {
+    gateway_now=''
+    sed -n 's/.* add default via \([^ ]*\) dev /\1 /p' "$switch/state" | grep . ||
+        gateway_now=$(ip -4 route show default | awk 'NR == 1 { print $3 }')
+    # A rollback may return to another network, in which none of the present addresses answers.
+    if [ "$call" = rollback ]; then
+        first_gateway=$(print_configured_gateways "$switch/new" | grep -v -e : | head -n 1)
+        if [ -n "$first_gateway" ] && ! print_running_state | grep -q -F "default via $first_gateway "; then
+            printf '%s\n' "$first_gateway"
+            return 0
+        fi
+    fi
+    asked_too="$network_peers $1"
+    if [ "$activate" = reboot ]; then asked_too=''; fi # a host that answers now may be off at that boot
+    for asked in $asked_too $gateway_now; do
+        { if answers "$asked"; then printf '%s\n' "$asked"; fi; } &
+    done
+    wait
+}
+

@@ -1,0 +1,164 @@
+# --- Refusing a network change that would break something
+
+# need_nothing_lost: requires that everything which depends on a moved or replaced address follows it. Whatever would
+# not is named in the refusal.
+need_nothing_lost() {
+    if [ -n "$overwrite" ]; then return 0; fi
+    need_separate_networks
+    need_carrier
+    # The interfaces that are the parent of another one (mac0@vmbr1, dev vmbr1), or that a socket is bound to (%vmbr1).
+    for lower in $({ ip -d -o link show; ss -a -n -t -u -w; } 2>/dev/null | grep -o -E '(@|%| dev )[^ :]+' |
+        sed -E 's/^(@|%| dev )//' | sort -u); do
+        if [ -d "/sys/class/net/$lower/bridge" ] && is_made_anew "$lower"; then need_no_dependents "$lower"; fi
+    done
+    # Pairs NIC:HEIR: first the interfaces whose addresses move, then the new ports.
+    for pair in $(
+        {
+            new_network moves
+            printf '%s\n' "$network_lacks" | sed -n 's/^ip link set \([^ ]*\) master /\1:/p'
+        } | awk -F : '!seen[$1]++'
+    ); do
+        need_unused_nic "${pair%:*}" "${pair#*:}"
+    done
+    for pair in $(new_network addresses); do need_unused_address "${pair%=*}" "${pair#*=}"; done
+}
+
+# need_no_dependents BRIDGE: requires that nothing depends on a bridge that is deleted and created again, unless the
+# network files or a boot restore it.
+need_no_dependents() {
+    if [ "$activate" = reboot ]; then return 0; fi
+    dependents=$(print_dependents "$1" | while read -r _ _ name how; do
+        if [ -e "/sys/class/net/$name" ] && network_text | sed 's/#.*//' | grep -q -w -F -e "$name"; then continue; fi
+        printf '%s\n' "in use: $name $how"
+    done)
+    [ -z "$dependents" ] || need_failed --fault "net.anew|bridge=$1" "$1 must be recreated, which would remove the interfaces on top of it" "$dependents -- Stop these first, run the script again, then restart them. To apply the network anyway: sh $again apply --overwrite"
+}
+
+# need_unused_nic NIC HEIR: requires that nothing relies on the NIC having the addresses that move to its heir.
+need_unused_nic() {
+    broken=$(print_broken_references "$1" "$2")
+    [ -z "$broken" ] || need_failed --fault "net.strays|nic=$1|bridge=$2" "the address of $1 moves to $2, but other parts of the system use $1" \
+        "$broken -- These would stop working. Add an equivalent for $2 next to each one (even before $2 exists), or remove the reference to $1; then run the script again. To ignore them: sh $again apply --overwrite"
+    if [ -z "$broken" ]; then note_possible_users "$1" "$2"; fi
+    if [ -n "${is_classic:-}" ]; then return 0; fi # classic ifupdown keeps the order of such routes
+    shadowed=$(print_shadowed_routes "$1" | awk '{ printf "%s", ", " $3 " in " $1 }')
+    [ -z "$shadowed" ] || need_failed --fault "net.same_network|nic=$1|found=${shadowed#, }" "after the address of $1 has moved, the node would send its traffic through another interface: ${shadowed#, }" "Both addresses are in the same subnet. Remove the other address or change its prefix to /32, then run the script again. To apply the network anyway: sh $again apply --overwrite"
+}
+
+# need_unused_address OLD NEW: requires that nothing relies on an address that is replaced.
+need_unused_address() {
+    # The script itself updates routing rules, the files of the described interfaces and pveproxy's ALLOW_FROM.
+    our_names=$(printf '%s' "$network_interfaces" | tr ' ' '|')
+    broken=$({ print_broken_references "$1" "$2" && print_unreachable_routes "$1"; } |
+        grep -v -E -e '^(in force: (from|to) |a command of )' \
+            -e "^/etc/net/ifaces/($our_names)/ipv" -e '^/etc/default/pveproxy: ALLOW_FROM=')
+    if [ "$1" = "$own_now" ] && is_member; then broken="corosync.conf: this node uses that address in cluster $member_cluster"; fi
+    [ -z "$broken" ] || need_failed --fault "net.old_address|old=$1|new=$2" "the address $1 would be replaced by $2, but other parts of the system need it" \
+        "$broken -- These would stop working. Change or remove each one (a server can listen on all addresses), or keep the old address as an additional one (addresses); then run the script again. To ignore them: sh $again apply --overwrite"
+    if [ -z "$broken" ]; then note_possible_users "$1" "$2"; fi
+    keeper=$(ip -o address show to "$1" | awk '{ print $2 }' | grep -v -x -E -e "$our_names")
+    if [ -n "$keeper" ]; then note "also: ""$1 stays on $keeper, where guests may use it as their gateway, so do not assign it to another machine yet"; fi
+}
+
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_joined_networks='
+# --- awk/running/joined_networks.awk
+# Finds networks that a new port would connect to the node'\''s own network: a guest
+# network on the bridge, or the network of a NIC with an undescribed address.
+# Prints "NAME: ADDRESSES AND PORTS" for each interface that has such a network.
+#
+# Each input line is a state line with a tag in front; the described ones come first:
+#   described LINE
+#   running LINE
+#   boot LINE       what the network files configure at boot
+
+BEGIN { KnowsOwnNetwork = PortCount = 0 }
+
+{ parse_state_line(strip_tag($0), Item) }
+$1 == "described" { read_described(Item) }
+$1 != "described" { read_present(Item, $1 == "running") }
+
+END { if (KnowsOwnNetwork) check_new_ports() }
+
+function read_described(item) {
+    record_described(item)
+    if (is_link_item(item, "master")) DescribedPort[++PortCount] = item["interface"]
+}
+
+function read_present(item, is_running,    name, address) {
+    name = item["interface"]
+    address = item["address"]
+    # If the node is to get a new address, the default route tells which network is its own.
+    if ((item["kind"] == "route" && address == "default") || (item["kind"] == "address" && (address in Holder)))
+        IsInOwnNetwork[name] = KnowsOwnNetwork = 1
+    if (is_link_item(item, "master") && !has_word(Ports[item["value"]], name))
+        Ports[item["value"]] = append_word(Ports[item["value"]], name)
+    if (item["kind"] != "address" || address == "") return
+    if (address in Holder) {
+        if (is_running) RunningAddresses[name] = append_word(RunningAddresses[name], address)
+    } else if (!((name, address) in Seen)) {
+        Seen[name, address] = 1
+        OtherAddresses[name] = append_word(OtherAddresses[name], item["cidr"])
+    }
+}
+
+function check_new_ports(    i, port) {
+    for (i = 1; i <= PortCount; i++) {
+        port = DescribedPort[i]
+        if (has_word(Ports[Upper[port]], port)) continue
+        if (!(port in IsInOwnNetwork)) report(port, OtherAddresses[port])
+        check_routed_bridge(port, find_topmost(port))
+        check_bridge(Upper[port])
+    }
+}
+
+# A bridge of routed guests has the address of the uplink too, but is a separate network.
+function check_routed_bridge(port, bridge,    address, i) {
+    for (i = split(RunningAddresses[port], address, " "); i > 0; i--)
+        if (has_word(RunningAddresses[bridge], address[i])) report(bridge, address[i])
+}
+
+function check_bridge(bridge,    found) {
+    if (bridge in IsInOwnNetwork) return
+    found = OtherAddresses[bridge]
+    if (((bridge, "has_address") in Described) && Ports[bridge] != "") found = append_word(found, Ports[bridge])
+    report(bridge, found)
+}
+
+function report(name, found) {
+    if (found == "" || ((name, found) in IsReported)) return
+    IsReported[name, found] = 1
+    print name ": " found
+}
+'
+
+# need_separate_networks: requires that no new port connects the node's own network with a guest or storage network.
+need_separate_networks() {
+    joined=$({
+        printf '%s\n' "$network_state" | sed 's/^/described /'
+        print_running_state | sed 's/^/running /'
+        what_boots | sed 's/^/boot /'
+    } | awk "$awk_common$awk_state_lines$awk_heirs$awk_joined_networks")
+    [ -z "$joined" ] || need_failed --fault "net.mixed|found=$joined" "the change would bridge two separate networks; these interfaces have their own configuration: $joined" "If that is a guest or storage network, choose another bridge name (bridge_name) or another port. If it is all the node's own network, add its addresses to the description. To connect them anyway: sh $again apply --overwrite"
+}
+
+# need_carrier: requires a carrier on one of the NICs for the node's own address, if the present uplink has one.
+need_carrier() {
+    case $network_differs$network_lacks in *network* | *' master '*) ;; *) return 0 ;; esac
+    uplink=$(ip -o route show default | sed -n 's/.* dev \([^ ]*\).*/\1/p; q')
+    if [ -z "$uplink" ] || ! has_carrier "$uplink"; then return 0; fi
+    for nic in $network_nics; do
+        if has_carrier "$nic"; then return 0; fi
+    done
+    for lower in "/sys/class/net/$uplink"/lower_*; do
+        if has_carrier "${lower##*/lower_}"; then uplink="$uplink over ${lower##*/lower_}"; fi
+    done
+    need_failed --fault "net.no_cable|nics=$network_nics|way=$uplink" "the described ports are down or have no link: $network_nics; the node is currently connected through $uplink" \
+        "Check the NIC in the description. A NIC that is down shows its link state only after: ip link set NIC up. To apply the network anyway: sh $again apply --overwrite"
+}
+
+# has_carrier INTERFACE: returns whether it has a carrier. An interface that is down never reports one.
+has_carrier() {
+    grep -q -s -x 1 "/sys/class/net/$1/carrier"
+}
+

@@ -1,0 +1,68 @@
+# ---------------------------------------------------------------------------
+# "admit" temporarily allows root password login, so that other nodes can join this one. "close" ends it.
+# CHAPTER admission 975cda71553e49ede8878c79d93401d89d77d5dfbf6447f81f0fa56e86a012b7
+
+# Meanwhile sshd reads an extended copy of its configuration. All these files are in /run, so a reboot removes them.
+admission=/run/pvegen/sshd_config
+admission_unit=/run/systemd/system/$sshd_unit.service.d/pvegen.conf
+admission_ends=/run/pvegen/close # a script
+
+# call_admit: allows root password login, and starts a systemd timer that ends it.
+call_admit() {
+    begin_call admission
+    if ! is_member; then end_call 78 "this node is not in cluster $cluster yet, so no node can join through it: run apply first"; fi
+    if ! sshd_accepts; then end_call 78 "sshd rejects the current $sshd_config: fix that first. Nothing was changed."; fi
+    take_lock 0
+    end_admission
+    undo=end_admission
+    (umask 077 && awk 1 "$sshd_config" - >"$admission") <<'END' || cannot_write "$admission"
+# pvegen
+Match User root
+ PermitRootLogin yes
+ PasswordAuthentication yes
+END
+    shut_out=$(list_root_login_blockers password -f "$admission")
+    if [ -n "$shut_out" ]; then stop "the sshd configuration blocks root logins from the joining nodes; nothing was changed. Blocked by: $shut_out" 'Let the nodes join with SSH keys (ssh.trust), or remove these settings until the nodes have joined.'; fi
+    # If the regular configuration has become invalid by then, sshd keeps using the copy, without our lines, so that
+    # administrators can still log in.
+    cat >"$admission_ends" <<END || cannot_write "$admission_ends"
+sed -i '/^# pvegen\$/,\$d' $admission
+rm -f $admission_unit
+systemctl daemon-reload
+systemctl reset-failed $sshd_unit
+if /usr/sbin/sshd -t && systemctl restart $sshd_unit; then
+    rm -f $admission $admission_ends
+else
+    kill -HUP \$(cat /run/sshd.pid)
+fi
+END
+    systemd-run --unit=pvegen-close --on-active="${open_minutes}m" --timer-property=AccuracySec=1s \
+        /bin/sh "$admission_ends" >/dev/null 2>&1 || stop 'cannot start the timer that ends the password login; nothing was changed'
+    sshd_starts=$(systemctl cat "$sshd_unit" | sed -n 's/^ExecStart=//p' | tail -n 1)
+    mkdir -p "${admission_unit%/*}" || cannot_write "$admission_unit"
+    printf '[Service]\nExecStart=\nExecStart=%s -f %s\n' "$sshd_starts" "$admission" >"$admission_unit" ||
+        cannot_write "$admission_unit"
+    systemctl daemon-reload
+    run sshd systemctl restart "$sshd_unit" || stop "systemctl restart $sshd_unit failed"
+    say "Root may log in by password for $open_minutes minutes: now run apply on the joining node. To end this earlier: sh $again close"
+    if [ -z "$(list_root_login_blockers password)" ]; then say 'Root password login was already allowed, and stays allowed afterwards: the Proxmox installer sets PermitRootLogin yes. To disable it, set ssh.root_login = "prohibit-password" in the description, build again, and run apply.'; fi
+}
+
+# call_close: ends the password login that admit allowed.
+call_close() {
+    begin_call admission
+    take_lock 60
+    end_admission
+    if [ -e "$admission_ends" ]; then end_call 1 "sshd does not start with its regular configuration, so it still uses the temporary copy from admit. See: sshd -t; systemctl status $sshd_unit"; fi
+    open_store # refuses if a script up to 0.2.0 has allowed root login, and explains how to end that
+    say 'Root login is restored to its state before admit.'
+}
+
+# end_admission: ends the temporary password login, if it is active.
+end_admission() {
+    if [ -e "$admission_ends" ]; then /bin/sh "$admission_ends" >/dev/null 2>&1; else rm -f "$admission"; fi
+    systemctl stop pvegen-close.timer >/dev/null 2>&1
+    # The name of a failed unit cannot be reused until it is reset.
+    systemctl reset-failed pvegen-close.service >/dev/null 2>&1
+}
+

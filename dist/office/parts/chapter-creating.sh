@@ -1,0 +1,70 @@
+# ---------------------------------------------------------------------------
+# Cluster creation. The other nodes are queried first, because two clusters can never be merged.
+# CHAPTER creating 9b5f4ec72953a1e157ca8d18c792efc951f72ea3a6250e338f9db199ade20f72
+
+# want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
+want_cluster() {
+    if [ "$phase" = need ]; then return 0; fi
+    if is_member; then
+        same "this node is in cluster $cluster"
+    else
+        differs --fault "cluster.not_member|cluster=$cluster" "this node is not in cluster $cluster" \
+            "cluster $cluster" "run pvecm create $* (irreversible)" '' create_cluster "$@"
+    fi
+}
+
+# ask_others NAME=ADDRESS...: stops if one of these nodes is already in the cluster, and lists those whose state is
+# unknown.
+ask_others() {
+    # Query them in parallel, because a node that is down takes until the timeout.
+    others_say=$(
+        for other in "$@"; do
+            printf '%s %s\n' "$(get_remote_cluster_state "${other#*=}")" "${other%%=*}" &
+        done
+        wait
+    )
+    others_in=$(printf '%s\n' "$others_say" | sed -n 's/^in //p' | paste -s -d ' ' -)
+    others_silent=$(printf '%s\n' "$others_say" | sed -n 's/^silent //p' | paste -s -d ' ' -)
+    if [ -n "$others_in" ]; then
+        stop "already in a cluster: $others_in. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, run on a member: pvecm delnode $node; then put one of $others_in before $node in the description, so that $node joins, and build again. If $others_in is standalone (a renewed certificate looks like a cluster's), or you do want a separate cluster: sh $again apply --new-cluster"
+    elif [ -n "$others_silent" ]; then
+        announce "cannot tell whether these nodes are in a cluster: $others_silent. If $node was a member of cluster $cluster and has been reinstalled, press ^C within 15 s, and check on those nodes: pvecm status"
+        if [ -t 0 ] || [ -t 1 ]; then sleep 15; fi # without a terminal nobody can press ^C
+    fi
+}
+
+# get_remote_cluster_state ADDRESS: prints the state of that node: "in" the cluster, "out" of it, "down", or "silent"
+# (unknown). If root cannot log in by key, the certificate decides: a CA that is not this node's and has signed several
+# certificates belongs to a cluster.
+get_remote_cluster_state() {
+    if by_login=$(ssh_to "$1" 'cat /etc/pve/corosync.conf /etc/corosync/corosync.conf; :' 2>&1); then
+        case $by_login in *"cluster_name: $cluster$line_break"*) echo in ;; *) echo out ;; esac
+        return 0
+    fi
+    by_web=$(timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>/dev/null |
+        openssl x509 -noout -issuer -serial -issuer_hash 2>/dev/null | tr '\n' ' ')
+    own_authority=$(openssl x509 -noout -subject_hash -in /etc/pve/pve-root-ca.pem 2>/dev/null)
+    case $by_web$by_login in
+        *'PVE Cluster Manager CA'*serial=01' '*) echo out ;;
+        # A clone has the same CA, but so does a cluster that this node was removed from.
+        *'PVE Cluster Manager CA'*" ${own_authority:-none} "*) echo silent ;;
+        *'PVE Cluster Manager CA'*) echo in ;;
+        *'connect to host'*) echo down ;;
+        *) echo silent ;;
+    esac
+}
+
+# create_cluster NAME [OPTION...]: runs pvecm create. The result is read from the cluster state, because pvecm's status
+# is unreliable.
+create_cluster() {
+    before_pvecm stop 'names root-login'
+    if [ -z "$new_cluster" ]; then
+        # shellcheck disable=SC2086 # split into words on purpose
+        ask_others $other_nodes
+    fi
+    run_pvecm create "$@"
+    within "$limit_unit" pmxcfs_is_up # its last step restarts pmxcfs
+    is_member || stop 'pvecm create did not create the cluster' "Fix the cause, then run apply here again. pvecm printed: $run_output"
+    if [ -n "${open_minutes:-}" ]; then then_join="; then let the other nodes join: sh $again admit"; fi
+}
+

@@ -1,0 +1,148 @@
+# ---------------------------------------------------------------------------
+# Cluster membership: root logins between the nodes, corosync connections, and quorum.
+# CHAPTER membership cc364bdc5e958f77e96f7b8661edddf3c1c7853b57b7553a2ad6420114b01bfd
+
+# need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
+need_earlier_steps() {
+    if [ "$phase" = want ] || is_member; then return 0; fi
+    before_pvecm need_failed "${step_names%%"$only$from"*}" "${1:-}"
+}
+
+# before_pvecm need_failed|stop STEPS [ADDRESS]: calls need_failed or stop if one of these steps is not done. pvecm
+# permanently records the address of the node's name, and sets PermitRootLogin to yes.
+before_pvecm() {
+    if is_word names "$2" && ! { resolves_to_own "$node" && [ "$actual" = "${3:-$actual}" ]; }; then
+        too_early="$node resolves to \"$actual\", which is not its address; pvecm would record that permanently"
+    elif is_word root-login "$2" && [ "$(root_login)" != yes ] &&
+        ! grep -q -F -x -e "# BEGIN pvegen $cluster: root login" "$sshd_config"; then
+        too_early='PermitRootLogin is not configured yet; pvecm would set it to yes'
+    else
+        return 0
+    fi
+    "$1" "$too_early" "Earlier steps fix this: run sh $again apply, without --only and --from."
+}
+
+# in_quorum: returns whether this node is a quorate member, and has the corosync files for the next boot.
+in_quorum() {
+    actual=$(members)
+    case $actual in *"\"cluster\":{\"name\":\"$cluster\""*'"quorate":1'*"\"$node\":{"*) ;; *) return 1 ;; esac
+    actual=$(diff /etc/pve/corosync.conf /etc/corosync/corosync.conf 2>&1) && [ -s /etc/corosync/authkey ]
+}
+
+# expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve.
+expect_quorum() {
+    # For a few seconds after a boot pmxcfs has not connected to corosync, and shows version 0 and no cluster.
+    if [ "$call $phase" = 'verify want' ] && members | grep -q -e '"version":0}'; then within 15 in_quorum; fi
+    expect --fault "cluster.in_quorum|node=$node|cluster=$cluster" "$node has no quorum in cluster $cluster, or its files in /etc/corosync are missing or outdated" \
+        "$node is in cluster $cluster, with quorum, and can write to /etc/pve" "$limit_quorum" \
+        'See: pvecm status; journalctl -b -u corosync -u pve-cluster. Check that UDP ports 5404 to 5412 are open between the nodes (before Proxmox VE 6 also for multicast), and that clocks and MTU match. /etc/corosync needs the cluster'\''s authkey, and the same corosync.conf as /etc/pve: restarting pve-cluster copies it if the config_version in /etc/pve is higher.'" $removed_do" in_quorum
+    if [ "$phase" = need ] || ! is_member; then return 0; fi
+    if [ "$call" = apply ]; then copy_cluster; fi
+    if [ "$call" = verify ] && members | grep -q -F -e '"online":0'; then
+        expect --fault 'cluster.votes' 'corosync expects fewer votes than the cluster has' \
+        'corosync expects the votes of all nodes' 0 'The expected votes were lowered (pvecm expected), so this node can lose quorum at its next reboot. Start the nodes that are off, or remove them from the cluster. See: pvecm status' has_configured_votes
+    fi
+}
+
+# has_configured_votes: returns false after "pvecm expected", whose quorum ends when corosync restarts. The two options
+# let corosync itself expect fewer votes (votequorum(5)).
+has_configured_votes() {
+    if grep -q -E -e '^[[:blank:]]*(expected_votes:|last_man_standing: *1)' "$member_file"; then return 0; fi
+    votes_configured=$(awk '$1 == "quorum_votes:" { sum += $2 } END { print sum + 0 }' "$member_file")
+    actual=$(pvecm status 2>/dev/null | grep -e '^Expected votes:')
+    [ -z "$actual" ] || [ "${actual##* }" -ge "$votes_configured" ]
+}
+
+# shows_own_certificate ADDRESS: returns whether the web interface presents the certificate that the other nodes expect.
+# It also succeeds if none is presented. A custom certificate takes precedence (PVE/Cluster.pm, get_node_fingerprint).
+shows_own_certificate() {
+    certificate_there=$(timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>/dev/null |
+        openssl x509 2>/dev/null | tr -d '\n')
+    certificate=/etc/pve/local/pveproxy-ssl.pem
+    if [ ! -f "$certificate" ]; then certificate=/etc/pve/local/pve-ssl.pem; fi
+    tr -d '\r\n' 2>/dev/null <"$certificate" | grep -F -e "$certificate_there" >/dev/null
+}
+
+# expect_logins: makes verify log in to every online node, as Proxmox VE does.
+expect_logins() {
+    if [ "$call $phase" != 'verify want' ]; then return 0; fi
+    for other in $other_nodes; do
+        if ! members | grep -q -e "\"${other%%=*}\":{[^}]*\"online\":1"; then continue; fi
+        name_to_ssh "$other"
+        expect --fault "ssh.reaches|name=${other%%=*}" "root cannot log in to ${other%%=*} by key, or that login drops LC_PVE_TICKET or prints extra text" \
+        "root can log in to ${other%%=*} by key, with LC_PVE_TICKET" 0 \
+            "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the login fails, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
+    done
+}
+
+# can_log_in NAME=ADDRESS: returns whether the login forwards the console ticket and prints no other text, which would
+# break migrations.
+can_log_in() {
+    actual=$(ssh_to "$1" printenv LC_PVE_TICKET 2>/dev/null)
+    [ "$actual" = pvegen ]
+}
+
+# call_keys: prints this node's public keys, as lines for its [[node]] table in the description.
+call_keys() {
+    need_this_host
+    if [ ! -r /root/.ssh/id_rsa.pub ]; then end_call 1 'root has no SSH key on this node yet; to create one: pvecm updatecerts'; fi
+    printf '# [[node]] %s\nssh_user_key = "%s root@%s"\nssh_host_keys = [\n' \
+        "$node" "$(cut -d ' ' -f 1,2 /root/.ssh/id_rsa.pub)" "$node"
+    sed -n -E 's/^(ssh-rsa|ssh-ed25519|ecdsa-sha2-nistp[0-9]+) ([^ ]+).*/    "\1 \2",/p' "$ssh_dir"/ssh_host_*_key.pub
+    printf ']\n'
+}
+
+# --- State-changing functions of cluster membership
+
+# run_pvecm WORD...: backs up /etc/pve, then runs pvecm. ^C does not reach pvecm, because timeout gives it its own
+# process group.
+run_pvecm() {
+    copy_cluster
+    run pvecm ${password:+with_password} timeout -k 10 "$limit_join" pvecm "$@"
+}
+
+# copy_cluster: backs up /etc/pve and corosync's key and configuration to copies/DATE. The last five distinct copies are
+# kept.
+copy_cluster() {
+    copies=$state_dir/copies
+    new_copy=$copies/$(date -u +%Y-%m-%dT%H%M%SZ)
+    last_copy=$(list_copies_by_age "$new_copy" | head -n 1)
+    umask 077
+    { rm -rf "$copies/.new" && mkdir -p "$copies/.new"; } || cannot_write "$copies"
+    run sqlite3 copy_database /var/lib/pve-cluster/config.db "$copies/.new/config.db" ||
+        stop 'cannot back up the database of /etc/pve' "Is the disk full? See: df -h. Or is the database damaged? See: sqlite3 $copies/.new/config.db 'PRAGMA quick_check'. Earlier copies stay in $copies."
+    if is_member; then cp /etc/corosync/authkey /etc/corosync/corosync.conf "$copies/.new" || cannot_write "$copies"; fi
+    flush_all
+    { rm -rf "$new_copy" && mv "$copies/.new" "$new_copy"; } || cannot_write "$copies"
+    umask 022
+    # An identical copy replaces the previous one. Within one second, both have the same name.
+    if [ "$new_copy" != "$last_copy" ] && diff -r -q "$new_copy" "$last_copy" >/dev/null 2>&1; then
+        rm -r "$last_copy"
+    fi
+    list_copies_by_age "$new_copy" | tail -n +6 | xargs -r rm -r
+}
+
+# copy_database PATH COPY: makes a consistent copy of the pmxcfs database and its write-ahead log. Never open the live
+# database with SQLite: pmxcfs holds no locks (main in pmxcfs.c), so SQLite would delete the log, and later changes
+# would be lost.
+copy_database() {
+    # The copy is good if neither file has changed meanwhile.
+    for _ in 1 2 3 4 5 6 7 8 9 10; do
+        cp "$1" "$2" || return 1
+        cp "$(existing "$1-wal")" "$2-wal" || return 1
+        if cmp -s "$1" "$2" && cmp -s "$(existing "$1-wal")" "$2-wal"; then
+            sqlite3 "$2" 'PRAGMA journal_mode=DELETE; PRAGMA quick_check' | grep -x ok
+            return
+        fi
+        sleep 1
+    done
+    return 1
+}
+
+# list_copies_by_age NEW: prints all copies, newest first. Those dated later than NEW were made with a wrong clock, and
+# count as old.
+list_copies_by_age() {
+    # A temporary prefix sorts them: 0 for those, 1 for all others.
+    find "${1%/*}" -maxdepth 1 -name '2*' 2>/dev/null | awk -v new="$1" '{ print ($0 <= new) $0 }' | sort -r | cut -c 2-
+}
+

@@ -1,0 +1,35 @@
+# ---------------------------------------------------------------------------
+# Root's SSH key, which a node needs to log in to a member before it has joined.
+# CHAPTER root-key 7170b08996d56d4aec5e729bf16938b50e801c94145b98880276f5270fb31aab
+
+# want_root_key: ensures that root has an SSH key pair. It is of the kind that pvecm would create.
+want_root_key() {
+    if [ -s /root/.ssh/id_rsa ] && [ -s /root/.ssh/id_rsa.pub ]; then
+        if [ "$phase" = want ]; then same /root/.ssh/id_rsa; fi
+    elif [ "$phase" = want ]; then
+        differs --fault 'file.missing|path=/root/.ssh/id_rsa' '/root/.ssh/id_rsa is missing' \
+            /root/.ssh/id_rsa 'create' '' make_root_key
+    elif [ -e /root/.ssh/id_rsa ]; then
+        need_failed --fault 'ssh.half_key' '/root/.ssh/id_rsa is empty, or id_rsa.pub is missing' 'Recreate the public key: ssh-keygen -y -f /root/.ssh/id_rsa >/root/.ssh/id_rsa.pub'
+    fi
+}
+
+# make_root_key: generates the key pair. The public key is put in place first, so that an interrupted run never leaves a
+# private key without it.
+make_root_key() {
+    new_key=$(beside /root/.ssh/id_rsa)
+    if [ ! -d /root/.ssh ]; then
+        keep /root/.ssh ''
+        mkdir -m 700 /root/.ssh || cannot_write /root/.ssh
+    fi
+    keep /root/.ssh/id_rsa.pub ''
+    keep /root/.ssh/id_rsa ''
+    rm -f "$new_key" "$new_key.pub"
+    run ssh-keygen ssh-keygen -q -t rsa -b 4096 -N '' -C "root@$node" -f "$new_key" || cannot_write /root/.ssh/id_rsa
+    # Only the checksums of the keys are stored.
+    add_line paths "$step - $(sum_of "$new_key") /root/.ssh/id_rsa"
+    add_line paths "$step - $(sum_of "$new_key.pub") /root/.ssh/id_rsa.pub"
+    replace "$new_key.pub" /root/.ssh/id_rsa.pub || cannot_write /root/.ssh/id_rsa.pub
+    replace "$new_key" /root/.ssh/id_rsa || cannot_write /root/.ssh/id_rsa
+}
+

@@ -1,0 +1,98 @@
+# --- Command line
+
+# read_call WORD...: parses the command and its options, in any order. Chapters add more by defining functions such as
+# call_admit and option_fingerprint.
+read_call() {
+    call='' only='' from='' quiet='' text='' words=$# receipt_file='' password_fd=''
+    overwrite='' take_back='' new_cluster='' activate=now confirm=proof confirm_within=180
+    if [ -t 1 ]; then text=screen; fi
+    while [ "$#" -gt 0 ]; do
+        value=${2:-}
+        if [ "$1" = watch ] && ! command -v call_watch >/dev/null; then wrong_call 'Drift detection is not configured for this node. Add a [watch] table to the description, build again, and run apply.'; fi
+        case $1 in
+            -h | --help) call=help && return 0 ;;
+            --quiet) quiet=yes ;;
+            --text) text=all ;;
+            --tap) text='' ;;
+            --overwrite) overwrite=yes ;;
+            --take-back) take_back=yes ;;
+            --new-cluster) is_word create "$step_names" && new_cluster=yes ;;
+            --only) is_word "$value" "$step_names" && [ -z "$only$from" ] && only=$value && shift ;;
+            --from) is_word "$value" "$step_names" && [ -z "$only$from" ] && from=$value && shift ;;
+            --confirm) [ "$value" = manual ] && confirm=manual && shift ;;
+            --activate) [ "$value" = reboot ] && activate=reboot && shift ;;
+            --confirm-within)
+                # systemd treats an overlong time limit as none, and would never roll back.
+                case $value in ???????*) wrong_call '--confirm-within takes a number of seconds, at most 999999 (eleven days)' ;; esac
+                case $value in '' | 0* | *[!0-9]*) false ;; *) confirm_within=$value && shift ;; esac
+                ;;
+            --receipt)
+                case $value in /*) receipt_file=$value ;; *) receipt_file=$PWD/$value ;; esac
+                case $value in '' | -* | */) false ;; *) shift ;; esac
+                ;;
+            --* | secret)
+                option=option_$(printf '%s' "${1#--}" | tr - _)
+                command -v "$option" >/dev/null && "$option" "$value" && shift
+                ;;
+            check | apply | verify | rollback | confirm | steps | help | network-*) [ -z "$call" ] && call=$1 ;;
+            *)
+                case $call in
+                    '') command -v "call_$1" >/dev/null && call=$1 ;;
+                    watch) word_of_watch "$1" ;;
+                    *) false ;;
+                esac
+                ;;
+        esac || reject_argument "$1"
+        shift
+    done
+    call_typed=${call:-check}
+    call=$call_typed
+    # The options that a suggested follow-up command must repeat.
+    repeated_options="${only:+ --only $only}${from:+ --from $from}${take_back:+ --take-back}${new_cluster:+ --new-cluster}"
+    if [ "$activate" = reboot ]; then repeated_options="$repeated_options --activate reboot"; fi
+    # Reject options that have no effect on the command. check and verify accept those of apply. "now" is the default of
+    # --activate.
+    case $call in
+        check | apply | verify) ;;
+        rollback) [ "$activate$from$overwrite$take_back$receipt_file" = now ] ;;
+        secret) [ -z "$only$from$overwrite$take_back" ] ;;
+        watch) [ "$activate$only$from$overwrite$take_back$receipt_file$quiet" = now ] ;;
+        *) [ "$words" -le 1 ] ;;
+    esac || wrong_call "$call does not accept all of these options"
+}
+
+# reject_argument WORD: exits with a usage error. For an option of other tools it names the equivalent command.
+reject_argument() {
+    case $1 in
+        --check | --dry-run | --dryrun | --noop | --test | -n | -C) equivalent=check ;;
+        --diff | -D) equivalent='check --text' ;;
+        --apply | --verify | --rollback | --steps) equivalent=${1#--} ;;
+        --list-tasks | --list-tags) equivalent=steps ;;
+        *) wrong_call "Unknown, repeated or invalid argument: $1" ;;
+    esac
+    wrong_call "Unknown option: $1. Did you mean: sh $again $equivalent"
+}
+
+# wrong_call WHY: prints a usage error and a pointer to the help, and exits.
+wrong_call() {
+    end_call 64 "$1$line_break""All commands and options: sh $again help; all steps: sh $again steps"
+}
+
+# is_word WORD LIST: returns whether the space-separated LIST contains WORD.
+is_word() {
+    case $1 in '' | *' '*) return 1 ;; esac
+    case " $2 " in *" $1 "*) ;; *) return 1 ;; esac
+}
+
+# as_typed WORD...: prints the words as a shell command, quoted where necessary.
+as_typed() {
+    for typed_word in "$@"; do
+        shift
+        case $typed_word in
+            '' | *[!A-Za-z0-9_./:@%+,=-]*) typed_word="'$(printf '%s\n' "$typed_word" | sed "s/'/'\\\\''/g")'" ;;
+        esac
+        set -- "$@" "$typed_word"
+    done
+    printf '%s\n' "$*"
+}
+

@@ -1,0 +1,139 @@
+# --- Output as TAP version 14, for programs, the log and the receipt. The function "people" converts it to text
+
+# out TEXT [lines]: outputs TEXT as one line, or with its line breaks. A closed standard output is not an error.
+out() {
+    case ${2:-}$1 in lines*) ;; *"$line_break"*) set -- "$(printf '%s' "$1" | tr '\n' ' ')" ;; esac
+    tap=$tap$1$line_break
+    if [ -n "$log" ]; then printf '%s\n' "$1" 2>/dev/null >&8; fi
+    if [ -z "$text$quiet" ]; then printf '%s\n' "$1" 2>/dev/null; fi
+    return 0
+}
+
+# show: prints the output since the previous call as text, unless the full TAP stream is being printed.
+show() {
+    if [ -z "$text$quiet" ]; then return 0; fi
+    printf '%s' "$tap" | people "$shown" 2>/dev/null
+    shown=$(printf '%s' "$tap" | wc -l)
+}
+
+# remark TEXT: outputs a comment on the whole run.
+remark() {
+    out "# $1"
+    show
+}
+
+# note TEXT: outputs a comment on the current step.
+note() {
+    out "    # $1"
+}
+
+# announce TEXT: outputs a message that the user must see immediately.
+announce() {
+    if [ -n "$subtest" ]; then note "... $1"; else out "# $1"; fi
+    show
+}
+
+# say TEXT: prints a message in a command that does not run the steps.
+say() {
+    if [ -t 1 ]; then printf '%s\n' "$1" | sed 's/^/# /' | people; else printf '%s\n' "$1"; fi
+}
+
+# subtest NAME [TITLE]: ends the previous section of the output and starts a new one.
+subtest() {
+    subtest_end
+    subtest=$1 subtest_title=$1${2:+: $2} points=0 points_bad=0 points_todo=0
+    out "# Subtest: $1"
+}
+
+# subtest_end: ends the current section of the output.
+subtest_end() {
+    if [ -z "$subtest" ]; then return 0; fi
+    top=$((top + 1))
+    case $points_bad-$points_todo in
+        0-0) sum="ok $top - $subtest_title" ;;
+        0-*) sum="not ok $top - $subtest_title # TODO ""pending changes: $points_todo" ;;
+        *) sum="not ok $top - $subtest_title" ;;
+    esac
+    out "    1..$points$line_break$sum" lines
+    subtest=''
+    show
+}
+
+# point 'ok'|'not ok' WHAT [DIRECTIVE]: reports one result. The directive "TODO by hand" marks a change that apply
+# leaves to the administrator.
+point() {
+    if [ -n "$stage" ]; then return 0; fi # a staged file is reported when it is installed
+    points=$((points + 1))
+    case "$1 ${3:-}" in
+        'not ok TODO by hand'*) points_todo=$((points_todo + 1)) changes_left=$((changes_left + 1)) ;;
+        'not ok TODO'*) points_todo=$((points_todo + 1)) ;;
+        'not ok'*) points_bad=$((points_bad + 1)) bad=$((bad + 1)) ;;
+    esac
+    # In TAP, "#" starts a directive unless it is escaped.
+    case $2 in *[\\#]*) set -- "$1" "$(printf '%s\n' "$2" | sed 's/[\\#]/\\&/g')" "${3:-}" ;; esac
+    out "    $1 $points - $2${3:+ # $3}"
+}
+
+# detail KEY TEXT...: adds a YAML block to the previous result. Keys with an empty TEXT are omitted.
+detail() {
+    details=''
+    while [ "$#" -gt 0 ]; do
+        if [ -n "$2" ]; then details="$details      $1: |2$line_break$(margin '        ' "$2")$line_break"; fi
+        shift 2
+    done
+    if [ -n "$details" ]; then out "      ---$line_break$details      ..." lines; fi
+}
+
+# margin FIRST TEXT: prints each line of TEXT after the prefix FIRST, with "?" for the control characters that YAML
+# forbids.
+margin() {
+    printf '%s\n' "${2%"$line_break"}" | tr '\001-\010\013-\037\177' '?' | sed "s/^/$1/"
+}
+
+# same WHAT: reports that WHAT is as described.
+same() {
+    point ok "$1"
+}
+
+# failed [--fault ID] TEXT [KEY TEXT]...: reports a failure; see detail. The ID goes into a comment before the point.
+# Programs recognize a failure by it, because the text changes with the version and the translation.
+failed() {
+    if [ "$1" = --fault ]; then
+        note "id: $2"
+        shift 2
+    fi
+    point 'not ok' "$1"
+    shift
+    detail "$@"
+}
+
+# differs [--fault ID TEXT] WHAT HOW DIFF FUNCTION...: handles a difference from the description. check lists it as a
+# change, apply calls the state-changing function, and verify fails with TEXT.
+differs() {
+    if [ "$1" = --fault ]; then
+        if [ "$call" = verify ]; then failed "$1" "$2" "$3" diff "${6:-}" && return 0; fi
+        shift 3
+    fi
+    differs_what=$1 differs_how=$2 differs_shown=${3:-}
+    case $call in
+        check)
+            point 'not ok' "$1" "TODO $2"
+            changes=$((changes + 1))
+            ;;
+        verify) point 'not ok' "$1: $2" ;;
+        *)
+            shift 3
+            "$@" || stop "$differs_what: $differs_how failed" '' "${run_output:-}"
+            # A function that reports its own result clears $differs_how.
+            if [ -n "$differs_how" ]; then changed "$differs_what" "$differs_how"; fi
+            ;;
+    esac
+    detail diff "$differs_shown"
+}
+
+# changed WHAT HOW: reports a completed change.
+changed() {
+    point ok "changed: $1: $2"
+    changes=$((changes + 1))
+}
+

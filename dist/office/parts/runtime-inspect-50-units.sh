@@ -1,0 +1,127 @@
+# --- systemd units
+
+# look_at_unit UNIT: reads the unit's state into $unit, $unit_id, $unit_load, $unit_active, $unit_state and $unit_file.
+# $unit_state is "busy" while systemd is starting or stopping the unit, and "unmet" if its start conditions do not hold.
+look_at_unit() {
+    unit=$1
+    # check changes nothing, so it queries all units once and reuses the result.
+    if [ "$call" != check ]; then
+        seen_units=$(query_units "$1")
+    elif ! is_word "$1" "${seen_units:-}"; then
+        # shellcheck disable=SC2086 # split into words
+        seen_units=$(query_units "$1" $unit_names)
+    fi
+    # shellcheck disable=SC2086 # split into words, because dash is slow at cutting long strings
+    set -- $seen_units
+    while [ "$#" -gt 6 ] && [ "$1" != "$unit" ]; do shift 6; done
+    unit_id=${2:-} unit_load=${3:-} unit_active=${4:-} unit_state=${5:-} unit_file=${6:-}
+}
+
+# query_units UNIT...: prints "UNIT ID LOAD ACTIVE STATE FILE" for each unit, all on one line.
+query_units() {
+    unit_facts=Id,LoadState,ActiveState,UnitFileState,ConditionResult,ConditionTimestampMonotonic,Job
+    systemctl show -p "$unit_facts" -- "$@" 2>/dev/null | awk -v asked="$*" '
+        BEGIN { RS = ""; FS = "[=\n]"; ORS = " "; split(asked, unit, " ") }
+        {
+            split("", is)
+            for (i = 1; i < NF; i += 2) is[$i] = $(i + 1)
+            # For a unit generated from a SysV script, only is-enabled has the answer.
+            if (is["LoadState"] == "loaded" && is["UnitFileState"] ~ /^(generated|bad)?$/) {
+                is_off = system("systemctl is-enabled " is["Id"] " >/dev/null 2>&1")
+                is["UnitFileState"] = is_off ? "disabled" : "enabled"
+            }
+            state = is["ConditionResult"] == "no" && is["ConditionTimestampMonotonic"] > 0 ? "unmet" : "-"
+            if (is["Job"] > 0 || is["ActiveState"] ~ /activating$/) state = "busy"
+            sub(/reloading/, "active", is["ActiveState"])
+            sub(/^$/, "-", is["UnitFileState"])
+            print unit[NR], is["Id"], is["LoadState"], is["ActiveState"], state, is["UnitFileState"]
+        }'
+}
+
+# want_units required|present run|boot UNIT...: ensures that the units are enabled and, with "run", running. With
+# "present", missing and masked units are skipped, and so are disabled ones on systems whose packages enable their
+# units.
+want_units() {
+    units_rule=$1 units_what=$2
+    shift 2
+    if [ "$phase-$units_rule" = need-present ]; then return 0; fi
+    for unit in "$@"; do
+        # Right after a boot, systemd may still be starting the unit. apply does not wait, but starts it.
+        if ! find_unit_verbs && [ "$phase-$call" = want-verify ]; then
+            wait_for "$unit" "$limit_unit" find_unit_verbs
+        fi
+        if [ "$units_rule-$unit_file" = present-disabled ] && [ -e /etc/debian_version ]; then unit_load=disabled; fi
+        case $phase-$unit_load in
+            want-loaded) want_unit ;;
+            want-disabled) point ok "$unit" 'SKIP disabled: left unchanged' ;;
+            want-masked) point ok "$unit" 'SKIP masked: left unchanged' ;;
+            want-*) point ok "$unit" 'SKIP not on this system' ;;
+            *-loaded) ;;
+            *-masked) need_failed --fault "unit.masked|unit=$unit" "$unit is masked" "If it no longer needs to be masked: systemctl unmask $unit" ;;
+            *) need_failed --fault "unit.missing|unit=$unit" "unit $unit does not exist" "Install the package that provides $unit. If it is installed, check that its version fits this target." ;;
+        esac
+    done
+}
+
+# want_unit: corrects or reports the unit that find_unit_verbs has just examined.
+want_unit() {
+    if [ -n "$unit_verbs" ]; then
+        case $unit_verbs in
+            start) set -- --fault "unit.start_failed|unit=$unit" "$unit is not running" ;;
+            enable) set -- --fault "unit.not_enabled|unit=$unit" "$unit is not enabled" ;;
+            *) set -- --fault "unit.off|unit=$unit" "$unit is not enabled and not running" ;;
+        esac
+        # shellcheck disable=SC2086 # split into words
+        differs "$@" "$unit" "$(printf '%s' "$unit_verbs" | sed 's/ / and /')" '' set_unit "$unit" $unit_verbs
+        if [ "$call" != apply ]; then return 0; fi
+        find_unit_verbs
+    fi
+    case $unit_verbs-$unit_active-$unit_state in
+        -active-*) same "$unit is enabled and running" ;;
+        -*-unmet) point ok "$unit" 'SKIP its start condition is not met here' ;;
+        -*) same "$unit is enabled" ;;
+        *)
+            unit_wrong="$unit is not running"
+            unit_do="To find the cause: systemctl status $unit_id; journalctl -b -u $unit_id"
+            if [ "$units_rule-$call" = required-apply ]; then stop "$unit_wrong" "$unit_do"; fi
+            failed "$unit_wrong" help "$unit_do"
+            ;;
+    esac
+}
+
+# wait_for_start UNIT: waits until systemd has finished starting the unit. If it is not running then, "differs" must not
+# report a change.
+wait_for_start() {
+    wait_for "$1" "$limit_unit" find_unit_verbs
+    if [ -n "$unit_verbs" ]; then differs_how=''; fi
+}
+
+# find_unit_verbs: sets $unit_verbs to the systemctl commands that $unit needs. Fails while systemd is still working on
+# the unit.
+find_unit_verbs() {
+    look_at_unit "$unit"
+    unit_verbs=''
+    case $unit_file in disabled | linked* | *-runtime) unit_verbs=enable ;; esac
+    case $units_what-$unit_active-$units_rule-$unit_state in
+        boot-* | run-active-* | run-*-present-unmet) ;;
+        *) unit_verbs="${unit_verbs:+$unit_verbs }start" ;;
+    esac
+    [ -z "$unit_verbs" ] || [ "$unit_state" != busy ]
+}
+
+# on_change UNIT: names the service to reload if one of the following files changes.
+on_change() {
+    on_change=$1
+}
+
+# settle UNIT COMMAND...: runs the command if the unit's files have changed. That includes changes by an earlier run
+# that was killed.
+settle() {
+    if [ "$phase" != want ]; then return 0; fi
+    if ! is_word "$1" "$touched" && [ ! -e "$state_dir/pending/$1" ]; then return 0; fi
+    settled=$1
+    shift
+    differs --fault "unit.outdated|unit=$settled|command=$*" "$settled has not loaded its changed configuration; to fix: $*" \
+        "$settled" "run $*" '' reload_unit "$settled" "$@"
+}
+

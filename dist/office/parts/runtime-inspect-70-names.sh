@@ -1,0 +1,168 @@
+# --- Host names
+
+# want_hosts <<END: ensures that /etc/hosts maps these names to these addresses. The node must also resolve them that
+# way. Input lines are "ADDRESS FQDN SHORT-NAME". They are inserted before the first entry that is not a loopback
+# address.
+want_hosts() {
+    look_member
+    # check changes nothing, so it reuses the result of the first phase.
+    if [ "$call-$phase" != check-want ]; then
+        host_lines=$(cat)
+        foreign_hosts=$(printf '%s\n' "$host_lines" | list_foreign_hosts)
+        hosts_text=$(printf '%s\n' "$host_lines" | new_hosts && printf x) || hosts_text=''
+    fi
+    need_hosts_kept
+    want_content /etc/hosts "$hosts_text" '' edited
+    expect_names <<END
+$host_lines
+END
+}
+
+# need_hosts_kept: requires that cloud-init does not regenerate /etc/hosts at each boot (its templates/hosts.*.tmpl).
+need_hosts_kept() {
+    if [ "$phase" = want ] || [ ! -d /etc/cloud ]; then return 0; fi
+    # A removed package leaves its configuration files behind.
+    if [ "$(dpkg-query -W -f '${db:Status-Status}' cloud-init 2>/dev/null)" = config-files ]; then return 0; fi
+    cloud_says=$(grep -h -s -E -e "^(# Your system has configured ')?manage_etc_hosts" \
+        /etc/hosts /etc/cloud/cloud.cfg /etc/cloud/cloud.cfg.d/*.cfg | tail -n 1)
+    case $cloud_says in
+        '' | *[Ff]alse* | *no | *off) ;;
+        *) need --fault "names.cloud|value=$cloud_says" "cloud-init rewrites /etc/hosts at each boot; found: $cloud_says" \
+        "cloud-init does not rewrite /etc/hosts at each boot; found: $cloud_says" 'Disable it: touch /etc/cloud/cloud-init.disabled. Otherwise the node'\''s name resolves to a loopback address after the next boot, and pve-cluster does not start.' test -e /etc/cloud/cloud-init.disabled ;;
+    esac
+}
+
+# allows_more_addresses NAME: returns whether NAME may have additional addresses. This node's name may not until it is a
+# cluster member, because pvecm could pick the wrong address.
+allows_more_addresses() {
+    [ -z "$other_nodes" ] || [ "$1" != "$node" ] || is_member
+}
+
+# list_foreign_hosts <<END: prints "NAME=ADDRESS " for each entry of /etc/hosts that gives a node an address that cannot
+# be its own. The input lines are as for want_hosts.
+list_foreign_hosts() {
+    awk '
+        part == "want" { if (NF) node[tolower($2)] = node[tolower($3)] = $3 " " $1; next }
+        {
+            sub(/[#\r].*/, "")
+            for (i = 2; i <= NF; i++)
+                if (tolower($i) in node && !seen[node[tolower($i)], $1]++) print node[tolower($i)], $1
+        }
+    ' part=want - part=have "$(existing /etc/hosts)" | while read -r entry_name entry_described entry_address; do
+        if is_foreign_address "$entry_name" "$entry_described" "$entry_address"; then
+            printf '%s=%s ' "$entry_name" "$entry_address"
+        fi
+    done
+}
+
+# is_foreign_address NAME DESCRIBED ADDRESS: returns whether ADDRESS cannot belong to the node with this name and this
+# described address. A name may have further addresses in other networks, which the description need not list.
+is_foreign_address() {
+    case $3 in "$2" | 127.* | ::1) return 1 ;; esac
+    if is_word "$1=$3" "${further_addresses:-}"; then return 1; fi
+    if is_local_address "$3"; then
+        [ "$1" != "$node" ]
+        return
+    fi
+    connected_network=$(ip -4 route show match "$3" proto kernel 2>/dev/null)
+    if [ -n "$connected_network" ] && [ "$connected_network" = "$(ip -4 route show match "$2" proto kernel)" ]; then
+        return 0
+    fi
+    # At its next start pmxcfs takes the first answer for this node's address (lookup_node_ip in pmxcfs.c).
+    [ "$1" = "$node" ] && is_local_address "$2" &&
+        [ "$3" = "$(getent ahosts "$1" | awk '$1 !~ /^(127[.].*|::1)$/ && !found++ { print $1 }')" ]
+}
+
+# is_local_address ADDRESS: returns whether an interface of this node has it.
+is_local_address() {
+    [ -n "$(ip -o address show to "$1" 2>/dev/null)" ]
+}
+
+# new_hosts <<END: prints /etc/hosts with the input lines in our marked block, except those that the file already has
+# elsewhere.
+new_hosts() {
+    single_name=$(allows_more_addresses "$node" || echo "$node")
+    awk -v tag="pvegen $cluster: names" -v members=" $member_nodes " -v single="$single_name" \
+        -v foreign=" ${foreign_hosts:-}" '
+        # An additional address may stay if it follows the described one, belongs to this node, or is of the other IP
+        # version.
+        function may_stay(name, there, wanted,    line, word) {
+            if (single != "" && index(name ".", single ".") == 1 || there ~ /^(127[.].*|::1)$/) return 0
+            if (index(tolower(foreign), " " short[wanted] "=" tolower(there) " ")) return 0
+            while (("ip -o address show scope global" | getline line) > 0) if (split(line, word, /[ \/]+/)) is_own[word[4]]
+            return (name in is_right) || (there in is_own) || (there ~ /:/) != (wanted ~ /:/)
+        }
+        part == "want" && NF {
+            order[++count] = $1
+            ours[$1] = $0 "\n"
+            # If no domain is described, any domain is accepted.
+            called[$1] = "^ " tolower($2 ~ /[.]localdomain$/ ? $3 "[. ]" : $2 " ")
+            short[$1] = tolower($3)
+            address[tolower($2)] = address[tolower($3)] = $1
+        }
+        part == "want" { next }
+        { sub(/\r$/, "") }
+        $0 == "# BEGIN " tag, $0 == "# END " tag {
+            # A node that is no longer described keeps its entry while it is a cluster member.
+            if (NF == 3 && index(members, " " $3 " ") && !(tolower($3) in address)) still = still $0 "\n"
+            for (i = 2; i <= NF; i++) if (tolower($i) in address && address[tolower($i)] == $1) is_right[tolower($i)]
+            is_half = $0 != "# END " tag
+            next
+        }
+        NF && !/^[ \t]*#/ {
+            left = ""
+            for (i = 2; i <= NF && $i !~ /^#/; i++) {
+                wanted = tolower($i) in address ? address[tolower($i)] : $1
+                if (wanted == $1 || may_stay(tolower($i), $1, wanted)) left = left " " $i
+                if (wanted == $1) { is_right[tolower($i)]; is_theirs[$1, tolower($i)] }
+            }
+            # The first line for an address determines its canonical name.
+            if (!seen[$1]++ && ($1 in called) && (tolower(left) " ") ~ called[$1]) is_called[$1]
+            if (split(left, word, " ") < i - 2) $0 = $1 left (match($0, /[ \t]#.*/) ? substr($0, RSTART) : "")
+            if (left == "") next
+            if ($1 !~ /^(127[.].*|::1)$/) is_behind = 1
+        }
+        { text[is_behind + 0] = text[is_behind + 0] $0 "\n" }
+        END {
+            if (is_half) exit 1
+            for (one in is_called) if ((one, short[one]) in is_theirs) ours[one] = ""
+            for (i = 1; i <= count; i++) block = block ours[order[i]]
+            if (block still != "") block = "# BEGIN " tag "\n" block still "# END " tag "\n"
+            printf "%s", text[0] block text[1]
+        }' part=want - part=have "$(existing /etc/hosts)"
+}
+
+# expect_names <<END: tests that each name resolves to its address, and back. Input lines are as for want_hosts.
+expect_names() {
+    while read -r name_address name_whole name_short && [ -n "$name_short" ]; do
+        expect --fault "names.resolves|name=$name_short|address=$name_address" "$name_short does not resolve to $name_address, or the reverse lookup gives another name" \
+        "$name_short resolves to $name_address, and back" 5 \
+            "An earlier line in /etc/hosts, or DNS, may give another result. See: getent ahosts $name_short; grep $name_short /etc/hosts; grep hosts: /etc/nsswitch.conf" \
+            resolves "$name_short" "$name_address" "$name_whole"
+    done
+}
+
+# resolves NAME ADDRESS [FQDN]: returns whether NAME resolves to ADDRESS, and back. An empty ADDRESS accepts any single
+# address. Other addresses are accepted only where allows_more_addresses allows them, and any domain only if none is
+# described.
+resolves() {
+    actual=$(getent ahosts "$1" | awk '!seen[$1]++ { print $1 }')
+    if printf '%s\n' "$actual" | grep -q -x -F -e "${2:--}" && allows_more_addresses "$1"; then
+        for resolved in $actual; do
+            if is_foreign_address "$1" "$2" "$resolved"; then return 1; fi
+        done
+        actual=$2
+    fi
+    if [ "$actual" != "${2:-$actual}" ]; then return 1; fi
+    # The entry for the address may start with a former name of the node.
+    actual=$(getent hosts "$actual" | awk -v name="$1" '{ print tolower($3) == name ? name : tolower($2) }')
+    whole=${3:-}
+    case $actual in "$1" | "${whole%localdomain}"*) ;; *) return 1 ;; esac
+}
+
+# resolves_to_own NAME: returns whether NAME resolves to an address of this node.
+resolves_to_own() {
+    actual=$(getent ahosts "$1" | awk 'NR == 1 { print $1 }')
+    [ -n "$actual" ] && [ -n "$(ip -o address show to "$actual" scope global)" ]
+}
+

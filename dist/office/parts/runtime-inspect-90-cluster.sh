@@ -1,0 +1,73 @@
+# --- Cluster membership, the node's certificate and the web interface
+
+# pmxcfs_is_up: returns whether /etc/pve is mounted.
+pmxcfs_is_up() {
+    [ -L /etc/pve/local ]
+}
+
+# need_bare_mountpoint: requires that /etc/pve is empty while it is unmounted. pmxcfs does not mount over existing
+# files.
+need_bare_mountpoint() {
+    strays=$(pmxcfs_is_up || ls -A /etc/pve 2>/dev/null)
+    need --fault "cluster.bare|found=${strays:-none}" "the pmxcfs mount point /etc/pve is not empty; found: ${strays:-none}" \
+        "the pmxcfs mount point /etc/pve is empty; found: ${strays:-none}" 'These files were written while pmxcfs was down. Move them away, and review them once it is running: mkdir -p /root/etc-pve && find /etc/pve -mindepth 1 -maxdepth 1 -exec mv {} /root/etc-pve/ '\'';'\''' test -z "$strays"
+}
+
+# need_database_log: requires that pmxcfs does not write to a deleted write-ahead log, which loses its changes. Opening
+# config.db with SQLite while pmxcfs runs deletes the log, and the scripts of an earlier release did that.
+need_database_log() {
+    pmxcfs_pid=''
+    read -r pmxcfs_pid 2>/dev/null </run/pve-cluster.pid
+    if [ -z "$pmxcfs_pid" ]; then return 0; fi
+    need --fault 'cluster.log' 'changes to /etc/pve are not being saved on this node'\''s disk' \
+        'changes to /etc/pve are saved on this node'\''s disk' 'pmxcfs is writing to a deleted write-ahead log (config.db-wal). First make a copy: cp -r /etc/pve /root/etc-pve; then restart pmxcfs: systemctl restart pve-cluster; then copy back any missing files.'' ''In a cluster, repair one node at a time, while the others are up.' \
+        test -z "$(find "/proc/$pmxcfs_pid/fd" -lname '*/config.db-wal (deleted)' 2>/dev/null)"
+}
+
+# look_member: sets $member_cluster and $member_nodes from /etc/pve/corosync.conf, or from corosync's local copy while
+# pmxcfs is down.
+look_member() {
+    member_file=/etc/pve/corosync.conf
+    if [ -e /etc/corosync/authkey ] && ! pmxcfs_is_up; then member_file=/etc/corosync/corosync.conf; fi
+    member_cluster='' member_nodes=''
+    if [ ! -f "$member_file" ]; then return 0; fi
+    while read -r member_key member_value; do
+        case $member_key in
+            cluster_name:) member_cluster=$member_value ;;
+            name:) member_nodes="${member_nodes:+$member_nodes }$member_value" ;;
+        esac
+    done <"$member_file"
+}
+
+# is_member: returns whether this node is in a cluster.
+is_member() {
+    look_member
+    [ -n "$member_cluster" ]
+}
+
+# need_own_cluster [ADDRESS]: requires that a member is in the described cluster. Its name and address there must match
+# too.
+need_own_cluster() {
+    look_member
+    if [ "$phase" = want ] || [ ! -e "$member_file" ]; then
+        return 0
+    elif [ "$member_cluster" = "$cluster" ] && is_word "$node" "$member_nodes" &&
+        { [ -n "$other_nodes" ] || [ "$member_nodes" = "$node" ]; }; then
+        known_as=$(members | sed -n "s/.*\"$node\":{[^}]*\"ip\":\"\([^\"]*\)\".*/\1/p")
+        known_as=${known_as:-${1:-}}
+        need --fault "cluster.address|cluster=$cluster|address=$known_as" "this node has the address $known_as in cluster $cluster, which differs from the description" \
+        "this node has the address $known_as in cluster $cluster" "The description says ${1:-}. This script does not change a member's address, because the node would lose contact with its cluster. Describe the current address, or let the node leave and rejoin. To get the steps, run on your workstation: pvegen diff --runbook change" \
+            test "${1:-$known_as}" = "$known_as"
+    else
+        need_failed --fault "cluster.other|other=${member_cluster:--}|nodes=${member_nodes:--}|node=$node|cluster=$cluster" "this node belongs to cluster ${member_cluster:--} (members: ${member_nodes:--}), but the script is for $node in cluster $cluster" "Use the script that was built for that cluster. This script never removes a node; to do that, run on another member: pvecm delnode $node."" $removed_do"
+    fi
+}
+
+# Advice for a node that has been removed from its cluster.
+removed_do="If $node was removed from its cluster (the other nodes do not list it: pvecm nodes), or the file is only corosync's example, back up the guests, then reset this node: systemctl stop pve-cluster corosync; mv --backup=numbered /var/lib/pve-cluster/config.db* /root/; rm -f /etc/corosync/authkey /etc/corosync/corosync.conf; systemctl start pve-cluster; then run apply again to join as a new node. Never start guests here that the old cluster still has."
+
+# members: prints the cluster status from /etc/pve/.members, on one line.
+members() {
+    tr -d ' \t\n' 2>/dev/null </etc/pve/.members
+}
+

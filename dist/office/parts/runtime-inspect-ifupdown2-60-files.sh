@@ -1,0 +1,72 @@
+# --- ifupdown only: the desired state of its files, and the effects of a network change
+
+# want_interfaces <<END: ensures that /etc/network/interfaces has these stanzas. A line that ends in "# if new" is a
+# default: it is added only with a new interface, or with a new option just above it.
+want_interfaces() {
+    # check changes nothing, so the result from its precondition phase is still valid.
+    if [ "$call-$phase" != check-want ]; then
+        described_lines=$(cat)
+        interfaces=$(new_network whole && printf x) || interfaces=''
+    fi
+    [ "$phase" = want ] || elsewhere=$(stanzas_elsewhere)
+    if [ -n "$elsewhere" ]; then
+        # Included files are never edited. That is fine if they already agree with the description.
+        interfaces=$(cat /etc/network/interfaces && printf x)
+        [ "$(new_network whole everywhere)" = "$(network_text)" ] ||
+            [ "$phase" != need ] || need_failed --fault "net.elsewhere|lines=$elsewhere" "another file configures the same interface: $elsewhere" 'Move that stanza to /etc/network/interfaces, then run the script again. If cloud-init wrote it, first disable its network configuration: printf '\''network:\n  config: disabled\n'\'' >/etc/cloud/cloud.cfg.d/99-network.cfg'
+    fi
+    case $interfaces in
+        unclear:*)
+            unclear_lines=$(printf '%s\n' "${interfaces%x}" | sed 's/^unclear: //')
+            [ "$phase" = want ] || need_failed --fault "net.unclear|lines=$unclear_lines" "these lines of /etc/network/interfaces cannot be changed safely: $unclear_lines" 'Edit those lines, then run the script again: list ports by name instead of by pattern, put each command on its own line, and remove a stray backslash. An option that pvegen does not know cannot follow the address to another interface: comment it out, and add it to the right stanza after apply. Open vSwitch interfaces are not managed: leave them out of the description, or convert them to Linux bridges first.'
+            return 0
+            ;;
+        *' inet keep'*)
+            [ "$phase" != need ] || need_failed --fault 'net.keep_none|path=/etc/network/interfaces' '/etc/network/interfaces has no address to keep, on either the bridge or its port' 'Set the address in the description instead of "keep".'
+            ;;
+    esac
+    want_content /etc/network/interfaces "$interfaces" '' edited
+}
+
+# goes_down BRIDGE: returns whether the network change takes the bridge down. ifreload leaves an interface alone if it
+# matches the file; classic ifupdown restarts all of them.
+goes_down() {
+    if is_word "$1" "$network_bridges"; then return 0; fi
+    # A rollback removes the bridges of an earlier description.
+    if [ "$call" = rollback ] && has_stanza "$1" "$switch/old/etc/network/interfaces" &&
+        ! has_stanza "$1" "$switch/new/etc/network/interfaces"; then return 0; fi
+    [ -n "${is_classic:-}" ] && has_stanza "$1"
+}
+
+# is_made_anew BRIDGE: returns whether the network change recreates the bridge. Classic ifupdown deletes each bridge
+# that it takes down.
+is_made_anew() {
+    [ -n "${is_classic:-}" ] && goes_down "$1"
+}
+
+# guests_stay: returns whether guests stay connected to their bridges during the network change. The ifreload of
+# Proxmox VE keeps their ports while the bridge exists (bridge-ports-condone-regex in addons/bridge.py).
+# Debian's does not.
+guests_stay() {
+    if [ -n "${is_classic:-}" ] || [ "$call" = rollback ]; then return 1; fi
+    case $network_lacks in *vlan_filtering*) return 1 ;; esac
+    grep -q -s -F -e 'tap|veth' /usr/share/ifupdown2/addons/bridge.py
+}
+
+# can_stay INTERFACE: returns whether apply can skip flushing the interface before the reload. It cannot if the
+# interface leaves a bridge or bond, or joins one while it has a labelled address, or if it gets a described address
+# while it has a lease or a peer (process_addresses in addons/address.py).
+can_stay() {
+    if [ ! -s "$switch/state" ]; then return 1; fi
+    if grep -q -e "^ip address .* dev $1\$" "$switch/state"; then
+        if grep -q -E -e " (valid_lft|peer) .* dev $1\$" "$switch/before"; then return 1; fi
+    fi
+    if grep -q -e " $1 master " "$switch/state" && ip address show dev "$1" | grep -q -e " $1:[^ ]"; then return 1; fi
+    [ ! -e "/sys/class/net/$1/master" ] || grep -q -e " $1 master " "$switch/state"
+}
+
+# has_resolvconf: returns whether resolvconf is installed, with the hook that passes dns-nameservers on to it.
+has_resolvconf() {
+    { ls /etc/network/if-up.d/*resolvconf* && command -v resolvconf; } >/dev/null 2>&1
+}
+
