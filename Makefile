@@ -25,10 +25,11 @@ properties:
 	PVEGEN_PROPERTIES=long $(PYTEST) -q -n auto tests/build/test_properties.py
 
 # Nodes as people have them, made from seeds: nothing on them may be lost. make nodes COUNT=500 SEED=1; or one node by its words.
+# With PLAN=yes, each node is planned first and applied with --plan.
 COUNT = 20
 SEED = 1
 nodes:
-	@PYTHONPATH=tests:. $(dir $(PYTEST))python -m nodes --seed $(SEED) --count $(COUNT) --node "$(NODE)"
+	@PYTHONPATH=tests:. $(dir $(PYTEST))python -m nodes --seed $(SEED) --count $(COUNT) --node "$(NODE)" $(if $(PLAN),--plan)
 
 # Ten runs of the second tier while two other processes keep the processors busy: none may fail.
 check-busy:

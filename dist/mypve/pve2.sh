@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b50dec7763762d0e2e42eb2776509bad10ab145a35a91832cb7b51b59a00cb83'
+digest='3dfcc7ff75799d85e6852cf00d1afa0c7d0e9b5b08f9df038d310adb509cf928'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -7,6 +7,7 @@ digest='b50dec7763762d0e2e42eb2776509bad10ab145a35a91832cb7b51b59a00cb83'
 #
 # Run it as root on pve2: sh pve2.sh COMMAND [OPTION...]
 #   check        show what would change, without changing it (the default)
+#   plan         FILE: like check, and save the changes for review
 #   apply        make the changes; safe to repeat and to interrupt
 #   verify       test that the node is as described and healthy
 #   confirm      keep the new network or firewall that is being tested
@@ -14,6 +15,7 @@ digest='b50dec7763762d0e2e42eb2776509bad10ab145a35a91832cb7b51b59a00cb83'
 #   keys         print this node's public SSH keys for the description
 #   steps        list the steps
 #   help         show this help
+#   --plan FILE               refuse any change that is not in this saved plan
 #   --only, --from STEP       run only this step, or start at this step
 #   --quiet                   print only differences and failures
 #   --text, --tap             print text (default on a terminal), or TAP
@@ -359,7 +361,7 @@ need_name_servers() {
 
 # ---------------------------------------------------------------------------
 # Files that pvegen manages entirely, and files that must not exist.
-# CHAPTER files 843b3e71d1727e1085db8a397a2c82ee9117ce227f778cb8eba5592490450f60
+# CHAPTER files e112b473f0bb859efcf3bc2067d25097439f33232530c0f52dc0c1e22c28e063
 
 # want_file PATH [MODE] <<END: ensures that the file has exactly this content.
 want_file() {
@@ -374,6 +376,17 @@ want_absent() {
     elif [ "$phase" = want ]; then
         same "$1 is absent"
     fi
+}
+
+# describe_remove_file PATH: describes the removal of a file, for a plan.
+describe_remove_file() {
+    describe_content "$1" -
+}
+
+# describe_make_directory PATH: describes a new directory, for a plan.
+describe_make_directory() {
+    printf 'directory %s\n' "$1"
+    print_plan_command run mkdir -p "$1"
 }
 
 # remove_file PATH: saves the original, then removes the file.
@@ -472,7 +485,7 @@ format_pvesm_add() {
 
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining 42dd5e5bbd6e2a8477464aab30a426d60113d1f63ea56ffbdd99ccc56c3a9d4d
+# CHAPTER joining ea263a0fcaf82043ea332f55afdfd6cefb77c5c7ad59f1aea00a276c64b483df
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -489,7 +502,25 @@ want_joined() {
         if [ "$call" = check ]; then warn_of_storages_at_risk; fi
         differs --fault "cluster.not_member|cluster=$cluster" "this node is not in cluster $cluster" "cluster $cluster" \
             "run pvecm add $join_address $* (irreversible)" '' join_cluster "$@"
+        predict_membership join
     fi
+}
+
+# describe_join_cluster [OPTION...]: describes a join over ssh, for a plan.
+describe_join_cluster() {
+    print_join_details /etc/pve/priv/pvegen-join "$@"
+    if [ "$trust" = password ]; then printf 'member %s: %s\n' "$join_member" 'add root'\''s public key to /etc/pve/priv/authorized_keys, unless it is there'; fi
+}
+
+# print_join_details LOCK [OPTION...]: prints the command of a join and its writes on the member, for a plan.
+print_join_details() {
+    join_lock=$1
+    shift
+    printf '%s\n' "cluster $cluster" 'mark irreversible'
+    print_plan_command run pvecm add "$join_address" "$@"
+    printf 'info %s\n' 'The cluster'\''s /etc/pve replaces the one on this node. pvegen keeps a backup of the old one.'
+    printf 'member %s: %s\n' "$join_member" "create the lock $join_lock, which is removed after the join" \
+        "$join_member" "add $node to corosync.conf, and its keys and certificate to /etc/pve"
 }
 
 # need_joinable: requires that nothing on this node prevents a join.
@@ -628,10 +659,17 @@ member_state_matches() {
 
 # want_join_finished: completes the cleanup after this node's join. Until then, no other node can join.
 want_join_finished() {
-    if [ "$phase" = want ] && { holds_join_lock || [ -e /root/.ssh/authorized_keys.pvegen ]; }; then
+    if [ "$phase" = need ]; then return 0; fi
+    if [ "$new_membership" = join ] || holds_join_lock || [ -e /root/.ssh/authorized_keys.pvegen ]; then
         differs --fault 'join.unfinished' 'the join of this node is unfinished, which blocks other joins; to fix: run apply' \
             'cleanup after the join' 'run pvecm updatecerts' '' finish_join
     fi
+}
+
+# describe_finish_join: describes the end of a join, for a plan.
+describe_finish_join() {
+    printf '%s\n' "cluster $cluster" 'run pvecm updatecerts' 'run systemctl try-restart pveproxy'
+    printf 'info %s\n' 'Root'\''s earlier authorized keys are added to the cluster'\''s, and the lock of the join is removed.'
 }
 
 # holds_join_lock: returns whether this node holds the join lock, for a join over SSH or through the API.
@@ -764,7 +802,7 @@ remove_key_backup() {
 
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership cc364bdc5e958f77e96f7b8661edddf3c1c7853b57b7553a2ad6420114b01bfd
+# CHAPTER membership b98c9e8d8b40005f19aeb7ac7b8e6f2c9e610b5187e074968e4bf8bbf1060d54
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
 need_earlier_steps() {
@@ -786,6 +824,15 @@ before_pvecm() {
     "$1" "$too_early" "Earlier steps fix this: run sh $again apply, without --only and --from."
 }
 
+# predict_membership create|join: in check, reports the changes to corosync that apply makes once this node is a member.
+# pvecm starts corosync, but does not enable it.
+predict_membership() {
+    if [ "$call" != check ]; then return 0; fi
+    new_membership=$1
+    want_units required boot corosync
+    conditionally differs corosync start '' set_unit corosync start
+}
+
 # in_quorum: returns whether this node is a quorate member, and has the corosync files for the next boot.
 in_quorum() {
     actual=$(members)
@@ -801,7 +848,7 @@ expect_quorum() {
         "$node is in cluster $cluster, with quorum, and can write to /etc/pve" "$limit_quorum" \
         'See: pvecm status; journalctl -b -u corosync -u pve-cluster. Check that UDP ports 5404 to 5412 are open between the nodes (before Proxmox VE 6 also for multicast), and that clocks and MTU match. /etc/corosync needs the cluster'\''s authkey, and the same corosync.conf as /etc/pve: restarting pve-cluster copies it if the config_version in /etc/pve is higher.'" $removed_do" in_quorum
     if [ "$phase" = need ] || ! is_member; then return 0; fi
-    if [ "$call" = apply ]; then copy_cluster; fi
+    if [ "$call" = apply ]; then with_commands_allowed copy_cluster; fi
     if [ "$call" = verify ] && members | grep -q -F -e '"online":0'; then
         expect --fault 'cluster.votes' 'corosync expects fewer votes than the cluster has' \
         'corosync expects the votes of all nodes' 0 'The expected votes were lowered (pvecm expected), so this node can lose quorum at its next reboot. Start the nodes that are off, or remove them from the cluster. See: pvecm status' has_configured_votes
@@ -912,7 +959,7 @@ list_copies_by_age() {
 
 # ---------------------------------------------------------------------------
 # Root's SSH key, which a node needs to log in to a member before it has joined.
-# CHAPTER root-key 7170b08996d56d4aec5e729bf16938b50e801c94145b98880276f5270fb31aab
+# CHAPTER root-key ce68b4f472eb14cd727d7406d78b8b03ef5125539d2387a66f4f33482c7a76f0
 
 # want_root_key: ensures that root has an SSH key pair. It is of the kind that pvecm would create.
 want_root_key() {
@@ -924,6 +971,11 @@ want_root_key() {
     elif [ -e /root/.ssh/id_rsa ]; then
         need_failed --fault 'ssh.half_key' '/root/.ssh/id_rsa is empty, or id_rsa.pub is missing' 'Recreate the public key: ssh-keygen -y -f /root/.ssh/id_rsa >/root/.ssh/id_rsa.pub'
     fi
+}
+
+# describe_make_root_key: describes the new key pair, for a plan.
+describe_make_root_key() {
+    printf '%s\n' 'file /root/.ssh/id_rsa' "run ssh-keygen -t rsa -b 4096 -N '' -C root@$node -f /root/.ssh/id_rsa"
 }
 
 # make_root_key: generates the key pair. The public key is put in place first, so that an interrupted run never leaves a
@@ -1196,7 +1248,7 @@ accepts_writes() {
 
 # ---------------------------------------------------------------------------
 # ALT only: settings in /etc/sysconfig, and corosync's example configuration.
-# CHAPTER sysconfig c4292a245c9b3c72525d5273f91fb2f158dba0ddf2b5e5bdf1d46b28a687b627
+# CHAPTER sysconfig 42308965e20d3f3426bcc959754bc8313cf482206085491ab8eab8ebe92c730f
 
 # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.
 want_copy() {
@@ -1216,7 +1268,8 @@ want_copy() {
 # want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE.
 want_setting() {
     if [ ! -e "$1" ]; then return 0; fi
-    setting_content=$(awk -v name="$2" -v value="$3" '
+    # shellcheck disable=SC2016 # awk text
+    setting_content=$(with_planned_file "$1" awk -v name="$2" -v value="$3" '
         $0 !~ "^[ \t]*" name "=" { print; next }
         !done++ {
             plain = $0
@@ -1224,7 +1277,7 @@ want_setting() {
             print plain == name "=" value ? $0 : name "=" value
         }
         END { if (!done) print name "=" value }
-    ' "$1" && printf x) || setting_content=''
+    ' && printf x) || setting_content=''
     want_content "$1" "$setting_content" '' edited
 }
 
@@ -1260,7 +1313,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.4.0 etcnet b597abf5e554c6c9b5a988921b4cf6e7e3a8694d12e5bd2944fecf3349631307
+# RUNTIME 0.4.0 etcnet 6397a56c2bfa59b1d2386201298f70d905cc58563e58772c482bfaa788e006ad
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1268,17 +1321,18 @@ is_as_packaged() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS e41ee8afe49002a3264f9a4a1372bf6fd2c8fe9328771ebd3821f23f48acf18b
+# HANDS f579cd4dae64d282935c89dfafc3e72ace74a2dda2ac7755f91078c097ceabb4
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
-#   from the command line     call, and the options only, overwrite, activate, confirm, receipt_to
+#   from the command line     call, and the options only, overwrite, activate, confirm, receipt_to, plan_to, plan_from
 #   paths                     script_file; state_dir (the store); switch (the directory of a network change)
 # These variables hold the state of the run:
 #   phase     "need" while requirements are tested, then "want"
 #   step      the current step; on_change is the service to reload if the step changes a file
 #   log       set once changes are allowed; descriptor 8 writes to the log, and descriptor 9 holds the lock
 #   undo      the function to call if the run ends early; it reverts an operation that must not stay half done
+#   allows_commands  set while a planned change or a backup is being made
 #   unit_...  the state that look_at_unit read last
 # Functions that are not defined here are read-only and follow below; "refuse" and "stop" also end the run. The two
 # exceptions are end_admission and keep_firewall, which are in the chapters above. line_break is a newline.
@@ -1332,6 +1386,10 @@ begin_changes() {
 run() {
     run_what=$1
     shift
+    # A command outside "differs" is invisible to check, and therefore in no plan.
+    if [ -n "${plan_from:-}" ] && [ "$phase $call $allows_commands" = 'want apply ' ]; then
+        stop "a step runs a command that no plan can list: $*" 'Change the step so that it runs the command through "differs", or run apply without --plan.'
+    fi
     # Use a file, because a pipe would break if this script is killed. If /run is full, the output is discarded.
     run_file=$(mktemp /run/pvegen/output.XXXXXX 2>/dev/null) || run_file=/dev/null
     log_command "$run_file" "$@"
@@ -1363,6 +1421,26 @@ write_receipt() {
     trap 'rm -f "$receipt_new"' EXIT
     printf '%s\n' "$receipt_text" "digest $receipt_sum" >"$receipt_new" || return 1
     replace "$receipt_new" "$receipt_to" && printf '%s\n' "$receipt_sum"
+}
+
+# --- Saving a plan
+
+# save_plan: writes the plan to $plan_to, and prints its code.
+save_plan() {
+    plan_text=$(print_plan && printf x) || plan_text=''
+    plan_code=$(printf '%s' "${plan_text%x}" | sha256sum | short_digest)
+    new_plan=$plan_to.new.$$
+    # "set -C" creates a new file and follows no link, so the directory may be a shared one such as /tmp.
+    if ! {
+        [ -n "$plan_text" ] &&
+            (umask 077 && set -C && printf '%scode %s\n' "${plan_text%x}" "$plan_code" >"$new_plan") &&
+            replace "$new_plan" "$plan_to"
+    } 2>/dev/null; then
+        rm -f "$new_plan" 2>/dev/null
+        refuse "Cannot write the plan to $plan_to. Check that the directory exists, is writable and has free space."
+    fi
+    remark "Saved the plan to $plan_to. Its code: $plan_code"
+    repeated_options="$repeated_options${overwrite:+ --overwrite} --plan $(as_typed "$plan_to")"
 }
 
 # --- The store, $state_dir: it records the node's original state, and is flushed to disk before each change
@@ -2143,6 +2221,8 @@ main() {
     if [ "$copy" = "$0" ]; then again=$(as_typed "$script_file"); fi
     phase='' step='' subtest='' log='' undo='' stage='' touched='' on_change=''
     receipt_to='' tap='' shown=0 top=0 bad=0 changes=0 changes_left=0 others_changes=0
+    is_planning='' planned_changes='' planned_files='' change_marks='' allows_commands=''
+    new_membership='' future_addresses='' is_network_reloaded=''
     read_call "$@"
     cd /
     umask 022
@@ -2151,6 +2231,7 @@ main() {
         help) if [ -f "$script_file" ]; then sed -n '3,/^[^#]/s/^# \{0,1\}//p' "$script_file"; else say 'The comment at the top of the script lists all commands and options.'; fi ;;
         steps) phase=list && each_step ;;
         check | apply | verify | rollback) run_call ;;
+        plan) call=check is_planning=yes && run_call ;;
         confirm) confirm_switch ;;
         network-*) switch_part ;;
         *) "call_$call" ;; # defined in a chapter
@@ -2170,6 +2251,7 @@ END
     trap 'interrupted 129' HUP
     trap 'interrupted 130' INT
     trap 'interrupted 143' TERM
+    if [ -n "$plan_to" ]; then need_plan_path; fi
     need_pve_answers
     receipt_begin
     if [ -n "$password_fd" ]; then read_password; fi
@@ -2184,6 +2266,7 @@ END
     step=host # this applies to every run, whichever steps it selects
     need_database_log
     need_newest
+    if [ -n "$plan_from" ]; then need_plan; fi
     subtest_end
     if [ "$bad" -gt 0 ] && [ "$call" != verify ]; then
         # Repeat the advice at the end, where it cannot scroll out of sight.
@@ -2195,6 +2278,7 @@ END
     each_step
     subtest_end
     out "1..$top"
+    if [ -n "$plan_to" ]; then save_plan; fi
     finish
 }
 
@@ -2237,7 +2321,7 @@ need_this_host() {
 # read_call WORD...: parses the command and its options, in any order. Chapters add more by defining functions such as
 # call_admit and option_fingerprint.
 read_call() {
-    call='' only='' from='' quiet='' text='' words=$# receipt_file='' password_fd=''
+    call='' only='' from='' quiet='' text='' words=$# receipt_file='' password_fd='' plan_to='' plan_from=''
     overwrite='' take_back='' new_cluster='' activate=now confirm=proof confirm_within=180
     if [ -t 1 ]; then text=screen; fi
     while [ "$#" -gt 0 ]; do
@@ -2264,6 +2348,8 @@ read_call() {
                 case $value in /*) receipt_file=$value ;; *) receipt_file=$PWD/$value ;; esac
                 case $value in '' | -* | */) false ;; *) shift ;; esac
                 ;;
+            --plan) [ -z "$plan_from" ] && read_plan_path "$@" && plan_from=$plan_path && shift ;;
+            plan) [ -z "$call" ] && read_plan_path "$@" && call=plan plan_to=$plan_path && shift ;;
             --* | secret)
                 option=option_$(printf '%s' "${1#--}" | tr - _)
                 command -v "$option" >/dev/null && "$option" "$value" && shift
@@ -2281,13 +2367,16 @@ read_call() {
     done
     call_typed=${call:-check}
     call=$call_typed
+    if [ -n "$plan_to" ]; then call_typed="plan $(as_typed "$plan_to")"; fi
     # The options that a suggested follow-up command must repeat.
     repeated_options="${only:+ --only $only}${from:+ --from $from}${take_back:+ --take-back}${new_cluster:+ --new-cluster}"
     if [ "$activate" = reboot ]; then repeated_options="$repeated_options --activate reboot"; fi
+    if [ -n "$plan_from" ]; then repeated_options="$repeated_options --plan $(as_typed "$plan_from")"; fi
     # Reject options that have no effect on the command. check and verify accept those of apply. "now" is the default of
     # --activate.
-    case $call in
-        check | apply | verify) ;;
+    case $call${plan_from:+ --plan} in
+        check | apply | verify | plan | 'check --plan' | 'apply --plan') ;;
+        *--plan) false ;;
         rollback) [ "$activate$from$overwrite$take_back$receipt_file" = now ] ;;
         secret) [ -z "$only$from$overwrite$take_back" ] ;;
         watch) [ "$activate$only$from$overwrite$take_back$receipt_file$quiet" = now ] ;;
@@ -2305,6 +2394,15 @@ reject_argument() {
         *) wrong_call "Unknown, repeated or invalid argument: $1" ;;
     esac
     wrong_call "Unknown option: $1. Did you mean: sh $again $equivalent"
+}
+
+# read_plan_path plan|--plan FILE: sets $plan_path to the absolute path of FILE.
+read_plan_path() {
+    case ${2:-} in
+        '' | -* | */) wrong_call "$1 needs a file name, for example: $1 $node.plan" ;;
+        /*) plan_path=$2 ;;
+        *) plan_path=$PWD/${2#./} ;;
+    esac
 }
 
 # wrong_call WHY: prints a usage error and a pointer to the help, and exits.
@@ -2527,11 +2625,13 @@ differs() {
         check)
             point 'not ok' "$1" "TODO $2"
             changes=$((changes + 1))
+            record_change "$@"
             ;;
         verify) point 'not ok' "$1: $2" ;;
         *)
+            require_planned "$@"
             shift 3
-            "$@" || stop "$differs_what: $differs_how failed" '' "${run_output:-}"
+            with_commands_allowed "$@" || stop "$differs_what: $differs_how failed" '' "${run_output:-}"
             # A function that reports its own result clears $differs_how.
             if [ -n "$differs_how" ]; then changed "$differs_what" "$differs_how"; fi
             ;;
@@ -2826,6 +2926,395 @@ print_check_output() {
     subtest_end
 }
 
+# --- Plans: the changes of a run as text. Every change passes through "differs", which records it for a plan in check,
+# and compares it with the given plan in apply. A change is a line "change STEP KIND OBJECT", followed by its details.
+
+# record_change WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: appends the change to $planned_changes, if a plan is made.
+record_change() {
+    if [ -n "${is_planning:-}" ]; then planned_changes=$planned_changes$line_break$(format_change "$@")$line_break; fi
+}
+
+# irreversible COMMAND...: runs a command of a step, and marks its changes as irreversible in a plan.
+irreversible() {
+    change_marks="$change_marks irreversible"
+    "$@"
+    set -- "$?"
+    change_marks=${change_marks% irreversible}
+    return "$1"
+}
+
+# conditionally COMMAND...: adds the changes of a step's command to a plan as conditional, without reporting them. Use
+# it for a change whose need depends on the outcome of an earlier one, on another node, or on a reboot.
+conditionally() {
+    if [ -z "$is_planning" ]; then return 0; fi
+    conditional_changes=$(print_changes_of mark_conditional "$@")
+    planned_changes=$planned_changes${conditional_changes:+$conditional_changes$line_break}
+}
+
+# mark_conditional COMMAND...: runs the command, whose changes are marked as conditional.
+mark_conditional() {
+    change_marks="$change_marks conditional"
+    "$@"
+}
+
+# print_changes_of COMMAND...: prints the changes that the command reports, and nothing else. It must run in a subshell.
+print_changes_of() {
+    is_planning=yes planned_changes='' receipt_to='' receipt_file=''
+    "$@" >/dev/null
+    printf '%s' "$planned_changes"
+}
+
+# is_cluster_state_unknown: returns whether check cannot see the /etc/pve that apply will find, because pmxcfs has yet
+# to be started or a join will replace it.
+is_cluster_state_unknown() {
+    [ "$call" = check ] && { [ "$new_membership" = join ] || ! pmxcfs_is_up; }
+}
+
+# format_change WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: prints the change. It must run in a subshell. If there is a
+# function describe_FUNCTION, that gets the arguments and prints "KIND OBJECT" and the details.
+format_change() {
+    change_title=$(printf '%s' "$1: $2" | tr '\n' ' ') change_difference=$3 change_function=$4
+    shift 4
+    if command -v "describe_$change_function" >/dev/null; then
+        "describe_$change_function" "$@"
+    else
+        describe_call call "$change_function" "$@"
+    fi | title=$change_title awk -v step="$step" -v marks="$change_marks" '
+        NR > 1 { print; next }
+        {
+            print "change", step, $0
+            print "title", ENVIRON["title"]
+            for (i = split(marks, mark, " "); i > 0; i--) if (!seen[mark[i]]++) print "mark", mark[i]
+        }' | clean_plan_text
+}
+
+# describe_call run|call COMMAND...: describes a change by its program or function, its arguments and its difference.
+describe_call() {
+    printf 'command %s\n' "$2"
+    print_plan_command "$@"
+    print_change_difference
+}
+
+# print_plan_command WORD COMMAND...: prints a detail of a change that consists of WORD and the quoted command.
+print_plan_command() {
+    as_typed "$@" | paste -s -d ' ' -
+}
+
+# print_change_difference: prints the DIFFERENCE of the current change. Only lines with "-" or "+" are compared.
+print_change_difference() {
+    if [ -n "$change_difference" ]; then printf '%s\n' "$change_difference" | sed 's/^[^-+]/info &/; /^$/d'; fi
+}
+
+# describe_run WHAT COMMAND...: describes a change that is a single command.
+describe_run() {
+    shift
+    describe_call run "$@"
+}
+
+# describe_set_unit UNIT VERB...: prints one line for each verb, so that the plan stays valid if only some are needed.
+describe_set_unit() {
+    changed_unit=$1
+    shift
+    printf 'unit %s\n' "$changed_unit"
+    for verb in "$@"; do
+        # Right after a boot, systemd itself may be starting the unit. Waiting for that needs no place in a plan.
+        if [ -n "$plan_from" ] && [ "$verb ${unit:-} ${unit_state:-}" = "start $changed_unit busy" ] &&
+            [ "$unit_active" != deactivating ]; then continue; fi
+        print_plan_command run systemctl "$verb" "$changed_unit"
+    done
+}
+
+# describe_reload_unit UNIT COMMAND...: describes the reload of a unit.
+describe_reload_unit() {
+    printf 'unit %s\n' "$1"
+    shift
+    print_plan_command run "$@"
+}
+
+# describe_make_certificate: describes the replacement of the node's certificate and its key.
+describe_make_certificate() {
+    printf '%s\n' 'command pvecm' 'mark irreversible' 'run pvecm updatecerts --force' 'run systemctl try-restart pveproxy'
+}
+
+# describe_write_file PATH CONTENT [MODE] [edited]: describes a new content or a new link.
+describe_write_file() {
+    if [ "${3:-}" = link ]; then
+        old_sum=$(sum_of "$1")
+        printf '%s\n' "file $1" "before ${old_sum:-none}" "link $2"
+    else
+        describe_content "$@"
+    fi
+}
+
+# describe_content PATH CONTENT|- [MODE] [edited]: describes a change of a file by checksums and a diff; "-" removes it.
+# A file that only root may read can hold secrets of any form. Its diff has no context, and is shown only for an
+# "edited" file, in which we change nothing but described settings.
+describe_content() {
+    new_content='' context_lines=3 salt=''
+    if [ "$2" != - ]; then new_content=$2; fi
+    if [ -f "$1" ] && [ -n "$(find -H "$1" -prune ! -perm -004)" ]; then context_lines=0; fi
+    case ${3:-} in *[0-3]) context_lines=0 ;; esac
+    # A plain checksum would let a reader of the plan test guesses for a secret.
+    if [ "$context_lines" = 0 ] || { read_planned_file "$1" && printf '%s' "$2"; } | has_secrets; then
+        salt=$(cat /etc/machine-id 2>/dev/null)
+    fi
+    old_sum=none new_sum=none
+    if is_there "$1" || is_planned_file "$1"; then
+        old_sum=$({ printf '%s' "$salt" && read_planned_file "$1"; } | sha256sum)
+    fi
+    if [ "$2" != - ]; then new_sum=$(printf '%s' "$salt$2" | sha256sum); fi
+    printf '%s\n' "file $1" "before ${old_sum%% *}" "after ${new_sum%% *}" ${3:+"mode $3"}
+    if [ "$context_lines${4:-}" = 0 ]; then
+        printf 'info %s\n' 'The content is not shown, because the file is not world-readable.'
+        return 0
+    fi
+    content_difference=$(printf '%s' "$new_content" | with_planned_file "$1" diff_to_input "$context_lines")
+    if [ -n "$content_difference" ]; then printf '%s\n' "--- $1" "+++ $1" "$content_difference"; fi
+}
+
+# has_secrets <TEXT: returns whether clean_plan_text would hide a part of this file content.
+has_secrets() {
+    sed 's/^/ /' | clean_plan_text | grep -F -e '(hidden)' >/dev/null
+}
+
+# clean_plan_text <TEXT: hides secrets, and removes what a copy of the plan could lose or a terminal could interpret:
+# trailing spaces and control characters. Secrets are recognized by the name of their setting or option.
+clean_plan_text() {
+    tr '\000-\010\013-\037\177' '?' | awk '
+        BEGIN {
+            name = "(passwd|password|passphrase|psk|secret|token|bearer|community|headers?|(api|auth|private|shared)key"
+            name = name "|[^a-z](key|pass|pin))[0-9]?"
+        }
+        # hide_values(TEXT): hides the value in each "--NAME VALUE" and "NAME=VALUE" of a command.
+        function hide_values(text,    done) {
+            while (match(tolower(text), "( -[a-z-]*" name " |" name "=)")) {
+                done = done substr(text, 1, RSTART + RLENGTH - 1)
+                text = substr(text, RSTART + RLENGTH)
+                if (sub(/^(\047[^\047]*\047|[^ ]+)/, "", text)) done = done "(hidden)"
+            }
+            return done text
+        }
+        {
+            sub(/[ \t]+$/, "")
+            gsub(/:\/\/[^\/ \t]*@/, "://(hidden)@")
+            gsub(/ (-u|--user)[ =][^ :]*:[^ ]+/, " --user (hidden)")
+        }
+        /^(--- \/|[+][+][+] \/|@@ |change )/ { print; next }
+        !/^[-+ ]/ { print hide_values($0); next }
+        /-----END / { in_private_key = 0 }
+        in_private_key { $0 = substr($0, 1, 1) "(hidden)" }
+        /-----BEGIN .*PRIVATE KEY/ { in_private_key = 1 }
+        match(tolower($0), name "[\"\047]?[ \t]*[=: \t][ \t]*") && RSTART + RLENGTH <= length($0) {
+            $0 = substr($0, 1, RSTART + RLENGTH - 1) "(hidden)"
+        }
+        { print }'
+}
+
+# --- Plan files: "plan FILE" saves one, and --plan FILE limits a run to the changes in it
+
+# print_plan: prints the plan of the finished check, without its last line.
+print_plan() {
+    printf '%s\n' 'pvegen-plan 1' "cluster $cluster" "node $node" "script $digest" 'pvegen 0.4.0'
+    plan_options=$repeated_options${overwrite:+ --overwrite}
+    if [ -n "$plan_options" ]; then printf 'options%s\n' "$plan_options"; fi
+    # The plan must not depend on where the script is stored.
+    printf '%s' "$tap" | path="sh $again " awk -v short="sh $node.sh " '
+        function add(kind, text,    at) {
+            if (at = index(text, ENVIRON["path"]))
+                text = substr(text, 1, at - 1) short substr(text, at + length(ENVIRON["path"]))
+            print kind, step ":", text
+        }
+        /^# Subtest: / { step = $3 }
+        sub(/^    # also: /, "") { add("note", $0) }
+        / # TODO by hand/ && sub(/^    not ok [0-9]+ - /, "") { sub(/ # TODO by hand/, ""); add("manual", $0) }' |
+        clean_plan_text
+    printf '%s\n' "$planned_changes"
+}
+
+# need_plan_path: refuses to save the plan over anything but an empty file or an earlier plan.
+need_plan_path() {
+    if ! is_there "$plan_to"; then return 0; fi
+    if [ -f "$plan_to" ] && [ ! -L "$plan_to" ]; then
+        if [ ! -s "$plan_to" ] || is_plan_file "$plan_to"; then return 0; fi
+    fi
+    refuse "$plan_to exists and is not a plan. Choose another file name."
+}
+
+# is_plan_file PATH: returns whether the file starts like a plan.
+is_plan_file() {
+    head -c 20 "$1" | normalize_plan | grep -q -x -e 'pvegen-plan 1'
+}
+
+# normalize_plan <TEXT: removes what editors and transfers add: a byte order mark, carriage returns and trailing spaces.
+normalize_plan() {
+    tr '\000' '?' | sed "1s/^$(printf '\357\273\277')//; s/[[:space:]]*\$//"
+}
+
+# need_plan: requires that the plan given with --plan is intact, was made by this script, and has all pending changes.
+need_plan() {
+    step=plan failures_before=$bad
+    if [ ! -f "$plan_from" ] || [ ! -r "$plan_from" ]; then
+        need_failed --fault "plan.missing|path=$plan_from" "cannot read the plan $plan_from" "Copy the reviewed plan to this node, or make a new one: sh $again plan FILE"
+        return 0
+    elif ! read_plan; then
+        need_failed --fault "plan.damaged|path=$plan_from" "$plan_from is damaged, has been edited, or is not a plan" 'Copy the reviewed plan to this node again. Its text must match the code in its last line.'
+        return 0
+    fi
+    note "... ""plan code: $plan_code"
+    plan_again="Make a new plan and review it: sh $again plan FILE"
+    plan_node=$(get_plan_field cluster)/$(get_plan_field node)
+    if [ "$plan_node" != "$cluster/$node" ]; then
+        need_failed --fault "plan.other_node|found=$plan_node|wanted=$cluster/$node" "the plan was made for $plan_node, but this node is $cluster/$node" "Use the plan that was made on $node."
+        return 0
+    elif [ "$(get_plan_field script)" != "$digest" ]; then
+        need_failed --fault 'plan.other_script' 'the plan was made by a script with a different checksum' "$plan_again" "-script $(get_plan_field script)$line_break+script $digest"
+    fi
+    # The changes cannot be computed unless the steps' requirements are met.
+    if [ "$failures_before" -gt 0 ]; then return 0; fi
+    if ! pending_changes=$(print_changes_of print_check_output) ||
+        ! deviations=$(compare_with_plan "$pending_changes"); then
+        need_failed --fault 'plan.check_stopped' 'cannot determine the pending changes' "To see the cause, run: sh $again check"
+        return 0
+    fi
+    for_each_line report_deviation "$(printf '%s\n' "$deviations" | grep -e '^[0-9]')"
+    if [ "$bad" = 0 ]; then point ok "$step: ""all pending changes are in the plan $plan_code"; fi
+}
+
+# read_plan: reads $plan_from into $approved_plan and its code into $plan_code. Fails unless the code fits the text.
+read_plan() {
+    is_plan_file "$plan_from" || return 1
+    approved_plan=$(normalize_plan <"$plan_from")
+    plan_code=$(printf '%s\n' "$approved_plan" | sed '$d' | sha256sum | short_digest)
+    [ "$(printf '%s\n' "$approved_plan" | tail -n 1)" = "code $plan_code" ]
+}
+
+# get_plan_field NAME: prints the value of a line in the heading of $approved_plan.
+get_plan_field() {
+    printf '%s\n' "$approved_plan" | sed -n "1,/^\$/s/^$1 //p"
+}
+
+# compare_with_plan CHANGES: prints "NUMBER new|edited|different TITLE" for each change that $approved_plan does not
+# cover, then the differing lines as "#NUMBER -PLANNED" and "#NUMBER +PENDING". A change is covered if the plan has all
+# of its details for the same step and object. The plan may have more, such as changes that are already made.
+compare_with_plan() {
+    printf '%s\n' "$approved_plan" 'pending' "$1" | awk '
+        $0 == "pending" { is_pending = 1; next }
+        /^(change|code) / { judge(); change = $0; kind = $3; next }
+        change == "" || $0 == "" || /^info / { next }
+        /^title / { title = substr($0, 7); next }
+        $0 == "mark conditional" { is_conditional = is_pending; next }
+        $0 == "mark unknown" { if (!is_pending) accepts_any[change]; next }
+        is_pending { pending[++count] = $0; if (/^[-+]/) has_values = 1; next }
+        { planned[change, $0]; planned_lines[change, ++planned_count[change]] = $0 }
+        END { judge() }
+
+        function judge(    i, added, is_now, reason, text) {
+            # The options of the command that changes an object follow from its values.
+            for (i = 1; i <= count; i++) {
+                is_now[pending[i]]
+                if ((change, pending[i]) in planned || kind == "object" && has_values && pending[i] ~ /^run /) continue
+                added = added "+" pending[i] "\n"
+                if (pending[i] ~ /^before /) reason = "edited"
+            }
+            if (added != "" && !is_conditional && !(change in accepts_any)) {
+                if (kind == "command" || !(change in planned_count)) reason = "new"
+                for (i = 1; reason != "new" && i <= planned_count[change]; i++)
+                    if (!(planned_lines[change, i] in is_now)) text = text "-" planned_lines[change, i] "\n"
+                print ++number, (reason == "" ? "different" : reason), title
+                print_difference(text added)
+            }
+            count = has_values = is_conditional = 0
+        }
+        # Checksums and line numbers come last, because a terminal shows only the first lines.
+        function print_difference(text,    line, total, i, is_late) {
+            total = split(text, line, "\n")
+            for (is_late = 0; is_late < 2; is_late++)
+                for (i = 1; i < total; i++)
+                    if ((line[i] ~ /^.(before |after |@@ )/) == is_late) print "#" number, line[i]
+        }'
+}
+
+# explain_deviation LINE: sets $deviation and $deviation_lines for a numbered line of $deviations.
+explain_deviation() {
+    deviation=${1#* }
+    deviation_lines=$(printf '%s\n' "$deviations" | sed -n "s/^#${1%% *} //p")
+    deviation_title=${deviation#* }
+    case $deviation in
+        new*) deviation="this change is not in the plan: $deviation_title" ;;
+        edited*) deviation="${deviation_title%: *} has been modified since the plan was made" ;;
+        *) deviation="this change differs from the plan: $deviation_title" ;;
+    esac
+}
+
+# report_deviation LINE: reports a pending change that the plan does not cover as a failed requirement.
+report_deviation() {
+    explain_deviation "$1"
+    need_failed "$deviation" "$plan_again" "$deviation_lines"
+}
+
+# require_planned WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: with --plan, stops the run unless the plan has the change.
+require_planned() {
+    if [ -z "${plan_from:-}" ]; then return 0; fi
+    next_change=$(format_change "$@")
+    # If the comparison itself fails, for example for lack of memory, the change must not pass.
+    if [ -z "$next_change" ] || ! deviations=$(compare_with_plan "$next_change"); then deviations="1 new $1: $2"; fi
+    if [ -z "$deviations" ]; then return 0; fi
+    explain_deviation "${deviations%%"$line_break"*}"
+    stop "$deviation" "$plan_again" "$deviation_lines"
+}
+
+# with_commands_allowed COMMAND...: runs a planned change or a backup, in which "run" is allowed despite --plan.
+with_commands_allowed() {
+    allows_commands=yes
+    "$@"
+    set -- "$?"
+    allows_commands=''
+    return "$1"
+}
+
+# --- The contents that check would have written. A later step must see them, as it does in apply
+
+# remember_planned_file PATH CONTENT: adds the content to $planned_files, as a line "PATH|BASE64".
+remember_planned_file() {
+    planned_files=${planned_files:-}$line_break$1'|'$(printf '%s' "$2" | base64 -w 0)
+}
+
+# is_planned_file PATH: returns whether this check has reported a new content for the file.
+is_planned_file() {
+    case ${planned_files:-} in *"$line_break$1|"*) ;; *) return 1 ;; esac
+}
+
+# read_planned_file PATH: prints the content that the file has after the changes so far; nothing if there is no file.
+read_planned_file() {
+    if ! is_planned_file "$1"; then
+        cat "$(existing "$1")"
+        return
+    fi
+    printf '%s\n' "$planned_files" | start="$1|" awk '
+        index($0, ENVIRON["start"]) == 1 { content = substr($0, length(ENVIRON["start"]) + 1) }
+        END { print content }' | base64 -d
+}
+
+# with_planned_file PATH COMMAND...: runs the command with one more argument, the name of a file with that content.
+with_planned_file() {
+    planned_path=$1
+    shift
+    if ! is_planned_file "$planned_path"; then
+        "$@" "$(existing "$planned_path")"
+        return
+    fi
+    planned_content=$(read_planned_file "$planned_path" && printf x)
+    planned_content=${planned_content%x}
+    "$@" /proc/self/fd/5 5<<END
+${planned_content%"$line_break"}
+END
+}
+
+# diff_to_input LINES FILE <TEXT: prints the hunks of a unified diff from FILE to TEXT, with LINES lines of context.
+diff_to_input() {
+    diff -U "$1" "$2" - | tail -n +3
+}
+
 # --- Files: comparing their content, showing the difference and testing whether they can be replaced
 
 # want_content PATH CONTENT MODE [edited]: ensures that the file has this content. CONTENT ends in an extra "x", which
@@ -2835,7 +3324,9 @@ want_content() {
     if [ -z "$2" ]; then stop "cannot generate the new content of $1; the file was not changed" 'Check that each "# BEGIN pvegen" line in the file has its END line. If so, the system may be out of memory or processes. See: dmesg | tail; ulimit -a'; fi
     set -- "$1" "${2%x}" "${3:-}" "${4:-}"
     # check changes nothing, so a file that matched in the first phase still matches.
-    case $call-$phase-${matching_files:-} in check-want-*"$1>$2<$1"*) same "$1" && return 0 ;; esac
+    case $call-$phase-${matching_files:-} in
+        check-want-*"$1>$2<$1"*) if ! is_planned_file "$1"; then same "$1" && return 0; fi ;;
+    esac
     if has_content "$1" "$2" "$3"; then
         if [ "$phase" = need ]; then matching_files="${matching_files:-}$1>$2<$1"; else same "$1"; fi
         # A manual edit has since been added to the description.
@@ -2846,12 +3337,17 @@ want_content() {
         need_failed --fault "file.by_hand|path=$1" "$1 was edited manually after this script wrote it" "Add the changes to the description, or discard them: sh $again apply --overwrite" \
             "$(difference "$state_dir/written$1" "$1")"
     fi
-    if [ -e "$1" ]; then content_how='change'; else content_how='create'; fi
-    path_differs "$1" "$content_how" "$(printf '%s' "$2" | difference "$1" -)" write_file "$@"
+    if [ -e "$1" ] || is_planned_file "$1"; then content_how='change'; else content_how='create'; fi
+    path_differs "$1" "$content_how" "$(printf '%s' "$2" | with_planned_file "$1" diff_to_input 3)" write_file "$@"
+    if [ "$call $phase" = 'check want' ]; then remember_planned_file "$1" "$2"; fi
 }
 
 # has_content PATH CONTENT MODE: returns whether the file has this content and mode. A missing final newline is ignored.
 has_content() {
+    if is_planned_file "$1"; then
+        [ "$(read_planned_file "$1" && printf x)" = "${2}x" ]
+        return
+    fi
     if [ ! -f "$1" ] || [ -L "$1" ]; then return 1; fi
     if [ -n "$3" ] && [ -z "$(find "$1" -prune -perm "$3")" ]; then return 1; fi
     [ "$(cat "$1")$line_break" = "$2" ] || printf '%s' "$2" | cmp -s - "$1"
@@ -2864,7 +3360,15 @@ path_differs() {
     case $phase$stage in
         need) need_safe "$5" ;;
         want) if [ "$call" = verify ]; then report_path_fault "$@"; else differs "$@"; fi ;;
-        *) stage_file "$5" "${6:-}" "${8:-}" ;;
+        *)
+            require_planned "$@"
+            # A new directory comes with its first file.
+            if [ "$4" = make_directory ]; then
+                staged_directories="${staged_directories:-} $1"
+            else
+                stage_file "$5" "${6:-}" "${8:-}"
+            fi
+            ;;
     esac
 }
 
@@ -3005,11 +3509,12 @@ others_write() {
 want_block() {
     block_path=$1 block_tag=$2 block_place=$3
     shift 3
-    if [ "$#" -gt 0 ] && is_member && ! grep -q -s -e '^# BEGIN pvegen ' "$block_path" && "$@"; then
+    if [ "$#" -gt 0 ] && is_member && ! with_planned_file "$block_path" grep -q -e '^# BEGIN pvegen ' && "$@"; then
         if [ "$phase" = want ]; then same "$block_path"; fi
         return 0
     fi
-    block_content=$(print_with_block "$block_tag" "$block_place" "$block_path" && printf x) || block_content=''
+    block_content=$(with_planned_file "$block_path" print_with_block "$block_tag" "$block_place" && printf x) ||
+        block_content=''
     want_content "$block_path" "$block_content" '' edited
 }
 
@@ -3038,7 +3543,7 @@ print_with_block() {
             if (want != "") want = "# BEGIN " tag "\n" want "# END " tag "\n"
             printf "%s", where != "first" && !stays ? rest want : before want rest
         }
-    ' part=want - part=have "$(existing "$3")"
+    ' part=want - part=have "$3"
 }
 
 # print_without_blocks PATH [SED]: prints the file without our blocks, filtered by SED and with a final newline. Fails
@@ -3467,6 +3972,10 @@ want_units() {
             wait_for "$unit" "$limit_unit" find_unit_verbs
         fi
         if [ "$units_rule-$unit_file" = present-disabled ] && [ -e /etc/debian_version ]; then unit_load=disabled; fi
+        if [ "$unit_load" = not-found ] && is_planned_unit "$unit"; then
+            unit_load=loaded unit_verbs=enable
+            if [ "$units_what" = run ]; then unit_verbs='enable start'; fi
+        fi
         case $phase-$unit_load in
             want-loaded) want_unit ;;
             want-disabled) point ok "$unit" 'SKIP disabled: left unchanged' ;;
@@ -3479,6 +3988,11 @@ want_units() {
     done
 }
 
+# is_planned_unit UNIT: returns whether this check has reported that it creates the unit's file.
+is_planned_unit() {
+    is_planned_file "/etc/systemd/system/$1" || is_planned_file "/etc/systemd/system/$1.service"
+}
+
 # want_unit: corrects or reports the unit that find_unit_verbs has just examined.
 want_unit() {
     if [ -n "$unit_verbs" ]; then
@@ -3489,6 +4003,10 @@ want_unit() {
         esac
         # shellcheck disable=SC2086 # split into words
         differs "$@" "$unit" "$(printf '%s' "$unit_verbs" | sed 's/ / and /')" '' set_unit "$unit" $unit_verbs
+        # A unit that runs but is not enabled is stopped after a reboot.
+        if [ "$units_what $unit_verbs" = 'run enable' ]; then
+            conditionally differs "$unit" start '' set_unit "$unit" start
+        fi
         if [ "$call" != apply ]; then return 0; fi
         find_unit_verbs
     fi
@@ -3598,9 +4116,9 @@ END
 # address.
 want_hosts() {
     look_member
-    # check changes nothing, so it reuses the result of the first phase.
-    if [ "$call-$phase" != check-want ]; then
-        host_lines=$(cat)
+    # check changes nothing, so it reuses the result of the first phase, unless apply would change addresses first.
+    if [ "$call-$phase" != check-want ]; then host_lines=$(cat); fi
+    if [ "$call-$phase" != check-want ] || [ -n "$future_addresses" ]; then
         foreign_hosts=$(printf '%s\n' "$host_lines" | list_foreign_hosts)
         hosts_text=$(printf '%s\n' "$host_lines" | new_hosts && printf x) || hosts_text=''
     fi
@@ -3657,8 +4175,8 @@ is_foreign_address() {
         [ "$1" != "$node" ]
         return
     fi
-    connected_network=$(ip -4 route show match "$3" proto kernel 2>/dev/null)
-    if [ -n "$connected_network" ] && [ "$connected_network" = "$(ip -4 route show match "$2" proto kernel)" ]; then
+    connected_network=$(list_connected_networks "$3")
+    if [ -n "$connected_network" ] && [ "$connected_network" = "$(list_connected_networks "$2")" ]; then
         return 0
     fi
     # At its next start pmxcfs takes the first answer for this node's address (lookup_node_ip in pmxcfs.c).
@@ -3666,9 +4184,31 @@ is_foreign_address() {
         [ "$3" = "$(getent ahosts "$1" | awk '$1 !~ /^(127[.].*|::1)$/ && !found++ { print $1 }')" ]
 }
 
-# is_local_address ADDRESS: returns whether an interface of this node has it.
+# is_local_address ADDRESS: returns whether an interface of this node has it, or will after the reported network change.
 is_local_address() {
-    [ -n "$(ip -o address show to "$1" 2>/dev/null)" ]
+    if [ -n "${future_addresses:-}" ]; then
+        case " $future_addresses" in *" $1/"*) ;; *) return 1 ;; esac
+    else
+        [ -n "$(ip -o address show to "$1" 2>/dev/null)" ]
+    fi
+}
+
+# list_connected_networks ADDRESS: prints the directly connected IPv4 networks that contain the address, now or after
+# the reported network change. The output is only good for comparing two addresses.
+list_connected_networks() {
+    if [ -z "${future_addresses:-}" ]; then
+        ip -4 route show match "$1" proto kernel 2>/dev/null
+        return
+    fi
+    printf '%s\n' "$future_addresses" | awk -v address="$1" '
+        function get_network(text, bits,    part) {
+            if (split(text, part, "[.]") != 4) return text
+            return int((((part[1] * 256 + part[2]) * 256 + part[3]) * 256 + part[4]) / 2 ^ (32 - bits))
+        }
+        {
+            for (i = 1; i <= NF; i++)
+                if (split($i, own, "/") && get_network(own[1], own[2]) == get_network(address, own[2])) print $i
+        }'
 }
 
 # new_hosts <<END: prints /etc/hosts with the input lines in our marked block, except those that the file already has
@@ -3676,13 +4216,15 @@ is_local_address() {
 new_hosts() {
     single_name=$(allows_more_addresses "$node" || echo "$node")
     awk -v tag="pvegen $cluster: names" -v members=" $member_nodes " -v single="$single_name" \
-        -v foreign=" ${foreign_hosts:-}" '
+        -v foreign=" ${foreign_hosts:-}" -v future="${future_addresses:-}" '
         # An additional address may stay if it follows the described one, belongs to this node, or is of the other IP
         # version.
         function may_stay(name, there, wanted,    line, word) {
             if (single != "" && index(name ".", single ".") == 1 || there ~ /^(127[.].*|::1)$/) return 0
             if (index(tolower(foreign), " " short[wanted] "=" tolower(there) " ")) return 0
-            while (("ip -o address show scope global" | getline line) > 0) if (split(line, word, /[ \/]+/)) is_own[word[4]]
+            if (index(" " future, " " there "/")) return 1
+            while (future == "" && ("ip -o address show scope global" | getline line) > 0)
+                if (split(line, word, /[ \/]+/)) is_own[word[4]]
             return (name in is_right) || (there in is_own) || (there ~ /:/) != (wanted ~ /:/)
         }
         part == "want" && NF {
@@ -3866,9 +4408,13 @@ members() {
 # want_certificate: ensures that the node has a certificate from the cluster's CA. pveproxy creates one when it starts,
 # unless /etc/pve is not mounted then. An interrupted join leaves one that another CA has signed.
 want_certificate() {
-    if [ "$phase" = need ] || ! pmxcfs_is_up; then return 0; fi
+    if [ "$phase" = need ]; then return 0; fi
     certificate=/etc/pve/local/pve-ssl.pem
-    if [ ! -s "$certificate" ] || is_signed_by_other_cluster "$certificate"; then
+    if is_cluster_state_unknown; then
+        conditionally differs "$certificate" 'change' '' make_certificate
+    elif ! pmxcfs_is_up; then
+        return 0
+    elif [ ! -s "$certificate" ] || is_signed_by_other_cluster "$certificate"; then
         differs --fault "manager.certificate|path=$certificate" "$certificate is missing, or was signed by another cluster" \
             "$certificate" 'change' '' make_certificate
     else
@@ -4434,11 +4980,38 @@ switch_network() {
     if [ -n "$network_lacks" ] || { is_word network "$network_differs" && [ -z "$guests" ]; }; then
         if [ "$call" != apply ]; then network_files; fi
         if [ "$call" != verify ]; then differs 'running network' 'apply it; systemd restores the old one unless the new one passes its test' "$network_lacks" switch_over; fi
+        if [ "$call" = check ]; then predict_network; fi
     else
         network_files
+        # Only the running guests prevent a reload.
+        if is_word network "$network_differs"; then conditionally differs 'running network' 'apply it; systemd restores the old one unless the new one passes its test' '' switch_over; fi
     fi
     expect --fault 'net.runs' 'the running network differs from the description' \
         'the running network is as described' "$limit_network" 'The commands above show what is missing. See: ip addr; ip route; bridge link. The original files are under /var/lib/pvegen.' is_network_as_described
+}
+
+# predict_network: tells the later steps of a check that apply reloads the network, and sets $future_addresses to the
+# node's "ADDRESS/PREFIX " words after that, unless they stay the same.
+predict_network() {
+    # shellcheck disable=SC2034 # only some chapters read it
+    is_network_reloaded=yes
+    case $network_lacks in *'ip address '*) ;; *) return 0 ;; esac
+    future_addresses=$({
+        new_network addresses | sed 's/^/leaving /; s/=.*//'
+        printf '%s\n' "$network_state"
+        print_running_state
+    } | awk '
+        $1 == "leaving" { is_leaving[$2] }
+        $2 == "address" && split($4, part, "/") && !(part[1] in is_leaving) && !seen[part[1]]++ {
+            printf "%s/%s ", part[1], (part[2] == "" ? 32 : part[2])
+        }')
+}
+
+# describe_switch_over: describes the network change by its desired state. What is missing now can change with a reboot.
+describe_switch_over() {
+    printf '%s\n' 'network interfaces' "activate $activate"
+    printf '%s\n' "$network_state" | sed 's/^/state /'
+    printf '%s\n' "$change_difference" | sed -n 's/^./info missing now: &/p'
 }
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
@@ -4656,6 +5229,7 @@ report_network_change() {
         return 1
     fi
     if [ "$call" = rollback ]; then return 0; fi
+    for path in ${staged_directories:-}; do changed "$path" 'create'; done
     while read -r path; do
         changed "$path" 'change'
         detail diff "$(difference "$switch/old$path" "$(existing "$path")")"
@@ -6181,7 +6755,7 @@ network_files() {
         *) want_content /etc/net/ifaces '' ;; # awk has failed, which want_content reports
     esac
     for made in $network_interfaces; do
-        [ -d "/etc/net/ifaces/$made" ] || [ -n "$stage" ] ||
+        [ -d "/etc/net/ifaces/$made" ] ||
             path_differs "/etc/net/ifaces/$made/" 'create' '' make_directory "/etc/net/ifaces/$made"
         for made_file in $etcnet_files; do want_merged_file "$made/$made_file"; done
     done

@@ -272,14 +272,24 @@ class Renderer:
 
     def list_actions(self, script: Script) -> list[tuple[str, str]]:
         """Returns (name, help text) for each action that a script supports."""
-        shown = ["check", "apply", "verify", "confirm", "rollback", *_list_extra_actions(script), "steps", "help"]
+        shown = [
+            "check",
+            "plan",
+            "apply",
+            "verify",
+            "confirm",
+            "rollback",
+            *_list_extra_actions(script),
+            "steps",
+            "help",
+        ]
         return [
             (call, self.messages.format_plain(f"usage.{call}", minutes=script.values["open_minutes"])) for call in shown
         ]
 
     def list_options(self, script: Script) -> list[str]:
         """Returns the usage line of each option that a script supports."""
-        options = ["only", "quiet", "text", "receipt", "overwrite", "back", "within", "confirm", "activate"]
+        options = ["plan", "only", "quiet", "text", "receipt", "overwrite", "back", "within", "confirm", "activate"]
         options += [option for option in _list_extra_options(script) if option != "secret"]
         return [self.messages.format_plain(f"usage.option_{option}") for option in options]
 

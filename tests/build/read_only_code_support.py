@@ -91,7 +91,7 @@ NOWHERE = ("/dev/null", "/dev/tty", "/dev/stderr", "/dev/stdout")
 DOORS = {
     "accepts_writes", "does_apt_accept",
     "begin_changes", "cannot_write", "copy_cluster", "end_earlier_switch", "roll_back", "take_lock",
-    "run", "stage_file", "take_over",
+    "run", "save_plan", "stage_file", "take_over",
     "begin_sharing", "save_findings", "save_watch_receipt", "mail_root", "need_place_for_token", "wait_for_other_runs",
     "confirm_switch", "forget_receipts", "switch_part", "tidy", "write_receipt",
 }  # fmt: skip

@@ -208,10 +208,10 @@ rpm [p11] http://ftp.example.org/pub/ALTLinux p11/branch/noarch classic
 
 
 def chapter(name: str) -> str:
-    """One function of the chapter."""
+    """One function of the chapter, which reads files as they are on disk."""
     found = re.search(rf"^{name}\(\) \{{\n.*?^\}}\n", CHAPTER, re.MULTILINE | re.DOTALL)
     assert found is not None
-    return found[0]
+    return f'with_planned_file() {{ file=$1; shift; "$@" "$file"; }}\n{found[0]}'
 
 
 @pytest.mark.parametrize(

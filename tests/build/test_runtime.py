@@ -127,6 +127,8 @@ def test_every_function_of_ours_is_called_somewhere() -> None:
         if path.parent.name != FOR_SITES
         for name in DEFINED.findall(path.read_text("utf-8"))
     )
+    # format_change calls describe_FUNCTION for the state-changing FUNCTION.
+    words.update(f"describe_{name}" for name in defined)
     assert [name for name, count in defined.items() if words[name] <= count] == []
 
 

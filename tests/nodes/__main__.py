@@ -23,12 +23,12 @@ from .told import Told
 from .words import Words, words_of, words_of_seed
 
 
-def attempt(release: Path, words: Words) -> Told:
+def attempt(release: Path, words: Words, *, with_plan: bool = False) -> Told:
     """What came of a node; that its trial did not come to its end is a violation, too: a script may hang."""
     if lacking := kernel.lacking(words):
         return Told(words, f"left out: {lacking}")
     try:
-        return trial_beside(release, words)
+        return trial_beside(release, words, with_plan=with_plan)
     except Exception:
         fault = traceback.format_exc()
         told = Told(words, "broken off", log=[fault])
@@ -36,9 +36,9 @@ def attempt(release: Path, words: Words) -> Told:
         return told
 
 
-def command(words: Words) -> str:
+def command(words: Words, *, with_plan: bool = False) -> str:
     """What runs just this node again."""
-    return f'make nodes NODE="{words}"'
+    return f'make nodes NODE="{words}"' + (" PLAN=yes" if with_plan else "")
 
 
 def kind_of_end(end: str) -> str:
@@ -52,6 +52,7 @@ def main() -> int:
     parser.add_argument("--count", type=int, default=20, help="how many nodes")
     parser.add_argument("--jobs", type=int, default=2, help="how many at once")
     parser.add_argument("--node", default="", help="a node by its words, in place of seeds")
+    parser.add_argument("--plan", action="store_true", help="make a plan first, and apply it with --plan")
     asked = parser.parse_args()
     try:
         nodes = (
@@ -64,7 +65,7 @@ def main() -> int:
     violations: dict[tuple[str, str], list[tuple[Words, Violation]]] = {}
     ends: Counter[str] = Counter()
     with tempfile.TemporaryDirectory() as folder, ProcessPoolExecutor(asked.jobs) as pool:
-        tried = functools.partial(attempt, check_out_release(Path(folder, "release")))
+        tried = functools.partial(attempt, check_out_release(Path(folder, "release")), with_plan=asked.plan)
         for done in as_completed([pool.submit(tried, words) for words in nodes]):
             told = done.result()
             ends[kind_of_end(told.end)] += 1
@@ -79,7 +80,7 @@ def main() -> int:
             tries = {pool.submit(smallest, found, kind, tried): len(found) for kind, found in violations.items()}
             for done in as_completed(tries):
                 words, one = done.result()
-                print(f"{tries[done]:5} nodes, {one}\n      {command(words)}", flush=True)
+                print(f"{tries[done]:5} nodes, {one}\n      {command(words, with_plan=asked.plan)}", flush=True)
     return bool(violations)
 
 

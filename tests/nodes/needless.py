@@ -31,7 +31,7 @@ def judged(told: Told, earlier: Callable[[Words], Told]) -> Told:
     return told
 
 
-def trial_beside(release: Path, words: Words) -> Told:
+def trial_beside(release: Path, words: Words, *, with_plan: bool = False) -> Told:
     """The trial of a node, whose refusal is judged by the pvegen in the folder RELEASE."""
     build = functools.partial(described.script, source=release)
-    return judged(trial(words), functools.partial(trial, build=build, seconds=TO_SWITCH))
+    return judged(trial(words, with_plan=with_plan), functools.partial(trial, build=build, seconds=TO_SWITCH))

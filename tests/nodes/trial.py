@@ -14,6 +14,7 @@ from . import described
 from .cables import Apart, Leasing
 from .compare import OWN_ADDRESSES, given_up, home, lost, orphans
 from .node import Node
+from .planned import PlanCheck
 from .state import State, state
 from .told import Told, said
 from .words import Words, additions
@@ -44,7 +45,9 @@ OF_THE_CLUSTER = "/etc/pve"
 """What no way back touches."""
 
 
-def trial(words: Words, build: Callable[[str], str] = described.script, seconds: int = TO_SWITCH) -> Told:
+def trial(
+    words: Words, build: Callable[[str], str] = described.script, seconds: int = TO_SWITCH, *, with_plan: bool = False
+) -> Told:
     """Boots the node WORDS and tries it; build: gives the script of a description; seconds: what a switch has."""
     node, told = Node(words), Told(words)
     held = [] if node.whole else ["pve-cluster", "pveproxy"]
@@ -53,7 +56,7 @@ def trial(words: Words, build: Callable[[str], str] = described.script, seconds:
         Sandbox(node.system, "pve1", node.nics, switch=switch, files=node.files, held=held, real_network=True) as box,
     ):
         try:
-            _Trial(node, box, build, told, ("--confirm-within", str(seconds))).run()
+            _Trial(node, box, build, told, ("--confirm-within", str(seconds)), with_plan).run()
         except described.Refused as refused:
             told.end = f"refused on the desk: {refused}"
     return told
@@ -66,6 +69,7 @@ class _Trial:
     build: Callable[[str], str]
     told: Told
     in_time: tuple[str, str]
+    with_plan: bool
 
     def run(self) -> None:
         for path, text in self.node.pve.items():
@@ -83,10 +87,13 @@ class _Trial:
         changes = "|".join([*(form.changes for form in self.node.words.forms if form.changes), BY_ITS_START, asked])
         self.told.log.append(description)
         self.box.put(PLACE, self.build(description), 0o755)
+        plan = PlanCheck(self.box, self.told, self.call) if self.with_plan else None
         if not all(form.confirms for form in self.node.words.forms):
             self.try_in_vain(before)
         disk = support.picture(self.box, skip=[support.LOG])
-        status, text = self.call("apply", *self.in_time)
+        status, text = self.call("apply", *self.in_time, *(plan.apply_options if plan else ()))
+        if plan:
+            plan.compare_with_apply(status, text, disk)
         if status == 78:
             self.refused(before, text)
             for change in support.untouched(disk, support.picture(self.box, skip=[support.LOG])):

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Files that pvegen manages entirely, and files that must not exist.
-# CHAPTER files 843b3e71d1727e1085db8a397a2c82ee9117ce227f778cb8eba5592490450f60
+# CHAPTER files e112b473f0bb859efcf3bc2067d25097439f33232530c0f52dc0c1e22c28e063
 
 # want_file PATH [MODE] <<END: ensures that the file has exactly this content.
 want_file() {
@@ -15,6 +15,17 @@ want_absent() {
     elif [ "$phase" = want ]; then
         same "$1 is absent"
     fi
+}
+
+# describe_remove_file PATH: describes the removal of a file, for a plan.
+describe_remove_file() {
+    describe_content "$1" -
+}
+
+# describe_make_directory PATH: describes a new directory, for a plan.
+describe_make_directory() {
+    printf 'directory %s\n' "$1"
+    print_plan_command run mkdir -p "$1"
 }
 
 # remove_file PATH: saves the original, then removes the file.

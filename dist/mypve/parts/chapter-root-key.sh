@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Root's SSH key, which a node needs to log in to a member before it has joined.
-# CHAPTER root-key 7170b08996d56d4aec5e729bf16938b50e801c94145b98880276f5270fb31aab
+# CHAPTER root-key ce68b4f472eb14cd727d7406d78b8b03ef5125539d2387a66f4f33482c7a76f0
 
 # want_root_key: ensures that root has an SSH key pair. It is of the kind that pvecm would create.
 want_root_key() {
@@ -12,6 +12,11 @@ want_root_key() {
     elif [ -e /root/.ssh/id_rsa ]; then
         need_failed --fault 'ssh.half_key' '/root/.ssh/id_rsa is empty, or id_rsa.pub is missing' 'Recreate the public key: ssh-keygen -y -f /root/.ssh/id_rsa >/root/.ssh/id_rsa.pub'
     fi
+}
+
+# describe_make_root_key: describes the new key pair, for a plan.
+describe_make_root_key() {
+    printf '%s\n' 'file /root/.ssh/id_rsa' "run ssh-keygen -t rsa -b 4096 -N '' -C root@$node -f /root/.ssh/id_rsa"
 }
 
 # make_root_key: generates the key pair. The public key is put in place first, so that an interrupted run never leaves a

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # ALT only: settings in /etc/sysconfig, and corosync's example configuration.
-# CHAPTER sysconfig c4292a245c9b3c72525d5273f91fb2f158dba0ddf2b5e5bdf1d46b28a687b627
+# CHAPTER sysconfig 42308965e20d3f3426bcc959754bc8313cf482206085491ab8eab8ebe92c730f
 
 # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.
 want_copy() {
@@ -20,7 +20,8 @@ want_copy() {
 # want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE.
 want_setting() {
     if [ ! -e "$1" ]; then return 0; fi
-    setting_content=$(awk -v name="$2" -v value="$3" '
+    # shellcheck disable=SC2016 # awk text
+    setting_content=$(with_planned_file "$1" awk -v name="$2" -v value="$3" '
         $0 !~ "^[ \t]*" name "=" { print; next }
         !done++ {
             plain = $0
@@ -28,7 +29,7 @@ want_setting() {
             print plain == name "=" value ? $0 : name "=" value
         }
         END { if (!done) print name "=" value }
-    ' "$1" && printf x) || setting_content=''
+    ' && printf x) || setting_content=''
     want_content "$1" "$setting_content" '' edited
 }
 

@@ -1,11 +1,12 @@
 #!/bin/sh
-digest='4afd307cf5de8a7ff006b5b974e89318aaa535c0806f5e121b521ef5ae1cd756'
+digest='65b803184b934a79f5d4b16521412207eeb017c5b2ad108aebd84411a6613de9'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
 #
 # Run it as root on pve1: sh pve1.sh COMMAND [OPTION...]
 #   check        show what would change, without changing it (the default)
+#   plan         FILE: like check, and save the changes for review
 #   apply        make the changes; safe to repeat and to interrupt
 #   verify       test that the node is as described and healthy
 #   confirm      keep the new network or firewall that is being tested
@@ -15,6 +16,7 @@ digest='4afd307cf5de8a7ff006b5b974e89318aaa535c0806f5e121b521ef5ae1cd756'
 #   close        end the password login that admit allowed
 #   steps        list the steps
 #   help         show this help
+#   --plan FILE               refuse any change that is not in this saved plan
 #   --only, --from STEP       run only this step, or start at this step
 #   --quiet                   print only differences and failures
 #   --text, --tap             print text (default on a terminal), or TAP

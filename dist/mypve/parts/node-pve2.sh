@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b50dec7763762d0e2e42eb2776509bad10ab145a35a91832cb7b51b59a00cb83'
+digest='3dfcc7ff75799d85e6852cf00d1afa0c7d0e9b5b08f9df038d310adb509cf928'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -7,6 +7,7 @@ digest='b50dec7763762d0e2e42eb2776509bad10ab145a35a91832cb7b51b59a00cb83'
 #
 # Run it as root on pve2: sh pve2.sh COMMAND [OPTION...]
 #   check        show what would change, without changing it (the default)
+#   plan         FILE: like check, and save the changes for review
 #   apply        make the changes; safe to repeat and to interrupt
 #   verify       test that the node is as described and healthy
 #   confirm      keep the new network or firewall that is being tested
@@ -14,6 +15,7 @@ digest='b50dec7763762d0e2e42eb2776509bad10ab145a35a91832cb7b51b59a00cb83'
 #   keys         print this node's public SSH keys for the description
 #   steps        list the steps
 #   help         show this help
+#   --plan FILE               refuse any change that is not in this saved plan
 #   --only, --from STEP       run only this step, or start at this step
 #   --quiet                   print only differences and failures
 #   --text, --tap             print text (default on a terminal), or TAP

@@ -3,7 +3,7 @@
 # read_call WORD...: parses the command and its options, in any order. Chapters add more by defining functions such as
 # call_admit and option_fingerprint.
 read_call() {
-    call='' only='' from='' quiet='' text='' words=$# receipt_file='' password_fd=''
+    call='' only='' from='' quiet='' text='' words=$# receipt_file='' password_fd='' plan_to='' plan_from=''
     overwrite='' take_back='' new_cluster='' activate=now confirm=proof confirm_within=180
     if [ -t 1 ]; then text=screen; fi
     while [ "$#" -gt 0 ]; do
@@ -30,6 +30,8 @@ read_call() {
                 case $value in /*) receipt_file=$value ;; *) receipt_file=$PWD/$value ;; esac
                 case $value in '' | -* | */) false ;; *) shift ;; esac
                 ;;
+            --plan) [ -z "$plan_from" ] && read_plan_path "$@" && plan_from=$plan_path && shift ;;
+            plan) [ -z "$call" ] && read_plan_path "$@" && call=plan plan_to=$plan_path && shift ;;
             --* | secret)
                 option=option_$(printf '%s' "${1#--}" | tr - _)
                 command -v "$option" >/dev/null && "$option" "$value" && shift
@@ -47,13 +49,16 @@ read_call() {
     done
     call_typed=${call:-check}
     call=$call_typed
+    if [ -n "$plan_to" ]; then call_typed="plan $(as_typed "$plan_to")"; fi
     # The options that a suggested follow-up command must repeat.
     repeated_options="${only:+ --only $only}${from:+ --from $from}${take_back:+ --take-back}${new_cluster:+ --new-cluster}"
     if [ "$activate" = reboot ]; then repeated_options="$repeated_options --activate reboot"; fi
+    if [ -n "$plan_from" ]; then repeated_options="$repeated_options --plan $(as_typed "$plan_from")"; fi
     # Reject options that have no effect on the command. check and verify accept those of apply. "now" is the default of
     # --activate.
-    case $call in
-        check | apply | verify) ;;
+    case $call${plan_from:+ --plan} in
+        check | apply | verify | plan | 'check --plan' | 'apply --plan') ;;
+        *--plan) false ;;
         rollback) [ "$activate$from$overwrite$take_back$receipt_file" = now ] ;;
         secret) [ -z "$only$from$overwrite$take_back" ] ;;
         watch) [ "$activate$only$from$overwrite$take_back$receipt_file$quiet" = now ] ;;
@@ -71,6 +76,15 @@ reject_argument() {
         *) wrong_call "Unknown, repeated or invalid argument: $1" ;;
     esac
     wrong_call "Unknown option: $1. Did you mean: sh $again $equivalent"
+}
+
+# read_plan_path plan|--plan FILE: sets $plan_path to the absolute path of FILE.
+read_plan_path() {
+    case ${2:-} in
+        '' | -* | */) wrong_call "$1 needs a file name, for example: $1 $node.plan" ;;
+        /*) plan_path=$2 ;;
+        *) plan_path=$PWD/${2#./} ;;
+    esac
 }
 
 # wrong_call WHY: prints a usage error and a pointer to the help, and exits.

@@ -7,7 +7,9 @@ want_content() {
     if [ -z "$2" ]; then stop "cannot generate the new content of $1; the file was not changed" 'Check that each "# BEGIN pvegen" line in the file has its END line. If so, the system may be out of memory or processes. See: dmesg | tail; ulimit -a'; fi
     set -- "$1" "${2%x}" "${3:-}" "${4:-}"
     # check changes nothing, so a file that matched in the first phase still matches.
-    case $call-$phase-${matching_files:-} in check-want-*"$1>$2<$1"*) same "$1" && return 0 ;; esac
+    case $call-$phase-${matching_files:-} in
+        check-want-*"$1>$2<$1"*) if ! is_planned_file "$1"; then same "$1" && return 0; fi ;;
+    esac
     if has_content "$1" "$2" "$3"; then
         if [ "$phase" = need ]; then matching_files="${matching_files:-}$1>$2<$1"; else same "$1"; fi
         # A manual edit has since been added to the description.
@@ -18,12 +20,17 @@ want_content() {
         need_failed --fault "file.by_hand|path=$1" "$1 was edited manually after this script wrote it" "Add the changes to the description, or discard them: sh $again apply --overwrite" \
             "$(difference "$state_dir/written$1" "$1")"
     fi
-    if [ -e "$1" ]; then content_how='change'; else content_how='create'; fi
-    path_differs "$1" "$content_how" "$(printf '%s' "$2" | difference "$1" -)" write_file "$@"
+    if [ -e "$1" ] || is_planned_file "$1"; then content_how='change'; else content_how='create'; fi
+    path_differs "$1" "$content_how" "$(printf '%s' "$2" | with_planned_file "$1" diff_to_input 3)" write_file "$@"
+    if [ "$call $phase" = 'check want' ]; then remember_planned_file "$1" "$2"; fi
 }
 
 # has_content PATH CONTENT MODE: returns whether the file has this content and mode. A missing final newline is ignored.
 has_content() {
+    if is_planned_file "$1"; then
+        [ "$(read_planned_file "$1" && printf x)" = "${2}x" ]
+        return
+    fi
     if [ ! -f "$1" ] || [ -L "$1" ]; then return 1; fi
     if [ -n "$3" ] && [ -z "$(find "$1" -prune -perm "$3")" ]; then return 1; fi
     [ "$(cat "$1")$line_break" = "$2" ] || printf '%s' "$2" | cmp -s - "$1"
@@ -36,7 +43,15 @@ path_differs() {
     case $phase$stage in
         need) need_safe "$5" ;;
         want) if [ "$call" = verify ]; then report_path_fault "$@"; else differs "$@"; fi ;;
-        *) stage_file "$5" "${6:-}" "${8:-}" ;;
+        *)
+            require_planned "$@"
+            # A new directory comes with its first file.
+            if [ "$4" = make_directory ]; then
+                staged_directories="${staged_directories:-} $1"
+            else
+                stage_file "$5" "${6:-}" "${8:-}"
+            fi
+            ;;
     esac
 }
 

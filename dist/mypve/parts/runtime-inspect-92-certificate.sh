@@ -1,9 +1,13 @@
 # want_certificate: ensures that the node has a certificate from the cluster's CA. pveproxy creates one when it starts,
 # unless /etc/pve is not mounted then. An interrupted join leaves one that another CA has signed.
 want_certificate() {
-    if [ "$phase" = need ] || ! pmxcfs_is_up; then return 0; fi
+    if [ "$phase" = need ]; then return 0; fi
     certificate=/etc/pve/local/pve-ssl.pem
-    if [ ! -s "$certificate" ] || is_signed_by_other_cluster "$certificate"; then
+    if is_cluster_state_unknown; then
+        conditionally differs "$certificate" 'change' '' make_certificate
+    elif ! pmxcfs_is_up; then
+        return 0
+    elif [ ! -s "$certificate" ] || is_signed_by_other_cluster "$certificate"; then
         differs --fault "manager.certificate|path=$certificate" "$certificate is missing, or was signed by another cluster" \
             "$certificate" 'change' '' make_certificate
     else

@@ -23,11 +23,38 @@ switch_network() {
     if [ -n "$network_lacks" ] || { is_word network "$network_differs" && [ -z "$guests" ]; }; then
         if [ "$call" != apply ]; then network_files; fi
         if [ "$call" != verify ]; then differs 'running network' 'apply it; systemd restores the old one unless the new one passes its test' "$network_lacks" switch_over; fi
+        if [ "$call" = check ]; then predict_network; fi
     else
         network_files
+        # Only the running guests prevent a reload.
+        if is_word network "$network_differs"; then conditionally differs 'running network' 'apply it; systemd restores the old one unless the new one passes its test' '' switch_over; fi
     fi
     expect --fault 'net.runs' 'the running network differs from the description' \
         'the running network is as described' "$limit_network" 'The commands above show what is missing. See: ip addr; ip route; bridge link. The original files are under /var/lib/pvegen.' is_network_as_described
+}
+
+# predict_network: tells the later steps of a check that apply reloads the network, and sets $future_addresses to the
+# node's "ADDRESS/PREFIX " words after that, unless they stay the same.
+predict_network() {
+    # shellcheck disable=SC2034 # only some chapters read it
+    is_network_reloaded=yes
+    case $network_lacks in *'ip address '*) ;; *) return 0 ;; esac
+    future_addresses=$({
+        new_network addresses | sed 's/^/leaving /; s/=.*//'
+        printf '%s\n' "$network_state"
+        print_running_state
+    } | awk '
+        $1 == "leaving" { is_leaving[$2] }
+        $2 == "address" && split($4, part, "/") && !(part[1] in is_leaving) && !seen[part[1]]++ {
+            printf "%s/%s ", part[1], (part[2] == "" ? 32 : part[2])
+        }')
+}
+
+# describe_switch_over: describes the network change by its desired state. What is missing now can change with a reboot.
+describe_switch_over() {
+    printf '%s\n' 'network interfaces' "activate $activate"
+    printf '%s\n' "$network_state" | sed 's/^/state /'
+    printf '%s\n' "$change_difference" | sed -n 's/^./info missing now: &/p'
 }
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text

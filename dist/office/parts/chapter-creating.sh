@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
-# CHAPTER creating 9b5f4ec72953a1e157ca8d18c792efc951f72ea3a6250e338f9db199ade20f72
+# CHAPTER creating 4936ff44b113d25a6dc20e15c2731999b89b2664902705aa27ee234032edaeb1
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
@@ -10,6 +10,7 @@ want_cluster() {
     else
         differs --fault "cluster.not_member|cluster=$cluster" "this node is not in cluster $cluster" \
             "cluster $cluster" "run pvecm create $* (irreversible)" '' create_cluster "$@"
+        predict_membership create
     fi
 }
 
@@ -52,6 +53,12 @@ get_remote_cluster_state() {
         *'connect to host'*) echo down ;;
         *) echo silent ;;
     esac
+}
+
+# describe_create_cluster NAME [OPTION...]: describes the creation of the cluster, for a plan.
+describe_create_cluster() {
+    printf '%s\n' "cluster $1" 'mark irreversible'
+    print_plan_command run pvecm create "$@"
 }
 
 # create_cluster NAME [OPTION...]: runs pvecm create. The result is read from the cluster state, because pvecm's status

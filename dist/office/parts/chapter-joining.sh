@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining 42dd5e5bbd6e2a8477464aab30a426d60113d1f63ea56ffbdd99ccc56c3a9d4d
+# CHAPTER joining ea263a0fcaf82043ea332f55afdfd6cefb77c5c7ad59f1aea00a276c64b483df
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -17,7 +17,25 @@ want_joined() {
         if [ "$call" = check ]; then warn_of_storages_at_risk; fi
         differs --fault "cluster.not_member|cluster=$cluster" "this node is not in cluster $cluster" "cluster $cluster" \
             "run pvecm add $join_address $* (irreversible)" '' join_cluster "$@"
+        predict_membership join
     fi
+}
+
+# describe_join_cluster [OPTION...]: describes a join over ssh, for a plan.
+describe_join_cluster() {
+    print_join_details /etc/pve/priv/pvegen-join "$@"
+    if [ "$trust" = password ]; then printf 'member %s: %s\n' "$join_member" 'add root'\''s public key to /etc/pve/priv/authorized_keys, unless it is there'; fi
+}
+
+# print_join_details LOCK [OPTION...]: prints the command of a join and its writes on the member, for a plan.
+print_join_details() {
+    join_lock=$1
+    shift
+    printf '%s\n' "cluster $cluster" 'mark irreversible'
+    print_plan_command run pvecm add "$join_address" "$@"
+    printf 'info %s\n' 'The cluster'\''s /etc/pve replaces the one on this node. pvegen keeps a backup of the old one.'
+    printf 'member %s: %s\n' "$join_member" "create the lock $join_lock, which is removed after the join" \
+        "$join_member" "add $node to corosync.conf, and its keys and certificate to /etc/pve"
 }
 
 # need_joinable: requires that nothing on this node prevents a join.
@@ -156,10 +174,17 @@ member_state_matches() {
 
 # want_join_finished: completes the cleanup after this node's join. Until then, no other node can join.
 want_join_finished() {
-    if [ "$phase" = want ] && { holds_join_lock || [ -e /root/.ssh/authorized_keys.pvegen ]; }; then
+    if [ "$phase" = need ]; then return 0; fi
+    if [ "$new_membership" = join ] || holds_join_lock || [ -e /root/.ssh/authorized_keys.pvegen ]; then
         differs --fault 'join.unfinished' 'the join of this node is unfinished, which blocks other joins; to fix: run apply' \
             'cleanup after the join' 'run pvecm updatecerts' '' finish_join
     fi
+}
+
+# describe_finish_join: describes the end of a join, for a plan.
+describe_finish_join() {
+    printf '%s\n' "cluster $cluster" 'run pvecm updatecerts' 'run systemctl try-restart pveproxy'
+    printf 'info %s\n' 'Root'\''s earlier authorized keys are added to the cluster'\''s, and the lock of the join is removed.'
 }
 
 # holds_join_lock: returns whether this node holds the join lock, for a join over SSH or through the API.

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership cc364bdc5e958f77e96f7b8661edddf3c1c7853b57b7553a2ad6420114b01bfd
+# CHAPTER membership b98c9e8d8b40005f19aeb7ac7b8e6f2c9e610b5187e074968e4bf8bbf1060d54
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
 need_earlier_steps() {
@@ -22,6 +22,15 @@ before_pvecm() {
     "$1" "$too_early" "Earlier steps fix this: run sh $again apply, without --only and --from."
 }
 
+# predict_membership create|join: in check, reports the changes to corosync that apply makes once this node is a member.
+# pvecm starts corosync, but does not enable it.
+predict_membership() {
+    if [ "$call" != check ]; then return 0; fi
+    new_membership=$1
+    want_units required boot corosync
+    conditionally differs corosync start '' set_unit corosync start
+}
+
 # in_quorum: returns whether this node is a quorate member, and has the corosync files for the next boot.
 in_quorum() {
     actual=$(members)
@@ -37,7 +46,7 @@ expect_quorum() {
         "$node is in cluster $cluster, with quorum, and can write to /etc/pve" "$limit_quorum" \
         'See: pvecm status; journalctl -b -u corosync -u pve-cluster. Check that UDP ports 5404 to 5412 are open between the nodes (before Proxmox VE 6 also for multicast), and that clocks and MTU match. /etc/corosync needs the cluster'\''s authkey, and the same corosync.conf as /etc/pve: restarting pve-cluster copies it if the config_version in /etc/pve is higher.'" $removed_do" in_quorum
     if [ "$phase" = need ] || ! is_member; then return 0; fi
-    if [ "$call" = apply ]; then copy_cluster; fi
+    if [ "$call" = apply ]; then with_commands_allowed copy_cluster; fi
     if [ "$call" = verify ] && members | grep -q -F -e '"online":0'; then
         expect --fault 'cluster.votes' 'corosync expects fewer votes than the cluster has' \
         'corosync expects the votes of all nodes' 0 'The expected votes were lowered (pvecm expected), so this node can lose quorum at its next reboot. Start the nodes that are off, or remove them from the cluster. See: pvecm status' has_configured_votes

@@ -1,11 +1,12 @@
 #!/bin/sh
-digest='8669e04ff5a7f8a87b21fe396d8b6a1c555e50dbc515b545daa2e5b697c3197f'
+digest='94f1bfd9d45e270a6dfd0883426565e3821f736c13bde895cc1824a71acd58fe'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
 #
 # Run it as root on pve1: sh pve1.sh COMMAND [OPTION...]
 #   check        show what would change, without changing it (the default)
+#   plan         FILE: like check, and save the changes for review
 #   apply        make the changes; safe to repeat and to interrupt
 #   verify       test that the node is as described and healthy
 #   confirm      keep the new network or firewall that is being tested
@@ -15,6 +16,7 @@ digest='8669e04ff5a7f8a87b21fe396d8b6a1c555e50dbc515b545daa2e5b697c3197f'
 #   close        end the password login that admit allowed
 #   steps        list the steps
 #   help         show this help
+#   --plan FILE               refuse any change that is not in this saved plan
 #   --only, --from STEP       run only this step, or start at this step
 #   --quiet                   print only differences and failures
 #   --text, --tap             print text (default on a terminal), or TAP

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e260eb6f4ee19e9aa305c3217ec1ebb315df44c72bea1e25e531d3037b44c5ad'
+digest='a84c31d9614daeccaa221dcf6683f7467a7021dc11e2b5e46ccc87cecb2f4454'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -7,6 +7,7 @@ digest='e260eb6f4ee19e9aa305c3217ec1ebb315df44c72bea1e25e531d3037b44c5ad'
 #
 # Run it as root on pve2: sh pve2.sh COMMAND [OPTION...]
 #   check        show what would change, without changing it (the default)
+#   plan         FILE: like check, and save the changes for review
 #   apply        make the changes; safe to repeat and to interrupt
 #   verify       test that the node is as described and healthy
 #   confirm      keep the new network or firewall that is being tested
@@ -14,6 +15,7 @@ digest='e260eb6f4ee19e9aa305c3217ec1ebb315df44c72bea1e25e531d3037b44c5ad'
 #   keys         print this node's public SSH keys for the description
 #   steps        list the steps
 #   help         show this help
+#   --plan FILE               refuse any change that is not in this saved plan
 #   --only, --from STEP       run only this step, or start at this step
 #   --quiet                   print only differences and failures
 #   --text, --tap             print text (default on a terminal), or TAP

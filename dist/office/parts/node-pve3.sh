@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e3f30dca65ef37a6b8b24fc789e515adbf9a7571b5576322e9f3198359b29b81'
+digest='3183096ea79a4d5cdfe23212123db6f4136b46252f68c25b04b5280164b63bee'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -7,6 +7,7 @@ digest='e3f30dca65ef37a6b8b24fc789e515adbf9a7571b5576322e9f3198359b29b81'
 #
 # Run it as root on pve3: sh pve3.sh COMMAND [OPTION...]
 #   check        show what would change, without changing it (the default)
+#   plan         FILE: like check, and save the changes for review
 #   apply        make the changes; safe to repeat and to interrupt
 #   verify       test that the node is as described and healthy
 #   confirm      keep the new network or firewall that is being tested
@@ -14,6 +15,7 @@ digest='e3f30dca65ef37a6b8b24fc789e515adbf9a7571b5576322e9f3198359b29b81'
 #   keys         print this node's public SSH keys for the description
 #   steps        list the steps
 #   help         show this help
+#   --plan FILE               refuse any change that is not in this saved plan
 #   --only, --from STEP       run only this step, or start at this step
 #   --quiet                   print only differences and failures
 #   --text, --tap             print text (default on a terminal), or TAP

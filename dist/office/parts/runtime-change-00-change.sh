@@ -1,17 +1,18 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 6589028fc0d073f15f7e347abd16f2bf2369c218a930cfc95b6be565ee35a83b
+# HANDS bf127566b6a220cae8ac7161fde4be9e6092912652bebdac876b17e196184558
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
-#   from the command line     call, and the options only, overwrite, activate, confirm, receipt_to
+#   from the command line     call, and the options only, overwrite, activate, confirm, receipt_to, plan_to, plan_from
 #   paths                     script_file; state_dir (the store); switch (the directory of a network change)
 # These variables hold the state of the run:
 #   phase     "need" while requirements are tested, then "want"
 #   step      the current step; on_change is the service to reload if the step changes a file
 #   log       set once changes are allowed; descriptor 8 writes to the log, and descriptor 9 holds the lock
 #   undo      the function to call if the run ends early; it reverts an operation that must not stay half done
+#   allows_commands  set while a planned change or a backup is being made
 #   unit_...  the state that look_at_unit read last
 # Functions that are not defined here are read-only and follow below; "refuse" and "stop" also end the run. The two
 # exceptions are end_admission and keep_firewall, which are in the chapters above. line_break is a newline.

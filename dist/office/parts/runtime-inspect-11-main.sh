@@ -11,6 +11,8 @@ main() {
     if [ "$copy" = "$0" ]; then again=$(as_typed "$script_file"); fi
     phase='' step='' subtest='' log='' undo='' stage='' touched='' on_change=''
     receipt_to='' tap='' shown=0 top=0 bad=0 changes=0 changes_left=0 others_changes=0
+    is_planning='' planned_changes='' planned_files='' change_marks='' allows_commands=''
+    new_membership='' future_addresses='' is_network_reloaded=''
     read_call "$@"
     cd /
     umask 022
@@ -19,6 +21,7 @@ main() {
         help) if [ -f "$script_file" ]; then sed -n '3,/^[^#]/s/^# \{0,1\}//p' "$script_file"; else say 'The comment at the top of the script lists all commands and options.'; fi ;;
         steps) phase=list && each_step ;;
         check | apply | verify | rollback) run_call ;;
+        plan) call=check is_planning=yes && run_call ;;
         confirm) confirm_switch ;;
         network-*) switch_part ;;
         *) "call_$call" ;; # defined in a chapter
@@ -38,6 +41,7 @@ END
     trap 'interrupted 129' HUP
     trap 'interrupted 130' INT
     trap 'interrupted 143' TERM
+    if [ -n "$plan_to" ]; then need_plan_path; fi
     need_pve_answers
     receipt_begin
     if [ -n "$password_fd" ]; then read_password; fi
@@ -52,6 +56,7 @@ END
     step=host # this applies to every run, whichever steps it selects
     need_database_log
     need_newest
+    if [ -n "$plan_from" ]; then need_plan; fi
     subtest_end
     if [ "$bad" -gt 0 ] && [ "$call" != verify ]; then
         # Repeat the advice at the end, where it cannot scroll out of sight.
@@ -63,6 +68,7 @@ END
     each_step
     subtest_end
     out "1..$top"
+    if [ -n "$plan_to" ]; then save_plan; fi
     finish
 }
 

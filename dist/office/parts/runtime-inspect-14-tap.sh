@@ -119,11 +119,13 @@ differs() {
         check)
             point 'not ok' "$1" "TODO $2"
             changes=$((changes + 1))
+            record_change "$@"
             ;;
         verify) point 'not ok' "$1: $2" ;;
         *)
+            require_planned "$@"
             shift 3
-            "$@" || stop "$differs_what: $differs_how failed" '' "${run_output:-}"
+            with_commands_allowed "$@" || stop "$differs_what: $differs_how failed" '' "${run_output:-}"
             # A function that reports its own result clears $differs_how.
             if [ -n "$differs_how" ]; then changed "$differs_what" "$differs_how"; fi
             ;;

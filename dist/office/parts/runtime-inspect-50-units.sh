@@ -51,6 +51,10 @@ want_units() {
             wait_for "$unit" "$limit_unit" find_unit_verbs
         fi
         if [ "$units_rule-$unit_file" = present-disabled ] && [ -e /etc/debian_version ]; then unit_load=disabled; fi
+        if [ "$unit_load" = not-found ] && is_planned_unit "$unit"; then
+            unit_load=loaded unit_verbs=enable
+            if [ "$units_what" = run ]; then unit_verbs='enable start'; fi
+        fi
         case $phase-$unit_load in
             want-loaded) want_unit ;;
             want-disabled) point ok "$unit" 'SKIP disabled: left unchanged' ;;
@@ -63,6 +67,11 @@ want_units() {
     done
 }
 
+# is_planned_unit UNIT: returns whether this check has reported that it creates the unit's file.
+is_planned_unit() {
+    is_planned_file "/etc/systemd/system/$1" || is_planned_file "/etc/systemd/system/$1.service"
+}
+
 # want_unit: corrects or reports the unit that find_unit_verbs has just examined.
 want_unit() {
     if [ -n "$unit_verbs" ]; then
@@ -73,6 +82,10 @@ want_unit() {
         esac
         # shellcheck disable=SC2086 # split into words
         differs "$@" "$unit" "$(printf '%s' "$unit_verbs" | sed 's/ / and /')" '' set_unit "$unit" $unit_verbs
+        # A unit that runs but is not enabled is stopped after a reboot.
+        if [ "$units_what $unit_verbs" = 'run enable' ]; then
+            conditionally differs "$unit" start '' set_unit "$unit" start
+        fi
         if [ "$call" != apply ]; then return 0; fi
         find_unit_verbs
     fi

@@ -5,9 +5,9 @@
 # address.
 want_hosts() {
     look_member
-    # check changes nothing, so it reuses the result of the first phase.
-    if [ "$call-$phase" != check-want ]; then
-        host_lines=$(cat)
+    # check changes nothing, so it reuses the result of the first phase, unless apply would change addresses first.
+    if [ "$call-$phase" != check-want ]; then host_lines=$(cat); fi
+    if [ "$call-$phase" != check-want ] || [ -n "$future_addresses" ]; then
         foreign_hosts=$(printf '%s\n' "$host_lines" | list_foreign_hosts)
         hosts_text=$(printf '%s\n' "$host_lines" | new_hosts && printf x) || hosts_text=''
     fi
@@ -64,8 +64,8 @@ is_foreign_address() {
         [ "$1" != "$node" ]
         return
     fi
-    connected_network=$(ip -4 route show match "$3" proto kernel 2>/dev/null)
-    if [ -n "$connected_network" ] && [ "$connected_network" = "$(ip -4 route show match "$2" proto kernel)" ]; then
+    connected_network=$(list_connected_networks "$3")
+    if [ -n "$connected_network" ] && [ "$connected_network" = "$(list_connected_networks "$2")" ]; then
         return 0
     fi
     # At its next start pmxcfs takes the first answer for this node's address (lookup_node_ip in pmxcfs.c).
@@ -73,9 +73,31 @@ is_foreign_address() {
         [ "$3" = "$(getent ahosts "$1" | awk '$1 !~ /^(127[.].*|::1)$/ && !found++ { print $1 }')" ]
 }
 
-# is_local_address ADDRESS: returns whether an interface of this node has it.
+# is_local_address ADDRESS: returns whether an interface of this node has it, or will after the reported network change.
 is_local_address() {
-    [ -n "$(ip -o address show to "$1" 2>/dev/null)" ]
+    if [ -n "${future_addresses:-}" ]; then
+        case " $future_addresses" in *" $1/"*) ;; *) return 1 ;; esac
+    else
+        [ -n "$(ip -o address show to "$1" 2>/dev/null)" ]
+    fi
+}
+
+# list_connected_networks ADDRESS: prints the directly connected IPv4 networks that contain the address, now or after
+# the reported network change. The output is only good for comparing two addresses.
+list_connected_networks() {
+    if [ -z "${future_addresses:-}" ]; then
+        ip -4 route show match "$1" proto kernel 2>/dev/null
+        return
+    fi
+    printf '%s\n' "$future_addresses" | awk -v address="$1" '
+        function get_network(text, bits,    part) {
+            if (split(text, part, "[.]") != 4) return text
+            return int((((part[1] * 256 + part[2]) * 256 + part[3]) * 256 + part[4]) / 2 ^ (32 - bits))
+        }
+        {
+            for (i = 1; i <= NF; i++)
+                if (split($i, own, "/") && get_network(own[1], own[2]) == get_network(address, own[2])) print $i
+        }'
 }
 
 # new_hosts <<END: prints /etc/hosts with the input lines in our marked block, except those that the file already has
@@ -83,13 +105,15 @@ is_local_address() {
 new_hosts() {
     single_name=$(allows_more_addresses "$node" || echo "$node")
     awk -v tag="pvegen $cluster: names" -v members=" $member_nodes " -v single="$single_name" \
-        -v foreign=" ${foreign_hosts:-}" '
+        -v foreign=" ${foreign_hosts:-}" -v future="${future_addresses:-}" '
         # An additional address may stay if it follows the described one, belongs to this node, or is of the other IP
         # version.
         function may_stay(name, there, wanted,    line, word) {
             if (single != "" && index(name ".", single ".") == 1 || there ~ /^(127[.].*|::1)$/) return 0
             if (index(tolower(foreign), " " short[wanted] "=" tolower(there) " ")) return 0
-            while (("ip -o address show scope global" | getline line) > 0) if (split(line, word, /[ \/]+/)) is_own[word[4]]
+            if (index(" " future, " " there "/")) return 1
+            while (future == "" && ("ip -o address show scope global" | getline line) > 0)
+                if (split(line, word, /[ \/]+/)) is_own[word[4]]
             return (name in is_right) || (there in is_own) || (there ~ /:/) != (wanted ~ /:/)
         }
         part == "want" && NF {

@@ -32,6 +32,7 @@ report_network_change() {
         return 1
     fi
     if [ "$call" = rollback ]; then return 0; fi
+    for path in ${staged_directories:-}; do changed "$path" 'create'; done
     while read -r path; do
         changed "$path" 'change'
         detail diff "$(difference "$switch/old$path" "$(existing "$path")")"

@@ -54,7 +54,13 @@ get_network_address() {
 want_ceph_daemon() {
     if [ "$phase" = need ]; then return 0; fi
     ceph_daemon=$1 thing={{ m("ceph.daemon", daemon=v("$1")) }}
-    if has_ceph_daemon || can_use_ceph; then make_so has_ceph_daemon pveceph "$1" create; fi
+    if ! has_ceph_daemon; then conditionally differs "ceph-$1@$node" 'enable and start' '' set_unit "ceph-$1@$node" enable start; fi
+    if [ "$call $1" = 'check mgr' ] && ! has_ceph_daemon && [ -n "${has_first_monitor:-}" ]; then
+        conditionally make_so has_ceph_daemon pveceph mgr create
+    elif has_ceph_daemon || can_use_ceph; then
+        if [ "$1" = mon ] && ! has_ceph_monitor && { [ "$node" = "${ceph_maker:-}" ] || is_member; }; then has_first_monitor=yes; fi
+        make_so has_ceph_daemon pveceph "$1" create
+    fi
     for ceph_folder in "/var/lib/ceph/$1/ceph-"*; do
         if [ -d "$ceph_folder" ]; then want_units required run "ceph-$1@${ceph_folder##*/ceph-}"; fi
     done

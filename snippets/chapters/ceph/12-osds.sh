@@ -9,7 +9,9 @@ want_ceph_disk() {
         return 0
     fi
     can_use_ceph || return 0
-    make_so has_ceph_data pveceph osd create "$1"
+    irreversible make_so has_ceph_data pveceph osd create "$1"
+    # An interrupted run may leave an OSD that is formatted but not started.
+    if [ -z "$(list_osd_volumes)" ]; then conditionally differs "$thing" {{ m("ceph.osd_start") }} '' start_osd; fi
     for osd_volume in $(list_osd_volumes); do
         parse_osd_volume "$osd_volume"
         if [ "$osd_role" = block ] && [ -n "$osd_id" ] && [ -n "$(get_osd_state)" ]; then want_osd_running; fi
@@ -124,7 +126,7 @@ has_ceph_data() {
 # ceph-osd@.service, which is itself enabled only until the next boot (ceph_volume/systemd/systemctl.py, enable_osd).
 want_osd_running() {
     osd_name={{ m("ceph.osd_on", id=v("$osd_id"), disk=v("$ceph_disk")) }} osd_boot_unit=ceph-volume@lvm-$osd_id-$osd_uuid
-    if [ "$call" != check ]; then wait_for "$osd_name" "$limit_unit" has_osd_activation_ended; fi
+    if [ "$call" != check ] || [ -n "$is_planning" ]; then wait_for "$osd_name" "$limit_unit" has_osd_activation_ended; fi
     if ! works systemctl is-active "ceph-osd@$osd_id"; then
         differs {{ fault("ceph.osd_stopped", id=v("$osd_id"), disk=v("$ceph_disk")) }} \
             "$osd_name" {{ m("ceph.osd_start") }} '' start_osd
@@ -147,8 +149,14 @@ want_osd_running() {
         {{ m("ceph.osd_in_do", id=v("$osd_id")) }} is_word in "$(get_osd_state)"
 }
 
+# describe_start_osd: describes the start of an OSD by its disk, for a plan. A new OSD has no ID yet.
+describe_start_osd() {
+    printf '%s\n' "object osd/$ceph_disk" 'run ceph-volume lvm activate OSD-ID OSD-UUID'
+}
+
 # has_osd_activation_ended: returns whether systemd is no longer starting the OSD, as it does right after a boot.
 has_osd_activation_ended() {
+    seen_units='' # check would reuse the previous answer
     look_at_unit "$osd_boot_unit"
     [ "$unit_state" != busy ]
 }

@@ -46,6 +46,22 @@ change_thing() {
     [ "$call" = apply ]
 }
 
+# describe_run_in_cluster COMMAND...: describes a change of $thing, for a plan. If $changed_object names it, the change
+# is identified by its old and new values. The old values of a built-in object are unknown until its file lists it.
+describe_run_in_cluster() {
+    if [ -z "${changed_object:-}" ]; then
+        printf 'command %s\n' "$1"
+    else
+        printf 'object %s\n' "$changed_object"
+        if is_cluster_state_unknown || [ -n "${has_implicit_values:-}" ]; then
+            printf 'mark unknown\n'
+            change_difference=$(printf '%s\n' "$change_difference" | sed '/^-/d')
+        fi
+    fi
+    printf 'run %s\n' "$thing_ran"
+    print_change_difference
+}
+
 # make_so [--fault ID TEXT] TEST COMMAND...: runs the command for $thing unless the test succeeds. TEST is a function
 # name, or "is_false FUNCTION". TEXT replaces the general failure text of verify.
 make_so() {
@@ -57,7 +73,12 @@ make_so() {
     so_test=$1 thing_lacks=''
     shift
     # shellcheck disable=SC2086 # split into words on purpose
-    if $so_test; then same "$thing"; elif change_thing "$@"; then report_outcome $so_test; fi
+    if $so_test; then
+        same "$thing"
+        if is_cluster_state_unknown; then conditionally change_thing "$@"; fi
+    elif change_thing "$@"; then
+        report_outcome $so_test
+    fi
 }
 
 # is_false COMMAND...: returns whether the command fails.

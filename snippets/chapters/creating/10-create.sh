@@ -10,6 +10,7 @@ want_cluster() {
     else
         differs {{ fault("cluster.not_member", cluster=v("$cluster")) }} \
             {{ m("cluster.name", cluster=v("$cluster")) }} {{ m("cluster.to_run", command=v("pvecm create $*")) }} '' create_cluster "$@"
+        predict_membership create
     fi
 }
 
@@ -52,4 +53,10 @@ get_remote_cluster_state() {
         *'connect to host'*) echo down ;;
         *) echo silent ;;
     esac
+}
+
+# describe_create_cluster NAME [OPTION...]: describes the creation of the cluster, for a plan.
+describe_create_cluster() {
+    printf '%s\n' "cluster $1" 'mark irreversible'
+    print_plan_command run pvecm create "$@"
 }

@@ -16,3 +16,14 @@ want_absent() {
         same {{ m("file.absent", path=v("$1")) }}
     fi
 }
+
+# describe_remove_file PATH: describes the removal of a file, for a plan.
+describe_remove_file() {
+    describe_content "$1" -
+}
+
+# describe_make_directory PATH: describes a new directory, for a plan.
+describe_make_directory() {
+    printf 'directory %s\n' "$1"
+    print_plan_command run mkdir -p "$1"
+}

@@ -95,9 +95,14 @@ want_only_ports() {
     # Rules are addressed by position, from 0. Delete the last one first, so that the others keep theirs.
     for number in $(list_group_rules | grep -n -v -x -F -e "$port_rules" | cut -d : -f 1 | sort -rn); do
         thing=$(list_group_rules | sed -n "${number}p")
-        wanted_section='[group pvegen]' wanted_line=$thing
+        wanted_section='[group pvegen]' wanted_line=$thing changed_object="rules/pvegen $thing"
+        # apply has inserted the missing rules at the top by now (create_rule in PVE::API2::Firewall::Rules).
+        if [ "$call" = check ]; then
+            number=$((number + $(printf '%s\n' "$@" | grep . | grep -c -v -x -F -e "$(list_group_rules)")))
+        fi
         make_so {{ fault("firewall.extra_rule", rule=v("$thing")) }} \
             'is_false has_line' pvesh delete "/cluster/firewall/groups/pvegen/$((number - 1))"
+        changed_object=''
     done
 }
 
@@ -142,6 +147,12 @@ want_firewall() {
     elif is_made_here; then
         differs {{ fault("firewall.disabled") }} "$thing" {{ m("firewall.to_try") }} "-enable: $enabled" try_firewall
     fi
+}
+
+# describe_try_firewall: describes the trial of the firewall, for a plan.
+describe_try_firewall() {
+    printf '%s\n' 'object firewall' 'run pvesh set /cluster/firewall/options --enable 2'
+    printf 'info %s\n' {{ m("plan.firewall_trial") }}
 }
 
 # need_iptables: requires that no node uses the nftables firewall, where "enable 2" filters nothing (proxmox-firewall).

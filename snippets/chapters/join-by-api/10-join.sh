@@ -17,7 +17,15 @@ want_joined_by_api() {
         set -- --fingerprint "${member_print:-FINGERPRINT}" "$@"
         differs {{ fault("cluster.not_member", cluster=v("$cluster")) }} {{ m("cluster.name", cluster=v("$cluster")) }} \
             {{ m("cluster.to_run", command=v("pvecm add $join_address $*")) }} '' join_by_api "$@"
+        predict_membership join
     fi
+}
+
+# describe_join_by_api --fingerprint VALUE [OPTION...]: describes a join through the API, for a plan. The member may get
+# its certificate only after the plan is made, so the fingerprint is left to need_right_member.
+describe_join_by_api() {
+    shift 2
+    print_join_details /access/groups/pvegen-join --fingerprint FINGERPRINT "$@"
 }
 
 # need_right_member: requires that the member presents the expected certificate, and that the password can be obtained.

@@ -17,7 +17,25 @@ want_joined() {
         if [ "$call" = check ]; then warn_of_storages_at_risk; fi
         differs {{ fault("cluster.not_member", cluster=v("$cluster")) }} {{ m("cluster.name", cluster=v("$cluster")) }} \
             {{ m("cluster.to_run", command=v("pvecm add $join_address $*")) }} '' join_cluster "$@"
+        predict_membership join
     fi
+}
+
+# describe_join_cluster [OPTION...]: describes a join over ssh, for a plan.
+describe_join_cluster() {
+    print_join_details /etc/pve/priv/pvegen-join "$@"
+    if [ "$trust" = password ]; then printf 'member %s: %s\n' "$join_member" {{ m("plan.join_key") }}; fi
+}
+
+# print_join_details LOCK [OPTION...]: prints the command of a join and its writes on the member, for a plan.
+print_join_details() {
+    join_lock=$1
+    shift
+    printf '%s\n' "cluster $cluster" 'mark irreversible'
+    print_plan_command run pvecm add "$join_address" "$@"
+    printf 'info %s\n' {{ m("plan.join_replaces") }}
+    printf 'member %s: %s\n' "$join_member" {{ m("plan.join_lock", lock=v("$join_lock")) }} \
+        "$join_member" {{ m("plan.join_node", node=v("$node")) }}
 }
 
 # need_joinable: requires that nothing on this node prevents a join.
@@ -154,10 +172,17 @@ member_state_matches() {
 
 # want_join_finished: completes the cleanup after this node's join. Until then, no other node can join.
 want_join_finished() {
-    if [ "$phase" = want ] && { holds_join_lock || [ -e /root/.ssh/authorized_keys.pvegen ]; }; then
+    if [ "$phase" = need ]; then return 0; fi
+    if [ "$new_membership" = join ] || holds_join_lock || [ -e /root/.ssh/authorized_keys.pvegen ]; then
         differs {{ fault("join.unfinished") }} \
             {{ m("join.rest") }} {{ m("unit.to_run", command="pvecm updatecerts") }} '' finish_join
     fi
+}
+
+# describe_finish_join: describes the end of a join, for a plan.
+describe_finish_join() {
+    printf '%s\n' "cluster $cluster" 'run pvecm updatecerts' 'run systemctl try-restart pveproxy'
+    printf 'info %s\n' {{ m("plan.join_finish") }}
 }
 
 # holds_join_lock: returns whether this node holds the join lock, for a join over SSH or through the API.

@@ -7,8 +7,13 @@
 # file, so no key is removed from it.
 want_authorized_keys() {
     cluster_keys=/etc/pve/priv/authorized_keys
+    key_lines=$(cat)
+    # By the time of apply, the file may have become a link, or the cluster's file may have replaced this node's.
+    if [ "$phase" = want ] && ! is_member; then conditionally report_missing_keys "$key_lines$line_break"; fi
     if [ "$(readlink /root/.ssh/authorized_keys)" != "$cluster_keys" ]; then
-        want_block /root/.ssh/authorized_keys keys last
+        want_block /root/.ssh/authorized_keys keys last <<END
+$key_lines
+END
         return 0
     fi
     if [ "$phase" = need ]; then return 0; fi
@@ -19,12 +24,24 @@ want_authorized_keys() {
         if ! grep -q -s -F -e "${key_data%% *}" "$cluster_keys"; then
             missing_keys=$missing_keys$key_line$line_break
         fi
-    done
+    done <<END
+$key_lines
+END
     if [ -z "$missing_keys" ]; then
         same {{ m("ssh.cluster_keys", path=v("$cluster_keys")) }}
     else
-        differs {{ fault("ssh.keys_missing", path=v("$cluster_keys")) }} \
-            "$cluster_keys" {{ m("file.change") }} "$(printf '%s' "$missing_keys" | sed 's/^/+/')" \
-            add_keys "$cluster_keys" "$missing_keys"
+        report_missing_keys "$missing_keys"
     fi
+}
+
+# report_missing_keys LINES: reports that $cluster_keys lacks these keys. apply adds them.
+report_missing_keys() {
+    differs {{ fault("ssh.keys_missing", path=v("$cluster_keys")) }} \
+        "$cluster_keys" {{ m("file.change") }} "$(printf '%s' "$1" | sed 's/^/+/')" add_keys "$cluster_keys" "$1"
+}
+
+# describe_add_keys FILE LINES: describes the added keys, for a plan. Other nodes add theirs to the same file.
+describe_add_keys() {
+    printf 'file %s\n' "$1"
+    print_change_difference
 }

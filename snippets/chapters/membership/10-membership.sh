@@ -22,6 +22,15 @@ before_pvecm() {
     "$1" "$too_early" {{ m("cluster.steps_first_do", again=v("$again")) }}
 }
 
+# predict_membership create|join: in check, reports the changes to corosync that apply makes once this node is a member.
+# pvecm starts corosync, but does not enable it.
+predict_membership() {
+    if [ "$call" != check ]; then return 0; fi
+    new_membership=$1
+    want_units required boot corosync
+    conditionally differs corosync start '' set_unit corosync start
+}
+
 # in_quorum: returns whether this node is a quorate member, and has the corosync files for the next boot.
 in_quorum() {
     actual=$(members)
@@ -36,7 +45,7 @@ expect_quorum() {
     expect {{ check("cluster.in_quorum", node=v("$node"), cluster=v("$cluster")) }} "$limit_quorum" \
         {{ m("cluster.in_quorum_do") }}" $removed_do" in_quorum
     if [ "$phase" = need ] || ! is_member; then return 0; fi
-    if [ "$call" = apply ]; then copy_cluster; fi
+    if [ "$call" = apply ]; then with_commands_allowed copy_cluster; fi
     if [ "$call" = verify ] && members | grep -q -F -e '"online":0'; then
         expect {{ check("cluster.votes") }} 0 {{ m("cluster.votes_do") }} has_configured_votes
     fi

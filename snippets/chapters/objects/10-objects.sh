@@ -39,6 +39,13 @@ want_thing() {
         make_thing || return 0
     done
     if [ -n "$thing_before" ]; then report_outcome true; else same "$thing"; fi
+    if is_cluster_state_unknown; then conditionally plan_all_values "$@"; fi
+}
+
+# plan_all_values WORD...: plans to set every described value of $thing, although it seems to have them already.
+plan_all_values() {
+    thing_always=all
+    thing_is "$@" || make_thing
 }
 
 # make_thing: calls change_thing with the options that thing_is has found, and $thing_more.
@@ -51,7 +58,15 @@ make_thing() {
 $thing_differs
 END
     # shellcheck disable=SC2086 # split into words on purpose
-    change_thing "$@" ${thing_more:-}
+    set -- "$@" ${thing_more:-}
+    changed_object=$thing
+    if [ -n "$is_planning" ] && [ "$thing_create" = "$thing_change" ] && [ "$thing" != options ]; then
+        value_of "$thing" type || has_implicit_values=yes
+    fi
+    change_thing "$@"
+    set -- "$?"
+    changed_object='' has_implicit_values=''
+    return "$1"
 }
 
 # value_of OBJECT KEY: sets $value to the value of the option. Fails if it is not set.

@@ -108,7 +108,8 @@ is_uri_available() {
 # this kind, and those whose URI begins with BLOCKED. They get a "#" in a .list file, and "Enabled: no" in a .sources
 # file.
 process_source_entries() {
-    awk -v mode="$1" -v kind="$3" -v uri="$4" -v suites="$5" -v components="$6" -v shut="$7" \
+    # shellcheck disable=SC2016 # awk text
+    with_planned_file "$2" awk -v mode="$1" -v kind="$3" -v uri="$4" -v suites="$5" -v components="$6" -v shut="$7" \
         -v stanzas="$(case $2 in *.sources) echo 1 ;; *) ;; esac)" '
         function has_all(have, want, n, i, part) {
             n = split(want, part, " ")
@@ -171,5 +172,5 @@ process_source_entries() {
         END {
             if (stanzas) stanza_ends()
             if (mode == "test") exit !has_all(offered, suites)
-        }' "$2"
+        }'
 }

@@ -34,6 +34,7 @@ want_after() {
         want_thing "$@"
     elif in_its_cluster "$1"; then
         point ok "$1" {{ m("thing.after", what=v("${after_missing# }")) }}
+        conditionally want_thing "$@"
     fi
 }
 

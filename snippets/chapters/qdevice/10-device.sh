@@ -16,8 +16,10 @@ want_device() {
     look_member
     outsiders=''
     for other in "$node" $other_nodes; do
-        if ! is_word "${other%%=*}" "$member_nodes"; then outsiders="${outsiders:+$outsiders, }${other%%=*}"; fi
+        if ! is_word "${other%%=*}" "$member_nodes${new_membership:+ $node}"; then outsiders="${outsiders:+$outsiders, }${other%%=*}"; fi
     done
+    # Which nodes are members, and whether root can log in to the device, is known only when apply gets here.
+    if [ "$node" = "$device_maker" ] && ! has_qdevice; then conditionally plan_device_setup "$@"; fi
     if [ -n "$outsiders" ]; then
         point ok {{ m("qdevice.described", address=v("$device")) }} {{ m("qdevice.later", nodes=v("$outsiders")) }}
         return 0
@@ -37,6 +39,19 @@ want_device() {
     if [ "$call" = verify ] && has_qdevice || [ -n "$device_made" ]; then
         expect {{ check("qdevice.votes") }} 30 {{ m("qdevice.votes_do", address=v("$device")) }} has_qdevice_vote
     fi
+}
+
+# plan_device_setup ADDRESS [--force]: plans the setup, and the forced one that follows an interrupted setup.
+plan_device_setup() {
+    if [ "$#" = 1 ]; then plan_device_setup "$1" --force; fi
+    differs {{ m("qdevice.described", address=v("$device")) }} {{ m("unit.to_run", command=v("pvecm qdevice setup $*")) }} '' set_up_device "$@"
+}
+
+# describe_set_up_device ADDRESS [--force]: describes the setup, for a plan.
+describe_set_up_device() {
+    printf 'cluster %s\n' "$cluster"
+    print_plan_command run pvecm qdevice setup "$@"
+    printf 'member %s\n' {{ m("plan.qdevice_members") }}
 }
 
 # report_qdevice_task TASK: reports that the QDevice must be set up manually.

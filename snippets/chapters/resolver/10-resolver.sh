@@ -7,8 +7,12 @@
 want_resolver() {
     if [ "$phase" = need ]; then return 0; fi
     resolver_file=/etc/net/ifaces/$1/resolv.conf
+    if [ -n "$is_network_reloaded" ]; then
+        conditionally differs /etc/resolv.conf {{ m("net.resolver") }} '' pass_on_name_servers "$1" "$resolver_file"
+        return 0
+    fi
     case $(name_servers /etc/resolv.conf) in
-        "$(name_servers "$resolver_file")"*) ;;
+        "$(with_planned_file "$resolver_file" name_servers)"*) ;;
         *)
             differs {{ fault("net.resolver_differs") }} \
                 /etc/resolv.conf {{ m("net.resolver") }} '' pass_on_name_servers "$1" "$resolver_file"
@@ -18,7 +22,7 @@ want_resolver() {
 
 # name_servers FILE: prints the DNS servers in a resolv.conf file, on one line.
 name_servers() {
-    awk '$1 == "nameserver" { printf "%s ", $2 }' "$(existing "$1")"
+    awk '$1 == "nameserver" { printf "%s ", $2 }' "$1" 2>/dev/null
 }
 
 # lacks_servers: prints "yes" unless /etc/resolv.conf lists the described DNS servers first.
@@ -27,4 +31,14 @@ lacks_servers() {
         "$(network_file | sed -n 's|^[^/]*/resolv.conf.nameserver ||p' | tr '\n' ' ')"*) ;;
         *) echo yes ;;
     esac
+}
+
+# describe_pass_on_name_servers INTERFACE FILE: describes the update of /etc/resolv.conf, for a plan.
+describe_pass_on_name_servers() {
+    printf 'file /etc/resolv.conf\n'
+    if [ -x /sbin/resolvconf ]; then
+        printf 'run resolvconf -a %s <%s\n' "$1" "$2"
+    else
+        print_plan_command run install -m 644 "$2" /etc/resolv.conf
+    fi
 }

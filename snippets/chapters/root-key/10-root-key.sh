@@ -13,3 +13,8 @@ want_root_key() {
         need_failed {{ fault("ssh.half_key") }} {{ m("ssh.half_key_do") }}
     fi
 }
+
+# describe_make_root_key: describes the new key pair, for a plan.
+describe_make_root_key() {
+    printf '%s\n' 'file /root/.ssh/id_rsa' "run ssh-keygen -t rsa -b 4096 -N '' -C root@$node -f /root/.ssh/id_rsa"
+}

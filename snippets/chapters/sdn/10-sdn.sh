@@ -7,6 +7,10 @@
 want_sdn_running() {
     if [ "$phase" = need ] || ! in_its_cluster sdn; then return 0; fi
     thing={{ m("sdn.running") }} thing_lacks='' thing_ran=''
+    # SDN objects that wait for another node are applied as soon as they are created.
+    case $planned_changes in
+        *"${line_break}change sdn "*) is_sdn_pending || conditionally change_thing pvesh set /cluster/sdn ;;
+    esac
     if is_sdn_pending && is_made_here; then
         sdn_unfit=''
         if [ "$call" = apply ]; then

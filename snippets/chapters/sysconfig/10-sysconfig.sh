@@ -20,7 +20,8 @@ want_copy() {
 # want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE.
 want_setting() {
     if [ ! -e "$1" ]; then return 0; fi
-    setting_content=$(awk -v name="$2" -v value="$3" '
+    # shellcheck disable=SC2016 # awk text
+    setting_content=$(with_planned_file "$1" awk -v name="$2" -v value="$3" '
         $0 !~ "^[ \t]*" name "=" { print; next }
         !done++ {
             plain = $0
@@ -28,7 +29,7 @@ want_setting() {
             print plain == name "=" value ? $0 : name "=" value
         }
         END { if (!done) print name "=" value }
-    ' "$1" && printf x) || setting_content=''
+    ' && printf x) || setting_content=''
     want_content "$1" "$setting_content" '' edited
 }
 

@@ -37,9 +37,15 @@ WantedBy=timers.target
 x" 644
     settle pvegen-watch.timer systemctl daemon-reload
     # In check the timer may not be installed yet.
-    if [ "$phase" = want ] && [ -e /etc/systemd/system/pvegen-watch.timer ]; then
+    if [ "$phase" = need ]; then return 0; fi
+    if [ -e /etc/systemd/system/pvegen-watch.timer ] || is_planned_unit pvegen-watch.timer; then
         want_units required run pvegen-watch.timer
     fi
+}
+
+# describe_begin_watch: describes the scripts that the timer runs, for a plan.
+describe_begin_watch() {
+    printf 'directory %s\n' "$state_dir/watch"
 }
 
 # expect_lasting_certificates: makes a scheduled check detect a web interface certificate that expires soon. Proxmox VE

@@ -49,6 +49,10 @@ begin_changes() {
 run() {
     run_what=$1
     shift
+    # A command outside "differs" is invisible to check, and therefore in no plan.
+    if [ -n "${plan_from:-}" ] && [ "$phase $call $allows_commands" = 'want apply ' ]; then
+        stop {{ m("plan.unplanned_command", command=v("$*")) }} {{ m("plan.unplanned_command_do") }}
+    fi
     # Use a file, because a pipe would break if this script is killed. If /run is full, the output is discarded.
     run_file=$(mktemp /run/pvegen/output.XXXXXX 2>/dev/null) || run_file=/dev/null
     log_command "$run_file" "$@"

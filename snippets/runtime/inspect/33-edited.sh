@@ -5,11 +5,12 @@
 want_block() {
     block_path=$1 block_tag=$2 block_place=$3
     shift 3
-    if [ "$#" -gt 0 ] && is_member && ! grep -q -s -e '^# BEGIN pvegen ' "$block_path" && "$@"; then
+    if [ "$#" -gt 0 ] && is_member && ! with_planned_file "$block_path" grep -q -e '^# BEGIN pvegen ' && "$@"; then
         if [ "$phase" = want ]; then same "$block_path"; fi
         return 0
     fi
-    block_content=$(print_with_block "$block_tag" "$block_place" "$block_path" && printf x) || block_content=''
+    block_content=$(with_planned_file "$block_path" print_with_block "$block_tag" "$block_place" && printf x) ||
+        block_content=''
     want_content "$block_path" "$block_content" '' edited
 }
 
@@ -38,7 +39,7 @@ print_with_block() {
             if (want != "") want = "# BEGIN " tag "\n" want "# END " tag "\n"
             printf "%s", where != "first" && !stays ? rest want : before want rest
         }
-    ' part=want - part=have "$(existing "$3")"
+    ' part=want - part=have "$3"
 }
 
 # print_without_blocks PATH [SED]: prints the file without our blocks, filtered by SED and with a final newline. Fails

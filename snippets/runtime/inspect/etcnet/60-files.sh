@@ -33,7 +33,7 @@ network_files() {
         *) want_content /etc/net/ifaces '' ;; # awk has failed, which want_content reports
     esac
     for made in $network_interfaces; do
-        [ -d "/etc/net/ifaces/$made" ] || [ -n "$stage" ] ||
+        [ -d "/etc/net/ifaces/$made" ] ||
             path_differs "/etc/net/ifaces/$made/" {{ m("file.create") }} '' make_directory "/etc/net/ifaces/$made"
         for made_file in $etcnet_files; do want_merged_file "$made/$made_file"; done
     done

@@ -23,10 +23,37 @@ switch_network() {
     if [ -n "$network_lacks" ] || { is_word network "$network_differs" && [ -z "$guests" ]; }; then
         if [ "$call" != apply ]; then network_files; fi
         if [ "$call" != verify ]; then differs {{ m("net.running") }} {{ m("switch.how") }} "$network_lacks" switch_over; fi
+        if [ "$call" = check ]; then predict_network; fi
     else
         network_files
+        # Only the running guests prevent a reload.
+        if is_word network "$network_differs"; then conditionally differs {{ m("net.running") }} {{ m("switch.how") }} '' switch_over; fi
     fi
     expect {{ check("net.runs") }} "$limit_network" {{ m("net.hint") }} is_network_as_described
+}
+
+# predict_network: tells the later steps of a check that apply reloads the network, and sets $future_addresses to the
+# node's "ADDRESS/PREFIX " words after that, unless they stay the same.
+predict_network() {
+    # shellcheck disable=SC2034 # only some chapters read it
+    is_network_reloaded=yes
+    case $network_lacks in *'ip address '*) ;; *) return 0 ;; esac
+    future_addresses=$({
+        new_network addresses | sed 's/^/leaving /; s/=.*//'
+        printf '%s\n' "$network_state"
+        print_running_state
+    } | awk '
+        $1 == "leaving" { is_leaving[$2] }
+        $2 == "address" && split($4, part, "/") && !(part[1] in is_leaving) && !seen[part[1]]++ {
+            printf "%s/%s ", part[1], (part[2] == "" ? 32 : part[2])
+        }')
+}
+
+# describe_switch_over: describes the network change by its desired state. What is missing now can change with a reboot.
+describe_switch_over() {
+    printf '%s\n' 'network interfaces' "activate $activate"
+    printf '%s\n' "$network_state" | sed 's/^/state /'
+    printf '%s\n' "$change_difference" | sed -n 's/^./info missing now: &/p'
 }
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text

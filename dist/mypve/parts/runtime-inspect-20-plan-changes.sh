@@ -1,0 +1,184 @@
+# --- Plans: the changes of a run as text. Every change passes through "differs", which records it for a plan in check,
+# and compares it with the given plan in apply. A change is a line "change STEP KIND OBJECT", followed by its details.
+
+# record_change WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: appends the change to $planned_changes, if a plan is made.
+record_change() {
+    if [ -n "${is_planning:-}" ]; then planned_changes=$planned_changes$line_break$(format_change "$@")$line_break; fi
+}
+
+# irreversible COMMAND...: runs a command of a step, and marks its changes as irreversible in a plan.
+irreversible() {
+    change_marks="$change_marks irreversible"
+    "$@"
+    set -- "$?"
+    change_marks=${change_marks% irreversible}
+    return "$1"
+}
+
+# conditionally COMMAND...: adds the changes of a step's command to a plan as conditional, without reporting them. Use
+# it for a change whose need depends on the outcome of an earlier one, on another node, or on a reboot.
+conditionally() {
+    if [ -z "$is_planning" ]; then return 0; fi
+    conditional_changes=$(print_changes_of mark_conditional "$@")
+    planned_changes=$planned_changes${conditional_changes:+$conditional_changes$line_break}
+}
+
+# mark_conditional COMMAND...: runs the command, whose changes are marked as conditional.
+mark_conditional() {
+    change_marks="$change_marks conditional"
+    "$@"
+}
+
+# print_changes_of COMMAND...: prints the changes that the command reports, and nothing else. It must run in a subshell.
+print_changes_of() {
+    is_planning=yes planned_changes='' receipt_to='' receipt_file=''
+    "$@" >/dev/null
+    printf '%s' "$planned_changes"
+}
+
+# is_cluster_state_unknown: returns whether check cannot see the /etc/pve that apply will find, because pmxcfs has yet
+# to be started or a join will replace it.
+is_cluster_state_unknown() {
+    [ "$call" = check ] && { [ "$new_membership" = join ] || ! pmxcfs_is_up; }
+}
+
+# format_change WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: prints the change. It must run in a subshell. If there is a
+# function describe_FUNCTION, that gets the arguments and prints "KIND OBJECT" and the details.
+format_change() {
+    change_title=$(printf '%s' "$1: $2" | tr '\n' ' ') change_difference=$3 change_function=$4
+    shift 4
+    if command -v "describe_$change_function" >/dev/null; then
+        "describe_$change_function" "$@"
+    else
+        describe_call call "$change_function" "$@"
+    fi | title=$change_title awk -v step="$step" -v marks="$change_marks" '
+        NR > 1 { print; next }
+        {
+            print "change", step, $0
+            print "title", ENVIRON["title"]
+            for (i = split(marks, mark, " "); i > 0; i--) if (!seen[mark[i]]++) print "mark", mark[i]
+        }' | clean_plan_text
+}
+
+# describe_call run|call COMMAND...: describes a change by its program or function, its arguments and its difference.
+describe_call() {
+    printf 'command %s\n' "$2"
+    print_plan_command "$@"
+    print_change_difference
+}
+
+# print_plan_command WORD COMMAND...: prints a detail of a change that consists of WORD and the quoted command.
+print_plan_command() {
+    as_typed "$@" | paste -s -d ' ' -
+}
+
+# print_change_difference: prints the DIFFERENCE of the current change. Only lines with "-" or "+" are compared.
+print_change_difference() {
+    if [ -n "$change_difference" ]; then printf '%s\n' "$change_difference" | sed 's/^[^-+]/info &/; /^$/d'; fi
+}
+
+# describe_run WHAT COMMAND...: describes a change that is a single command.
+describe_run() {
+    shift
+    describe_call run "$@"
+}
+
+# describe_set_unit UNIT VERB...: prints one line for each verb, so that the plan stays valid if only some are needed.
+describe_set_unit() {
+    changed_unit=$1
+    shift
+    printf 'unit %s\n' "$changed_unit"
+    for verb in "$@"; do
+        # Right after a boot, systemd itself may be starting the unit. Waiting for that needs no place in a plan.
+        if [ -n "$plan_from" ] && [ "$verb ${unit:-} ${unit_state:-}" = "start $changed_unit busy" ] &&
+            [ "$unit_active" != deactivating ]; then continue; fi
+        print_plan_command run systemctl "$verb" "$changed_unit"
+    done
+}
+
+# describe_reload_unit UNIT COMMAND...: describes the reload of a unit.
+describe_reload_unit() {
+    printf 'unit %s\n' "$1"
+    shift
+    print_plan_command run "$@"
+}
+
+# describe_make_certificate: describes the replacement of the node's certificate and its key.
+describe_make_certificate() {
+    printf '%s\n' 'command pvecm' 'mark irreversible' 'run pvecm updatecerts --force' 'run systemctl try-restart pveproxy'
+}
+
+# describe_write_file PATH CONTENT [MODE] [edited]: describes a new content or a new link.
+describe_write_file() {
+    if [ "${3:-}" = link ]; then
+        old_sum=$(sum_of "$1")
+        printf '%s\n' "file $1" "before ${old_sum:-none}" "link $2"
+    else
+        describe_content "$@"
+    fi
+}
+
+# describe_content PATH CONTENT|- [MODE] [edited]: describes a change of a file by checksums and a diff; "-" removes it.
+# A file that only root may read can hold secrets of any form. Its diff has no context, and is shown only for an
+# "edited" file, in which we change nothing but described settings.
+describe_content() {
+    new_content='' context_lines=3 salt=''
+    if [ "$2" != - ]; then new_content=$2; fi
+    if [ -f "$1" ] && [ -n "$(find -H "$1" -prune ! -perm -004)" ]; then context_lines=0; fi
+    case ${3:-} in *[0-3]) context_lines=0 ;; esac
+    # A plain checksum would let a reader of the plan test guesses for a secret.
+    if [ "$context_lines" = 0 ] || { read_planned_file "$1" && printf '%s' "$2"; } | has_secrets; then
+        salt=$(cat /etc/machine-id 2>/dev/null)
+    fi
+    old_sum=none new_sum=none
+    if is_there "$1" || is_planned_file "$1"; then
+        old_sum=$({ printf '%s' "$salt" && read_planned_file "$1"; } | sha256sum)
+    fi
+    if [ "$2" != - ]; then new_sum=$(printf '%s' "$salt$2" | sha256sum); fi
+    printf '%s\n' "file $1" "before ${old_sum%% *}" "after ${new_sum%% *}" ${3:+"mode $3"}
+    if [ "$context_lines${4:-}" = 0 ]; then
+        printf 'info %s\n' 'The content is not shown, because the file is not world-readable.'
+        return 0
+    fi
+    content_difference=$(printf '%s' "$new_content" | with_planned_file "$1" diff_to_input "$context_lines")
+    if [ -n "$content_difference" ]; then printf '%s\n' "--- $1" "+++ $1" "$content_difference"; fi
+}
+
+# has_secrets <TEXT: returns whether clean_plan_text would hide a part of this file content.
+has_secrets() {
+    sed 's/^/ /' | clean_plan_text | grep -F -e '(hidden)' >/dev/null
+}
+
+# clean_plan_text <TEXT: hides secrets, and removes what a copy of the plan could lose or a terminal could interpret:
+# trailing spaces and control characters. Secrets are recognized by the name of their setting or option.
+clean_plan_text() {
+    tr '\000-\010\013-\037\177' '?' | awk '
+        BEGIN {
+            name = "(passwd|password|passphrase|psk|secret|token|bearer|community|headers?|(api|auth|private|shared)key"
+            name = name "|[^a-z](key|pass|pin))[0-9]?"
+        }
+        # hide_values(TEXT): hides the value in each "--NAME VALUE" and "NAME=VALUE" of a command.
+        function hide_values(text,    done) {
+            while (match(tolower(text), "( -[a-z-]*" name " |" name "=)")) {
+                done = done substr(text, 1, RSTART + RLENGTH - 1)
+                text = substr(text, RSTART + RLENGTH)
+                if (sub(/^(\047[^\047]*\047|[^ ]+)/, "", text)) done = done "(hidden)"
+            }
+            return done text
+        }
+        {
+            sub(/[ \t]+$/, "")
+            gsub(/:\/\/[^\/ \t]*@/, "://(hidden)@")
+            gsub(/ (-u|--user)[ =][^ :]*:[^ ]+/, " --user (hidden)")
+        }
+        /^(--- \/|[+][+][+] \/|@@ |change )/ { print; next }
+        !/^[-+ ]/ { print hide_values($0); next }
+        /-----END / { in_private_key = 0 }
+        in_private_key { $0 = substr($0, 1, 1) "(hidden)" }
+        /-----BEGIN .*PRIVATE KEY/ { in_private_key = 1 }
+        match(tolower($0), name "[\"\047]?[ \t]*[=: \t][ \t]*") && RSTART + RLENGTH <= length($0) {
+            $0 = substr($0, 1, RSTART + RLENGTH - 1) "(hidden)"
+        }
+        { print }'
+}
+

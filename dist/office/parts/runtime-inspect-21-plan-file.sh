@@ -1,0 +1,162 @@
+# --- Plan files: "plan FILE" saves one, and --plan FILE limits a run to the changes in it
+
+# print_plan: prints the plan of the finished check, without its last line.
+print_plan() {
+    printf '%s\n' 'pvegen-plan 1' "cluster $cluster" "node $node" "script $digest" 'pvegen 0.4.0'
+    plan_options=$repeated_options${overwrite:+ --overwrite}
+    if [ -n "$plan_options" ]; then printf 'options%s\n' "$plan_options"; fi
+    # The plan must not depend on where the script is stored.
+    printf '%s' "$tap" | path="sh $again " awk -v short="sh $node.sh " '
+        function add(kind, text,    at) {
+            if (at = index(text, ENVIRON["path"]))
+                text = substr(text, 1, at - 1) short substr(text, at + length(ENVIRON["path"]))
+            print kind, step ":", text
+        }
+        /^# Subtest: / { step = $3 }
+        sub(/^    # also: /, "") { add("note", $0) }
+        / # TODO by hand/ && sub(/^    not ok [0-9]+ - /, "") { sub(/ # TODO by hand/, ""); add("manual", $0) }' |
+        clean_plan_text
+    printf '%s\n' "$planned_changes"
+}
+
+# need_plan_path: refuses to save the plan over anything but an empty file or an earlier plan.
+need_plan_path() {
+    if ! is_there "$plan_to"; then return 0; fi
+    if [ -f "$plan_to" ] && [ ! -L "$plan_to" ]; then
+        if [ ! -s "$plan_to" ] || is_plan_file "$plan_to"; then return 0; fi
+    fi
+    refuse "$plan_to exists and is not a plan. Choose another file name."
+}
+
+# is_plan_file PATH: returns whether the file starts like a plan.
+is_plan_file() {
+    head -c 20 "$1" | normalize_plan | grep -q -x -e 'pvegen-plan 1'
+}
+
+# normalize_plan <TEXT: removes what editors and transfers add: a byte order mark, carriage returns and trailing spaces.
+normalize_plan() {
+    tr '\000' '?' | sed "1s/^$(printf '\357\273\277')//; s/[[:space:]]*\$//"
+}
+
+# need_plan: requires that the plan given with --plan is intact, was made by this script, and has all pending changes.
+need_plan() {
+    step=plan failures_before=$bad
+    if [ ! -f "$plan_from" ] || [ ! -r "$plan_from" ]; then
+        need_failed --fault "plan.missing|path=$plan_from" "cannot read the plan $plan_from" "Copy the reviewed plan to this node, or make a new one: sh $again plan FILE"
+        return 0
+    elif ! read_plan; then
+        need_failed --fault "plan.damaged|path=$plan_from" "$plan_from is damaged, has been edited, or is not a plan" 'Copy the reviewed plan to this node again. Its text must match the code in its last line.'
+        return 0
+    fi
+    note "... ""plan code: $plan_code"
+    plan_again="Make a new plan and review it: sh $again plan FILE"
+    plan_node=$(get_plan_field cluster)/$(get_plan_field node)
+    if [ "$plan_node" != "$cluster/$node" ]; then
+        need_failed --fault "plan.other_node|found=$plan_node|wanted=$cluster/$node" "the plan was made for $plan_node, but this node is $cluster/$node" "Use the plan that was made on $node."
+        return 0
+    elif [ "$(get_plan_field script)" != "$digest" ]; then
+        need_failed --fault 'plan.other_script' 'the plan was made by a script with a different checksum' "$plan_again" "-script $(get_plan_field script)$line_break+script $digest"
+    fi
+    # The changes cannot be computed unless the steps' requirements are met.
+    if [ "$failures_before" -gt 0 ]; then return 0; fi
+    if ! pending_changes=$(print_changes_of print_check_output) ||
+        ! deviations=$(compare_with_plan "$pending_changes"); then
+        need_failed --fault 'plan.check_stopped' 'cannot determine the pending changes' "To see the cause, run: sh $again check"
+        return 0
+    fi
+    for_each_line report_deviation "$(printf '%s\n' "$deviations" | grep -e '^[0-9]')"
+    if [ "$bad" = 0 ]; then point ok "$step: ""all pending changes are in the plan $plan_code"; fi
+}
+
+# read_plan: reads $plan_from into $approved_plan and its code into $plan_code. Fails unless the code fits the text.
+read_plan() {
+    is_plan_file "$plan_from" || return 1
+    approved_plan=$(normalize_plan <"$plan_from")
+    plan_code=$(printf '%s\n' "$approved_plan" | sed '$d' | sha256sum | short_digest)
+    [ "$(printf '%s\n' "$approved_plan" | tail -n 1)" = "code $plan_code" ]
+}
+
+# get_plan_field NAME: prints the value of a line in the heading of $approved_plan.
+get_plan_field() {
+    printf '%s\n' "$approved_plan" | sed -n "1,/^\$/s/^$1 //p"
+}
+
+# compare_with_plan CHANGES: prints "NUMBER new|edited|different TITLE" for each change that $approved_plan does not
+# cover, then the differing lines as "#NUMBER -PLANNED" and "#NUMBER +PENDING". A change is covered if the plan has all
+# of its details for the same step and object. The plan may have more, such as changes that are already made.
+compare_with_plan() {
+    printf '%s\n' "$approved_plan" 'pending' "$1" | awk '
+        $0 == "pending" { is_pending = 1; next }
+        /^(change|code) / { judge(); change = $0; kind = $3; next }
+        change == "" || $0 == "" || /^info / { next }
+        /^title / { title = substr($0, 7); next }
+        $0 == "mark conditional" { is_conditional = is_pending; next }
+        $0 == "mark unknown" { if (!is_pending) accepts_any[change]; next }
+        is_pending { pending[++count] = $0; if (/^[-+]/) has_values = 1; next }
+        { planned[change, $0]; planned_lines[change, ++planned_count[change]] = $0 }
+        END { judge() }
+
+        function judge(    i, added, is_now, reason, text) {
+            # The options of the command that changes an object follow from its values.
+            for (i = 1; i <= count; i++) {
+                is_now[pending[i]]
+                if ((change, pending[i]) in planned || kind == "object" && has_values && pending[i] ~ /^run /) continue
+                added = added "+" pending[i] "\n"
+                if (pending[i] ~ /^before /) reason = "edited"
+            }
+            if (added != "" && !is_conditional && !(change in accepts_any)) {
+                if (kind == "command" || !(change in planned_count)) reason = "new"
+                for (i = 1; reason != "new" && i <= planned_count[change]; i++)
+                    if (!(planned_lines[change, i] in is_now)) text = text "-" planned_lines[change, i] "\n"
+                print ++number, (reason == "" ? "different" : reason), title
+                print_difference(text added)
+            }
+            count = has_values = is_conditional = 0
+        }
+        # Checksums and line numbers come last, because a terminal shows only the first lines.
+        function print_difference(text,    line, total, i, is_late) {
+            total = split(text, line, "\n")
+            for (is_late = 0; is_late < 2; is_late++)
+                for (i = 1; i < total; i++)
+                    if ((line[i] ~ /^.(before |after |@@ )/) == is_late) print "#" number, line[i]
+        }'
+}
+
+# explain_deviation LINE: sets $deviation and $deviation_lines for a numbered line of $deviations.
+explain_deviation() {
+    deviation=${1#* }
+    deviation_lines=$(printf '%s\n' "$deviations" | sed -n "s/^#${1%% *} //p")
+    deviation_title=${deviation#* }
+    case $deviation in
+        new*) deviation="this change is not in the plan: $deviation_title" ;;
+        edited*) deviation="${deviation_title%: *} has been modified since the plan was made" ;;
+        *) deviation="this change differs from the plan: $deviation_title" ;;
+    esac
+}
+
+# report_deviation LINE: reports a pending change that the plan does not cover as a failed requirement.
+report_deviation() {
+    explain_deviation "$1"
+    need_failed "$deviation" "$plan_again" "$deviation_lines"
+}
+
+# require_planned WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: with --plan, stops the run unless the plan has the change.
+require_planned() {
+    if [ -z "${plan_from:-}" ]; then return 0; fi
+    next_change=$(format_change "$@")
+    # If the comparison itself fails, for example for lack of memory, the change must not pass.
+    if [ -z "$next_change" ] || ! deviations=$(compare_with_plan "$next_change"); then deviations="1 new $1: $2"; fi
+    if [ -z "$deviations" ]; then return 0; fi
+    explain_deviation "${deviations%%"$line_break"*}"
+    stop "$deviation" "$plan_again" "$deviation_lines"
+}
+
+# with_commands_allowed COMMAND...: runs a planned change or a backup, in which "run" is allowed despite --plan.
+with_commands_allowed() {
+    allows_commands=yes
+    "$@"
+    set -- "$?"
+    allows_commands=''
+    return "$1"
+}
+

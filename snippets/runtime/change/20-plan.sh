@@ -1,0 +1,19 @@
+# --- Saving a plan
+
+# save_plan: writes the plan to $plan_to, and prints its code.
+save_plan() {
+    plan_text=$(print_plan && printf x) || plan_text=''
+    plan_code=$(printf '%s' "${plan_text%x}" | sha256sum | short_digest)
+    new_plan=$plan_to.new.$$
+    # "set -C" creates a new file and follows no link, so the directory may be a shared one such as /tmp.
+    if ! {
+        [ -n "$plan_text" ] &&
+            (umask 077 && set -C && printf '%scode %s\n' "${plan_text%x}" "$plan_code" >"$new_plan") &&
+            replace "$new_plan" "$plan_to"
+    } 2>/dev/null; then
+        rm -f "$new_plan" 2>/dev/null
+        refuse {{ m("plan.not_saved", path=v("$plan_to")) }}
+    fi
+    remark {{ m("plan.saved", path=v("$plan_to"), code=v("$plan_code")) }}
+    repeated_options="$repeated_options${overwrite:+ --overwrite} --plan $(as_typed "$plan_to")"
+}

@@ -1,0 +1,180 @@
+"""`plan` saves the changes of a node, and `apply --plan` makes only those. A plan goes stale only for a reason."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections.abc import Iterator
+
+import pytest
+from sandbox import Sandbox
+
+from . import support
+from .conftest import Make
+from .plan_support import PLAN, apply_exactly, apply_plan, make_plan, parse_changes
+
+pytestmark = pytest.mark.sandbox
+
+ONE = support.ONE.format(target="pve-9")
+OBJECTS = """
+[time]
+servers = ["10.0.0.1"]
+[[group]]
+name = "admins"
+comment = "described"
+[[user]]
+name = "anna@pam"
+comment = "Anna"
+email = "anna@example.org"
+"""
+
+
+@pytest.fixture(scope="module")
+def planned() -> Iterator[Sandbox]:
+    """A node with a saved plan. The tests that share it do not apply it."""
+    with Sandbox("pve-9", "pve1") as box:
+        box.put(support.PLACE, support.build(ONE + OBJECTS)["pve1"])
+        box.run("pveum groupadd admins --comment old").check()
+        make_plan(box)
+        yield box
+
+
+def list_refusals(box: Sandbox, plan: str = PLAN, path: str = support.PLACE) -> list[str]:
+    """Runs apply with the plan, asserts that it is refused without any change, and returns the failures."""
+    before = support.picture(box), box.read("/etc/pve/user.cfg")
+    refused = support.run(box, "apply", "--plan", plan, path=path).expect(78)
+    assert (support.picture(box), box.read("/etc/pve/user.cfg")) == before
+    return refused.failures
+
+
+def add_to_step(box: Sandbox, step: str, lines: str) -> None:
+    """Adds lines at the start of a step, as a site's own snippet would."""
+    support.edit(box, (f"\nstep_{step}() {{\n", f"\nstep_{step}() {{\n{lines}\n"))
+
+
+@pytest.mark.ci
+def test_the_same_state_gives_the_same_bytes(planned: Sandbox) -> None:
+    planned.put("/root/other name.sh", planned.read(support.PLACE))
+    done = support.run(planned, "plan", "again.plan", path="/root/other name.sh", cwd="/tmp", shell="bash-posix")
+    plan = planned.read(PLAN)
+    assert planned.read("/tmp/again.plan") == plan
+    assert f"Its code: {plan.split()[-1]}\n" in done.expect(2).stdout and "apply --plan /tmp/again.plan" in done.stdout
+    [hosts] = [change for change in parse_changes(plan) if change.name == "/etc/hosts"]
+    assert f"before {hashlib.sha256(planned.read('/etc/hosts').encode()).hexdigest()}" in hosts.lines
+    assert "+10.0.0.251 pve1.example.org pve1" in hosts.lines
+    assert "\nrun pveum groupmod admins --comment described\n-comment=old\n+comment=described\n" in plan
+
+
+@pytest.mark.ci
+def test_an_edit_of_a_planned_file_is_refused(planned: Sandbox) -> None:
+    hosts = planned.read("/etc/hosts")
+    planned.put("/etc/hosts", hosts + "10.0.0.77 printer\n")
+    try:
+        assert list_refusals(planned) == ["plan: /etc/hosts has been modified since the plan was made"]
+    finally:
+        planned.put("/etc/hosts", hosts)
+
+
+def test_an_edit_of_a_planned_object_is_refused(planned: Sandbox) -> None:
+    planned.run("pveum groupmod admins --comment newer").check()
+    try:
+        [failure] = apply_plan(planned).expect(78).tap.failures()
+        assert failure.yaml["diff"].split() == ["--comment=old", "+-comment=newer"]
+    finally:
+        planned.run("pveum groupmod admins --comment old").check()
+
+
+def test_a_new_change_is_refused(planned: Sandbox) -> None:
+    planned.run("systemctl stop cron").check()
+    try:
+        assert list_refusals(planned) == ["plan: this change is not in the plan: cron: start"]
+    finally:
+        planned.run("systemctl start cron").check()
+
+
+def test_the_plan_of_another_script_is_refused(planned: Sandbox) -> None:
+    planned.put("/root/new.sh", support.build(ONE + OBJECTS.replace('"Anna"', '"Anna K."'))["pve1"])
+    script, user = list_refusals(planned, path="/root/new.sh")
+    assert "different checksum" in script and "user/anna@pam" in user
+
+
+def test_a_plan_from_a_windows_editor_is_accepted(planned: Sandbox) -> None:
+    planned.put("/root/windows.plan", "\ufeff" + planned.read(PLAN).replace("\n", "\r\n") + "\r\n")
+    assert (
+        "all pending changes are in the plan"
+        in support.run(planned, "check", "--plan", "/root/windows.plan").expect(2).stdout
+    )
+
+
+def test_a_damaged_plan_is_refused(planned: Sandbox) -> None:
+    plan = planned.read(PLAN)
+    for damaged in (plan.replace("Anna", "Anne").encode(), plan[:-30].encode(), plan.encode("utf-16"), b""):
+        planned.put("/root/bad.plan", damaged)
+        assert list_refusals(planned, "/root/bad.plan") == [
+            "plan: /root/bad.plan is damaged, has been edited, or is not a plan"
+        ]
+    assert list_refusals(planned, "/root") == ["plan: cannot read the plan /root"]
+
+
+def test_plan_overwrites_only_a_plan(planned: Sandbox) -> None:
+    script = planned.read(support.PLACE)
+    assert "is not a plan" in support.run(planned, "plan", support.PLACE).expect(78).stdout
+    assert planned.read(support.PLACE) == script
+    assert "Cannot write the plan" in support.run(planned, "plan", "/no/such/file").expect(78).stdout
+    for words in (
+        ["plan"],
+        ["plan", "--text"],
+        ["apply", "--plan"],
+        ["verify", "--plan", PLAN],
+        ["rollback", "--plan", PLAN],
+    ):
+        assert support.run(planned, *words, tap=False).status == 64, words
+
+
+def test_a_plan_survives_other_edits_finished_changes_and_a_reboot(make: Make) -> None:
+    box = make(ONE + OBJECTS)
+    box.run("pveum useradd anna@pam; systemctl disable chrony").check()
+    make_plan(box)
+    box.put("/etc/motd", "unrelated\n")
+    box.run("pveum groupadd others; pveum usermod anna@pam --comment Anna").check()
+    apply_plan(box, "--only", "names").expect(0)
+    box.reboot()
+    apply_plan(box).expect(0)
+    support.sound_and_nothing_to_do(box)
+
+
+def test_a_run_that_is_killed_after_each_change_continues_with_its_plan(make: Make) -> None:
+    box = make(support.P11 + '[ssh]\nroot_login = "prohibit-password"\n')
+    support.edit(box, ("\nchanged() {\n", '\nchanged() {\n    kill -KILL "$$"\n'))
+    count = len(parse_changes(make_plan(box)))
+    statuses = []
+    while len(statuses) <= count and statuses[-1:] in ([], [137]):
+        support.until_free(box)
+        statuses.append(apply_plan(box, tap=False).status)
+    assert statuses[-1] == 0 and len(statuses) > 8, statuses
+
+
+def test_a_change_that_turns_up_during_the_run_is_not_made(make: Make) -> None:
+    box = make(ONE)
+    add_to_step(box, "time", """[ "$phase $call" != 'want apply' ] || echo '10.0.0.77 printer' >>/etc/hosts""")
+    make_plan(box)
+    hosts = box.read("/etc/hosts")
+    assert apply_plan(box).expect(1).failures == ["/etc/hosts has been modified since the plan was made"]
+    assert box.read("/etc/hosts") == hosts + "10.0.0.77 printer\n"
+
+
+def test_the_steps_of_a_site_are_planned(make: Make) -> None:
+    box = make(ONE)
+    step = """
+    if [ "$phase" = want ] && [ ! -e /srv/first ]; then irreversible differs first create '' run first touch /srv/first; fi
+    if [ "$phase $call" = 'want apply' ]; then run second touch /srv/second; fi"""
+    add_to_step(box, "time", step)
+    assert "\nmark irreversible\nrun touch /srv/first\n" in make_plan(box)
+    [failure] = apply_plan(box).expect(1).failures
+    assert failure.endswith("touch /srv/second") and box.exists("/srv/first") and not box.exists("/srv/second")
+
+
+def test_the_hosts_file_is_planned_for_the_new_address(make: Make) -> None:
+    box = make(ONE.replace("10.0.0.251", "10.0.0.99"), system="pve-9:iso")
+    assert re.search(r"\n-10\.0\.0\.251\s+pve1", make_plan(box))
+    apply_exactly(box)
