@@ -22,6 +22,7 @@ COMMANDS = {
     "diff": ("diff", "Show the effects and risks of a description change."),
     "explain": ("explain", "Explain an error code or a description key."),
     "import": ("import_", "Create the description of an existing cluster."),
+    "plan": ("plan", "Show saved plans as one summary, riskiest changes first."),
     "probe": ("probe", "Print a script that collects a node's facts for import."),
     "receipts": ("receipts", "Combine the receipts of all nodes into one table."),
     "runtime": ("runtime", "Print the runtime, the code that all scripts share."),
@@ -62,7 +63,7 @@ class _LazyGroup(click.Group):
     commands=[click.Command(name, help=summary) for name, (_, summary) in COMMANDS.items()],
     context_settings={"help_option_names": ["-h", "--help"]},
     epilog="Exit status: 0 success; 1 errors in a description, or the command failed; 2 usage error; "
-    "3 a bug in pvegen; 4 out of date (build --check) or changes found (diff --exit-code, run check).",
+    "3 a bug in pvegen; 4 out of date (build --check) or changes found (diff --exit-code, run check, run plan).",
 )
 @click.version_option(__version__, prog_name="pvegen", message="%(prog)s %(version)s")
 def cli() -> None:

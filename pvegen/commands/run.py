@@ -15,11 +15,14 @@ from pvegen.commands import options
 from pvegen.commands.bundle import find_only_built_folder
 from pvegen.commands.password import prompt_password
 from pvegen.commands.receipts import show_receipts
-from pvegen.remote import nodes, run_error, run_message
+from pvegen.receipts.built import load_build
+from pvegen.remote import nodes, plans, run_error, run_message
 from pvegen.remote.manual_commands import list_manual_commands
-from pvegen.remote.session import Session
+from pvegen.remote.session import CHANGES_PENDING, Session
 from pvegen.remote.ssh import DryRunSsh, Ssh
 from pvegen.remote.update import run_rolling_update
+from pvegen.saved_plans.reports import format_plans_as_text
+from pvegen.saved_plans.summary import summarize_plans
 
 
 def _list_built_nodes(context: click.Context) -> list[tuple[str, str]]:
@@ -32,7 +35,7 @@ def _list_built_nodes(context: click.Context) -> list[tuple[str, str]]:
 
 
 @click.command("run")
-@click.argument("call", type=click.Choice(("check", "apply", "verify", "status", "update")))
+@click.argument("call", type=click.Choice(("check", "plan", "apply", "verify", "status", "update")))
 @click.argument("words", nargs=-1, metavar="[-- OPTION...]")
 @click.option(
     "--built", type=options.FOLDER_PATH, metavar="FOLDER", help="The built folder. Default: the only cluster in dist/."
@@ -57,7 +60,7 @@ def _list_built_nodes(context: click.Context) -> list[tuple[str, str]]:
     type=click.IntRange(1, 64),
     default=1,
     show_default=True,
-    help="The number of nodes to run in parallel, for check and verify.",
+    help="The number of nodes to run in parallel, for check, plan and verify.",
 )
 @click.option(
     "--verbose", "-v", is_flag=True, help="Also show steps without changes. With --dry-run, show the full commands."
@@ -70,16 +73,32 @@ def _list_built_nodes(context: click.Context) -> list[tuple[str, str]]:
     metavar="DIR",
     help="Save the receipts in DIR/<cluster>/.",
 )
+@click.option(
+    "--plan",
+    "plan_folder",
+    type=options.FOLDER_PATH,
+    metavar="DIR",
+    help="For apply and check: refuse any change that is not in the plans in DIR. "
+    "For plan: save the plans in DIR. Default: plans/<cluster>.",
+)
+@click.option(
+    "--take-back", is_flag=True, help="Let the scripts revert the changes of newer ones, as after git revert."
+)
 @click.option("--dry-run", is_flag=True, help="Print the shell commands instead of running them.")
-def command(call: str, words: tuple[str, ...], **given: Any) -> int:
+def command(call: str, words: tuple[str, ...], take_back: bool, **given: Any) -> int:
     """Run the built scripts on their nodes over ssh.
 
     The nodes run in order, and apply stops at the first node that fails. Options after -- are passed to the
     scripts, as in: pvegen run apply -- --only names
 
+    plan saves each node's pending changes for review; apply --plan DIR then makes only those.
     update performs a rolling update with update.sh, one node at a time.
     status runs nothing: it shows the result of each node's latest scheduled check.
     """
+    if call not in ("check", "plan", "apply") and (take_back or given["plan_folder"] is not None):
+        raise click.UsageError(f"{'--take-back' if take_back else '--plan'} is only for check, plan and apply.")
+    if "--plan" in words:
+        raise click.UsageError("--plan must come before --, with the folder of plans: pvegen run apply --plan DIR")
     if call == "update":
         if given["only"] or given["dry_run"] or given["jobs"] > 1 or not all(word.startswith("/") for word in words):
             raise click.UsageError(
@@ -88,7 +107,7 @@ def command(call: str, words: tuple[str, ...], **given: Any) -> int:
             )
         return run_on_nodes(call, words, **given)
     if given["jobs"] > 1 and call == "apply":
-        raise click.UsageError("apply runs on one node after another: --jobs is for check and verify.")
+        raise click.UsageError("apply runs on one node after another: --jobs is for check, plan and verify.")
     if words and not words[0].startswith("-"):
         raise click.UsageError(
             f"{words[0]} is not a script option. Select a node with --node, or a built folder with --built."
@@ -99,7 +118,7 @@ def command(call: str, words: tuple[str, ...], **given: Any) -> int:
         raise click.UsageError(
             f"{reserved.pop()} cannot be used with `pvegen run`, which handles receipts and passwords itself."
         )
-    return run_on_nodes(call, words, **given)
+    return run_on_nodes(call, [*words, "--take-back"] if take_back else words, **given)
 
 
 def run_on_nodes(
@@ -113,59 +132,92 @@ def run_on_nodes(
     dry_run: bool,
     verbose: bool,
     receipts: Path,
+    plan_folder: Path | None,
 ) -> int:
     """Runs an action on the nodes. Returns 0 for success, 4 if changes are pending, and 1 for a failure.
 
     `words` are options for the scripts. `built` defaults to the only cluster in dist/. `only` limits the run to these
-    nodes. `hosts` are NODE=DESTINATION pairs. Receipts are saved in `receipts`/<cluster>/.
+    nodes. `hosts` are NODE=DESTINATION pairs. Receipts are saved in `receipts`/<cluster>/. The action `plan` writes to
+    `plan_folder`, and the other actions are bound to the plans in it.
     """
     cluster = nodes.load_cluster(built or find_only_built_folder(Path("dist")), hosts, DryRunSsh if dry_run else Ssh)
     if unknown := [name for name in only if name not in {node.name for node in cluster.nodes}]:
         raise run_error("no_node", node=unknown[0], nodes=", ".join(node.name for node in cluster.nodes))
     if call == "update":
         return run_rolling_update(cluster, words)
-    chosen = [node for node in cluster.nodes if not only or node.name in only]
-    if call == "status":
-        jobs = len(chosen)
-    else:
-        words = [*_choose_output_options(cluster), *([] if verbose else ["--quiet"]), *words]
-    place = receipts / cluster.name
-    if dry_run and not verbose:
-        print(
-            *list_manual_commands(cluster, chosen, call, words, lambda node: _get_receipt_path(place, node, call)),
-            sep="\n",
-        )
-        return 0
-    get_password = (lambda: "") if dry_run else (lambda: _prompt_member_password(cluster))
-    session = Session(cluster, chosen, call, words, get_password, None if dry_run else place)
-    succeeded = session.run(1 if dry_run else jobs)
+    names = [node.name for node in cluster.nodes if not only or node.name in only]
+    if call == "plan":
+        plan_folder = plan_folder or Path("plans", cluster.name)
+    if plan_folder:
+        plans.require_plan_support(cluster)
+    if plan_folder and call != "plan":
+        cluster = plans.attach_plans(cluster, names, plan_folder)
+    chosen = [node for node in cluster.nodes if node.name in names]
+    script_options = [*_choose_output_options(cluster), *([] if verbose else ["--quiet"]), *words]
+    receipt_folder = receipts / cluster.name
+
+    def get_result_file(node: str) -> Path:
+        if call == "plan" and plan_folder:
+            return plans.get_plan_file(plan_folder, node)
+        return _get_receipt_path(receipt_folder, node, call)
+
     if dry_run:
+        if verbose:
+            Session(cluster, chosen, call, script_options, lambda: "").run(1)
+        else:
+            print(*list_manual_commands(cluster, chosen, call, script_options, get_result_file), sep="\n")
         return 0
+    session = Session(cluster, chosen, call, script_options, lambda: _prompt_member_password(cluster), receipt_folder)
+    succeeded = session.run(len(chosen) if call == "status" else jobs)
+    connection = _list_connection_options(built, hosts)
+    apply_options = [
+        *connection,
+        *(word for name in only for word in ("--node", name)),
+        *(["--plan", str(plan_folder)] if plan_folder else []),
+        *(["--", *words] if words else []),
+    ]
     if session.manual_steps and not succeeded:
+        again = run_message("go_on", options=_format_options(apply_options))
+        print("", run_message("by_people"), session.manual_steps, "", again, sep="\n")
+        return errors.EXIT_CHANGES
+    complete = False
+    if call == "plan" and plan_folder:
+        _save_and_summarize_plans(session, cluster, names, plan_folder)
+    else:
+        complete = _save_and_summarize_receipts(session, cluster, names, receipt_folder, call)
+    _print_failures(session, names, call)
+    if not succeeded:
+        return errors.EXIT_FAILURE
+    if call in ("verify", "status"):
+        return 0 if complete or len(chosen) < len(cluster.nodes) else errors.EXIT_FAILURE
+    return _print_next_command(session, call, _format_options(apply_options), _format_options(connection))
+
+
+def _print_next_command(session: Session, call: str, apply_options: str, verify_options: str) -> int:
+    """Prints what to run after a successful check, plan or apply, and returns the exit status."""
+    if session.manual_steps:
+        print(run_message("left_behind"), session.manual_steps, "", sep="\n")
+    pending = [name for name, status in session.statuses.items() if status == CHANGES_PENDING]
+    if pending:
         print(
-            "",
-            run_message("by_people"),
-            session.manual_steps,
-            "",
-            run_message("go_on", options=_format_repeat_options(built, hosts)),
-            sep="\n",
+            run_message("plans_apply" if call == "plan" else "waits", nodes=", ".join(pending), options=apply_options)
         )
         return errors.EXIT_CHANGES
-    names, repeated = [node.name for node in chosen], _format_repeat_options(built, hosts)
-    complete = _save_and_summarize_receipts(session, cluster, names, place, call)
-    _print_failures(session, names, call)
-    if succeeded and session.manual_steps:
-        print(run_message("left_behind"), session.manual_steps, "", sep="\n")
-    if succeeded and call == "apply":
-        print(run_message("prove", options=repeated))
-    pending = [name for name, status in session.statuses.items() if status == 2]
-    if pending and succeeded:
-        print(run_message("waits", nodes=", ".join(pending), options=repeated))
-        return errors.EXIT_CHANGES
-    if succeeded and call == "check":
-        print(run_message("nothing_waits", options=repeated))
-    must_be_complete = call in ("verify", "status") and len(chosen) == len(cluster.nodes)
-    return 0 if succeeded and (complete or not must_be_complete) else errors.EXIT_FAILURE
+    print(run_message("prove" if call == "apply" else "nothing_waits", options=verify_options))
+    return 0
+
+
+def _save_and_summarize_plans(session: Session, cluster: nodes.Cluster, chosen: Sequence[str], folder: Path) -> None:
+    """Saves the new plans and prints their summary. Earlier plans of nodes that failed are kept, with a warning."""
+    if session.plans:
+        plans.save_plans(session.plans, folder)
+        summary = summarize_plans(list(session.plans.values()), load_build(cluster.folder))
+        # Nodes that were not selected may have a plan in the folder from another run.
+        summary = summary._replace(missing_nodes=[name for name in summary.missing_nodes if name in chosen])
+        print("", format_plans_as_text(summary), "", run_message("plans_saved", folder=folder), sep="\n")
+    not_updated = [plans.get_plan_file(folder, name) for name in chosen if name not in session.plans]
+    if files := [str(path) for path in not_updated if path.exists()]:
+        print(run_message("plans_not_updated", files=", ".join(files)))
 
 
 def _choose_output_options(cluster: nodes.Cluster) -> list[str]:
@@ -173,9 +225,13 @@ def _choose_output_options(cluster: nodes.Cluster) -> list[str]:
     return ["--text"] if sys.stdout.isatty() and all(b"--text" in node.script for node in cluster.nodes) else []
 
 
-def _format_repeat_options(built: Path | None, hosts: Sequence[str]) -> str:
-    """Formats the --built and --host options for a suggested follow-up command, each with a leading space."""
-    words = [*(["--built", str(built)] if built else []), *(word for host in hosts for word in ("--host", host))]
+def _list_connection_options(built: Path | None, hosts: Sequence[str]) -> list[str]:
+    """Returns the --built and --host options with which a follow-up command reaches the same nodes."""
+    return [*(["--built", str(built)] if built else []), *(word for host in hosts for word in ("--host", host))]
+
+
+def _format_options(words: Sequence[str]) -> str:
+    """Formats the options of a suggested follow-up command, each with a leading space."""
     # Double quotes work in sh, cmd and PowerShell.
     return "".join(f' "{word}"' if " " in word else f" {word}" for word in words)
 

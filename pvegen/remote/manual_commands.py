@@ -9,6 +9,8 @@ from pathlib import Path
 from pvegen.remote import run_message
 from pvegen.remote.nodes import Cluster, Node
 
+_CREATE_KEY = ("apply", "--only", "trust", "--quiet")
+
 
 def list_manual_commands(
     cluster: Cluster, nodes: Sequence[Node], call: str, arguments: Sequence[str], get_local_path: Callable[[str], Path]
@@ -16,11 +18,19 @@ def list_manual_commands(
     """Yield shell commands for the workstation, assuming that no node has joined the cluster yet.
 
     Unlike pvegen's own commands, these do not survive a lost connection. get_local_path returns where a node's receipt
-    is saved, given the node's name.
+    or new plan is saved, given the node's name.
     """
     known = {node.name: node for node in cluster.nodes}
     yield run_message("by_hand", call=call, cluster=cluster.name)
     yield f"mkdir -p {shlex.quote(get_local_path(nodes[0].name).parent.as_posix())}"
+    plans_checked = call == "apply" and any(node.plan for node in nodes)
+    if plans_checked:
+        yield f"\n# {run_message('by_hand_plan_check')}"
+        for node in nodes:
+            yield from _list_upload_commands(node)
+            yield _format_ssh_command(
+                node, shlex.join(["sh", node.script_path, "check", *arguments, *node.plan_options])
+            )
     for node in nodes:
         if call == "status":
             yield f"\n# {run_message('by_hand_node', node=node.name)}"
@@ -29,10 +39,16 @@ def list_manual_commands(
             continue
         member = known[node.joins] if node.joins and call == "apply" else None
         yield f"\n# {run_message('by_hand_joins' if member else 'by_hand_node', node=node.name, member=node.joins)}"
-        yield _format_upload_command(node)
-        run, receipt = shlex.join(["sh", node.script_path, call, *arguments]), f" --receipt {node.receipt_path}"
+        if not plans_checked:
+            yield from _list_upload_commands(node)
+        if call == "plan":
+            yield _format_ssh_command(node, shlex.join(["sh", node.script_path, call, node.plan_path, *arguments]))
+            yield _format_download_command(node, node.plan_path, get_local_path(node.name))
+            continue
+        run = shlex.join(["sh", node.script_path, call, *arguments, *node.plan_options])
+        receipt = f" --receipt {node.receipt_path}"
         if member and cluster.join == "api":
-            yield from [] if member in nodes else [_format_upload_command(member)]
+            yield from [] if member in nodes else _list_upload_commands(member)
             yield from _list_api_join_commands(node, member, run, receipt)
         else:
             yield from _list_ssh_trust_commands(node, member) if member and cluster.trust != "keys" else ()
@@ -44,8 +60,11 @@ def _format_ssh_command(node: Node, text: str) -> str:
     return f"ssh {shlex.quote(node.ssh.destination)} {shlex.quote(text)}"
 
 
-def _format_upload_command(node: Node) -> str:
-    return f"{_format_ssh_command(node, f'cat >{node.script_path}')} <{shlex.quote(node.source.as_posix())}"
+def _list_upload_commands(node: Node) -> Iterator[str]:
+    """Yield the commands that copy the script to the node, and its plan if it has one."""
+    files = {node.script_path: node.source} | ({node.plan_path: Path(node.plan.source)} if node.plan else {})
+    for path, source in files.items():
+        yield f"{_format_ssh_command(node, f'cat >{path}')} <{shlex.quote(source.as_posix())}"
 
 
 def _format_download_command(node: Node, path: str, destination: Path) -> str:
@@ -54,7 +73,7 @@ def _format_download_command(node: Node, path: str, destination: Path) -> str:
 
 def _list_ssh_trust_commands(node: Node, member: Node) -> Iterator[str]:
     """Yield the commands that authorize root's key on the member, and add the member's host keys to the node."""
-    yield _format_ssh_command(node, f"sh {node.script_path} apply --only trust --quiet")
+    yield _format_ssh_command(node, shlex.join(["sh", node.script_path, *_CREATE_KEY, *node.plan_options]))
     public_key = _format_ssh_command(node, "cat /root/.ssh/id_rsa.pub")
     yield f"{public_key} | {_format_ssh_command(member, 'cat >>/root/.ssh/authorized_keys')}"
     read_keys = _format_ssh_command(member, "cat /etc/*ssh/ssh_host_*_key.pub")

@@ -14,6 +14,7 @@ from pvegen.bundle.contents import read_folder, read_manifest
 from pvegen.remote import run_error
 from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import Ssh
+from pvegen.saved_plans.parser import SavedPlan
 
 # ssh would take a leading hyphen for an option, and accepts no spaces or control characters.
 _DESTINATION = re.compile(r"[^\s\x00-\x1f\x7f-][^\s\x00-\x1f\x7f]*")
@@ -21,7 +22,11 @@ _DESTINATION = re.compile(r"[^\s\x00-\x1f\x7f-][^\s\x00-\x1f\x7f]*")
 
 @dataclass(frozen=True)
 class Node:
-    """One node. script is the content of the local file source; joins is the member that the node joins through."""
+    """One node.
+
+    script is the content of the local file source. joins is the member that the node joins through. plan is the
+    reviewed plan to which its runs are bound, if any.
+    """
 
     name: str
     script: bytes
@@ -29,6 +34,7 @@ class Node:
     joins: str
     address: str
     ssh: Ssh
+    plan: SavedPlan | None = None
 
     @property
     def script_path(self) -> str:
@@ -40,6 +46,16 @@ class Node:
         """The path on the node to which the script writes its receipt."""
         return f"/root/{self.name}.receipt"
 
+    @property
+    def plan_path(self) -> str:
+        """The path of the plan on the node."""
+        return f"/root/{self.name}.plan"
+
+    @property
+    def plan_options(self) -> list[str]:
+        """The script options that bind a run to the node's plan, if it has one."""
+        return ["--plan", self.plan_path] if self.plan else []
+
     def upload(self, path: str, content: bytes, source: Path | str = "") -> None:
         """Atomically write a file on the node. Raises UserError if that fails. source is shown by `--dry-run`."""
         command = build_remote_command("put", file=path, sum=hashlib.sha256(content).hexdigest())
@@ -48,8 +64,10 @@ class Node:
             raise run_error("not_put", node=self.name, file=path, why=result.err.strip())
 
     def upload_script(self) -> None:
-        """Copy the node's own script to it."""
+        """Copy the node's script to it, together with its plan if it has one."""
         self.upload(self.script_path, self.script, self.source)
+        if self.plan:
+            self.upload(self.plan_path, self.plan.content, Path(self.plan.source))
 
 
 @dataclass(frozen=True)

@@ -18,19 +18,19 @@ RECONNECT_TIMEOUT = 600.0
 # Since OpenSSH 9.8, sshd temporarily blocks clients that fail too often.
 RETRY_DELAYS = (1.0, 2.0, 4.0, 8.0, 15.0)
 _UNKNOWN_RUN = 254
-# A login banner may precede the receipt.
-_RECEIPT = re.compile(r"^pvegen-receipt .*", re.MULTILINE | re.DOTALL)
+# A login banner may precede the file.
+_RESULT_FILE = re.compile(r"^pvegen-(receipt|plan) .*", re.MULTILINE | re.DOTALL)
 _OUTPUT_MARKER = b"pvegen-lines\n"
 
 
 def fetch_last_receipt(ssh: Ssh, cluster: str, node: str) -> bytes:
     """Return the receipt of the node's latest scheduled check, verify or apply; it is empty if there is none."""
-    return _extract_receipt(ssh.run(build_remote_command("status", cluster=cluster, node=node)))
+    return _extract_result_file(ssh.run(build_remote_command("status", cluster=cluster, node=node)))
 
 
-def _extract_receipt(done: CommandResult) -> bytes:
-    """Return the receipt in a remote command's output, without any text before it."""
-    found = _RECEIPT.search(done.out)
+def _extract_result_file(result: CommandResult) -> bytes:
+    """Return the receipt or plan in a remote command's output, without any text before it."""
+    found = _RESULT_FILE.search(result.out)
     return found[0].encode("utf-8", "surrogateescape") if found else b""
 
 
@@ -48,7 +48,7 @@ class ScriptRun:
         self._partial_line = b""
         self._connected = self._stopped = self._ended = False
 
-    def run(self, arguments: Sequence[str], receipt: str, stdin: bytes = b"") -> int:
+    def run(self, arguments: Sequence[str], receipt: str = "", stdin: bytes = b"") -> int:
         """Run a script and return its exit status. Raises RunLostError.
 
         arguments start with the script's path. receipt is the path to which the run writes its receipt; an older file
@@ -81,9 +81,9 @@ class ScriptRun:
                 return
             time.sleep(0.5)
 
-    def fetch_receipt(self, path: str) -> bytes:
-        """Return the run's receipt. It is empty if the script refused to run before it could write one."""
-        return _extract_receipt(self._ssh.run(build_remote_command("receipt", id=self._id, receipt=path)))
+    def finish(self, path: str = "") -> bytes:
+        """Remove the run's temporary files, and return the receipt or plan at this path; b"" if there is none."""
+        return _extract_result_file(self._ssh.run(build_remote_command("receipt", id=self._id, file=path)))
 
     def _reconnect(self) -> int:
         """Reconnect and relay the rest of the output. Return the exit status, or LOST after another interruption."""

@@ -19,24 +19,25 @@ from pvegen.remote.parallel import run_parallel
 from pvegen.remote.script_run import RunLostError, ScriptRun, fetch_last_receipt
 from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import LOST, DryRunSsh
+from pvegen.saved_plans.parser import SavedPlan, parse_plan
 
 # The `fingerprint` action prints this as a line for the description.
 _FINGERPRINT = re.compile(r'^fingerprint = "([0-9A-F:]{95})"$', re.MULTILINE)
 CHANGES_PENDING = 2
 """The exit status with which a node script reports pending changes."""
-_SUCCESS_STATUSES = {"apply": (0,), "check": (0, CHANGES_PENDING), "verify": (0,), "status": (0,)}
+_CHECK_STATUSES = (0, CHANGES_PENDING)
 _CHANGE_SCRIPT = "/root/change.sh"
 
 
 class Session:
     """One action on some nodes of a cluster.
 
-    action is apply, check, verify, or status, which only fetches receipts. options are passed to the scripts.
+    action is apply, check, plan, verify, or status, which only fetches receipts. options are passed to the scripts.
     ask_password returns the root password for nodes that join through the API. marker_folder is a local folder that
     records where an apply is running, so that the next run knows it even if this one is killed.
 
-    After `run`, statuses and receipts hold each node's results, and manual_steps holds the output of change.sh if
-    the cluster needs manual steps.
+    After `run`, statuses, receipts and plans hold each node's results, and manual_steps holds the output of change.sh
+    if the cluster needs manual steps.
     """
 
     def __init__(
@@ -50,8 +51,9 @@ class Session:
     ) -> None:
         self.statuses: dict[str, int] = {}
         self.receipts: dict[str, bytes] = {}
+        self.plans: dict[str, SavedPlan] = {}
         self.manual_steps = ""
-        self.success_statuses = _SUCCESS_STATUSES[action]
+        self.success_statuses = _CHECK_STATUSES if action in ("check", "plan") else (0,)
         self._cluster, self._nodes, self._action, self._options = cluster, nodes, action, options
         self._ask_password, self._password = ask_password, b""
         self._marker_folder = marker_folder
@@ -66,6 +68,8 @@ class Session:
         """Run the action on `jobs` nodes at a time, and return whether all succeeded. A failure ends apply."""
         try:
             nodes = self._find_reachable_nodes()
+            if self._action == "apply" and any(node.plan for node in nodes):
+                self._check_plans(nodes)
             if self._action == "apply" and "--only" not in self._options and not self._prepare_manual_change(nodes):
                 return False
             if any(self._joins_through_api(node) for node in nodes):
@@ -99,6 +103,32 @@ class Session:
             self.statuses[login.node.name] = LOST
             self._make_node_printer(login.node)(login.error)
         return [node for node in self._nodes if not self._logins[node.name].error]
+
+    def _check_plans(self, nodes: Sequence[Node]) -> None:
+        """Raise UserError unless the plans of all nodes are still valid, so that a stale one leaves no node changed."""
+        refused: list[str] = []
+
+        def check_plan(node: Node) -> bool:
+            output: list[str] = []
+            print_line = self._make_node_printer(node)
+            try:
+                with self._track_run(node, output.append) as run:
+                    node.upload_script()
+                    status = run.run([node.script_path, "check", *self._options, *node.plan_options])
+                    run.finish()
+            except (UserError, RunLostError) as error:
+                status = 1
+                output.append(str(error))
+            if status not in _CHECK_STATUSES:
+                refused.append(node.name)
+                print_line("\n".join(output))
+            elif node.plan and not isinstance(node.ssh, DryRunSsh):
+                print_line(run_message("plan_valid", code=node.plan.code))
+            return True
+
+        run_parallel(check_plan, nodes, 1, self._stop_scripts)
+        if refused:
+            raise run_error("plans_refused", nodes=", ".join(refused))
 
     def _list_nodes_in_state(self, state: str) -> list[Node]:
         logins = (self._logins.get(node.name) for node in self._cluster.nodes)
@@ -134,24 +164,48 @@ class Session:
             self.statuses[node.name] = 0
             return True
         print_line = self._make_node_printer(node)
-        run = self._active_runs[node.name] = ScriptRun(node.ssh, node.name, print_line)
-        if self._is_stopped:
-            return False
         try:
-            node.upload_script()
-            with self._open_access_to_member(node):
-                options = [*extra_options, *self._options, *self._build_api_join_options(node)]
-                arguments = [node.script_path, self._action, *options, "--receipt", node.receipt_path]
-                stdin = self._password if self._joins_through_api(node) else b""
-                with self._mark_as_running(node):
-                    self.statuses[node.name] = run.run(arguments, node.receipt_path, stdin)
-            self.receipts[node.name] = run.fetch_receipt(node.receipt_path)
+            with self._track_run(node, print_line) as run:
+                if self._is_stopped:
+                    return False
+                node.upload_script()
+                if self._action == "plan":
+                    self._collect_plan(node, run)
+                else:
+                    self._run_with_receipt(node, run, extra_options)
         except (UserError, RunLostError) as error:
             self.statuses[node.name] = 1
             print_line(str(error))
-        finally:
-            self._active_runs.pop(node.name, None)
         return self._action != "apply" or self.statuses[node.name] == 0
+
+    def _run_with_receipt(self, node: Node, run: ScriptRun, extra_options: Sequence[str]) -> None:
+        """Run check, apply or verify, and fetch the receipt."""
+        with self._open_access_to_member(node):
+            options = [*extra_options, *self._options, *node.plan_options, *self._build_api_join_options(node)]
+            arguments = [node.script_path, self._action, *options, "--receipt", node.receipt_path]
+            stdin = self._password if self._joins_through_api(node) else b""
+            with self._mark_as_running(node):
+                self.statuses[node.name] = run.run(arguments, node.receipt_path, stdin)
+        self.receipts[node.name] = run.finish(node.receipt_path)
+
+    def _collect_plan(self, node: Node, run: ScriptRun) -> None:
+        """Run plan, and fetch the plan if it succeeds. After a failure, the node may still have an older one."""
+        status = self.statuses[node.name] = run.run([node.script_path, "plan", node.plan_path, *self._options])
+        content = run.finish(node.plan_path)
+        if status not in self.success_statuses or isinstance(node.ssh, DryRunSsh):
+            return
+        if not content:
+            raise run_error("plan_not_fetched", node=node.name, path=node.plan_path)
+        self.plans[node.name] = parse_plan(f"{node.name}:{node.plan_path}", content)
+
+    @contextlib.contextmanager
+    def _track_run(self, node: Node, print_line: Callable[[str], None]) -> Iterator[ScriptRun]:
+        """Create a run that Ctrl+C stops for as long as the block lasts."""
+        run = self._active_runs[node.name] = ScriptRun(node.ssh, node.name, print_line)
+        try:
+            yield run
+        finally:
+            del self._active_runs[node.name]
 
     def _get_running_marker(self, node: Node) -> Path | None:
         return self._marker_folder and self._marker_folder / f".{node.name}.running"

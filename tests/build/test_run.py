@@ -408,7 +408,7 @@ def test_what_a_member_that_lost_power_still_lets_in_goes_with_the_next_run(desk
         (("start", "follow"), ("id", "receipt", "offset")),
         (("follow",), ("id", "offset")),
         (("stop",), ("id",)),
-        (("receipt",), ("id", "receipt")),
+        (("receipt",), ("id", "file")),
         (("own_key",), ("file",)),
         (("fingerprint",), ("file",)),
         (("host_keys",), ()),

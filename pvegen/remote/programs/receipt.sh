@@ -1,3 +1,3 @@
-# Removes the run's temporary files and prints its receipt, which stays on the node.
+# Removes the run's temporary files and prints its receipt or plan, which stays on the node.
 rm -f "/run/pvegen/desk/$id."*
-cat "$receipt"
+[ -z "$file" ] || cat "$file"

@@ -1,7 +1,7 @@
 # Starts the script in its own session, with its output in a file, so that it survives the end of this login.
 umask 077
 mkdir -p /run/pvegen/desk && cd /run/pvegen/desk || exit
-rm -f "$receipt"
+[ -z "$receipt" ] || rm -f "$receipt"
 # Remove the files of old runs that the workstation never collected.
 find . -type f -name '*.status' -mmin +15 | while read -r ended; do rm -f "${ended%.status}".*; done
 find . -type f -mmin +1440 -exec rm -f '{}' +

@@ -1,0 +1,60 @@
+"""The local folder of plans: `pvegen run plan` fills it, and `--plan` binds a run to it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from pathlib import Path
+
+from pvegen.bundle.file import write_atomically
+from pvegen.errors import UserError
+from pvegen.receipts.built import load_build
+from pvegen.remote import run_error, run_message
+from pvegen.remote.nodes import Cluster, Node
+from pvegen.saved_plans.parser import SUFFIX, SavedPlan, load_plan
+
+
+def get_plan_file(folder: Path, node: str) -> Path:
+    """Return the path of a node's plan in the folder."""
+    return folder / f"{node}{SUFFIX}"
+
+
+def require_plan_support(cluster: Cluster) -> None:
+    """Raise UserError if the scripts were built by a version of pvegen that had no plans."""
+    if not all(b"pvegen-plan " in node.script for node in cluster.nodes):
+        raise run_error("plans_unsupported", folder=cluster.folder)
+
+
+def attach_plans(cluster: Cluster, names: Sequence[str], folder: Path) -> Cluster:
+    """Return the cluster with a plan from the folder attached to each named node.
+
+    Raises one UserError for all plans that are missing, invalid, or not made by the node's built script.
+    """
+    digests = load_build(cluster.folder).digests
+    nodes, problems = [], []
+    for node in cluster.nodes:
+        try:
+            plan = _load_node_plan(cluster, node, digests[node.name], folder) if node.name in names else None
+            nodes.append(replace(node, plan=plan))
+        except UserError as error:
+            problems.append(str(error))
+    if problems:
+        raise UserError("\n".join([*problems, run_message("plans_unusable")]))
+    return replace(cluster, nodes=nodes)
+
+
+def _load_node_plan(cluster: Cluster, node: Node, digest: str, folder: Path) -> SavedPlan:
+    path = get_plan_file(folder, node.name)
+    plan = load_plan(path)
+    if (plan.cluster, plan.node) != (cluster.name, node.name):
+        found = f"{plan.cluster}/{plan.node}"
+        raise run_error("plan_of_other_node", path=path, found=found, expected=f"{cluster.name}/{node.name}")
+    if plan.script != digest:
+        raise run_error("plan_of_other_script", path=path, script=node.source)
+    return plan
+
+
+def save_plans(plans: Mapping[str, SavedPlan], folder: Path) -> None:
+    """Write each node's plan to the folder, which is created if necessary."""
+    for node, plan in plans.items():
+        write_atomically(get_plan_file(folder, node), plan.content)

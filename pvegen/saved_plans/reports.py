@@ -1,0 +1,165 @@
+"""Formats the summary of plans as text, Markdown or JSON. All text from a plan is escaped for its destination."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Iterator
+from itertools import groupby
+
+from pvegen.catalogue import escape_unprintable
+from pvegen.markdown import escape_markdown, format_code_block, format_code_span
+from pvegen.saved_plans import plan_message
+from pvegen.saved_plans.parser import Change
+from pvegen.saved_plans.summary import PlanSummary, SharedChange, SharedText, list_warnings
+
+_EXPLAINED_MARKS = ("conditional", "unknown")
+
+
+def format_plans_as_text(summary: PlanSummary) -> str:
+    """Return the summary for a terminal. Lines from a plan are indented, so that they cannot pose as headings."""
+    lines = [_format_title(summary), ""]
+    rows = [[escape_unprintable(cell) for cell in row] for row in _list_table_rows(summary)]
+    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    lines += ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
+    for warning in list_warnings(summary):
+        lines += ["", warning]
+    for heading, changes in _group_by_risk(summary):
+        lines += ["", f"{heading}:"]
+        for change, _, nodes in changes:
+            lines += ["", f"  {', '.join(nodes)}: {escape_unprintable(_format_change_title(change))}"]
+            details = [*_list_mark_explanations(change), *_list_details(change)]
+            lines += [f"      {escape_unprintable(line)}".rstrip() for line in details]
+    for heading, texts in _list_text_sections(summary):
+        lines += ["", f"{heading}:", ""]
+        lines += [f"  {', '.join(nodes)}: {escape_unprintable(text)}" for text, nodes in texts]
+    return "\n".join(lines)
+
+
+def format_plans_as_markdown(summary: PlanSummary) -> str:
+    """Return the summary for a pull request comment. Text from a plan is shown as code, or else escaped."""
+    header, *rows = _list_table_rows(summary)
+    lines = [
+        f"## {escape_markdown(_format_title(summary))}",
+        "",
+        f"| {' | '.join(header)} |",
+        "|---" * len(header) + "|",
+    ]
+    lines += [f"| {' | '.join(format_code_span(cell) if cell else '' for cell in row)} |" for row in rows]
+    for warning in list_warnings(summary):
+        lines += ["", f"> {escape_markdown(warning)}"]
+    for heading, changes in _group_by_risk(summary):
+        lines += ["", f"### {heading}"]
+        for change, _, nodes in changes:
+            lines += ["", f"**{escape_markdown(', '.join(nodes))}**: {format_code_span(_format_change_title(change))}"]
+            lines += [escape_markdown(explanation) for explanation in _list_mark_explanations(change)]
+            if details := _list_details(change):
+                lines += ["", format_code_block(details, "diff")]
+    for heading, texts in _list_text_sections(summary):
+        lines += ["", f"### {heading}", ""]
+        lines += [f"- **{escape_markdown(', '.join(nodes))}**: {format_code_span(text)}" for text, nodes in texts]
+    return "\n".join(lines)
+
+
+def format_plans_as_json(summary: PlanSummary) -> str:
+    """Return the summary as one JSON object, which docs/plans.md describes."""
+    plans = [
+        {
+            "node": plan.node,
+            "file": plan.source,
+            "code": plan.code,
+            "script": plan.script,
+            "pvegen": plan.pvegen,
+            "options": plan.options,
+            "changes": len(plan.changes),
+        }
+        for plan in summary.plans
+    ]
+    changes = [
+        {
+            "risk": risk,
+            "nodes": nodes,
+            "step": change.step,
+            "kind": change.kind,
+            "object": change.object,
+            "title": change.title,
+            "marks": change.marks,
+            "details": change.details,
+        }
+        for change, risk, nodes in summary.changes
+    ]
+    document = {
+        "cluster": summary.cluster,
+        "plans": plans,
+        "changes": changes,
+        "manual": [action._asdict() for action in summary.manual_actions],
+        "notes": [note._asdict() for note in summary.notes],
+        "outdated": summary.outdated_nodes,
+        "missing": summary.missing_nodes,
+    }
+    return json.dumps(document, indent=2)
+
+
+FORMATTERS: dict[str, Callable[[PlanSummary], str]] = {
+    "text": format_plans_as_text,
+    "markdown": format_plans_as_markdown,
+    "json": format_plans_as_json,
+}
+
+
+def _format_title(summary: PlanSummary) -> str:
+    return plan_message("title" if summary.changes else "title_no_changes", cluster=summary.cluster)
+
+
+def _list_table_rows(summary: PlanSummary) -> list[list[str]]:
+    """Return the header and one row for each plan. The options column appears only if a plan has options."""
+    columns = ("node", "changes", "conditional", "irreversible", "code", "options")
+    rows = [[plan_message(f"column_{name}") for name in columns]]
+    for plan in summary.plans:
+        counts = [sum(mark in change.marks for change in plan.changes) for mark in ("conditional", "irreversible")]
+        rows.append([plan.node, str(len(plan.changes)), *map(str, counts), plan.code, plan.options])
+    return rows if any(plan.options for plan in summary.plans) else [row[:-1] for row in rows]
+
+
+def _group_by_risk(summary: PlanSummary) -> Iterator[tuple[str, Iterator[SharedChange]]]:
+    """Yield the heading and the changes of each risk level."""
+    for risk, changes in groupby(summary.changes, key=lambda shared: shared.risk):
+        yield plan_message(f"risk_{risk}"), changes
+
+
+def _list_text_sections(summary: PlanSummary) -> list[tuple[str, list[SharedText]]]:
+    sections = {"manual_actions": summary.manual_actions, "notes": summary.notes}
+    return [(plan_message(key), texts) for key, texts in sections.items() if texts]
+
+
+def _format_change_title(change: Change) -> str:
+    """Return the step and the title, without a command that the details repeat.
+
+    The node does not compare titles, so the object is added unless the title or a command already shows it.
+    """
+    title, subject = change.title, f"{change.kind} {change.object}"
+    commands = [line for line in change.details if line.startswith("run ")]
+    for command in commands:
+        title = title.partition(f": {command}")[0]
+    shows_object = f"{title}:".startswith((f"{change.object}:", f"{subject}:"))
+    if title and (shows_object or (change.kind == "command" and commands)):
+        return f"[{change.step}] {title}"
+    return f"[{change.step}] {subject}" + (f": {title}" if title else "")
+
+
+def _list_mark_explanations(change: Change) -> list[str]:
+    """Return a line for each mark except "irreversible", which has its own heading."""
+    return [
+        plan_message(f"mark_{mark}") if mark in _EXPLAINED_MARKS else plan_message("mark_other", mark=mark)
+        for mark in change.marks
+        if mark != "irreversible"
+    ]
+
+
+def _list_details(change: Change) -> list[str]:
+    """Return the detail lines with tabs expanded, and without a diff header that only repeats the file name."""
+    header = (f"--- {change.object}", f"+++ {change.object}")
+    lines = list(change.details)
+    start = next((index for index in range(len(lines)) if tuple(lines[index : index + 2]) == header), None)
+    if start is not None and not any(line.startswith("@@ ") for line in lines[:start]):
+        del lines[start : start + 2]
+    return [line[:1] + line[1:].expandtabs(4) for line in lines]

@@ -1,0 +1,188 @@
+"""`pvegen plan`: merging and ordering of changes, the three formats, and errors."""
+
+from __future__ import annotations
+
+import json
+import re
+from pathlib import Path
+from typing import Any
+
+import pytest
+from saved_plan_support import HOSTS, JOIN, build_plan
+
+from pvegen.errors import run_with_error_handling
+from pvegen.main import run
+from pvegen.receipts.summary import Build
+from pvegen.saved_plans import plan_message
+from pvegen.saved_plans.parser import Change, parse_plan
+from pvegen.saved_plans.reports import format_plans_as_json, format_plans_as_markdown, format_plans_as_text
+from pvegen.saved_plans.summary import RISK_LEVELS, PlanSummary, assess_risk, summarize_plans
+from pvegen.shell.steps import load_step_metadata
+
+UNIT = "change time unit chrony\ntitle chrony: enable\nrun systemctl enable chrony"
+USER = "change access object user/a@pve\ntitle user/a@pve: create\nmark unknown\n+enable=1"
+NETWORK = "change bridge network vmbr0\ntitle network: reload\nmark conditional\nrun ifreload -a"
+PRIVATE = "change ssh file /etc/private\ntitle /etc/private: change\nbefore none\nafter {}\ninfo not shown"
+PLANS = {
+    "pve1": build_plan("pve1", HOSTS.format(before="1111"), UNIT, USER, header="manual access: set a password\n"),
+    "pve2": build_plan("pve2", HOSTS.format(before="2222"), NETWORK, JOIN, header="note join: keeps a backup\n"),
+}
+TEXT = """\
+Planned changes for cluster mypve
+
+node  changes  conditional  irreversible  code
+pve1  3        0            0             {pve1}
+pve2  3        1            1             {pve2}
+
+Irreversible changes:
+
+  pve2: [join] cluster mypve
+      run pvecm add 10.0.0.1
+
+Network:
+
+  pve2: [bridge] network vmbr0: network: reload
+      (conditional: made only if it is needed by then)
+      run ifreload -a
+
+Cluster-wide settings:
+
+  pve1: [access] user/a@pve: create
+      (the previous values cannot be read yet)
+      +enable=1
+
+Services:
+
+  pve1: [time] chrony: enable
+      run systemctl enable chrony
+
+Low risk:
+
+  pve1, pve2: [names] /etc/hosts: change
+      @@ -1,2 +1,3 @@
+       127.0.0.1   localhost
+      +10.0.0.1 pve1.example.org pve1
+
+
+Manual actions:
+
+  pve1: access: set a password
+
+Notes:
+
+  pve2: join: keeps a backup
+"""
+
+
+def summarize(*plans: bytes, build: Build | None = None) -> PlanSummary:
+    return summarize_plans([parse_plan("plan", plan) for plan in plans], build)
+
+
+@pytest.fixture
+def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    monkeypatch.chdir(tmp_path)
+    for node, plan in PLANS.items():
+        (tmp_path / f"{node}.plan").write_bytes(plan)
+    return tmp_path
+
+
+@pytest.mark.parametrize("paths", [["."], ["pve2.plan", "pve1.plan"], ["pve1.plan", "."]])
+def test_identical_changes_appear_once_and_the_riskiest_first(
+    folder: Path, capsys: pytest.CaptureFixture[str], paths: list[str]
+) -> None:
+    assert run(["plan", *paths]) == 0
+    assert capsys.readouterr().out == TEXT.format(**{node: plan.split()[-1].decode() for node, plan in PLANS.items()})
+
+
+def test_json_has_the_same_changes(folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    assert run(["plan", ".", "--format", "json"]) == 0
+    document: dict[str, Any] = json.loads(capsys.readouterr().out)
+    assert [(plan["node"], plan["file"], plan["changes"]) for plan in document["plans"]] == [
+        ("pve1", "pve1.plan", 3),
+        ("pve2", "pve2.plan", 3),
+    ]
+    assert [change["risk"] for change in document["changes"]] == [
+        "irreversible",
+        "network",
+        "cluster",
+        "service",
+        "low",
+    ]
+    assert document["changes"][0] == {
+        "risk": "irreversible", "nodes": ["pve2"], "step": "join", "kind": "cluster", "object": "mypve",
+        "title": "cluster mypve: run pvecm add 10.0.0.1", "marks": ["irreversible"], "details": ["run pvecm add 10.0.0.1"],
+    }  # fmt: skip
+    assert document["manual"] == [{"text": "access: set a password", "nodes": ["pve1"]}]
+
+
+def test_changes_that_may_differ_are_not_merged() -> None:
+    other_hosts = HOSTS.format(before="1111").replace("+10.0.0.1", "+10.0.0.9")
+    first = build_plan("pve1", HOSTS.format(before="1111"), PRIVATE.format("aaaa"), UNIT, UNIT)
+    summary = summarize(first, build_plan("pve2", other_hosts, PRIVATE.format("bbbb"), UNIT))
+    assert sorted((shared.change.object, *shared.nodes) for shared in summary.changes) == [
+        ("/etc/hosts", "pve1"), ("/etc/hosts", "pve2"), ("/etc/private", "pve1"), ("/etc/private", "pve2"),
+        ("chrony", "pve1"), ("chrony", "pve1", "pve2"),
+    ]  # fmt: skip
+
+
+def test_every_built_in_step_has_a_risk_level() -> None:
+    def assess(step: str) -> str:
+        return assess_risk(Change(step, "file", "/etc/x", "", (), (), ()))
+
+    assert [step for step in load_step_metadata() if assess(step) == "unknown"] == []
+    assert assess("site-step") == "unknown"
+    assert len({plan_message(f"risk_{level}") for level in RISK_LEVELS}) == len(RISK_LEVELS)
+
+
+def test_plans_are_compared_with_the_build() -> None:
+    digests = {"pve3": "3" * 64, "pve2": parse_plan("plan", PLANS["pve2"]).script, "pve1": "1" * 64}
+    summary = summarize(*PLANS.values(), build=Build("mypve", list(digests), digests, {}))
+    assert [plan.node for plan in summary.plans] == ["pve2", "pve1"]
+    for text in (format_plans_as_text(summary), format_plans_as_markdown(summary)):
+        assert "apply will refuse them: pve1\n" in text and "have no plan: pve3\n" in text
+    document = json.loads(format_plans_as_json(summary))
+    assert (document["outdated"], document["missing"]) == (["pve1"], ["pve3"])
+
+
+def test_a_title_cannot_hide_the_object() -> None:
+    text = format_plans_as_text(summarize(build_plan("pve1", "change names file /etc/shadow\ntitle /etc/motd: change")))
+    assert "pve1: [names] file /etc/shadow: /etc/motd: change" in text
+
+
+@pytest.mark.parametrize(
+    "text", ["```", "<img src=x>", "[a](https://example.org) @team", "` | **x** <b>", "# Low risk"]
+)
+def test_text_from_a_plan_is_no_markup(text: str) -> None:
+    def list_markup(value: str) -> list[str]:
+        change = f"change {value} {value} {value}\ntitle {value}\nmark {value}\n{value}\n+{value}"
+        plan = build_plan("pve1", change, header=f"options {value}\nnote {value}\nmanual {value}\n")
+        markdown = format_plans_as_markdown(summarize(plan))
+        markdown = re.sub(r"^(`{3,})diff\n.*?^\1$", "", markdown, flags=re.MULTILINE | re.DOTALL)
+        return re.findall(r"[][<>|*#`\n]|://", re.sub(r"\\.|`[^`\n]*`", "", markdown))
+
+    assert list_markup(text) == list_markup("harmless")
+
+
+@pytest.mark.parametrize(
+    ("content", "message"),
+    [
+        (PLANS["pve1"][:-30], "extra.plan does not end with its code line"),
+        (build_plan("pve1"), "extra.plan and pve1.plan are different plans for pve1"),
+        (build_plan("pve3", cluster="other"), "pve1.plan is for cluster mypve, not other"),
+    ],
+    ids=["truncated", "two-plans", "two-clusters"],
+)
+def test_no_partial_summary_is_shown(
+    folder: Path, capsys: pytest.CaptureFixture[str], content: bytes, message: str
+) -> None:
+    (folder / "extra.plan").write_bytes(content)
+    assert run_with_error_handling(run, ["plan", "."]) == 1
+    output = capsys.readouterr()
+    assert output.out == "" and message in output.err
+
+
+def test_all_unusable_paths_are_named(folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    (folder / "empty").mkdir()
+    assert run_with_error_handling(run, ["plan", "empty", "missing.plan", "pve1.plan"]) == 1
+    error = capsys.readouterr().err
+    assert "empty contains no .plan files" in error and "cannot read missing.plan: No such file" in error
