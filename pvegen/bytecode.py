@@ -14,12 +14,12 @@ class TemplateCache(jinja2.BytecodeCache):
     """A Jinja bytecode cache with one file per template."""
 
     def __init__(self) -> None:
-        self._kept = Cache()
+        self._cache = Cache()
 
     def load_bytecode(self, bucket: Bucket) -> None:
         """Loads a compiled template from the cache, if a valid one exists."""
-        bucket.code = self._kept.load(bucket.key, _MAGIC + bucket.checksum.encode())
+        bucket.code = self._cache.load(bucket.key, _MAGIC + bucket.checksum.encode())
 
     def dump_bytecode(self, bucket: Bucket) -> None:
         """Stores a compiled template in the cache."""
-        self._kept.store(bucket.key, _MAGIC + bucket.checksum.encode(), bucket.code)
+        self._cache.store(bucket.key, _MAGIC + bucket.checksum.encode(), bucket.code)

@@ -71,21 +71,21 @@ class Catalogue:
         report = self.get_topic("report")
         return str(report[name][gettext.c2py(report["plural"])(number)].format(n=number))
 
-    def format_diagnostic(self, template: str, mistake: Diagnostic) -> str:
+    def format_diagnostic(self, template: str, diagnostic: Diagnostic) -> str:
         """Fills the placeholders of a message template with the values of a diagnostic."""
-        facts = {name: self._format_fact(value, mistake) for name, value in mistake.facts.items()}
+        facts = {name: self._format_fact(value, diagnostic) for name, value in diagnostic.facts.items()}
         return template.format_map(facts)
 
-    def _format_fact(self, value: object, mistake: Diagnostic) -> str:
+    def _format_fact(self, value: object, diagnostic: Diagnostic) -> str:
         if isinstance(value, VerbatimText):
             return _escape_lines(value)
         if isinstance(value, GlossaryTerm):
             return str(self.get_topic("words")[value])
         if isinstance(value, LineReference):
-            line = mistake.source.locate(value.path, value.part).line
+            line = diagnostic.source.locate(value.path, value.part).line
             return str(self.get_topic("words")["line"].format(n=line))
         if isinstance(value, list | tuple):
-            return ", ".join(self._format_fact(item, mistake) for item in value)
+            return ", ".join(self._format_fact(item, diagnostic) for item in value)
         return escape_unprintable(_truncate_value(value))
 
 

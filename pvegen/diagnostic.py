@@ -56,6 +56,6 @@ class VerbatimText(str):
     __slots__ = ()
 
 
-def has_errors(mistakes: Iterable[Diagnostic], strict: bool = False) -> bool:
+def has_errors(diagnostics: Iterable[Diagnostic], strict: bool = False) -> bool:
     """Returns whether any diagnostic stops a build. With `strict`, warnings do too."""
-    return any(strict or not mistake.is_warning for mistake in mistakes)
+    return any(strict or not diagnostic.is_warning for diagnostic in diagnostics)

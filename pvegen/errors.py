@@ -52,8 +52,8 @@ def run_with_error_handling(call: Callable[[Sequence[str]], int], arguments: Seq
         code = call(arguments)
         sys.stdout.flush()
         return code
-    except UserError as refused:
-        print_error(str(refused))
+    except UserError as error:
+        print_error(str(error))
         return EXIT_FAILURE
     except KeyboardInterrupt:
         print_error("interrupted")
@@ -76,7 +76,7 @@ def _reopen_closed_streams() -> None:
     """Redirects standard output and standard error to the null device if the caller closed them (>&-)."""
     for name in ("stdout", "stderr"):
         if getattr(sys, name) is None:
-            setattr(sys, name, open(os.devnull, "w"))  # noqa: SIM115 - open until the end
+            setattr(sys, name, open(os.devnull, "w"))  # noqa: SIM115 - stays open until the process exits
 
 
 def _discard_pending_output(code: int) -> int:

@@ -6,5 +6,8 @@ from functools import partial
 
 from pvegen import catalogue
 
-told, refused = partial(catalogue.format_message, "bundle"), partial(catalogue.make_user_error, "bundle")
+format_bundle_message, make_bundle_error = (
+    partial(catalogue.format_message, "bundle"),
+    partial(catalogue.make_user_error, "bundle"),
+)
 """Format a message from bundle.toml, and create a UserError with such a message."""

@@ -9,7 +9,7 @@ from __future__ import annotations
 import io
 import tarfile
 
-from pvegen.bundle import refused
+from pvegen.bundle import make_bundle_error
 from pvegen.bundle.contents import Bundle, sort_bundle_files
 
 # 1980-01-01. GNU tar warns about times near 1970, and ISO 9660 and zip cannot store earlier ones.
@@ -41,23 +41,23 @@ def unpack_tar(where: str, data: bytes) -> Bundle:
             for member in archive:
                 cluster, _, name = member.name.partition("/")
                 if not member.isreg() or member.issparse() or member.size > len(data):
-                    raise refused("member_kind", path=where, member=member.name)
+                    raise make_bundle_error("member_kind", path=where, member=member.name)
                 if not name or "/" in name or cluster in ("", ".", "..") or name in (".", ".."):
-                    raise refused("member_name", path=where, member=member.name)
+                    raise make_bundle_error("member_name", path=where, member=member.name)
                 if name in files:
-                    raise refused("member_twice", path=where, member=member.name)
+                    raise make_bundle_error("member_twice", path=where, member=member.name)
                 stream = archive.extractfile(member)
                 files[name] = stream.read() if stream else b""
                 clusters.add(cluster)
     except (tarfile.TarError, OSError, EOFError, ValueError, OverflowError) as error:
-        raise refused("no_tar", path=where, why=error) from error
+        raise make_bundle_error("no_tar", path=where, why=error) from error
     if len(clusters) != 1:
-        raise refused("no_tar", path=where, why="it does not contain exactly one folder")
+        raise make_bundle_error("no_tar", path=where, why="it does not contain exactly one folder")
     bundle = Bundle(clusters.pop(), files)
     try:
         same = pack_tar(Bundle(bundle.cluster, sort_bundle_files(files))) == data
     except ValueError:
         same = False
     if not same:
-        raise refused("not_canonical", path=where)
+        raise make_bundle_error("not_canonical", path=where)
     return bundle

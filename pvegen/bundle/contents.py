@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from pvegen import textfile
-from pvegen.bundle import refused
+from pvegen.bundle import make_bundle_error
 from pvegen.bundle.start import render_start_here
 from pvegen.output import lock
 from pvegen.output.manifest import MANIFEST, NAME, SUMS, Manifest, compute_sha256sums, parse_manifest
@@ -31,7 +31,7 @@ def create_bundle_from_folder(folder: Path) -> Bundle:
     manifest = read_manifest(where, files)
     _reject_unlisted_files(where, set(names) - REVIEW_NAMES, {MANIFEST, SUMS, *manifest.digests})
     if files.get(SUMS) != compute_sha256sums({name: files[name] for name in manifest.digests}):
-        raise refused("not_as_built", path=where, file=SUMS)
+        raise make_bundle_error("not_as_built", path=where, file=SUMS)
     files = {name: files[name] for name in (MANIFEST, *manifest.digests)}
     files[START] = render_start_here(manifest).encode()
     return Bundle(manifest.cluster, sort_bundle_files(files | {SUMS: compute_sha256sums(files)}))
@@ -44,7 +44,7 @@ def read_folder(folder: Path) -> tuple[list[str], dict[str, bytes]]:
             names = sorted(entry.name for entry in folder.iterdir())
             return names, {name: (folder / name).read_bytes() for name in names if (folder / name).is_file()}
     except OSError as error:
-        raise refused("unreadable", path=error.filename or folder, why=error) from error
+        raise make_bundle_error("unreadable", path=error.filename or folder, why=error) from error
 
 
 def sort_bundle_files(files: dict[str, bytes]) -> dict[str, bytes]:
@@ -57,14 +57,14 @@ def verify_bundle_contents(where: str, bundle: Bundle) -> None:
     files = bundle.files
     for name in files:
         if not NAME.fullmatch(name):
-            raise refused("name", path=where, file=name)
+            raise make_bundle_error("name", path=where, file=name)
     manifest = read_manifest(where, files)
     if manifest.cluster != bundle.cluster:
-        raise refused("other_cluster", path=where, folder=bundle.cluster, cluster=manifest.cluster)
+        raise make_bundle_error("other_cluster", path=where, folder=bundle.cluster, cluster=manifest.cluster)
     _reject_unlisted_files(where, set(files), {MANIFEST, SUMS, START, *manifest.digests})
     rest = {name: content for name, content in files.items() if name != SUMS}
     if START not in rest or files.get(SUMS) != compute_sha256sums(rest):
-        raise refused("not_as_built", path=where, file=SUMS)
+        raise make_bundle_error("not_as_built", path=where, file=SUMS)
 
 
 def read_manifest(where: str, files: dict[str, bytes]) -> Manifest:
@@ -73,17 +73,17 @@ def read_manifest(where: str, files: dict[str, bytes]) -> Manifest:
         manifest = parse_manifest(textfile.decode_text(files[MANIFEST]))
     except (KeyError, ValueError) as error:
         if clusters := sorted(str(path.parent) for path in Path(where).glob(f"*/{MANIFEST}")):
-            raise refused("above", path=where, folders=", ".join(clusters)) from error
-        raise refused("no_manifest", path=where) from error
+            raise make_bundle_error("above", path=where, folders=", ".join(clusters)) from error
+        raise make_bundle_error("no_manifest", path=where) from error
     for file, digest in manifest.digests.items():
         if file not in files:
-            raise refused("missing", path=where, file=file)
+            raise make_bundle_error("missing", path=where, file=file)
         if hashlib.sha256(files[file]).hexdigest() != digest:
             same = hashlib.sha256(textfile.normalize_text_bytes(files[file])).hexdigest() == digest
-            raise refused("line_ends" if same else "not_as_built", path=where, file=file)
+            raise make_bundle_error("line_ends" if same else "not_as_built", path=where, file=file)
     return manifest
 
 
 def _reject_unlisted_files(where: str, names: set[str], known: set[str]) -> None:
     if strays := sorted(names - known):
-        raise refused("stray", path=where, files=", ".join(strays))
+        raise make_bundle_error("stray", path=where, files=", ".join(strays))

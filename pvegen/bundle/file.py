@@ -7,7 +7,7 @@ import os
 import tempfile
 from pathlib import Path
 
-from pvegen.bundle import archive, refused
+from pvegen.bundle import archive, make_bundle_error
 from pvegen.bundle.contents import Bundle, verify_bundle_contents
 from pvegen.bundle.iso import is_iso
 
@@ -18,9 +18,9 @@ def read_bundle_bytes(path: Path) -> bytes:
         with path.open("rb") as stream:
             data = stream.read(archive.LARGEST + 1)
     except OSError as error:
-        raise refused("unreadable", path=path, why=error) from error
+        raise make_bundle_error("unreadable", path=path, why=error) from error
     if len(data) > archive.LARGEST:
-        raise refused("too_large", path=path, size=path.stat().st_size)
+        raise make_bundle_error("too_large", path=path, size=path.stat().st_size)
     return data
 
 
@@ -39,7 +39,7 @@ def write_atomically(path: Path, data: bytes, mode: int = 0o644) -> None:
                 os.unlink(name)
             raise
     except OSError as error:
-        raise refused("unwritable", path=path, why=error) from error
+        raise make_bundle_error("unwritable", path=path, why=error) from error
 
 
 def unpack_and_verify(path: Path, data: bytes) -> Bundle:

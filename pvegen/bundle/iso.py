@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from types import SimpleNamespace
 from typing import Any
 
-from pvegen.bundle import refused
+from pvegen.bundle import make_bundle_error
 from pvegen.bundle.archive import LARGEST, MADE
 from pvegen.bundle.contents import Bundle, read_manifest, sort_bundle_files
 from pvegen.errors import UserError
@@ -76,10 +76,10 @@ def unpack_iso(where: str, data: bytes) -> Bundle:
                 continue
             name = child.rock_ridge.name().decode()
             if not child.is_file() or "/" in name:
-                raise refused("member_kind", path=where, member=name)
+                raise make_bundle_error("member_kind", path=where, member=name)
             left -= child.get_data_length()
             if left < 0:
-                raise refused("too_large", path=where, size=child.get_data_length())
+                raise make_bundle_error("too_large", path=where, size=child.get_data_length())
             stream = io.BytesIO()
             image.get_file_from_iso_fp(stream, rr_path=f"/{name}")
             files[name] = stream.getvalue()
@@ -87,11 +87,11 @@ def unpack_iso(where: str, data: bytes) -> Bundle:
     except Exception as error:  # pycdlib raises arbitrary exceptions for damaged images
         if isinstance(error, UserError):
             raise
-        raise refused("no_iso", path=where, why=error) from error
+        raise make_bundle_error("no_iso", path=where, why=error) from error
     # Unlike a tar archive, an image has no folder with the cluster's name.
     bundle = Bundle(read_manifest(where, files).cluster, sort_bundle_files(files))
     if pack_iso(bundle) != data:
-        raise refused("not_canonical", path=where)
+        raise make_bundle_error("not_canonical", path=where)
     return bundle
 
 
@@ -104,7 +104,7 @@ def _import_pycdlib() -> Any:
     try:
         import pycdlib
     except ImportError as error:
-        raise refused("no_library") from error
+        raise make_bundle_error("no_library") from error
     return pycdlib
 
 

@@ -17,7 +17,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from pvegen import textfile
-from pvegen.bundle import refused
+from pvegen.bundle import make_bundle_error
 
 NAMESPACE = "pvegen-bundle"
 PRINCIPAL = "pvegen"
@@ -38,7 +38,7 @@ def create_signature(data: bytes, key: Path) -> bytes:
     try:
         start = key.read_bytes()[:64]
     except OSError as error:
-        raise refused("key_unreadable", key=key, why=error) from error
+        raise make_bundle_error("key_unreadable", key=key, why=error) from error
     done = _run_ssh_keygen(["-Y", "sign", "-f", os.fspath(key), "-n", NAMESPACE], data)
     if done.returncode != 0:
         raise _explain_signing_failure(key, start, done.stderr.decode(errors="replace"))
@@ -49,14 +49,14 @@ def create_signature(data: bytes, key: Path) -> bytes:
 def _explain_signing_failure(key: Path, start: bytes, output: str) -> Exception:
     lower = output.lower()
     if _is_unsupported_option_error(lower):
-        return refused("too_old")
+        return make_bundle_error("too_old")
     if "unprotected private key" in lower or "too open" in lower:
-        return refused("key_open", key=key)
+        return make_bundle_error("key_open", key=key)
     if b"PRIVATE KEY" not in start:
-        return refused("key_public" if start.startswith(_PUBLIC) else "key_none", key=key)
+        return make_bundle_error("key_public" if start.startswith(_PUBLIC) else "key_none", key=key)
     if "passphrase" in lower:
-        return refused("key_passphrase", key=key)
-    return refused("not_signed", key=key, why=" ".join(output.split()) or "-")
+        return make_bundle_error("key_passphrase", key=key)
+    return make_bundle_error("not_signed", key=key, why=" ".join(output.split()) or "-")
 
 
 def verify_signature(where: str, data: bytes, signature: bytes, keys: Sequence[str]) -> str:
@@ -67,7 +67,7 @@ def verify_signature(where: str, data: bytes, signature: bytes, keys: Sequence[s
     signer = extract_signer_key(where, signature)
     if signer not in keys:
         known = ", ".join(map(compute_fingerprint, keys))
-        raise refused("other_key", path=where, found=compute_fingerprint(signer), known=known)
+        raise make_bundle_error("other_key", path=where, found=compute_fingerprint(signer), known=known)
     with tempfile.TemporaryDirectory(prefix="pvegen-") as folder:
         signers, signed = Path(folder, "signers"), Path(folder, "signature")
         signers.write_bytes(f"{PRINCIPAL} {signer}\n".encode())
@@ -77,8 +77,8 @@ def verify_signature(where: str, data: bytes, signature: bytes, keys: Sequence[s
     if done.returncode != 0:
         output = (done.stderr + done.stdout).decode(errors="replace")
         if _is_unsupported_option_error(output.lower()):
-            raise refused("too_old")
-        raise refused("bad_signature", path=where, why=" ".join(output.split()) or "-")
+            raise make_bundle_error("too_old")
+        raise make_bundle_error("bad_signature", path=where, why=" ".join(output.split()) or "-")
     return compute_fingerprint(signer)
 
 
@@ -91,7 +91,7 @@ def extract_signer_key(where: str, signature: bytes) -> str:
         key = _read_ssh_string(blob[len(_FRAME) :])
         return f"{_read_ssh_string(key).decode('ascii')} {base64.b64encode(key).decode()}"
     except (ValueError, struct.error) as error:
-        raise refused("no_signature", path=where) from error
+        raise make_bundle_error("no_signature", path=where) from error
 
 
 def _decode_armour(signature: bytes) -> bytes:
@@ -130,9 +130,11 @@ def read_public_keys(path: Path) -> list[str]:
     try:
         text = textfile.read_text_file(str(path))
     except (OSError, ValueError) as error:
-        raise refused("key_unreadable", key=path, why=getattr(error, "strerror", None) or "not a text file") from error
+        raise make_bundle_error(
+            "key_unreadable", key=path, why=getattr(error, "strerror", None) or "not a text file"
+        ) from error
     if "PRIVATE KEY" in text:
-        raise refused("key_private", key=path)
+        raise make_bundle_error("key_private", key=path)
     keys = []
     for line in text.splitlines():
         if not line.strip() or line.startswith("#"):
@@ -142,10 +144,10 @@ def read_public_keys(path: Path) -> list[str]:
             if _read_ssh_string(base64.b64decode(blob, validate=True)).decode("ascii") != kind:
                 raise ValueError
         except (ValueError, struct.error) as error:
-            raise refused("key_none", key=path) from error
+            raise make_bundle_error("key_none", key=path) from error
         keys.append(f"{kind} {blob}")
     if not keys:
-        raise refused("key_none", key=path)
+        raise make_bundle_error("key_none", key=path)
     return keys
 
 
@@ -164,6 +166,6 @@ def _run_ssh_keygen(words: list[str], data: bytes) -> subprocess.CompletedProces
             env={**os.environ, "LC_ALL": "C"},
         )
     except FileNotFoundError as error:
-        raise refused("no_ssh_keygen") from error
+        raise make_bundle_error("no_ssh_keygen") from error
     except (OSError, subprocess.TimeoutExpired) as error:
-        raise refused("ssh_keygen_failed", why=error) from error
+        raise make_bundle_error("ssh_keygen_failed", why=error) from error

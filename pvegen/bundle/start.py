@@ -5,7 +5,7 @@ from __future__ import annotations
 import textwrap
 from collections.abc import Iterator, Sequence
 
-from pvegen.bundle import told
+from pvegen.bundle import format_bundle_message as _format
 from pvegen.output.manifest import Manifest, Script
 from pvegen.plan.auxiliary import DEAD_CLUSTER, QDEVICE_HOST
 from pvegen.plan.update import UPDATE
@@ -18,45 +18,45 @@ _COMMAND = 28
 
 def render_start_here(manifest: Manifest) -> str:
     """Returns the text of START-HERE.txt. Commands are never wrapped, so long node names may exceed the width."""
-    title = told("start_title", cluster=manifest.cluster)
+    title = _format("start_title", cluster=manifest.cluster)
     alone = len(manifest.order) == 1
-    lines = [title, "=" * len(title), "", *_wrap_paragraph(told("start_what")), "", told("start_whole"), ""]
-    lines += [*_wrap_paragraph(told("start_whole_do"), 3), "", "       sha256sum -c SHA256SUMS", ""]
-    lines += [told("start_local" if alone else "start_order"), ""]
+    lines = [title, "=" * len(title), "", *_wrap_paragraph(_format("start_what")), "", _format("start_whole"), ""]
+    lines += [*_wrap_paragraph(_format("start_whole_do"), 3), "", "       sha256sum -c SHA256SUMS", ""]
+    lines += [_format("start_local" if alone else "start_order"), ""]
     if not alone:
-        lines += [*_wrap_paragraph(told("start_order_do"), 3), ""]
+        lines += [*_wrap_paragraph(_format("start_order_do"), 3), ""]
     if manifest.trust == "keys":
-        lines += [*_wrap_paragraph(told("start_keys"), 3), ""]
+        lines += [*_wrap_paragraph(_format("start_keys"), 3), ""]
     scripts, acts = {script.file: script for script in manifest.scripts}, _list_node_commands(manifest)
     for number, file in enumerate(manifest.order, 1):
         lines += _format_node_instructions(manifest, scripts[file], number, acts[scripts[file].node])
-    lines += [told("start_stops"), ""]
+    lines += [_format("start_stops"), ""]
     for name in ("start_refused", "start_part", "start_cut", "start_network"):
-        lines += [*_wrap_paragraph(told(name), 3), ""]
-    lines += [*_wrap_paragraph(told("start_back"), 3), "", "       sh NODE.sh rollback", ""]
-    lines += [told("start_receipts"), "", *_wrap_paragraph(told("start_receipts_do"), 3), ""]
+        lines += [*_wrap_paragraph(_format(name), 3), ""]
+    lines += [*_wrap_paragraph(_format("start_back"), 3), "", "       sh NODE.sh rollback", ""]
+    lines += [_format("start_receipts"), "", *_wrap_paragraph(_format("start_receipts_do"), 3), ""]
     lines += [f"       /var/log/pvegen/{manifest.cluster}.verify.receipt", ""]
     if QDEVICE_HOST in manifest.runbook:
         address = (manifest.stated or {}).get("qdevice", {}).get("address", "")
         odd = " --force" if len(manifest.order) % 2 else ""
-        lines += [*_wrap_paragraph(told("start_device", address=address), 3), "", f"       sh {QDEVICE_HOST}", ""]
-        lines += [*_wrap_paragraph(told("start_device_do"), 3), "", f"       pvecm qdevice setup {address}{odd}", ""]
+        lines += [*_wrap_paragraph(_format("start_device", address=address), 3), "", f"       sh {QDEVICE_HOST}", ""]
+        lines += [*_wrap_paragraph(_format("start_device_do"), 3), "", f"       pvecm qdevice setup {address}{odd}", ""]
     if UPDATE in manifest.runbook:
-        lines += [*_wrap_paragraph(told("start_update")), "", f"       sh {UPDATE}", ""]
+        lines += [*_wrap_paragraph(_format("start_update")), "", f"       sh {UPDATE}", ""]
     if DEAD_CLUSTER in manifest.runbook:
-        lines += [*_wrap_paragraph(told("start_dead")), "", f"       sh {DEAD_CLUSTER}", ""]
+        lines += [*_wrap_paragraph(_format("start_dead")), "", f"       sh {DEAD_CLUSTER}", ""]
     if pages := [name for name in sorted(manifest.runbook) if not name.endswith(".sh")]:
-        lines += [*_wrap_paragraph(told("start_runbook", files=", ".join(pages))), ""]
+        lines += [*_wrap_paragraph(_format("start_runbook", files=", ".join(pages))), ""]
     return "\n".join(lines)
 
 
 def _format_node_instructions(manifest: Manifest, script: Script, number: int, acts: Sequence[Task]) -> list[str]:
     """Formats a node's role, and the commands to run on it and on the member that it joins through."""
-    role = told("start_alone" if len(manifest.scripts) == 1 else "start_creates")
+    role = _format("start_alone" if len(manifest.scripts) == 1 else "start_creates")
     if script.joins:
-        role = told("start_joins", member=script.joins)
+        role = _format("start_joins", member=script.joins)
     commands = [
-        (act.command if act.console == script.node else told("start_at", node=act.console, command=act.command), act)
+        (act.command if act.console == script.node else _format("start_at", node=act.console, command=act.command), act)
         for act in acts
     ]
     # A long command gets its own line, with the explanation below it.
@@ -64,7 +64,7 @@ def _format_node_instructions(manifest: Manifest, script: Script, number: int, a
     lines = [*_wrap_paragraph(f"[ ] {number}. {script.node}: {role}", 3), ""]
     for command, act in commands:
         explanation = _wrap_paragraph(
-            told(f"start_{_choose_message_key(act, script.joins)}", other=act.other), 7 + width + 2
+            _format(f"start_{_choose_message_key(act, script.joins)}", other=act.other), 7 + width + 2
         )
         if len(command) <= width:
             explanation[0] = f"       {command:<{width}}  {explanation[0].lstrip()}"

@@ -70,7 +70,7 @@ def build_descriptions(
     report_stream, summary_stream = (sys.stderr, sys.stdout) if form == "text" else (sys.stdout, sys.stderr)
     if code := report_diagnostics(loaded, form, strict=strict, stream=report_stream, always=form != "text"):
         return code
-    if os.name == "nt" and any(mistake.code == "PVE929" for one in loaded for mistake in one.mistakes):
+    if os.name == "nt" and any(diagnostic.code == "PVE929" for one in loaded for diagnostic in one.mistakes):
         raise catalogue.make_user_error("build", "device")
     from pvegen.build import build_clusters as build_views
 

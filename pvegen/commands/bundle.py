@@ -10,7 +10,7 @@ from typing import Any
 
 import click
 
-from pvegen.bundle import archive, file, refused, told
+from pvegen.bundle import archive, file, format_bundle_message, make_bundle_error
 from pvegen.bundle.contents import Bundle, create_bundle_from_folder
 from pvegen.commands import options
 from pvegen.output.manifest import MANIFEST
@@ -44,17 +44,19 @@ def write_bundles(folders: Sequence[Path], place: str, *, iso: bool) -> int:
     """
     named = _is_bundle_filename(place)
     if named and len(folders) > 1:
-        raise refused("one_name", path=place, count=len(folders))
+        raise make_bundle_error("one_name", path=place, count=len(folders))
     if named and not iso and Path(place).suffix.lower() == ".iso":
-        raise refused("without_iso", path=place)
+        raise make_bundle_error("without_iso", path=place)
     bundles = [create_bundle_from_folder(folder) for folder in folders or [find_only_built_folder(Path("dist"))]]
     paths = [Path(place) if named else Path(place) / f"{one.cluster}.tar" for one in bundles]
-    made = [made for one, path in zip(bundles, paths, strict=True) for made in _pack_bundle_files(one, path, iso=iso)]
-    for path, data, count in made:
+    outputs = [
+        output for one, path in zip(bundles, paths, strict=True) for output in _pack_bundle_files(one, path, iso=iso)
+    ]
+    for path, data, count in outputs:
         file.write_atomically(path, data)
         digest = hashlib.sha256(data).hexdigest()
-        print(told("made", path=path, count=count, digest=digest))
-    print(told("sign_next", path=" ".join(str(path) for path, _, _ in made)))
+        print(format_bundle_message("made", path=path, count=count, digest=digest))
+    print(format_bundle_message("sign_next", path=" ".join(str(path) for path, _, _ in outputs)))
     return 0
 
 
@@ -79,8 +81,8 @@ def find_only_built_folder(dist: Path) -> Path:
     """Returns the folder of the only cluster in `dist`. Raises UserError if there is not exactly one."""
     found = sorted(path.parent for path in dist.glob(f"*/{MANIFEST}"))
     if not found:
-        raise refused("nothing", path=f"{dist}/")
+        raise make_bundle_error("nothing", path=f"{dist}/")
     if len(found) > 1:
         names = ", ".join(path.name for path in found)
-        raise refused("several", path=f"{dist}/", names=names, first=found[0])
+        raise make_bundle_error("several", path=f"{dist}/", names=names, first=found[0])
     return found[0]

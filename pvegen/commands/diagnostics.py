@@ -40,6 +40,6 @@ def report_diagnostics(
     from pvegen import report
 
     checked = [(one.source, one.mistakes) for one in loaded]
-    if always or any(mistakes for _, mistakes in checked):
+    if always or any(diagnostics for _, diagnostics in checked):
         stream.write(report.render_report(checked, form, strict=strict, colour=report.supports_colour(stream)))
-    return errors.EXIT_FAILURE if any(has_errors(mistakes, strict) for _, mistakes in checked) else 0
+    return errors.EXIT_FAILURE if any(has_errors(diagnostics, strict) for _, diagnostics in checked) else 0

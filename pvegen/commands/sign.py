@@ -11,7 +11,7 @@ from typing import Any
 
 import click
 
-from pvegen.bundle import file, signature, told
+from pvegen.bundle import file, format_bundle_message, signature
 from pvegen.bundle.iso import is_iso
 from pvegen.commands import options
 
@@ -48,14 +48,14 @@ def sign_bundles(files: Sequence[Path], key: Path) -> int:
 def _print_verification_commands(path: Path, data: bytes, target: Path, signer: str) -> None:
     name = shlex.quote(path.name)
     digest = hashlib.sha256(data).hexdigest()
-    print(told("signed", path=target, fingerprint=signature.compute_fingerprint(signer)))
-    print(told("on_the_desk", path=_quote_for_local_shell(path), key="KEY.pub"))
+    print(format_bundle_message("signed", path=target, fingerprint=signature.compute_fingerprint(signer)))
+    print(format_bundle_message("on_the_desk", path=_quote_for_local_shell(path), key="KEY.pub"))
     if is_iso(data):
-        print(told("from_a_drive"))
+        print(format_bundle_message("from_a_drive"))
         print(f"  head -c {len(data)} /dev/sr0 | sha256sum | grep -q {digest} && echo OK")
-    print(told("on_a_node", namespace=signature.NAMESPACE))
+    print(format_bundle_message("on_a_node", namespace=signature.NAMESPACE))
     print(f"  {format_node_verify_command(name, signer)}")
-    print(told("on_an_old_node", name=name))
+    print(format_bundle_message("on_an_old_node", name=name))
     print(f"  echo '{digest}  {path.name}' | sha256sum -c")
 
 

@@ -9,7 +9,7 @@ from typing import Any
 
 import click
 
-from pvegen.bundle import file, refused, signature, told
+from pvegen.bundle import file, format_bundle_message, make_bundle_error, signature
 from pvegen.bundle.contents import read_manifest
 from pvegen.commands import options
 
@@ -34,22 +34,24 @@ def verify_bundle_file(path: Path, *, key: Path | None, signed: Path | None, dig
     checksum to verify instead of a signature.
     """
     if [key is not None, digest is not None, unsigned].count(True) != 1:
-        raise click.UsageError(told("how"))
+        raise click.UsageError(format_bundle_message("how"))
     data = file.read_bundle_bytes(path)
-    authenticity = told("whole_unsigned")
+    authenticity = format_bundle_message("whole_unsigned")
     if key is not None:
         place = signed or path.with_name(f"{path.name}.sig")
         fingerprint = signature.verify_signature(
             str(place), data, file.read_bundle_bytes(place), signature.read_public_keys(key)
         )
-        authenticity = told("whole_signed", fingerprint=fingerprint)
+        authenticity = format_bundle_message("whole_signed", fingerprint=fingerprint)
     elif digest is not None:
         _verify_checksum(path, data, digest)
-        authenticity = told("whole_sum")
+        authenticity = format_bundle_message("whole_sum")
     bundle = file.unpack_and_verify(path, data)
     version = read_manifest(str(path), bundle.files).version
     print(
-        told("whole", path=path, count=len(bundle.files), cluster=bundle.cluster, version=version) + "; " + authenticity
+        format_bundle_message("whole", path=path, count=len(bundle.files), cluster=bundle.cluster, version=version)
+        + "; "
+        + authenticity
     )
     return 0
 
@@ -57,7 +59,7 @@ def verify_bundle_file(path: Path, *, key: Path | None, signed: Path | None, dig
 def _verify_checksum(path: Path, data: bytes, digest: str) -> None:
     wanted = digest.strip().lower()
     if not re.fullmatch("[0-9a-f]{64}", wanted):
-        raise click.UsageError(told("sum_form"))
+        raise click.UsageError(format_bundle_message("sum_form"))
     found = hashlib.sha256(data).hexdigest()
     if found != wanted:
-        raise refused("other_sum", path=path, found=found, wanted=wanted)
+        raise make_bundle_error("other_sum", path=path, found=found, wanted=wanted)

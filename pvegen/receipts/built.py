@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from pvegen.bundle import refused
+from pvegen.bundle import make_bundle_error
 from pvegen.bundle.contents import read_folder, read_manifest
 from pvegen.output.manifest import MANIFEST
 from pvegen.receipts.summary import Build
@@ -21,7 +21,7 @@ def load_build(folder: Path) -> Build:
     for script in manifest.scripts:
         found = _DIGEST.match(files[script.file])
         if not found:
-            raise refused("not_as_built", path=folder, file=script.file)
+            raise make_bundle_error("not_as_built", path=folder, file=script.file)
         digests[script.node] = found[1].decode()
     joins = {script.node: script.joins for script in manifest.scripts if script.joins}
     return Build(manifest.cluster, [file.removesuffix(".sh") for file in manifest.order], digests, joins)

@@ -19,7 +19,7 @@ FORMATS = ("text", "json", "github", "sarif")
 class Finding(NamedTuple):
     """A diagnostic with its position and its formatted texts."""
 
-    mistake: Diagnostic
+    diagnostic: Diagnostic
     place: Place | None
     title: str
     what: str
@@ -28,7 +28,7 @@ class Finding(NamedTuple):
     @property
     def severity(self) -> str:
         """The severity of the finding: "error" or "warning"."""
-        return "warning" if self.mistake.is_warning else "error"
+        return "warning" if self.diagnostic.is_warning else "error"
 
 
 class Report(NamedTuple):
@@ -63,34 +63,34 @@ def render_report(
     texts = catalogue.load_catalogue()
     findings: list[Finding] = []
     sources = []
-    for source, mistakes in checked:
+    for source, diagnostics in checked:
         sources.append(source)
-        findings += _collect_findings(texts, mistakes)
+        findings += _collect_findings(texts, diagnostics)
     module = import_module(f"pvegen.report.{form}")
     rendered: str = module.render(Report(findings, sources, strict, colour), texts)
     return rendered
 
 
-def _collect_findings(texts: Catalogue, mistakes: list[Diagnostic]) -> list[Finding]:
+def _collect_findings(texts: Catalogue, diagnostics: list[Diagnostic]) -> list[Finding]:
     """Formats the diagnostics of one file, removes duplicates, and sorts them by position."""
     found: dict[tuple[Place, str, str], Finding] = {}
-    for mistake in mistakes:
-        entry = texts.get_entry(mistake.code)
+    for diagnostic in diagnostics:
+        entry = texts.get_entry(diagnostic.code)
         finding = Finding(
-            mistake,
-            _locate_diagnostic(mistake),
+            diagnostic,
+            _locate_diagnostic(diagnostic),
             entry.title,
-            texts.format_diagnostic(entry.what, mistake),
-            texts.format_diagnostic(entry.do, mistake),
+            texts.format_diagnostic(entry.what, diagnostic),
+            texts.format_diagnostic(entry.do, diagnostic),
         )
-        found.setdefault((finding.place or Place(0, 0, 0, 0), mistake.code, finding.what), finding)
+        found.setdefault((finding.place or Place(0, 0, 0, 0), diagnostic.code, finding.what), finding)
     return [found[key] for key in sorted(found)]
 
 
-def _locate_diagnostic(mistake: Diagnostic) -> Place | None:
-    if mistake.part == "file":
+def _locate_diagnostic(diagnostic: Diagnostic) -> Place | None:
+    if diagnostic.part == "file":
         return None
-    return mistake.place or mistake.source.locate(mistake.path, mistake.part, mistake.inside)
+    return diagnostic.place or diagnostic.source.locate(diagnostic.path, diagnostic.part, diagnostic.inside)
 
 
 def supports_colour(stream: TextIO) -> bool:

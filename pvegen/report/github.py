@@ -34,13 +34,13 @@ def _disable_workflow_commands(log_text: str) -> str:
 
 
 def _format_annotation(finding: Finding) -> str:
-    properties = {"file": use_forward_slashes(make_relative_to_repository(finding.mistake.source.name))}
+    properties = {"file": use_forward_slashes(make_relative_to_repository(finding.diagnostic.source.name))}
     if finding.place is not None:
         line, column, end_line, end_column = finding.place
         properties |= {"line": str(line), "endLine": str(end_line)}
         if line == end_line:
             properties |= {"col": str(column), "endColumn": str(end_column)}
-    properties["title"] = f"{finding.mistake.code}: {finding.title}"
+    properties["title"] = f"{finding.diagnostic.code}: {finding.title}"
     stated = ",".join(f"{name}={_escape_annotation_property(value)}" for name, value in properties.items())
     return f"::{finding.severity} {stated}::{_escape_annotation_message(f'{finding.what} {finding.do}')}"
 

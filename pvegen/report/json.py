@@ -37,17 +37,17 @@ def _escape_filename(file: str) -> str:
 
 
 def _convert_finding_to_json(finding: Finding) -> dict[str, object]:
-    mistake = finding.mistake
+    diagnostic = finding.diagnostic
     line, column, end_line, end_column = finding.place or (None, None, None, None)
     return {
-        "code": mistake.code,
+        "code": diagnostic.code,
         "severity": finding.severity,
-        "file": _escape_filename(mistake.source.name),
+        "file": _escape_filename(diagnostic.source.name),
         "line": line,
         "column": column,
         "end_line": end_line,
         "end_column": end_column,
-        "path": list(mistake.path),
+        "path": list(diagnostic.path),
         "title": finding.title,
         "what": finding.what,
         "do": finding.do,

@@ -23,7 +23,7 @@ _START = Place(1, 1, 1, 1)
 
 def render(report: Report, texts: Catalogue) -> str:
     """Returns a SARIF log with one run. It has a rule for each diagnostic code that occurs."""
-    codes = sorted({finding.mistake.code for finding in report.findings})
+    codes = sorted({finding.diagnostic.code for finding in report.findings})
     rules = [_build_sarif_rule(texts.get_entry(code)) for code in codes]
     run = {
         "tool": {"driver": {"name": "pvegen", "version": __version__, "rules": rules}},
@@ -49,9 +49,9 @@ def _build_sarif_results(findings: list[Finding], codes: list[str]) -> list[dict
     for finding in findings:
         place, file = (
             finding.place or _START,
-            convert_path_to_uri(make_relative_to_repository(finding.mistake.source.name)),
+            convert_path_to_uri(make_relative_to_repository(finding.diagnostic.source.name)),
         )
-        fingerprints = known(finding.mistake.source.text or "")
+        fingerprints = known(finding.diagnostic.source.text or "")
         region = {
             "startLine": place.line,
             "startColumn": place.column,
@@ -60,8 +60,8 @@ def _build_sarif_results(findings: list[Finding], codes: list[str]) -> list[dict
         }
         location = {"artifactLocation": {"uri": file}, "region": region}
         result: dict[str, object] = {
-            "ruleId": finding.mistake.code,
-            "ruleIndex": codes.index(finding.mistake.code),
+            "ruleId": finding.diagnostic.code,
+            "ruleIndex": codes.index(finding.diagnostic.code),
             "level": finding.severity,
             "message": {"text": f"{finding.what}\n{finding.do}"},
             "locations": [{"physicalLocation": location}],

@@ -35,14 +35,14 @@ class _Colourizer:
 
 
 def _format_finding(finding: Finding, texts: Catalogue, paint: _Colourizer) -> str:
-    mistake, place = finding.mistake, finding.place
-    where = escape_unprintable(mistake.source.name)
+    diagnostic, place = finding.diagnostic, finding.place
+    where = escape_unprintable(diagnostic.source.name)
     if place is not None:
         where += f":{place.line}:{place.column}"
     severity = texts.get_topic("report")[finding.severity]
-    lines = [f"{where}: {paint(finding.severity, severity + ' ' + mistake.code)}: {finding.what}"]
-    if place is not None and mistake.source.text is not None:
-        lines += _format_source_excerpt(mistake.source.lines, place, finding.severity, paint)
+    lines = [f"{where}: {paint(finding.severity, severity + ' ' + diagnostic.code)}: {finding.what}"]
+    if place is not None and diagnostic.source.text is not None:
+        lines += _format_source_excerpt(diagnostic.source.lines, place, finding.severity, paint)
     label = texts.get_topic("report")["help"] + ": "
     first, *others = finding.do.splitlines()
     lines.append("  " + paint("help", label) + first)
@@ -111,6 +111,6 @@ def _format_summary(report: Report, texts: Catalogue) -> str:
     lines = [texts.get_topic("report")["summary"].format(counts=", ".join(counts), where=where)]
     if report.strict and not report.errors:
         lines.append(texts.get_topic("report")["strict"])
-    code = min(report.findings, key=lambda finding: finding.mistake.is_warning).mistake.code
+    code = min(report.findings, key=lambda finding: finding.diagnostic.is_warning).diagnostic.code
     lines.append(texts.get_topic("report")["more"].format(code=code))
     return "\n".join(lines) + "\n"

@@ -23,10 +23,10 @@ MAX_COMMITS = 20
 
 
 def find_reverted_scripts(path: str, now: View, nodes: Collection[str] | None, targets: Targets) -> dict[str, str]:
-    """Returns {node: commit} for each script that is again as in that commit, and was different after it.
+    """Returns {node: commit} for each script that is identical to its version in that commit, but differed since.
 
-    nodes: those whose scripts change. None stands for those of the latest change in git, which is already built.
-    The result is empty if git does not know the description.
+    `nodes` are the nodes whose scripts change. None selects the nodes of the latest committed change, which is already
+    built. The result is empty if the description is not in git.
     """
     target = targets.load(now.description.cluster.target)
     history = [*_read_history(Path(path), targets)] if nodes is None or nodes else []

@@ -77,14 +77,14 @@ class _CleanScriptCache:
     """The cached checksums of scripts in which this ShellCheck version found nothing."""
 
     def __init__(self) -> None:
-        self._kept = Cache()
+        self._cache = Cache()
         self._head = _identify_shellcheck()
-        self.known: list[str] = self._kept.load("shellcheck", self._head) or [] if self._head else []
+        self.known: list[str] = self._cache.load("shellcheck", self._head) or [] if self._head else []
 
     def add(self, digests: list[str]) -> None:
         """Records the checksums of scripts that passed ShellCheck."""
         if self._head and digests:
-            self._kept.store("shellcheck", self._head, [*self.known, *digests][-REMEMBERED:])
+            self._cache.store("shellcheck", self._head, [*self.known, *digests][-REMEMBERED:])
 
 
 def _identify_shellcheck() -> bytes:

@@ -94,14 +94,14 @@ class RuntimeBuilder:
         """Returns the runtime for a network manager, from the cache if possible."""
         if manager not in self._made:
             source = b"\0".join([__version__.encode(), self._messages.source, *self._read_cache_inputs(manager)])
-            kept = Cache().get_or_compute(
+            cached = Cache().get_or_compute(
                 make_cache_key(*self._folders, manager), source, lambda: self._build_runtime(manager)
             )
-            pieces = [Piece(*one) for one in kept["pieces"]]
-            chapters = [Chapter(name, text, [Piece(*one) for one in made]) for name, text, made in kept["chapters"]]
-            text, inside, calls = "".join(piece.text for piece in pieces), kept["inside"], kept["calls"]
+            pieces = [Piece(*one) for one in cached["pieces"]]
+            chapters = [Chapter(name, text, [Piece(*one) for one in made]) for name, text, made in cached["chapters"]]
+            text, inside, calls = "".join(piece.text for piece in pieces), cached["inside"], cached["calls"]
             between = {name: calls[name] & inside.keys() for name in inside}
-            made = Runtime(text, kept["digest"], pieces, chapters, inside, calls, between, kept["uses"])
+            made = Runtime(text, cached["digest"], pieces, chapters, inside, calls, between, cached["uses"])
             self._made[manager] = made
         return self._made[manager]
 

@@ -320,7 +320,7 @@ def test_what_to_do_first_has_the_commands_of_the_runbook(tmp_path: Path) -> Non
     company = workstation.view(workstation.ROOT / "examples" / "company.toml")
     build.build_clusters([company], tmp_path, check=False, lint=False, snippets=None, stream=io.StringIO())
     files = create_bundle_from_folder(tmp_path / "company").files
-    ticked = files["RUNBOOK.md"].decode().partition("## What to do")[2].partition("### The whole cluster")[0]
+    ticked = files["RUNBOOK.md"].decode().partition("## Procedure")[2].partition("### Final verification")[0]
     wanted = [command for command in re.findall(r"^- \[ \] .*?`([^`]+)`", ticked, re.MULTILINE) if command[:3] == "sh "]
     typed = re.findall(
         r"^ {7}(?:on \w+: )?(sh pve\S+(?: (?:apply|verify|admit|close|confirm|secret \S+))?)",

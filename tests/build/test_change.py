@@ -104,7 +104,7 @@ def test_a_cluster_that_gets_another_name_has_one_answer(tmp_path: Path) -> None
     (tmp_path / "new.toml").write_text(described(1, 2).replace("mypve", "other"))
     answer = 'Proxmox VE cannot rename a cluster, so its nodes will refuse these scripts. Keep cluster.name = "mypve"'
     told = workstation.pvegen("diff", "new.toml", "--against", "old.toml", cwd=tmp_path)
-    assert answer in told.stdout and "new run" not in told.stdout and "--runbook" not in told.stdout
+    assert answer in told.stdout and "Scripts to run" not in told.stdout and "--runbook" not in told.stdout
     refused = workstation.pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "change", cwd=tmp_path)
     assert refused.returncode == 1 and answer in refused.stderr and not (tmp_path / "change").exists()
 

@@ -210,3 +210,13 @@ def test_nothing_that_the_repository_names_is_run(one: Repository, tmp_path: Pat
     assert found and found[:2] == ("older", first)
     find_build_in_history(part.folder, "pve1", A, B)
     assert not ran.exists(), ran.read_text()
+
+
+def test_builds_are_found_if_only_the_parts_are_committed(one: Repository) -> None:
+    (one.folder / "parts").mkdir(parents=True)
+    (one.folder / ".gitignore").write_text("/pve1.sh\n")
+    commits = []
+    for digest in (A, B):
+        (one.folder / "parts/node-pve1.sh").write_text(f"#!/bin/sh\ndigest='{digest}'\n")
+        commits.append(one.build(digest))
+    assert one.told(A, B) == ("older", commits[0])
