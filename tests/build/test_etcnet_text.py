@@ -507,6 +507,15 @@ def test_keep_without_an_address_is_refused(tmp_path: Path) -> None:
     assert run_merge(build_network_variables(KEEP, ""), {"eth0/options": ETH}, tmp_path, "whole") == ["nothing to keep"]
 
 
+@pytest.mark.parametrize("source", ["vmbr0/options", "default/options"])
+def test_described_address_beside_a_kept_lease_is_listed(source: str, tmp_path: Path) -> None:
+    files = {"eth0/options": ETH, "vmbr0/options": "TYPE=bri\nHOST=eth0\n"}
+    files[source] = files.get(source, "") + "BOOTPROTO=dhcp\n"
+    with_address = build_network_variables(KEEP + 'addresses = ["10.0.1.5/24"]\n', "")
+    assert run_merge(with_address, files, tmp_path, "leases") == ["vmbr0"]
+    assert run_merge(build_network_variables(KEEP, ""), files, tmp_path, "leases") == []
+
+
 def test_moves_and_replaced_addresses_are_listed(tmp_path: Path) -> None:
     variables = build_network_variables(ADDRESS.replace("251", "77"), "")
     assert run_merge(variables, FRESH, tmp_path, "moves") == ["eth0:vmbr0"]

@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 
 from pvegen import catalogue
 from pvegen.runbook.change.parts import LinkChange, Part
+from pvegen.shell.snippets import find_snippets_folder
 
 SCRIPT = "change.sh"
 _SHELL = Path(__file__).with_name("shell")
@@ -83,9 +84,12 @@ def render_change_script(
     ]
     leaving = "empty" in kinds
     files = [*kinds, "migrate"] if leaving else kinds
+    functions = [(_SHELL / f"{name}.sh").read_text("utf-8") for name in files]
+    if "links" in kinds:
+        functions.append(Path(find_snippets_folder(), "shared", "corosync.sh").read_text("utf-8"))
     texts = {
         "steps": "".join(["steps() {\n", *lines, "}\n"]),
-        "kinds": "\n".join((_SHELL / f"{name}.sh").read_text("utf-8") for name in files),
+        "kinds": "\n".join(functions),
         "calls": '    leaving) call_leaving "$anyway" ;;\n' if leaving else "",
         "cluster": f"{shlex.quote(cluster)}\n",
         "scripts": "'" + "\n".join(f"{node}={digest[:12]}" for node, digest in (digests or {}).items()) + "'\n",

@@ -15,7 +15,7 @@
 #   Files            the names of the files that we edit
 #   OwnAddress       what the name of the node resolves to now
 #   ResolverDiffers  not empty if /etc/resolv.conf lacks the described name servers
-#   Output           whole, moves or addresses; see print.awk
+#   Output           whole, moves, addresses or leases; see print.awk
 
 BEGIN {
     Section = ""
@@ -33,6 +33,7 @@ END {
     edit_files()
     if (Output == "moves") print_moves()
     else if (Output == "addresses") print_replaced_addresses()
+    else if (Output == "leases") print_leased_interfaces()
     else print_files()
 }
 

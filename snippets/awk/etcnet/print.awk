@@ -63,3 +63,11 @@ function print_moves(    names, count, i) {
 function print_replaced_addresses(    old) {
     for (old in Successor) print old "=" Successor[old]
 }
+
+# Prints each interface that has a described IPv4 address, which etcnet would ignore because of a lease.
+function print_leased_interfaces(    names, count, i) {
+    count = split(Ours, names, " ")
+    for (i = 1; i <= count; i++)
+        if ((names[i] in HasPrimaryAddress) && ignores_static_addresses(get_option(names[i], "BOOTPROTO")))
+            print names[i]
+}

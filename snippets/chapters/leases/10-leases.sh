@@ -14,13 +14,7 @@ need_leases_alone() {
 # print_leased_interfaces: prints the interfaces that would have described addresses beside a DHCP lease. etcnet
 # gives an interface either a lease or static addresses (config-ipv4).
 print_leased_interfaces() {
-    {
-        printf '%s\n' "${files_text:-}" | grep /options:
-        network_file
-    } | awk -F / '
-        $2 ~ /^options:BOOTPROTO=.?(dhcp|ipv4ll).?$/ { is_leased[$1] }
-        $2 ~ /^ipv4address:[0-9]/ { has_more[$1] }
-        END { for (name in has_more) if (name in is_leased) print name }'
+    new_network leases
 }
 {% else %}
 # print_leased_interfaces: prints the interfaces that would have a described IPv6 address beside a DHCP lease.

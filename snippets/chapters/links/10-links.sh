@@ -7,9 +7,9 @@
 want_links() {
     if [ "$phase" = need ] || ! is_member; then return 0; fi
     actual=''
-    member_text=$(awk -v RS='}' "/name: *${node}[ \t]*\n/" "$member_file" | tr -d ' \t')$line_break
+    member_links=$(print_corosync_links <"$member_file")
     for link in $1; do
-        link_end=$(printf '%s' "$member_text" | sed -n "s/^ring${link%%=*}_addr://p")
+        link_end=$(printf '%s\n' "$member_links" | sed -n "s/^$node ${link%%=*} //p")
         # Proxmox VE 4 and 5 used the node's name for the first link, and administrators use other host names.
         if [ "$link_end" != "$node" ] && ! getent ahosts "$link_end" | grep -q "^${link#*=}[[:blank:]]"; then
             actual="$actual $link"

@@ -44,5 +44,5 @@ END
 # is_name_required NAME FQDN: returns whether the name must resolve. That applies to all names until this node is a
 # member, and then to a name that corosync.conf uses as a link address.
 is_name_required() {
-    ! is_member || grep -q -i -E -e "^[[:blank:]]*ring[0-9]_addr:[[:blank:]]*($1|$2)[[:space:]]*\$" "$member_file"
+    ! is_member || print_corosync_links <"$member_file" | cut -d ' ' -f 3 | grep -q -i -x -F -e "$1" -e "$2"
 }

@@ -1,12 +1,9 @@
 # list_links FILE: prints "NODE 0=ADDRESS 1=ADDRESS" for each node. Clusters created with Proxmox VE 4 or 5 may have the
 # node's name in place of an address.
 list_links() {
-    awk '$1 == "name:" { name = $2 } $1 ~ /^ring[0-7]_addr:$/ { address[substr($1, 5, 1)] = $2 }
-        /}/ {
-            for (i = 0; i < 8; i++) if (i in address) { name = name " " i "=" address[i]; delete address[i]; found = 1 }
-            if (found) print name
-            name = found = ""
-        }' "$1" | while read -r name links; do
+    print_corosync_links <"$1" | awk '
+        { links[$1] = links[$1] " " $2 "=" $3 }
+        END { for (name in links) print name links[name] }' | while read -r name links; do
         address=$(printf '%s' "$members" | sed -n "s/.*\"$name\":{[^}]*\"ip\":\"\([^\"]*\)\".*/\1/p")
         printf '%s\n' "$name $links" | sed "s/=$name\( \|\$\)/=$address\1/"
     done | sort

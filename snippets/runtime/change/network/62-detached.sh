@@ -58,7 +58,7 @@ revert_network() {
 }
 
 # finish_revert: installs the old files, and marks the network change as reverted. If a file cannot be installed, the
-# old files are saved in the store and the administrator is told.
+# old files are saved in the store and the error is reported.
 finish_revert() {
     put_network old
     if ! cmp -s "$switch/resolv.conf" /etc/resolv.conf; then mv -f "$switch/resolv.conf" /etc/resolv.conf; fi

@@ -8,8 +8,8 @@
     awk_etcnet_queries={{ awk("etcnet/queries") }}
 }
 
-# new_network whole|moves|addresses: prints the new files of the described interfaces, as lines NAME/FILE:TEXT; or which
-# interface hands its addresses to which, as "eth0:vmbr0"; or which address replaces which, as OLD=NEW.
+# new_network whole|moves|addresses|leases: prints the new files of the described interfaces as lines NAME/FILE:TEXT, or
+# one aspect of the change (see awk/etcnet/print.awk above).
 new_network() {
     resolver_differs=''
     if command -v lacks_servers >/dev/null; then resolver_differs=$(lacks_servers); fi

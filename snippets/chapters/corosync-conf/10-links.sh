@@ -1,0 +1,5 @@
+# ---------------------------------------------------------------------------
+# Reading corosync.conf.
+# CHAPTER corosync-conf {{ digest }}
+
+{% include "shared/corosync.sh" %}
