@@ -33,17 +33,19 @@ TEXT = {
     "wc",
 }
 
+# Prints the median processor time of each command, with its child processes. Unlike the elapsed time, that hardly
+# depends on the load of the machine.
 _TIMER = """
-import json, subprocess, sys, time
+import json, os, subprocess, sys
 times = {name: [] for name in sys.argv[2::2]}
 commands = dict(zip(sys.argv[2::2], sys.argv[3::2]))
 for turn in range(int(sys.argv[1]) + 1):
     for name, command in commands.items():
-        began = time.perf_counter()
         null = subprocess.DEVNULL
-        status = subprocess.run(["/usr/bin/dash", *command.split()], stdin=null, stdout=null, stderr=null).returncode
+        process = subprocess.Popen(["/usr/bin/dash", *command.split()], stdin=null, stdout=null, stderr=null)
+        usage = os.wait4(process.pid, 0)[2]
         if turn:
-            times[name].append(time.perf_counter() - began)
+            times[name].append(usage.ru_utime + usage.ru_stime)
 print(json.dumps({name: sorted(all)[len(all) // 2] for name, all in times.items()}))
 """
 _BORN = re.compile(r"= (\d+)$")
@@ -79,8 +81,8 @@ def compare(system: str, script: str, call: str) -> tuple[float, float, str]:
     return times["run"], times["bare"], counts
 
 
-def beside(system: str, *scripts: str) -> list[float]:
-    """Seconds of a check by each of several scripts for one node, on which all of them find nothing to do."""
+def beside(system: str, *scripts: str) -> list[tuple[float, int]]:
+    """Return the processor time and the number of processes of `check` for each script, on one finished node."""
     with Sandbox(system, "pve1", {"eth0": ["10.0.0.1/24"]}, gateway="10.0.0.254", sh="dash") as box:
         timer = ["/usr/bin/python3", "-c", _TIMER, str(TIMES)]
         for number, script in enumerate(scripts):
@@ -91,7 +93,8 @@ def beside(system: str, *scripts: str) -> list[float]:
             for number in reversed(range(len(scripts))):
                 box.run_file(f"/root/{number}.sh", call, timeout=300).check()
         times = json.loads(box.run(timer, timeout=600).check().stdout)
-    return [times[str(number)] for number in range(len(scripts))]
+        traces = [traced(box, "check", f"/root/{number}.sh") for number in range(len(scripts))]
+    return [(times[str(number)], len(trace.commands) + trace.forks) for number, trace in enumerate(traces)]
 
 
 def among(script: str, *counts: int) -> list[float]:
@@ -130,10 +133,10 @@ def _looks(box: Sandbox, commands: list[list[str]]) -> list[list[str]]:
     return found
 
 
-def traced(box: Sandbox, call: str) -> Trace:
+def traced(box: Sandbox, call: str, script: str = "/root/pve1.sh") -> Trace:
     """What a call of the script runs."""
     words = ["strace", "-f", "-s", "100000", "-e", "trace=execve,fork,vfork,clone,clone3", "-e", "signal=none"]
-    box.run([*words, "-o", "/root/trace", "/usr/bin/dash", "/root/pve1.sh", call], timeout=300)
+    box.run([*words, "-o", "/root/trace", "/usr/bin/dash", script, call], timeout=300)
     return parse(box.read("/root/trace"))
 
 

@@ -22,6 +22,8 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT), str(ROOT / "tests")]
 
 IMPORTS = "import click, jinja2, tomllib, tomli_w"
+# The commits that `check` is compared with, and the ratio aimed at for each.
+CHECK_AIMS = {"a5470cbf": 0.5, "6464c695": 1}
 HEAD = """\
 format = 1
 [cluster]
@@ -208,21 +210,21 @@ def bench_f(desk: Desk) -> None:
 
 
 def bench_g(desk: Desk) -> None:
-    """A check of a node that is finished, by today's script and that of the last release."""
+    """Compare `check` of a finished pve-9 node with the same by the scripts of earlier commits."""
+    from history import build_with_release
     from node import beside
     from sandbox import missing_requirement
 
     if reason := missing_requirement():
-        print(f"g. a check of a finished node: not measured: {reason}")
+        print(f"g. check of a finished node: not measured: {reason}")
         return
-    desks = [desk, desk.released()]
-    for system in ("alt-p8", "alt-p11"):
-        path = desk.describe(f"done-{system}", 1, system)
-        for one in desks:
-            one.build("--no-lint", path)
-        now, then = beside(system, *((one.folder / "dist" / path.stem / "pve1.sh").read_text() for one in desks))
-        note = f"{milliseconds(now)} to {milliseconds(then)} of the last release"
-        tell(f"g. check of a finished node, {system}", now, then, 1, note)
+    path = desk.describe("done", 1, "pve-9")
+    desk.build("--no-lint", path)
+    earlier = [build_with_release(commit, path.read_text())["pve1"] for commit in CHECK_AIMS]
+    (now, processes), *others = beside("pve-9", (desk.folder / "dist" / "done" / "pve1.sh").read_text(), *earlier)
+    for (commit, aim), (then, count) in zip(CHECK_AIMS.items(), others, strict=True):
+        note = f"{milliseconds(now)} in {processes} processes, against {milliseconds(then)} in {count}"
+        tell(f"g. check of a finished node, to that of {commit}", now, then, aim, note)
 
 
 def bench_h(desk: Desk) -> None:
