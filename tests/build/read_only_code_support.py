@@ -90,7 +90,7 @@ NOWHERE = ("/dev/null", "/dev/tty", "/dev/stderr", "/dev/stdout")
 # Hands that may be called as they are; all others only by "differs WHAT HOW DIFFERENCE HAND...".
 DOORS = {
     "accepts_writes", "does_apt_accept",
-    "begin_changes", "cannot_write", "copy_cluster", "end_earlier_switch", "roll_back", "take_lock",
+    "begin_changes", "cannot_write", "copy_cluster", "end_earlier_network_change", "roll_back", "take_lock",
     "run", "save_plan", "stage_file", "take_over",
     "begin_sharing", "save_findings", "save_watch_receipt", "mail_root", "need_place_for_token", "wait_for_other_runs",
     "confirm_switch", "forget_receipts", "switch_part", "tidy", "write_receipt",

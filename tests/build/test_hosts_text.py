@@ -107,3 +107,21 @@ def test_no_address_is_described(tmp_path: Path) -> None:
     file = tmp_path / "hosts"
     file.write_text(f"{LOOPBACK}10.0.0.251 pve1\n")
     assert new_hosts(file, lines="\n") == file.read_text()
+
+
+@pytest.mark.parametrize(("other_nodes", "is_removed"), [("pve2=10.0.0.252", True), ("", False)])
+def test_removal_of_the_nodes_ipv6_entry_is_explained(other_nodes: str, is_removed: bool, tmp_path: Path) -> None:
+    file = tmp_path / "hosts"
+    file.write_text(f"{LOOPBACK}10.0.0.251 pve1.example.org pve1\nfd00:5::2 pve1.localdomain pve1\nfd00:5::3 pve11\n")
+    shell = f"""{runtime().replace("/etc/hosts", str(file))}
+cluster=mypve node=pve1 other_nodes='{other_nodes}' call=check phase=need
+for mock in look_member need_hosts_kept expect_names; do eval "$mock() {{ :; }}"; done
+is_foreign_address() {{ false; }}
+note() {{ echo "$1"; }}
+want_content() {{ printf %s "$2" >{file}; }}
+want_hosts <<'XEND'
+{OURS}XEND
+"""
+    done = subprocess.run(["sh", "-s"], input=shell, capture_output=True, text=True, check=True)
+    assert ("fd00:5::2" not in file.read_text()) == is_removed
+    assert ["pve1 to fd00:5::2 is removed" in line for line in done.stdout.splitlines()] == [True] * is_removed

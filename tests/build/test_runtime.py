@@ -135,7 +135,7 @@ def test_every_function_of_ours_is_called_somewhere() -> None:
 def test_a_switch_does_not_wait_for_what_says_that_it_takes_long(tmp_path: Path) -> None:
     """That is a child of the script's as well, and ends when the script goes on."""
     text = workstation.rendered(workstation.view(LOCAL))[0].text
-    function = re.search(r"^who_answers\(\) \{\n.*?^\}\n", text, re.MULTILINE | re.DOTALL)
+    function = re.search(r"^print_test_addresses\(\) \{\n.*?^\}\n", text, re.MULTILINE | re.DOTALL)
     assert function is not None
     script = f"""
 {function[0]}
@@ -143,7 +143,7 @@ answers() {{ true; }}
 switch=. network_peers='10.0.0.2 10.0.0.3'
 echo 'ip -4 route add default via 10.0.0.1 dev vmbr0' >state
 (while [ -d /proc/$$ ] && [ ! -e gone-on ]; do sleep 0.1; done) &
-answered=$(who_answers 10.0.0.9)
+answered=$(print_test_addresses 10.0.0.9)
 : >gone-on
 wait
 printf '%s\n' "$answered" | sort

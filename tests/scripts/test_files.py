@@ -211,7 +211,7 @@ def locker(make: Make) -> Sandbox:
     """A node whose script does nothing but take the lock, say so in /root/got, and hold it until /root/hold ends."""
     box = make(ALONE["alt-p8"], held=HELD)
     hold = 'printf "%s\\n" "$$" >>/root/got; sh /root/hold; exit 0'
-    support.edit(box, ("take_lock 0\n        end_earlier_switch\n", f"take_lock 0\n        {hold}\n"))
+    support.edit(box, ("take_lock 0\n        end_earlier_network_change\n", f"take_lock 0\n        {hold}\n"))
     box.put("/root/hold", "")
     return box
 

@@ -82,6 +82,11 @@ has_own_address() {
 # after sshd reloads. Nothing else is retried, because OpenSSH 9.8 blocks clients that fail too often.
 ask_member() {
     if member_said=$(ssh_to "$join_address" "$(print_member_query)" 2>&1); then
+        # The member's corosync.conf is replaced by one line "ringNUMBER ADDRESS" for each link.
+        member_said=$(
+            printf '%s\n' "$member_said" | grep -v -e '^corosync.conf '
+            printf '%s\n' "$member_said" | sed -n 's/^corosync.conf //p' | print_corosync_links | sed 's/^[^ ]* /ring/'
+        )
         answer=in
         return 0
     fi
@@ -109,7 +114,7 @@ echo
 date '+time %s'
 pveversion | sed 's/^pve-manager./version /'
 echo "members \$(tr -d ' \\t\\n' </etc/pve/.members)"
-sed -n 's/^[[:blank:]]*\\(ring[0-9]\\)_addr:[[:blank:]]*/\\1 /p' /etc/pve/corosync.conf
+sed 's/^/corosync.conf /' /etc/pve/corosync.conf
 sed -n 's/^[[:blank:]]*device {/qdevice yes/p' /etc/pve/corosync.conf
 find /etc/pve/nodes/$node -name '*.conf'
 awk '/^[a-z]+:/ { id = \$2; nodes[id] = "-" } \$1 == "nodes" { nodes[id] = \$2 } END {

@@ -1,11 +1,11 @@
 # pass_on_name_servers INTERFACE FILE: installs the DNS servers as etcnet does when it brings the interface up
 # (ifup-common).
 pass_on_name_servers() {
-    keep_resolver first
+    save_resolver first
     if [ -x /sbin/resolvconf ]; then
         /sbin/resolvconf -a "$1" <"$2"
     else
         install -m 644 "$2" /etc/resolv.conf
     fi
-    keep_resolver last
+    save_resolver last
 }

@@ -6,7 +6,7 @@
 # decides for an address that is in both lists or in neither (check_host_access in PVE::APIServer::AnyEvent).
 need_let_in() {
     if [ "$phase" = want ]; then return 0; fi
-    admin=$(administrator)
+    admin=$(print_login_address)
     if [ -z "$admin" ]; then return 0; fi
     web_policy=$1 web_deny=$3
     if is_within "$admin" "$2"; then

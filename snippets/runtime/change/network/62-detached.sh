@@ -29,7 +29,7 @@ try_new_network() {
     until passes_test && mv "$switch/is-trying" "$switch/is-kept"; do sleep 1; done
     # At boot, the test can pass before the network service has written the name servers.
     while systemctl is-active network networking ifupdown2.networking | grep -q -x activating; do sleep 0.2; done
-    if [ -s "$switch/state" ]; then keep_resolver last; fi # only in an apply: a rollback leaves "state" empty
+    if [ -s "$switch/state" ]; then save_resolver last; fi # only in an apply: a rollback leaves "state" empty
     flush_all
 }
 

@@ -7,8 +7,8 @@ keep_network_script() {
     fi
 }
 
-# end_earlier_switch: refuses to run while an earlier script's network change is unfinished.
-end_earlier_switch() {
+# end_earlier_network_change: refuses to run while an earlier script's network change is unfinished.
+end_earlier_network_change() {
     # The second directory is that of scripts up to 0.2.0.
     for unfinished in /etc/pvegen-switch /var/lib/pvegen/*/network; do
         if [ ! -e "$unfinished/script.sh" ]; then continue; fi
