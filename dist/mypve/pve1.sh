@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='65b803184b934a79f5d4b16521412207eeb017c5b2ad108aebd84411a6613de9'
+digest='6b6c812c8796055bddb7e1016d35e92a5a8ce40e376a048beacf3c77e66d44b2'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1015,7 +1015,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.4.0 etcnet 6397a56c2bfa59b1d2386201298f70d905cc58563e58772c482bfaa788e006ad
+# RUNTIME 0.4.0 etcnet 6f9ecaf8d4081b12fbff0908c8991f9de5aa0fe3c20a1cb257fd23f0f1bbdf77
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1023,7 +1023,7 @@ is_as_packaged() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS f579cd4dae64d282935c89dfafc3e72ace74a2dda2ac7755f91078c097ceabb4
+# HANDS 19234688ea27ba39fb6659eb19526fe19a9778af3f357f0addd91d9d4be5de76
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -1496,7 +1496,7 @@ switch=/etc/pvegen-switch
 # switch_over: changes to the described network, or in a rollback to the original one. Fails if that is not kept.
 switch_over() {
     undo=end_network_change
-    admin=$(administrator)
+    admin=$(print_login_address)
     test_seconds=$(print_test_seconds)
     prepare_network_change "$admin" "$test_seconds"
     if [ "$activate" = reboot ]; then end_until_reboot "$test_seconds"; fi # this ends the run
@@ -1554,8 +1554,8 @@ record_new_network() {
     if [ -e "$switch/resolv.first" ]; then mv -f "$switch/resolv.first" /etc/resolv.conf; fi # see roll_back_network
 }
 
-# end_earlier_switch: finishes a network change that an earlier run left behind, before anything else is done.
-end_earlier_switch() {
+# end_earlier_network_change: finishes a network change that an earlier run left behind, before anything else is done.
+end_earlier_network_change() {
     # Scripts up to 0.2.0 kept a copy of themselves here, which finishes their network change.
     for earlier in /var/lib/pvegen/*/network/script.sh; do
         if [ ! -e "$earlier" ]; then continue; fi
@@ -1591,9 +1591,9 @@ confirm_switch() {
     esac
 }
 
-# keep_resolver first|last: copies /etc/resolv.conf into the store, "first" before our change and "last" after it. The
+# save_resolver first|last: copies /etc/resolv.conf into the store, "first" before our change and "last" after it. The
 # programs that bring up the network replace that file, so manual entries in it would be lost.
-keep_resolver() {
+save_resolver() {
     if [ ! -f /etc/resolv.conf ] || [ -L /etc/resolv.conf ]; then return 0; fi
     # A file that is still as our last change left it is not an original.
     if [ "$1" = first ] && cmp -s "$state_dir/resolv.last" /etc/resolv.conf; then return 0; fi
@@ -1635,12 +1635,12 @@ prepare_network_change() {
     if [ "$confirm" = manual ]; then touch "$switch/manual" || cannot_write "$switch"; fi
     save_old_network
     if [ "$call" = apply ]; then
-        keep_resolver first
+        save_resolver first
         printf '%s\n' "$network_state" >"$switch/state" || cannot_write "$switch"
         stage_described_files # calls stage_file for each file that differs
     fi
     print_carried_state >"$switch/carried" || cannot_write "$switch"
-    who_answers "$1" >"$switch/must-answer" || cannot_write "$switch"
+    print_test_addresses "$1" >"$switch/must-answer" || cannot_write "$switch"
     write_units "$2" || stop 'cannot enable the unit that would restore the old network at the next boot' 'The network was not changed. See: systemctl status; df -h /etc /run /var/lib'
     flush_all || cannot_write "$switch"
     touch "$switch/is-for-$activate" || cannot_write "$switch"
@@ -1745,7 +1745,7 @@ try_new_network() {
     until passes_test && mv "$switch/is-trying" "$switch/is-kept"; do sleep 1; done
     # At boot, the test can pass before the network service has written the name servers.
     while systemctl is-active network networking ifupdown2.networking | grep -q -x activating; do sleep 0.2; done
-    if [ -s "$switch/state" ]; then keep_resolver last; fi # only in an apply: a rollback leaves "state" empty
+    if [ -s "$switch/state" ]; then save_resolver last; fi # only in an apply: a rollback leaves "state" empty
     flush_all
 }
 
@@ -1774,7 +1774,7 @@ revert_network() {
 }
 
 # finish_revert: installs the old files, and marks the network change as reverted. If a file cannot be installed, the
-# old files are saved in the store and the administrator is told.
+# old files are saved in the store and the error is reported.
 finish_revert() {
     put_network old
     if ! cmp -s "$switch/resolv.conf" /etc/resolv.conf; then mv -f "$switch/resolv.conf" /etc/resolv.conf; fi
@@ -1959,7 +1959,7 @@ END
     if [ -n "$password_fd" ]; then read_password; fi
     if [ "$call" = apply ] || [ "$call" = rollback ]; then
         take_lock 0
-        end_earlier_switch
+        end_earlier_network_change
     fi
     if [ "$call" = rollback ]; then roll_back; fi
     subtest requirements
@@ -3611,9 +3611,9 @@ package_older() {
 
 # --- The login that started this run
 
-# administrator: prints the client address of the ssh login that started this run. Under sudo, only a parent
+# print_login_address: prints the client address of the ssh login that started this run. Under sudo, only a parent
 # process still has SSH_CONNECTION.
-administrator() {
+print_login_address() {
     login=$$
     while [ "${login:-0}" -gt 1 ]; do
         tr '\0' '\n' <"/proc/$login/environ" | sed -n 's/^SSH_CONNECTION=\([0-9A-Fa-f:.]*\) .*/\1/p'
@@ -3825,10 +3825,31 @@ want_hosts() {
         hosts_text=$(printf '%s\n' "$host_lines" | new_hosts && printf x) || hosts_text=''
     fi
     need_hosts_kept
+    note_removed_ipv6_entries
     want_content /etc/hosts "$hosts_text" '' edited
     expect_names <<END
 $host_lines
 END
+}
+
+# note_removed_ipv6_entries: explains why $hosts_text no longer maps this node's name to an IPv6 address.
+note_removed_ipv6_entries() {
+    if [ "$phase" != need ] || [ "$call" = verify ] || [ -z "$hosts_text" ]; then return 0; fi
+    if [ -z "$foreign_hosts" ] && allows_more_addresses "$node"; then return 0; fi
+    kept_entries=$(printf '%s' "$hosts_text" | list_own_ipv6_entries)
+    for removed in $(list_own_ipv6_entries <"$(existing /etc/hosts)" | grep -v -x -F -e "$kept_entries" |
+        cut -d ' ' -f 1 | sort -u); do
+        note "also: ""the entry that maps $node to $removed is removed from /etc/hosts: pvecm and pmxcfs use the first address that the name resolves to, and IPv6 would come first. If the node has that address, you can add the entry again once the node is in its cluster."
+    done
+}
+
+# list_own_ipv6_entries <HOSTS-FILE: prints "ADDRESS NAME" for each IPv6 entry of this node, except for ::1.
+list_own_ipv6_entries() {
+    awk -v own="$node." '
+        { sub(/[#\r].*/, "") }
+        $1 ~ /:/ && $1 != "::1" {
+            for (i = 2; i <= NF; i++) if (index(tolower($i) ".", tolower(own)) == 1) print $1, $i
+        }'
 }
 
 # need_hosts_kept: requires that cloud-init does not regenerate /etc/hosts at each boot (its templates/hosts.*.tmpl).
@@ -4875,9 +4896,9 @@ print_created_interfaces() {
     done
 }
 
-# who_answers LOGIN-ADDRESS: prints the addresses that the new network must reach. These are the described
+# print_test_addresses LOGIN-ADDRESS: prints the addresses that the new network must reach. These are the described
 # gateways, and whichever of the other nodes, the login address and the present gateway answer now.
-who_answers() {
+print_test_addresses() {
     gateway_now=''
     sed -n 's/.* add default via \([^ ]*\) dev /\1 /p' "$switch/state" | grep . ||
         gateway_now=$(ip -4 route show default | awk 'NR == 1 { print $3 }')
@@ -7419,6 +7440,14 @@ function print_replaced_addresses(    old) {
     for (old in Successor) print old "=" Successor[old]
 }
 
+# Prints each interface that has a described IPv4 address, which etcnet would ignore because of a lease.
+function print_leased_interfaces(    names, count, i) {
+    count = split(Ours, names, " ")
+    for (i = 1; i <= count; i++)
+        if ((names[i] in HasPrimaryAddress) && ignores_static_addresses(get_option(names[i], "BOOTPROTO")))
+            print names[i]
+}
+
 # --- awk/etcnet/main.awk
 # Merges a described network into etcnet'\''s files. The program reads no file and
 # runs no command. Its input has sections, each headed by a line "= SECTION":
@@ -7437,7 +7466,7 @@ function print_replaced_addresses(    old) {
 #   Files            the names of the files that we edit
 #   OwnAddress       what the name of the node resolves to now
 #   ResolverDiffers  not empty if /etc/resolv.conf lacks the described name servers
-#   Output           whole, moves or addresses; see print.awk
+#   Output           whole, moves, addresses or leases; see print.awk
 
 BEGIN {
     Section = ""
@@ -7455,6 +7484,7 @@ END {
     edit_files()
     if (Output == "moves") print_moves()
     else if (Output == "addresses") print_replaced_addresses()
+    else if (Output == "leases") print_leased_interfaces()
     else print_files()
 }
 
@@ -7521,8 +7551,8 @@ function print_gateways(name,    lines, count, i) {
 '
 }
 
-# new_network whole|moves|addresses: prints the new files of the described interfaces, as lines NAME/FILE:TEXT; or which
-# interface hands its addresses to which, as "eth0:vmbr0"; or which address replaces which, as OLD=NEW.
+# new_network whole|moves|addresses|leases: prints the new files of the described interfaces as lines NAME/FILE:TEXT, or
+# one aspect of the change (see awk/etcnet/print.awk above).
 new_network() {
     resolver_differs=''
     if command -v lacks_servers >/dev/null; then resolver_differs=$(lacks_servers); fi

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3183096ea79a4d5cdfe23212123db6f4136b46252f68c25b04b5280164b63bee'
+digest='33f004c41c1616916a7bf8d37d916033c49b8a6aa0334cd7b8c0ecc4e511f3fc'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -274,6 +274,26 @@ step_manager() {
 # prints it. Review it once; after that, compare the digest at the start of each part.
 
 # ---------------------------------------------------------------------------
+# Reading corosync.conf.
+# CHAPTER corosync-conf 97e8cd3dcefc1537673b60b36848a1fe0f47f8452a657b63bd9a2f16c136d53b
+
+# print_corosync_links <COROSYNC.CONF: prints "NODE NUMBER ADDRESS" for each link of each node, by link number. ADDRESS
+# may be a host name. A node without a name is known by its first link (parse_conf in PVE::Corosync).
+print_corosync_links() {
+    awk '
+        /^[ \t]*#/ { next }
+        { sub(/\r$/, ""); sub(/:/, " ") }
+        $1 == "name" { name = $2 }
+        $1 ~ /^ring[0-7]_addr$/ { address[substr($1, 5, 1)] = $2 }
+        $1 ~ /^[}]/ {
+            for (link = 0; link < 8; link++)
+                if (link in address) print (name != "" ? name : address[0]), link, address[link]
+            name = ""
+            split("", address)
+        }'
+}
+
+# ---------------------------------------------------------------------------
 # A join replaces this node's storage.cfg with the cluster's. That matters if the nodes were installed on different
 # file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
 # CHAPTER join-storages 2a29a3f1ead63b97a84430cab8ac8ac84226c3c32bed333bc785714928ca315d
@@ -355,7 +375,7 @@ format_pvesm_add() {
 
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining ea263a0fcaf82043ea332f55afdfd6cefb77c5c7ad59f1aea00a276c64b483df
+# CHAPTER joining 64e840c12c243172a3da378c916b14daf2e9ef99d333c233d38e8ee9f90dc187
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -439,6 +459,11 @@ has_own_address() {
 # after sshd reloads. Nothing else is retried, because OpenSSH 9.8 blocks clients that fail too often.
 ask_member() {
     if member_said=$(ssh_to "$join_address" "$(print_member_query)" 2>&1); then
+        # The member's corosync.conf is replaced by one line "ringNUMBER ADDRESS" for each link.
+        member_said=$(
+            printf '%s\n' "$member_said" | grep -v -e '^corosync.conf '
+            printf '%s\n' "$member_said" | sed -n 's/^corosync.conf //p' | print_corosync_links | sed 's/^[^ ]* /ring/'
+        )
         answer=in
         return 0
     fi
@@ -466,7 +491,7 @@ echo
 date '+time %s'
 pveversion | sed 's/^pve-manager./version /'
 echo "members \$(tr -d ' \\t\\n' </etc/pve/.members)"
-sed -n 's/^[[:blank:]]*\\(ring[0-9]\\)_addr:[[:blank:]]*/\\1 /p' /etc/pve/corosync.conf
+sed 's/^/corosync.conf /' /etc/pve/corosync.conf
 sed -n 's/^[[:blank:]]*device {/qdevice yes/p' /etc/pve/corosync.conf
 find /etc/pve/nodes/$node -name '*.conf'
 awk '/^[a-z]+:/ { id = \$2; nodes[id] = "-" } \$1 == "nodes" { nodes[id] = \$2 } END {
@@ -672,16 +697,16 @@ remove_key_backup() {
 
 # ---------------------------------------------------------------------------
 # Corosync links.
-# CHAPTER links b5a316cb12ad83457fceb1535f6b2ef433c62047196368031b7285cdd097210d
+# CHAPTER links f0ae39cb505e7a2b0b9b6f6cad4804b192877439885707f8e39156ee5e734ca5
 
 # want_links "NUMBER=ADDRESS ...": checks that corosync.conf has these links for this node. Changing them is a manual
 # task.
 want_links() {
     if [ "$phase" = need ] || ! is_member; then return 0; fi
     actual=''
-    member_text=$(awk -v RS='}' "/name: *${node}[ \t]*\n/" "$member_file" | tr -d ' \t')$line_break
+    member_links=$(print_corosync_links <"$member_file")
     for link in $1; do
-        link_end=$(printf '%s' "$member_text" | sed -n "s/^ring${link%%=*}_addr://p")
+        link_end=$(printf '%s\n' "$member_links" | sed -n "s/^$node ${link%%=*} //p")
         # Proxmox VE 4 and 5 used the node's name for the first link, and administrators use other host names.
         if [ "$link_end" != "$node" ] && ! getent ahosts "$link_end" | grep -q "^${link#*=}[[:blank:]]"; then
             actual="$actual $link"
@@ -1178,7 +1203,7 @@ accepts_writes() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.4.0 ifupdown2 9da5c9c644761953cdadec9319e19f2bd365899069e3ed0efd162be078d00b6f
+# RUNTIME 0.4.0 ifupdown2 732804486317684e9a15d9b2ad0fa1c57fb1fabffabf1396a8b2826eeb0e3c4a
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1186,7 +1211,7 @@ accepts_writes() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS bf127566b6a220cae8ac7161fde4be9e6092912652bebdac876b17e196184558
+# HANDS 6d67ef69770d2469beaaeadf6a1c7f972848ce8dcd4488a509b8a795e14250ad
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -1659,7 +1684,7 @@ switch=/etc/pvegen-switch
 # switch_over: changes to the described network, or in a rollback to the original one. Fails if that is not kept.
 switch_over() {
     undo=end_network_change
-    admin=$(administrator)
+    admin=$(print_login_address)
     test_seconds=$(print_test_seconds)
     prepare_network_change "$admin" "$test_seconds"
     if [ "$activate" = reboot ]; then end_until_reboot "$test_seconds"; fi # this ends the run
@@ -1717,8 +1742,8 @@ record_new_network() {
     if [ -e "$switch/resolv.first" ]; then mv -f "$switch/resolv.first" /etc/resolv.conf; fi # see roll_back_network
 }
 
-# end_earlier_switch: finishes a network change that an earlier run left behind, before anything else is done.
-end_earlier_switch() {
+# end_earlier_network_change: finishes a network change that an earlier run left behind, before anything else is done.
+end_earlier_network_change() {
     # Scripts up to 0.2.0 kept a copy of themselves here, which finishes their network change.
     for earlier in /var/lib/pvegen/*/network/script.sh; do
         if [ ! -e "$earlier" ]; then continue; fi
@@ -1754,9 +1779,9 @@ confirm_switch() {
     esac
 }
 
-# keep_resolver first|last: copies /etc/resolv.conf into the store, "first" before our change and "last" after it. The
+# save_resolver first|last: copies /etc/resolv.conf into the store, "first" before our change and "last" after it. The
 # programs that bring up the network replace that file, so manual entries in it would be lost.
-keep_resolver() {
+save_resolver() {
     if [ ! -f /etc/resolv.conf ] || [ -L /etc/resolv.conf ]; then return 0; fi
     # A file that is still as our last change left it is not an original.
     if [ "$1" = first ] && cmp -s "$state_dir/resolv.last" /etc/resolv.conf; then return 0; fi
@@ -1798,12 +1823,12 @@ prepare_network_change() {
     if [ "$confirm" = manual ]; then touch "$switch/manual" || cannot_write "$switch"; fi
     save_old_network
     if [ "$call" = apply ]; then
-        keep_resolver first
+        save_resolver first
         printf '%s\n' "$network_state" >"$switch/state" || cannot_write "$switch"
         stage_described_files # calls stage_file for each file that differs
     fi
     print_carried_state >"$switch/carried" || cannot_write "$switch"
-    who_answers "$1" >"$switch/must-answer" || cannot_write "$switch"
+    print_test_addresses "$1" >"$switch/must-answer" || cannot_write "$switch"
     write_units "$2" || stop 'cannot enable the unit that would restore the old network at the next boot' 'The network was not changed. See: systemctl status; df -h /etc /run /var/lib'
     flush_all || cannot_write "$switch"
     touch "$switch/is-for-$activate" || cannot_write "$switch"
@@ -1908,7 +1933,7 @@ try_new_network() {
     until passes_test && mv "$switch/is-trying" "$switch/is-kept"; do sleep 1; done
     # At boot, the test can pass before the network service has written the name servers.
     while systemctl is-active network networking ifupdown2.networking | grep -q -x activating; do sleep 0.2; done
-    if [ -s "$switch/state" ]; then keep_resolver last; fi # only in an apply: a rollback leaves "state" empty
+    if [ -s "$switch/state" ]; then save_resolver last; fi # only in an apply: a rollback leaves "state" empty
     flush_all
 }
 
@@ -1937,7 +1962,7 @@ revert_network() {
 }
 
 # finish_revert: installs the old files, and marks the network change as reverted. If a file cannot be installed, the
-# old files are saved in the store and the administrator is told.
+# old files are saved in the store and the error is reported.
 finish_revert() {
     put_network old
     if ! cmp -s "$switch/resolv.conf" /etc/resolv.conf; then mv -f "$switch/resolv.conf" /etc/resolv.conf; fi
@@ -2123,7 +2148,7 @@ END
     if [ -n "$password_fd" ]; then read_password; fi
     if [ "$call" = apply ] || [ "$call" = rollback ]; then
         take_lock 0
-        end_earlier_switch
+        end_earlier_network_change
     fi
     if [ "$call" = rollback ]; then roll_back; fi
     subtest requirements
@@ -3775,9 +3800,9 @@ package_older() {
 
 # --- The login that started this run
 
-# administrator: prints the client address of the ssh login that started this run. Under sudo, only a parent
+# print_login_address: prints the client address of the ssh login that started this run. Under sudo, only a parent
 # process still has SSH_CONNECTION.
-administrator() {
+print_login_address() {
     login=$$
     while [ "${login:-0}" -gt 1 ]; do
         tr '\0' '\n' <"/proc/$login/environ" | sed -n 's/^SSH_CONNECTION=\([0-9A-Fa-f:.]*\) .*/\1/p'
@@ -3989,10 +4014,31 @@ want_hosts() {
         hosts_text=$(printf '%s\n' "$host_lines" | new_hosts && printf x) || hosts_text=''
     fi
     need_hosts_kept
+    note_removed_ipv6_entries
     want_content /etc/hosts "$hosts_text" '' edited
     expect_names <<END
 $host_lines
 END
+}
+
+# note_removed_ipv6_entries: explains why $hosts_text no longer maps this node's name to an IPv6 address.
+note_removed_ipv6_entries() {
+    if [ "$phase" != need ] || [ "$call" = verify ] || [ -z "$hosts_text" ]; then return 0; fi
+    if [ -z "$foreign_hosts" ] && allows_more_addresses "$node"; then return 0; fi
+    kept_entries=$(printf '%s' "$hosts_text" | list_own_ipv6_entries)
+    for removed in $(list_own_ipv6_entries <"$(existing /etc/hosts)" | grep -v -x -F -e "$kept_entries" |
+        cut -d ' ' -f 1 | sort -u); do
+        note "also: ""the entry that maps $node to $removed is removed from /etc/hosts: pvecm and pmxcfs use the first address that the name resolves to, and IPv6 would come first. If the node has that address, you can add the entry again once the node is in its cluster."
+    done
+}
+
+# list_own_ipv6_entries <HOSTS-FILE: prints "ADDRESS NAME" for each IPv6 entry of this node, except for ::1.
+list_own_ipv6_entries() {
+    awk -v own="$node." '
+        { sub(/[#\r].*/, "") }
+        $1 ~ /:/ && $1 != "::1" {
+            for (i = 2; i <= NF; i++) if (index(tolower($i) ".", tolower(own)) == 1) print $1, $i
+        }'
 }
 
 # need_hosts_kept: requires that cloud-init does not regenerate /etc/hosts at each boot (its templates/hosts.*.tmpl).
@@ -5039,9 +5085,9 @@ print_created_interfaces() {
     done
 }
 
-# who_answers LOGIN-ADDRESS: prints the addresses that the new network must reach. These are the described
+# print_test_addresses LOGIN-ADDRESS: prints the addresses that the new network must reach. These are the described
 # gateways, and whichever of the other nodes, the login address and the present gateway answer now.
-who_answers() {
+print_test_addresses() {
     gateway_now=''
     sed -n 's/.* add default via \([^ ]*\) dev /\1 /p' "$switch/state" | grep . ||
         gateway_now=$(ip -4 route show default | awk 'NR == 1 { print $3 }')

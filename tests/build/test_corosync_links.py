@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+from pathlib import Path
 
 import pytest
 import workstation
@@ -39,3 +40,16 @@ def test_both_readers_find_the_same_links(seed: int, awk: str) -> None:
     members = parse_corosync_conf(lines).members
     expected = [f"{member.name} {link} {address}" for member in members for link, address in member.links.items()]
     assert run_runtime(f"{READER}print_corosync_links <<'END'\n{text}END", awk=awk).splitlines() == expected
+
+
+def test_joining_node_reads_the_links_of_the_member(tmp_path: Path) -> None:
+    conf = tmp_path / "corosync.conf"
+    conf.write_text(
+        "node {\n  name: pve1\n  ring0_addr: 10.0.0.1\n  ring1_addr: fd00::1\n}\nnet {\n  host: 10.0.0.2\n}\n"
+    )
+    chapters = "".join(chapter.text for chapter in workstation.renderer().get_runtime("etcnet").chapters)
+    commands = f"""{chapters.replace("/etc/pve/corosync.conf", str(conf))}
+ssh_to() {{ printf '%s\\n' "$2" | grep corosync.conf | sh; }}
+ask_member && echo "$member_said"
+"""
+    assert run_runtime(commands).splitlines() == ["ring0 10.0.0.1", "ring1 fd00::1"]

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='65b803184b934a79f5d4b16521412207eeb017c5b2ad108aebd84411a6613de9'
+digest='6b6c812c8796055bddb7e1016d35e92a5a8ce40e376a048beacf3c77e66d44b2'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

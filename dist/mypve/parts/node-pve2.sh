@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3dfcc7ff75799d85e6852cf00d1afa0c7d0e9b5b08f9df038d310adb509cf928'
+digest='625b263007781b512163f15208e0300071ce5bbecec9b760f24f8adca8ac62ad'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

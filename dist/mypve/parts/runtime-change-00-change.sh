@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS f579cd4dae64d282935c89dfafc3e72ace74a2dda2ac7755f91078c097ceabb4
+# HANDS 19234688ea27ba39fb6659eb19526fe19a9778af3f357f0addd91d9d4be5de76
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic

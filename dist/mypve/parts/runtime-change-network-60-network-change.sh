@@ -21,7 +21,7 @@ switch=/etc/pvegen-switch
 # switch_over: changes to the described network, or in a rollback to the original one. Fails if that is not kept.
 switch_over() {
     undo=end_network_change
-    admin=$(administrator)
+    admin=$(print_login_address)
     test_seconds=$(print_test_seconds)
     prepare_network_change "$admin" "$test_seconds"
     if [ "$activate" = reboot ]; then end_until_reboot "$test_seconds"; fi # this ends the run
@@ -79,8 +79,8 @@ record_new_network() {
     if [ -e "$switch/resolv.first" ]; then mv -f "$switch/resolv.first" /etc/resolv.conf; fi # see roll_back_network
 }
 
-# end_earlier_switch: finishes a network change that an earlier run left behind, before anything else is done.
-end_earlier_switch() {
+# end_earlier_network_change: finishes a network change that an earlier run left behind, before anything else is done.
+end_earlier_network_change() {
     # Scripts up to 0.2.0 kept a copy of themselves here, which finishes their network change.
     for earlier in /var/lib/pvegen/*/network/script.sh; do
         if [ ! -e "$earlier" ]; then continue; fi
@@ -116,9 +116,9 @@ confirm_switch() {
     esac
 }
 
-# keep_resolver first|last: copies /etc/resolv.conf into the store, "first" before our change and "last" after it. The
+# save_resolver first|last: copies /etc/resolv.conf into the store, "first" before our change and "last" after it. The
 # programs that bring up the network replace that file, so manual entries in it would be lost.
-keep_resolver() {
+save_resolver() {
     if [ ! -f /etc/resolv.conf ] || [ -L /etc/resolv.conf ]; then return 0; fi
     # A file that is still as our last change left it is not an original.
     if [ "$1" = first ] && cmp -s "$state_dir/resolv.last" /etc/resolv.conf; then return 0; fi

@@ -29,7 +29,7 @@ try_new_network() {
     until passes_test && mv "$switch/is-trying" "$switch/is-kept"; do sleep 1; done
     # At boot, the test can pass before the network service has written the name servers.
     while systemctl is-active network networking ifupdown2.networking | grep -q -x activating; do sleep 0.2; done
-    if [ -s "$switch/state" ]; then keep_resolver last; fi # only in an apply: a rollback leaves "state" empty
+    if [ -s "$switch/state" ]; then save_resolver last; fi # only in an apply: a rollback leaves "state" empty
     flush_all
 }
 
@@ -58,7 +58,7 @@ revert_network() {
 }
 
 # finish_revert: installs the old files, and marks the network change as reverted. If a file cannot be installed, the
-# old files are saved in the store and the administrator is told.
+# old files are saved in the store and the error is reported.
 finish_revert() {
     put_network old
     if ! cmp -s "$switch/resolv.conf" /etc/resolv.conf; then mv -f "$switch/resolv.conf" /etc/resolv.conf; fi

@@ -47,7 +47,7 @@ END
     if [ -n "$password_fd" ]; then read_password; fi
     if [ "$call" = apply ] || [ "$call" = rollback ]; then
         take_lock 0
-        end_earlier_switch
+        end_earlier_network_change
     fi
     if [ "$call" = rollback ]; then roll_back; fi
     subtest requirements

@@ -12,10 +12,31 @@ want_hosts() {
         hosts_text=$(printf '%s\n' "$host_lines" | new_hosts && printf x) || hosts_text=''
     fi
     need_hosts_kept
+    note_removed_ipv6_entries
     want_content /etc/hosts "$hosts_text" '' edited
     expect_names <<END
 $host_lines
 END
+}
+
+# note_removed_ipv6_entries: explains why $hosts_text no longer maps this node's name to an IPv6 address.
+note_removed_ipv6_entries() {
+    if [ "$phase" != need ] || [ "$call" = verify ] || [ -z "$hosts_text" ]; then return 0; fi
+    if [ -z "$foreign_hosts" ] && allows_more_addresses "$node"; then return 0; fi
+    kept_entries=$(printf '%s' "$hosts_text" | list_own_ipv6_entries)
+    for removed in $(list_own_ipv6_entries <"$(existing /etc/hosts)" | grep -v -x -F -e "$kept_entries" |
+        cut -d ' ' -f 1 | sort -u); do
+        note "also: ""the entry that maps $node to $removed is removed from /etc/hosts: pvecm and pmxcfs use the first address that the name resolves to, and IPv6 would come first. If the node has that address, you can add the entry again once the node is in its cluster."
+    done
+}
+
+# list_own_ipv6_entries <HOSTS-FILE: prints "ADDRESS NAME" for each IPv6 entry of this node, except for ::1.
+list_own_ipv6_entries() {
+    awk -v own="$node." '
+        { sub(/[#\r].*/, "") }
+        $1 ~ /:/ && $1 != "::1" {
+            for (i = 2; i <= NF; i++) if (index(tolower($i) ".", tolower(own)) == 1) print $1, $i
+        }'
 }
 
 # need_hosts_kept: requires that cloud-init does not regenerate /etc/hosts at each boot (its templates/hosts.*.tmpl).

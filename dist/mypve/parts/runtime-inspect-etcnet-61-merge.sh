@@ -856,6 +856,14 @@ function print_replaced_addresses(    old) {
     for (old in Successor) print old "=" Successor[old]
 }
 
+# Prints each interface that has a described IPv4 address, which etcnet would ignore because of a lease.
+function print_leased_interfaces(    names, count, i) {
+    count = split(Ours, names, " ")
+    for (i = 1; i <= count; i++)
+        if ((names[i] in HasPrimaryAddress) && ignores_static_addresses(get_option(names[i], "BOOTPROTO")))
+            print names[i]
+}
+
 # --- awk/etcnet/main.awk
 # Merges a described network into etcnet'\''s files. The program reads no file and
 # runs no command. Its input has sections, each headed by a line "= SECTION":
@@ -874,7 +882,7 @@ function print_replaced_addresses(    old) {
 #   Files            the names of the files that we edit
 #   OwnAddress       what the name of the node resolves to now
 #   ResolverDiffers  not empty if /etc/resolv.conf lacks the described name servers
-#   Output           whole, moves or addresses; see print.awk
+#   Output           whole, moves, addresses or leases; see print.awk
 
 BEGIN {
     Section = ""
@@ -892,6 +900,7 @@ END {
     edit_files()
     if (Output == "moves") print_moves()
     else if (Output == "addresses") print_replaced_addresses()
+    else if (Output == "leases") print_leased_interfaces()
     else print_files()
 }
 
@@ -958,8 +967,8 @@ function print_gateways(name,    lines, count, i) {
 '
 }
 
-# new_network whole|moves|addresses: prints the new files of the described interfaces, as lines NAME/FILE:TEXT; or which
-# interface hands its addresses to which, as "eth0:vmbr0"; or which address replaces which, as OLD=NEW.
+# new_network whole|moves|addresses|leases: prints the new files of the described interfaces as lines NAME/FILE:TEXT, or
+# one aspect of the change (see awk/etcnet/print.awk above).
 new_network() {
     resolver_differs=''
     if command -v lacks_servers >/dev/null; then resolver_differs=$(lacks_servers); fi

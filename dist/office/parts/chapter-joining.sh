@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining ea263a0fcaf82043ea332f55afdfd6cefb77c5c7ad59f1aea00a276c64b483df
+# CHAPTER joining 64e840c12c243172a3da378c916b14daf2e9ef99d333c233d38e8ee9f90dc187
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -84,6 +84,11 @@ has_own_address() {
 # after sshd reloads. Nothing else is retried, because OpenSSH 9.8 blocks clients that fail too often.
 ask_member() {
     if member_said=$(ssh_to "$join_address" "$(print_member_query)" 2>&1); then
+        # The member's corosync.conf is replaced by one line "ringNUMBER ADDRESS" for each link.
+        member_said=$(
+            printf '%s\n' "$member_said" | grep -v -e '^corosync.conf '
+            printf '%s\n' "$member_said" | sed -n 's/^corosync.conf //p' | print_corosync_links | sed 's/^[^ ]* /ring/'
+        )
         answer=in
         return 0
     fi
@@ -111,7 +116,7 @@ echo
 date '+time %s'
 pveversion | sed 's/^pve-manager./version /'
 echo "members \$(tr -d ' \\t\\n' </etc/pve/.members)"
-sed -n 's/^[[:blank:]]*\\(ring[0-9]\\)_addr:[[:blank:]]*/\\1 /p' /etc/pve/corosync.conf
+sed 's/^/corosync.conf /' /etc/pve/corosync.conf
 sed -n 's/^[[:blank:]]*device {/qdevice yes/p' /etc/pve/corosync.conf
 find /etc/pve/nodes/$node -name '*.conf'
 awk '/^[a-z]+:/ { id = \$2; nodes[id] = "-" } \$1 == "nodes" { nodes[id] = \$2 } END {

@@ -1,15 +1,15 @@
 # ---------------------------------------------------------------------------
 # Corosync links.
-# CHAPTER links b5a316cb12ad83457fceb1535f6b2ef433c62047196368031b7285cdd097210d
+# CHAPTER links f0ae39cb505e7a2b0b9b6f6cad4804b192877439885707f8e39156ee5e734ca5
 
 # want_links "NUMBER=ADDRESS ...": checks that corosync.conf has these links for this node. Changing them is a manual
 # task.
 want_links() {
     if [ "$phase" = need ] || ! is_member; then return 0; fi
     actual=''
-    member_text=$(awk -v RS='}' "/name: *${node}[ \t]*\n/" "$member_file" | tr -d ' \t')$line_break
+    member_links=$(print_corosync_links <"$member_file")
     for link in $1; do
-        link_end=$(printf '%s' "$member_text" | sed -n "s/^ring${link%%=*}_addr://p")
+        link_end=$(printf '%s\n' "$member_links" | sed -n "s/^$node ${link%%=*} //p")
         # Proxmox VE 4 and 5 used the node's name for the first link, and administrators use other host names.
         if [ "$link_end" != "$node" ] && ! getent ahosts "$link_end" | grep -q "^${link#*=}[[:blank:]]"; then
             actual="$actual $link"

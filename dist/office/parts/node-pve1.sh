@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='94f1bfd9d45e270a6dfd0883426565e3821f736c13bde895cc1824a71acd58fe'
+digest='8dda1ef027c1297a1fa0d5527f3cd098de6833b14bddb427bdf7b847316a533d'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

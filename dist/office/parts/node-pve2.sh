@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a84c31d9614daeccaa221dcf6683f7467a7021dc11e2b5e46ccc87cecb2f4454'
+digest='1ecdce6569d4d5137eebca3a42b482661c1b367d283aac7a9f290e6343489b1c'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

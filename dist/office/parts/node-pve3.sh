@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3183096ea79a4d5cdfe23212123db6f4136b46252f68c25b04b5280164b63bee'
+digest='33f004c41c1616916a7bf8d37d916033c49b8a6aa0334cd7b8c0ecc4e511f3fc'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -12,12 +12,12 @@ prepare_network_change() {
     if [ "$confirm" = manual ]; then touch "$switch/manual" || cannot_write "$switch"; fi
     save_old_network
     if [ "$call" = apply ]; then
-        keep_resolver first
+        save_resolver first
         printf '%s\n' "$network_state" >"$switch/state" || cannot_write "$switch"
         stage_described_files # calls stage_file for each file that differs
     fi
     print_carried_state >"$switch/carried" || cannot_write "$switch"
-    who_answers "$1" >"$switch/must-answer" || cannot_write "$switch"
+    print_test_addresses "$1" >"$switch/must-answer" || cannot_write "$switch"
     write_units "$2" || stop 'cannot enable the unit that would restore the old network at the next boot' 'The network was not changed. See: systemctl status; df -h /etc /run /var/lib'
     flush_all || cannot_write "$switch"
     touch "$switch/is-for-$activate" || cannot_write "$switch"

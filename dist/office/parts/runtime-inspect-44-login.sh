@@ -1,8 +1,8 @@
 # --- The login that started this run
 
-# administrator: prints the client address of the ssh login that started this run. Under sudo, only a parent
+# print_login_address: prints the client address of the ssh login that started this run. Under sudo, only a parent
 # process still has SSH_CONNECTION.
-administrator() {
+print_login_address() {
     login=$$
     while [ "${login:-0}" -gt 1 ]; do
         tr '\0' '\n' <"/proc/$login/environ" | sed -n 's/^SSH_CONNECTION=\([0-9A-Fa-f:.]*\) .*/\1/p'

@@ -216,9 +216,9 @@ print_created_interfaces() {
     done
 }
 
-# who_answers LOGIN-ADDRESS: prints the addresses that the new network must reach. These are the described
+# print_test_addresses LOGIN-ADDRESS: prints the addresses that the new network must reach. These are the described
 # gateways, and whichever of the other nodes, the login address and the present gateway answer now.
-who_answers() {
+print_test_addresses() {
     gateway_now=''
     sed -n 's/.* add default via \([^ ]*\) dev /\1 /p' "$switch/state" | grep . ||
         gateway_now=$(ip -4 route show default | awk 'NR == 1 { print $3 }')
