@@ -100,7 +100,7 @@ def test_people_and_rights(make: Make) -> None:
     for line in ("-comment=other", "+comment=Администраторы", "pveum groupmod admins --comment Администраторы"):
         assert line in seen.stdout and line in " ".join(shown.split())
     assert shown.endswith("To apply them:  sh /root/pve1.sh apply --only access\n")
-    assert "ivan@corp has no PVEVMAdmin on /pool/web" in seen.stdout
+    assert "removal of role PVEVMAdmin for ivan@corp on /pool/web" in seen.stdout
     support.apply(box).expect(0)
     assert writes(box) == [
         ["pveum", "groupmod", "admins", "--comment", "Администраторы"],

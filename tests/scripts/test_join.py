@@ -499,7 +499,7 @@ def test_own_cluster_is_another_one() -> None:
         assert "this node belongs to cluster other (members: pve2), but the script is for pve2 in cluster mypve" in str(
             refused.failures
         )
-        help_ = help_of(refused, "in cluster other")
+        help_ = help_of(refused, "belongs to cluster other")
         # From pve-cluster 7.1-1 on a node that is taken out while it runs does not hear of it.
         assert "This script never removes a node" in help_ and "then reset this node: " in help_
         assert support.untouched(before, support.picture(box, skip=[support.LOG])) == []

@@ -37,7 +37,9 @@ def apply(box: Sandbox) -> support.Run:
 
 def test_a_medium_takes_the_place_of_the_enterprise_source(node: Sandbox) -> None:
     refused = apply(node).expect(78)
-    assert any("file:///media/pve has packages" in one for one in refused.failures) and not node.exists(OURS)
+    assert any(
+        "file:///media/pve is unreachable or has no packages" in one for one in refused.failures
+    ) and not node.exists(OURS)
     assert "See: ls /media/pve\n" in refused.stdout
     node.put("/media/pve/dists/trixie/InRelease", "Suite: trixie\n")
     changed = apply(node).expect(0)

@@ -164,7 +164,7 @@ def test_another_user(make: Make) -> None:
 @pytest.mark.trap("S6", "B10")
 def test_another_release(make: Make) -> None:
     box = make(held=HELD, files={"/etc/altlinux-release": "Debian GNU/Linux 12\n"})
-    run = refused(box, "/etc/altlinux-release says")
+    run = refused(box, "in /etc/altlinux-release; found: Debian")
     assert "built for alt-p8" in advice(run, "altlinux-release")
 
 

@@ -47,7 +47,7 @@ def test_made_compared_as_values_and_never_anew(make: Make) -> None:
     box.fail("storage-backup")
     first = support.apply(box)
     assert first.status == 1, str(first)
-    assert first.failures == ["storage/backup"]
+    assert first.failures == ["storage/backup could not be created or changed"]
     assert "storage data is active on this node" in first.stdout
     box.fail("storage-backup", on=False)
 

@@ -78,7 +78,7 @@ def test_a_server_that_is_down_keeps_nobody_from_the_rest(formed: Lab) -> None:
     server.reachable(now=False)
     first = storage(nodes, "pve1", "apply")
     assert first.status == 1, str(first)
-    assert first.failures == ["storage/more"]
+    assert first.failures == ["storage/more could not be created or changed"]
     # It was there before: that is no failure of this run, and is named.
     assert "storage data is not active on this node # TODO" in first.stdout
     assert "storage disk is active on this node" in first.stdout
