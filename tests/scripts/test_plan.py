@@ -32,7 +32,7 @@ email = "anna@example.org"
 @pytest.fixture(scope="module")
 def planned() -> Iterator[Sandbox]:
     """A node with a saved plan. The tests that share it do not apply it."""
-    with Sandbox("pve-9", "pve1") as box:
+    with Sandbox("pve-9:iso", "pve1") as box:
         box.put(support.PLACE, support.build(ONE + OBJECTS)["pve1"])
         box.run("pveum groupadd admins --comment old").check()
         make_plan(box)
@@ -132,7 +132,7 @@ def test_plan_overwrites_only_a_plan(planned: Sandbox) -> None:
 
 
 def test_a_plan_survives_other_edits_finished_changes_and_a_reboot(make: Make) -> None:
-    box = make(ONE + OBJECTS)
+    box = make(ONE + OBJECTS, system="pve-9:iso")
     box.run("pveum useradd anna@pam; systemctl disable chrony").check()
     make_plan(box)
     box.put("/etc/motd", "unrelated\n")
@@ -178,3 +178,25 @@ def test_the_hosts_file_is_planned_for_the_new_address(make: Make) -> None:
     box = make(ONE.replace("10.0.0.251", "10.0.0.99"), system="pve-9:iso")
     assert re.search(r"\n-10\.0\.0\.251\s+pve1", make_plan(box))
     apply_exactly(box)
+
+
+def test_a_file_that_changes_twice_is_planned_in_order(make: Make) -> None:
+    sources = "deb http://10.0.0.9/debian trixie main\ndeb http://10.0.0.9/debian-security trixie-security main\n"
+    tables = '[packages]\nsystem = "file:///media/main"\nsecurity = "file:///media/security"\n'
+    box = make(ONE + tables, files={"/etc/apt/sources.list": sources})
+    box.put("/media/main/dists/trixie/InRelease", "Suite: trixie\n")
+    box.put("/media/security/dists/trixie-security/InRelease", "Suite: trixie-security\n")
+    changes = parse_changes(make_plan(box, "--only", "packages"))
+    first, second = (change.lines for change in changes if change.name == "/etc/apt/sources.list")
+    assert first[2].removeprefix("after ") == second[1].removeprefix("before ")
+    apply_exactly(box, "--only", "packages")
+
+
+def test_a_firewall_rule_is_removed_by_its_later_number(make: Make) -> None:
+    firewall = '[firewall]\nenable = false\nmanagement = ["10.0.0.0/24"]\nallow = ["{}/tcp"]\n'
+    box = make(ONE + firewall.format(9100), system="pve-9:iso")
+    support.apply(box, "--only", "firewall").expect(0)
+    box.put(support.PLACE, support.build(ONE + firewall.format(9200))["pve1"])
+    assert "\nrun pvesh delete /cluster/firewall/groups/pvegen/1\n" in make_plan(box, "--only", "firewall")
+    apply_exactly(box, "--only", "firewall")
+    assert re.findall(r"-dport (\d+)", box.read("/etc/pve/firewall/cluster.fw")) == ["9200"]

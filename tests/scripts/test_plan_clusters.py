@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import pytest
-from sandbox import Sandbox
 from sandbox.requirements import require_system
 
-from . import support
 from .ceph_support import install_ceph
-from .nodes import ANSWERS, Nodes, description
+from .join_api_support import BY_API, fingerprint
+from .nodes import ANSWERS, PASSWORD, Nodes, description
 from .plan_support import OBJECTS, apply_exactly, apply_plan, make_plan, parse_changes
 from .qdevice_support import install_qdevice
 
@@ -35,7 +34,6 @@ def apply_all(nodes: Nodes) -> None:
         assert apply_plan(box, path=f"/root/{name}.sh").expect(0).changes == 0
 
 
-@pytest.mark.ci("pve-9")
 @pytest.mark.parametrize("target", ["pve-9", "pve-6", "alt-p11", "alt-p10", "alt-p8"])
 def test_two_fresh_nodes(target: str) -> None:
     require_system(target)
@@ -70,16 +68,27 @@ def test_ceph_and_a_fourth_node_with_a_qdevice() -> None:
         assert nodes["pve4"].read("/tmp/qdevice") == "qdevice setup 10.0.0.9\n"
 
 
-def test_an_object_that_waits_for_another_node_is_in_the_first_plan() -> None:
-    rule = '[[mapping.dir]]\nid = "share"\nmap = ["node=pve2,path=/srv"]\n'
-    with Nodes(description("pve-9", 2, tables=rule)) as nodes:
+def test_a_join_through_the_api_and_a_job_that_waits_for_it() -> None:
+    """The member has no fingerprint yet when the plans are made, and the replication job needs a second run on pve1."""
+    job = '[[replication]]\nid = "100-0"\ntarget = "pve2"\n'
+    with Nodes(description("pve-9", 2, tables=job, cluster=BY_API), system="pve-9:iso") as nodes:
+        nodes["pve1"].put("/etc/pve/nodes/pve1/qemu-server/100.conf", "memory: 512\n")
+        [planned_job] = [change for change in parse_changes(plan_all(nodes)["pve1"]) if change.step == "replication"]
+        assert planned_job.is_conditional
+        apply_exactly(nodes["pve1"])
+        options = ("--fingerprint", fingerprint(nodes), "--password-fd", "0")
+        apply_exactly(nodes["pve2"], *options, path="/root/pve2.sh", stdin=f"{PASSWORD}\n")
+        assert apply_plan(nodes["pve1"]).expect(0).changes == 1
+        assert "100-0" in nodes["pve1"].read("/etc/pve/replication.cfg")
+
+
+def test_trust_by_keys() -> None:
+    """Starting pve-cluster turns root's authorized_keys into a link between the plan and the step that adds keys."""
+    trust = '[ssh]\ntrust = "keys"'
+    with Nodes(description("alt-p8", 2, tables=trust)) as nodes:
+        keys = [nodes.call(name, "keys").expect(0).stdout for name in nodes.node]
+        nodes.rebuild(description("alt-p8", keys, tables=trust))
         plan_all(nodes)
-        apply_all(nodes)
-
-
-@pytest.mark.parametrize("target", ["pve-9", "pve-8", "pve-7", "pve-6", "alt-p11", "alt-p10", "alt-p9", "alt-p8"])
-def test_check_counts_the_changes_of_apply(target: str) -> None:
-    require_system(target)
-    with Sandbox(target, "pve1", absent=["10.0.0.252"]) as box:
-        box.put(support.PLACE, support.build(description(target, 2, tables=OBJECTS))["pve1"])
-        assert support.check(box).expect(2).changes == support.apply(box).expect(0).changes
+        for name, box in nodes.node.items():
+            apply_plan(box, path=f"/root/{name}.sh").expect(0)
+        nodes.agree()

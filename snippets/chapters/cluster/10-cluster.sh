@@ -22,7 +22,7 @@ in_its_cluster() {
     # The "secret" command handles only the object that it names.
     if [ -n "${secret:-}" ] && [ "$secret" != "$1" ]; then return 1; fi
     if [ "$node" = "$maker" ] || is_member; then return 0; fi
-    if [ "$call" != verify ]; then point ok "$1" {{ m("thing.after_join") }}; fi
+    if [ "$call" != verify ] && [ -n "$1" ]; then point ok "$1" {{ m("thing.after_join") }}; fi
     return 1
 }
 
@@ -72,11 +72,11 @@ make_so() {
     fi
     so_test=$1 thing_lacks=''
     shift
-    # shellcheck disable=SC2086 # split into words on purpose
     if $so_test; then
         same "$thing"
         if is_cluster_state_unknown; then conditionally change_thing "$@"; fi
     elif change_thing "$@"; then
+        # shellcheck disable=SC2086 # split into words on purpose
         report_outcome $so_test
     fi
 }
