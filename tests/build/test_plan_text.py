@@ -9,6 +9,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from awk_support import AWKS
 
 from pvegen.shell.render import Renderer
 
@@ -140,3 +141,16 @@ def test_any_edit_of_a_file_is_noticed(tmp_path: Path, seed: int) -> None:
     lines[chance.randrange(len(lines))] += chance.choice(" x")
     path.write_bytes("\n".join(lines).encode())
     assert list_deviations(plan, format_write(path, content)) == ["edited"]
+
+
+@pytest.mark.parametrize("awk", AWKS)
+def test_every_awk_gives_the_same_result(tmp_path: Path, awk: str) -> None:
+    command = """
+    approved_plan=$(format_change "$1" change '' write_file "$1" "$2"; format_change x y '' run x tool --token=a --key b)
+    printf '%s\\n' "$approved_plan"
+    compare_with_plan "$(format_change "$1" change '' write_file "$1" "other $2")"
+    """
+    arguments = (str(tmp_path / "file"), f"psk {SECRET}\nhttps://a:b@c ü\n")
+    program = "busybox awk" if awk == "busybox" else awk
+    output = run_shell(f'awk() {{ {program} "$@"; }}{command}', *arguments)
+    assert output == run_shell(command, *arguments) and "\n1 different " in output and output.count("(hidden)") > 4

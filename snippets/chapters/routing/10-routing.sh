@@ -13,7 +13,7 @@ want_command() {
     # ifupdown runs the command itself when it reloads the network. With etcnet, its hook is written only afterwards.
     if [ -n "$is_done" ] || { [ -n "$is_network_reloaded" ] && [ -z "${network_unit:-}" ]; }; then
         if [ -n "$is_done" ]; then same "$*"; fi
-        if is_word network "$network_differs" || [ -n "$is_network_reloaded" ]; then
+        if is_word network "${network_differs:-}" || [ -n "$is_network_reloaded" ]; then
             conditionally differs "$*" {{ m("net.command_how") }} '' run network "$@"
         fi
     else
