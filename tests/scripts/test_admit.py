@@ -293,7 +293,7 @@ def test_sshd_is_asked_for_a_whole_connection(box: Sandbox) -> None:
 
 
 def test_what_stays_open_when_it_closes_is_said(box: Sandbox) -> None:
-    """Proxmox's installer sets PermitRootLogin yes."""
+    """the Proxmox installer sets PermitRootLogin yes."""
     whole = box.read(SSHD)
     box.put(SSHD, f"PermitRootLogin yes\n{whole}")
     said = call(box, "admit").expect(0).stdout

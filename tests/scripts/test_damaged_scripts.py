@@ -35,7 +35,7 @@ for offset, taken, put in damages:
     results.append([done.returncode, done.stdout.decode("latin-1"), done.stderr.decode("latin-1")])
 print(json.dumps(results))
 """
-CHECKED = b"\n# All steps run twice. "
+CHECKED = b"\n# Every step runs twice. "
 """What comes after the check."""
 Damage = tuple[int, int, list[int]]
 

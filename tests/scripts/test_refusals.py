@@ -174,7 +174,7 @@ def test_another_series(make: Make, version: str) -> None:
     box = make(held=HELD, settings={"pve-version": version})
     run = refused(
         box,
-        f"needs Proxmox VE 4 and *(p8)* in /etc/altlinux-release; found: ALT Linux Server V 8.0 (p8), {version.split('/')[0]}",
+        f"needs Proxmox VE 4 and ALT * in /etc/altlinux-release; found: ALT Linux Server V 8.0 (p8), {version.split('/')[0]}",
     )
     assert "pvegen targets" in advice(run, "Proxmox VE")
 
@@ -185,7 +185,7 @@ def test_no_pve(make: Make) -> None:
     without_package(box, "pve-manager", "pve-cluster")
     box.run("rm /usr/lib/systemd/system/pve-cluster.service").check()
     run = refused(
-        box, "needs Proxmox VE 4 and *(p8)* in /etc/altlinux-release; found: ", "packages are not installed: ",
+        box, "needs Proxmox VE 4 and ALT * in /etc/altlinux-release; found: ", "packages are not installed: ",
         "unit pve-cluster does not exist",
     )  # fmt: skip
     assert "is not installed yet" in advice(run, "needs Proxmox VE 4")
@@ -649,7 +649,7 @@ def test_a_read_only_root(make: Make, system: str) -> None:
     before = support.picture(box)
     box.run("mount -o remount,ro /").check()
     run = support.apply(box).expect(78)
-    assert len(run.failures) == 1 and "mounted read-only" in run.failures[0]
+    assert len(run.failures) == 1 and "a file system is read-only" in run.failures[0]
     assert "dmesg" in advice(run, "read-only")
     assert support.untouched(before, support.picture(box)) == []
     box.run("mount -o remount,rw /").check()
