@@ -10,32 +10,35 @@ digest={{ digest | string }}
 {{ usage_text | comment }}
 #
 {{ t("head.made", version=version) | comment }}
+{!# A full disk truncates a file at a block boundary, so everything up to "set -u" must fit into 4096 bytes. That is
+    why most comments in this part are template comments, which the script does not contain. #!}
+# Check the line endings and open descriptors, and restart in /bin/sh with a clean environment.
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LC_ALL=C TMPDIR=/run
 damaged={{ m("head.damaged") }}
 damaged_do={{ m("head.damaged_do") }}
-# With Windows line endings this variable gets a carriage return. The "#" after "fi" hides the one on that line.
+{!# With Windows line endings this variable gets a carriage return. The "#" after "fi" hides the one on that line. #!}
 line_end=
 if [ -n "$line_end" ]; then printf '%s\n' "$damaged" "$damaged_do" >&2; exit 78; fi #
 
-# If descriptor 0, 1 or 2 were closed, the next file opened would take its number and receive our messages.
+{!# If descriptor 0, 1 or 2 were closed, the next file opened would take its number and receive our messages. #!}
 if [ ! -e /proc/self/fd/0 ]; then exec </dev/null; fi
 if [ ! -e /proc/self/fd/1 ]; then exec >/dev/null; fi
 if [ ! -e /proc/self/fd/2 ]; then exec 2>/dev/null; fi
 copy=$0
 case $- in
     *s*)
-        # The script is read from a pipe. If the pipe breaks, the shell exits early, and this trap reports it.
+        {!# The script is read from a pipe. If the pipe breaks, the shell exits early, and this trap reports it. #!}
         copy=/proc/$$/fd/0
         trap {{ ('echo "' ~ t("head.cut_off") ~ '" >&2; exit 78') | string }} EXIT
         ;;
     *)
-        # A named pipe, as in "sh <(cat FILE)", can be read only once.
+        {!# A named pipe, as in "sh <(cat FILE)", can be read only once. #!}
         if [ -p "$0" ]; then printf '%s\n' {{ m("head.piped") }} >&2; exit 78; fi
-        # Restart with an empty environment: the caller's variables and functions could clash with ours.
+        {!# Restart with an empty environment: the caller's variables and functions could clash with ours. #!}
         if [ "${pvegen:-}" != clean ]; then
             exec env -i pvegen=clean SSH_CONNECTION="${SSH_CONNECTION:-}" /bin/sh "$0" "$@"
         fi
-        # The busybox shell prefers its built-in cp, sed and others, which lack options that we need.
+        {!# The busybox shell prefers its built-in cp, sed and others, which lack options that we need. #!}
         if [ "$(command -v cp)" = cp ]; then exec /bin/bash --posix "$0" "$@"; fi
         ;;
 esac

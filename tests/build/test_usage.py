@@ -28,3 +28,9 @@ def test_the_runbook_tells_what_a_console_shows() -> None:
     for path in runbooks:
         text = path.read_text()
         assert "`Pending changes: COUNT. To apply them: sh " in text and "`Done. Changes: COUNT. " in text, path
+
+
+def test_the_checksum_test_fits_into_the_first_disk_block() -> None:
+    """A full disk truncates a copy at a block boundary, and even the shortest such copy must refuse to run."""
+    ends = {path: path.read_bytes().index(b"\nset -u\n") for path in workstation.scripts_of_nodes()}
+    assert ends and {path: end for path, end in ends.items() if end >= 4000} == {}
