@@ -48,7 +48,7 @@ log_command() {
     command_file=$1
     shift
     command_text=$(as_typed "$@" | sed -E 's/^(in_utf8|with_[a-z_]+|show_token) //')
-    if [ "$1" = in_utf8 ]; then command_text=$(in_letters "$command_text"); fi
+    if [ "$1" = in_utf8 ]; then command_text=$(decode_escapes "$command_text"); fi
     # A command with a timeout is expected to be slow.
     case $command_text in 'timeout '*) announce "$command_text" && return 0 ;; esac
     note "+ $command_text"

@@ -40,7 +40,7 @@ read_call() {
             *)
                 case $call in
                     '') command -v "call_$1" >/dev/null && call=$1 ;;
-                    watch) word_of_watch "$1" ;;
+                    watch) parse_watch_argument "$1" ;;
                     *) false ;;
                 esac
                 ;;

@@ -40,7 +40,7 @@ is_made_here() {
 # command.
 change_thing() {
     is_made_here || return 1
-    thing_ran=$(in_letters "$(as_typed "$@")") thing_lacks=$(in_letters "$thing_lacks") thing_had=$thing_lacks
+    thing_ran=$(decode_escapes "$(as_typed "$@")") thing_lacks=$(decode_escapes "$thing_lacks") thing_had=$thing_lacks
     differs {{ fault("thing.differs", thing=v("$thing"), command=v("$thing_ran"), not_in_id="thing") }} \
         "$thing" {{ m("unit.to_run", command=v("$thing_ran")) }} "$thing_lacks" run_in_cluster "$@"
     [ "$call" = apply ]
@@ -92,12 +92,12 @@ report_outcome() {
         changed "$thing" {{ m("unit.to_run", command=v("$thing_ran")) }}
         detail diff "$thing_had"
     else
-        failed {{ fault("thing.unchanged", thing=v("$thing")) }} said "$run_output" found "$(in_letters "$thing_lacks")" help {{ m("thing.failed_do", command=v("$thing_ran")) }}
+        failed {{ fault("thing.unchanged", thing=v("$thing")) }} said "$run_output" found "$(decode_escapes "$thing_lacks")" help {{ m("thing.failed_do", command=v("$thing_ran")) }}
     fi
 }
 
-# in_letters TEXT: prints the text for display, with the %XX escapes of in_utf8 decoded.
-in_letters() {
+# decode_escapes TEXT: prints the text for display, with the %XX escapes of in_utf8 decoded.
+decode_escapes() {
     printf '%s\n' "$1" | perl -pe '
         sub letters { my ($text, $which) = @_; $text =~ s/%($which)/chr hex $1/ge; $text }
         s{((?:--|^[-+])(?:comment|firstname|lastname|description)[ =])(\047.*?\047|[^\047 ].*?(?= --|$))}

@@ -1,7 +1,7 @@
 watch_word='' accepted_step=''
 
-# word_of_watch WORD: parses an argument of the "watch" command: "now", "off", or "accept" and a step.
-word_of_watch() {
+# parse_watch_argument WORD: parses an argument of the "watch" command: "now", "off", or "accept" and a step.
+parse_watch_argument() {
     case $watch_word-$1 in
         -now | -off | -accept) watch_word=$1 ;;
         accept-*) [ -z "$accepted_step" ] && is_word "$1" "$step_names" && accepted_step=$1 ;;

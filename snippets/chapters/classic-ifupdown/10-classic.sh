@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Support for classic ifupdown, the default of Proxmox VE 6.
-# CHAPTER classic {{ digest }}
+# CHAPTER classic-ifupdown {{ digest }}
 
 is_classic=$(type ifreload >/dev/null 2>&1 || echo yes)
 

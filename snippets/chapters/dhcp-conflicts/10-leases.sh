@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Described addresses on an interface that may use DHCP.
-# CHAPTER leases {{ digest }}
+# CHAPTER dhcp-conflicts {{ digest }}
 
 # need_leases_alone: requires that no interface gets a described address beside a DHCP lease. The lease would be
 # dropped, or the boot would wait for one that never comes.
