@@ -14,6 +14,7 @@ from sandbox.systems import SYSTEMS
 from scripts.nodes import description
 
 from . import nfs, whole
+from .existing_layouts import LAYOUTS
 
 NODES = (
     "pve-9 vlan.with-address bond.for-storage route.with-its-end guest-bridge.manual",
@@ -220,4 +221,5 @@ def descriptions() -> list[str]:
     """All of them, for those who build the scripts."""
     texts = {text for network in NETWORKS.values() for text in (network.text, network.then)}
     texts |= {Node(words_of(text)).description for text in NODES}
+    texts |= {layout.description for layout in LAYOUTS.values()}
     return sorted(texts | {whole.text(target) for target in TARGETS} | {nfs.TEXT, nfs.MORE})

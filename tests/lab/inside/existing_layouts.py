@@ -1,0 +1,65 @@
+"""Working networks that are written differently than a script would write them, each with a matching description."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+_DESCRIPTION = """\
+format = 1
+[cluster]
+name = "alone"
+target = "{target}"
+domain = "example.org"
+[[node]]
+name = "pve1"
+address = "10.0.0.251/24"
+nic = "{port}"
+[[node.bond]]
+name = "bond0"
+nics = ["eth0", "eth1"]
+mode = "active-backup"
+{vlan}"""
+_FILE = """\
+auto lo
+iface lo inet loopback
+
+auto bond0
+iface bond0 inet manual
+\tbond-slaves {members}
+\tbond-mode active-backup
+\tbond-miimon 100
+{nics}
+auto vmbr0
+iface vmbr0 inet static
+\taddress 10.0.0.251/24
+\tbridge-ports {port}
+\tbridge-stp off
+\tbridge-fd 0
+"""
+
+
+class Layout(NamedTuple):
+    """A node of the target with this /etc/network/interfaces, and its description."""
+
+    target: str
+    description: str
+    file: str
+
+
+def _make_vlan_port_layout(target: str) -> Layout:
+    description = _DESCRIPTION.format(target=target, port="bond0.10", vlan='[[node.vlan]]\nparent = "bond0"\nid = 10\n')
+    return Layout(target, description, _FILE.format(members="eth0 eth1", nics="", port="bond0.10"))
+
+
+def _make_bond_master_layout(target: str) -> Layout:
+    nics = "".join(f"\nauto {nic}\niface {nic} inet manual\n\tbond-master bond0\n" for nic in ("eth0", "eth1"))
+    description = _DESCRIPTION.format(target=target, port="bond0", vlan="")
+    return Layout(target, description, _FILE.format(members="none", nics=nics, port="bond0"))
+
+
+LAYOUTS = {
+    "vlan-port-without-stanza-pve-9": _make_vlan_port_layout("pve-9"),
+    "vlan-port-without-stanza-pve-6": _make_vlan_port_layout("pve-6"),
+    # Only ifenslave, for classic ifupdown, knows bond-master.
+    "bond-master-pve-6": _make_bond_master_layout("pve-6"),
+}
