@@ -105,6 +105,9 @@ CASES = {
         ("-\tnetmask 255.255.255.0", *replace("address 10.0.0.251", "address 10.0.0.251/24")),
         facts="missing ip address del 10.0.0.251/32 dev vmbr0\n",
     ),
+    "a redundant netmask stays": Case(
+        ENO1, BRIDGE.replace(".251/24", ".250/24\n\tnetmask 255.255.255.0"), replace("address 10.0.0.250/24", "address 10.0.0.251/24")
+    ),
     "the peer of another address stays": Case(
         ENO1, BRIDGE.replace(".251", ".250") + "iface vmbr0 inet static\n\taddress 10.7.0.5/32\n\tpointopoint 10.7.0.1\n",
         replace("address 10.0.0.250/24", "address 10.0.0.251/24"),
