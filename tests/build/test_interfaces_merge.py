@@ -154,6 +154,11 @@ CASES = {
     "a default does not replace an option": Case(
         format_description('nic = "eno1"\nvlan_aware = true'), f"{BRIDGE}\tbridge-vids 10 20\n", ("+\tbridge-vlan-aware yes",)
     ),
+    "a bridge passes the VLAN of an undescribed interface": Case(
+        format_description('nic = "eno1"\nvlan_aware = true\nvlans = "10"'),
+        f"{BRIDGE}\tbridge-vlan-aware yes\n\tbridge-vids 2-4094\niface storage inet manual\n\tvlan-raw-device vmbr0\n\tvlan-id 30\n",
+        replace("bridge-vids 2-4094", "bridge-vids 10 30"),
+    ),
     "another spelling of yes": Case(format_description('nic = "eno1"\nvlan_aware = true'), f"{BRIDGE}\tbridge-vlan-aware on\n"),
     "a VLAN port without a stanza": Case(
         format_description(f'nic = "bond0.10"\n{BOND}[[node.vlan]]\nparent = "bond0"\nid = 10'),

@@ -163,8 +163,8 @@ function ensure_auto(stanza) {
     if (!is_started(File, Stanza[stanza, "name"])) insert_line(Line[stanza, "previous"], "auto " Stanza[stanza, "name"])
 }
 
+# If the file has "auto lo", its stanza may be in an included file.
 function ensure_loopback(    lines, i, stanza) {
-    # ifupdown2 brings it up without a stanza, and so does classic ifupdown.
     for (i = select_lines(File, "auto", lines); i > 0; i--)
         if (has_word(Line[lines[i], "words"], "lo")) return
     stanza = find_stanza(File, "lo", "inet")

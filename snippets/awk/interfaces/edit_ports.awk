@@ -111,22 +111,24 @@ function is_implicit_vlan(wanted,    name, parent, lines, i, want) {
 }
 
 # A VLAN-aware bridge must pass the VLANs that the node itself is in, described or not.
-function ensure_vlans(stanza, want,    line, stanzas, count, i, id) {
+function ensure_vlans(stanza, want,    line, stanzas, count, i, id, added) {
     line = Setting[want, "line"]
     count = select_lines(File, "iface", stanzas)
     for (i = 1; i <= count; i++) {
-        id = find_vlan_id(File, Stanza[stanzas[i], "name"], Stanza[stanza, "name"])
-        if (id != "" && !has_vlan(Line[line, "words"], id)) parse_line(line, Line[line, "text"] " " id)
+        id = find_vlan_id(stanzas[i], Stanza[stanza, "name"])
+        if (id != "" && !has_vlan(Setting[want, "value"], id) && !has_word(added, id)) added = append_word(added, id)
     }
+    if (added != "") parse_line(line, Line[line, "text"] " " added)
     return ensure_option(stanza, get_last_setting(line))
 }
 
-# Returns the ID of the interface NAME if it is a VLAN on PARENT, or else "".
-function find_vlan_id(file, name, parent,    id) {
+# Returns the VLAN ID if the stanza is that of a VLAN on PARENT, or else "".
+function find_vlan_id(stanza, parent,    name, id) {
+    name = Stanza[stanza, "name"]
     if (index(name, parent ".") == 1) id = substr(name, length(parent) + 2)
-    else if (find_value(file, name, "vlan-raw-device") != parent) return ""
+    else if (find_own_value(stanza, "vlan-raw-device") != parent) return ""
     else if (name ~ /^vlan[0-9]+$/) id = substr(name, length("vlan") + 1) + 0
-    else id = find_value(file, name, "vlan-id")
+    else id = find_own_value(stanza, "vlan-id")
     return id ~ /^[0-9]+$/ ? id "" : ""
 }
 

@@ -157,6 +157,10 @@ function find_value(file, name, key,    settings) {
     return select_settings(file, name, key, settings) ? Setting[settings[1], "value"] : ""
 }
 
+function find_own_value(stanza, key,    options) {
+    return select_own_options(stanza, key, options) ? Setting[options[1], "value"] : ""
+}
+
 function get_last_setting(line,    settings, count) {
     count = select_line_settings(line, settings)
     return settings[count]
