@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='42357f492e71364772152b48b8fe7a2c3cc74032701a27f03206ddcfca32e87f'
+digest='fea8e3c8d8a4842d33179a25ff3ab6e1cdf6b63990ff7ccbd9962319b546969d'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -896,7 +896,7 @@ accepts_writes() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.4.0 ifupdown2 f777601ae8b8cbfb41616cf656c672c55bc3ec07144395b192b77106ee2bf663
+# RUNTIME 0.4.0 ifupdown2 4e59c22ab4620ad8227c0ab68dd14ac0bb514ceba4ff017c9a533716840590fd
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -6645,6 +6645,10 @@ function find_value(file, name, key,    settings) {
     return select_settings(file, name, key, settings) ? Setting[settings[1], "value"] : ""
 }
 
+function find_own_value(stanza, key,    options) {
+    return select_own_options(stanza, key, options) ? Setting[options[1], "value"] : ""
+}
+
 function get_last_setting(line,    settings, count) {
     count = select_line_settings(line, settings)
     return settings[count]
@@ -6705,7 +6709,7 @@ function is_link_option(key) {
 
 # These belong to the addresses, or to IP on the interface, and move with the addresses.
 function is_address_option(key) {
-    return key ~ /^(dns|address|ip6?|ipv6|dad|dhcp|ucarp|vrrp)-/ ||
+    return key ~ /^(dns|address|ip6?|ipv6|dad|dhcp|multi|ucarp|vrrp)-/ ||
         has_word("address netmask broadcast network gateway metric pointopoint scope preferred-lifetime", key) ||
         has_word("accept-ra autoconf privext dhcp request-prefix ll-attempts ll-interval", key) ||
         has_word("hostname client vendor leasetime leasehours", key) ||
@@ -7385,8 +7389,8 @@ function ensure_auto(stanza) {
     if (!is_started(File, Stanza[stanza, "name"])) insert_line(Line[stanza, "previous"], "auto " Stanza[stanza, "name"])
 }
 
+# If the file has "auto lo", its stanza may be in an included file.
 function ensure_loopback(    lines, i, stanza) {
-    # ifupdown2 brings it up without a stanza, and so does classic ifupdown.
     for (i = select_lines(File, "auto", lines); i > 0; i--)
         if (has_word(Line[lines[i], "words"], "lo")) return
     stanza = find_stanza(File, "lo", "inet")
@@ -7618,7 +7622,7 @@ function replace_address(stanza, have, want,    name, line, cidr) {
     if (is_merely_displaced(stanza, have, want)) add_line(stanza, "\tpost-up ip address replace " cidr " dev " name)
     else Successor[strip_prefix(cidr)] = get_address(want)
 
-    if (find_netmask(line) != "") merge_netmasks(Line[line, "stanza"])
+    if (find_netmask(line) != "" && Line[line, "words"] !~ /\//) merge_netmasks(Line[line, "stanza"])
     replace_setting(get_last_setting(line), get_wanted_text(want))
     delete_derived_options(line)
     prefer_address(stanza, get_address(want))
@@ -7929,22 +7933,24 @@ function is_implicit_vlan(wanted,    name, parent, lines, i, want) {
 }
 
 # A VLAN-aware bridge must pass the VLANs that the node itself is in, described or not.
-function ensure_vlans(stanza, want,    line, stanzas, count, i, id) {
+function ensure_vlans(stanza, want,    line, stanzas, count, i, id, added) {
     line = Setting[want, "line"]
     count = select_lines(File, "iface", stanzas)
     for (i = 1; i <= count; i++) {
-        id = find_vlan_id(File, Stanza[stanzas[i], "name"], Stanza[stanza, "name"])
-        if (id != "" && !has_vlan(Line[line, "words"], id)) parse_line(line, Line[line, "text"] " " id)
+        id = find_vlan_id(stanzas[i], Stanza[stanza, "name"])
+        if (id != "" && !has_vlan(Setting[want, "value"], id) && !has_word(added, id)) added = append_word(added, id)
     }
+    if (added != "") parse_line(line, Line[line, "text"] " " added)
     return ensure_option(stanza, get_last_setting(line))
 }
 
-# Returns the ID of the interface NAME if it is a VLAN on PARENT, or else "".
-function find_vlan_id(file, name, parent,    id) {
+# Returns the VLAN ID if the stanza is that of a VLAN on PARENT, or else "".
+function find_vlan_id(stanza, parent,    name, id) {
+    name = Stanza[stanza, "name"]
     if (index(name, parent ".") == 1) id = substr(name, length(parent) + 2)
-    else if (find_value(file, name, "vlan-raw-device") != parent) return ""
+    else if (find_own_value(stanza, "vlan-raw-device") != parent) return ""
     else if (name ~ /^vlan[0-9]+$/) id = substr(name, length("vlan") + 1) + 0
-    else id = find_value(file, name, "vlan-id")
+    else id = find_own_value(stanza, "vlan-id")
     return id ~ /^[0-9]+$/ ? id "" : ""
 }
 

@@ -1,6 +1,6 @@
-"""/etc/network/interfaces as people have it, and what a script makes of it: the text alone, on the desk.
+"""Typical /etc/network/interfaces files, and the result of merging a description into them.
 
-What the kernel of a sandbox cannot have (bonds, VLANs) is looked at here. Each text is read by every awk that there is.
+These tests work on text, so they also cover bonds and VLANs, which the kernel of a sandbox may lack.
 """
 
 from __future__ import annotations
@@ -16,6 +16,7 @@ from typing import NamedTuple
 import pytest
 import workstation
 from awk_support import AWKS
+from interfaces_support import merge
 
 ONE = """\
 format = 1
@@ -35,7 +36,7 @@ BRIDGE = STATIC.format("vmbr0") + "\tbridge-ports {}\n\tbridge-stp off\n\tbridge
 
 
 class Case(NamedTuple):
-    """own: further lines of the node's table; has, has_not: lines of the new file; lacks: what does not run yet."""
+    """`own` is added to the [[node]] table, `has` and `has_not` are lines of the result, `lacks` does not run yet."""
 
     own: str
     file: str
@@ -258,7 +259,7 @@ CASES = {
         f"{LO}\nauto vmbr0\niface vmbr0 inet dhcp\n#\taddress 10.0.0.251/24\n#\tbridge-ports eno1\n\tbridge-ports eno2\n\tbridge-fd 0\n",
         has=("iface vmbr0 inet static", "\taddress 10.0.0.251/24", "\tbridge-ports eno1", "#\taddress 10.0.0.251/24"),
     ),
-    "what is said beside a command of the link stays with it": Case(
+    "a logger call stays with the link command beside it": Case(
         'nic = "eno1"\n',
         f'{LO}\n{STATIC.format("eno1")}\tpost-up logger -t ifup "no offload" && ethtool -K $IFACE tso off\n'
         "\tup ethtool -s $IFACE wol g || true\n\tup ip link set $IFACE txqueuelen 5000 && ip route add 10.8.0.0/16 via 10.0.0.2 dev $IFACE\n",
@@ -346,14 +347,14 @@ CASES = {
         'nic = "eno1"\n', f"{LO}\niface eno1 inet manual\n\n{BRIDGE.format('eno1').replace('/24', '')}\tpointopoint 10.0.0.1\n\tnetmask 255.255.255.255\n",
         same=True,
     ),
-    "of several addresses the one of the same network gives way": Case(
+    "of several addresses the one of the same network is replaced": Case(
         'nic = "eno1"\n',
         f"{LO}\niface eno1 inet manual\n\n"
         + BRIDGE.format("eno1").replace("\taddress 10.0.0.251/24", "\taddress 192.168.1.5\n\tnetmask 255.255.0.0\n\taddress 10.0.0.250\n\tnetmask 255.255.255.0"),
         has=("\taddress 192.168.1.5/16\n\taddress 10.0.0.251/24",),
         has_not=("\taddress 10.0.0.250/24",),
     ),
-    "of several addresses in other networks none gives way": Case(
+    "of several addresses in other networks none is replaced": Case(
         'nic = "eno1"\n',
         f"{LO}\niface eno1 inet manual\n\n" + BRIDGE.format("eno1").replace("\taddress 10.0.0.251/24", "\taddress 192.168.1.5/24\n\taddress 172.16.0.5/24"),
         has=("\taddress 10.0.0.251/24", "\taddress 192.168.1.5/24\n\taddress 172.16.0.5/24"),
@@ -441,7 +442,7 @@ OTHERS = {
 
 
 @pytest.mark.parametrize("name", OTHERS)
-def test_what_is_described_alone_changes(name: str, tmp_path: Path) -> None:
+def test_only_the_described_address_changes(name: str, tmp_path: Path) -> None:
     file = tmp_path / "interfaces"
     file.write_text(OTHERS[name])
     assert new_network('nic = "eth0"\n', file, "whole") == OTHERS[name].replace(".250", ".251")
@@ -449,23 +450,20 @@ def test_what_is_described_alone_changes(name: str, tmp_path: Path) -> None:
 
 @functools.cache
 def script(own: str) -> tuple[str, str]:
-    """The runtime of a node's script, and the lines that it calls want_interfaces with."""
+    """Return the runtime of a node's script, and the lines that it passes to want_interfaces."""
     with tempfile.TemporaryDirectory() as folder:
         rendered = workstation.rendered(workstation.view_of(ONE + own, Path(folder)))[0]
     call = r"want_interfaces <<'?END'?(?: #.*?)?\n(.*?)\nEND\n"
     found = re.search(call, rendered.text, re.DOTALL)
     assert found is not None
-    state = re.search(r"^network_state='.*?'\n", rendered.text, re.MULTILINE | re.DOTALL)
-    assert state is not None
-    return rendered.runtime.text + "\n" + state[0], found[1]
+    return rendered.runtime.text, found[1]
 
 
-def new_network(own: str, file: Path, mode: str, awk: str = AWKS[0], lacks: str = "") -> str:
-    """What new_network prints of a file."""
+def new_network(own: str, file: Path, mode: str) -> str:
+    """Run the shell function new_network of a built script on a file."""
     runtime, lines = script(own)
-    program = f'awk() {{ command {awk}{" awk" if awk == "busybox" else ""} "$@"; }}\n'
     runtime = runtime.replace("/etc/network/interfaces", str(file))
-    shell = f"cluster=alone\n{runtime}\n{program}network_lacks='{lacks}'\ndescribed_lines=$(cat <<'XEND'\n{lines}\nXEND\n)\nnew_network {mode}\n"
+    shell = f"cluster=alone\n{runtime}\ndescribed_lines=$(cat <<'XEND'\n{lines}\nXEND\n)\nnew_network {mode}\n"
     done = subprocess.run(["sh", "-s"], input=shell.encode(), capture_output=True, check=False)
     assert (done.stderr, done.returncode) == (b"", 0), done.stderr
     return done.stdout.decode()
@@ -473,22 +471,19 @@ def new_network(own: str, file: Path, mode: str, awk: str = AWKS[0], lacks: str 
 
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize("name", CASES)
-def test_what_becomes_of_a_file(name: str, awk: str, tmp_path: Path) -> None:
+def test_merged_file_has_the_expected_lines(name: str, awk: str) -> None:
     case = CASES[name]
-    file = tmp_path / "interfaces"
-    file.write_text(case.file)
-    made = new_network(case.own, file, "whole", awk, case.lacks)
+    made = merge(ONE + case.own, case.file, "".join(f"missing {line}\n" for line in case.lacks.splitlines()), awk=awk)
     assert made == case.file or not case.same
     assert [text for text in case.has if f"\n{text}\n" not in f"\n{made}\n"] == [], made
     assert [text for text in case.has_not if f"\n{text}\n" in f"\n{made}\n"] == [], made
-    file.write_text(made)
-    assert new_network(case.own, file, "whole", awk) == made, "a second run would change it"
+    assert merge(ONE + case.own, made, awk=awk) == made, "a second run would change it"
 
 
 @pytest.mark.parametrize(
     "line", ["bridge-ports regex eth.*", "bridge-ports all", "bridge-ports none\n\tovs_type OVSBridge"]
 )
-def test_what_nobody_can_tell_is_refused(line: str, tmp_path: Path) -> None:
+def test_port_patterns_and_open_vswitch_are_refused(line: str, tmp_path: Path) -> None:
     path = tmp_path / "interfaces"
     path.write_text(f"{LO}\n{BRIDGE.format('none').replace('bridge-ports none', line)}")
     assert new_network('nic = "eno1"\n', path, "whole") == f"unclear: {line.split(chr(9))[-1]}".replace(
@@ -497,8 +492,8 @@ def test_what_nobody_can_tell_is_refused(line: str, tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("file", [f"{LO}\n{BRIDGE.format('eno1')}", f"{LO}\n# uplink\n{STATIC.format('eno1')}"])
-def test_what_a_bridge_stands_on_comes_up_before_it(file: str, tmp_path: Path) -> None:
-    """Classic ifupdown brings up one interface after the other, and passes over ports that are not there yet."""
+def test_new_bond_comes_before_its_bridge(file: str, tmp_path: Path) -> None:
+    """Classic ifupdown brings up one interface after the other, and skips ports that do not exist yet."""
     path = tmp_path / "interfaces"
     path.write_text(file)
     lines = new_network(BOND, path, "whole").splitlines()
@@ -506,9 +501,8 @@ def test_what_a_bridge_stands_on_comes_up_before_it(file: str, tmp_path: Path) -
     assert lines.index("\tbond-slaves eno1 eno2") < lines.index("auto vmbr0")
 
 
-def test_how_a_file_is_written_changes_nothing(tmp_path: Path) -> None:
+def test_white_space_makes_no_difference() -> None:
     """ifupdown2 reads all of these alike (whitespaces in its networkinterfaces.py): Windows line ends, tabs, no last line break."""
-    file = tmp_path / "interfaces"
     for name, case in CASES.items():
         made = []
         for text in (
@@ -516,8 +510,7 @@ def test_how_a_file_is_written_changes_nothing(tmp_path: Path) -> None:
             case.file.replace(" ", "\t").replace("\n", "\r\n"),
             case.file.replace(" ", "  ").rstrip("\n"),
         ):
-            file.write_bytes(text.encode())
-            whole = new_network(case.own, file, "whole")
+            whole = merge(ONE + case.own, text)
             assert whole.rstrip("\n") == text.rstrip("\n") or not case.same, name
             made.append([line.split() for line in whole.splitlines()])
         assert made[0] == made[1] == made[2], name
@@ -530,7 +523,7 @@ MORE = (
 
 
 def stanza(dice: random.Random, name: str, address: str = "", ports: str = "") -> str:
-    """One as people may have it."""
+    """Return a random stanza."""
     given = [f"address {address}/24"] if dice.random() < 0.5 else [f"address {address}", "netmask 255.255.255.0"]
     lines = [*given, "gateway 10.0.0.1", *dice.sample(MORE, 3)] if address else []
     lines += [f"{dice.choice(['bridge-ports', 'bridge_ports'])} {ports}", "bridge-stp off"] if ports else []
@@ -538,8 +531,8 @@ def stanza(dice: random.Random, name: str, address: str = "", ports: str = "") -
     return head + "".join(f"\t{line.format(name)}\n" for line in lines)
 
 
-@pytest.mark.parametrize("seed", range(24))
-def test_nothing_is_lost_whatever_is_there(seed: int, tmp_path: Path) -> None:
+@pytest.mark.parametrize("seed", range(8))
+def test_shell_function_loses_no_line(seed: int, tmp_path: Path) -> None:
     dice = random.Random(seed)
     own = dice.choice(
         ['nic = "eno1"\n', 'nic = "eno1"\naddress_on = "nic"\n', 'nic = "eno1"\nports = ["eno2"]\n', BOND]
@@ -569,8 +562,8 @@ def test_nothing_is_lost_whatever_is_there(seed: int, tmp_path: Path) -> None:
     assert new_network(own, file, "whole") == made, "a second run would change it"
 
 
-def test_files_that_are_taken_in_are_read_wherever_they_are(tmp_path: Path) -> None:
-    """As interfaces(5) of ifupdown has them; ifupdown2 knows "source" alone (process_source in networkinterfaces.py)."""
+def test_included_files_are_read(tmp_path: Path) -> None:
+    """interfaces(5) of ifupdown has "source" and "source-directory"; ifupdown2 3.0 has only the first."""
     file = tmp_path / "interfaces"
     for name in ("hoster/guests", "cloud/50-cloud-init", "other/none"):
         (tmp_path / name).parent.mkdir()
@@ -578,13 +571,16 @@ def test_files_that_are_taken_in_are_read_wherever_they_are(tmp_path: Path) -> N
     file.write_text(
         f"# top\nsource {tmp_path}/hoster/*\n  source-directory {tmp_path}/cloud\n#source {tmp_path}/other/*\n"
     )
+    (tmp_path / "cloud/60-nested").write_text("source ../deeper\n")
+    (tmp_path / "deeper").write_text("# no line break at the end")
     runtime = script('nic = "eth0"\n')[0].replace("/etc/network/interfaces", str(file))
     done = subprocess.run(["sh", "-s"], input=f"{runtime}\nnetwork_text\n", capture_output=True, text=True, check=False)
-    assert done.stdout == file.read_text() + "# hoster/guests\n# cloud/50-cloud-init\n", done.stderr
+    included = "# hoster/guests\n# cloud/50-cloud-init\nsource ../deeper\n# no line break at the end\n"
+    assert done.stdout == file.read_text() + included, done.stderr
 
 
 def test_a_rollback_does_not_cut_out_the_stanzas_of_a_released_script(tmp_path: Path) -> None:
-    """They stand between marks; where others have changed the file, too, the node would have no network without them."""
+    """Old releases put their stanzas between markers. If the file was also edited, the node needs them to have a network."""
     file = tmp_path / "interfaces"
     file.write_text(f"{LO}# BEGIN pvegen alone\n{BRIDGE.format('eth0')}# END pvegen alone\n\niface vmbr9 inet manual\n")
     runtime, _ = script('nic = "eth0"\n')

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='42357f492e71364772152b48b8fe7a2c3cc74032701a27f03206ddcfca32e87f'
+digest='fea8e3c8d8a4842d33179a25ff3ab6e1cdf6b63990ff7ccbd9962319b546969d'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d88bb36f9f8f0458d6268a3e1a99f6941295e0c9dd949a7e73c819723cba9ec6'
+digest='69f458660c12afab3b5075431202f4930b72a2d61915da96234f35d92cd13cad'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -246,6 +246,10 @@ function find_value(file, name, key,    settings) {
     return select_settings(file, name, key, settings) ? Setting[settings[1], "value"] : ""
 }
 
+function find_own_value(stanza, key,    options) {
+    return select_own_options(stanza, key, options) ? Setting[options[1], "value"] : ""
+}
+
 function get_last_setting(line,    settings, count) {
     count = select_line_settings(line, settings)
     return settings[count]
@@ -306,7 +310,7 @@ function is_link_option(key) {
 
 # These belong to the addresses, or to IP on the interface, and move with the addresses.
 function is_address_option(key) {
-    return key ~ /^(dns|address|ip6?|ipv6|dad|dhcp|ucarp|vrrp)-/ ||
+    return key ~ /^(dns|address|ip6?|ipv6|dad|dhcp|multi|ucarp|vrrp)-/ ||
         has_word("address netmask broadcast network gateway metric pointopoint scope preferred-lifetime", key) ||
         has_word("accept-ra autoconf privext dhcp request-prefix ll-attempts ll-interval", key) ||
         has_word("hostname client vendor leasetime leasehours", key) ||

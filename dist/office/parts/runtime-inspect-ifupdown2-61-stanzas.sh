@@ -303,8 +303,8 @@ function ensure_auto(stanza) {
     if (!is_started(File, Stanza[stanza, "name"])) insert_line(Line[stanza, "previous"], "auto " Stanza[stanza, "name"])
 }
 
+# If the file has "auto lo", its stanza may be in an included file.
 function ensure_loopback(    lines, i, stanza) {
-    # ifupdown2 brings it up without a stanza, and so does classic ifupdown.
     for (i = select_lines(File, "auto", lines); i > 0; i--)
         if (has_word(Line[lines[i], "words"], "lo")) return
     stanza = find_stanza(File, "lo", "inet")
@@ -536,7 +536,7 @@ function replace_address(stanza, have, want,    name, line, cidr) {
     if (is_merely_displaced(stanza, have, want)) add_line(stanza, "\tpost-up ip address replace " cidr " dev " name)
     else Successor[strip_prefix(cidr)] = get_address(want)
 
-    if (find_netmask(line) != "") merge_netmasks(Line[line, "stanza"])
+    if (find_netmask(line) != "" && Line[line, "words"] !~ /\//) merge_netmasks(Line[line, "stanza"])
     replace_setting(get_last_setting(line), get_wanted_text(want))
     delete_derived_options(line)
     prefer_address(stanza, get_address(want))
@@ -847,22 +847,24 @@ function is_implicit_vlan(wanted,    name, parent, lines, i, want) {
 }
 
 # A VLAN-aware bridge must pass the VLANs that the node itself is in, described or not.
-function ensure_vlans(stanza, want,    line, stanzas, count, i, id) {
+function ensure_vlans(stanza, want,    line, stanzas, count, i, id, added) {
     line = Setting[want, "line"]
     count = select_lines(File, "iface", stanzas)
     for (i = 1; i <= count; i++) {
-        id = find_vlan_id(File, Stanza[stanzas[i], "name"], Stanza[stanza, "name"])
-        if (id != "" && !has_vlan(Line[line, "words"], id)) parse_line(line, Line[line, "text"] " " id)
+        id = find_vlan_id(stanzas[i], Stanza[stanza, "name"])
+        if (id != "" && !has_vlan(Setting[want, "value"], id) && !has_word(added, id)) added = append_word(added, id)
     }
+    if (added != "") parse_line(line, Line[line, "text"] " " added)
     return ensure_option(stanza, get_last_setting(line))
 }
 
-# Returns the ID of the interface NAME if it is a VLAN on PARENT, or else "".
-function find_vlan_id(file, name, parent,    id) {
+# Returns the VLAN ID if the stanza is that of a VLAN on PARENT, or else "".
+function find_vlan_id(stanza, parent,    name, id) {
+    name = Stanza[stanza, "name"]
     if (index(name, parent ".") == 1) id = substr(name, length(parent) + 2)
-    else if (find_value(file, name, "vlan-raw-device") != parent) return ""
+    else if (find_own_value(stanza, "vlan-raw-device") != parent) return ""
     else if (name ~ /^vlan[0-9]+$/) id = substr(name, length("vlan") + 1) + 0
-    else id = find_value(file, name, "vlan-id")
+    else id = find_own_value(stanza, "vlan-id")
     return id ~ /^[0-9]+$/ ? id "" : ""
 }
 
