@@ -92,7 +92,8 @@ report_outcome() {
         changed "$thing" {{ m("unit.to_run", command=v("$thing_ran")) }}
         detail diff "$thing_had"
     else
-        failed {{ fault("thing.unchanged", thing=v("$thing")) }} said "$run_output" found "$(decode_escapes "$thing_lacks")" help {{ m("thing.failed_do", command=v("$thing_ran")) }}
+        failed {{ fault("thing.unchanged", thing=v("$thing")) }} said "$run_output" \
+            found "$(decode_escapes "$thing_lacks")" help {{ m("thing.failed_do", command=v("$thing_ran")) }}
     fi
 }
 
