@@ -9,6 +9,7 @@ from __future__ import annotations
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.plan import cluster, membership, network, qdevice
 from pvegen.plan import node as own
+from pvegen.plan.disks import plan_disks
 from pvegen.plan.membership import needs_ssh_trust
 from pvegen.plan.packages import plan_apt_repositories
 from pvegen.plan.script import Script, Step, joins_through_api
@@ -61,6 +62,8 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
     steps.append(own.plan_pve_manager(view, target, node))
     if access := plan_web_access(view):
         steps.append(Step("web", "web", access))
+    if disks := plan_disks(view, node):
+        steps.append(Step("disks", "disks", disks))
     steps += [
         Step(name, name.replace("-", "_"), values) for name, values in cluster.plan_cluster_steps(view, target, node)
     ]

@@ -6,10 +6,12 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
+from pvegen.describe.derivation.local_pools import find_pool_storages
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.model.kinds_cluster import split_host_and_port
 from pvegen.describe.model.storage import Storage
 from pvegen.plan import access, ceph, collections, firewall, ha, jobs
+from pvegen.plan.disks import is_provided_by_pool
 from pvegen.pve import storage as known
 from pvegen.pve.text import escape_non_ascii, format_option_value
 from pvegen.pve.versions import get_required_version, parse_version, target_lacks_feature
@@ -56,7 +58,13 @@ def _plan_storage_step(view: View, target: Target, node: NodeView) -> dict[str, 
     here = [one for one in storages if node.name in (one.nodes or [node.name]) and not one.disable]
     return {
         "maker": view.nodes[0].name,
-        "needs": [need for storage in here for need in _list_storage_requirements(storage, target)],
+        "needs": [
+            need
+            for storage in here
+            for need in _list_storage_requirements(storage, target)
+            if need["kind"] == "version" or not is_provided_by_pool(storage, view, node)
+        ],
+        "pool_storages": "".join(f"storage/{name} " for name in find_pool_storages(view)),
         "storages": [_plan_storage(storage, target) for storage in storages],
         "here": [storage.id for storage in here],
     }

@@ -14,6 +14,7 @@ from pvegen.probe.access import find_directory_realms, import_realm_sync_jobs, i
 from pvegen.probe.ceph import import_ceph
 from pvegen.probe.collections import import_collection_objects
 from pvegen.probe.corosync import CorosyncConfig, Member
+from pvegen.probe.disks import import_local_disks
 from pvegen.probe.facts import Facts
 from pvegen.probe.firewall import import_firewall
 from pvegen.probe.invalid_settings import drop_invalid_settings
@@ -68,6 +69,9 @@ def import_cluster(all_facts: Sequence[Facts], targets: Targets) -> tuple[dict[s
         data["node"].append(made.table)
         notes |= {("node", number, *path): lines for path, lines in made.notes.items()}
     _import_cluster_objects(ordered[0], data, notes, targets)
+    for number, facts in enumerate(ordered):
+        disk_notes = import_local_disks(facts, data["node"][number], data.get("storage", []))
+        notes |= {("node", number, *path): lines for path, lines in disk_notes.items()}
     notes[("ceph",)] = import_ceph(ordered, data)
     _hoist_common_settings(data)
     for number, table in enumerate(data["node"]):

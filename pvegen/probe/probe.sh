@@ -266,6 +266,54 @@ print_ceph() {
             -e "s/^pool [0-9]* '\([^']*\)' erasure .*/ceph erasure-pool \1/p" -e '/^ceph silent /p'
 }
 
+# print_local_disks: prints the pools on this node's own disks, except those of the system, and the ZFS ARC limit.
+print_local_disks() {
+    [ ! -c /dev/zfs ] || print_zfs_pools
+    lvs --noheadings -o vg_name,lv_name,segtype 2>/dev/null | while read -r group pool type; do
+        if [ "$type" != thin-pool ] || [ "$group" = pve ]; then continue; fi
+        for device in $(vgs --noheadings -o pv_name "$group" 2>/dev/null); do
+            fact disk lvmthin "$group" "$pool" "$(get_stable_name "$device")"
+        done
+    done
+    # As in PVE::API2::Disks::Directory, a directory is one that has a mount unit.
+    for unit in /etc/systemd/system/mnt-pve-*.mount; do
+        path=$(sed -n 's/^Where=//p' "$unit" 2>/dev/null)
+        device=$(awk -v path="$path" '$2 == path { print $1; exit }' /proc/self/mounts)
+        [ ! -b "$device" ] || fact disk directory "${path#/mnt/pve/}" "$(lsblk -n -d -r -o FSTYPE "$device")" "$(get_stable_name "$device")"
+    done
+    # The limit counts only if it is both configured and in effect.
+    limit=$(awk '$1 == "c_max" { print $3 }' /proc/spl/kstat/zfs/arcstats 2>/dev/null)
+    if [ -n "$limit" ] && grep -q -s -E -e "^options +zfs +(.* )?zfs_arc_max=$limit( |\$)" /etc/modprobe.d/zfs.conf; then
+        fact disk arc "$limit"
+    fi
+}
+
+# print_zfs_pools: prints each imported pool that does not hold the root file system, and its data devices.
+print_zfs_pools() {
+    zpool list -H -o name 2>/dev/null | while read -r pool; do
+        if grep -q -E -e "^$pool(/[^ ]*)? / zfs " /proc/self/mounts; then continue; fi
+        vdevs=$(zpool status -P "$pool" | awk "$awk_zfs_vdevs")
+        ashift=$(zdb -l "${vdevs##* }" 2>/dev/null | awk '$1 == "ashift:" { print $2; exit }')
+        fact disk zfs "$pool" "$(zfs get -H -o value compression "$pool")" "${ashift:--}"
+        printf '%s\n' "$vdevs" | while read -r vdev device; do fact disk vdev "$pool" "$vdev" "$(get_stable_name "$device")"; done
+    done
+}
+
+# get_stable_name DEVICE: prints a name of it in /dev/disk/by-id, if possible one with the model; otherwise DEVICE.
+get_stable_name() {
+    case $1 in /dev/disk/by-id/*) printf '%s\n' "$1" && return ;; *) ;; esac
+    stable_name=$1 real_device=$(readlink -f "$1")
+    for link in /dev/disk/by-id/*; do
+        [ "$(readlink -f "$link")" = "$real_device" ] || continue
+        case ${link##*/} in
+            lvm-* | dm-*) ;;
+            wwn-* | nvme-eui.* | nvme-nvme.*) stable_name=$link ;;
+            *) stable_name=$link && break ;;
+        esac
+    done
+    printf '%s\n' "$stable_name"
+}
+
 # print_lines KEY FILE PATTERN: prints each line of the file after KEY, except comments and lines that match PATTERN.
 print_lines() {
     [ ! -r "$2" ] || sed -e 's/^[[:blank:]]*//' -e '/^#/d' -e '/^$/d' "$2" | grep -v -i -E -e "$3" | sed "s/^/$1 /"
@@ -279,6 +327,7 @@ print_lines() {
     awk_probe={{ awk("probe/routes", "probe/guest_routing") }}
     awk_ifupdown={{ awk("probe/interfaces") }}
     awk_etcnet={{ awk("etcnet/model", "etcnet/parse", "probe/etcnet") }}
+    awk_zfs_vdevs={{ awk("disks/vdevs") }}
 }
 
 main() {
@@ -297,6 +346,7 @@ main() {
         print_corosync_conf
         print_cluster_objects
         print_ceph
+        print_local_disks
         # The line count lets the importer notice that a mail program has wrapped long lines.
     } | awk 'NF { print; lines++ } END { print "lines", lines }'
     echo end

@@ -18,7 +18,7 @@ from pvegen.describe.model.description import Description
 from pvegen.output.manifest import hash_description
 from pvegen.plan import Script, plan_scripts
 from pvegen.pve.immutable import is_immutable_key
-from pvegen.review import ceph
+from pvegen.review import ceph, disks
 from pvegen.review import variants as vary
 from pvegen.review.renames import find_renamed_nodes
 from pvegen.review.trace import format_key_path
@@ -28,8 +28,9 @@ from pvegen.targets import Target
 
 # The possible effects on a running node, from the lowest to the highest risk. Their texts are in review.toml.
 RISKS = (
-    "none", "harmless", "left", "service", "shared", "ceph_daemon", "guests", "reload", "firewall", "login", "joining",
-    "compared", "ceph_network", "link", "erases", "member", "renamed", "remade", "upgraded", "refused",
+    "none", "harmless", "left", "zfs_tuning", "service", "shared", "ceph_daemon", "guests", "reload", "firewall",
+    "login", "joining", "compared", "ceph_network", "pool_differs", "link", "formats", "erases", "member",
+    "renamed", "remade", "upgraded", "refused",
 )  # fmt: skip
 # Keys that no script can change on a cluster member.
 _FIXED = {("cluster", "name"), ("cluster", "target")}
@@ -131,12 +132,17 @@ def compare_clusters(
             steps = _find_changed_steps(basis, _try_planning(made, old_target, after))
         if path == ("cluster", "target") and _is_upgrade_path(old_target, new_target):
             steps = [step._replace(risk="upgraded") for step in steps]
+        elif disks.is_local_disk_key(path):
+            risk = disks.rate_disk_change(path, now)
+            steps = [step._replace(risk=risk) if step.step == disks.STEP else step for step in steps]
         elif ceph.is_ceph_key(path):
             nodes = both if path[0] == "ceph" else [origin.node[int(path[1])].name]
             steps = [step for step in steps if step.step != ceph.STEP]
             steps += _list_ceph_steps(str(path[-1]), nodes, before, after)
         elif kind == "added" and path[:-1] == ("node",):
             steps += _list_ceph_steps("ceph_disks", [now], before, after)
+            if disks.has_local_pools(after[now]):
+                steps.append(_ChangedStep(now, disks.STEP, "formats"))
         elif path == ("cluster", "token_coefficient") and now is not None:
             steps = [step._replace(risk="compared") if step.step == "create" else step for step in steps]
         elif kind == "changed" and is_immutable_key(origin, path):

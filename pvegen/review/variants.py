@@ -75,6 +75,10 @@ _SAMPLES = (
     "vm:178",
     "177-0",
     "178-0",
+    "/dev/disk/by-id/other",
+    "/dev/disk/by-id/another",
+    "77GiB",
+    "78GiB",
 )
 
 

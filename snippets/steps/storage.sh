@@ -26,6 +26,10 @@ step_storage() {
     {{ ("want_secret_storage" if storage.secret else "want_storage") | sh }} {{ storage.type }} {{ storage.id }}{{ " " | sh if storage.fixed }}{{ storage.fixed }} \
         --{{ " " | sh if storage.words }}{{ storage.words }}
 {% endfor %}
+{% if pool_storages %}
+    # The nodes add these storages in their step "disks".
+    described=$described{{ pool_storages }}
+{% endif %}
     tell_others storage
 {% if here %}
     expect_storages {{ here }}

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 import workstation
+from scripts.disks_support import format_pool_table
 
 from pvegen.shell import lint
 from pvegen.shell.render import RenderedScript
@@ -18,7 +19,14 @@ pytestmark = pytest.mark.slow
 # pve1 creates the cluster, pve2 joins and admits pve3, pve3 only joins.
 CHAIN = 'joins = "pve2"\n'
 BY_API = ('domain = "example.org"', 'domain = "example.org"\njoin = "api"')
+DISKS = (
+    'zfs_arc_max = "8GiB"\n'
+    + format_pool_table("zfs", "tank", "ab", raidlevel="mirror")
+    + format_pool_table("lvmthin", "fast", "c")
+    + format_pool_table("directory", "files", "d")
+)
 ROLES = {
+    "disks-pve-9": workstation.small(target="pve-9", nodes=["pve1"]) + DISKS,
     "single-alt-p8": workstation.small(target="alt-p8", nodes=["pve1"]),
     "single-pve-9": workstation.small(target="pve-9", nodes=["pve1"]),
     "chain-alt-p8": workstation.small(target="alt-p8") + CHAIN,

@@ -19,10 +19,12 @@ from pvegen.describe.load import load_description
 from pvegen.describe.model.ceph import Ceph
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
+from pvegen.describe.model.disks import Directory, LvmThin, Zfs
 from pvegen.describe.model.install import Install
 from pvegen.describe.model.lookup import list_tables
 from pvegen.describe.model.node import Node
 from pvegen.describe.model.packages import Packages
+from pvegen.pve import disks
 from pvegen.pve.storage import CEPH_MADE_SINCE
 from pvegen.pve.versions import target_lacks_feature
 from pvegen.targets import Target
@@ -58,6 +60,13 @@ CEPH = "\n".join([
     'cluster_network = "10.8.0.0/24"', 'monitors = ["pve1"]', 'managers = ["pve1", "pve2"]', 'pools = ["guests"]',
 ])  # fmt: skip
 
+
+def format_example_table(kind: type[Table]) -> str:
+    """Returns a table of a node in which each key has its example value."""
+    lines = (f"{name} = {key.example}" for name, key in kind.KEYS.items())
+    return "\n".join([f"[[node.{kind.__name__.lower()}]] {HERE}", *lines])
+
+
 ASKED = {
     "cluster.token_coefficient": [
         Asked("[cluster]", f"token_coefficient = 200 {HERE}", "PVE509", lambda one: bool(one.corosync["token_coefficient_from"]))
@@ -87,6 +96,13 @@ ASKED = {
     **{
         key: [Asked('joins = "pve1"', CEPH, "PVE841", lambda one: not target_lacks_feature(one, CEPH_MADE_SINCE))]
         for key in ("node.ceph_disks", *(f"ceph.{name}" for name in Ceph.KEYS))
+    },
+    **{
+        f"{kind.__name__.lower()}.{name}": [
+            Asked('joins = "pve1"', format_example_table(kind), "PVE863", lambda one: not target_lacks_feature(one, disks.SINCE))
+        ]
+        for kind in (Zfs, LvmThin, Directory)
+        for name in kind.KEYS
     },
     # Answers of Proxmox VE's installer.
     **{

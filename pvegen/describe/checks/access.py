@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.derivation.local_pools import find_pool_storages
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.access import Acl, Pool, Realm, User
 from pvegen.diagnostic import LineReference
@@ -33,7 +34,7 @@ def check_access_control(context: CheckContext) -> None:
         _check_acl(context, ("acl", number), acl)
     _check_conflicting_propagation(context)
     for number, pool in enumerate(context.description.pool):
-        ids = {storage.id for storage in context.description.storage} | {"local"}
+        ids = {storage.id for storage in context.description.storage} | {"local", *find_pool_storages(context.view)}
         warn_about_undescribed_names(context, ("pool", number, "storages"), pool.storages, ids, "storage")
         _check_pool(context, ("pool", number), pool)
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from pvegen.describe.checks.access import check_unique_names
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.checks.storage import check_node_is_described, check_retention_support
+from pvegen.describe.derivation.local_pools import LocalPool, find_pool_storages
 from pvegen.describe.derivation.views import find_addresses_in_network
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.jobs import Backup
@@ -111,7 +112,9 @@ def _check_backup_storage(context: CheckContext, here: Path, job: Backup) -> Non
         ((i, one) for i, one in enumerate(context.description.storage) if one.id == job.storage), (0, None)
     )
     if storage is None:
-        if job.storage not in storages.OWN:
+        if pools := find_pool_storages(context.view).get(job.storage):
+            _check_pool_storage(context, path, job, pools)
+        elif job.storage not in storages.OWN:
             context.report("PVE951", path, value=job.storage, table="storage")
         if not has_retention:
             context.report("PVE958", here, "key", value=job.storage)
@@ -124,4 +127,14 @@ def _check_backup_storage(context: CheckContext, here: Path, job: Backup) -> Non
     job_nodes = [job.node] if job.node else [node.name for node in context.view.nodes]
     without = [name for name in job_nodes if storage.nodes and name not in storage.nodes]
     if without:
+        context.report("PVE669", path, value=job.storage, nodes=without[:10])
+
+
+def _check_pool_storage(context: CheckContext, path: Path, job: Backup, pools: dict[str, LocalPool]) -> None:
+    """Checks a job's storage that the nodes' own pools add: it must be a directory on each node that runs the job."""
+    first = next(iter(pools.values()))
+    if first.kind != "directory":
+        context.report("PVE667", path, value=job.storage, first=LineReference((*first.path, "name")))
+    runners = [job.node] if job.node else [node.name for node in context.view.nodes]
+    if without := [name for name in runners if name not in pools]:
         context.report("PVE669", path, value=job.storage, nodes=without[:10])

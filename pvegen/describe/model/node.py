@@ -7,6 +7,7 @@ from typing import Any
 
 from pvegen.describe.model import kinds, kinds_cluster
 from pvegen.describe.model.declarations import Table, declare_key, declare_table, declare_table_array
+from pvegen.describe.model.disks import ARC_SIZE, Directory, LvmThin, Zfs
 from pvegen.describe.model.install import Install
 from pvegen.describe.model.kinds import ListOf
 from pvegen.describe.model.network import (
@@ -150,9 +151,20 @@ class Node(Table):
         '["/dev/disk/by-id/ata-ST4000NM0035_ZC1AB2CD"]',
         default=(),
     )
+    zfs_arc_max: int | None = declare_key(
+        ARC_SIZE,
+        "Limit of the memory that ZFS uses as a cache (the ARC).",
+        "`/etc/modprobe.d/zfs.conf` and the running kernel; the initramfs if the root file system is ZFS",
+        '"8GiB"',
+        default=None,
+        unmanaged=True,
+    )
     bond: tuple[Bond, ...] = declare_table_array(Bond, "Bonds of this node.")
     vlan: tuple[Vlan, ...] = declare_table_array(Vlan, "VLAN interfaces of this node.")
     bridge: tuple[Bridge, ...] = declare_table_array(Bridge, "Additional bridges of this node.")
     interface: tuple[Interface, ...] = declare_table_array(Interface, "NICs of this node that have their own address.")
     route: tuple[Route, ...] = declare_table_array(Route, "Static routes of this node.")
+    zfs: tuple[Zfs, ...] = declare_table_array(Zfs, "ZFS pools on this node's own disks.")
+    lvmthin: tuple[LvmThin, ...] = declare_table_array(LvmThin, "LVM thin pools on this node's own disks.")
+    directory: tuple[Directory, ...] = declare_table_array(Directory, "Directory storages on this node's own disks.")
     install: Install = declare_table(Install, "Installer settings for this node, which override those in `[install]`.")

@@ -10,6 +10,7 @@ from typing import Any
 
 from pvegen import catalogue
 from pvegen.describe.derivation.interface_view import Interface
+from pvegen.describe.derivation.local_pools import POOL_KINDS
 from pvegen.describe.derivation.network import list_static_routes
 from pvegen.describe.derivation.views import NodeView, View, assign_link_numbers, sort_nodes_in_run_order
 from pvegen.describe.document.source import Path
@@ -160,6 +161,7 @@ def _expand_node(expanded: ExpandedDescription, view: View, node: NodeView) -> d
         _dump_scalar_values(route) for _, route in list_static_routes(view.description, node.index, node.interfaces)
     ]:
         data["route"] = found
+    data |= {kind: _dump_explicit_values(pools) for kind in POOL_KINDS if (pools := getattr(node.node, kind))}
     if node.node.install and (install := _dump_scalar_values(node.node.install)):
         data["install"] = install
     return data

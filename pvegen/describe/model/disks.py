@@ -1,0 +1,121 @@
+"""The tables of pools on a node's own disks. Their keys are the parameters of Proxmox VE's disk API."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+from pvegen.describe.model import kinds
+from pvegen.describe.model.declarations import Table, declare_key
+from pvegen.describe.model.kinds import InvalidValue, Kind, ListOf
+from pvegen.pve import disks
+
+# A storage ID (parse_id in PVE::JSONSchema). The limit keeps the device-mapper name of a thin pool valid.
+POOL_NAME = kinds.make_pattern_kind("pool name", "[A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]", "PVE860", 30)
+WHOLE_DISK = kinds.make_pattern_kind(
+    "whole disk in /dev/disk/by-id", "/dev/disk/by-id/(?!.*-part[0-9]+$)[A-Za-z0-9][A-Za-z0-9_.:+@=-]*", "PVE861", 250
+)
+_SIZE = "([1-9][0-9]{0,6}) ?([MGT])(?:iB)?"
+_LARGEST_ARC = 1 << 50
+
+
+def _parse_arc_size(value: int | str) -> int:
+    """Returns the number of bytes of an integer or of a text such as "8GiB"."""
+    size = value if isinstance(value, int) else 0
+    if isinstance(value, str) and (found := re.fullmatch(_SIZE, value)):
+        size = int(found[1]) << {"M": 20, "G": 30, "T": 40}[found[2]]
+    if not disks.MINIMUM_ARC <= size <= _LARGEST_ARC:
+        raise InvalidValue("PVE862", value=value)
+    return size
+
+
+ARC_SIZE = Kind(
+    'size such as "8GiB", or bytes; at least 64 MiB',
+    "integer or string",
+    _parse_arc_size,
+    {"type": ["integer", "string"], "minimum": disks.MINIMUM_ARC, "maximum": _LARGEST_ARC, "pattern": f"^(?:{_SIZE})$"},
+)
+
+
+def _declare_name(doc: str, api_path: str, example: str) -> Any:
+    return declare_key(POOL_NAME, doc, f"`pvesh create /nodes/<node>/disks/{api_path} --name`", example)
+
+
+def _declare_device(example: str) -> Any:
+    doc = "The disk, as `ls -l /dev/disk/by-id` shows it. It must be empty, and **formatting is irreversible**."
+    return declare_key(WHOLE_DISK, doc, "`--device`", example)
+
+
+def _declare_add_storage() -> Any:
+    return declare_key(
+        kinds.BOOLEAN,
+        "Whether the node gets a storage with the pool's name. None is added if a `[[storage]]` already uses the pool.",
+        "`/etc/pve/storage.cfg`: the storage, and this node among its `nodes`",
+        "false",
+        default=True,
+    )
+
+
+class Zfs(Table):
+    """A ZFS pool on whole disks of one node."""
+
+    name: str = _declare_name("Name of the pool and of its storage. The pool is mounted on `/<name>`.", "zfs", '"tank"')
+    raidlevel: str = declare_key(
+        kinds.make_choice_kind(*disks.MINIMUM_DISKS),
+        "RAID level. `single` takes one disk, `mirror` at least 2, `raidz` 3, `raidz2` 4 and `raidz3` 5. `raid10` "
+        "takes an even number from 4 on, and mirrors the first and second disk, the third and fourth, and so on.",
+        "`--raidlevel`",
+        '"mirror"',
+    )
+    devices: tuple[str, ...] = declare_key(
+        ListOf(WHOLE_DISK, 1),
+        "The disks, as `ls -l /dev/disk/by-id` shows them. They must be empty, and **formatting is irreversible**.",
+        "`--devices`",
+        '["/dev/disk/by-id/ata-ST4000NM0035_ZC1AB3EF", "/dev/disk/by-id/ata-ST4000NM0035_ZC1AB4GH"]',
+    )
+    ashift: int | None = declare_key(
+        kinds.make_integer_kind(9, 16),
+        "Sector size as a power of two: 12 means 4 KiB. It cannot be changed later.",
+        "`--ashift`",
+        "12",
+        default=None,
+        derived="12 for a new pool",
+        unmanaged=True,
+    )
+    compression: str | None = declare_key(
+        kinds.make_choice_kind(*disks.COMPRESSIONS),
+        "Compression algorithm. A change applies to data that is written afterwards.",
+        "`--compression`; `zfs set compression` for an existing pool",
+        '"lz4"',
+        default=None,
+        derived='`"on"` for a new pool',
+        unmanaged=True,
+    )
+    add_storage: bool = _declare_add_storage()
+
+
+class LvmThin(Table):
+    """An LVM thin pool that fills one disk of a node."""
+
+    name: str = _declare_name("Name of the volume group, of its thin pool and of the storage.", "lvmthin", '"fast"')
+    device: str = _declare_device('"/dev/disk/by-id/nvme-Samsung_SSD_980_S64DNL0T"')
+    add_storage: bool = _declare_add_storage()
+
+
+class Directory(Table):
+    """A file system that fills one disk of a node."""
+
+    name: str = _declare_name(
+        "Name of the storage. The disk is mounted on `/mnt/pve/<name>`.", "directory", '"archive"'
+    )
+    device: str = _declare_device('"/dev/disk/by-id/ata-ST8000NM000A_WKD1AB5J"')
+    filesystem: str | None = declare_key(
+        kinds.make_choice_kind("ext4", "xfs"),
+        "File system. It cannot be changed later.",
+        "`--filesystem`",
+        '"xfs"',
+        default=None,
+        derived='`"ext4"` for a new directory',
+        unmanaged=True,
+    )
+    add_storage: bool = _declare_add_storage()

@@ -1,0 +1,89 @@
+"""Imports a node's ZFS pools, thin pools, directories and ZFS ARC limit from the "disk" lines of its facts."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from pvegen.describe.document.source import Path
+from pvegen.probe import import_message
+from pvegen.probe.facts import Facts
+from pvegen.pve.disks import is_storage_on_pool
+
+Table = dict[str, Any]
+_RAID_LEVELS = {"single": "single", "mirror": "mirror", "raidz1": "raidz", "raidz2": "raidz2", "raidz3": "raidz3"}
+
+
+def import_local_disks(facts: Facts, node: Table, storages: list[Table]) -> dict[Path, list[str]]:
+    """Adds the node's pools to its table. Returns comments about those that no table can describe, by relative path.
+
+    A pool on partitions gets a table with the partitions' names, which validation later turns into a comment.
+    """
+    lines = [line.split() for line in facts.lines["disk"]]
+    notes: dict[Path, list[str]] = {}
+    for (size,) in _select_lines(lines, "arc", 1):
+        if size.isdecimal() and len(size) < 20:
+            node["zfs_arc_max"] = _format_size(int(size))
+    for kind, name, table in (*_read_zfs_pools(lines), *_read_thin_pools(lines), *_read_directories(lines)):
+        if table is None:
+            notes.setdefault((kind,), []).append(import_message(f"disks_{kind}_left", name=name))
+            continue
+        if not any(is_storage_on_pool(storage, kind, name, facts.node) for storage in storages):
+            table["add_storage"] = False
+        node.setdefault(kind, []).append({"name": name, **table})
+    return notes
+
+
+def _select_lines(lines: list[list[str]], topic: str, count: int) -> list[list[str]]:
+    """Returns the values of the lines that consist of TOPIC and COUNT more words."""
+    return [words[1:] for words in lines if words[:1] == [topic] and len(words) == count + 1]
+
+
+def _format_size(size: int) -> int | str:
+    """Returns a number of bytes in the largest unit that divides it."""
+    for shift, unit in ((30, "GiB"), (20, "MiB")):
+        if size % (1 << shift) == 0:
+            return f"{size >> shift}{unit}"
+    return size
+
+
+def _read_zfs_pools(lines: list[list[str]]) -> Iterator[tuple[str, str, Table | None]]:
+    """Reads "zfs POOL COMPRESSION ASHIFT" and "vdev POOL VDEV DEVICE". A pool on a whole disk uses its partition 1."""
+    for name, compression, ashift in _select_lines(lines, "zfs", 3):
+        vdevs: dict[str, list[str]] = {}
+        for pool, vdev, device in _select_lines(lines, "vdev", 3):
+            if pool == name:
+                vdevs.setdefault(vdev, []).append(device.removesuffix("-part1"))
+        if (level := _find_raid_level(vdevs)) is None:
+            yield "zfs", name, None
+            continue
+        table: Table = {"raidlevel": level, "devices": [device for devices in vdevs.values() for device in devices]}
+        if ashift.isdecimal() and len(ashift) < 3:
+            table["ashift"] = int(ashift)
+        yield "zfs", name, table | {"compression": compression}
+
+
+def _find_raid_level(vdevs: dict[str, list[str]]) -> str | None:
+    """Returns the API's name for this arrangement of vdevs, or None if the API cannot create it."""
+    types = [vdev.rpartition("-")[0] for vdev in vdevs]
+    if len(types) == 1:
+        return _RAID_LEVELS.get(types[0])
+    return "raid10" if set(types) == {"mirror"} and all(len(devices) == 2 for devices in vdevs.values()) else None
+
+
+def _read_thin_pools(lines: list[list[str]]) -> Iterator[tuple[str, str, Table | None]]:
+    """Reads "lvmthin GROUP POOL DEVICE", of which there is one line for each disk of the volume group."""
+    pools: dict[tuple[str, str], list[str]] = {}
+    for group, pool, device in _select_lines(lines, "lvmthin", 3):
+        pools.setdefault((group, pool), []).append(device)
+    for (group, pool), devices in pools.items():
+        if group == pool and len(devices) == 1:
+            yield "lvmthin", pool, {"device": devices[0]}
+        else:
+            yield "lvmthin", f"{group}/{pool}", None
+
+
+def _read_directories(lines: list[list[str]]) -> Iterator[tuple[str, str, Table | None]]:
+    """Reads "directory NAME FILESYSTEM DEVICE"."""
+    for name, filesystem, device in _select_lines(lines, "directory", 3):
+        yield "directory", name, {"device": device.removesuffix("-part1"), "filesystem": filesystem}

@@ -1,0 +1,31 @@
+"""The risks of changes to a node's ZFS pools, thin pools and directories."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from pvegen.describe.derivation.local_pools import POOL_KINDS
+from pvegen.describe.document.source import Path
+from pvegen.plan import Script
+
+STEP = "disks"
+
+
+def is_local_disk_key(path: Path) -> bool:
+    """Returns whether a path of the description is a node's pool, one of its keys, or `zfs_arc_max`."""
+    return len(path) > 2 and path[0] == "node" and path[2] in (*POOL_KINDS, "zfs_arc_max")
+
+
+def rate_disk_change(path: Path, new_value: Any) -> str:
+    """Returns the risk of giving this path a new value. For a pool that is its name, or None if it was removed."""
+    if new_value is None or new_value is False:
+        return "left"
+    if isinstance(path[-1], int):
+        return "formats"
+    risks = {"zfs_arc_max": "zfs_tuning", "compression": "zfs_tuning", "add_storage": "shared"}
+    return risks.get(path[-1], "pool_differs")
+
+
+def has_local_pools(script: Script) -> bool:
+    """Returns whether a node's script creates pools on the node's own disks."""
+    return any(step.name == STEP and step.values["pools"] for step in script.steps)

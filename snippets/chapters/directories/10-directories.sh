@@ -1,0 +1,81 @@
+# ---------------------------------------------------------------------------
+# Directories on this node's own disks. The API creates a partition and a file system, writes a mount unit, enables it and
+# starts it, in this order (PVE::API2::Disks::Directory, create). A power cut may end it anywhere.
+# CHAPTER directories {{ digest }}
+
+# want_disk_directory NAME DISK [FILESYSTEM]: formats an empty disk and mounts it on /mnt/pve/NAME.
+want_disk_directory() {
+    select_local_pool directory "$1" "$2"
+    mount_path=/mnt/pve/$1 mount_unit=mnt-pve-$(escape_unit_name "$1").mount
+    if [ "$phase" = need ]; then
+        if ! has_disk_directory; then need_room_for_directory "${3:-ext4}"; fi
+        return 0
+    fi
+    want_pool_created has_disk_directory --device "$2" ${3:+--filesystem "$3"} || return 0
+    mount_source=$(get_mount_source)
+    actual=$mount_source
+    leave_to_people {{ check("disks.source", pool=v("$pool_id")) }} {{ m("disks.healthy_todo") }} \
+        {{ m("disks.source_do", unit=v("$mount_unit")) }} test -b "$mount_source"
+    if [ ! -b "$mount_source" ]; then return 0; fi
+    compare_pool_property disk "$(get_disk_name "$2")" "$(get_disk_name "$mount_source")"
+    if [ -n "${3:-}" ]; then compare_pool_property filesystem "$3" "$(lsblk -n -d -r -o FSTYPE "$mount_source")"; fi
+    if [ -n "$pool_differs" ]; then return 0; fi
+    want_directory_mounted
+    want_creation_finished
+}
+
+# get_mount_source: prints the device that is mounted on the directory, or else the one that its mount unit names.
+get_mount_source() {
+    awk -v path="$mount_path" '
+        FILENAME != "/proc/self/mounts" && sub(/^What=/, "") { source = $0 }
+        FILENAME == "/proc/self/mounts" && $2 == path && $1 ~ /^\/dev\// { source = $1 }
+        END { print source }' "$(existing "/etc/systemd/system/$mount_unit")" /proc/self/mounts
+}
+
+# has_disk_directory: returns whether a disk is mounted on the directory, or has a mount unit for it.
+has_disk_directory() {
+    [ -n "$(get_mount_source)" ]
+}
+
+# need_room_for_directory FILESYSTEM: requires the program that creates it, an empty disk, and a free mount point.
+need_room_for_directory() {
+    if ! works command -v "mkfs.$1"; then
+        case $1 in xfs) mount_package=xfsprogs ;; *) mount_package=e2fsprogs ;; esac
+        need_failed {{ fault("disks.no_program", program=v("mkfs.$1"), pool=v("$pool_id")) }} {{ m("disks.no_program_do", package=v("$mount_package")) }}
+    fi
+    need_free_mount_point "$mount_path"
+    # A power cut can leave the unit file empty, and the API refuses to replace it.
+    if is_there "/etc/systemd/system/$mount_unit"; then
+        need_failed {{ fault("disks.bad_unit", unit=v("$mount_unit")) }} {{ m("disks.bad_unit_do", unit=v("$mount_unit")) }}
+    fi
+    need_empty_disks
+}
+
+# want_directory_mounted: has the directory mounted now and at boot. An entry in /etc/fstab may replace the mount unit.
+want_directory_mounted() {
+    if [ -f "/etc/systemd/system/$mount_unit" ]; then
+        if ! works systemctl is-enabled "$mount_unit"; then
+            want_mount_unit enable {{ fault("unit.not_enabled", unit=v("$mount_unit")) }}
+        fi
+    else
+        actual=''
+        leave_to_people {{ check("disks.in_fstab", pool=v("$pool_id")) }} {{ m("disks.in_fstab_todo") }} \
+            {{ m("disks.in_fstab_do", path=v("$mount_path")) }} is_in_fstab "$mount_path"
+    fi
+    if is_mounted "$mount_path"; then
+        same {{ m("disks.mounted", pool=v("$pool_id"), path=v("$mount_path")) }}
+    else
+        want_mount_unit start {{ fault("disks.mounted", pool=v("$pool_id"), path=v("$mount_path")) }}
+    fi
+}
+
+# is_in_fstab PATH: returns whether /etc/fstab has this mount point.
+is_in_fstab() {
+    awk -v path="$1" '$1 !~ /^#/ && $2 == path { found = 1 } END { exit !found }' "$(existing /etc/fstab)"
+}
+
+# want_mount_unit enable|start --fault ID TEXT: has systemctl do this. Unlike with want_units, rollback does not undo it.
+want_mount_unit() {
+    differs "$2" "$3" "$4" "$pool_id" {{ m("unit.to_run", command=v("systemctl $1 '$mount_unit'")) }} '' \
+        run "$pool_id" systemctl "$1" "$mount_unit"
+}

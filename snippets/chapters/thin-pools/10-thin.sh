@@ -1,0 +1,46 @@
+# ---------------------------------------------------------------------------
+# LVM thin pools on this node's own disks. The API creates a physical volume, a volume group and a thin pool, in this
+# order, and gives the last two the same name (PVE::API2::Disks::LVMThin, create). A power cut may end it anywhere.
+# CHAPTER thin-pools {{ digest }}
+
+# want_thin_pool NAME DISK: creates the thin pool on an empty disk.
+want_thin_pool() {
+    select_local_pool lvmthin "$1" "$2"
+    if [ "$phase" = need ]; then
+        if ! has_described_thin_pool; then need_room_for_thin_pool; fi
+        return 0
+    fi
+    want_pool_created has_described_thin_pool --device "$2" || return 0
+    thin_health=$(lvs --noheadings -o lv_health_status "$1/$1" 2>/dev/null | tr -d ' ')
+    expect_pool_state '' "$thin_health" {{ m("disks.thin_healthy_do", name=v("$1")) }}
+    thin_disk=$(get_disk_name "$2") thin_disks=$(list_group_disks)
+    # The volume group may have been extended with more disks.
+    if is_word "$thin_disk" "$thin_disks"; then thin_disks=$thin_disk; fi
+    compare_pool_property disk "$thin_disk" "$thin_disks"
+    if [ -z "$pool_differs" ]; then want_creation_finished; fi
+}
+
+# has_described_thin_pool: returns whether the thin pool exists.
+has_described_thin_pool() {
+    has_thin_pool "$pool_name" "$pool_name"
+}
+
+# list_group_disks: prints the kernel's names of the disks in the pool's volume group, on one line.
+list_group_disks() {
+    for disk in $(vgs --noheadings -o pv_name "$pool_name" 2>/dev/null); do get_disk_name "$disk"; done | paste -s -d ' ' -
+}
+
+# need_room_for_thin_pool: requires LVM, an empty disk, and a name that no volume group or device has.
+need_room_for_thin_pool() {
+    if ! works command -v lvcreate; then
+        need_failed {{ fault("disks.no_program", program="lvcreate", pool=v("$pool_id")) }} {{ m("disks.no_program_do", package="lvm2") }}
+        return 0
+    fi
+    thin_disks=$(list_group_disks) thin_cleanup=''
+    if [ "$thin_disks" = "$(get_disk_name "$pool_disks")" ]; then thin_cleanup="vgremove $pool_name; "; fi
+    need_empty_disks "$thin_cleanup" || return 0
+    # vgcreate would refuse either only after the disk has become a physical volume.
+    if [ -n "$thin_disks" ] || is_there "/dev/$pool_name"; then
+        need_failed {{ fault("disks.group_name", name=v("$pool_name")) }} {{ m("disks.group_name_do") }}
+    fi
+}

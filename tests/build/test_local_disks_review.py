@@ -1,0 +1,210 @@
+"""What the workstation does with local disks: errors, the script's contents, `show`, `diff`, the runbook and `import`."""
+
+from __future__ import annotations
+
+import re
+import tomllib
+from pathlib import Path
+from typing import Any
+
+import pytest
+import workstation
+from awk_support import AWKS, run_awk
+from diff_support import compared
+from runbook_support import made, markdown, section
+from scripts.disks_support import format_pool_table, get_disk_path
+from scripts.support import build
+
+from pvegen.describe.load import load_description_text
+from pvegen.describe.writing.expanded import expand_description
+from pvegen.probe.disks import import_local_disks
+from pvegen.probe.facts import Facts
+
+TANK = format_pool_table("zfs", "tank", "ab", raidlevel="mirror")
+THIN = format_pool_table("lvmthin", "thin", "c")
+DIRECTORY = format_pool_table("directory", "files", "d")
+ARC = 'zfs_arc_max = "8GiB"\n'
+BACKUP = '[[backup]]\nid = "job"\nstorage = "{}"\ntime = "21:00"\nkeep_last = 3\nnode = "{}"\n'
+ZFS_STORAGE = '[[storage]]\nid = "{}"\ntype = "zfspool"\npool = "{}"\n'
+
+
+def describe(first: str = "", second: str = "", more: str = "", target: str = "pve-9") -> str:
+    """Returns a description of two nodes, with these lines for each of them and MORE at the end."""
+    text = workstation.small(target=target, nodes=("pve1", "pve2"))
+    return text.replace('[[node]]\nname = "pve2"', f'{first}[[node]]\nname = "pve2"') + second + more
+
+
+def list_codes(text: str) -> list[str]:
+    return [one.code for one in load_description_text("cluster.toml", text).mistakes if one.code != "PVE901"]
+
+
+@pytest.mark.parametrize(
+    ("level", "valid"),
+    [("single", {1}), ("mirror", {2, 3, 4, 5, 6}), ("raid10", {4, 6}), ("raidz", {3, 4, 5, 6}), ("raidz3", {5, 6})],
+)
+def test_each_raid_level_takes_the_numbers_of_disks_that_the_api_takes(level: str, valid: set[int]) -> None:
+    for count in range(1, 7):
+        codes = list_codes(describe(format_pool_table("zfs", "tank", "abcdef"[:count], raidlevel=level)))
+        assert codes == ([] if count in valid else ["PVE867"]), count
+
+
+@pytest.mark.parametrize(
+    ("text", "codes"),
+    [
+        (describe(ARC + TANK + THIN + DIRECTORY, TANK), []),
+        (describe("zfs_arc_max = 67108864\n"), []),
+        (describe('zfs_arc_max = "63M"\n'), ["PVE862"]),
+        (describe('zfs_arc_max = "8GB"\n'), ["PVE862"]),
+        (describe(TANK, target="alt-p8"), ["PVE863"]),
+        (describe(TANK + 'compression = "zstd"\n', target="pve-6"), ["PVE606"]),
+        (describe(THIN.replace('"thin"', '"a_tmeta1"')), ["PVE864"]),
+        (describe(THIN.replace('"thin"', '"local"')), ["PVE864"]),
+        (describe(TANK, THIN.replace('"thin"', '"tank"')), ["PVE866"]),
+        (describe(TANK, THIN.replace('"thin"', '"tank"') + "add_storage = false\n"), []),
+        (describe(TANK, more=ZFS_STORAGE.format("tank", "tank")), []),
+        (describe(TANK, more=ZFS_STORAGE.format("tank", "tanker")), ["PVE866"]),
+        (describe(TANK, TANK, ZFS_STORAGE.format("tank", "tank") + 'nodes = ["pve1"]\n'), ["PVE866"]),
+        (describe(DIRECTORY, more=BACKUP.format("files", "pve1")), []),
+        (describe(DIRECTORY, more=BACKUP.format("files", "pve2")), ["PVE669"]),
+        (describe(TANK, more=BACKUP.format("tank", "pve1")), ["PVE667"]),
+        (describe(TANK, more='[[pool]]\nname = "team"\nstorages = ["tank"]\n'), []),
+    ],
+    ids=lambda value: "-".join(value) or "valid" if isinstance(value, list) else "",
+)
+def test_errors_at_build_time(text: str, codes: list[str]) -> None:
+    assert list_codes(text) == codes
+
+
+@pytest.mark.parametrize(
+    ("selector", "disk", "is_same"),
+    [
+        ("ID_SERIAL=Samsung_870_S5RX01", "ata-Samsung_870_S5RX01", True),
+        ("ID_SERIAL=Samsung_980_S64D_1", "nvme-Samsung_980_S64D", True),
+        ("ID_SERIAL_SHORT=S64D", "nvme-Samsung_980_S64D_1", True),
+        ("ID_WWN_WITH_EXTENSION=0x5000c500a1", "wwn-0x5000c500a1", True),
+        ("ID_SERIAL=QEMU_HARDDISK_1", "ata-QEMU_HARDDISK", False),
+        ("ID_SERIAL_SHORT=RX01", "ata-Samsung_870_S5RX01", False),
+        ("sda", "ata-sda", False),
+    ],
+)
+def test_a_disk_of_the_installer_is_refused(selector: str, disk: str, is_same: bool) -> None:
+    pool = f'[[node.lvmthin]]\nname = "thin"\ndevice = "/dev/disk/by-id/{disk}"\n'
+    assert ("PVE869" in list_codes(describe(pool, more=f'[install]\ndisks = ["{selector}"]\n'))) == is_same
+
+
+@pytest.mark.parametrize(
+    ("tables", "chapters"),
+    [
+        ("", set()),
+        (ARC, {"zfs-arc"}),
+        (TANK, {"zfs-pools", "local-pools", "empty-disks", "pool-storages"}),
+        (THIN + "add_storage = false\n", {"thin-pools", "local-pools", "empty-disks"}),
+        (DIRECTORY, {"directories", "local-pools", "empty-disks", "pool-storages"}),
+    ],
+    ids=["none", "arc", "zfs", "lvmthin", "directory"],
+)
+def test_a_script_has_only_the_code_for_its_own_pools(tables: str, chapters: set[str]) -> None:
+    ours = {"zfs-arc", "zfs-pools", "thin-pools", "directories", "local-pools", "empty-disks", "pool-storages"}
+    scripts = build(describe(tables))
+    found = {node: ours & set(re.findall(r"(?m)^# CHAPTER (\S+)", text)) for node, text in scripts.items()}
+    assert found == {"pve1": chapters, "pve2": set()}
+
+
+@pytest.mark.parametrize(("dataset", "is_required"), [("tank", False), ("tank/guests", True)])
+def test_a_storage_on_the_pool_replaces_the_added_one(dataset: str, is_required: bool) -> None:
+    scripts = build(describe(TANK, more=ZFS_STORAGE.format("guests", dataset)))
+    assert "\n    want_pool_storage" not in scripts["pve1"]
+    # The step creates the pool but no dataset in it, and the other node has no pool at all.
+    assert (f" has_zfs {dataset}" in scripts["pve1"], f" has_zfs {dataset}" in scripts["pve2"]) == (is_required, True)
+
+
+def test_show_has_the_pools(tmp_path: Path) -> None:
+    shown = expand_description(workstation.view_of(describe(ARC + TANK), tmp_path)).data["node"][0]
+    assert (shown["zfs_arc_max"], shown["zfs"]) == (
+        8 << 30,
+        [tomllib.loads(TANK)["node"]["zfs"][0] | {"add_storage": True}],
+    )
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "risk"),
+    [
+        ("", TANK, "formats"),
+        (TANK, TANK + DIRECTORY, "formats"),
+        (TANK + THIN, TANK, "left"),
+        (TANK, TANK.replace("_b", "_z"), "pool_differs"),
+        (TANK, TANK + "ashift = 13\n", "pool_differs"),
+        (TANK + "ashift = 13\n", TANK, "left"),
+        (TANK, TANK + 'compression = "lz4"\n', "zfs_tuning"),
+        (TANK + "add_storage = false\n", TANK, "shared"),
+        (TANK, TANK + "add_storage = false\n", "left"),
+        ("", ARC, "zfs_tuning"),
+        (ARC, "", "left"),
+    ],
+    ids=lambda value: value if re.fullmatch(r"\w+", value) else "",
+)
+def test_diff_gives_each_change_its_risk(tmp_path: Path, old: str, new: str, risk: str) -> None:
+    comparison = compared(*(workstation.view_of(describe(second=tables), tmp_path) for tables in (old, new)))
+    (change,) = comparison.changes
+    assert [(effect.risk, effect.nodes) for effect in change.effects] == [(risk, ["pve2"])]
+    assert comparison.run == ([] if risk == "left" else ["pve2"])
+
+
+def test_diff_says_that_the_disks_of_a_new_node_are_formatted(tmp_path: Path) -> None:
+    node = '[[node]]\nname = "pve3"\naddress = "10.0.0.3/24"\n'
+    views = (workstation.view_of(describe(more=more), tmp_path) for more in ("", node + TANK))
+    (change,) = compared(*views).changes
+    assert ("formats", ["pve3"]) in [(effect.risk, effect.nodes) for effect in change.effects]
+
+
+def test_the_runbook_lists_each_disk_as_irreversible(tmp_path: Path) -> None:
+    text = markdown(made(workstation.view_of(describe(TANK, THIN), tmp_path)))
+    heading, _, *rows = (line for line in section(text, "Local disks").splitlines() if line.startswith("|"))
+    assert "irreversible" in heading
+    for row, (node, serial) in zip(rows, [("pve1", "a"), ("pve1", "b"), ("pve2", "c")], strict=True):
+        assert node in row and f"`{get_disk_path(serial)}`" in row
+    assert f"irreversibly formats `{get_disk_path('c')}` for `thin`." in text
+    assert "Local disks" not in markdown(made(workstation.view_of(describe(ARC), tmp_path)))
+
+
+@pytest.mark.parametrize("awk", AWKS)
+def test_only_data_devices_are_read_from_zpool_status(awk: str) -> None:
+    rows = (
+        "NAME STATE", "logs DEGRADED", "  /dev/sda1 ONLINE", "  mirror-1 DEGRADED", "    spare-0 DEGRADED",
+        "      1234 UNAVAIL 0 0 0 was /dev/sdb1", "      /dev/sdc1 ONLINE", "    /dev/sdd1 ONLINE", "  /dev/x-1 ONLINE",
+        "logs", "  /dev/sde1 ONLINE", "spares", "  /dev/sdc1 INUSE",
+    )  # fmt: skip
+    status = "  pool: logs\nstatus: A\n\tlong text.\nconfig:\n\n" + "".join(f"\t{row}\n" for row in rows)
+    assert run_awk(["disks/vdevs"], stdin=status + "\nerrors: 1 data error\n\t  /tank/file\n", awk=awk).splitlines() == [
+        "single-0 /dev/sda1", "mirror-1 /dev/sdb1", "mirror-1 /dev/sdc1", "mirror-1 /dev/sdd1", "single-1 /dev/x-1",
+    ]  # fmt: skip
+
+
+def import_lines(*lines: str) -> tuple[dict[str, Any], list[str]]:
+    facts, node = Facts("pve1.facts", "pve1"), {}
+    facts.lines["disk"] = list(lines)
+    notes = import_local_disks(facts, node, [{"id": "tank", "type": "zfspool", "pool": "tank", "nodes": ["pve2"]}])
+    return node, [note for comments in notes.values() for note in comments]
+
+
+def test_import_adds_no_storage_that_the_node_does_not_have() -> None:
+    node, notes = import_lines("arc 1668284416", "zfs tank on -", "vdev tank single-0 /dev/disk/by-id/a-part1")
+    pool = {"raidlevel": "single", "devices": ["/dev/disk/by-id/a"], "compression": "on", "add_storage": False}
+    assert (node, notes) == ({"zfs_arc_max": "1591MiB", "zfs": [{"name": "tank", **pool}]}, [])
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        ("zfs tank on 12", "vdev tank single-0 /dev/a", "vdev tank single-1 /dev/b"),
+        ("zfs tank on 12", "vdev tank draid1:2d:3c:0s-0 /dev/a"),
+        ("zfs tank on 12", *(f"vdev tank mirror-{number // 3} /dev/{number}" for number in range(6))),
+        ("zfs tank on 12", "vdev tank", "arc many", "directory"),
+        ("lvmthin tank data /dev/a",),
+        ("lvmthin tank tank /dev/a", "lvmthin tank tank /dev/b"),
+    ],
+    ids=["stripe", "draid", "three-way-mirrors", "damaged-facts", "other-name", "two-disks"],
+)
+def test_import_names_pools_that_the_api_cannot_create(lines: tuple[str, ...]) -> None:
+    node, (note,) = import_lines(*lines)
+    assert node == {} and "tank" in note
