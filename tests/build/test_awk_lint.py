@@ -40,6 +40,7 @@ PROGRAMS = {
     "without-duplicates": ("firewall/without_duplicates",),
     "restore-lost": (*STATE, "firewall/rules", "firewall/restore_lost"),
     "interfaces-queries": (*COMMON, *MODEL, "interfaces/queries"),
+    "interfaces-compare": (*COMMON, *MODEL, "interfaces/compare"),
     "interfaces-merge": (*COMMON, *MODEL, *(f"interfaces/{name}" for name in EDITS), "interfaces/merge"),
 }
 
@@ -112,8 +113,7 @@ def test_every_function_is_called() -> None:
     code = strip_literals(read_program(*FILES))
     definitions = Counter(found[1] for found in _FUNCTION.finditer(code))
     mentions = Counter(re.findall(r"\b(\w+)\(", code + snippets))
-    shared = {found[1] for found in _FUNCTION.finditer(read_program(*COMMON))}
-    assert [name for name, count in definitions.items() if mentions[name] == count and name not in shared] == []
+    assert [name for name, count in definitions.items() if mentions[name] == count] == []
 
 
 @pytest.mark.parametrize("name", FILES)

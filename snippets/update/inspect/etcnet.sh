@@ -15,7 +15,7 @@ require_interfaces_file() {
     [ -n "$differences" ] || return 0
     say "Proxmox VE of $suite does not read /etc/net. This is the running network, converted for $interfaces:" '' \
         "$converted"
-    if read_interfaces_file "$interfaces" | grep -q -E '^[[:space:]]*(address|bridge.ports)[[:space:]]'; then
+    if has_interfaces_keyword 'address|bridge-ports'; then
         say '' "$interfaces differs from the running network:" >&2
         say "$differences" | sed 's/^/  /' >&2
     fi
@@ -26,11 +26,10 @@ require_interfaces_file() {
 
 # require_interfaces_helpers: ifupdown2 relies on other packages for DHCP and for DNS servers.
 require_interfaces_helpers() {
-    provided=$(read_interfaces_file "$interfaces")
-    if say "$provided" | grep -q -E '^[[:space:]]*iface .* dhcp' && ! command -v dhclient >/dev/null; then
+    if has_interfaces_keyword 'dhcp6?' && ! command -v dhclient >/dev/null; then
         refuse "$interfaces uses DHCP, but dhclient is missing. Run: apt-get install dhcp-client"
     fi
-    if say "$provided" | grep -q '^[[:space:]]*dns-nameservers' && command -v resolvconf >/dev/null &&
+    if has_interfaces_keyword dns-nameservers && command -v resolvconf >/dev/null &&
         ! rpm -q resolvconf-ifupdown2 >/dev/null; then
         say 'WARNING: ifupdown2 may not pass the DNS servers to resolvconf. If names do not resolve after the reboot,' \
             'install resolvconf-ifupdown2.'
@@ -48,19 +47,34 @@ convert_network() {
 
 # compare_interfaces_file CONVERTED: prints the differences that the administrator has not marked as reviewed.
 compare_interfaces_file() {
-    { say "$1" provided && read_interfaces_file "$interfaces"; } | awk '
-{% include 'update/inspect/etcnet-compare.awk' %}
-    '
+    say "$1" | run_on_interfaces_files "$awk_interfaces_compare" -
 }
 
-# read_interfaces_file FILE [DEPTH]: prints the file, followed by the files that it includes.
-read_interfaces_file() (
+# has_interfaces_keyword PATTERN: returns whether the files have an option or an address method that matches.
+has_interfaces_keyword() {
+    run_on_interfaces_files "$awk_interfaces_queries" Query=keywords /dev/null | grep -q -x -E -e "$1"
+}
+
+# run_on_interfaces_files PROGRAM OPERAND...: runs an awk program on the model of the operands, the file and the files
+# that it includes.
+run_on_interfaces_files() (
+    program=$1
+    shift
+    while IFS= read -r file; do
+        [ -z "$file" ] || set -- "$@" "$file"
+    done <<END
+$(list_interfaces_files "$interfaces")
+END
+    awk "$awk_interfaces_model$program" "$@"
+)
+
+# list_interfaces_files FILE [DEPTH]: prints the path of the file, followed by those of the files that it includes.
+list_interfaces_files() (
     [ -f "$1" ] && [ "${2:-0}" -lt 5 ] || exit 0
-    cd "${1%/*}" || exit 0
-    awk 1 "$1"
-    awk '$1 == "source" { print $2 }' "$1" | while read -r pattern; do
+    say "$1"
+    awk -v Query=ifupdown2-sources "$awk_interfaces_model$awk_interfaces_queries" "$1" | while read -r pattern; do
         for file in $pattern; do
-            read_interfaces_file "$(realpath -m "$file")" $((${2:-0} + 1))
+            list_interfaces_files "$file" $((${2:-0} + 1))
         done
     done
 )
@@ -167,3 +181,13 @@ report_etcnet_file() {
             say "manual $1" ;;
     esac
 }
+
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_interfaces_model={{ awk("common/words", "common/addresses", "common/commands", "common/ip_commands",
+    "interfaces/model", "interfaces/options", "interfaces/parse", "interfaces/ports") }}
+
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_interfaces_queries={{ awk("interfaces/queries") }}
+
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_interfaces_compare={{ awk("interfaces/compare") }}
