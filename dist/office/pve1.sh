@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fea8e3c8d8a4842d33179a25ff3ab6e1cdf6b63990ff7ccbd9962319b546969d'
+digest='eb7552a6ba76701b6de4832242dd13a3f08731721dad1d5d9b05fe9d9760ad4f'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -896,7 +896,7 @@ accepts_writes() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.4.0 ifupdown2 4e59c22ab4620ad8227c0ab68dd14ac0bb514ceba4ff017c9a533716840590fd
+# RUNTIME 0.4.0 ifupdown2 c4b8d5318ddc1bc8a4e5f0646dab3578d64644894dea9ef1aedd02b0acdf07da
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -6983,15 +6983,17 @@ awk_interfaces_queries='
 #
 #   awk -v Query=QUERY -v Classic= "$program" FILE...
 #
-#   text              the files, with their continuation lines joined
-#   sources           the patterns of the files that they include
-#   stanzas           "NAME FILE:LINE" for each iface line
-#   hotplug           the interfaces that are marked allow-hotplug
-#   boot              the addresses and ports that come up at boot, as commands of ip
-#   gateways          "NAME ROUTER" for each default route
-#   mtus              "NAME SIZE" for each MTU that an option or a command sets
-#   unknown-commands  the commands that run a program that we do not know when an interface comes up
-#   rule-removals     for each command that adds a routing rule, the command that deletes it
+#   text               the files, with their continuation lines joined
+#   sources            the patterns of the files that they include
+#   ifupdown2-sources  the same without source-directory, which not every version of ifupdown2 knows
+#   keywords           the method of each stanza and the key of each option
+#   stanzas            "NAME FILE:LINE" for each iface line
+#   hotplug            the interfaces that are marked allow-hotplug
+#   boot               the addresses and ports that come up at boot, as commands of ip
+#   gateways           "NAME ROUTER" for each default route
+#   mtus               "NAME SIZE" for each MTU that an option or a command sets
+#   unknown-commands   the commands that run a program that we do not know when an interface comes up
+#   rule-removals      for each command that adds a routing rule, the command that deletes it
 
 BEGIN { File = create_file() }
 
@@ -6999,7 +7001,9 @@ BEGIN { File = create_file() }
 
 END {
     if (Query == "text") print_text()
-    else if (Query == "sources") print_sources()
+    else if (Query == "sources") print_sources("source source-directory")
+    else if (Query == "ifupdown2-sources") print_sources("source")
+    else if (Query == "keywords") print_keywords()
     else if (Query == "stanzas") print_stanzas()
     else if (Query == "hotplug") print_hotplug_interfaces()
     else if (Query == "boot") print_boot_commands()
@@ -7015,17 +7019,23 @@ function print_text(    line) {
 }
 
 # "source" takes a pattern and "source-directory" a directory, relative to the including file (interfaces(5)).
-function print_sources(    lines, count, i, pattern, directory) {
+function print_sources(keywords,    lines, count, i, pattern, directory) {
     count = select_lines(File, "directive", lines)
     for (i = 1; i <= count; i++) {
         pattern = get_first_word(Line[lines[i], "words"])
-        if (!has_word("source source-directory", Line[lines[i], "keyword"]) || pattern == "") continue
+        if (!has_word(keywords, Line[lines[i], "keyword"]) || pattern == "") continue
         directory = Line[lines[i], "path"]
         sub(/[^\/]*$/, "", directory)
         if (pattern !~ /^\//) pattern = directory pattern
         if (Line[lines[i], "keyword"] == "source-directory") pattern = pattern "/*"
         print pattern
     }
+}
+
+function print_keywords(    lines, count, i) {
+    count = select_lines(File, "iface option", lines)
+    for (i = 1; i <= count; i++)
+        printf "%s\n", (Line[lines[i], "type"] == "iface" ? Stanza[lines[i], "method"] : Line[lines[i], "keyword"])
 }
 
 function print_stanzas(    stanzas, count, i) {
@@ -7189,7 +7199,7 @@ function read_missing_command(command,    words) {
     if (words[2] == "link") Node["pending", words[4]] = 1
     if (words[2] == "address" && words[3] == "del") {
         Node["pending", words[6]] = 1
-        Node["wrong-prefix", parse_address(words[4])] = 1
+        Node["running-as", parse_address(words[4])] = parse_cidr(words[4], "")
     }
 }
 
@@ -7228,8 +7238,8 @@ function print_interfaces_beside_leases(    stanzas, count, i, name, options, se
 #
 # File and Wanted are the two parsed files. Beside them there are only:
 #   Node[FACT], Node[FACT, KEY]   facts about the running node (see merge.awk)
-#     pending, NAME          true if the link does not run as described yet
-#     wrong-prefix, ADDRESS  true if the address runs, but not as described
+#     pending, NAME        true if the link does not run as described yet
+#     running-as, ADDRESS  the address with its present prefix length, if it does not run as described
 #   Interface[name, FIELD]
 #     described    true if Wanted mentions it
 #     has_address  true if Wanted gives it an address
@@ -7576,7 +7586,8 @@ function ensure_address(stanza, want,    have) {
     have = find_agreeing_setting(File, want)
     if (!have) have = find_address_with_peer(stanza, get_address(want))
     if (have) {
-        if (Node["wrong-prefix", get_address(want)]) merge_netmasks(get_stanza(have))
+        # ifupdown2 ignores a netmask above its address, for example.
+        if (runs_with_other_prefix(want)) merge_netmasks(get_stanza(have))
         prefer_address(stanza, get_address(want))
         return 0
     }
@@ -7587,6 +7598,11 @@ function ensure_address(stanza, want,    have) {
     if (have) replace_address(stanza, have, want)
     else add_address(stanza, want)
     return !have
+}
+
+function runs_with_other_prefix(want,    cidr) {
+    cidr = Node["running-as", get_address(want)]
+    return cidr != "" && cidr != Setting[want, "subject"]
 }
 
 # With a peer, an address has no network of its own, so its prefix length does not matter.

@@ -105,6 +105,9 @@ CASES = {
         ("-\tnetmask 255.255.255.0", *replace("address 10.0.0.251", "address 10.0.0.251/24")),
         facts="missing ip address del 10.0.0.251/32 dev vmbr0\n",
     ),
+    "a netmask moves as it is": Case(
+        ENO1, NIC.replace("/24", "\n\tnetmask 255.255.255.0"), MOVE, facts="missing ip address del 10.0.0.251/24 dev eno1\n"
+    ),
     "a redundant netmask stays": Case(
         ENO1, BRIDGE.replace(".251/24", ".250/24\n\tnetmask 255.255.255.0"), replace("address 10.0.0.250/24", "address 10.0.0.251/24")
     ),

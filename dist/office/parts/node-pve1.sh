@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fea8e3c8d8a4842d33179a25ff3ab6e1cdf6b63990ff7ccbd9962319b546969d'
+digest='eb7552a6ba76701b6de4832242dd13a3f08731721dad1d5d9b05fe9d9760ad4f'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

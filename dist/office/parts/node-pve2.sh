@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='69f458660c12afab3b5075431202f4930b72a2d61915da96234f35d92cd13cad'
+digest='cb047bab704abcea20651fb7eef15e49a87f086fe55db67d76ded60c14079947'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

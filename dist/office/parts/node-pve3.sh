@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7afdaed153d679aabb1cf49a28a21e3b4f7e6881c43f600d8b7ac34ac77832cc'
+digest='39c476823c9b790308a001fbd646076914676544189d4e6590bf30ec21939912'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

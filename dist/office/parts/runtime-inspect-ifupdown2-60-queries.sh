@@ -584,15 +584,17 @@ awk_interfaces_queries='
 #
 #   awk -v Query=QUERY -v Classic= "$program" FILE...
 #
-#   text              the files, with their continuation lines joined
-#   sources           the patterns of the files that they include
-#   stanzas           "NAME FILE:LINE" for each iface line
-#   hotplug           the interfaces that are marked allow-hotplug
-#   boot              the addresses and ports that come up at boot, as commands of ip
-#   gateways          "NAME ROUTER" for each default route
-#   mtus              "NAME SIZE" for each MTU that an option or a command sets
-#   unknown-commands  the commands that run a program that we do not know when an interface comes up
-#   rule-removals     for each command that adds a routing rule, the command that deletes it
+#   text               the files, with their continuation lines joined
+#   sources            the patterns of the files that they include
+#   ifupdown2-sources  the same without source-directory, which not every version of ifupdown2 knows
+#   keywords           the method of each stanza and the key of each option
+#   stanzas            "NAME FILE:LINE" for each iface line
+#   hotplug            the interfaces that are marked allow-hotplug
+#   boot               the addresses and ports that come up at boot, as commands of ip
+#   gateways           "NAME ROUTER" for each default route
+#   mtus               "NAME SIZE" for each MTU that an option or a command sets
+#   unknown-commands   the commands that run a program that we do not know when an interface comes up
+#   rule-removals      for each command that adds a routing rule, the command that deletes it
 
 BEGIN { File = create_file() }
 
@@ -600,7 +602,9 @@ BEGIN { File = create_file() }
 
 END {
     if (Query == "text") print_text()
-    else if (Query == "sources") print_sources()
+    else if (Query == "sources") print_sources("source source-directory")
+    else if (Query == "ifupdown2-sources") print_sources("source")
+    else if (Query == "keywords") print_keywords()
     else if (Query == "stanzas") print_stanzas()
     else if (Query == "hotplug") print_hotplug_interfaces()
     else if (Query == "boot") print_boot_commands()
@@ -616,17 +620,23 @@ function print_text(    line) {
 }
 
 # "source" takes a pattern and "source-directory" a directory, relative to the including file (interfaces(5)).
-function print_sources(    lines, count, i, pattern, directory) {
+function print_sources(keywords,    lines, count, i, pattern, directory) {
     count = select_lines(File, "directive", lines)
     for (i = 1; i <= count; i++) {
         pattern = get_first_word(Line[lines[i], "words"])
-        if (!has_word("source source-directory", Line[lines[i], "keyword"]) || pattern == "") continue
+        if (!has_word(keywords, Line[lines[i], "keyword"]) || pattern == "") continue
         directory = Line[lines[i], "path"]
         sub(/[^\/]*$/, "", directory)
         if (pattern !~ /^\//) pattern = directory pattern
         if (Line[lines[i], "keyword"] == "source-directory") pattern = pattern "/*"
         print pattern
     }
+}
+
+function print_keywords(    lines, count, i) {
+    count = select_lines(File, "iface option", lines)
+    for (i = 1; i <= count; i++)
+        printf "%s\n", (Line[lines[i], "type"] == "iface" ? Stanza[lines[i], "method"] : Line[lines[i], "keyword"])
 }
 
 function print_stanzas(    stanzas, count, i) {

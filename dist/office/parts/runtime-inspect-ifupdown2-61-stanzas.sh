@@ -103,7 +103,7 @@ function read_missing_command(command,    words) {
     if (words[2] == "link") Node["pending", words[4]] = 1
     if (words[2] == "address" && words[3] == "del") {
         Node["pending", words[6]] = 1
-        Node["wrong-prefix", parse_address(words[4])] = 1
+        Node["running-as", parse_address(words[4])] = parse_cidr(words[4], "")
     }
 }
 
@@ -142,8 +142,8 @@ function print_interfaces_beside_leases(    stanzas, count, i, name, options, se
 #
 # File and Wanted are the two parsed files. Beside them there are only:
 #   Node[FACT], Node[FACT, KEY]   facts about the running node (see merge.awk)
-#     pending, NAME          true if the link does not run as described yet
-#     wrong-prefix, ADDRESS  true if the address runs, but not as described
+#     pending, NAME        true if the link does not run as described yet
+#     running-as, ADDRESS  the address with its present prefix length, if it does not run as described
 #   Interface[name, FIELD]
 #     described    true if Wanted mentions it
 #     has_address  true if Wanted gives it an address
@@ -490,7 +490,8 @@ function ensure_address(stanza, want,    have) {
     have = find_agreeing_setting(File, want)
     if (!have) have = find_address_with_peer(stanza, get_address(want))
     if (have) {
-        if (Node["wrong-prefix", get_address(want)]) merge_netmasks(get_stanza(have))
+        # ifupdown2 ignores a netmask above its address, for example.
+        if (runs_with_other_prefix(want)) merge_netmasks(get_stanza(have))
         prefer_address(stanza, get_address(want))
         return 0
     }
@@ -501,6 +502,11 @@ function ensure_address(stanza, want,    have) {
     if (have) replace_address(stanza, have, want)
     else add_address(stanza, want)
     return !have
+}
+
+function runs_with_other_prefix(want,    cidr) {
+    cidr = Node["running-as", get_address(want)]
+    return cidr != "" && cidr != Setting[want, "subject"]
 }
 
 # With a peer, an address has no network of its own, so its prefix length does not matter.

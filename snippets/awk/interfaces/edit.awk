@@ -2,8 +2,8 @@
 #
 # File and Wanted are the two parsed files. Beside them there are only:
 #   Node[FACT], Node[FACT, KEY]   facts about the running node (see merge.awk)
-#     pending, NAME          true if the link does not run as described yet
-#     wrong-prefix, ADDRESS  true if the address runs, but not as described
+#     pending, NAME        true if the link does not run as described yet
+#     running-as, ADDRESS  the address with its present prefix length, if it does not run as described
 #   Interface[name, FIELD]
 #     described    true if Wanted mentions it
 #     has_address  true if Wanted gives it an address

@@ -45,7 +45,7 @@ function read_missing_command(command,    words) {
     if (words[2] == "link") Node["pending", words[4]] = 1
     if (words[2] == "address" && words[3] == "del") {
         Node["pending", words[6]] = 1
-        Node["wrong-prefix", parse_address(words[4])] = 1
+        Node["running-as", parse_address(words[4])] = parse_cidr(words[4], "")
     }
 }
 
