@@ -12,7 +12,7 @@ from pvegen.plan import node as own
 from pvegen.plan.disks import plan_disks
 from pvegen.plan.membership import needs_ssh_trust
 from pvegen.plan.packages import plan_apt_repositories
-from pvegen.plan.script import Script, Step, joins_through_api
+from pvegen.plan.script import NO_NETWORK, Script, Step, joins_through_api
 from pvegen.plan.watch import plan_drift_detection
 from pvegen.plan.web import plan_web_access
 from pvegen.targets import Target
@@ -33,9 +33,7 @@ def plan_script_at(view: View, target: Target, number: int) -> Script:
 def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
     description = view.description
     steps = [own.plan_host_checks(view, target, node), own.plan_time_sync(view, target, node)]
-    steps.append(network.resolve_step_macs(node, network.plan_network(view, target, node)))
-    if target.network["mirror_interfaces_before"]:
-        steps.append(network.resolve_step_macs(node, network.plan_interfaces_mirror(view, target, node)))
+    steps += network.plan_network_steps(view, target, node)
     steps.append(own.plan_host_names(view, target, node))
     if sources := plan_apt_repositories(view, target):
         steps.append(Step("packages", "packages", {"sources": sources}))
@@ -77,7 +75,7 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
         "node": node.name,
         "cluster": description.cluster.name,
         "target": target.name,
-        "manager": target.network["manager"],
+        "manager": target.network["manager"] if node.managed_interfaces else NO_NETWORK,
         "title": target.title,
         "is_cluster": view.is_cluster,
         "creates": node.creates,

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import date
 from typing import Any
 
 from pvegen import network
-from pvegen.describe.derivation.interface_view import Interface
+from pvegen.describe.derivation.interface_view import EXISTING, Interface
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.plan.script import Step
 from pvegen.targets import Target
@@ -31,12 +32,38 @@ def resolve_step_macs(node: NodeView, step: Step) -> Step:
     )
 
 
+def plan_network_steps(view: View, target: Target, node: NodeView) -> list[Step]:
+    """Return the steps that require the node's existing addresses and configure its described interfaces."""
+    steps = [] if node.manages_main_bridge else [plan_existing_addresses(node)]
+    if node.managed_interfaces:
+        steps.append(resolve_step_macs(node, plan_network(view, target, node)))
+    # The copy is written as a whole, so it would lose a main bridge that is not described.
+    if target.network["mirror_interfaces_before"] and node.manages_main_bridge:
+        steps.append(resolve_step_macs(node, plan_interfaces_mirror(view, target, node)))
+    return steps
+
+
+def plan_existing_addresses(node: NodeView) -> Step:
+    """Return the step that requires the addresses of a node without `nic`, each with its key in the description."""
+    main = node.main
+    keyed = [(main.address, "address"), (main.address6, "address6"), *((one, "addresses") for one in main.addresses)]
+    addresses = [[str(address), key] for address, key in keyed if address]
+    return Step("address", "address", {"address": str(main.address), "addresses": addresses})
+
+
+def list_main_nics(node: NodeView) -> list[str]:
+    """Return the physical NICs below the node's main address, or an empty list if the description has none."""
+    return list_underlying_nics(node, node.main.name) if node.manages_main_bridge else []
+
+
 def plan_network(view: View, target: Target, node: NodeView) -> Step:
     """Return the step that configures all described interfaces, for the network manager of the target."""
     main = node.main
     manager = target.network["manager"]
-    # The two templates differ only in their title: the node's address is on a bridge, or on another interface.
-    kind = "bridge" if main.kind == "bridge" else "address"
+    # The templates differ only in their title: the node's address is on a bridge, on another interface, or not managed.
+    kind = {"bridge": "bridge", EXISTING: "additional"}.get(main.kind, "address")
+    main_nics = list_main_nics(node)
+    node = replace(node, interfaces=node.managed_interfaces)
     bridges = [i for i in node.interfaces if i.kind == "bridge"]
     uppers = " ".join(i.name for i in node.interfaces if i.kind in ("bridge", "bond"))
     values: dict[str, Any] = {
@@ -58,7 +85,7 @@ def plan_network(view: View, target: Target, node: NodeView) -> Step:
             {"address": g, "on": main.name if g.is_link_local else ""} for g in (main.gateway, main.gateway6) if g
         ],
         "interface_names": " ".join(i.name for i in reversed(node.interfaces)),
-        "own_nics": " ".join(dict.fromkeys(list_underlying_nics(node, next(i.name for i in node.interfaces if i.own)))),
+        "own_nics": " ".join(dict.fromkeys(main_nics)),
         "peers": " ".join(n.host for n in view.nodes if n is not node and n.host),
         "nameservers": list(view.description.network.nameservers),
     }

@@ -7,7 +7,7 @@ from typing import Any
 
 from pvegen import network
 from pvegen.describe.derivation.views import NodeView, View
-from pvegen.plan.network import list_underlying_nics
+from pvegen.plan.network import list_main_nics
 from pvegen.plan.script import Step
 from pvegen.targets import Target
 
@@ -20,12 +20,11 @@ def plan_host_checks(view: View, target: Target, node: NodeView) -> Step:
         "release_pattern": target.release["pattern"],
         "series": " ".join(target.pve["series"]),
         "packages": target.release["packages"],
-        "rivals": target.network["rivals"],
+        # Another network manager is a problem only if the script configures interfaces.
+        "rivals": target.network["rivals"] if node.managed_interfaces else [],
         "written": ["/etc", "/root", "/var/lib", "/var/log"],
         "mac": node.node.mac,
-        "mac_nics": network.replace_macs_with_nic_names(
-            list_underlying_nics(node, node.main.name), network.list_nic_macs(node)
-        ),
+        "mac_nics": network.replace_macs_with_nic_names(list_main_nics(node), network.list_nic_macs(node)),
         "machine_id": node.node.machine_id,
     }
     return Step("host", "host", values)

@@ -6,6 +6,9 @@ from typing import Any, NamedTuple
 
 from pvegen.describe.derivation.views import View
 
+# Takes the place of the network manager in scripts that manage no interface. Their runtime has no network code.
+NO_NETWORK = "none"
+
 
 class Step(NamedTuple):
     """One step of a node script.

@@ -37,7 +37,8 @@ def build_runbook_values(
     order = sort_nodes_in_run_order(view.nodes)
     nodes = [_build_node_values(view, node, by_node) for node in order]
     networks = list_node_networks(view)
-    confirm_timeout = _find_confirm_timeout(rendered)
+    managed = [node for node in order if node.managed_interfaces]
+    confirm_timeout = _find_confirm_timeout(rendered) if managed else ""
     first_script = f"{order[0].name}.sh"
     placeholders = _get_common_placeholders(view, target, renderer) | {"again": first_script}
     if confirm_timeout:
@@ -54,6 +55,8 @@ def build_runbook_values(
         "trust": view.description.ssh.trust,
         "by_api": scripts[0].values["fingerprints"],
         "confirm_timeout": confirm_timeout,
+        "network_script": f"{managed[0].name}.sh" if managed else "",
+        "existing_nodes": [node.name for node in order if not node.manages_main_bridge],
         "limits": scripts[0].values["limits"],
         "minutes": view.description.ssh.open_minutes,
         "nodes": nodes,

@@ -17,6 +17,7 @@ from pvegen import __version__
 from pvegen.bytecode import TemplateCache
 from pvegen.describe.model.description import Limits
 from pvegen.plan import Script, Step
+from pvegen.plan.script import NO_NETWORK
 from pvegen.shell import awk, quote, steps
 from pvegen.shell.call_comments import annotate_first_calls
 from pvegen.shell.runtime import END, NO_DIGEST, Chapter, Piece, Runtime, RuntimeBuilder
@@ -283,6 +284,8 @@ class Renderer:
             "steps",
             "help",
         ]
+        if script.values["manager"] == NO_NETWORK and all(step.name != "firewall" for step in script.steps):
+            shown.remove("confirm")
         return [
             (call, self.messages.format_plain(f"usage.{call}", minutes=script.values["open_minutes"])) for call in shown
         ]
@@ -290,6 +293,8 @@ class Renderer:
     def list_options(self, script: Script) -> list[str]:
         """Returns the usage line of each option that a script supports."""
         options = ["plan", "only", "quiet", "text", "receipt", "overwrite", "back", "within", "confirm", "activate"]
+        if script.values["manager"] == NO_NETWORK:
+            options = [option for option in options if option not in ("within", "confirm", "activate")]
         options += [option for option in _list_extra_options(script) if option != "secret"]
         return [self.messages.format_plain(f"usage.option_{option}") for option in options]
 

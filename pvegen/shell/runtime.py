@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 
 from pvegen import __version__
 from pvegen.cache import Cache
+from pvegen.plan.script import NO_NETWORK
 from pvegen.shell.awk import list_awk_files
 from pvegen.shell.call_comments import parse_function_comment
 from pvegen.shell.call_graph import build_call_graph, find_reachable_functions, split_functions
@@ -26,8 +27,6 @@ _MAKERS = (
 )  # fmt: skip
 # The runtime's folders, in script order: first the state-changing functions, then the read-only ones.
 CHANGE_FOLDER, INSPECT_FOLDER = "runtime/change", "runtime/inspect"
-# Takes the place of the network manager in scripts that manage no interface. Their runtime has no network code.
-NO_NETWORK = "none"
 CHAPTERS = "chapters"
 # The placeholder for a checksum that has not been computed yet.
 NO_DIGEST = "0" * 64

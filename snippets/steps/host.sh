@@ -1,7 +1,7 @@
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # this step has only requirements
 {% if mac %}
-    need_mac {{ mac }} {{ mac_nics }}
+    need_mac {{ mac }}{% if mac_nics %} {{ mac_nics }}{% endif +%}
 {% endif %}
 {% if machine_id %}
     need_machine_id {{ machine_id }}
@@ -9,5 +9,7 @@ step_host() {
     need_space {{ written }}
     need_release {{ release_file }} {{ release_pattern }} {{ series | string }}
     need_packages {{ packages }}
+{% if rivals %}
     need_no_rival {{ rivals }}
+{% endif %}
 }

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from pvegen.describe.checks.context import CheckContext
-from pvegen.describe.derivation.interface_view import Interface
+from pvegen.describe.derivation.interface_view import EXISTING, Interface
 from pvegen.describe.derivation.views import NodeView
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.kinds import is_numeric_label
@@ -26,7 +26,8 @@ def check_addresses(context: CheckContext) -> None:
     first: dict[Address, Path] = {}
     for node in context.view.nodes:
         for interface, path, address in iter_all_addresses(context, node):
-            alone = path[-1] != "address" and path[-1] != "address6"
+            # pvegen does not know the gateway of an existing address.
+            alone = path[-1] not in ("address", "address6") or interface.kind == EXISTING
             if _check_host_address(context, path, address, alone=alone or has_onlink_gateway(interface, address)):
                 # A masqueraded network is private to its node, so every node can use the same addresses in it.
                 _check_address_is_unique(
@@ -41,9 +42,9 @@ def check_addresses(context: CheckContext) -> None:
 
 
 def iter_primary_addresses(context: CheckContext, node: NodeView) -> Iterator[tuple[Path, Interfaces]]:
-    """Yield the path and value of each interface's primary IPv4 and IPv6 address, main interface first."""
-    for _, path, address in iter_all_addresses(context, node):
-        if not isinstance(path[-1], int):
+    """Yield the path and value of each address that can carry cluster traffic, main interface first."""
+    for interface, path, address in iter_all_addresses(context, node):
+        if address in interface.first_addresses:
             yield path, address
 
 
@@ -132,7 +133,7 @@ def _check_hosts_file_address(context: CheckContext, node: NodeView, first: dict
         # The node may also list this address on one of its own interfaces.
         if first.get(stated_address, ())[:2] != node.path:
             _check_address_is_unique(context, first, path, stated_address)
-    elif stated_address not in {i.address.ip for i in node.interfaces if i.address is not None}:
+    elif stated_address not in {address.ip for i in node.interfaces for address in i.first_addresses}:
         context.report("PVE413", path, value=stated_address, address=node.node.address)
 
 
@@ -142,7 +143,9 @@ def _check_overlapping_networks(context: CheckContext, node: NodeView) -> None:
     Two networks are either nested or disjoint. After sorting them by first address, each needs to be compared only with
     the networks that still enclose it.
     """
-    found = [(path, address.network) for path, address in iter_primary_addresses(context, node)]
+    # Several existing addresses may well be on one interface.
+    primary = iter_primary_addresses(context, node)
+    found = [(path, address.network) for path, address in primary if not isinstance(path[-1], int)]
     sized = [
         (n.version, int(n.network_address), n.prefixlen, number)
         for number, (_, n) in enumerate(found)

@@ -69,6 +69,10 @@ class CheckContext:
             return True
         return not any(path[:length] in self._invalid_paths for path in paths for length in range(len(path) + 1))
 
+    def is_written(self, path: Path) -> bool:
+        """Return whether a key appears in the file, even if it has its default value."""
+        return self._source.text is not None and str(path[-1]) in self._source.text and self._source.has_path(path)
+
     def mark_invalid(self, path: Path) -> None:
         """Mark the value at `path` as invalid, so that later checks do not report follow-up errors."""
         self._invalid_paths.add(path)

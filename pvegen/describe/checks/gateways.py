@@ -99,7 +99,8 @@ def _warn_about_missing_gateway(context: CheckContext) -> None:
     without_gateway = [
         node
         for node in context.view.nodes
-        if not (node.main.gateway or node.main.gateway6 or node.main.keep)
+        if node.manages_main_bridge
+        and not (node.main.gateway or node.main.gateway6 or node.main.keep)
         and context.is_valid(("network", "gateway"), (*node.path, "gateway"), (*node.path, "address"))
     ]
     if without_gateway:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from pvegen.describe.checks import routed_guests
-from pvegen.describe.checks.context import CheckContext, truncate_names
+from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.checks.cycles import find_cycles
 from pvegen.describe.derivation.interface_view import HASHING_MODES, Interface
 from pvegen.describe.derivation.views import NodeView
@@ -29,18 +29,13 @@ _ALLOWED_LOWER_KINDS = {"bridge": {"nic", "bond", "vlan"}, "bond": {"nic"}, "vla
 
 def check_interfaces(context: CheckContext) -> None:
     """Check that each interface has a unique name and suitable lower interfaces."""
-    lonely = []
     for node in context.view.nodes:
         _check_interface_names(context, node)
         _check_lower_interfaces(context, node)
         _check_ports_not_shared(context, node)
         _check_interface_cycles(context, node)
         _check_bonds(context, node)
-        if not _has_nic(node) and context.is_valid(("network", "nic"), (*node.path, "nic")):
-            lonely.append(node)
     _check_mac_addresses_unique(context)
-    if lonely:
-        context.report("PVE339", lonely[0].path, nodes=truncate_names(lonely))
     routed_guests.check_main_address_and_routed_bridges(context)
 
 
@@ -55,11 +50,6 @@ def _check_mac_addresses_unique(context: CheckContext) -> None:
                 path = context.locate_lower_interface(node, interface, name)
                 if context.is_valid(path):
                     context.report("PVE328", path, value=name, nodes=[owners[name].name, node.name])
-
-
-def _has_nic(node: NodeView) -> bool:
-    """Return whether the node's main interface is connected to a physical network."""
-    return node.base.kind != "bridge" or len(node.base.lowers) > node.base.further_ports
 
 
 def guess_interface_kind(name: str) -> GlossaryTerm | None:

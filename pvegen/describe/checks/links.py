@@ -88,6 +88,7 @@ def _has_invalid_address(context: CheckContext, index: int) -> bool:
     """Return whether any address of a node is invalid, in which case a missing link address may be that one."""
     node = context.view.nodes[index]
     paths = [context.locate_interface_key(node, i, key) for i in node.interfaces for key in ("address", "address6")]
+    paths += [] if node.manages_main_bridge else [(*node.path, "addresses")]
     tables: list[Path] = [(*node.path, table) for table in ("interface", "bridge", "vlan")]
     return not context.is_valid(*paths, *tables)
 

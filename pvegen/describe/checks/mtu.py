@@ -80,7 +80,7 @@ def _group_mtus_by_network(
     """Map each network to the nodes and interfaces that have an address in it, with their effective MTUs."""
     found: dict[Any, list[tuple[NodeView, Interface, int]]] = {}
     for node, limit in zip(context.view.nodes, limits, strict=True):
-        for interface in node.interfaces:
+        for interface in node.managed_interfaces:
             for key in ("address", "address6"):
                 address = getattr(interface, key)
                 if address is None or not context.is_valid(context.locate_interface_key(node, interface, key)):

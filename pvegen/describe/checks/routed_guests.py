@@ -20,6 +20,8 @@ def check_main_address_and_routed_bridges(context: CheckContext) -> None:
 
 def _check_address_placement(context: CheckContext, node: NodeView) -> None:
     """Check the interface that carries the main address, and report main bridge keys if there is no main bridge."""
+    if not node.manages_main_bridge:
+        return
     own, main = node.main, node.base
     address_on, vlan = (
         context.locate_inherited_key(node, "address_on"),

@@ -41,7 +41,13 @@ def _check_route_next_hop(context: CheckContext, node: NodeView, path: Path, rou
     here: Path = (*path, "via")
     if isinstance(route.via, str):
         if node.interface(route.via) is None:
-            context.report("PVE351", here, value=route.via, node=node.name, known=[i.name for i in node.interfaces])
+            context.report(
+                "PVE351",
+                here,
+                value=route.via,
+                node=node.name,
+                known=[i.name for i in node.managed_interfaces] or "none",
+            )
         return
     reason = explain_unusable_address(route.via)
     if route.via.version != route.to.version:

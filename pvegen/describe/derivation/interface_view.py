@@ -15,6 +15,11 @@ HASHING_MODES = frozenset({"802.3ad", "balance-xor", "balance-tlb"})
 ETHERNET_MTU = 1500
 
 
+# The kind of the main interface of a node without `nic`. It is not managed, and stands for whichever
+# interfaces already have the node's addresses.
+EXISTING = "existing"
+
+
 class InterfaceRoute(NamedTuple):
     """A static route over an interface.
 
@@ -34,7 +39,7 @@ class InterfaceRoute(NamedTuple):
 class Interface:
     """The desired state of one interface of a node.
 
-    kind: "nic", "bond", "vlan" or "bridge".
+    kind: "nic", "bond", "vlan" or "bridge"; or EXISTING.
     path: its table in the description; for a NIC without a table, the table that refers to it.
     keys: maps those of its keys that are set in [[node]] or [network] to their names there.
     mtu: the MTU in bytes, or None to leave it unchanged. `mtu_stated` is false if it was derived.
@@ -76,13 +81,14 @@ class Interface:
 
     @property
     def first_addresses(self) -> list[Any]:
-        """The primary IPv4 and IPv6 addresses, with their prefix lengths."""
-        return [address for address in (self.address, self.address6) if address is not None]
+        """The addresses that can carry cluster traffic: the primary IPv4 and IPv6 ones, or all existing ones."""
+        primary = [address for address in (self.address, self.address6) if address is not None]
+        return [*primary, *self.addresses] if self.kind == EXISTING else primary
 
     @property
     def all_addresses(self) -> list[Any]:
         """All addresses with their prefix lengths, starting with the primary ones."""
-        return [*self.first_addresses, *self.addresses]
+        return [address for address in (self.address, self.address6, *self.addresses) if address is not None]
 
     @property
     def is_table(self) -> bool:

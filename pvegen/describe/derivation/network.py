@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from pvegen.describe.derivation.interface_view import ETHERNET_MTU, HASHING_MODES, Interface, InterfaceRoute
+from pvegen.describe.derivation.interface_view import ETHERNET_MTU, EXISTING, HASHING_MODES, Interface, InterfaceRoute
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.kinds import ALL_VLANS
@@ -14,6 +14,11 @@ from pvegen.describe.model.node import Node
 
 # Maps the address keys of the main interface to the keys of [[node]] and [network] that set them.
 _OWN = {key: key for key in ("address", "address6", "addresses", "gateway", "gateway6")}
+# The keys of [[node]] and [network] that configure the main bridge, and therefore need `nic`.
+MAIN_BRIDGE_KEYS = (
+    "gateway", "gateway6", "ports", "address_on", "address_vlan", "bridge_name", "mtu", "vlan_aware", "vlans",
+    "nameservers", "search",
+)  # fmt: skip
 
 
 def derive_interfaces(description: Description, index: int, node: Node) -> list[Interface]:
@@ -91,6 +96,8 @@ def _build_interfaces(description: Description, index: int, node: Node) -> Itera
     above = _index_upper_interfaces(uppers)
     for made in lower:
         _inherit_mtu(made, above)
+    if main.kind == EXISTING:
+        yield main
     yield from _build_nics(here, node, nics, lower + uppers)
     yield from lower
     vlans = [u for u in uppers if u.kind == "vlan"]
@@ -109,7 +116,9 @@ def _build_main_interfaces(
     nic = node.nic or network.nic
     mtu = node.mtu or network.mtu
     vlan_id = node.address_vlan or network.address_vlan
-    if (node.address_on or network.address_on) == "nic" and nic:
+    if not nic and not _configures_main_bridge(description, node):
+        main = Interface(EXISTING, "(existing)", here, keys={"name": "nic"})
+    elif (node.address_on or network.address_on) == "nic" and nic:
         main = next((table for table in tables if table.name == nic), None)
         if main is None:
             main = Interface("nic", nic, here, keys={"name": "nic", "mtu": "mtu"}, mtu=mtu, mtu_stated=mtu is not None)
@@ -140,6 +149,12 @@ def _build_main_interfaces(
     carrier.gateway = node.gateway or network.gateway
     carrier.gateway6 = node.gateway6 or network.gateway6
     return main, None if carrier is main else carrier
+
+
+def _configures_main_bridge(description: Description, node: Node) -> bool:
+    """Return whether a key configures the main bridge. Even without `nic`, it is then derived for the checks."""
+    explicit = {*description.network.list_explicit_keys(), *node.list_explicit_keys()}
+    return node.address == "keep" or not explicit.isdisjoint(MAIN_BRIDGE_KEYS)
 
 
 def _build_main_bridge(description: Description, here: Path, node: Node, nic: str | None, mtu: int | None) -> Interface:

@@ -12,7 +12,7 @@ from functools import cached_property
 from itertools import count
 from typing import Any
 
-from pvegen.describe.derivation.interface_view import Interface
+from pvegen.describe.derivation.interface_view import EXISTING, Interface
 from pvegen.describe.derivation.network import derive_interfaces
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.description import Description
@@ -57,13 +57,23 @@ class NodeView:
 
     @property
     def base(self) -> Interface:
-        """The main bridge, or the interface that replaces it with address_on = "nic"."""
+        """The main bridge, or the interface that replaces it with address_on = "nic" or without `nic`."""
         return next(i for i in self.interfaces if i.main)
 
     @property
     def main(self) -> Interface:
         """The interface that carries the node's main address; by default the main bridge."""
         return next(i for i in self.interfaces if i.own)
+
+    @property
+    def manages_main_bridge(self) -> bool:
+        """Whether the script sets up the main address. Without `nic`, the node must already have it."""
+        return self.main.kind != EXISTING
+
+    @property
+    def managed_interfaces(self) -> list[Interface]:
+        """The interfaces that the script sets up. If there are none, the script contains no network code."""
+        return [interface for interface in self.interfaces if interface.kind != EXISTING]
 
     @cached_property
     def host(self) -> str:

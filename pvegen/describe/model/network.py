@@ -296,7 +296,8 @@ class Network(Table):
         "etcnet: `HOST` in `options` of the bridge; ifupdown2: `bridge-ports`",
         '"eth0"',
         default=None,
-        derived="each node states its own",
+        derived="unless the node sets its own, pvegen does not manage the main bridge, "
+        "and the node must already have its address",
     )
     ports: tuple[str, ...] = declare_key(
         ListOf(kinds.NIC),

@@ -13,13 +13,13 @@ from pvegen.describe.model.kinds import ListOf
 from pvegen.describe.model.network import (
     ETCNET_ADDRESS,
     ETCNET_ADDRESS6,
+    ETCNET_MORE,
     Bond,
     Bridge,
     Interface,
     Network,
     Route,
     Vlan,
-    declare_extra_addresses_key,
 )
 
 
@@ -41,7 +41,8 @@ class Node(Table):
     )
     mac: str | None = declare_key(
         kinds.MAC,
-        "The permanent MAC address of the main bridge's NIC, or of any member if that is a bond. `cat "
+        "The permanent MAC address of the main bridge's NIC, or of any member if that is a bond. "
+        "Without `nic`, any NIC matches. `cat "
         "/sys/class/net/<nic>/address` shows it.",
         "the script refuses to run if the MAC address differs",
         '"52:54:00:12:34:56"',
@@ -58,7 +59,8 @@ class Node(Table):
     )
     address: Any = declare_key(
         kinds.ADDRESS_OR_KEEP,
-        'The node\'s main IPv4 address. "keep" keeps the current address of `nic`.',
+        "The node's main IPv4 address. Without `nic`, the node must already have it, on any interface. "
+        '"keep" keeps the current address of `nic`.',
         ETCNET_ADDRESS + "; `/etc/hosts`",
         '"10.0.0.251/24"',
     )
@@ -78,7 +80,16 @@ class Node(Table):
         '"fd00::251/64"',
         default=None,
     )
-    addresses: tuple[Any, ...] = declare_extra_addresses_key("on its main interface")
+    addresses: tuple[Any, ...] = declare_key(
+        ListOf(kinds.CIDR),
+        "Additional IPv4 or IPv6 addresses. With `nic`, they are added to the main interface, and corosync links "
+        "do not use them. Without `nic`, the node must already have them on any interface, "
+        "and corosync links can use them.",
+        ETCNET_MORE,
+        '["10.0.0.9/24", "fd00::9/64"]',
+        default=(),
+        derived="none",
+    )
     nic: str | None = declare_node_override(
         "nic",
         "The NIC, bond or VLAN that is the port of the main bridge. A NIC can be given by its name or its MAC address.",

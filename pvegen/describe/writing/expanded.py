@@ -11,7 +11,7 @@ from typing import Any
 from pvegen import catalogue
 from pvegen.describe.derivation.interface_view import Interface
 from pvegen.describe.derivation.local_pools import POOL_KINDS
-from pvegen.describe.derivation.network import list_static_routes
+from pvegen.describe.derivation.network import MAIN_BRIDGE_KEYS, list_static_routes
 from pvegen.describe.derivation.views import NodeView, View, assign_link_numbers, sort_nodes_in_run_order
 from pvegen.describe.document.source import Path
 from pvegen.describe.document.toml import to_plain_value
@@ -118,6 +118,9 @@ def _expand_cluster(expanded: ExpandedDescription, view: View, targets: Targets)
 def _expand_network(expanded: ExpandedDescription, view: View) -> dict[str, Any]:
     """Return the scalar keys of [network]. Its nested tables are shown under each node that uses them."""
     network = _dump_scalar_values(view.description.network)
+    if not all(node.manages_main_bridge for node in view.nodes):
+        # Even with their default values, these keys would need `nic`.
+        network = {name: value for name, value in network.items() if name not in MAIN_BRIDGE_KEYS}
     if "nameservers" not in network:
         expanded.add_comment(("network",), "resolver")
     expanded.add_comment(("network",), "network")
@@ -134,21 +137,8 @@ def _expand_time(expanded: ExpandedDescription, view: View) -> dict[str, Any]:
 def _expand_node(expanded: ExpandedDescription, view: View, node: NodeView) -> dict[str, Any]:
     """Return a node's keys and a table for each of its interfaces."""
     _annotate_cluster_role(expanded, view, node)
-    main, base = node.main, node.base
-    data = _merge_derived_values(
-        node.node,
-        [
-            ("hosts_address", node.host_address),
-            # A kept address keeps its routes, so it cannot have a gateway.
-            ("gateway", None if main.keep else main.gateway),
-            ("gateway6", main.gateway6),
-            ("address_on", "bridge" if base.kind == "bridge" else "nic"),
-            ("address_vlan", None if main is base else main.vlan_id),
-            ("mtu", base.mtu),
-            ("joins", node.member),
-            *(_list_main_bridge_keys(node) if base.kind == "bridge" else [("nic", base.name)]),
-        ],
-    )
+    main_keys = _list_main_interface_keys(node) if node.manages_main_bridge else []
+    data = _merge_derived_values(node.node, [("hosts_address", node.host_address), ("joins", node.member), *main_keys])
     for kind, name in (("bond", "bond"), ("vlan", "vlan"), ("bridge", "bridge"), ("nic", "interface")):
         tables = [interface for interface in node.interfaces if interface.kind == kind and interface.is_table]
         if kind == "vlan":
@@ -165,6 +155,20 @@ def _expand_node(expanded: ExpandedDescription, view: View, node: NodeView) -> d
     if node.node.install and (install := _dump_scalar_values(node.node.install)):
         data["install"] = install
     return data
+
+
+def _list_main_interface_keys(node: NodeView) -> list[tuple[str, object]]:
+    """Return the keys and values that describe the interface with a node's main address."""
+    main, base = node.main, node.base
+    return [
+        # A kept address keeps its routes, so it cannot have a gateway.
+        ("gateway", None if main.keep else main.gateway),
+        ("gateway6", main.gateway6),
+        ("address_on", "bridge" if base.kind == "bridge" else "nic"),
+        ("address_vlan", None if main is base else main.vlan_id),
+        ("mtu", base.mtu),
+        *(_list_main_bridge_keys(node) if base.kind == "bridge" else [("nic", base.name)]),
+    ]
 
 
 def _list_main_bridge_keys(node: NodeView) -> list[tuple[str, object]]:
@@ -199,7 +203,9 @@ def _annotate_cluster_role(expanded: ExpandedDescription, view: View, node: Node
             expanded.add_comment(here, "chosen", keys=", ".join(chosen))
     if node.main.keep:
         expanded.add_comment(here, "keep", nic=", ".join(node.main.lowers) or node.main.name)
-    if node.base.mtu is None:
+    if not node.manages_main_bridge:
+        expanded.add_comment(here, "existing")
+    elif node.base.mtu is None:
         expanded.add_comment(here, "mtu")
 
 

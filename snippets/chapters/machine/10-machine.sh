@@ -7,6 +7,10 @@
 need_mac() {
     mac=$1
     shift
+    # Without nic in the description, any interface may have the address.
+    if [ "$#" = 0 ]; then
+        for nic in /sys/class/net/*; do set -- "$@" "${nic##*/}"; done
+    fi
     macs=''
     for nic in "$@"; do
         nic_mac=$(cat "/sys/class/net/$nic/bonding_slave/perm_hwaddr" 2>/dev/null)

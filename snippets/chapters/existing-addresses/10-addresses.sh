@@ -1,0 +1,24 @@
+# ---------------------------------------------------------------------------
+# Addresses that the node must already have, because the script does not manage their interfaces.
+# CHAPTER existing-addresses {{ digest }}
+
+# need_address ADDRESS/PREFIX address|address6|addresses: requires that an interface that is up has this address. The
+# second argument is its key in the description, which selects the advice.
+need_address() {
+    if [ "$phase" = want ]; then return 0; fi
+    present_addresses=$(list_addresses)
+    case $2 in
+        addresses) address_advice={{ m("address.extra_do", address=v("$1")) }} ;;
+        *) address_advice={{ m("address.present_do", key=v("$2")) }} ;;
+    esac
+    need {{ check("address.present", address=v("$1")) }} \
+        {{ m("address.found", found=v("${present_addresses:--}")) }}" $address_advice" is_word "$1" "$present_addresses"
+}
+
+# list_addresses: prints the global addresses of all interfaces that are up, with their prefix lengths, on one line.
+list_addresses() {
+    # A point-to-point address is shown as "ADDRESS peer PEER/PREFIX". A duplicate IPv6 address is marked "dadfailed".
+    ip -o address show up scope global | awk '
+        $3 !~ /^inet6?$/ || / dadfailed / { next }
+        { printf "%s%s%s", separator, $4, ($5 == "peer" ? substr($6, index($6, "/")) : ""); separator = " " }'
+}

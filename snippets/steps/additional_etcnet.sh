@@ -1,0 +1,1 @@
+{% include 'steps/bridge_etcnet.sh' %}

@@ -1,0 +1,1 @@
+{% include 'steps/bridge_ifupdown2.sh' %}

@@ -1,0 +1,5 @@
+step_address() {
+{% for address, key in addresses %}
+    need_address {{ address }} {{ key }}
+{% endfor %}
+}
