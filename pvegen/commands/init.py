@@ -32,7 +32,8 @@ _ATTRIBUTES = "dist/** text eol=lf"
 def command(file: str, **answers: str | None) -> int:
     """Create a description to start from.
 
-    Without options, on a terminal, it prompts for the values. An existing file is never overwritten.
+    Without options, on a terminal, it prompts for the values. An existing file is never overwritten. For Proxmox VE's
+    own targets, the description leaves the nodes' network unchanged unless you give --nic or --gateway.
     """
     return create_description(file, answers)
 
@@ -74,7 +75,11 @@ def _prompt_for_answers() -> dict[str, str]:
                 raise click.BadParameter(wrong)
             return value
 
-        given[name] = click.prompt(words[name], default=InitAnswers(given)[name], value_proc=validate_answer, err=True)
+        default = InitAnswers(given)[name]
+        question = words[name] if default else words["optional"].format(question=words[name])
+        given[name] = click.prompt(
+            question, default=default, show_default=bool(default), value_proc=validate_answer, err=True
+        )
     return given
 
 

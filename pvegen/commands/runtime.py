@@ -16,6 +16,7 @@ from pvegen.commands.diagnostics import get_view_or_exit
 from pvegen.commands.targets import check_target_exists
 from pvegen.describe.load import load_description
 from pvegen.plan import plan_scripts
+from pvegen.plan.script import NO_NETWORK
 from pvegen.shell.call_graph import find_reachable_functions, split_functions
 from pvegen.shell.render import RenderedScript, Renderer
 from pvegen.shell.runtime import END, Runtime
@@ -30,14 +31,15 @@ _DESCRIPTION, _TARGET = "cluster.toml", "pve-9"
 @options.target
 @click.option("--digest", is_flag=True, help="Print only the SHA-256 of the runtime.")
 @click.option("--function", metavar="NAME", help="Print only this function and the functions that it calls.")
+@click.option("--no-network", is_flag=True, help="Print the runtime of scripts that manage no interface.")
 @options.snippets
 @options.targets
 @options.make_format_option("text", "json")
 def command(**given: Any) -> int:
     """Print the runtime, the code that all scripts share.
 
-    Review it once per pvegen version. There is one runtime for each network manager. FILE selects the
-    runtime, and the chapters (optional shared modules) that its scripts include.
+    Review it once per pvegen version. There is one runtime for each network manager, and one without network
+    code. FILE selects the runtime, and the chapters (optional shared modules) that its scripts include.
     """
     if given["function"] is not None and (given["digest"] or given["form"] == "json"):
         raise click.UsageError("--function cannot be combined with --digest or --format json.")
@@ -50,6 +52,7 @@ def print_runtime(
     target: str | None,
     digest: bool,
     function: str | None,
+    no_network: bool,
     snippets: Path | None,
     targets: str | None,
     form: str,
@@ -71,15 +74,16 @@ def print_runtime(
         return errors.EXIT_USAGE
     system = known.load(target)
     renderer = Renderer(snippets)
-    manager = system.network["manager"]
+    scripts = plan_scripts(view, system) if view else []
+    used = {script.values["manager"] for script in scripts}
+    manager = NO_NETWORK if no_network or used == {NO_NETWORK} else system.network["manager"]
+    if manager != NO_NETWORK and NO_NETWORK in used:
+        print(catalogue.format_message("build", "runtime_without_network"), file=sys.stderr)
+    scripts = [script for script in scripts if script.values["manager"] == manager]
     runtime = renderer.get_runtime(manager)
     if function is not None:
         return _print_function_with_callees(runtime, function)
-    needed = (
-        set().union(*(_list_chapter_names(renderer.render_script(script)) for script in plan_scripts(view, system)))
-        if view
-        else set()
-    )
+    needed = set().union(*(_list_chapter_names(renderer.render_script(script)) for script in scripts))
     chapters = [chapter for chapter in runtime.chapters if chapter.name in needed]
     text = "".join(chapter.text for chapter in chapters) + runtime.text + END
     if form == "json":

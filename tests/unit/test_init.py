@@ -60,6 +60,19 @@ def test_what_is_stated_stands_in_it(capsys: pytest.CaptureFixture[str]) -> None
     assert len({line.index(word) for line, word in zip(told, ("builds", "runs", "should end"), strict=True)}) == 1
 
 
+@pytest.mark.parametrize(
+    ("arguments", "is_managed"),
+    [([], False), (["--target", "pve-6"], False), (["--nic", "eno2"], True), (["--gateway", "10.0.0.2"], True),
+     (["--target", "alt-p11"], True)],
+)  # fmt: skip
+def test_proxmox_targets_get_a_nic_only_on_request(arguments: list[str], is_managed: bool) -> None:
+    assert init(*arguments) == 0
+    view = load_description("cluster.toml").view
+    assert view is not None and codes() == []
+    assert {node.manages_main_bridge for node in view.nodes} == {is_managed}
+    assert (view.description.network.gateway is not None) == is_managed
+
+
 def test_it_goes_to_standard_output_too(capsys: pytest.CaptureFixture[str]) -> None:
     assert init("-", "--name", "lab") == 0
     assert os.listdir() == []
@@ -145,6 +158,7 @@ def test_on_a_terminal_it_asks_and_asks_again(tmp_path: Path) -> None:
     assert view is not None
     assert (view.description.cluster.name, view.description.cluster.target) == ("mine", "pve-8")
     assert [node.name for node in view.nodes] == ["a", "b", "c"]
+    assert view.description.network.nic is None and b"press Enter to leave the nodes' network unchanged" in told
 
 
 @pytest.mark.parametrize("key", [KeyboardInterrupt, EOFError], ids=["^C", "^D"])

@@ -18,6 +18,8 @@ ANSWERS = ("target", "name", "network", "gateway", "nodes", "nic", "domain")
 """The questions that are asked on a terminal, in order."""
 
 _DEFAULTS = {"target": "pve-9", "name": "mypve", "nodes": "3", "network": "10.0.0.0/24", "domain": "example.org"}
+# Either of these answers makes the description manage the main bridge.
+_NETWORK_ANSWERS = ("gateway", "nic")
 # The host number of pve1 if the network is large enough, as in 10.0.0.11.
 _FIRST_HOST_NUMBER = 11
 _MAX_NODES = 32
@@ -30,14 +32,22 @@ class InitAnswers:
         self._given = given
 
     def __getitem__(self, name: str) -> str:
-        if name in self._given:
+        if self._given.get(name, "").strip() or (name in self._given and name not in _NETWORK_ANSWERS):
             return self._given[name].strip()
+        if name in _NETWORK_ANSWERS and not self.manages_main_bridge:
+            return ""
         if name == "gateway":
             return str(self._derive_network()[1])
         if name == "nic":
             # The name that each system's installer gives the first NIC.
             return "eth0" if self["target"].startswith("alt-") else "eno1"
         return _detect_local_timezone() if name == "timezone" else _DEFAULTS[name]
+
+    @property
+    def manages_main_bridge(self) -> bool:
+        """Whether the description gets `nic`. Proxmox VE's own installer has already created the bridge."""
+        is_requested = any(self._given.get(name, "").strip() for name in _NETWORK_ANSWERS)
+        return is_requested or not self["target"].startswith("pve-")
 
     def validate_answer(self, name: str) -> str | None:
         """Return the error message for an answer, or None. The earlier answers must be valid."""
@@ -90,9 +100,10 @@ class InitAnswers:
         """Yield free addresses for nodes that have none. Raises UserError when the network is full."""
         network = self._derive_network()
         first = _FIRST_HOST_NUMBER if network.num_addresses > _FIRST_HOST_NUMBER + _MAX_NODES else 1
+        gateway = self["gateway"] or str(network[1])
         for number in range(first, network.num_addresses - 1):
             address = str(network[number])
-            if address != self["gateway"] and address not in taken:
+            if address != gateway and address not in taken:
                 yield address
         raise catalogue.make_user_error("init", "full", network=network, count=count)
 
@@ -114,15 +125,19 @@ def render_starter_description(answers: InitAnswers, file: str = DEFAULT) -> str
         for name, at in answers.list_nodes()
     ]
     width = max(map(len, ("target" + facts["target"], "name" + facts["name"]))) + 3
+    form = "managed" if answers.manages_main_bridge else "existing"
     head = words["file"].format(
         **facts,
+        network=words[f"file_{form}_network"].format(**facts),
         plain=escape_unprintable(answers["name"]),
         title=title,
         argument=format_file_argument(file),
         name_pad=" " * (width - len("name" + facts["name"])),
         target_pad=" " * (width - len("target" + facts["target"])),
     )
-    return "".join([head, *nodes, words["file_more"].format(gateway=facts["gateway"])]).lstrip("\n")
+    server = format_toml_value(answers["gateway"] or "ntp.example.org")
+    more = words["file_more"].format(gateway=server, link=words[f"file_{form}_link"])
+    return "".join([head, *nodes, more]).lstrip("\n")
 
 
 def format_file_argument(file: str) -> str:

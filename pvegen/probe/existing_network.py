@@ -1,0 +1,43 @@
+"""Imports a node without `nic`: only its addresses are described, and scripts leave its network unchanged."""
+
+from __future__ import annotations
+
+import ipaddress
+from contextlib import suppress
+from typing import Any
+
+from pvegen.probe.facts import Facts
+from pvegen.probe.node import ImportedNode
+
+
+def import_node_without_network(facts: Facts, address: str, *, is_fallback: bool) -> ImportedNode:
+    """Return a [[node]] table with only the name and the main address. A fallback gets a comment with its reason."""
+    node = ImportedNode({"name": facts.node})
+    found = next((one for one in facts.addresses if str(one.value.ip) == address), None)
+    if found is None:
+        node.add_note((), "no_address", address=address or "-")
+        return node
+    node.table["address"] = str(found.value)
+    if is_fallback:
+        is_open_vswitch = "ovs_type" in facts.configured.get(found.link, {}).get("further", "").split()
+        node.add_note((), "open_vswitch" if is_open_vswitch else "kept", link=found.link, address=address)
+    if found.dynamic:
+        node.add_note((), "leased", address=address)
+    return node
+
+
+def add_cluster_addresses(facts: Facts, table: dict[str, Any], data: dict[str, Any]) -> None:
+    """Add the node's other addresses in the cluster's link, migration and Ceph networks to its table."""
+    texts = [link["network"] for link in data.get("link", ())]
+    texts += [data.get("datacenter", {}).get("migration_network")]
+    texts += [data.get("ceph", {}).get(key) for key in ("network", "cluster_network")]
+    networks = []
+    for text in filter(None, texts):
+        with suppress(ValueError):  # an invalid network is dropped from the description later
+            networks.append(ipaddress.ip_network(text))
+    main = [ipaddress.ip_interface(table["address"])] if "address" in table else []
+    candidates = [*main, *(one.value for one in facts.addresses)]
+    # A link must have exactly one address on each node, so take the first in each network.
+    chosen = [next((one for one in candidates if one.ip in network), None) for network in networks]
+    if addresses := [str(one) for one in dict.fromkeys(chosen) if one and one not in main]:
+        table["addresses"] = addresses
