@@ -32,6 +32,9 @@ from pvegen.targets import Targets
     help="Read the facts from this node over ssh; can be repeated.",
 )
 @click.option("-o", "--output", type=options.FILE_PATH, metavar="FILE", help="Write to FILE instead of printing.")
+@click.option(
+    "--no-network", is_flag=True, help="Describe only the nodes' addresses, and leave their network unmanaged."
+)
 @options.targets
 def command(**given: Any) -> int:
     """Create the description of an existing cluster.
@@ -43,7 +46,9 @@ def command(**given: Any) -> int:
     return import_description(**given)
 
 
-def import_description(paths: Sequence[Path], hosts: Sequence[str], output: Path | None, *, targets: str | None) -> int:
+def import_description(
+    paths: Sequence[Path], hosts: Sequence[str], output: Path | None, *, targets: str | None, no_network: bool = False
+) -> int:
     """Writes the description of an existing cluster to `output` or to standard output.
 
     `paths` are facts files, and `hosts` are ssh destinations to probe. A written file is then checked, and the exit
@@ -53,7 +58,7 @@ def import_description(paths: Sequence[Path], hosts: Sequence[str], output: Path
         raise UserError(import_message("exists", path=output))
     known = Targets(targets)
     found = _parse_all_facts([*_read_fact_files(paths), *_fetch_facts_over_ssh(hosts)])
-    data, notes = import_cluster(found, known)
+    data, notes = import_cluster(found, known, with_network=not no_network)
     text = commented_toml.dump_commented_toml(data, notes)
     if output is None:
         sys.stdout.write(text)

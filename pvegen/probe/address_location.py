@@ -15,13 +15,12 @@ class AddressLocation(NamedTuple):
     """The place of a node's main address.
 
     carrier: the interface that has the address. main: the main bridge, or the NIC that is used instead of one.
-    keys: the [[node]] keys that describe this. is_kept: no key can describe the interface, so it is left unchanged.
+    keys: the [[node]] keys that describe this.
     """
 
     carrier: str
     main: str
     keys: dict[str, Any]
-    is_kept: bool = False
 
 
 def locate_address(facts: Facts, address: str) -> AddressLocation | None:
@@ -36,19 +35,10 @@ def locate_address(facts: Facts, address: str) -> AddressLocation | None:
     else:
         main, keys = carrier, {}
     if not has_describable_name(facts, main):
-        return _locate_unmanaged_address(carrier) if "kind" in link else None
+        return None
     if facts.links[main].get("kind") == "bridge":
         return AddressLocation(carrier, main, {**keys, "bridge_name": main})
     return AddressLocation(carrier, main, {**keys, "nic": main, "address_on": "nic"})
-
-
-def _locate_unmanaged_address(carrier: str) -> AddressLocation | None:
-    """Return the place of an address on an interface that pvegen does not manage, such as an Open vSwitch port."""
-    try:
-        kinds.NIC.parse(carrier)
-    except kinds.InvalidValue:
-        return None
-    return AddressLocation(carrier, carrier, {"nic": carrier, "address_on": "nic"}, is_kept=True)
 
 
 def _find_interface_with_address(facts: Facts, address: str) -> str:

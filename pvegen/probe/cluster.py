@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from fnmatch import fnmatchcase
 from typing import Any
 
@@ -15,6 +15,7 @@ from pvegen.probe.ceph import import_ceph
 from pvegen.probe.collections import import_collection_objects
 from pvegen.probe.corosync import CorosyncConfig, Member
 from pvegen.probe.disks import import_local_disks
+from pvegen.probe.existing_network import add_cluster_addresses, import_node_without_network
 from pvegen.probe.facts import Facts
 from pvegen.probe.firewall import import_firewall
 from pvegen.probe.invalid_settings import drop_invalid_settings
@@ -36,18 +37,33 @@ _FOR_ALL = ("nameservers", "search")
 _DEFAULTS = {"bridge_name": "vmbr0"}
 
 
-def import_cluster(all_facts: Sequence[Facts], targets: Targets) -> tuple[dict[str, Any], Notes]:
+def import_cluster(
+    all_facts: Sequence[Facts], targets: Targets, *, with_network: bool = True
+) -> tuple[dict[str, Any], Notes]:
     """Return the description data and the comments for its tables.
 
-    `all_facts` must cover every node of exactly one cluster; otherwise UserError is raised.
+    `all_facts` must cover every node of exactly one cluster; otherwise UserError is raised. Without `with_network`,
+    nodes get no `nic`. The same applies to a node whose main interface cannot be described.
     """
+    if not with_network:
+        return _import_cluster(all_facts, targets, {facts.node for facts in all_facts}, is_fallback=False)
+    data, notes = _import_cluster(all_facts, targets, (), is_fallback=False)
+    without_nic = {table["name"] for table in data["node"] if "nic" not in table | data.get("network", {})}
+    return _import_cluster(all_facts, targets, without_nic, is_fallback=True) if without_nic else (data, notes)
+
+
+def _import_cluster(
+    all_facts: Sequence[Facts], targets: Targets, without_nic: Collection[str], *, is_fallback: bool
+) -> tuple[dict[str, Any], Notes]:
+    """Import the cluster, leaving out the network of the nodes named in `without_nic`."""
     configuration = corosync.parse_corosync_conf(
         next(filter(None, (facts.lines["corosync"] for facts in all_facts)), [])
     )
     ordered = _sort_by_node_id(all_facts, configuration)
     hosts = {facts.node: _find_host_address(facts, ordered, configuration) for facts in ordered}
     running = {facts.node: _filter_persistent_facts(facts, hosts[facts.node], targets) for facts in ordered}
-    ordered = [facts for facts, _ in running.values()]
+    # An existing address counts wherever it is configured.
+    ordered = [facts if facts.node in without_nic else running[facts.node][0] for facts in ordered]
     data: dict[str, Any] = {"format": 1, "cluster": {}, "network": {}}
     notes: Notes = {(): [import_message("head")]}
     data["cluster"] = _import_cluster_table(ordered, configuration, hosts, targets, notes)
@@ -62,8 +78,11 @@ def import_cluster(all_facts: Sequence[Facts], targets: Targets) -> tuple[dict[s
         data["qdevice"] = {"address": configuration.device}
     data["node"] = []
     for number, facts in enumerate(ordered):
-        made = import_node(facts, hosts[facts.node])
-        made.notes.setdefault((), [])[:0] = running[facts.node][1]
+        if facts.node in without_nic:
+            made = import_node_without_network(facts, hosts[facts.node], is_fallback=is_fallback)
+        else:
+            made = import_node(facts, hosts[facts.node])
+            made.notes.setdefault((), [])[:0] = running[facts.node][1]
         _import_ssh_keys(facts, made, data)
         made.table |= _import_node_id_and_votes(configuration, facts.node, number + 1)
         data["node"].append(made.table)
@@ -73,6 +92,9 @@ def import_cluster(all_facts: Sequence[Facts], targets: Targets) -> tuple[dict[s
         disk_notes = import_local_disks(facts, data["node"][number], data.get("storage", []))
         notes |= {("node", number, *path): lines for path, lines in disk_notes.items()}
     notes[("ceph",)] = import_ceph(ordered, data)
+    for facts, table in zip(ordered, data["node"], strict=True):
+        if facts.node in without_nic:
+            add_cluster_addresses(facts, table, data)
     _hoist_common_settings(data)
     for number, table in enumerate(data["node"]):
         for key in _FOR_ALL:

@@ -26,16 +26,12 @@ class ImportedNode:
 
 
 def import_node(facts: Facts, address: str) -> ImportedNode:
-    """Return the [[node]] table of a node whose main address is `address`."""
+    """Return the [[node]] table of a node whose main address is `address`. It may lack `nic`."""
     made = ImportedNode({"name": facts.node})
     where = locate_address(facts, address)
     if where is None:
-        made.add_note((), "no_address", address=address or "-")
         return made
     _import_main_interface(facts, made, where, address)
-    if where.is_kept:
-        of_switch = "ovs_type" in facts.configured.get(where.carrier, {}).get("further", "").split()
-        made.add_note((), "open_vswitch" if of_switch else "kept", link=where.carrier, address=address)
     _import_other_interfaces(facts, made, where)
     _import_static_routes(facts, made, where)
     for name, configured in facts.configured.items():
@@ -49,11 +45,7 @@ def _import_main_interface(facts: Facts, made: ImportedNode, where: AddressLocat
     """Add the node's main addresses, gateways and DNS servers, and the interface that has them."""
     table, configured = made.table, facts.configured.get(where.carrier, {})
     _import_addresses(facts, table, where.carrier, address)
-    if (
-        where.is_kept
-        or configured.get("method") == "dhcp"
-        or any(one.dynamic for one in facts.list_addresses(where.carrier, 4))
-    ):
+    if configured.get("method") == "dhcp" or any(one.dynamic for one in facts.list_addresses(where.carrier, 4)):
         table["hosts_address"] = table["address"].partition("/")[0]
         table["address"] = "keep"
     for route in facts.routes:
@@ -95,7 +87,7 @@ def _import_other_interfaces(facts: Facts, made: ImportedNode, where: AddressLoc
         kind = facts.links[name].get("kind", "")
         # The node's own keys describe the main bridge and its VLAN. A bond or VLAN used instead needs a table.
         own = name == where.main or name == where.carrier
-        if own and (where.is_kept or kind in ("bridge", "nic") or name != where.main):
+        if own and (kind in ("bridge", "nic") or name != where.main):
             continue
         if not has_describable_name(facts, name):
             made.add_note((), "other_link", link=name, kind=kind)

@@ -28,8 +28,8 @@ def test_it_is_the_same_in_all_scripts_of_a_manager() -> None:
         for script in workstation.rendered(workstation.view(path)):
             below = script.text.partition("\n# RUNTIME ")[2]
             found.setdefault(below.split(" ")[1], set()).add(below)
-    assert found.keys() == {"etcnet", "ifupdown2"}
-    assert [len(texts) for texts in found.values()] == [1, 1]
+    assert found.keys() == {"etcnet", "ifupdown2", "none"}
+    assert [len(texts) for texts in found.values()] == [1, 1, 1]
 
 
 def test_its_digest_is_what_the_script_says_how_to_see(tmp_path: Path) -> None:
@@ -81,6 +81,7 @@ def test_chapters_are_one_text_and_in_those_scripts_that_need_them(tmp_path: Pat
         old_jobs,
         classic,
         by_keys,
+        workstation.view(workstation.ROOT / "tests/fixtures/descriptions/existing_network.toml"),
         *(workstation.view(path) for path in workstation.EXAMPLES),
     ):
         for script in workstation.rendered(view):

@@ -129,6 +129,8 @@ def _check_nic(
     hidden = [(*node.path, table) for table in ("bond", "vlan", "bridge")] + [("network", "bond")]
     if lower.name in _RESERVED or _GUESTS.fullmatch(lower.name):
         context.report("PVE335", path, value=lower.name)
+    elif lower.name == context.description.network.bridge_name and not node.manages_main_bridge:
+        return  # reported as a missing `nic`
     elif mentioned and apparent_kind is not None and are_names_valid and context.is_valid(*hidden):
         context.report("PVE323", path, value=lower.name, kind=apparent_kind, header=f"[[node.{apparent_kind}]]")
     elif upper.kind in ("bridge", "bond") and _WIRELESS.fullmatch(lower.name):
