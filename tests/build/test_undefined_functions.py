@@ -35,4 +35,6 @@ def test_runtime_without_network_code_calls_only_its_own_functions() -> None:
     for _, function in split_functions(runtime.text):
         tree = PARSER.parse(EXPANSION.sub("$x", function).encode())
         called |= {words(node)[0] for node in walk(tree.root_node) if node.type == "command" and words(node)}
-    assert "switch_network" in network and called & network == set()
+    # stage_file is reached only while $stage is set, which only the network code does.
+    assert "switch_network" in network and called & network == {"stage_file"}
+    assert not re.search(r"\bstage=(?!'')", runtime.text)

@@ -2,9 +2,6 @@
 record_build() {
     last_build=$(tail -n 1 "$(existing "$state_dir/builds")")
     if [ "$last_build" = "$digest" ] && cmp -s "$script_file" "$state_dir/newest.sh"; then return 0; fi
-{% if manager == "none" %}
-    keep_network_script
-{% endif %}
     if [ -f "$script_file" ]; then
         cp "$script_file" "$state_dir/newest.new" || cannot_write
         replace "$state_dir/newest.new" "$state_dir/newest.sh" || cannot_write

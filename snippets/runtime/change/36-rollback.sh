@@ -32,9 +32,7 @@ roll_back_step() {
         if [ -e "$state_dir/$1/end" ]; then /bin/sh "$state_dir/$1/end" >/dev/null 2>&1; fi
     fi
     if [ "$1" = bridge ] && ! roll_back_network "$roll_paths"; then
-{% if manager != "none" %}
         rm -rf "$switch"
-{% endif %}
         keep_etc_hosts # its entries match the network that stays active
         return 0
     fi

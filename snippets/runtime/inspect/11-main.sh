@@ -23,9 +23,7 @@ main() {
         check | apply | verify | rollback) run_call ;;
         plan) call=check is_planning=yes && run_call ;;
         confirm) confirm_switch ;;
-{% if manager != "none" %}
         network-*) switch_part ;;
-{% endif %}
         *) "call_$call" ;; # defined in a chapter
     esac
 }

@@ -59,10 +59,8 @@ stop() {
 interrupted() {
     trap '' HUP INT TERM
     tidy
-{% if manager != "none" %}
     # The rollback may take a while, so report it right after Ctrl+C.
     if [ "$undo" = end_network_change ] && [ -e "$switch/is-trying" ]; then announce {{ m("text.coming_back") }}; fi
-{% endif %}
     abort_run "$1" {{ m("end.interrupted", step=v("$step")) }}
 }
 

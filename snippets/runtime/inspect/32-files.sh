@@ -43,7 +43,6 @@ path_differs() {
     case $phase$stage in
         need) need_safe "$5" ;;
         want) if [ "$call" = verify ]; then report_path_fault "$@"; else differs "$@"; fi ;;
-{% if manager != "none" %}
         *)
             require_planned "$@"
             # A new directory comes with its first file.
@@ -53,7 +52,6 @@ path_differs() {
                 stage_file "$5" "${6:-}" "${8:-}"
             fi
             ;;
-{% endif %}
     esac
 }
 

@@ -1,8 +1,11 @@
 # --- This script manages no interface, so it has no code to change the network or to restore it
 
-# keep_network_script: saves the last applied script as network.sh if a rollback needs it to restore the network.
-keep_network_script() {
-    if has_network_code "$state_dir/newest.sh"; then
+# The directory of an earlier script's network change.
+switch=/etc/pvegen-switch
+
+# begin_network_run: saves the last applied script as network.sh if it has network code, which a rollback may need.
+begin_network_run() {
+    if [ "$call" = apply ] && has_network_code "$state_dir/newest.sh"; then
         replace "$state_dir/newest.sh" "$state_dir/network.sh" || cannot_write
     fi
 }
@@ -10,7 +13,7 @@ keep_network_script() {
 # end_earlier_network_change: refuses to run while an earlier script's network change is unfinished.
 end_earlier_network_change() {
     # The second directory is that of scripts up to 0.2.0.
-    for unfinished in /etc/pvegen-switch /var/lib/pvegen/*/network; do
+    for unfinished in "$switch" /var/lib/pvegen/*/network; do
         if [ ! -e "$unfinished/script.sh" ]; then continue; fi
         earlier_advice=$(advise_network_script 'apply --only bridge')
         refuse {{ m("no_network.unfinished", directory=v("$unfinished"), advice=v("$earlier_advice")) }}
@@ -20,10 +23,15 @@ end_earlier_network_change() {
 
 # confirm_switch: confirms a new firewall, if the script has one. It cannot confirm another script's network change.
 confirm_switch() {
-    if [ -e /etc/pvegen-switch/is-trying ]; then end_call 1 {{ m("no_network.confirm") }}; fi
+    if [ -e "$switch/is-trying" ]; then end_call 1 {{ m("no_network.confirm") }}; fi
     if command -v keep_firewall >/dev/null; then keep_firewall; fi
     begin_call confirm
     end_call 1 {{ m("switch.nothing") }}
+}
+
+# switch_part: rejects the internal commands network-..., which only scripts with network code have.
+switch_part() {
+    wrong_call {{ m("call.unknown", word=v("$call")) }}
 }
 
 # roll_back_network PATHS: fails if an earlier script has changed the network, and names the script that can revert it.
