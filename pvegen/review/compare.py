@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
+from pvegen.describe.derivation.network import MAIN_BRIDGE_KEYS
 from pvegen.describe.derivation.views import View, derive_view, sort_nodes_in_run_order
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.access import Acl
@@ -158,6 +159,8 @@ def compare_clusters(
                 step._replace(risk="member") if step.node == own and step.step in ("create", "join") else step
                 for step in steps
             ]
+        if kind == "changed" and path[-1] in ("nic", *MAIN_BRIDGE_KEYS):
+            steps = _use_complete_effect_of_nic(steps, all_steps, before, after)
         explained |= {(step.node, step.step) for step in steps}
         reported = [step for step in steps if step.node not in same]
         changes.append(Change(kind, key, was, now, _group_into_effects(reported)))
@@ -170,6 +173,25 @@ def compare_clusters(
     changed = {step.node for step in all_steps if (step.node, step.step) not in left_alone}
     run = [node.name for node in sort_nodes_in_run_order(new.nodes) if node.name in changed or node.name not in before]
     return Comparison(changes, run, [n for n in after if n not in before], [n for n in before if n not in after])
+
+
+def _use_complete_effect_of_nic(
+    steps: list[_ChangedStep], all_steps: list[_ChangedStep], old: dict[str, Script], new: dict[str, Script]
+) -> list[_ChangedStep]:
+    """Corrects the effects of a main bridge key on nodes that gain or lose `nic`.
+
+    These keys come and go together with `nic`, so only the comparison of the complete plans is meaningful.
+    """
+
+    def requires_address(script: Script) -> bool:
+        return any(step.name == "address" for step in script.steps)
+
+    nodes = {one.node for one in steps if one.node in old and one.node in new}
+    nodes = {node for node in nodes if requires_address(old[node]) != requires_address(new[node])}
+    network = [
+        one for one in all_steps if one.node in nodes and one.step in ("", "host", "address", "bridge", "mirror")
+    ]
+    return [*(one for one in steps if one.node not in nodes), *network]
 
 
 def _list_ceph_steps(key: str, nodes: list[str], old: dict[str, Script], new: dict[str, Script]) -> list[_ChangedStep]:

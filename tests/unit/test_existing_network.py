@@ -15,6 +15,7 @@ from pvegen.describe.writing.commented_toml import dump_commented_toml
 from pvegen.describe.writing.expanded import expand_description
 from pvegen.main import run
 from pvegen.plan import plan_scripts
+from pvegen.review.compare import compare_clusters
 from pvegen.shell.render import Renderer
 from pvegen.targets import list_builtin_target_names, load_builtin_target
 
@@ -108,6 +109,15 @@ def test_the_expanded_description_builds_the_same_scripts() -> None:
     expanded = expand_description(loaded.view)
     again = load_description_text("cluster.toml", dump_commented_toml(expanded.data, expanded.notes))
     assert build_scripts(again) == build_scripts(loaded)
+
+
+def test_diff_reports_a_network_change_only_when_nic_is_added() -> None:
+    without, managed = load_node().view, load_node('nic = "eth0"\ngateway = "10.0.0.1"').view
+    assert without is not None and managed is not None
+    target = load_builtin_target("pve-9")
+    for old, new, risk in ((without, managed, "link"), (managed, without, "left")):
+        changes = compare_clusters(old, target, new, target).changes
+        assert [(one.key, one.risk) for one in changes] == [("node[pve1].nic", risk), ("node[pve1].gateway", risk)]
 
 
 def test_runtime_command_prints_the_runtime_of_the_scripts(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
