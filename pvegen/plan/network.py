@@ -86,6 +86,8 @@ def plan_network(view: View, target: Target, node: NodeView) -> Step:
         ],
         "interface_names": " ".join(i.name for i in reversed(node.interfaces)),
         "own_nics": " ".join(dict.fromkeys(main_nics)),
+        "existing_addresses": [str(address.ip) for address in main.all_addresses] if main.kind == EXISTING else [],
+        "configured": _list_configured_interfaces(node) if main.kind == EXISTING else [],
         "peers": " ".join(n.host for n in view.nodes if n is not node and n.host),
         "nameservers": list(view.description.network.nameservers),
     }
@@ -112,6 +114,12 @@ def plan_network(view: View, target: Target, node: NodeView) -> Step:
     values["kinds"] = sorted({kind for i in node.interfaces for kind in _list_required_ifupdown_features(i)})
     values["several_aware"] = sum(bridge.vlan_aware for bridge in bridges) > 1
     return Step("bridge", f"{kind}_ifupdown2", values)
+
+
+def _list_configured_interfaces(node: NodeView) -> list[str]:
+    """Return the interfaces whose addresses the step may change: all except NICs that are only the parent of a VLAN."""
+    enslaved = {lower for one in node.interfaces if one.kind != "vlan" for lower in one.lowers}
+    return [one.name for one in node.interfaces if one.kind != "nic" or one.name in enslaved or "interface" in one.path]
 
 
 def _list_required_ifupdown_features(interface: Interface) -> list[str]:

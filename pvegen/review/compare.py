@@ -259,6 +259,8 @@ def _find_node_step_changes(old: Script, new: Script) -> Iterator[_ChangedStep]:
             of_tables = risk in ("shared", "guests")
             if of_cluster and was and (now is None or (of_tables and _requires_nothing_new(now.values, was.values))):
                 risk = "left"
+            if name in ("bridge", "mirror") and now is None:
+                risk = "left"
             yield _ChangedStep(new.node, name, "harmless" if only_looks else risk)
 
 

@@ -8,6 +8,9 @@ step_bridge() {
     # Scripts up to 0.2.0 test a new network in the profile "pvegen". apply waits until that has ended.
     need {{ check("net.no_profile") }} {{ m("net.no_profile_do") }} \
         test -z "$(grep -s -v -x -e default -e pvegen /etc/net/profile)"
+{% for existing in existing_addresses %}
+    need_address_elsewhere {{ existing }} {{ configured }}
+{% endfor %}
 {% for nic in nics %}
     need_interface {{ nic }} {{ uppers | string }}
 {% endfor %}

@@ -106,7 +106,8 @@ def test_an_additional_interface_cannot_take_the_main_address_away(target: str, 
     with start_node(target) as box:
         box.put(support.PLACE, support.build(describe_node(target, table))["pve1"])
         network = read_network(box)
-        assert support.apply(box, "--only", "bridge", "--confirm-within", "5").status == 78
+        refused = support.apply(box, "--only", "bridge", "--confirm-within", "5").expect(78)
+        assert any("on an interface that this script would reconfigure" in one for one in refused.failures)
         assert read_network(box) == network
 
 

@@ -15,6 +15,19 @@ need_address() {
         {{ m("address.found", found=v("${present_addresses:--}")) }}" $address_advice" is_word "$1" "$present_addresses"
 }
 
+# need_address_elsewhere ADDRESS INTERFACE...: requires that none of these interfaces has the address. The script
+# configures them, and could move or replace it.
+need_address_elsewhere() {
+    if [ "$phase" = want ]; then return 0; fi
+    existing_address=$1 address_holder=''
+    shift
+    for holder in $(ip -o address show to "$existing_address" | awk '{ print $2 }'); do
+        if is_word "$holder" "$*"; then address_holder=$holder; fi
+    done
+    need {{ check("address.elsewhere", address=v("$existing_address")) }} \
+        {{ m("address.elsewhere_do", interface=v("$address_holder")) }} test -z "$address_holder"
+}
+
 # list_addresses: prints the global addresses of all interfaces that are up, with their prefix lengths, on one line.
 list_addresses() {
     # A point-to-point address is shown as "ADDRESS peer PEER/PREFIX". A duplicate IPv6 address is marked "dadfailed".
