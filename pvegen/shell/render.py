@@ -20,6 +20,7 @@ from pvegen.plan import Script, Step
 from pvegen.plan.script import NO_NETWORK
 from pvegen.shell import awk, quote, steps
 from pvegen.shell.call_comments import annotate_first_calls
+from pvegen.shell.call_graph import find_reachable_functions
 from pvegen.shell.runtime import END, NO_DIGEST, Chapter, Piece, Runtime, RuntimeBuilder
 from pvegen.shell.snippets import Messages, SnippetError, SnippetLoader, find_snippets_folder, make_snippet_error
 
@@ -42,6 +43,8 @@ _REST = f"@runtime@\n{END}"
 _DIGEST = re.compile(r"\b[0-9a-f]{64}$", re.MULTILINE)
 # The definition of a step function.
 _STEP = re.compile(r"^step_(\w+)\s*\(\)", re.MULTILINE)
+# A comment or a quoted text, in which a function name is only a word.
+_QUOTED = re.compile(r"""(?<!\S)#.*|'[^']*'|"[^"$]*\"""")
 # Optional actions: name -> (the script value that enables it, the chapter function that implements it).
 _CALLS = {
     "keys": ("has_trust", "call_keys"), "fingerprint": ("fingerprints", "call_fingerprint"),
@@ -159,6 +162,8 @@ class Renderer:
         called += [_CALLS[name][1] for name in _list_extra_actions(script)]
         called += _OF_MANAGER.get(script.values["manager"], [])
         bare = quote.strip_data(head)
+        if self._site and script.values["manager"] == NO_NETWORK:
+            self._reject_network_calls(parts, runtime)
         chapters = runtime.select_chapters("\n".join([bare, *called]))
         ours = insert_script_digest(
             quote.strip_data_marks(head), "".join([*(chapter.text for chapter in chapters), runtime.text, END])
@@ -168,6 +173,16 @@ class Renderer:
         return RenderedScript(
             script.node, ours, bare, chapters, runtime, [(1, "script.sh"), *_locate_steps(head, parts), *shared]
         )
+
+    def _reject_network_calls(self, parts: list[dict[str, Any]], runtime: Runtime) -> None:
+        """Raises SnippetError if a site's step calls a function that scripts without network code lack."""
+        missing = self.get_runtime("ifupdown2").calls.keys() - runtime.calls.keys()
+        for part in parts:
+            code = _QUOTED.sub("", quote.strip_data(part["text"]))
+            own = set(re.findall(r"^(\w+) ?\(\)", code, re.MULTILINE))
+            if called := find_reachable_functions(code, dict.fromkeys(missing - own, frozenset())):
+                why = f"calls {min(called)}, which only the scripts of nodes with described interfaces contain"
+                raise self._make_snippet_error(part["snippet"], 0, why)
 
     def render_auxiliary_script(self, name: str, values: dict[str, Any]) -> str:
         """Renders a standalone helper script, such as update.sh. Raises SnippetError."""

@@ -37,7 +37,7 @@ ROLES = {
 }
 DESCRIPTIONS = [
     *workstation.EXAMPLES,
-    *(path for path in workstation.FIXTURES if path.stem in ("trust_by_keys", "whole_cluster")),
+    *(path for path in workstation.FIXTURES if path.stem in ("trust_by_keys", "whole_cluster", "existing_network")),
 ]
 
 

@@ -92,22 +92,22 @@ def test_additional_interfaces_are_managed_without_the_main_one(target: str) -> 
         assert read_network(box) == network
 
 
-@pytest.mark.parametrize("target", ["pve-9", "alt-p9"])
 @pytest.mark.parametrize(
-    "table",
+    ("target", "table", "fault"),
     [
-        '[[node.bridge]]\nname = "vmbr1"\nport = "eth0"\n',
-        '[[node.bridge]]\nname = "vmbr1"\nport = "eth0"\naddress = "10.1.0.251/24"\n',
-        '[[node.interface]]\nname = "eth0"\naddress = "10.0.0.250/24"\n',
+        ("alt-p9", '[[node.bridge]]\nname = "vmbr1"\nport = "eth0"', "would reconfigure"),
+        ("alt-p9", '[[node.interface]]\nname = "eth0"\naddress = "10.0.0.250/24"', "would reconfigure"),
+        ("pve-9", '[[node.bridge]]\nname = "vmbr0"\nport = "eth1"', "would reconfigure"),
+        ("pve-9", '[[node.bridge]]\nname = "vmbr1"\nport = "eth0"', "bridge or bond"),
     ],
-    ids=["port", "port-with-address", "other-address"],
+    ids=["nic-as-port", "other-address", "main-bridge", "port-of-the-main-bridge"],
 )
-def test_an_additional_interface_cannot_take_the_main_address_away(target: str, table: str) -> None:
+def test_an_additional_interface_cannot_take_the_main_address_away(target: str, table: str, fault: str) -> None:
     with start_node(target) as box:
         box.put(support.PLACE, support.build(describe_node(target, table))["pve1"])
         network = read_network(box)
         refused = support.apply(box, "--only", "bridge", "--confirm-within", "5").expect(78)
-        assert any("on an interface that this script would reconfigure" in one for one in refused.failures)
+        assert any(fault in one for one in refused.failures)
         assert read_network(box) == network
 
 

@@ -17,6 +17,7 @@ from pvegen.main import run
 from pvegen.plan import plan_scripts
 from pvegen.review.compare import compare_clusters
 from pvegen.shell.render import Renderer
+from pvegen.shell.snippets import SnippetError
 from pvegen.targets import list_builtin_target_names, load_builtin_target
 
 FIXTURES = Path(__file__).parents[1] / "fixtures"
@@ -118,6 +119,19 @@ def test_diff_reports_a_network_change_only_when_nic_is_added() -> None:
     for old, new, risk in ((without, managed, "link"), (managed, without, "left")):
         changes = compare_clusters(old, target, new, target).changes
         assert [(one.key, one.risk) for one in changes] == [("node[pve1].nic", risk), ("node[pve1].gateway", risk)]
+
+
+def test_a_site_step_cannot_call_the_missing_network_code(tmp_path: Path) -> None:
+    view = load_node().view
+    assert view is not None
+    (script,) = plan_scripts(view, load_builtin_target("pve-9"))
+    (tmp_path / "steps").mkdir()
+    step = tmp_path / "steps/address.sh"
+    step.write_text("step_address() {\n    expect 'the router answers' 5 'Check it.' ping -c 1 10.0.0.1 # answers\n}\n")
+    Renderer(tmp_path).render_script(script)
+    step.write_text("step_address() {\n    expect 'the router is up' 5 'Check it.' answers 10.0.0.1\n}\n")
+    with pytest.raises(SnippetError, match="calls answers, which only"):
+        Renderer(tmp_path).render_script(script)
 
 
 def test_runtime_command_prints_the_runtime_of_the_scripts(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

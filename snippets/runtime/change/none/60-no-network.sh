@@ -2,6 +2,8 @@
 
 # The directory of an earlier script's network change.
 switch=/etc/pvegen-switch
+# The common code sets these variables, but only the network code reads them.
+: "${confirm:-}" "${confirm_within:-}" "${is_network_reloaded:-}"
 
 # begin_network_run: saves the last applied script as network.sh if it has network code, which a rollback may need.
 begin_network_run() {
