@@ -9,6 +9,7 @@ from collections import Counter
 from pathlib import Path
 
 import workstation
+from scripts.disks_support import format_pool_table
 
 from pvegen import __version__
 from pvegen.shell.call_graph import split_functions
@@ -74,8 +75,12 @@ def test_chapters_are_one_text_and_in_those_scripts_that_need_them(tmp_path: Pat
     things += '[[realm]]\nname = "corp"\ntype = "ad"\ndomain = "corp.example.org"\nserver1 = "10.0.0.5"\nsync_time = "04:00"\n'
     things += '[[storage]]\nid = "disk"\ntype = "zfspool"\npool = "tank"\n[[pool]]\nname = "web"\nstorages = ["disk"]\n'
     sdn = workstation.view_of(workstation.small(target="pve-9") + things, tmp_path)
+    pools = format_pool_table("zfs", "tank", "ab", raidlevel="mirror") + format_pool_table("lvmthin", "fast", "c")
+    pools += format_pool_table("directory", "files", "d")
+    disks = workstation.view_of(workstation.small(target="pve-9") + 'zfs_arc_max = "8GiB"\n' + pools, tmp_path)
     for view in (
         sdn,
+        disks,
         by_api,
         machine,
         old_jobs,

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 19234688ea27ba39fb6659eb19526fe19a9778af3f357f0addd91d9d4be5de76
+# HANDS 93fa69d11f911eff254338400b16c30bbabb67fdcef8d83436cbd8bd1a302426
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic

@@ -146,7 +146,7 @@ need_separate_networks() {
 need_carrier() {
     case $network_differs$network_lacks in *network* | *' master '*) ;; *) return 0 ;; esac
     uplink=$(ip -o route show default | sed -n 's/.* dev \([^ ]*\).*/\1/p; q')
-    if [ -z "$uplink" ] || ! has_carrier "$uplink"; then return 0; fi
+    if [ -z "$network_nics" ] || [ -z "$uplink" ] || ! has_carrier "$uplink"; then return 0; fi
     for nic in $network_nics; do
         if has_carrier "$nic"; then return 0; fi
     done

@@ -32,11 +32,7 @@ begin_changes() {
     log=$log_file
     exec 8>>"$log"
     printf '\n# %s %s %s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$node" "$call${overwrite:+ --overwrite}" >&8
-    # A run that includes the step "bridge" cancels a network change that is scheduled for the next boot.
-    if [ -e "$switch/is-for-reboot" ] && comes_to bridge; then
-        end_network_change
-        remark 'The network change that an earlier run scheduled for the next boot is cancelled.'
-    fi
+    begin_network_run
     open_store
     forget_receipts
     if [ "$call" = apply ]; then record_build; fi

@@ -100,6 +100,14 @@ end_earlier_network_change() {
     fi
 }
 
+# begin_network_run: cancels a network change that is scheduled for the next boot, if this run has the step "bridge".
+begin_network_run() {
+    if [ -e "$switch/is-for-reboot" ] && comes_to bridge; then
+        end_network_change
+        remark 'The network change that an earlier run scheduled for the next boot is cancelled.'
+    fi
+}
+
 # confirm_switch: keeps the new network, because the administrator has logged in over it and confirmed it.
 confirm_switch() {
     # If no network is being tested, the command may confirm a firewall instead. That ends the run.
