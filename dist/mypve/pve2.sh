@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d55fe8efd4a1199354caee3eb1091f87f3236b9aeae3f17879805d43d90c0c32'
+digest='4e46596b8f9a3ef4bb42fab0c5948a947cd5fb43d809c43466ac430afaafec17'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -156,7 +156,7 @@ network_unit=network
 network_bridges='vmbr0'
 network_interfaces='vmbr0 eth0'
 network_nics='eth0'
-network_peers='10.0.0.251 10.0.0.252'
+network_peers='10.0.0.251'
 
 # The desired running network, as the commands that would create it.
 network_state='ip link set eth0 up

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='1bd65fa46d0c7cf18c4c98d073a0709232afda1b3ad296a834ad602f5f38cef9'
+digest='703ad5a79c5095aca5b3be6f749ebcbb41949c514a5967f8941f1b9eae8435fa'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -153,7 +153,7 @@ step_bridge() {
 network_bridges='vmbr0'
 network_interfaces='vmbr0 nic0 nic1'
 network_nics='nic0'
-network_peers='192.168.10.11 192.168.10.12 192.168.10.13'
+network_peers='192.168.10.11 192.168.10.12'
 
 # The desired running network, as the commands that would create it.
 network_state='ip link set nic1 up

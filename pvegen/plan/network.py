@@ -88,7 +88,7 @@ def plan_network(view: View, target: Target, node: NodeView) -> Step:
         "own_nics": " ".join(dict.fromkeys(main_nics)),
         "existing_addresses": [str(address.ip) for address in main.all_addresses] if main.kind == EXISTING else [],
         "configured": _list_configured_interfaces(node) if main.kind == EXISTING else [],
-        "peers": " ".join(n.host for n in view.nodes if n is not node and n.host),
+        "peers": " ".join(n.host for n in view.nodes if n.index != node.index and n.host),
         "nameservers": list(view.description.network.nameservers),
     }
     if manager == "etcnet":

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='088e47db849b27c26f8aebe2892ab47cfcba9f69f1521211ee4eb65beada67a0'
+digest='a694e8d54591c0c21bf96d8a05f7ae082dfa15f4352715d7e2621b22ee3c0b87'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -157,7 +157,7 @@ network_unit=network
 network_bridges='vmbr0'
 network_interfaces='vmbr0 eth0'
 network_nics='eth0'
-network_peers='10.0.0.251 10.0.0.252'
+network_peers='10.0.0.252'
 
 # The desired running network, as the commands that would create it.
 network_state='ip link set eth0 up

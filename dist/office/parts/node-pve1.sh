@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='868dbf82ef7cbbe373ff89c477d3dbc600463e3dcd084c49fb5fbead9f287aa2'
+digest='b9aa19acfd73210705a6e57179b611eeaf46c5ff872ed6d5ef57ca65bd2f8d02'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -154,7 +154,7 @@ step_bridge() {
 network_bridges='vmbr0'
 network_interfaces='vmbr0 nic0 nic1'
 network_nics='nic0'
-network_peers='192.168.10.11 192.168.10.12 192.168.10.13'
+network_peers='192.168.10.12 192.168.10.13'
 
 # The desired running network, as the commands that would create it.
 network_state='ip link set nic1 up

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e7ac5fc07e7a44d8ddb8da6f63d91a2a55a62281bfb9269af2982b1e5ed483cc'
+digest='6ccd22350149feac4cac3d4741b92e3f969155f63513733c3387ffe830bc7ec3'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -153,7 +153,7 @@ step_bridge() {
 network_bridges='vmbr0'
 network_interfaces='vmbr0 nic0 nic1'
 network_nics='nic0'
-network_peers='192.168.10.11 192.168.10.12 192.168.10.13'
+network_peers='192.168.10.11 192.168.10.13'
 
 # The desired running network, as the commands that would create it.
 network_state='ip link set nic1 up

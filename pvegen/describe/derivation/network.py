@@ -116,6 +116,7 @@ def _build_main_interfaces(
     nic = node.nic or network.nic
     mtu = node.mtu or network.mtu
     vlan_id = node.address_vlan or network.address_vlan
+    main: Interface | None
     if not nic and not _configures_main_bridge(description, node):
         main = Interface(EXISTING, "(existing)", here, keys={"name": "nic"})
     elif (node.address_on or network.address_on) == "nic" and nic:

@@ -135,7 +135,7 @@ network_unit=network
 network_bridges='vmbr0 vmbr50 vmbr1 vmbr10'
 network_interfaces='vmbr10 vmbr1 vmbr50 vmbr0 bond0.40 bond0.50 bond0 eno2 eno1 eno3'
 network_nics='eno1 eno2'
-network_peers='10.20.0.11 10.20.0.12 10.20.0.13'
+network_peers='10.20.0.12 10.20.0.13'
 
 # The desired running network, as the commands that would create it.
 network_state='ip link set eno3 up

@@ -69,7 +69,7 @@ step_bridge() {
 network_bridges='vmbr0'
 network_interfaces='vmbr0 eth0'
 network_nics='eth0'
-network_peers='10.0.0.11 10.0.0.12'
+network_peers='10.0.0.12'
 
 # The desired running network, as the commands that would create it.
 network_state='ip link set eth0 up
