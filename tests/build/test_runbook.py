@@ -395,7 +395,9 @@ def test_no_text_that_came_past_the_checks_breaks_a_page(text: str) -> None:
 def test_no_placeholder_is_left_unfilled(path: Path) -> None:
     """Only COUNT and STEP, which the runbook explains, and arguments in usage lines may appear in capitals."""
     placeholders = {name.upper() for names in workstation.renderer().messages.fields.values() for name in names}
-    usage = r"--token-file FILE|--confirm-within SECONDS|(quorum|guests) NODE|(unpack|restore) DATE( FOLDER)?"
+    usage = (
+        r"(--token-file|pvegen plan) FILE|--confirm-within SECONDS|(quorum|guests) NODE|(unpack|restore) DATE( FOLDER)?"
+    )
     words = set(re.findall(r"\b[A-Z]{3,}\b", re.sub(usage, "", markdown(of(path)))))
     acronyms = {"API", "MAC", "MTU", "NIC", "VLAN", "DNS", "SSH", "OSD", "SDN"}
     assert words & placeholders <= {"COUNT", "STEP", "REASON", "FAILED", *acronyms}
