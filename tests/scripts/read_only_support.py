@@ -38,6 +38,8 @@ exec strace -f -qq --seccomp-bpf -s 300 -e signal=none -e trace=%file,%network,%
 _DENIED = re.compile(r"(= -1 |error=-)(EROFS|EPERM)\b|(Start|Stop|[Rr]estart|Reload|Kill)Unit|(able|[Mm]ask)UnitFiles")
 # These only ask whether something would be allowed, or try a larger socket buffer.
 _QUERY = re.compile(r"^\d+ +(<\.\.\. )?(access|faccessat2?|setsockopt)\b")
+# "ip link" starts with an empty request, to detect what the kernel supports (iplink_have_newlink in iproute2).
+_EMPTY_REQUEST = "msg=[{nlmsg_len=32, nlmsg_type=RTM_NEWLINK,"
 _SIGNAL = re.compile(r"^\d+ +(?:kill|tgkill)\(-?([1-9]\d*), (?:\d+, )?SIG")
 
 
@@ -60,6 +62,7 @@ def run_confined(node: Machine, *command: str, writable: Sequence[str] = ()) -> 
     calls = node.read(TRACE).splitlines()
     own_processes = {line.split()[0] for line in calls}
     denied = [line for line in calls if _DENIED.search(line) and not _QUERY.match(line)]
+    denied = [line for line in denied if _EMPTY_REQUEST not in line]
     denied += [line for line in calls if (signal := _SIGNAL.match(line)) and signal[1] not in own_processes]
     return ConfinedRun(done.status, done.stdout + done.stderr, denied)
 

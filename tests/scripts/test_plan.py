@@ -15,7 +15,7 @@ from .plan_support import PLAN, apply_exactly, apply_plan, make_plan, parse_chan
 
 pytestmark = pytest.mark.sandbox
 
-ONE = support.ONE.format(target="pve-9")
+ONE = support.ONE.format(target="pve-9").replace("example.org", "example.net")
 OBJECTS = """
 [time]
 servers = ["10.0.0.1"]
@@ -61,7 +61,7 @@ def test_the_same_state_gives_the_same_bytes(planned: Sandbox) -> None:
     assert f"Its code: {plan.split()[-1]}\n" in done.expect(2).stdout and "apply --plan /tmp/again.plan" in done.stdout
     [hosts] = [change for change in parse_changes(plan) if change.name == "/etc/hosts"]
     assert f"before {hashlib.sha256(planned.read('/etc/hosts').encode()).hexdigest()}" in hosts.lines
-    assert "+10.0.0.251 pve1.example.org pve1" in hosts.lines
+    assert "+10.0.0.251 pve1.example.net pve1" in hosts.lines
     assert "\nrun pveum groupmod admins --comment described\n-comment=old\n+comment=described\n" in plan
 
 

@@ -31,6 +31,8 @@ def apply_all(nodes: Nodes) -> None:
     nodes.call("pve1", "close").expect(0)
     nodes.agree()
     for name, box in nodes.node.items():
+        # The real pmxcfs copies this file to every node; the mock of the QDevice setup writes only its own node's.
+        box.run("cp /etc/pve/corosync.conf /etc/corosync/corosync.conf").check()
         assert apply_plan(box, path=f"/root/{name}.sh").expect(0).changes == 0
 
 

@@ -8,6 +8,7 @@ import pytest
 from sandbox import Sandbox
 
 from .nodes import Nodes, description
+from .qdevice_support import DOWN, SETUP, SSH, UP
 from .support import Run
 
 pytestmark = pytest.mark.sandbox
@@ -15,28 +16,6 @@ pytestmark = pytest.mark.sandbox
 DEVICE = '[qdevice]\naddress = "10.0.0.9"\n'
 WHAT = "the QDevice at 10.0.0.9 is not configured in this cluster"
 VOTES = "the QDevice is unreachable or does not give its vote"
-# As corosync-quorumtool 3.1.7 prints it with a device that votes, and with one whose host is down.
-TABLE = """\
-Flags:            Quorate Qdevice
-
-Membership information
-----------------------
-    Nodeid      Votes    Qdevice Name
-0x00000001          1 {flags:>10} 10.0.0.251 (local)
-0x00000002          1 {flags:>10} 10.0.0.252
-0x00000000          {device}
-"""
-UP = TABLE.format(flags="A,V,NMW", device="1            Qdevice")
-DOWN = TABLE.format(flags="A,NV,NMW", device="0            Qdevice (votes 1)")
-# setup_qdevice of PVE::CLI::pvecm: the section that it adds to the quorum.
-SETUP = r"""#!/bin/sh
-[ "$1" = qdevice ] || exec /usr/bin/pvecm "$@"
-printf '%s\n' "$*" >>/tmp/qdevice
-sed 's/^quorum {/&\n  device {\n    model: net\n    net {\n      algorithm: ffsplit\n      host: '"$3"'\n      tls: on\n    }\n    votes: 1\n  }/' \
-    /etc/pve/corosync.conf >/tmp/conf
-cat /tmp/conf >/etc/pve/corosync.conf
-cp /tmp/conf /etc/corosync/corosync.conf
-"""
 
 
 @pytest.fixture(scope="module")
@@ -69,8 +48,7 @@ def test_the_last_node_sets_it_up_or_shows_the_command(formed: Nodes) -> None:
     (missing,) = formed.verify("pve1").expect(1).tap.failures()
     assert missing.description == WHAT and missing.yaml["help"].startswith("run pvecm qdevice setup 10.0.0.9")
     # Root gets in there by key, and finds what the package brings.
-    ssh = '#!/bin/sh\ncase " $* " in *" root@10.0.0.9 "*) exit 0 ;; *) exec /usr/bin/ssh "$@" ;; esac\n'
-    last.put("/usr/sbin/ssh", ssh, 0o755)
+    last.put("/usr/sbin/ssh", SSH, 0o755)
     last.put("/usr/sbin/pvecm", SETUP, 0o755)
     last.run("mkdir -p /etc/corosync/qdevice/net/nssdb").check()
     assert formed.apply("pve2").expect(0).changes == 1

@@ -24,7 +24,7 @@ CEPH = '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\npools = ["guests"]
 
 @pytest.fixture(scope="module")
 def fresh() -> Iterator[Sandbox]:
-    with Nodes(description("pve-9", 2, tables=OBJECTS), ["pve1"]) as nodes:
+    with Nodes(description("pve-9", 2, tables=OBJECTS), ["pve1"], system="pve-9:iso") as nodes:
         yield nodes["pve1"]
 
 
