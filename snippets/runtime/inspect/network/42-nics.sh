@@ -9,6 +9,7 @@ need_interface() {
 # need_free NAME UPPERS: requires that NAME is a port of no bridge or bond except UPPERS.
 need_free() {
     if [ "$phase" = want ] || [ ! -e "/sys/class/net/$1/master" ]; then return 0; fi
-    nic_master=$(basename "$(readlink "/sys/class/net/$1/master")")
+    nic_master=$(readlink "/sys/class/net/$1/master")
+    nic_master=${nic_master##*/}
     need {{ check("need.nic_free", nic=v("$1")) }} {{ m("need.nic_free_do", nic=v("$1"), upper=v("$nic_master")) }} is_word "$nic_master" "$2"
 }
