@@ -3,8 +3,8 @@
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 {
     awk_etcnet_model={{ awk("etcnet/model", "etcnet/parse") }}
-    awk_etcnet_merge={{ awk("etcnet/edit", "etcnet/edit_moves", "etcnet/edit_addresses", "etcnet/edit_options",
-        "etcnet/print", "etcnet/main") }}
+    awk_etcnet_edits={{ awk("etcnet/edit", "etcnet/edit_moves", "etcnet/edit_addresses", "etcnet/edit_options") }}
+    awk_etcnet_main={{ awk("etcnet/print", "etcnet/main") }}
     awk_etcnet_queries={{ awk("etcnet/queries") }}
 }
 
@@ -19,7 +19,8 @@ new_network() {
         echo '= wanted'
         network_file
     } | awk -v Output="$1" -v Ours="$network_interfaces" -v Files="$etcnet_files" -v OwnAddress="${own_now:-}" \
-        -v ResolverDiffers="$resolver_differs" "$awk_common$awk_state_lines$awk_heirs$awk_etcnet_model$awk_etcnet_merge"
+        -v ResolverDiffers="$resolver_differs" \
+        "$awk_common$awk_state_lines$awk_heirs$awk_etcnet_model$awk_etcnet_edits$awk_etcnet_main"
 }
 
 # print_described_files: prints NAME/FILE:TEXT for the files of the described interfaces, and for the default options.
