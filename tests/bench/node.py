@@ -92,6 +92,8 @@ def beside(system: str, *scripts: str) -> list[tuple[float, int]]:
         for call in ("apply", "check"):
             for number in reversed(range(len(scripts))):
                 box.run_file(f"/root/{number}.sh", call, timeout=300).check()
+        # With this history, each script but the last one applied would also run that one's check (need_newest).
+        box.run("rm -f /var/lib/pvegen/*/builds").check()
         times = json.loads(box.run(timer, timeout=600).check().stdout)
         traces = [traced(box, "check", f"/root/{number}.sh") for number in range(len(scripts))]
     return [(times[str(number)], len(trace.commands) + trace.forks) for number, trace in enumerate(traces)]
