@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a694e8d54591c0c21bf96d8a05f7ae082dfa15f4352715d7e2621b22ee3c0b87'
+digest='d20475a908601dc46877123a5839e0d40ab1e958580398de852321d5939887e4'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1010,7 +1010,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.4.0 etcnet 6770a6ac85d2db28ac0b1f1e4890a63b6ccc5d61bf1210c8ce1bbf0de8e9d3f5
+# RUNTIME 0.4.0 etcnet 4264ff8017ecb2c36362446c233856181133219a4b3613b5e4cec9b34dde06d9
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3563,7 +3563,9 @@ need_no_rival() {
 # need_release FILE PATTERN [MAJOR-VERSION]: requires this OS release and Proxmox VE major version.
 need_release() {
     read -r release 2>/dev/null <"$1" || release=${release:-}
-    pve_version=$(pveversion 2>/dev/null | cut -s -d / -f 2)
+    pve_version=$(pveversion 2>/dev/null) # pve-manager/VERSION/COMMIT (running kernel: ...)
+    case $pve_version in */*) pve_version=${pve_version#*/} ;; *) pve_version='' ;; esac
+    pve_version=${pve_version%%/*}
     # shellcheck disable=SC2254 # match as a pattern
     case $release in $2) release_fits=${3:-${pve_version%%.*}} ;; *) release_fits='' ;; esac
     need --fault "need.release|file=$1|wanted=$2|series=${3:--}|found=$release|version=${pve_version:--}" "wrong system: the script needs Proxmox VE ${3:--} and $2 in $1; found: $release, ${pve_version:--}" \
@@ -3924,7 +3926,7 @@ list_connected_networks() {
 # new_hosts <<END: prints /etc/hosts with the input lines in our marked block, except those that the file already has
 # elsewhere.
 new_hosts() {
-    single_name=$(allows_more_addresses "$node" || echo "$node")
+    if allows_more_addresses "$node"; then single_name=''; else single_name=$node; fi
     awk -v tag="pvegen $cluster: names" -v members=" $member_nodes " -v single="$single_name" \
         -v foreign=" ${foreign_hosts:-}" -v future="${future_addresses:-}" '
         # An additional address may stay if it follows the described one, belongs to this node, or is of the other IP
@@ -4168,7 +4170,8 @@ need_interface() {
 # need_free NAME UPPERS: requires that NAME is a port of no bridge or bond except UPPERS.
 need_free() {
     if [ "$phase" = want ] || [ ! -e "/sys/class/net/$1/master" ]; then return 0; fi
-    nic_master=$(basename "$(readlink "/sys/class/net/$1/master")")
+    nic_master=$(readlink "/sys/class/net/$1/master")
+    nic_master=${nic_master##*/}
     need --fault "need.nic_free|nic=$1" "interface $1 belongs to another bridge or bond" \
         "interface $1 belongs to no other bridge or bond" "It is a port of $nic_master. Remove it from there, also in the network configuration files, or correct the description." is_word "$nic_master" "$2"
 }
@@ -5391,14 +5394,14 @@ function print_duplicate_rules(    i, rule) {
 '
 }
 
-# print_running_state: prints links, addresses, routing rules and the routes of all tables, as state lines.
+# print_running_state [no-rules]: prints links, addresses, routing rules and the routes of all tables, as state lines.
 print_running_state() {
     {
         ip -d -o link show
         ip -o address show
         for family in -4 -6; do
             echo "$family"
-            ip "$family" rule show
+            [ -n "${1:-}" ] || ip "$family" rule show
             ip -o "$family" route show table all
         done
     } 2>/dev/null | awk "$awk_read_ip_output"
@@ -5422,13 +5425,12 @@ print_kernel_settings() {
 }
 
 # filter_missing [settings] <STATE-LINES: prints the commands that are needed to put these lines into effect. Without
-# "settings", the lines must include no kernel settings or neighbour entries.
+# "settings", the lines must include no routing rules, kernel settings or neighbour entries.
 filter_missing() {
     {
-        print_running_state
-        [ -z "${1:-}" ] || print_kernel_settings
+        if [ -n "${1:-}" ]; then print_running_state && print_kernel_settings; else print_running_state no-rules; fi
         echo wanted
-        cat
+        while IFS= read -r state_line || [ -n "$state_line" ]; do printf '%s\n' "$state_line"; done
     } | awk -v Ours="$network_interfaces" "$awk_common$awk_state_lines$awk_missing"
 }
 
@@ -5439,7 +5441,10 @@ print_missing_state() {
 
 # is_network_as_described: returns whether the described network is running. Sets $actual to the missing commands.
 is_network_as_described() {
-    actual=$(printf '%s\n' "$network_state" | filter_missing)
+    actual=$(filter_missing <<END
+$network_state
+END
+    )
     [ -z "$actual" ]
 }
 
@@ -6860,7 +6865,7 @@ function scan_shell_words(text, word,    i, char, quote, at, is_word_start) {
     return quote != ""
 }
 '
-    awk_etcnet_merge='
+    awk_etcnet_edits='
 # --- awk/etcnet/edit.awk
 # The edits, in their order. Whatever no edit touches is printed as it was read.
 #
@@ -7371,7 +7376,8 @@ function ensure_name_server(want,    have, lines, count, i) {
     }
     return append_line(Line[want, "interface"], "resolv.conf", Line[want, "text"])
 }
-
+'
+    awk_etcnet_main='
 # --- awk/etcnet/print.awk
 # From the model to the output.
 
@@ -7561,7 +7567,8 @@ new_network() {
         echo '= wanted'
         network_file
     } | awk -v Output="$1" -v Ours="$network_interfaces" -v Files="$etcnet_files" -v OwnAddress="${own_now:-}" \
-        -v ResolverDiffers="$resolver_differs" "$awk_common$awk_state_lines$awk_heirs$awk_etcnet_model$awk_etcnet_merge"
+        -v ResolverDiffers="$resolver_differs" \
+        "$awk_common$awk_state_lines$awk_heirs$awk_etcnet_model$awk_etcnet_edits$awk_etcnet_main"
 }
 
 # print_described_files: prints NAME/FILE:TEXT for the files of the described interfaces, and for the default options.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='703ad5a79c5095aca5b3be6f749ebcbb41949c514a5967f8941f1b9eae8435fa'
+digest='21be816af8b58fa2309d07ee1788b4eb1fab3fea8af34090cf0321a586e915ce'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1198,7 +1198,7 @@ accepts_writes() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.4.0 ifupdown2 52e56e4dc3609dd598be34902859d9211d50809c6392a1da963fa51236fc1c86
+# RUNTIME 0.4.0 ifupdown2 8fcb3608896618ada2211f73ef4334ee870f89fe02cf921a170d26e8b7501f67
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3752,7 +3752,9 @@ need_no_rival() {
 # need_release FILE PATTERN [MAJOR-VERSION]: requires this OS release and Proxmox VE major version.
 need_release() {
     read -r release 2>/dev/null <"$1" || release=${release:-}
-    pve_version=$(pveversion 2>/dev/null | cut -s -d / -f 2)
+    pve_version=$(pveversion 2>/dev/null) # pve-manager/VERSION/COMMIT (running kernel: ...)
+    case $pve_version in */*) pve_version=${pve_version#*/} ;; *) pve_version='' ;; esac
+    pve_version=${pve_version%%/*}
     # shellcheck disable=SC2254 # match as a pattern
     case $release in $2) release_fits=${3:-${pve_version%%.*}} ;; *) release_fits='' ;; esac
     need --fault "need.release|file=$1|wanted=$2|series=${3:--}|found=$release|version=${pve_version:--}" "wrong system: the script needs Proxmox VE ${3:--} and $2 in $1; found: $release, ${pve_version:--}" \
@@ -4113,7 +4115,7 @@ list_connected_networks() {
 # new_hosts <<END: prints /etc/hosts with the input lines in our marked block, except those that the file already has
 # elsewhere.
 new_hosts() {
-    single_name=$(allows_more_addresses "$node" || echo "$node")
+    if allows_more_addresses "$node"; then single_name=''; else single_name=$node; fi
     awk -v tag="pvegen $cluster: names" -v members=" $member_nodes " -v single="$single_name" \
         -v foreign=" ${foreign_hosts:-}" -v future="${future_addresses:-}" '
         # An additional address may stay if it follows the described one, belongs to this node, or is of the other IP
@@ -4357,7 +4359,8 @@ need_interface() {
 # need_free NAME UPPERS: requires that NAME is a port of no bridge or bond except UPPERS.
 need_free() {
     if [ "$phase" = want ] || [ ! -e "/sys/class/net/$1/master" ]; then return 0; fi
-    nic_master=$(basename "$(readlink "/sys/class/net/$1/master")")
+    nic_master=$(readlink "/sys/class/net/$1/master")
+    nic_master=${nic_master##*/}
     need --fault "need.nic_free|nic=$1" "interface $1 belongs to another bridge or bond" \
         "interface $1 belongs to no other bridge or bond" "It is a port of $nic_master. Remove it from there, also in the network configuration files, or correct the description." is_word "$nic_master" "$2"
 }
@@ -5580,14 +5583,14 @@ function print_duplicate_rules(    i, rule) {
 '
 }
 
-# print_running_state: prints links, addresses, routing rules and the routes of all tables, as state lines.
+# print_running_state [no-rules]: prints links, addresses, routing rules and the routes of all tables, as state lines.
 print_running_state() {
     {
         ip -d -o link show
         ip -o address show
         for family in -4 -6; do
             echo "$family"
-            ip "$family" rule show
+            [ -n "${1:-}" ] || ip "$family" rule show
             ip -o "$family" route show table all
         done
     } 2>/dev/null | awk "$awk_read_ip_output"
@@ -5611,13 +5614,12 @@ print_kernel_settings() {
 }
 
 # filter_missing [settings] <STATE-LINES: prints the commands that are needed to put these lines into effect. Without
-# "settings", the lines must include no kernel settings or neighbour entries.
+# "settings", the lines must include no routing rules, kernel settings or neighbour entries.
 filter_missing() {
     {
-        print_running_state
-        [ -z "${1:-}" ] || print_kernel_settings
+        if [ -n "${1:-}" ]; then print_running_state && print_kernel_settings; else print_running_state no-rules; fi
         echo wanted
-        cat
+        while IFS= read -r state_line || [ -n "$state_line" ]; do printf '%s\n' "$state_line"; done
     } | awk -v Ours="$network_interfaces" "$awk_common$awk_state_lines$awk_missing"
 }
 
@@ -5628,7 +5630,10 @@ print_missing_state() {
 
 # is_network_as_described: returns whether the described network is running. Sets $actual to the missing commands.
 is_network_as_described() {
-    actual=$(printf '%s\n' "$network_state" | filter_missing)
+    actual=$(filter_missing <<END
+$network_state
+END
+    )
     [ -z "$actual" ]
 }
 
@@ -6639,6 +6644,7 @@ want_interfaces() {
     # check changes nothing, so the result from its precondition phase is still valid.
     if [ "$call-$phase" != check-want ]; then
         described_lines=$(cat)
+        if [ "$call" = check ]; then known_sources=$(sourced_files); fi
         interfaces=$(new_network whole && printf x) || interfaces=''
     fi
     [ "$phase" = want ] || elsewhere=$(stanzas_elsewhere)
@@ -6709,8 +6715,8 @@ has_resolvconf() {
 # it reads /etc/network/interfaces and the files that it includes.
 query_interfaces() {
     if [ "$#" = 1 ]; then
-        # shellcheck disable=SC2046 # the patterns are to be expanded
-        set -- "$1" /etc/network/interfaces $(sourced_files)
+        # shellcheck disable=SC2046,SC2086 # the patterns are to be expanded
+        set -- "$1" /etc/network/interfaces ${known_sources-$(sourced_files)}
     fi
     interfaces_query=$1
     shift
@@ -6762,8 +6768,8 @@ interfaces_of_others() {
 
 # stanzas_elsewhere: prints "FILE:LINE" for each stanza that an included file has for a described interface.
 stanzas_elsewhere() {
-    # shellcheck disable=SC2046 # the patterns are to be expanded
-    query_interfaces stanzas /dev/null $(sourced_files) | while read -r named place; do
+    # shellcheck disable=SC2046,SC2086 # the patterns are to be expanded
+    query_interfaces stanzas /dev/null ${known_sources-$(sourced_files)} | while read -r named place; do
         if is_word "$named" "$network_interfaces"; then printf '%s\n' "$place"; fi
     done
 }
@@ -7418,8 +7424,12 @@ new_network() {
 
 # print_merge_input: prints the described stanzas, and what the merge has to know about the running node.
 print_merge_input() {
-    printf '%s\n' "$described_lines" | prefix_lines wanted
-    printf '%s\n' "${network_lacks:-}" | prefix_lines missing
+    prefix_lines wanted <<END
+$described_lines
+END
+    prefix_lines missing <<END
+${network_lacks:-}
+END
     printf 'own-address %s\n' "${own_now:-}"
     print_script_mtus
     case $described_lines in *dns-nameservers*) print_resolver_state ;; *) ;; esac

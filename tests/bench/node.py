@@ -67,9 +67,9 @@ def compare(system: str, script: str, call: str) -> tuple[float, float, str]:
         box.put("/root/pve1.sh", script)
         box.run_file("/root/pve1.sh", "apply", timeout=300).check()
         box.run_file("/root/pve1.sh", "check", timeout=300).check()
-        trace = traced(box, call)
+        trace = trace_script(box, call)
         looks = _looks(box, trace.commands)
-        lines = [f"{_fed(words)} >/dev/null 2>&1" for words in looks]
+        lines = [f"{_format_with_input(words)} >/dev/null 2>&1" for words in looks]
         box.put("/root/bare.sh", "\n".join(lines) + "\n")
         timer = ["/usr/bin/python3", "-c", _TIMER, str(TIMES), "run", f"/root/pve1.sh {call}", "bare", "/root/bare.sh"]
         times = json.loads(box.run(timer, timeout=600).check().stdout)
@@ -81,7 +81,7 @@ def compare(system: str, script: str, call: str) -> tuple[float, float, str]:
     return times["run"], times["bare"], counts
 
 
-def beside(system: str, *scripts: str) -> list[tuple[float, int]]:
+def measure_checks(system: str, *scripts: str) -> list[tuple[float, int]]:
     """Return the processor time and the number of processes of `check` for each script, on one finished node."""
     with Sandbox(system, "pve1", {"eth0": ["10.0.0.1/24"]}, gateway="10.0.0.254", sh="dash") as box:
         timer = ["/usr/bin/python3", "-c", _TIMER, str(TIMES)]
@@ -95,7 +95,7 @@ def beside(system: str, *scripts: str) -> list[tuple[float, int]]:
         # With this history, each script but the last one applied would also run that one's check (need_newest).
         box.run("rm -f /var/lib/pvegen/*/builds").check()
         times = json.loads(box.run(timer, timeout=600).check().stdout)
-        traces = [traced(box, "check", f"/root/{number}.sh") for number in range(len(scripts))]
+        traces = [trace_script(box, "check", f"/root/{number}.sh") for number in range(len(scripts))]
     return [(times[str(number)], len(trace.commands) + trace.forks) for number, trace in enumerate(traces)]
 
 
@@ -115,7 +115,7 @@ def among(script: str, *counts: int) -> list[float]:
     return [times[str(count)] for count in counts]
 
 
-def _fed(words: list[str]) -> str:
+def _format_with_input(words: list[str]) -> str:
     """A command line with its input: a request where it is to ask the web interface, else nothing."""
     line = shlex.join(words)
     if "s_client" in words:
@@ -135,7 +135,7 @@ def _looks(box: Sandbox, commands: list[list[str]]) -> list[list[str]]:
     return found
 
 
-def traced(box: Sandbox, call: str, script: str = "/root/pve1.sh") -> Trace:
+def trace_script(box: Sandbox, call: str, script: str = "/root/pve1.sh") -> Trace:
     """What a call of the script runs."""
     words = ["strace", "-f", "-s", "100000", "-e", "trace=execve,fork,vfork,clone,clone3", "-e", "signal=none"]
     box.run([*words, "-o", "/root/trace", "/usr/bin/dash", script, call], timeout=300)

@@ -41,7 +41,7 @@ address = "{address}"
 """
 
 
-class Desk:
+class Workstation:
     """A folder to build in, with everything compiled beforehand as it is where pvegen is installed.
 
     source: where the pvegen is that builds.
@@ -84,11 +84,11 @@ class Desk:
         path.write_text(HEAD.format(name=name, target=target, gateway=network[-2]) + text)
         return path
 
-    def released(self) -> Desk:
+    def create_released(self) -> Workstation:
         """The same with the last release, from the history of this clone."""
         from history import check_out_release
 
-        return Desk(self.folder / "before", check_out_release(self.folder / "released"))
+        return Workstation(self.folder / "before", check_out_release(self.folder / "released"))
 
     def shellcheck(self) -> list[object]:
         """One run of ShellCheck on one script."""
@@ -107,7 +107,7 @@ def in_turns(times: int, *sides: Callable[[], float]) -> list[float]:
     return [statistics.median(column) for column in zip(*rounds, strict=True)]
 
 
-def tell(what: str, ours: float, theirs: float, aim: float, note: str) -> None:
+def print_ratio(what: str, ours: float, theirs: float, aim: float, note: str) -> None:
     """One ratio, and whether it is what it should be."""
     ratio = ours / theirs
     verdict = "ok" if ratio <= aim else "MISSED"
@@ -118,36 +118,36 @@ def milliseconds(seconds: float) -> str:
     return f"{seconds * 1000:.0f} ms"
 
 
-def bench_a(desk: Desk) -> None:
+def bench_a(workstation: Workstation) -> None:
     """Three nodes without lint."""
-    path = desk.describe("three", 3)
+    path = workstation.describe("three", 3)
     build, imports = in_turns(
-        21, lambda: desk.build("--no-lint", path), lambda: desk.run([sys.executable, "-c", IMPORTS])
+        21, lambda: workstation.build("--no-lint", path), lambda: workstation.run([sys.executable, "-c", IMPORTS])
     )
     note = f"{milliseconds(build)} to {milliseconds(imports)} for importing click, jinja2, tomllib and tomli_w"
-    tell("a. three nodes without lint", build, imports, 1.5, note)
+    print_ratio("a. three nodes without lint", build, imports, 1.5, note)
 
 
-def bench_b(desk: Desk) -> None:
+def bench_b(workstation: Workstation) -> None:
     """Three nodes with lint, as if none of it had been looked at before."""
-    path, shellcheck = desk.describe("three", 3), desk.shellcheck()
-    build, once = in_turns(3, lambda: desk.build_unseen(path), lambda: desk.run(shellcheck))
+    path, shellcheck = workstation.describe("three", 3), workstation.shellcheck()
+    build, once = in_turns(3, lambda: workstation.build_unseen(path), lambda: workstation.run(shellcheck))
     note = f"{milliseconds(build)} to {milliseconds(once)} for one ShellCheck run on one whole script"
-    tell("b. three nodes with lint", build, once, 0.5, note)
+    print_ratio("b. three nodes with lint", build, once, 0.5, note)
 
 
-def bench_c(desk: Desk) -> None:
+def bench_c(workstation: Workstation) -> None:
     """A thousand nodes: 250 clusters, on two systems."""
-    paths = [desk.describe(f"c{number}", 4, ("alt-p8", "alt-p11")[number % 2]) for number in range(250)]
-    shellcheck = desk.shellcheck()
-    before = desk.run(shellcheck)
-    build = desk.build(*paths)
-    once = (before + desk.run(shellcheck)) / 2
+    paths = [workstation.describe(f"c{number}", 4, ("alt-p8", "alt-p11")[number % 2]) for number in range(250)]
+    shellcheck = workstation.shellcheck()
+    before = workstation.run(shellcheck)
+    build = workstation.build(*paths)
+    once = (before + workstation.run(shellcheck)) / 2
     note = f"{milliseconds(build)} to {milliseconds(once)} for one ShellCheck run on one whole script"
-    tell("c. 1,000 nodes in 250 clusters, with lint", build, once, 2, note)
+    print_ratio("c. 1,000 nodes in 250 clusters, with lint", build, once, 2, note)
 
 
-def bench_d(desk: Desk) -> None:
+def bench_d(workstation: Workstation) -> None:
     """A node run that changes nothing, in a sandbox under dash."""
     from node import compare
     from sandbox import missing_requirement
@@ -156,13 +156,13 @@ def bench_d(desk: Desk) -> None:
         print(f"d. a node run that changes nothing: not measured: {reason}")
         return
     for system in ("alt-p8", "alt-p11"):
-        path = desk.describe(f"one-{system}", 1, system)
-        desk.build("--no-lint", path)
-        script = (desk.folder / "dist" / path.stem / "pve1.sh").read_text()
+        path = workstation.describe(f"one-{system}", 1, system)
+        workstation.build("--no-lint", path)
+        script = (workstation.folder / "dist" / path.stem / "pve1.sh").read_text()
         for call in ("apply", "check"):
             run, bare, counts = compare(system, script, call)
             note = f"{milliseconds(run)} to {milliseconds(bare)} for the bare commands that look; {counts}"
-            tell(f"d. {call} that changes nothing, {system}", run, bare, 2, note)
+            print_ratio(f"d. {call} that changes nothing, {system}", run, bare, 2, note)
 
 
 TABLES = """
@@ -184,7 +184,7 @@ keep_last = 7
 """
 
 
-def bench_e(desk: Desk) -> None:
+def bench_e(workstation: Workstation) -> None:
     """A check in a cluster with many users."""
     from node import among
     from sandbox import missing_requirement
@@ -192,50 +192,54 @@ def bench_e(desk: Desk) -> None:
     if reason := missing_requirement():
         print(f"e. a check among 1,000 users: not measured: {reason}")
         return
-    path = desk.describe("users", 1)
+    path = workstation.describe("users", 1)
     path.write_text(path.read_text() + TABLES)
-    desk.build("--no-lint", path)
-    one, many = among((desk.folder / "dist" / "users" / "pve1.sh").read_text(), 1, 1000)
+    workstation.build("--no-lint", path)
+    one, many = among((workstation.folder / "dist" / "users" / "pve1.sh").read_text(), 1, 1000)
     note = f"{milliseconds(many)} to {milliseconds(one)} in a cluster with one user"
-    tell("e. a check among 1,000 users", many, one, 3, note)
+    print_ratio("e. a check among 1,000 users", many, one, 3, note)
 
 
-def bench_f(desk: Desk) -> None:
+def bench_f(workstation: Workstation) -> None:
     """Many clusters side by side, as the last release builds them."""
-    before = desk.released()
-    paths = [desk.describe(f"m{number}", 4, ("alt-p8", "alt-p11")[number % 2]) for number in range(250)]
-    now, then = in_turns(3, lambda: desk.build("--no-lint", *paths), lambda: before.build("--no-lint", *paths))
+    before = workstation.create_released()
+    paths = [workstation.describe(f"m{number}", 4, ("alt-p8", "alt-p11")[number % 2]) for number in range(250)]
+    now, then = in_turns(3, lambda: workstation.build("--no-lint", *paths), lambda: before.build("--no-lint", *paths))
     note = f"{milliseconds(now)} to {milliseconds(then)} of the last release"
-    tell("f. 1,000 nodes in 250 clusters", now, then, 1.05, note)
+    print_ratio("f. 1,000 nodes in 250 clusters", now, then, 1.05, note)
 
 
-def bench_g(desk: Desk) -> None:
+def bench_g(workstation: Workstation) -> None:
     """Compare `check` of a finished pve-9 node with the same by the scripts of earlier commits."""
     from history import build_with_release
-    from node import beside
+    from node import measure_checks
     from sandbox import missing_requirement
 
     if reason := missing_requirement():
         print(f"g. check of a finished node: not measured: {reason}")
         return
-    path = desk.describe("done", 1, "pve-9")
-    desk.build("--no-lint", path)
+    path = workstation.describe("done", 1, "pve-9")
+    workstation.build("--no-lint", path)
     earlier = [build_with_release(commit, path.read_text())["pve1"] for commit in CHECK_AIMS]
-    (now, processes), *others = beside("pve-9", (desk.folder / "dist" / "done" / "pve1.sh").read_text(), *earlier)
+    (now, processes), *others = measure_checks(
+        "pve-9", (workstation.folder / "dist" / "done" / "pve1.sh").read_text(), *earlier
+    )
     for (commit, aim), (then, count) in zip(CHECK_AIMS.items(), others, strict=True):
         note = f"{milliseconds(now)} in {processes} processes, against {milliseconds(then)} in {count}"
-        tell(f"g. check of a finished node, to that of {commit}", now, then, aim, note)
+        print_ratio(f"g. check of a finished node, to that of {commit}", now, then, aim, note)
 
 
-def bench_h(desk: Desk) -> None:
+def bench_h(workstation: Workstation) -> None:
     """What changes in a cluster of many nodes, where nothing does."""
-    path = desk.describe("large", 500)
-    desk.build("--no-lint", path)
+    path = workstation.describe("large", 500)
+    workstation.build("--no-lint", path)
     diff, build = in_turns(
-        3, lambda: desk.run([sys.executable, "-m", "pvegen", "diff", path]), lambda: desk.build("--no-lint", path)
+        3,
+        lambda: workstation.run([sys.executable, "-m", "pvegen", "diff", path]),
+        lambda: workstation.build("--no-lint", path),
     )
     note = f"{milliseconds(diff)} to {milliseconds(build)} for building it"
-    tell("h. diff of an unchanged cluster of 500 nodes", diff, build, 1.1, note)
+    print_ratio("h. diff of an unchanged cluster of 500 nodes", diff, build, 1.1, note)
 
 
 def main() -> None:
@@ -254,7 +258,7 @@ def main() -> None:
         sys.exit(f"there is no {', '.join(sorted(unknown))}; there are: {', '.join(benches)}")
     with tempfile.TemporaryDirectory(prefix="pvegen-bench-") as folder:
         for name in chosen:
-            benches[name](Desk(Path(folder)))
+            benches[name](Workstation(Path(folder)))
 
 
 if __name__ == "__main__":

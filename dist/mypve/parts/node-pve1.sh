@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a694e8d54591c0c21bf96d8a05f7ae082dfa15f4352715d7e2621b22ee3c0b87'
+digest='d20475a908601dc46877123a5839e0d40ab1e958580398de852321d5939887e4'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

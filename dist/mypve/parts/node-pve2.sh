@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4e46596b8f9a3ef4bb42fab0c5948a947cd5fb43d809c43466ac430afaafec17'
+digest='1057f103356739bbf9c345679fd48138f8d34674b69e595679ca68765f7ced06'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

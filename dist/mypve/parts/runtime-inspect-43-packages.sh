@@ -1,7 +1,9 @@
 # need_release FILE PATTERN [MAJOR-VERSION]: requires this OS release and Proxmox VE major version.
 need_release() {
     read -r release 2>/dev/null <"$1" || release=${release:-}
-    pve_version=$(pveversion 2>/dev/null | cut -s -d / -f 2)
+    pve_version=$(pveversion 2>/dev/null) # pve-manager/VERSION/COMMIT (running kernel: ...)
+    case $pve_version in */*) pve_version=${pve_version#*/} ;; *) pve_version='' ;; esac
+    pve_version=${pve_version%%/*}
     # shellcheck disable=SC2254 # match as a pattern
     case $release in $2) release_fits=${3:-${pve_version%%.*}} ;; *) release_fits='' ;; esac
     need --fault "need.release|file=$1|wanted=$2|series=${3:--}|found=$release|version=${pve_version:--}" "wrong system: the script needs Proxmox VE ${3:--} and $2 in $1; found: $release, ${pve_version:--}" \

@@ -277,7 +277,7 @@ function scan_shell_words(text, word,    i, char, quote, at, is_word_start) {
     return quote != ""
 }
 '
-    awk_etcnet_merge='
+    awk_etcnet_edits='
 # --- awk/etcnet/edit.awk
 # The edits, in their order. Whatever no edit touches is printed as it was read.
 #
@@ -788,7 +788,8 @@ function ensure_name_server(want,    have, lines, count, i) {
     }
     return append_line(Line[want, "interface"], "resolv.conf", Line[want, "text"])
 }
-
+'
+    awk_etcnet_main='
 # --- awk/etcnet/print.awk
 # From the model to the output.
 
@@ -978,7 +979,8 @@ new_network() {
         echo '= wanted'
         network_file
     } | awk -v Output="$1" -v Ours="$network_interfaces" -v Files="$etcnet_files" -v OwnAddress="${own_now:-}" \
-        -v ResolverDiffers="$resolver_differs" "$awk_common$awk_state_lines$awk_heirs$awk_etcnet_model$awk_etcnet_merge"
+        -v ResolverDiffers="$resolver_differs" \
+        "$awk_common$awk_state_lines$awk_heirs$awk_etcnet_model$awk_etcnet_edits$awk_etcnet_main"
 }
 
 # print_described_files: prints NAME/FILE:TEXT for the files of the described interfaces, and for the default options.

@@ -412,14 +412,14 @@ function print_duplicate_rules(    i, rule) {
 '
 }
 
-# print_running_state: prints links, addresses, routing rules and the routes of all tables, as state lines.
+# print_running_state [no-rules]: prints links, addresses, routing rules and the routes of all tables, as state lines.
 print_running_state() {
     {
         ip -d -o link show
         ip -o address show
         for family in -4 -6; do
             echo "$family"
-            ip "$family" rule show
+            [ -n "${1:-}" ] || ip "$family" rule show
             ip -o "$family" route show table all
         done
     } 2>/dev/null | awk "$awk_read_ip_output"
@@ -443,13 +443,12 @@ print_kernel_settings() {
 }
 
 # filter_missing [settings] <STATE-LINES: prints the commands that are needed to put these lines into effect. Without
-# "settings", the lines must include no kernel settings or neighbour entries.
+# "settings", the lines must include no routing rules, kernel settings or neighbour entries.
 filter_missing() {
     {
-        print_running_state
-        [ -z "${1:-}" ] || print_kernel_settings
+        if [ -n "${1:-}" ]; then print_running_state && print_kernel_settings; else print_running_state no-rules; fi
         echo wanted
-        cat
+        while IFS= read -r state_line || [ -n "$state_line" ]; do printf '%s\n' "$state_line"; done
     } | awk -v Ours="$network_interfaces" "$awk_common$awk_state_lines$awk_missing"
 }
 
@@ -460,7 +459,10 @@ print_missing_state() {
 
 # is_network_as_described: returns whether the described network is running. Sets $actual to the missing commands.
 is_network_as_described() {
-    actual=$(printf '%s\n' "$network_state" | filter_missing)
+    actual=$(filter_missing <<END
+$network_state
+END
+    )
     [ -z "$actual" ]
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b9aa19acfd73210705a6e57179b611eeaf46c5ff872ed6d5ef57ca65bd2f8d02'
+digest='5d8ca5f6f5b5f64e0701f890b53a0d068a517b75977209b69963b2e4710b6536'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6ccd22350149feac4cac3d4741b92e3f969155f63513733c3387ffe830bc7ec3'
+digest='9eb533a7dcae6e33b678dce81cae38b627bd89802355d80ac4380ea31553816f'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='703ad5a79c5095aca5b3be6f749ebcbb41949c514a5967f8941f1b9eae8435fa'
+digest='21be816af8b58fa2309d07ee1788b4eb1fab3fea8af34090cf0321a586e915ce'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -124,7 +124,7 @@ list_connected_networks() {
 # new_hosts <<END: prints /etc/hosts with the input lines in our marked block, except those that the file already has
 # elsewhere.
 new_hosts() {
-    single_name=$(allows_more_addresses "$node" || echo "$node")
+    if allows_more_addresses "$node"; then single_name=''; else single_name=$node; fi
     awk -v tag="pvegen $cluster: names" -v members=" $member_nodes " -v single="$single_name" \
         -v foreign=" ${foreign_hosts:-}" -v future="${future_addresses:-}" '
         # An additional address may stay if it follows the described one, belongs to this node, or is of the other IP

@@ -6,6 +6,7 @@ want_interfaces() {
     # check changes nothing, so the result from its precondition phase is still valid.
     if [ "$call-$phase" != check-want ]; then
         described_lines=$(cat)
+        if [ "$call" = check ]; then known_sources=$(sourced_files); fi
         interfaces=$(new_network whole && printf x) || interfaces=''
     fi
     [ "$phase" = want ] || elsewhere=$(stanzas_elsewhere)

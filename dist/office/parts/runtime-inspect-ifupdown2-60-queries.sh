@@ -4,8 +4,8 @@
 # it reads /etc/network/interfaces and the files that it includes.
 query_interfaces() {
     if [ "$#" = 1 ]; then
-        # shellcheck disable=SC2046 # the patterns are to be expanded
-        set -- "$1" /etc/network/interfaces $(sourced_files)
+        # shellcheck disable=SC2046,SC2086 # the patterns are to be expanded
+        set -- "$1" /etc/network/interfaces ${known_sources-$(sourced_files)}
     fi
     interfaces_query=$1
     shift
@@ -57,8 +57,8 @@ interfaces_of_others() {
 
 # stanzas_elsewhere: prints "FILE:LINE" for each stanza that an included file has for a described interface.
 stanzas_elsewhere() {
-    # shellcheck disable=SC2046 # the patterns are to be expanded
-    query_interfaces stanzas /dev/null $(sourced_files) | while read -r named place; do
+    # shellcheck disable=SC2046,SC2086 # the patterns are to be expanded
+    query_interfaces stanzas /dev/null ${known_sources-$(sourced_files)} | while read -r named place; do
         if is_word "$named" "$network_interfaces"; then printf '%s\n' "$place"; fi
     done
 }

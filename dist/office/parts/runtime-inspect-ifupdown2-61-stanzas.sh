@@ -16,8 +16,12 @@ new_network() {
 
 # print_merge_input: prints the described stanzas, and what the merge has to know about the running node.
 print_merge_input() {
-    printf '%s\n' "$described_lines" | prefix_lines wanted
-    printf '%s\n' "${network_lacks:-}" | prefix_lines missing
+    prefix_lines wanted <<END
+$described_lines
+END
+    prefix_lines missing <<END
+${network_lacks:-}
+END
     printf 'own-address %s\n' "${own_now:-}"
     print_script_mtus
     case $described_lines in *dns-nameservers*) print_resolver_state ;; *) ;; esac

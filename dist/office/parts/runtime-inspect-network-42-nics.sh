@@ -11,7 +11,8 @@ need_interface() {
 # need_free NAME UPPERS: requires that NAME is a port of no bridge or bond except UPPERS.
 need_free() {
     if [ "$phase" = want ] || [ ! -e "/sys/class/net/$1/master" ]; then return 0; fi
-    nic_master=$(basename "$(readlink "/sys/class/net/$1/master")")
+    nic_master=$(readlink "/sys/class/net/$1/master")
+    nic_master=${nic_master##*/}
     need --fault "need.nic_free|nic=$1" "interface $1 belongs to another bridge or bond" \
         "interface $1 belongs to no other bridge or bond" "It is a port of $nic_master. Remove it from there, also in the network configuration files, or correct the description." is_word "$nic_master" "$2"
 }
