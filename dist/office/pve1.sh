@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5d8ca5f6f5b5f64e0701f890b53a0d068a517b75977209b69963b2e4710b6536'
+digest='25b1435df384f8b896eeee4976682a4109ee9e32e26417fcb78d7be52c4ad5d0'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -896,7 +896,7 @@ accepts_writes() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.4.0 ifupdown2 8fcb3608896618ada2211f73ef4334ee870f89fe02cf921a170d26e8b7501f67
+# RUNTIME 0.4.0 ifupdown2 20beb17702d7e767ce9e0ca8d5202dcf77d0f0c4f5a7ad8f854d008c66a0c8a7
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -6726,11 +6726,13 @@ function is_address_option(key) {
         has_word("vrf vrrp arp-accept mpls-enable openvpn", key)
 }
 
-# Returns the canonical spelling of the first word of an option or a hook.
+# Returns the canonical spelling of the first word of an option or a hook. That includes ifupdown2'\''s aliases.
 function normalize_key(word) {
     word = tolower(word)
     gsub(/_/, "-", word)
-    return word == "slaves" ? "bond-slaves" : word
+    if (word == "slaves" || word == "bond-ports") return "bond-slaves"
+    if (word == "bridge-trunk") return "bridge-vids"
+    return has_word("endpoint local mode ttl", word) ? "tunnel-" word : word
 }
 
 # Returns the canonical spelling of a value, so that two values that mean the same are equal.
@@ -6744,7 +6746,10 @@ function normalize_value(key, words,    modes) {
         return modes[words + 1]
     }
     if (key == "bridge-vlan-aware") return has_word("yes on 1", words) ? "yes" : "no"
-    if (key == "bridge-vids") gsub(/[ ,]+/, " ", words)
+    if (key == "bridge-vids") {
+        sub(/ #.*/, "", words)
+        gsub(/[ ,]+/, " ", words)
+    }
     return words
 }
 
@@ -6767,6 +6772,11 @@ function read_line(file, text, path,    line, is_same_file) {
         parse_line(line, text)
     }
     Line[line, "original"] = Line[line, "text"]
+}
+
+# Returns true if the current record comes from the operand "-".
+function is_standard_input() {
+    return FILENAME == "-" || FILENAME == ""
 }
 
 # A backslash at the end continues a line. ifupdown2 also continues a comment, and skips any white
@@ -7192,7 +7202,7 @@ BEGIN {
     Wanted = create_file()
 }
 
-FILENAME ~ /^\// { read_line(File, $0, FILENAME); next }
+!is_standard_input() { read_line(File, $0, FILENAME); next }
 
 $1 == "wanted"      { read_described_line(Wanted, substr($0, length("wanted ") + 1)) }
 $1 == "missing"     { read_missing_command(squeeze_spaces(substr($0, length("missing ") + 1))) }
@@ -7994,7 +8004,7 @@ function admit_vlan(wanted,    name, id, settings, count, i, text) {
         if (has_vlan(Setting[settings[i], "value"], id)) return
     if (!count) return
     text = Setting[settings[1], "text"]
-    sub(/[ \t\r]*$/, " " id "&", text)
+    if (!sub(/[ \t]+#/, " " id "&", text)) sub(/[ \t\r]*$/, " " id "&", text)
     replace_setting(settings[1], text)
 }
 

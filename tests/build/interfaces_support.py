@@ -13,7 +13,7 @@ from pvegen import network
 
 _MODEL = (*COMMON, "interfaces/model", "interfaces/options", "interfaces/parse", "interfaces/ports")
 _EDITS = ("merge", "edit", "edit_moves", "edit_addresses", "edit_routes", "edit_ports", "edit_mtu", "edit_lines")
-_MERGE = (*_MODEL, *(f"interfaces/{name}" for name in _EDITS))
+MERGE_PROGRAM = (*_MODEL, *(f"interfaces/{name}" for name in _EDITS))
 _DESCRIPTION = """\
 format = 1
 [cluster]
@@ -47,7 +47,7 @@ def merge(
 ) -> str:
     """Merge the description into the file `text`. `facts` are further input lines of merge.awk."""
     stdin = "".join(f"wanted {line}\n" for line in list_described_lines(description)) + facts
-    return _run_on_text(_MERGE, text, stdin, {"Output": output, "Classic": "yes" if classic else ""}, awk)
+    return _run_on_text(MERGE_PROGRAM, text, stdin, {"Output": output, "Classic": "yes" if classic else ""}, awk)
 
 
 def query(name: str, text: str, *, classic: bool = False, awk: str = AWKS[0]) -> str:

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 import pytest
 from awk_support import AWKS, COMMON, run_awk
-from interfaces_support import format_description, merge, query
+from interfaces_support import MERGE_PROGRAM, format_description, merge, query
 
 LO = "auto lo\niface lo inet loopback\n"
 NIC = f"{LO}auto eno1\niface eno1 inet static\n\taddress 10.0.0.251/24\n\tgateway 10.0.0.1\n"
@@ -20,6 +20,11 @@ MTU = format_description('nic = "eno1"\naddress_on = "nic"\nmtu = 9000')
 BOND = '[[node.bond]]\nname = "bond0"\nnics = ["eno1", "eno2"]\n'
 DNS = format_description('nic = "eno1"', 'gateway = "10.0.0.1"\nnameservers = ["10.0.0.1"]')
 SEARCH = format_description('nic = "eno1"', 'gateway = "10.0.0.1"\nnameservers = ["10.0.0.1"]\nsearch = ["a.example"]')
+VLAN = format_description('nic = "eno1"\naddress_vlan = 20')
+VLAN_FILE = (
+    NIC.replace("eno1", "vmbr0.20")
+    + "auto vmbr0\niface vmbr0 inet manual\n\tbridge-ports eno1\n\tbridge-vlan-aware yes\n"
+)
 # The changes when the address of NIC moves to a new bridge.
 MOVE = (
     "-iface eno1 inet static", "+auto vmbr0", "+iface vmbr0 inet static", "+\tbridge-ports eno1", "+\tbridge-stp off",
@@ -162,6 +167,16 @@ CASES = {
         f"{BRIDGE}\tbridge-vlan-aware yes\n\tbridge-vids 2-4094\niface storage inet manual\n\tvlan-raw-device vmbr0\n\tvlan-id 30\n",
         replace("bridge-vids 2-4094", "bridge-vids 10 30"),
     ),
+    "bridge-trunk is bridge-vids": Case(
+        VLAN, f"{VLAN_FILE}\tbridge-trunk 10\n", replace("bridge-trunk 10", "bridge-trunk 10 20")
+    ),
+    "a VLAN is added before a comment": Case(
+        VLAN, f"{VLAN_FILE}\tbridge-vids 10 # not 20\n", replace("bridge-vids 10 # not 20", "bridge-vids 10 20 # not 20")
+    ),
+    "bond-ports is bond-slaves": Case(
+        format_description(f'nic = "bond0"\n{BOND}'),
+        BRIDGE.replace("ports eno1", "ports bond0") + "auto bond0\niface bond0 inet manual\n\tbond-ports eno1 eno2\n",
+    ),
     "another spelling of yes": Case(format_description('nic = "eno1"\nvlan_aware = true'), f"{BRIDGE}\tbridge-vlan-aware on\n"),
     "a VLAN port without a stanza": Case(
         format_description(f'nic = "bond0.10"\n{BOND}[[node.vlan]]\nparent = "bond0"\nid = 10'),
@@ -258,6 +273,13 @@ def test_script_that_sets_another_mtu_is_refused() -> None:
     assert merge(MTU, NIC, "script-mtu eno1 1400\n") == "unclear: mtu 1400, in if-up.d or rc.local"
 
 
+@pytest.mark.parametrize("awk", AWKS)
+def test_file_may_have_a_relative_path(awk: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    Path("interfaces").write_text(BRIDGE)
+    assert run_awk(MERGE_PROGRAM, awk=awk, operands=["-", "interfaces"]) == BRIDGE
+
+
 def test_moves_and_replaced_addresses_are_reported() -> None:
     file = NIC.replace(".251", ".250")
     assert merge(ENO1, file, output="moves") == "eno1:vmbr0\n"
@@ -324,3 +346,16 @@ def test_every_option_of_ifupdown2_has_a_scope() -> None:
     assert len(options) > 100
     hooks = {"pre-up", "up", "post-up", "pre-down", "down", "post-down"}
     assert {name for name in unknown if not name.startswith("ovs-")} - hooks == {"ppp-physdev", "provider", "vrf-table"}
+
+
+@pytest.mark.needs("ifquery")
+@pytest.mark.ci
+def test_every_alias_of_ifupdown2_is_known() -> None:
+    sources = "".join(path.read_text("utf-8") for path in Path("/usr/share/ifupdown2/addons").glob("*.py"))
+    options = dict(re.findall(r"""["']([a-z-]+)["']\s*:\s*\{[^{}]*?["']aliases["']\s*:\s*\[["']([a-z-]+)""", sources))
+    assert {"bond-slaves", "bridge-vids"} <= options.keys()
+    program = "{ print normalize_key($0), get_option_scope(normalize_key($0)) }"
+    found = run_awk((*COMMON, "interfaces/options"), program, "\n".join(options.values())).splitlines()
+    # Nothing compares the values of tunnel options, so their scope is enough.
+    for option, (key, scope) in zip(options, map(str.split, found), strict=True):
+        assert scope == "link" and (key == option or option.startswith("tunnel-")), option

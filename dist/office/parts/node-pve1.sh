@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5d8ca5f6f5b5f64e0701f890b53a0d068a517b75977209b69963b2e4710b6536'
+digest='25b1435df384f8b896eeee4976682a4109ee9e32e26417fcb78d7be52c4ad5d0'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='21be816af8b58fa2309d07ee1788b4eb1fab3fea8af34090cf0321a586e915ce'
+digest='733e927fccd83a8a38ea4a334b64fd944b7bca613bfcd8d6de90e5607ba20806'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -86,7 +86,7 @@ BEGIN {
     Wanted = create_file()
 }
 
-FILENAME ~ /^\// { read_line(File, $0, FILENAME); next }
+!is_standard_input() { read_line(File, $0, FILENAME); next }
 
 $1 == "wanted"      { read_described_line(Wanted, substr($0, length("wanted ") + 1)) }
 $1 == "missing"     { read_missing_command(squeeze_spaces(substr($0, length("missing ") + 1))) }
@@ -888,7 +888,7 @@ function admit_vlan(wanted,    name, id, settings, count, i, text) {
         if (has_vlan(Setting[settings[i], "value"], id)) return
     if (!count) return
     text = Setting[settings[1], "text"]
-    sub(/[ \t\r]*$/, " " id "&", text)
+    if (!sub(/[ \t]+#/, " " id "&", text)) sub(/[ \t\r]*$/, " " id "&", text)
     replace_setting(settings[1], text)
 }
 

@@ -20,9 +20,9 @@ BEGIN {
     Provided = create_file()
 }
 
-{ read_note(squeeze_spaces($0), FILENAME !~ /^\//) }
-FILENAME ~ /^\//      { read_line(Provided, $0, FILENAME); next }
-!is_comment($0)       { read_line(Running, $0, "") }
+{ read_note(squeeze_spaces($0), is_standard_input()) }
+!is_standard_input() { read_line(Provided, $0, FILENAME); next }
+!is_comment($0)      { read_line(Running, $0, "") }
 
 END {
     collect_facts(Running)

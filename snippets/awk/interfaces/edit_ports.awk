@@ -142,7 +142,7 @@ function admit_vlan(wanted,    name, id, settings, count, i, text) {
         if (has_vlan(Setting[settings[i], "value"], id)) return
     if (!count) return
     text = Setting[settings[1], "text"]
-    sub(/[ \t\r]*$/, " " id "&", text)
+    if (!sub(/[ \t]+#/, " " id "&", text)) sub(/[ \t\r]*$/, " " id "&", text)
     replace_setting(settings[1], text)
 }
 

@@ -24,7 +24,7 @@ BEGIN {
     Wanted = create_file()
 }
 
-FILENAME ~ /^\// { read_line(File, $0, FILENAME); next }
+!is_standard_input() { read_line(File, $0, FILENAME); next }
 
 $1 == "wanted"      { read_described_line(Wanted, substr($0, length("wanted ") + 1)) }
 $1 == "missing"     { read_missing_command(squeeze_spaces(substr($0, length("missing ") + 1))) }

@@ -22,11 +22,13 @@ function is_address_option(key) {
         has_word("vrf vrrp arp-accept mpls-enable openvpn", key)
 }
 
-# Returns the canonical spelling of the first word of an option or a hook.
+# Returns the canonical spelling of the first word of an option or a hook. That includes ifupdown2's aliases.
 function normalize_key(word) {
     word = tolower(word)
     gsub(/_/, "-", word)
-    return word == "slaves" ? "bond-slaves" : word
+    if (word == "slaves" || word == "bond-ports") return "bond-slaves"
+    if (word == "bridge-trunk") return "bridge-vids"
+    return has_word("endpoint local mode ttl", word) ? "tunnel-" word : word
 }
 
 # Returns the canonical spelling of a value, so that two values that mean the same are equal.
@@ -40,6 +42,9 @@ function normalize_value(key, words,    modes) {
         return modes[words + 1]
     }
     if (key == "bridge-vlan-aware") return has_word("yes on 1", words) ? "yes" : "no"
-    if (key == "bridge-vids") gsub(/[ ,]+/, " ", words)
+    if (key == "bridge-vids") {
+        sub(/ #.*/, "", words)
+        gsub(/[ ,]+/, " ", words)
+    }
     return words
 }

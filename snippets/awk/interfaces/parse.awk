@@ -18,6 +18,11 @@ function read_line(file, text, path,    line, is_same_file) {
     Line[line, "original"] = Line[line, "text"]
 }
 
+# Returns true if the current record comes from the operand "-".
+function is_standard_input() {
+    return FILENAME == "-" || FILENAME == ""
+}
+
 # A backslash at the end continues a line. ifupdown2 also continues a comment, and skips any white
 # space after the backslash, blank lines included (process_interfaces in networkinterfaces.py).
 function is_continued(line) {
