@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='1057f103356739bbf9c345679fd48138f8d34674b69e595679ca68765f7ced06'
+digest='d7590b41350392ac5886653ec29d7ce4091c98bba4cf0c954a2445d34c98502d'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1333,7 +1333,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.4.0 etcnet 4264ff8017ecb2c36362446c233856181133219a4b3613b5e4cec9b34dde06d9
+# RUNTIME 0.4.0 etcnet 03aa246d3dcf5bf5d5f9cf40cc4fef556ef4a5c0332d97e6273a447d497fa6e0
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5607,19 +5607,20 @@ $2 == "dev" && $4 == "proxy" { print "ip neighbour replace proxy", $1, "dev", $3
 #
 # Besides the wanted lines that are not in effect, it prints commands that delete
 #   - an address that is wanted with another prefix length, or without a lifetime;
-#   - the addresses of a port, and of a link that is to be down with no address;
+#   - the addresses of a port, unless they are wanted too, and those of a link that is to be down with no address;
 #   - a second copy of a wanted routing rule.
 
-BEGIN { IsWantedPart = RuleCount = DownCount = 0 }
+BEGIN { IsWantedPart = WantedCount = RuleCount = DownCount = 0 }
 
 $0 == "wanted" { IsWantedPart = 1; next }
 NF {
     parse_state_line($0, Item)
-    if (IsWantedPart) compare_wanted(Item)
+    if (IsWantedPart) record_wanted(Item)
     else record_running(Item)
 }
 
 END {
+    compare_all_wanted()
     print_addresses_of_down_links()
     print_duplicate_rules()
 }
@@ -5637,6 +5638,18 @@ function record_running(item,    name, essence) {
         Addresses[name] = append_word(Addresses[name], get_written_address(item))
         Address[name, item["address"]] = get_written_address(item)
         if (has_word(item["text"], "peer")) HasPeer[name, item["address"]] = 1
+    }
+}
+
+function record_wanted(item) {
+    Wanted[++WantedCount] = item["text"]
+    if (item["kind"] == "address") IsWantedAddress[item["interface"], get_written_address(item)] = 1
+}
+
+function compare_all_wanted(    i, item) {
+    for (i = 1; i <= WantedCount; i++) {
+        parse_state_line(Wanted[i], item)
+        compare_wanted(item)
     }
 }
 
@@ -5696,7 +5709,8 @@ function get_written_address(item,    word) {
 function print_address_deletions(name,    address, count, i) {
     if (!(name in Addresses)) return
     count = split(Addresses[name], address, " ")
-    for (i = count; i > 0; i--) print "ip address del", address[i], "dev", name
+    for (i = count; i > 0; i--)
+        if (!((name, address[i]) in IsWantedAddress)) print "ip address del", address[i], "dev", name
 }
 
 function print_addresses_of_down_links(    i) {
@@ -6763,7 +6777,7 @@ print_firewall_repairs() {
     if [ ! -s "$switch/before" ]; then return 0; fi # the node has rebooted in between
     {
         # Each "iptables -D RULE" of the old files, outside comments.
-        grep -r -h -e 'tables.* -D ' "$switch/old" | sed '/^[[:blank:]]*#/d' | tr ';&|' '\n\n\n' |
+        grep -r -h -e 'tables.* -D ' "$switch/old" | sed '/^[[:blank:]]*#/d' | tr ';&|' '\n' |
             sed -n 's/.*tables.* -D /deleted -A /p'
         print_firewall_rules | sed 's/^/now /'
         sed 's/^/before /' "$switch/filters"
@@ -6848,7 +6862,7 @@ print_overriding_files() {
 
 # sets_link_mtu HOOK: returns whether the script sets the MTU of a link. The MTU of a route does not count.
 sets_link_mtu() {
-    grep -s -e '' "$1" | sed 's/#.*//' | tr ';&|' '\n\n\n' | grep -e ' mtu ' | grep -q -v -E -e ' (r|ro|route) '
+    grep -s -e '' "$1" | sed 's/#.*//' | tr ';&|' '\n' | grep -e ' mtu ' | grep -q -v -E -e ' (r|ro|route) '
 }
 
 # network_text: prints the options, addresses and routes of all interfaces, each line after the path of its file.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9141e007c86566ce1d3ce76e27c243ceb764fcc20208eea56a8c7c609771cb63'
+digest='e660b697552757057fffa3d3589986bf5cfef3db7865d875586f5624d3910b42'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1198,7 +1198,7 @@ accepts_writes() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.4.0 ifupdown2 20beb17702d7e767ce9e0ca8d5202dcf77d0f0c4f5a7ad8f854d008c66a0c8a7
+# RUNTIME 0.4.0 ifupdown2 eba11e942a8b5ce20c9dd36d39676c5dcfe0b2dff89d68d752e53dc22b437d8b
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5473,19 +5473,20 @@ $2 == "dev" && $4 == "proxy" { print "ip neighbour replace proxy", $1, "dev", $3
 #
 # Besides the wanted lines that are not in effect, it prints commands that delete
 #   - an address that is wanted with another prefix length, or without a lifetime;
-#   - the addresses of a port, and of a link that is to be down with no address;
+#   - the addresses of a port, unless they are wanted too, and those of a link that is to be down with no address;
 #   - a second copy of a wanted routing rule.
 
-BEGIN { IsWantedPart = RuleCount = DownCount = 0 }
+BEGIN { IsWantedPart = WantedCount = RuleCount = DownCount = 0 }
 
 $0 == "wanted" { IsWantedPart = 1; next }
 NF {
     parse_state_line($0, Item)
-    if (IsWantedPart) compare_wanted(Item)
+    if (IsWantedPart) record_wanted(Item)
     else record_running(Item)
 }
 
 END {
+    compare_all_wanted()
     print_addresses_of_down_links()
     print_duplicate_rules()
 }
@@ -5503,6 +5504,18 @@ function record_running(item,    name, essence) {
         Addresses[name] = append_word(Addresses[name], get_written_address(item))
         Address[name, item["address"]] = get_written_address(item)
         if (has_word(item["text"], "peer")) HasPeer[name, item["address"]] = 1
+    }
+}
+
+function record_wanted(item) {
+    Wanted[++WantedCount] = item["text"]
+    if (item["kind"] == "address") IsWantedAddress[item["interface"], get_written_address(item)] = 1
+}
+
+function compare_all_wanted(    i, item) {
+    for (i = 1; i <= WantedCount; i++) {
+        parse_state_line(Wanted[i], item)
+        compare_wanted(item)
     }
 }
 
@@ -5562,7 +5575,8 @@ function get_written_address(item,    word) {
 function print_address_deletions(name,    address, count, i) {
     if (!(name in Addresses)) return
     count = split(Addresses[name], address, " ")
-    for (i = count; i > 0; i--) print "ip address del", address[i], "dev", name
+    for (i = count; i > 0; i--)
+        if (!((name, address[i]) in IsWantedAddress)) print "ip address del", address[i], "dev", name
 }
 
 function print_addresses_of_down_links(    i) {
@@ -6629,7 +6643,7 @@ print_firewall_repairs() {
     if [ ! -s "$switch/before" ]; then return 0; fi # the node has rebooted in between
     {
         # Each "iptables -D RULE" of the old files, outside comments.
-        grep -r -h -e 'tables.* -D ' "$switch/old" | sed '/^[[:blank:]]*#/d' | tr ';&|' '\n\n\n' |
+        grep -r -h -e 'tables.* -D ' "$switch/old" | sed '/^[[:blank:]]*#/d' | tr ';&|' '\n' |
             sed -n 's/.*tables.* -D /deleted -A /p'
         print_firewall_rules | sed 's/^/now /'
         sed 's/^/before /' "$switch/filters"

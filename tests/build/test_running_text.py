@@ -80,6 +80,7 @@ OWN = "ip address add 10.0.0.5/24 dev vmbr0"
 ROUTE = "ip -4 route add 10.8.0.0/16 via 10.0.0.2 dev vmbr0"
 RULE = "ip -4 rule add pref {} from 10.9.0.0/16 lookup 9"
 PORT = "ip link set eth0 master vmbr0"
+ON_PORT = "ip address add 10.1.0.5/32 dev eth0"
 MISSING = {
     "attributes that the kernel adds": ([OWN.replace(" dev", " brd 10.0.0.255 scope global dev")], [OWN], []),
     "another prefix length": ([OWN.replace("24", "16")], [OWN], ["ip address del 10.0.0.5/16 dev vmbr0", OWN]),
@@ -98,6 +99,7 @@ MISSING = {
         [PORT],
         ["ip address del 10.2.0.5/24 dev eth0", "ip address del 10.1.0.5/24 dev eth0"],
     ),
+    "a wanted address of a port": ([PORT, ON_PORT], [PORT, ON_PORT], []),
     "a second copy of a rule": (
         [RULE.format(8), RULE.format(9)],
         [RULE.format(9)],

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d20475a908601dc46877123a5839e0d40ab1e958580398de852321d5939887e4'
+digest='201fff0d76833ee2052012903a8de4db108abc44005cecdc16ae4f65bd9841dd'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='1057f103356739bbf9c345679fd48138f8d34674b69e595679ca68765f7ced06'
+digest='d7590b41350392ac5886653ec29d7ce4091c98bba4cf0c954a2445d34c98502d'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

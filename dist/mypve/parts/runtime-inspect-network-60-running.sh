@@ -302,19 +302,20 @@ $2 == "dev" && $4 == "proxy" { print "ip neighbour replace proxy", $1, "dev", $3
 #
 # Besides the wanted lines that are not in effect, it prints commands that delete
 #   - an address that is wanted with another prefix length, or without a lifetime;
-#   - the addresses of a port, and of a link that is to be down with no address;
+#   - the addresses of a port, unless they are wanted too, and those of a link that is to be down with no address;
 #   - a second copy of a wanted routing rule.
 
-BEGIN { IsWantedPart = RuleCount = DownCount = 0 }
+BEGIN { IsWantedPart = WantedCount = RuleCount = DownCount = 0 }
 
 $0 == "wanted" { IsWantedPart = 1; next }
 NF {
     parse_state_line($0, Item)
-    if (IsWantedPart) compare_wanted(Item)
+    if (IsWantedPart) record_wanted(Item)
     else record_running(Item)
 }
 
 END {
+    compare_all_wanted()
     print_addresses_of_down_links()
     print_duplicate_rules()
 }
@@ -332,6 +333,18 @@ function record_running(item,    name, essence) {
         Addresses[name] = append_word(Addresses[name], get_written_address(item))
         Address[name, item["address"]] = get_written_address(item)
         if (has_word(item["text"], "peer")) HasPeer[name, item["address"]] = 1
+    }
+}
+
+function record_wanted(item) {
+    Wanted[++WantedCount] = item["text"]
+    if (item["kind"] == "address") IsWantedAddress[item["interface"], get_written_address(item)] = 1
+}
+
+function compare_all_wanted(    i, item) {
+    for (i = 1; i <= WantedCount; i++) {
+        parse_state_line(Wanted[i], item)
+        compare_wanted(item)
     }
 }
 
@@ -391,7 +404,8 @@ function get_written_address(item,    word) {
 function print_address_deletions(name,    address, count, i) {
     if (!(name in Addresses)) return
     count = split(Addresses[name], address, " ")
-    for (i = count; i > 0; i--) print "ip address del", address[i], "dev", name
+    for (i = count; i > 0; i--)
+        if (!((name, address[i]) in IsWantedAddress)) print "ip address del", address[i], "dev", name
 }
 
 function print_addresses_of_down_links(    i) {

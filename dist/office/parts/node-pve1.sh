@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='25b1435df384f8b896eeee4976682a4109ee9e32e26417fcb78d7be52c4ad5d0'
+digest='a5fe3568ae68ab44e1cb6b80c113a75030e92d214679d2885e43ad70a4ab9c02'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9141e007c86566ce1d3ce76e27c243ceb764fcc20208eea56a8c7c609771cb63'
+digest='e660b697552757057fffa3d3589986bf5cfef3db7865d875586f5624d3910b42'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -2,7 +2,7 @@
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.4.0 ifupdown2 20beb17702d7e767ce9e0ca8d5202dcf77d0f0c4f5a7ad8f854d008c66a0c8a7
+# RUNTIME 0.4.0 ifupdown2 eba11e942a8b5ce20c9dd36d39676c5dcfe0b2dff89d68d752e53dc22b437d8b
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

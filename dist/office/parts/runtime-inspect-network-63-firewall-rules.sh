@@ -162,7 +162,7 @@ print_firewall_repairs() {
     if [ ! -s "$switch/before" ]; then return 0; fi # the node has rebooted in between
     {
         # Each "iptables -D RULE" of the old files, outside comments.
-        grep -r -h -e 'tables.* -D ' "$switch/old" | sed '/^[[:blank:]]*#/d' | tr ';&|' '\n\n\n' |
+        grep -r -h -e 'tables.* -D ' "$switch/old" | sed '/^[[:blank:]]*#/d' | tr ';&|' '\n' |
             sed -n 's/.*tables.* -D /deleted -A /p'
         print_firewall_rules | sed 's/^/now /'
         sed 's/^/before /' "$switch/filters"

@@ -76,7 +76,7 @@ print_overriding_files() {
 
 # sets_link_mtu HOOK: returns whether the script sets the MTU of a link. The MTU of a route does not count.
 sets_link_mtu() {
-    grep -s -e '' "$1" | sed 's/#.*//' | tr ';&|' '\n\n\n' | grep -e ' mtu ' | grep -q -v -E -e ' (r|ro|route) '
+    grep -s -e '' "$1" | sed 's/#.*//' | tr ';&|' '\n' | grep -e ' mtu ' | grep -q -v -E -e ' (r|ro|route) '
 }
 
 # network_text: prints the options, addresses and routes of all interfaces, each line after the path of its file.
