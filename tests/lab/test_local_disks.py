@@ -37,7 +37,7 @@ RESET = "echo b >/proc/sysrq-trigger"
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[PveNode]:
     require_vm()
-    with PveNode(tmp_path_factory.mktemp("disks"), "abcdefghijklmnopqrstuvw") as booted:
+    with PveNode(tmp_path_factory.mktemp("disks"), "abcdefghijklmnopqrstuvwxyzABC") as booted:
         yield booted
 
 
@@ -113,17 +113,29 @@ def test_the_imported_description_has_nothing_to_do(node: PveNode) -> None:
         run_script(node, imported, "check", step).expect(0)
 
 
-def test_pools_that_differ_are_reported_and_left(node: PveNode) -> None:
-    tables = (
-        format_pool_table("zfs", "tank", "ab", raidlevel="mirror", ashift=12)
-        + format_pool_table("zfs", "striped", "cedf", raidlevel="raid10")
-        + format_pool_table("lvmthin", "thin-a", "w")
-        + format_pool_table("directory", "dir-a", "k", filesystem="ext4")
-    )
-    assert run_disks_step(node, tables, "apply").expect(0).changes == 0
-    failures = run_disks_step(node, tables, "verify").expect(1).failures
-    assert [re.findall(r"has the (\w+)", one) for one in failures] == [["ashift"], ["layout"], ["disk"], ["filesystem"]]
-    assert node.run(f"wipefs -n {get_disk_path('w')}").check().stdout == ""
+def test_manually_created_pools_are_compared_and_left(node: PveNode) -> None:
+    first, second, thin, plain = (get_disk_path(serial) for serial in "xyzA")
+    node.run(f"""set -e
+        zpool create manual mirror {first} {second}
+        vgcreate manual {thin}; lvcreate --type thin-pool -L 1G -n manual manual
+        mkfs.ext4 -q {plain}; mkdir -p /mnt/pve/manual; mount {plain} /mnt/pve/manual
+        echo '{plain} /mnt/pve/manual ext4 nofail' >>/etc/fstab
+        udevadm settle""").check()
+
+    def describe_pools(serials: str, ashift: int, filesystem: str) -> str:
+        return (
+            format_pool_table("zfs", "manual", serials[:2], raidlevel="mirror", ashift=ashift, add_storage=False)
+            + format_pool_table("lvmthin", "manual", serials[2], add_storage=False)
+            + format_pool_table("directory", "manual", serials[3], filesystem=filesystem, add_storage=False)
+        )
+
+    # ZFS has chosen the ashift for the sectors of 512 bytes, and the pool property is 0.
+    run_disks_step(node, describe_pools("yxzA", 9, "ext4"), "verify").expect(0)
+    other = describe_pools("xBCA", 12, "xfs")
+    assert run_disks_step(node, other, "apply").expect(0).changes == 0
+    failures = run_disks_step(node, other, "verify").expect(1).failures
+    assert [re.findall(r"has the (\w+)", one)[0] for one in failures] == ["layout", "ashift", "disk", "filesystem"]
+    assert node.run(f"wipefs -n {get_disk_path('B')} {get_disk_path('C')}").check().stdout == ""
 
 
 def test_verify_fails_on_a_degraded_pool(node: PveNode) -> None:
@@ -195,8 +207,8 @@ def test_a_late_power_cut_is_finished_by_the_next_apply(node: PveNode, tables: s
 
 
 def test_an_exported_pool_is_named_and_kept(node: PveNode) -> None:
-    tables = format_pool_table("zfs", "parity", "ghi", raidlevel="raidz", add_storage=False)
-    node.run("zpool export parity").check()
+    tables = format_pool_table("zfs", "moved", "w", raidlevel="single", add_storage=False)
+    node.run(f"zpool create moved {get_disk_path('w')} && zpool export moved && udevadm settle").check()
     refused = run_disks_step(node, tables, "apply").expect(78)
     (command,) = {re.findall("zpool import [^.]*", one.yaml["help"])[0] for one in refused.tap.failures()}
     node.run(command).check()
