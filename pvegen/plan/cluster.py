@@ -116,6 +116,8 @@ def _list_storage_requirements(storage: Storage, target: Target) -> list[dict[st
     elif storage.is_mountpoint:
         mounted = storage.path if storage.is_mountpoint is True else storage.is_mountpoint
         found.append({"kind": "mounted", "path": str(mounted)})
+    if storage.type == "btrfs":
+        found.append({"kind": "btrfs", "path": str(storage.path)})
     if storage.keyring is False and storage.monhost:
         found.append({"kind": "no_key"})
     return [{"id": storage.id, **need} for need in found]

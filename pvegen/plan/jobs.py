@@ -80,15 +80,19 @@ def _format_weekdays(job: Backup) -> str:
     return ",".join(days) if len(days) < len(known.DAYS) else ""
 
 
+def _format_schedule(job: Backup) -> str:
+    """Return the schedule option of a job in jobs.cfg. A time without days keeps the existing days."""
+    if job.schedule is not None:
+        return f"schedule={job.schedule}"
+    if job.days is None:
+        return f"schedule+={job.time}"
+    return "schedule=" + f"{_format_weekdays(job)} {job.time}".lstrip()
+
+
 def _plan_named_job(job: Backup, target: Target) -> dict[str, Any]:
-    """Return the values of a job in jobs.cfg. If no days are specified, the existing ones are kept."""
-    schedule = (
-        f"schedule+={job.time}"
-        if job.days is None
-        else f"schedule={_format_weekdays(job)} {job.time}".replace("= ", "=")
-    )
+    """Return the values of a job in jobs.cfg."""
     words = [
-        schedule,
+        _format_schedule(job),
         f"storage={job.storage}",
         _format_guest_selection(job) or "all?=1",
         *_format_job_options(job, target),

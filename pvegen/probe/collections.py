@@ -35,6 +35,9 @@ def import_collection_objects(lines: Sequence[str], data: dict[str, Any]) -> Not
             if one is None:
                 notes.setdefault((), []).append(import_message("other_thing", thing=f"{file}: {section.id}"))
                 continue
+            if one.name == "sdn.zone" and (fabric := dict(section.options).get("fabric")):
+                notes.setdefault((), []).append(import_message("zone_on_fabric", zone=section.id, fabric=fabric))
+                continue
             found = _import_object(one, section)
             tables = _get_collection_tables(data, one.name)
             tables.append(found.table)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ipaddress
 import re
 from collections.abc import Container, Mapping, Sequence
 from typing import Any, NamedTuple
@@ -10,11 +11,13 @@ from pvegen.describe.model.jobs import Backup, Datacenter
 from pvegen.probe.facts import Facts
 from pvegen.probe.sections import ImportedTable, convert_to_toml_value, import_option, parse_config_sections
 from pvegen.pve import datacenter as known
+from pvegen.pve.calendar_event import find_invalid_part
 from pvegen.pve.storage import list_legacy_options
 from pvegen.pve.versions import target_lacks_feature
 from pvegen.targets import Target
 
-_SCHEDULE = re.compile(r"(?:([a-z0-9.,-]+) )?([0-9]{1,2}):([0-9]{2})")
+_SIMPLE_EVENT = re.compile(r"(?:([a-z.,]+) )?([0-9]{1,2}):([0-9]{2})")
+_CRON_SCHEDULE = re.compile(r"(?:([a-z0-9,-]+) )?([0-9]{1,2}):([0-9]{2})")
 _NAMES = {
     key.replace("_", "-"): key
     for key in (
@@ -47,6 +50,8 @@ def import_datacenter_options(lines: Sequence[str]) -> ImportedTable:
             # The migration type may be given without "type=".
             key, _, said = part.rpartition("=") if "=" not in part else part.partition("=")
             key = key or "type"
+            if (name, key) == ("migration", "network"):
+                said = _normalize_network(said)
             if (name, key) in keys:
                 found.table[keys[name, key]] = convert_to_toml_value(Datacenter.KEYS[keys[name, key]].kind, said)
             else:
@@ -81,16 +86,32 @@ def import_backup_jobs(
 
 def _import_backup_job(job: _Job, number: int, names: Mapping[str, str]) -> ImportedTable | None:
     """Return the table for a job, or None if it is not a backup job or its schedule cannot be described."""
-    schedule = _SCHEDULE.fullmatch(dict(job.options).get("schedule", ""))
-    days = _parse_weekdays(schedule[1] or "") if schedule else None
-    if job.type != "vzdump" or schedule is None or days is None:
+    schedule = _import_schedule(job)
+    if job.type != "vzdump" or schedule is None:
         return None
-    table: dict[str, Any] = {"id": job.id or f"job{number}", "time": f"{int(schedule[2]):02}:{schedule[3]}"}
-    found = ImportedTable(table | ({"days": days} if days else {}), [])
+    found = ImportedTable({"id": job.id or f"job{number}", **schedule}, [])
     for option, text in job.options:
         if option != "schedule" and (option, text) not in (("all", "1"), ("enabled", "1")):
             import_option(found, Backup.KEYS, names, option, text)
     return found
+
+
+def _import_schedule(job: _Job) -> dict[str, Any] | None:
+    """Return `time` and `days` if they can express the job's schedule, otherwise `schedule`, or None if neither can."""
+    text = dict(job.options).get("schedule", "")
+    # Only cron has numbered weekdays. In a calendar event, "1-5" is 5 January.
+    simple = (_SIMPLE_EVENT if job.id else _CRON_SCHEDULE).fullmatch(text)
+    if simple and (days := _parse_weekdays(simple[1] or "")) is not None:
+        return {"time": f"{int(simple[2]):02}:{simple[3]}"} | ({"days": days} if days else {})
+    return {"schedule": text} if job.id and find_invalid_part(text) is None else None
+
+
+def _normalize_network(text: str) -> str:
+    """Return the network of an address with a prefix. The web interface stores a node's address for migration."""
+    try:
+        return str(ipaddress.ip_network(text, strict=False))
+    except ValueError:
+        return text
 
 
 def _parse_weekdays(text: str) -> list[str] | None:

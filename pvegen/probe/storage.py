@@ -31,7 +31,7 @@ def import_storages(lines: Sequence[str], target: Target) -> tuple[list[Imported
             # Redundant slashes do not change a path.
             value = re.sub(r"/+", "/", text).rstrip("/") or "/" if option in ("path", "export") else text
             # The default mount point is omitted.
-            if section.type == "dir" or (option, value) != ("path", f"/mnt/pve/{section.id}"):
+            if section.type in ("dir", "btrfs") or (option, value) != ("path", f"/mnt/pve/{section.id}"):
                 import_option(one, Storage.KEYS, names, option, value)
         if section.id in known.OWN and one.table.pop("path", "") and _is_installer_default(one):
             continue

@@ -21,7 +21,7 @@ _WILDCARD = re.compile(r"\*(?:/(?P<step>[0-9]{1,9}))?")
 
 
 def find_invalid_part(event: str) -> str | None:
-    """Return the first invalid word of `[WEEKDAYS] [[YEARS-]MONTHS-DAYS] [[HOURS:]MINUTES[:SECONDS]] [UTC]`, or None."""
+    """Return the first invalid word of `[WEEKDAYS] [DATE] [TIME] [UTC]`, or None if the event is valid."""
     words = re.split(" +", event.removesuffix("UTC").rstrip(" "))
     if len(words) == 1 and words[0] in _KEYWORDS:
         return None

@@ -34,6 +34,9 @@ OPTIONS: dict[str, Option] = {
     "migration_network": Option("migration", "network"),
     "migration_type": Option("migration", "type"),
     "ha_shutdown_policy": Option("ha", "shutdown_policy", "5.4"),
+    "crs_ha": Option("crs", "ha", "7.3"),
+    "crs_ha_rebalance_on_start": Option("crs", "ha-rebalance-on-start", "7.4"),
+    "crs_ha_auto_rebalance": Option("crs", "ha-auto-rebalance", "9.2"),
     "next_id_lower": Option("next-id", "lower", "7.2"),
     "next_id_upper": Option("next-id", "upper", "7.2"),
     "description": Option("description", "", "7.1"),
@@ -53,6 +56,7 @@ LANGUAGES = {
 VALUES: dict[str, dict[str, str]] = {
     "language": LANGUAGES,
     "console": {"xtermjs": "5.2"},
+    "crs_ha": {"dynamic": "9.2"},
     "ha_shutdown_policy": {"migrate": "6.1"},
 }
 KEYBOARDS = (
@@ -63,7 +67,7 @@ KEYBOARDS = (
 # Since this version, jobs have IDs and are in jobs.cfg. Earlier versions store them as lines of vzdump.cron.
 NAMED_JOBS_SINCE = "7.1"
 ZSTD_SINCE = "6.2"
-_JOB = {"pool": "6.0", "comment": NAMED_JOBS_SINCE, "notes_template": "7.2"}
+_JOB = {"pool": "6.0", "comment": NAMED_JOBS_SINCE, "schedule": NAMED_JOBS_SINCE, "notes_template": "7.2"}
 DAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 
 

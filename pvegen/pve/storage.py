@@ -43,6 +43,15 @@ TYPES: dict[str, StorageType] = {
     "dir": StorageType(
         "4.0", ("path",), ("path",), {"is_mountpoint": "4.0", "shared": "4.0"}, _DISKS, (*_FILES, "none")
     ),
+    "btrfs": StorageType(
+        "7.0",
+        ("path",),
+        ("path",),
+        {"is_mountpoint": "7.0", "shared": "7.0", "nocow": "7.0"},
+        _DISKS,
+        (*_FILES, "none"),
+        ("btrfs", {"dpkg": "btrfs-progs", "rpm": "btrfs-progs"}),
+    ),
     "lvm": StorageType("4.0", ("vgname",), ("vgname",), {"shared": "4.0", "saferemove": "4.0"}, ("images",), _DISKS),
     "lvmthin": StorageType("4.0", ("vgname", "thinpool"), ("vgname", "thinpool"), {}, _DISKS, _DISKS),
     "zfspool": StorageType("4.0", ("pool",), ("pool",), {"sparse": "4.0", "blocksize": "4.0"}, _DISKS, _DISKS),

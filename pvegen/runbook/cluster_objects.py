@@ -57,7 +57,10 @@ def list_cluster_objects(view: View) -> list[tuple[str, str, str]]:
         given = f"{', '.join(acl.roles)}: {acl.path}"
         found += [("acl", who, given) for who in (*acl.groups, *acl.users, *acl.tokens)]
     found += [("pool", one.name, _join_nonempty(one.comment)) for one in described.pool]
-    found += [("backup", one.id, _join_nonempty(*one.days or (), one.time, one.storage)) for one in described.backup]
+    found += [
+        ("backup", one.id, _join_nonempty(*one.days or (), one.time, one.schedule, one.storage))
+        for one in described.backup
+    ]
     for kind, table in (("datacenter", described.datacenter), ("firewall", described.firewall)):
         found += [(kind, name, _format_value(getattr(table, name))) for name in table.list_explicit_keys()]
     return [*found, *_list_collection_objects(view)]

@@ -16,6 +16,8 @@ step_storage() {
         need {{ check("storage.zfs", name=need.pool, id=id) }} {{ m("storage.zfs_do") }} has_zfs {{ need.pool }}
 {% elif need.kind == "no_key" %}
         need {{ check("storage.no_key", id=id) }} {{ m("storage.no_key_do", id=id) }} test ! -e /etc/pve/priv/ceph.client.admin.keyring
+{% elif need.kind == "btrfs" %}
+        need {{ check("storage.btrfs", path=need.path, id=id) }} {{ m("storage.btrfs_do") }} is_on_btrfs {{ need.path }}
 {% elif need.kind == "mounted" %}
         need {{ check("storage.mounted", path=need.path, id=id) }} {{ m("storage.mounted_do") }} is_mounted {{ need.path }}
 {% endif %}

@@ -74,6 +74,7 @@ def test_chapters_are_one_text_and_in_those_scripts_that_need_them(tmp_path: Pat
     things += '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
     things += '[[realm]]\nname = "corp"\ntype = "ad"\ndomain = "corp.example.org"\nserver1 = "10.0.0.5"\nsync_time = "04:00"\n'
     things += '[[storage]]\nid = "disk"\ntype = "zfspool"\npool = "tank"\n[[pool]]\nname = "web"\nstorages = ["disk"]\n'
+    things += '[[storage]]\nid = "subvolumes"\ntype = "btrfs"\npath = "/srv/btrfs"\n'
     sdn = workstation.view_of(workstation.small(target="pve-9") + things, tmp_path)
     pools = format_pool_table("zfs", "tank", "ab", raidlevel="mirror") + format_pool_table("lvmthin", "fast", "c")
     pools += format_pool_table("directory", "files", "d")

@@ -20,6 +20,7 @@ from pvegen.commands.probe import write_probe_script
 from pvegen.describe.writing import commented_toml
 from pvegen.errors import UserError
 from pvegen.probe.cluster import import_cluster
+from pvegen.probe.collections import import_collection_objects
 from pvegen.probe.facts import BrokenFacts, parse_facts
 from pvegen.probe.storage import import_storages
 from pvegen.targets import get_builtin_targets
@@ -301,7 +302,7 @@ def test_people_rights_and_options_are_described() -> None:
         "account group:admins:anna@corp,root@pam:Run%3A all", "account role:Ops:VM.Audit,VM.Console", "account pool:web:Shop:100,101:data",
         "account acl:0:/vms:@admins,anna@corp,anna@corp!ci:Ops,PVEAuditor", "realm pam: pam", "realm comment x", "realm ldap: corp",
         "realm base_dn dc=x", "realm user_attr uid", "realm server1 10.0.0.5", "realm secure 1", "option migration: secure,network=10.0.0.0/24",
-        "option crs: ha=static", "option language: de", "job vzdump: nightly", "job schedule sat 05:30", "job mode stop", "job enabled 0",
+        "option crs: ha=static,ha-auto-rebalance-margin=5", "option language: de", "job vzdump: nightly", "job schedule sat 05:30", "job mode stop", "job enabled 0",
         "job storage local", "job vmid 101,100", "job compress zstd", "job prune-backups keep-daily=7", "job realm-sync: corp", "job schedule 6:00",
     ]  # fmt: skip
     made = described(with_lines(*lines))
@@ -334,7 +335,12 @@ def test_people_rights_and_options_are_described() -> None:
         "mode": "ldaps",
     }
     assert made["realm"] == [realm]
-    assert made["datacenter"] == {"migration_type": "secure", "migration_network": "10.0.0.0/24", "language": "de"}
+    assert made["datacenter"] == {
+        "migration_type": "secure",
+        "migration_network": "10.0.0.0/24",
+        "language": "de",
+        "crs_ha": "static",
+    }
     assert made["backup"] == [
         {
             "id": "nightly", "time": "05:30", "days": ["sat"], "enabled": False, "storage": "local", "mode": "stop",
@@ -342,7 +348,10 @@ def test_people_rights_and_options_are_described() -> None:
         }
     ]  # fmt: skip
     text = text_of(with_lines(*lines))
-    assert "# Left unchanged: realm-sync: corp 6:00\n" in text and "[datacenter]\n# crs: ha=static\n" in text
+    assert (
+        "# Left unchanged: realm-sync: corp 6:00\n" in text
+        and "[datacenter]\n# crs: ha-auto-rebalance-margin=5\n" in text
+    )
 
 
 def test_of_a_directory_only_those_are_described_who_have_something_here() -> None:
@@ -496,3 +505,10 @@ def test_a_quorum_device_is_described() -> None:
     ]
     lines = [*cluster("pve1", "pve2"), *(f"corosync {line}" for line in device)]
     assert described(facts(1, *lines), facts(2, *lines))["qdevice"] == {"address": "10.0.0.9"}
+
+
+def test_a_zone_on_a_fabric_is_named_in_a_comment() -> None:
+    lines = ["sdn/zones.cfg vxlan: overlay", "sdn/zones.cfg fabric spine"]
+    data: dict[str, object] = {}
+    notes = import_collection_objects(lines, data)
+    assert data == {} and "SDN zone overlay, which uses the fabric spine" in notes[()][0]

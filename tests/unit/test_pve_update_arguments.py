@@ -59,7 +59,12 @@ def test_jobs_from_before_pve_7_1_are_told(tmp_path: Path) -> None:
     (tmp_path / "vzdump.cron").write_text("\n".join(lines) + "\n", "utf-8")
     shell = pve_values.functions(HEAD)
     there = pve_values.said(shell, [pve_values.look_at(tmp_path), "cluster_values job"])
-    assert there == ["job/vzdump.cron:4 type vzdump", "job/nightly type vzdump", "job/nightly schedule 21:00"]
+    assert there == [
+        "job/vzdump.cron:4 type vzdump",
+        "job/nightly type vzdump",
+        "job/nightly schedule-as-written 21:00",
+        "job/nightly schedule 21:00",
+    ]
 
 
 def test_a_priority_of_0_is_none() -> None:

@@ -17,6 +17,7 @@ from pvegen.pve import storage as known
 
 TYPES = {
     "dir": 'path = "/srv/data"',
+    "btrfs": 'path = "/srv/btrfs"',
     "lvm": 'vgname = "data"',
     "lvmthin": 'vgname = "data"\nthinpool = "thin"',
     "zfspool": 'pool = "tank/guests"',
@@ -29,8 +30,10 @@ TYPES = {
 }
 """Each type with what it needs."""
 WITHOUT = {
-    "alt-p8": {"cifs", "cephfs", "pbs"},
-    "alt-p8-pve5": {"cifs", "cephfs", "pbs"},
+    "alt-p8": {"btrfs", "cifs", "cephfs", "pbs"},
+    "alt-p8-pve5": {"btrfs", "cifs", "cephfs", "pbs"},
+    "alt-p9": {"btrfs"},
+    "pve-6": {"btrfs"},
 }
 """The types that a target has not."""
 

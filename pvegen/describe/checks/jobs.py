@@ -26,6 +26,7 @@ def check_options_and_backup_jobs(context: CheckContext) -> None:
     check_unique_names(context, "backup", ((("backup", number), job.id) for number, job in enumerate(jobs)), "id")
     for number, job in enumerate(jobs):
         here: Path = ("backup", number)
+        _check_backup_schedule(context, here, job)
         _check_backup_job(context, here, job)
         _check_backup_storage(context, here, job)
 
@@ -61,6 +62,16 @@ def _check_datacenter_options(context: CheckContext) -> None:
         ):
             context.report("PVE665", path, value=options.migration_network, node=node.name)
             return
+
+
+def _check_backup_schedule(context: CheckContext, here: Path, job: Backup) -> None:
+    """Check that a job says when it runs, in exactly one of the two forms."""
+    if job.schedule is not None:
+        for name in ("time", "days"):
+            if getattr(job, name) is not None:
+                context.report("PVE881", (*here, name), "key", key=name)
+    elif job.time is None and context.is_valid((*here, "time"), (*here, "schedule")):
+        context.report("PVE882", here, "key")
 
 
 def _check_backup_job(context: CheckContext, here: Path, job: Backup) -> None:

@@ -124,7 +124,7 @@ def _iter_storage_locations(storage: Storage) -> Iterator[tuple[object, ...]]:
     if storage.id in known.OWN:
         yield known.OWN[storage.id]
         return
-    if storage.type == "dir":
+    if storage.type in ("dir", "btrfs"):
         yield "dir", storage.path
         return
     place = {name: getattr(storage, name) for name in known.PLACE}

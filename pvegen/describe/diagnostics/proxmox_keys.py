@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from typing import Any
 
 from pvegen.describe.diagnostics.examples import suggest_key_line
@@ -48,14 +47,13 @@ _UNMANAGED_OPTIONS = {
     "backup": "bwlimit dumpdir exclude_path fleecing ionice lockwait mailnotification notification_mode "
     "pbs_change_detection_mode performance pigz protected quiet remove repeat_missed script stdexcludes stopwait "
     "tmpdir zstd",
-    "datacenter": "bwlimit consent_text crs fencing registered_tags tag_style u2f user_tag_access webauthn",
+    "datacenter": "bwlimit consent_text fencing registered_tags tag_style u2f user_tag_access webauthn",
     "pool": "vms",
     "storage": "base bwlimit content_dirs create_base_path create_subdirs format master_pubkey max_protected_backups "
-    "mkdir mountpoint nocow preallocation saferemove_throughput snapshot_as_volume_chain tagged_only",
+    "mkdir mountpoint preallocation saferemove_throughput snapshot_as_volume_chain tagged_only",
 }
 # Options that a description expresses in another way, with the advice in the catalogue's [words].
 _ADVICE = {("backup", "all"): "no_all_guests", ("group", "users"): "no_members", ("group", "members"): "no_members"}
-_SCHEDULE = re.compile(r"(?P<days>[a-z]{3}(?:(?:,|\.\.)[a-z]{3})*) +(?P<hour>[0-9]{1,2}):(?P<minute>[0-9]{2})")
 
 
 def find_renamed_option(kind: type[Table], path: Path, name: str) -> str | None:
@@ -73,12 +71,10 @@ def diagnose_proxmox_option(kind: type[Table], path: Path, name: str, value: Any
         return Fault("PVE152", {"advice": GlossaryTerm(advice)})
     if option in _UNMANAGED_OPTIONS.get(table, "").split():
         return Fault("PVE152", {"advice": GlossaryTerm("unmanaged_option")})
-    if keys := _PROPERTY_OPTIONS.get((table, option)):
-        values = _translate_properties(value, keys)
-    elif (table, option) == ("backup", "schedule"):
-        values = _translate_schedule(value)
-    else:
+    keys = _PROPERTY_OPTIONS.get((table, option))
+    if keys is None:
         return None
+    values = _translate_properties(value, keys)
     lines = [suggest_key_line(kind.KEYS[key], (*path, key), one, data) for key, one in values.items()]
     return Fault("PVE156", {"right": VerbatimText("\n".join(lines)), "keys": list(values)}) if lines else None
 
@@ -98,15 +94,3 @@ def _translate_properties(value: Any, keys: dict[str, str]) -> dict[str, Any]:
     if keys is _RETENTION and str(properties.get("keep_all")).lower() in ("1", "true"):
         return {"keep_last": 0}
     return {keys[name]: one for name, one in properties.items() if name in keys} or {next(iter(keys.values())): None}
-
-
-def _translate_schedule(value: Any) -> dict[str, Any]:
-    """Split a calendar event such as "mon..fri 2:30" into `time` and `days`. Other forms give an empty result."""
-    found = _SCHEDULE.fullmatch(str(value).lower())
-    if found is None or not set(re.findall("[a-z]+", found["days"])) <= set(datacenter.DAYS):
-        return {}
-    days: list[str] = []
-    for span in found["days"].split(","):
-        ends = [datacenter.DAYS.index(day) for day in span.split("..")]
-        days += datacenter.DAYS[ends[0] : ends[-1] + 1]
-    return {"time": f"{found['hour']:0>2}:{found['minute']}", "days": list(dict.fromkeys(days))}

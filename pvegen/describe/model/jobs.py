@@ -60,6 +60,18 @@ class Datacenter(Table):
         '"migrate"',
         "`ha`: `shutdown_policy`",
     )
+    crs_ha: str | None = declare_option(
+        kinds.make_choice_kind("basic", "static", "dynamic"),
+        "How HA selects a node: by the number of guests, by their configured size, or by their current load.",
+        '"static"',
+        "`crs`: `ha`",
+    )
+    crs_ha_rebalance_on_start: bool | None = declare_option(
+        kinds.BOOLEAN, "Whether HA selects the best node when a guest starts.", "true", "`crs`: `ha-rebalance-on-start`"
+    )
+    crs_ha_auto_rebalance: bool | None = declare_option(
+        kinds.BOOLEAN, "Whether HA migrates guests to balance the nodes.", "true", "`crs`: `ha-auto-rebalance`"
+    )
     next_id_lower: int | None = declare_option(
         kinds.make_integer_kind(100, 999999999),
         "Lowest ID for new guests.",
@@ -89,7 +101,19 @@ class Backup(Table):
         own.JOB_ID, "The job ID. Before Proxmox VE 7.1, jobs have no ID.", "`vzdump: <id>`", '"nightly"'
     )
     storage: str = declare_key(own.STORAGE_ID, "The storage for the backups.", "`storage`", '"backup"')
-    time: str = declare_key(own.TIME, "The start time, in the nodes' local time.", "`schedule`", '"21:00"')
+    time: str | None = declare_option(
+        own.TIME,
+        "The start time, in the nodes' local time. A job needs either `time` or `schedule`.",
+        '"21:00"',
+        "`schedule`",
+        unmanaged=False,
+    )
+    schedule: str | None = declare_option(
+        own.CALENDAR_EVENT,
+        "When the job runs, as a Proxmox VE calendar event. It replaces `time` and `days`.",
+        '"mon..fri 2,22:30"',
+        unmanaged=False,
+    )
     days: tuple[str, ...] | None = declare_option(
         ListOf(kinds.make_choice_kind(*known.DAYS)),
         "The days of the week on which the job runs; `[]` means every day.",

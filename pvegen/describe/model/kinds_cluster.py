@@ -19,6 +19,7 @@ from pvegen.describe.model.kinds import (
     make_pattern_kind,
 )
 from pvegen.pve.access import PATHS, PRIVILEGES
+from pvegen.pve.calendar_event import find_invalid_part
 
 _ID = "[A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]"
 
@@ -178,6 +179,15 @@ NODE_PRIORITY = _make_formatted_string_kind(
 # ------------------------------------------------------------ options and jobs
 
 TIME = make_pattern_kind("time of day, such as 21:00", "(?:[01][0-9]|2[0-3]):[0-5][0-9]", "PVE660", 5)
+
+
+def _parse_calendar_event(value: str) -> str:
+    if (part := find_invalid_part(value)) is not None:
+        raise InvalidValue("PVE880", value=value, word=part)
+    return value
+
+
+CALENDAR_EVENT = Kind("calendar event", "string", _parse_calendar_event, {"type": "string", "minLength": 1})
 # pve_verify_mac_prefix in PVE::DataCenterConfig: the first byte must be even (unicast).
 MAC_PREFIX = make_pattern_kind("MAC address prefix", "[0-9A-Fa-f][02468ACEace](?::[0-9A-Fa-f]{2}){0,2}:?", "PVE661", 9)
 # Credentials are not allowed, because a description must not contain secrets.

@@ -17,7 +17,8 @@ class Storage(Table):
     id: str = declare_key(own.STORAGE_ID, "The storage ID. It cannot be changed later.", "`<type>: <id>`", '"backup"')
     type: str = declare_key(
         kinds.make_choice_kind(*known.TYPES),
-        "The storage type. `dir`, `lvm`, `lvmthin` and `zfspool` are local to each node; the others are network "
+        "The storage type. `dir`, `btrfs`, `lvm`, `lvmthin` and `zfspool` are local to each node; "
+        "the others are network "
         "storage.",
         "`<type>: <id>`",
         '"nfs"',
@@ -37,17 +38,26 @@ class Storage(Table):
         derived="a new storage is available on all nodes",
     )
     disable: bool | None = declare_option(kinds.BOOLEAN, "Whether the storage is disabled.", "true")
-    path: str | None = declare_option(own.STORAGE_PATH, "`dir`: the directory.", '"/srv/data"', unmanaged=False)
+    path: str | None = declare_option(
+        own.STORAGE_PATH, "`dir`, `btrfs`: the directory.", '"/srv/data"', unmanaged=False
+    )
     is_mountpoint: bool | str | None = declare_option(
         own.MOUNTPOINT,
-        "`dir`: whether `path` must be a mount point, or the parent directory that must be one. Without this key, "
+        "`dir`, `btrfs`: whether `path` must be a mount point, or the parent directory that must be "
+        "one. Without this key, "
         "a node whose disk is not mounted fills up its system disk.",
         "true",
     )
     shared: bool | None = declare_option(
         kinds.BOOLEAN,
-        "`dir`, `lvm`: whether every node sees the same data there (a cluster file system, a SAN disk). Do not set it "
+        "`dir`, `btrfs`, `lvm`: whether every node sees the same data there (a cluster file system, "
+        "a SAN disk). Do not set it "
         "for local disks: migrating a guest would then copy nothing.",
+        "true",
+    )
+    nocow: bool | None = declare_option(
+        kinds.BOOLEAN,
+        "`btrfs`: whether disk images are written without copy-on-write, and so without checksums.",
         "true",
     )
     vgname: str | None = declare_option(own.LVM_NAME, "`lvm`, `lvmthin`: the volume group.", '"data"', unmanaged=False)

@@ -14,6 +14,13 @@ thing_is() {
         my %usual = (state => "started", "username-claim" => "sub", mode => ($type || "") eq "vzdump" && "snapshot",
             map { $_ => 1 } qw(enabled failback max_restart max_relocate case-sensitive timeout),
             qw(verify-certificate otel-verify-ssl));
+        # The web interface stores the migration network with the address of a node, as in 10.0.0.11/24.
+        sub mask_network {
+            my ($address, $prefix) = $_[0] =~ m{^network=(.+)/(\d+)$} or return $_[0];
+            require Socket;
+            my $bytes = Socket::inet_pton($address =~ /:/ ? Socket::AF_INET6() : Socket::AF_INET(), $address);
+            return "network=" . unpack "B$prefix", $bytes || "";
+        }
         sub evened { join "\n", sort map { join ",", sort split /[,; ]+/, $_ || 0 } @_ }
 
         # An option with several values is repeated.
@@ -35,14 +42,19 @@ thing_is() {
             $holds = $actual eq $value if $key =~ /^(comment|.*name|description|notes-template|maxfiles|.*_dn|filter)$/;
             if ($how eq "+") {
                 my @parts = split /,/, $value;
-                my %there = map { $_ => 1 } split /[,; ]+/, $actual;
+                my %there = map { mask_network($_) => 1 } split /[,; ]+/, $actual;
                 my %named = map { /^([^=]*)/ => 1 } @parts, "keep-all";
-                $holds = !grep { !$there{$_} } @parts;
-                # The migration option requires a type. In a schedule, the time follows the days.
+                $holds = !grep { !$there{mask_network($_)} } @parts;
+                # The migration option requires a type.
                 $actual ||= "type=secure" if $key eq "migration";
                 my @others = grep { /^([^=]*)/ && !$named{$1} } split /,/, $actual;
                 $$wanted[0] = join ",", @parts, @others;
-                $$wanted[0] = $actual =~ /^(.* )/ ? "$1$value" : $value if $key eq "schedule";
+            }
+            # In a schedule, the order matters. A time that is given without days keeps the existing weekdays.
+            if ($key eq "schedule" && $how ne "?") {
+                my ($days) = "$actual " =~ /^((?:[a-z]{3},)*[a-z]{3} )/;
+                $$wanted[0] = ($how eq "+" && $days || "") . $value;
+                $holds = grep { $_ eq $$wanted[0] } $actual, @{$has{"schedule-as-written"} || []};
             }
             push @lacks, "-$key=$actual", "+$key=" . join ",", @$wanted if !$holds;
             # The type is in the command.
@@ -93,8 +105,14 @@ cluster_values() {
             my $text = shift;
             my %number = map { $week[$_] => $_ } 0 .. 6;
             $text =~ s/([0-7])/$week[$1 - 1]/g;
-            $text =~ s/([a-z]+)(?:\.\.|-)([a-z]+)/join ",", @week[$number{$1} .. $number{$2}]/ge;
-            return $text eq "*" || $text eq join(",", @week) ? "" : $text;
+            my %chosen;
+            for (split /,/, $text eq "*" ? "mon..sun" : $text) {
+                my ($first, $last) = map { $number{$_} } (split /\.\.|-/)[0, -1];
+                return $text if !defined $first || !defined $last;
+                # A range may wrap around, as in "sat..mon".
+                $chosen{$_ % 7} = 1 for $first .. $last + ($last < $first ? 7 : 0);
+            }
+            return keys %chosen == 7 ? "" : join ",", @week[sort keys %chosen];
         }
         # Prints an option of a section or job, with its spelling normalized.
         sub option {
@@ -114,6 +132,7 @@ cluster_values() {
             }
             $value = days($value) if $key eq "dow";
             if ($key eq "schedule" && $file eq "jobs.cfg") {
+                tells($thing, "schedule-as-written", $value);
                 $value =~ s/^([a-z]\S*) /days($1) . " "/e;
                 $value =~ s/^ //;
                 $value =~ s/(^| )(\d:\d\d)$/${1}0$2/;

@@ -11,7 +11,7 @@ from .settings import die, setting, version
 USAGE = "pvesh <COMMAND> [ARGS] [OPTIONS]"
 OPTIONS = {
     "language", "keyboard", "console", "email_from", "http_proxy", "mac_prefix", "max_workers", "migration", "ha", "next-id",
-    "description", "delete",
+    "crs", "description", "delete",
 }  # fmt: skip
 JOB = {
     "id", "schedule", "starttime", "dow", "storage", "mode", "compress", "all", "vmid", "pool", "exclude", "node", "mailto",

@@ -14,13 +14,13 @@ USAGE = "pvesm <COMMAND> [ARGS] [OPTIONS]"
 FIXED = {
     "dir": ["path"], "lvm": ["vgname"], "lvmthin": ["vgname", "thinpool"], "zfspool": ["pool"],
     "nfs": ["server", "export"], "cifs": ["server", "share"], "iscsi": ["portal", "target"], "rbd": [], "cephfs": [],
-    "pbs": ["server", "datastore"],
+    "pbs": ["server", "datastore"], "btrfs": ["path"],
 }  # fmt: skip
 MORE = {
     "dir": ["is_mountpoint", "shared"], "lvm": ["shared", "saferemove"], "zfspool": ["sparse", "blocksize"],
     "nfs": ["options"], "cifs": ["username", "domain", "smbversion", "subdir", "options"],
     "rbd": ["pool", "monhost", "username", "krbd", "namespace", "data-pool"],
-    "cephfs": ["monhost", "username", "subdir", "fuse", "fs-name"],
+    "cephfs": ["monhost", "username", "subdir", "fuse", "fs-name"], "btrfs": ["is_mountpoint", "shared", "nocow"],
     "pbs": ["username", "fingerprint", "port", "namespace"],
 }  # fmt: skip
 CONTENT = dict.fromkeys(("lvm", "nfs", "cifs", "rbd", "iscsi"), "images") | {"pbs": "backup", "cephfs": "backup"}

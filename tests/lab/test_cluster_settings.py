@@ -1,0 +1,51 @@
+"""Backup schedules, datacenter options and btrfs storages on a real Proxmox VE node."""
+
+from __future__ import annotations
+
+import pytest
+from scripts.import_cluster_support import PROBE
+
+from pvegen.describe.writing import commented_toml
+from pvegen.probe.cluster import import_cluster
+from pvegen.probe.facts import parse_facts
+from pvegen.targets import get_builtin_targets
+
+from . import real
+from .cluster import Lab
+from .descriptions import description
+
+pytestmark = [pytest.mark.lab, pytest.mark.real]
+
+SCHEDULES = ["*/2:00", "2,22:30", "monthly", "mon..fri 7..18:00/15", "sat *-1..7 15:00"]
+TABLES = '[datacenter]\ncrs_ha = "static"\ncrs_ha_rebalance_on_start = true\n' + "".join(
+    f'[[backup]]\nid = "job{number}"\nstorage = "local"\nkeep_last = 1\nschedule = "{schedule}"\n'
+    for number, schedule in enumerate(SCHEDULES)
+)
+WEB_INTERFACE = """\
+set -e
+address=$(ip -4 -o address show vmbr0 | awk '{ print $4 }')
+pvesh set /cluster/options --migration "type=secure,network=$address"
+pvesm add btrfs local-btrfs --path /var/lib/pve/local-btrfs --nocow 1 --disable 1
+"""
+
+
+def test_settings_are_applied_once_and_imported_with_nothing_to_do() -> None:
+    with Lab(description(real.get_target(), 1) + TABLES) as nodes:
+        node = nodes["pve1"]
+        for command in ("apply", "check", "verify"):
+            run = nodes.call("pve1", command)
+            assert run.status == 0, run
+        jobs = node.read("/etc/pve/jobs.cfg")
+        assert all(f"\tschedule {schedule}\n" in jobs for schedule in SCHEDULES), jobs
+
+        node.run(WEB_INTERFACE).check()
+        facts = parse_facts("pve1", node.run(PROBE, timeout=120).check().stdout.encode())
+        data, notes = import_cluster([facts], get_builtin_targets())
+        assert sorted(job["schedule"] for job in data["backup"]) == sorted(SCHEDULES)
+        assert {"crs_ha", "crs_ha_rebalance_on_start", "migration_network"} <= data["datacenter"].keys()
+        assert [storage["nocow"] for storage in data["storage"] if storage["type"] == "btrfs"] == [True]
+
+        nodes.rebuild(commented_toml.dump_commented_toml(data, notes))
+        for command in ("check", "verify"):
+            run = nodes.call("pve1", command)
+            assert run.status == 0, run
