@@ -41,7 +41,7 @@ def render_answer_file(view: View, target: Target, node: NodeView, login: RootLo
 
 
 def _apply_key_spelling(section: dict[str, Any], target: Target) -> dict[str, Any]:
-    """Rewrites the keys of a section with hyphens or underscores, as the target's installer expects."""
+    """Rewrites the keys of an answer file section with hyphens or underscores, as the installer version expects."""
     return {name.replace("-", target.release["answer_keys"]): value for name, value in section.items()}
 
 

@@ -52,10 +52,14 @@ def build_clusters(
     diff: bool = False,
     parts_only: bool = False,
 ) -> int:
-    """Builds all clusters into `place`, or with `check` compares them with it. Returns the exit status.
+    """Builds the node scripts of all clusters into the folder `place`, and returns the exit status.
 
-    `snippets` is a folder of custom snippets. `stream` receives the summary, and defaults to standard output. With
-    `diff`, a check shows how each stale file differs. With `parts_only`, the assembled scripts are kept out of git.
+    - `check`: only compare the result with the existing files.
+    - `diff`: with `check`, show how each stale file differs.
+    - `snippets`: a folder of custom script templates.
+    - `stream`: receives the summary; the default is standard output.
+    - `parts_only`: keep the assembled scripts out of git, so that only their parts are committed.
+
     Raises UserError for a problem that the user can fix, and InternalError for a broken built-in snippet.
     """
     if snippets is not None:
@@ -87,7 +91,10 @@ def _validate_snippets_folder(snippets: Path) -> None:
 def _render_clusters(
     views: list[View], site: Path | None, targets: Targets, folders: list[Folder], *, parts_only: bool
 ) -> Iterator[RenderedScript]:
-    """Yields the scripts of all clusters as they are rendered, and appends each cluster's output to `folders`."""
+    """Renders all clusters, and yields each node script once it is ready.
+
+    Each cluster's output files are also appended to the list `folders`.
+    """
     renderer = Renderer(site)
     for view in views:
         folder, scripts = _render_cluster(view, targets, renderer)
@@ -96,7 +103,7 @@ def _render_clusters(
 
 
 def _render_cluster(view: View, targets: Targets, renderer: Renderer) -> tuple[Folder, list[RenderedScript]]:
-    """Renders the files that a cluster's nodes need. Returns them as a folder, and the node scripts."""
+    """Renders all output files of one cluster in memory, and returns (the output folder, the node scripts)."""
     from pvegen.runbook import render_runbook
 
     target = targets.load(view.description.cluster.target)
@@ -114,7 +121,7 @@ def _render_cluster(view: View, targets: Targets, renderer: Renderer) -> tuple[F
 
 
 def _add_review_files(folder: Folder, scripts: list[RenderedScript], *, parts_only: bool) -> Folder:
-    """Adds the parts of the scripts and the git files to a cluster's folder."""
+    """Adds the files for code review to a cluster's output: the scripts split into parts, and the git settings."""
     collapsed = parts.list_collapsed_files(script.node for script in scripts)
     files = folder.files | parts.split_into_parts(scripts)
     for script in scripts:
@@ -154,10 +161,10 @@ def _lint_scripts(views: list[View], scripts: Iterator[RenderedScript], site: Pa
 
 
 def _report_stale_files(place: Path, folders: list[Folder], stream: TextIO | None, *, diff: bool) -> int:
-    """Lists the files that differ from a fresh build, or shows their differences. Returns the exit status.
+    """Prints which output files differ from a fresh build, and returns the exit status.
 
-    Several descriptions are assumed to be all that the output folder is built from, so any other cluster in it is
-    stale. With a single description, other clusters are only mentioned.
+    If several cluster descriptions are given, the output of any other cluster counts as stale. If only one is given,
+    other clusters are merely mentioned.
     """
     with output.lock_for_reading(place):
         output.reject_foreign_files(place, folders)

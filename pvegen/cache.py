@@ -1,4 +1,4 @@
-"""A cache in the user's cache folder, for compiled templates, parsed TOML files and the rendered runtime.
+"""A cache in the user's cache folder, for compiled templates, parsed TOML files and rendered shared shell code.
 
 An entry is used only if it is an intact regular file that only this user can write, and if this Python version created
 it from the same source. Otherwise the value is computed again. A broken cache never causes an error.
@@ -44,7 +44,7 @@ class Cache:
         return value
 
     def load(self, name: str, head: bytes) -> Any:
-        """Returns the value that this Python version stored under this name and header, or None."""
+        """Reads a cache file. Returns None unless it has the expected header and is from this Python version."""
         if self._folder is None:
             return None
         head = _MAGIC + head

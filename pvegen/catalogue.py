@@ -1,8 +1,12 @@
 """Loads and formats the messages of the `pvegen` command from `messages/<language>/*.toml`.
 
-Each diagnostic has a code whose meaning never changes. Codes from PVE900 on are warnings. Its entry has four texts,
-with {placeholders} for the values that the check provides: `title` (a few words, for lists), `what` (the problem), `do`
-(the fix, with the corrected line if it is known) and `explain` (the text of `pvegen explain CODE`).
+Each error or warning has a code whose meaning never changes. Codes from PVE900 on are warnings. A code has four texts,
+which may contain {placeholders}:
+
+- `title`: a few words, for lists.
+- `what`: the problem.
+- `do`: the fix, with the corrected line if it is known.
+- `explain`: the text of `pvegen explain CODE`.
 
 Files are read on first use. To add a language, add a folder named by its two-letter code. Missing messages fall back to
 English.
@@ -113,7 +117,7 @@ def _escape_lines(sample: VerbatimText) -> str:
 
 
 def format_message(topic: str, text: str, /, **facts: object) -> str:
-    """Returns message `text` of a topic with its placeholders filled in.
+    """Looks up the message named `text` in the catalogue section `topic`, and fills in its placeholders.
 
     Unprintable characters in the values are escaped. An OSError is shown as its `strerror`.
     """

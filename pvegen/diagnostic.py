@@ -16,11 +16,12 @@ def is_warning(code: str) -> bool:
 
 @dataclass(eq=False)
 class Diagnostic:
-    """An error or warning in a description: its code, its position and the values for its message.
+    """An error or warning in a cluster description: its code, its position and the values for its message.
 
-    `path` identifies the key. `part` selects its "key" or its "value", or is "file" for the whole file. `inside` is a
-    character range within a string value. `place` is the position in text that is not valid TOML and therefore has no
-    paths.
+    - `path`: the TOML key that it concerns.
+    - `part`: what to underline: "key", "value", or "file" for the whole file.
+    - `inside`: a character range within a string value.
+    - `place`: the position, if the text is not valid TOML and therefore has no keys.
     """
 
     code: str
@@ -38,20 +39,20 @@ class Diagnostic:
 
 
 class LineReference(NamedTuple):
-    """A message value that refers to another key in the same file. It is shown as that key's line number."""
+    """A reference to another TOML key in the same file. An error message shows it as that key's line number."""
 
     path: Path
     part: str = "value"
 
 
 class GlossaryTerm(str):
-    """A message value that is looked up in the [words] table of the message catalogue."""
+    """A term in an error message that is translated through the [words] table of the message catalogue."""
 
     __slots__ = ()
 
 
 class VerbatimText(str):
-    """A message value that the user may copy. It is not shortened, and its line breaks are kept."""
+    """Text in a message that the user may copy. It is not shortened, and its line breaks are kept."""
 
     __slots__ = ()
 

@@ -35,7 +35,7 @@ def print_error(message: str) -> None:
 
 
 def abort_prompt() -> KeyboardInterrupt:
-    """Ends the line of a prompt that the user aborted with Ctrl-C or Ctrl-D, and returns the exception to raise."""
+    """Handles Ctrl-C or Ctrl-D at a prompt: prints a line break, and returns the exception to raise."""
     print(file=sys.stderr)
     return KeyboardInterrupt()
 

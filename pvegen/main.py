@@ -46,7 +46,7 @@ def load_command(name: str) -> click.Command:
 
 
 class _LazyGroup(click.Group):
-    """Lists placeholder commands and imports only the selected one, so that `pvegen --help` starts quickly."""
+    """A click command group that imports only the selected subcommand, so that `pvegen --help` starts quickly."""
 
     def list_commands(self, ctx: click.Context) -> list[str]:
         return list(self.commands)

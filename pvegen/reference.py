@@ -70,7 +70,7 @@ def _render_key_section(name: str, key: Key) -> list[str]:
 
 
 def describe_type(kind: Kind | ListOf) -> str:
-    """Describes the type of a key's value in words."""
+    """Returns a human-readable name for the value type of a TOML key, for the documentation."""
     if isinstance(kind, ListOf):
         least = f", at least {kind.at_least}" if kind.at_least else ""
         return f"list{least}, of: {kind.item.name}"
@@ -78,7 +78,7 @@ def describe_type(kind: Kind | ListOf) -> str:
 
 
 def describe_default(key: Key) -> str:
-    """Describes in words what applies if a key is not set."""
+    """Returns a human-readable text for the default value of a TOML key, for the documentation."""
     if key.default is REQUIRED:
         return "none, the key is required"
     if key.default not in (None, ()):

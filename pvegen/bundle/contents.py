@@ -1,4 +1,4 @@
-"""Reads the contents of a bundle from a built folder, and verifies them against the manifest."""
+"""Reads the files to bundle from a build output folder, and verifies them against manifest.toml."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def create_bundle_from_folder(folder: Path) -> Bundle:
 
 
 def read_folder(folder: Path) -> tuple[list[str], dict[str, bytes]]:
-    """Returns the entry names and file contents of a built folder, which is locked against concurrent builds."""
+    """Returns the entry names and file contents of a build output folder, and locks out builds while reading."""
     try:
         with lock.lock_folder(folder.parent) if folder.is_dir() else contextlib.nullcontext():
             names = sorted(entry.name for entry in folder.iterdir())

@@ -51,7 +51,10 @@ def render_start_here(manifest: Manifest) -> str:
 
 
 def _format_node_instructions(manifest: Manifest, script: Script, number: int, acts: Sequence[Task]) -> list[str]:
-    """Formats a node's role, and the commands to run on it and on the member that it joins through."""
+    """Formats one node's section of START-HERE.txt: its role, and the commands that set it up.
+
+    These include any commands to run on the cluster member through which the node joins.
+    """
     role = _format("start_alone" if len(manifest.scripts) == 1 else "start_creates")
     if script.joins:
         role = _format("start_joins", member=script.joins)
@@ -75,12 +78,15 @@ def _format_node_instructions(manifest: Manifest, script: Script, number: int, a
 
 
 def _choose_message_key(act: Task, member: str) -> str:
-    """Returns the key suffix of the message that explains a command."""
+    """Selects the message that explains a setup command in START-HERE.txt, and returns the last part of its key."""
     return "password" if act.kind == "apply" and member and (act.facts["by_api"] or act.facts["admits"]) else act.kind
 
 
 def _list_node_commands(manifest: Manifest) -> dict[str, list[Task]]:
-    """Returns each node's commands as in the runbook, or default commands if the manifest lacks a description."""
+    """Returns the setup commands for each node of a build.
+
+    They are the same as in the runbook. Old manifests do not record the cluster description, and get generic commands.
+    """
     from pvegen.describe.derivation.views import derive_view
     from pvegen.describe.document.source import Source
     from pvegen.describe.parsing.converter import convert_to_description
@@ -104,7 +110,7 @@ def _list_node_commands(manifest: Manifest) -> dict[str, list[Task]]:
 
 
 def _list_default_commands(manifest: Manifest, script: Script) -> Iterator[Task]:
-    """Yields the commands that set up a node in any cluster."""
+    """Yields generic setup commands for a node, for use when the cluster description is not available."""
     by_api, admits = manifest.join == "api", manifest.join != "api" and manifest.trust == "password"
     yield Task("check", script.node, f"sh {script.file}")
     if script.joins and (by_api or admits):

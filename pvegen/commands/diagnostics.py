@@ -24,7 +24,7 @@ def load_description_or_exit(file: str, targets: Targets, *, strict: bool = Fals
 
 
 def get_view_or_exit(loaded: LoadResult) -> View:
-    """Returns the view of a loaded description. If the description has errors, prints them and exits."""
+    """Returns a loaded cluster description with its derived values. If it has errors, prints them and exits."""
     if loaded.view is None:
         raise Exit(report_diagnostics([loaded], "text", strict=False, stream=sys.stderr))
     return loaded.view

@@ -75,9 +75,12 @@ def print_diff(
     targets: str | None,
     form: str,
 ) -> int:
-    """Prints the comparison, and returns 4 if there are changes and `exit_code` is set, otherwise 0.
+    """Prints what has changed in a cluster description, and the effect on each node.
 
-    `runbook` is the folder in which to write the change procedure. `replaced` are nodes that get a new machine.
+    - `runbook`: a folder in which to write instructions for applying the change.
+    - `replaced`: the nodes that get a new machine.
+
+    Returns 4 if there are changes and `exit_code` is set, otherwise 0.
     """
     known = Targets(targets)
     new = load_description(described, known)
@@ -112,7 +115,7 @@ def print_diff(
 
 
 def _format_runbook_command(described: str, **stated: str | Path | None) -> str:
-    """Returns the command line that writes the runbook for the same comparison."""
+    """Returns the `pvegen diff` command to suggest for writing step-by-step instructions for the current change."""
     flags = [str(word) for name, value in stated.items() if value is not None for word in (f"--{name}", value)]
     named = [] if described == DEFAULT else [described]
     return shlex.join(["pvegen", "diff", *flags, "--runbook", "change", *named])
@@ -141,7 +144,7 @@ def _write_runbook(
 
 
 def _compare_with_baseline(before: Baseline, now: View, known: Targets, snippets: Path | None) -> Comparison:
-    """Compares the new description with the baseline. In a new cluster, all nodes are added."""
+    """Compares the new cluster description with the earlier one. If there is none, all nodes count as added."""
     if before.view is None:
         nodes = [node.name for node in sort_nodes_in_run_order(now.nodes)]
         return Comparison([], nodes, nodes, [])
@@ -152,7 +155,10 @@ def _compare_with_baseline(before: Baseline, now: View, known: Targets, snippets
 def _load_revision_baseline(
     described: str, revision: str, dist: str | None, known: Targets, snippets: Path | None
 ) -> Baseline:
-    """Loads a description and its build from git. By default, dist/ is looked for here and next to the description."""
+    """Loads a cluster description and its built scripts from a git revision, as the old side of `pvegen diff`.
+
+    By default, dist/ is looked for in the working directory and next to the description.
+    """
     loaded = load_description_at_revision(described, revision, known)
     if loaded is None:
         return Baseline(f"{revision}:{described}", None, "revision")
@@ -163,9 +169,10 @@ def _load_revision_baseline(
 
 
 def _load_dist_baseline(output: Path, now: View, known: Targets, snippets: Path | None) -> Baseline:
-    """Loads the description that was last built. `output` is the output folder or one cluster's folder.
+    """Loads the cluster description recorded by the last build, as the old side of `pvegen diff`.
 
-    If the output folder has only a cluster of another name, the cluster is assumed to have been renamed.
+    `output` is the output folder or one cluster's folder. If the output folder has only a cluster of another name, the
+    cluster is assumed to have been renamed.
     """
     place = output / now.description.cluster.name
     if (output / MANIFEST).is_file():

@@ -15,7 +15,7 @@ _CODE = re.compile(r"(?:PVE.*|\d*)", re.IGNORECASE)
 
 
 def _list_explain_topics(_: click.Context) -> list[tuple[str, str]]:
-    """Returns all keys and error codes, for shell completion."""
+    """Returns all cluster description keys and error codes, for shell completion of `pvegen explain`."""
     from pvegen.commands.explain_key import list_key_names
 
     texts = catalogue.load_catalogue()
@@ -35,7 +35,7 @@ def command(name: str | None) -> int:
 
 
 def explain_topic(name: str | None) -> int:
-    """Prints the explanation of a code or key, or lists all codes. Returns 2 for an unknown name."""
+    """Prints the help for an error code or TOML key, or lists all error codes. Returns 2 for an unknown name."""
     texts = catalogue.load_catalogue()
     if name is None:
         for known in (known for known in texts.codes if known not in catalogue.FORMER):

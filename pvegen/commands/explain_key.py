@@ -21,7 +21,7 @@ _SELECTORS = re.compile(r"(?<=\w)\[[^]]*\]|[][ ]")
 
 
 def explain_key(stated: str) -> int:
-    """Prints the reference of a key or table. Returns 2 if there is none of that name.
+    """Prints the documentation of a TOML key or table of the cluster description. Returns 2 for an unknown name.
 
     The name may be written as in a file or a message: node.vlan, [[node.vlan]] or node[pve2].address. A key without a
     table is searched for in all tables.
@@ -55,12 +55,12 @@ def list_key_names() -> list[str]:
 
 
 def _list_value_keys(kind: type[Table]) -> list[str]:
-    """Returns the keys of a table that hold values rather than subtables."""
+    """Returns the keys of a TOML table that hold plain values rather than subtables."""
     return [name for name, key in kind.KEYS.items() if not isinstance(key.kind, type)]
 
 
 def _format_table_reference(header: str, kind: type[Table], doc: str) -> list[str]:
-    """Formats the reference of a table: its purpose, its subtables and all its keys."""
+    """Formats the documentation of a TOML table: its purpose, its subtables and all its keys."""
     lines = [header, *_wrap_paragraph(doc), ""]
     inner = [name for name in kind.KEYS if name not in _list_value_keys(kind)]
     if inner:
@@ -72,7 +72,7 @@ def _format_table_reference(header: str, kind: type[Table], doc: str) -> list[st
 
 
 def _format_key_reference(name: str, header: str, key: Key) -> list[str]:
-    """Formats the reference of a key: its meaning, type, default, example and effect."""
+    """Formats the documentation of a TOML key: its meaning, type, default, example and effect."""
     assert not isinstance(key.kind, type)
     lines = [_format("key_in", key=name, table=header) if header else name, *_wrap_paragraph(key.doc)]
     for part, text in (("type", describe_type(key.kind)), ("default", describe_default(key))):
@@ -91,7 +91,10 @@ def _wrap_paragraph(text: str, further: str = "  ") -> list[str]:
 
 
 def _report_unknown_key(stated: str, name: str, docs: Mapping[str, Sequence[str]]) -> int:
-    """Reports an unknown name, and lists the keys and codes that mention it. `docs` has the texts of each key."""
+    """Reports that `pvegen explain` does not know a name, and suggests TOML keys and error codes that mention it.
+
+    `docs` maps each TOML key to its documentation texts.
+    """
     texts = catalogue.load_catalogue()
     entries = [texts.get_entry(code) for code in texts.codes if code not in catalogue.FORMER]
     keys = _find_mentions(stated, docs)
@@ -117,7 +120,10 @@ def _report_unknown_key(stated: str, name: str, docs: Mapping[str, Sequence[str]
 
 
 def _find_mentions(word: str, topics: Mapping[str, Sequence[str]]) -> dict[str, str]:
-    """Returns {topic: its first text} for the topics whose name or texts contain a word that starts with `word`."""
+    """Searches the names and texts of help topics for words that start with `word`.
+
+    Returns a dict that maps each matching topic to its first text.
+    """
     if len(word.strip()) < _MIN_SEARCH_LENGTH:
         return {}
     pattern = re.compile(rf"(?<![a-z0-9]){re.escape(word)}", re.IGNORECASE)

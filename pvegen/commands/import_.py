@@ -1,4 +1,4 @@
-"""`pvegen import`: creates a description from the facts that the probe script collected on the nodes."""
+"""`pvegen import`: creates a cluster description from the settings that `pvegen probe` collected on the nodes."""
 
 from __future__ import annotations
 
@@ -49,10 +49,13 @@ def command(**given: Any) -> int:
 def import_description(
     paths: Sequence[Path], hosts: Sequence[str], output: Path | None, *, targets: str | None, no_network: bool = False
 ) -> int:
-    """Writes the description of an existing cluster to `output` or to standard output.
+    """Generates a description of an existing cluster, and writes it to `output` or to standard output.
 
-    `paths` are facts files, and `hosts` are ssh destinations to probe. A written file is then checked, and the exit
-    status is 1 if it has errors: a running cluster may have settings that no description allows.
+    - `paths`: files with the output of the probe script, which collects a node's settings.
+    - `hosts`: ssh destinations on which to run that script.
+
+    A written file is then checked, and the exit status is 1 if it has errors: a running cluster may have settings that
+    no description allows.
     """
     if output and output.exists():
         raise UserError(import_message("exists", path=output))
@@ -71,7 +74,10 @@ def import_description(
 
 
 def _read_fact_files(paths: Sequence[Path]) -> Iterator[tuple[str, bytes | str]]:
-    """Yields the name of each file with its content as bytes, or with an error message as a string."""
+    """Reads files that hold the output of the probe script, and yields (file name, content as bytes) for each.
+
+    For an unreadable file, an error message (a string) takes the place of the content.
+    """
     for path in paths:
         try:
             with path.open("rb") as stream:
@@ -81,7 +87,10 @@ def _read_fact_files(paths: Sequence[Path]) -> Iterator[tuple[str, bytes | str]]
 
 
 def _fetch_facts_over_ssh(hosts: Sequence[str]) -> Iterator[tuple[str, bytes | str]]:
-    """Runs the probe script on each host, and yields its output as bytes or an error message as a string."""
+    """Collects the settings of each host by running the probe script over ssh.
+
+    Yields the script's output as bytes, or an error message as a string if the host failed.
+    """
     for host in hosts:
         if not is_valid_ssh_destination(host):
             yield host, import_message("no_destination", host=host)
@@ -99,7 +108,7 @@ def _fetch_facts_over_ssh(hosts: Sequence[str]) -> Iterator[tuple[str, bytes | s
 
 
 def _parse_all_facts(texts: Iterable[tuple[str, bytes | str]]) -> list[Facts]:
-    """Parses the facts of all nodes. Raises one UserError that lists every unusable input."""
+    """Parses the settings collected from all nodes. Raises one UserError that lists every unusable input."""
     by_node: dict[str, Facts] = {}
     problems = []
     for source, text in texts:

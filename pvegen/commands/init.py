@@ -84,7 +84,7 @@ def _prompt_for_answers() -> dict[str, str]:
 
 
 def _report_invalid_answers(loaded: LoadResult) -> int:
-    """Reports the errors of the description that would have been written."""
+    """Reports why the values given to `pvegen init` would produce an invalid cluster description."""
     from pvegen.commands.diagnostics import report_diagnostics
 
     errors.print_error(catalogue.load_catalogue().get_topic("init")["wrong"])

@@ -16,16 +16,20 @@ if TYPE_CHECKING:
 
 
 class PathType(click.ParamType[Any]):
-    """A file or folder name. The shell completes it."""
+    """A click parameter type for a file or folder name, with shell completion."""
 
     name = "path"
 
     def __init__(self, kind: str, converter: Callable[[str], Any] = str) -> None:
-        """`kind` is click's completion type, "file" or "dir". `converter` turns the name into the command's value."""
+        """Creates a parameter type for paths.
+
+        - `kind`: click's completion type, "file" or "dir".
+        - `converter`: turns the path into the value that the command receives.
+        """
         self._kind, self._converter = kind, converter
 
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
-        """Converts the name to the value that the command receives."""
+        """Converts a path from the command line to the value that the command function receives."""
         return self._converter(value) if isinstance(value, str) else value
 
     def shell_complete(self, ctx: click.Context, param: click.Parameter, incomplete: str) -> list[CompletionItem]:
@@ -36,16 +40,19 @@ class PathType(click.ParamType[Any]):
 
 
 class CompletedName(click.ParamType[Any]):
-    """A name that is completed from a list. The command validates it, so that it can suggest a similar name."""
+    """A click parameter type whose shell completion offers names from a list.
+
+    It accepts any value. The command validates the name itself, so that it can suggest a similar one.
+    """
 
     name = "name"
 
     def __init__(self, list_candidates: Callable[[click.Context], Iterable[tuple[str, str]]]) -> None:
-        """`list_candidates` returns (name, help text) pairs. It is called only for shell completion."""
+        """Stores the function that lists the shell completion candidates as (name, help text) pairs."""
         self._list_candidates = list_candidates
 
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
-        """Passes the name to the command unchanged."""
+        """Returns the command-line argument unchanged, without validating it."""
         return value
 
     def shell_complete(self, ctx: click.Context, param: click.Parameter, incomplete: str) -> list[CompletionItem]:
@@ -60,7 +67,7 @@ class CompletedName(click.ParamType[Any]):
 
 
 def _list_target_names(_: click.Context) -> Iterable[tuple[str, str]]:
-    """Returns the names and titles of the built-in targets, for shell completion."""
+    """Returns the name and title of each supported OS and Proxmox VE version, for shell completion."""
     from pvegen.targets import get_builtin_targets
 
     targets = get_builtin_targets()
@@ -79,7 +86,7 @@ def _delegate_legacy_snippets(context: click.Context, _: click.Parameter, folder
 
 
 def make_format_option(*formats: str) -> Callable[[Callable[..., int]], Callable[..., int]]:
-    """Returns a `--format` option with these choices. The first is the default."""
+    """Returns a click `--format` option that accepts the given formats. The first one is the default."""
     return click.option(
         "--format", "form", type=click.Choice(formats), default=formats[0], show_default=True, help="The output format."
     )

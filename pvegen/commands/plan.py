@@ -1,4 +1,4 @@
-"""`pvegen plan`: shows saved plans as one summary."""
+"""`pvegen plan`: combines the planned changes that the nodes have saved into one summary."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ def _load_plans(paths: Sequence[Path]) -> list[SavedPlan]:
 
 
 def _find_usable_build(cluster: str) -> Build | None:
-    """Return the cluster's build in dist/, or None if it is missing or has only the parts of its scripts."""
+    """Load the cluster's build from dist/. Return None if it is missing or its scripts are not assembled."""
     try:
         return find_build(cluster)
     except UserError:

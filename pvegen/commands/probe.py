@@ -1,4 +1,4 @@
-"""`pvegen probe`: prints the script that collects a node's facts for `pvegen import`."""
+"""`pvegen probe`: prints the script that collects a node's current settings for `pvegen import`."""
 
 from __future__ import annotations
 

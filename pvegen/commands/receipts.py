@@ -45,11 +45,15 @@ def command(**given: Any) -> int:
 def show_receipts(
     paths: Sequence[Path], *, built: Path | None, html: Path | None, seen: Sequence[str], form: str, call: str = ""
 ) -> int:
-    """Prints the status table. Returns 0 if the cluster is complete and all inputs were usable, otherwise 1.
+    """Prints the cluster's status table from receipts, the result files that the node scripts write.
 
-    `paths` are receipt files; a digest among them is treated like one in `seen`. `seen` are digests copied from
-    consoles, each of which must match a receipt. `built` defaults to dist/<cluster>. `html` is an optional output file.
-    `call` is the action of `pvegen run` that fetched the receipts.
+    - `paths`: the receipt files. A checksum among them is treated as if it were in `seen`.
+    - `seen`: checksums copied from node consoles. Each must match a receipt.
+    - `built`: the build folder, by default dist/<cluster>.
+    - `html`: an optional file for an HTML report.
+    - `call`: the action of `pvegen run` that fetched the receipts.
+
+    Returns 0 if the cluster is completely set up and all inputs were usable, otherwise 1.
     """
     typed = [str(path) for path in paths if digest.normalize_typed_digest(str(path)) and not path.exists()]
     good, complaints = _load_receipts([path for path in paths if str(path) not in typed])
@@ -81,7 +85,7 @@ def show_receipts(
 
 
 def _find_build_date(receipt: Receipt, built: Path | None, known: Build | None) -> PastBuild | None:
-    """Looks up in git when the script that a node ran was built, to compare it with the current build."""
+    """Searches the git history for the version of the script that a node ran, to tell when it was built."""
     folder = built or builds.get_build_folder(receipt.cluster)
     return find_build_in_history(folder, receipt.node, receipt.script, known.digests[receipt.node]) if known else None
 
@@ -100,7 +104,10 @@ def _load_receipts(paths: Sequence[Path]) -> tuple[list[Receipt], list[Remark]]:
 
 
 def _check_console_digest(text: str, ours: Sequence[Receipt]) -> list[Remark]:
-    """Returns a remark if a digest copied from a console is mistyped or matches none of the receipts."""
+    """Checks a checksum that the user copied from a node's console against the loaded receipt files.
+
+    Returns a warning if it is mistyped or matches none of them.
+    """
     right = digest.normalize_typed_digest(text)
     if right is None:
         return [Remark("mistyped", {"digest": text})]

@@ -134,11 +134,16 @@ def run_on_nodes(
     receipts: Path,
     plan_folder: Path | None,
 ) -> int:
-    """Runs an action on the nodes. Returns 0 for success, 4 if changes are pending, and 1 for a failure.
+    """Runs an action such as check or apply on the cluster's nodes over ssh.
 
-    `words` are options for the scripts. `built` defaults to the only cluster in dist/. `only` limits the run to these
-    nodes. `hosts` are NODE=DESTINATION pairs. Receipts are saved in `receipts`/<cluster>/. The action `plan` writes to
-    `plan_folder`, and the other actions are bound to the plans in it.
+    - `words`: options for the node scripts.
+    - `built`: the build folder, by default the only cluster in dist/.
+    - `only`: limits the run to these nodes.
+    - `hosts`: ssh destinations, as NODE=DESTINATION pairs.
+    - `receipts`: the folder for the nodes' result files, which get one subfolder per cluster.
+    - `plan_folder`: the action `plan` saves its plans here. Other actions may make only the changes in these plans.
+
+    Returns 0 for success, 4 if changes are pending, and 1 for a failure.
     """
     cluster = nodes.load_cluster(built or find_only_built_folder(Path("dist")), hosts, DryRunSsh if dry_run else Ssh)
     if unknown := [name for name in only if name not in {node.name for node in cluster.nodes}]:
@@ -245,7 +250,10 @@ def _prompt_member_password(cluster: nodes.Cluster) -> str:
 
 
 def _get_receipt_path(place: Path, node: str, call: str) -> Path:
-    """Returns where a node's receipt is saved. A check receipt has its own file, because it proves no change."""
+    """Returns the local path at which a node's result file (receipt) is saved.
+
+    The result of `check` is kept in a separate file, because it does not prove that anything was applied.
+    """
     return place / (f"{node}.check.receipt" if call == "check" else f"{node}.receipt")
 
 

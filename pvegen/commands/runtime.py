@@ -1,4 +1,4 @@
-"""`pvegen runtime`: prints the code that all scripts share, so that it can be reviewed once."""
+"""`pvegen runtime`: prints the shell library that all node scripts contain, so that it can be reviewed once."""
 
 from __future__ import annotations
 
@@ -57,10 +57,13 @@ def print_runtime(
     targets: str | None,
     form: str,
 ) -> int:
-    """Prints the runtime as it appears in scripts, its checksum, or one function with the functions that it calls.
+    """Prints the runtime, the shell library that every node script contains.
 
-    For a description, the chapters of its scripts are printed above the runtime. Returns 1 if the description has
-    errors, and 2 for an unknown target or function.
+    - `file`: a cluster description. The optional modules that its scripts use are printed first.
+    - `digest`: print only the checksum.
+    - `function`: print only this shell function and the functions that it calls.
+
+    Returns 1 if the description has errors, and 2 for an unknown target or function.
     """
     known = Targets(targets)
     view = None
@@ -95,7 +98,7 @@ def print_runtime(
 
 
 def _list_chapter_names(script: RenderedScript) -> set[str]:
-    """Returns the names of the chapters that a script includes."""
+    """Returns the names of the optional shell modules (chapters) that a node script includes."""
     return {chapter.name for chapter in script.chapters}
 
 

@@ -1,4 +1,4 @@
-"""`pvegen targets`: lists the supported systems, shows the facts about one, or compares two."""
+"""`pvegen targets`: lists the supported OS and Proxmox VE versions, shows the properties of one, or compares two."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def command(words: tuple[str, ...], targets: str | None, form: str) -> int:
 
 
 def print_target_table(site: str | None, *, form: str) -> int:
-    """Prints a table of all targets and their capabilities."""
+    """Prints a table of all supported OS and Proxmox VE versions and their capabilities."""
     rows = collect_capabilities(Targets(site))
     if form == "json":
         return _print_json([{"name": name, **row} for name, row in rows.items()])
@@ -49,7 +49,10 @@ def print_target_table(site: str | None, *, form: str) -> int:
 
 
 def print_target_facts(name: str, site: str | None, *, form: str) -> int:
-    """Prints a target's facts, each with its confidence and source. Returns 2 for an unknown target."""
+    """Prints the properties of one supported OS and Proxmox VE version, each with its confidence and source.
+
+    Returns exit status 2 if the name is unknown.
+    """
     targets = Targets(site)
     if (found := _load_target_facts(targets, name)) is None:
         return errors.EXIT_USAGE
@@ -71,7 +74,10 @@ def print_target_facts(name: str, site: str | None, *, form: str) -> int:
 
 
 def print_target_diff(first: str, second: str, site: str | None, *, form: str) -> int:
-    """Prints the facts in which two targets differ. Returns 2 for an unknown target."""
+    """Prints the properties in which two supported OS and Proxmox VE versions differ.
+
+    Returns exit status 2 if either name is unknown.
+    """
     targets = Targets(site)
     both = [_load_target_facts(targets, name) for name in (first, second)]
     a, b = both
@@ -97,7 +103,7 @@ def print_target_diff(first: str, second: str, site: str | None, *, form: str) -
 
 
 def collect_capabilities(targets: Targets) -> dict[str, dict[str, Any]]:
-    """Returns {target name: capabilities} for all targets."""
+    """Returns the capabilities of each supported OS and Proxmox VE version (target), by target name."""
     return {name: _get_target_capabilities(targets.load(name)) for name in targets.list_names()}
 
 
@@ -118,7 +124,7 @@ def _get_target_capabilities(target: Target) -> dict[str, Any]:
 
 
 def format_capability_rows(rows: dict[str, dict[str, Any]]) -> list[list[str]]:
-    """Formats the capabilities of each target as a table row that starts with the target's name."""
+    """Formats one table row for each supported OS and Proxmox VE version: its name, then its capabilities."""
 
     def format_cell(value: object) -> str:
         if isinstance(value, bool):
@@ -136,7 +142,10 @@ def format_capability_rows(rows: dict[str, dict[str, Any]]) -> list[list[str]]:
 
 
 def find_differing_facts(first: Iterable[Fact], second: Iterable[Fact]) -> list[tuple[Fact, Fact]]:
-    """Returns the pairs of facts whose values differ between two targets, in the order of the first."""
+    """Compares the properties (facts) of two supported systems, and returns the pairs whose values differ.
+
+    The pairs are in the order of the first system's properties.
+    """
     others = {fact.name: fact for fact in second}
     return [(fact, others[fact.name]) for fact in first if fact.value != others[fact.name].value]
 
@@ -152,19 +161,22 @@ def format_value_change(old: Any, new: Any) -> str:
 
 
 def _list_value_items(value: Any) -> list[str]:
-    """Returns the formatted items of a list, the sorted entries of a table, or [] for other values."""
+    """Splits a TOML value into formatted items: a list's elements, or a table's sorted entries. A scalar has none."""
     if isinstance(value, dict):
         return sorted(f"{key} = {format_fact_value(item)}" for key, item in value.items())
     return [format_fact_value(item) for item in value] if isinstance(value, list) else []
 
 
 def _load_target_facts(targets: Targets, name: str) -> list[Fact] | None:
-    """Returns a target's facts. For an unknown target, prints an error and returns None."""
+    """Returns the properties of the named OS and Proxmox VE version. For an unknown name, prints an error instead."""
     return parse_facts(targets.read_text(name), targets.load(name).data) if check_target_exists(targets, name) else None
 
 
 def check_target_exists(targets: Targets, name: str) -> bool:
-    """Returns whether a target exists. If it does not, prints an error that suggests a similar name."""
+    """Returns whether a name denotes a supported OS and Proxmox VE version (target).
+
+    If not, prints an error that suggests a similar name.
+    """
     if name in targets.list_names():
         return True
     errors.print_error(
@@ -180,13 +192,13 @@ def _format_inferred_flag(fact: Fact) -> str:
 
 
 def _format_fact_remark(fact: Fact) -> str:
-    """Formats a fact's comment from the target file, followed by its confidence and source."""
+    """Formats the note shown with one property of a supported system: its comment, confidence and source."""
     source = "; ".join(str(mark).replace("inferred", "INFERRED", 1) for mark in fact.marks)
     return f"{fact.remark} [{source}]".lstrip()
 
 
 def _summarize_inferred_facts(found: Sequence[Fact]) -> str:
-    """Returns a sentence that lists the facts that are inferred rather than observed."""
+    """Returns a sentence that lists the properties of a supported system that were inferred rather than observed."""
     names = [fact.name for fact in found if fact.confidence == "inferred"]
     return _format("guesses" if names else "no_guesses", count=len(names), all=len(found), names=", ".join(names))
 

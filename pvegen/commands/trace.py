@@ -51,10 +51,10 @@ def command(**given: Any) -> int:
 
 
 def print_trace(where: str, *, stated: str | None, snippets: Path | None, targets: str | None, form: str) -> int:
-    """Prints the origin of FILE:LINE or FILE:STEP, and returns the exit status.
+    """Prints which template and settings produced a line (FILE:LINE) or step (FILE:STEP) of a built script.
 
-    The status is 1 if the description has errors or does not produce this script, and 2 if the line or step does not
-    exist.
+    Returns the exit status: 1 if the description has errors or does not produce this script, and 2 if the line or step
+    does not exist.
     """
     file, place = split_location(where)
     if not place.strip():
@@ -78,7 +78,10 @@ def print_trace(where: str, *, stated: str | None, snippets: Path | None, target
 
 
 def split_location(where: str) -> tuple[str, str]:
-    """Splits FILE:PLACE into its two parts. A TAP line and a Windows drive letter may contain further colons."""
+    """Splits the argument of `pvegen trace` into the file name and the position in that file.
+
+    Both may contain colons: the file name after a Windows drive letter, and the position if it is a line of TAP output.
+    """
     if re.search(r":\d+$", where):
         file, _, place = where.rpartition(":")
         return file, place
@@ -88,7 +91,10 @@ def split_location(where: str) -> tuple[str, str]:
 
 
 def _create_tracer(view: View, path: Path, snippets: Path | None, targets: Targets) -> Tracer:
-    """Returns the tracer for a node's script. Raises UserError if the description has no such node."""
+    """Creates the object that traces the lines of a node's script back to their sources.
+
+    Raises UserError if the cluster description has no such node.
+    """
     number = next((node.index for node in view.nodes if f"{node.name}.sh" == path.name), None)
     if number is None:
         names = ", ".join(f"{node.name}.sh" for node in view.nodes)
@@ -117,7 +123,10 @@ def _require_matching_script(tracer: Tracer, folder: beside.BuiltFolder, path: P
 
 
 def _resolve_line_range(tracer: Tracer, place: str) -> tuple[int, int] | None:
-    """Returns the first and last line for a line number, step name or TAP line, or None if there is no match."""
+    """Converts a position in a script to its first and last line number, or None if there is no such position.
+
+    The position is a line number, a step name, or a line of the script's TAP output.
+    """
     if place.isdecimal():
         number = int(place)
         return (number, number) if 1 <= number < len(tracer.lines) else None

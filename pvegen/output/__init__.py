@@ -1,4 +1,4 @@
-"""Compares built folders with the ones on disk, or replaces them atomically.
+"""Writes the build output to disk atomically, or compares it with the files that are already there.
 
 `DIR/<cluster>/` holds one script per node, the runbook, `SHA256SUMS`, `manifest.toml` and the scripts' parts. A build
 overwrites all of them, even if they were edited. It writes the new folders to a staging folder and then swaps them with
@@ -90,7 +90,7 @@ def _find_foreign_files_in(place: Path, folder: Folder) -> list[str]:
 
 
 def _list_paths(place: Path) -> dict[str, Path]:
-    """Returns {relative path: path} for the entries of a cluster's folder, with parts/ replaced by its entries."""
+    """Lists the entries of a cluster's output folder and of its parts/ subfolder, as {relative path: full path}."""
     paths = {entry.name: entry for entry in sorted(place.iterdir())}
     subfolder = place / parts.PARTS
     if parts.PARTS in paths and subfolder.is_dir() and not subfolder.is_symlink():
@@ -112,7 +112,10 @@ def _read_recorded_files(place: Path) -> set[str]:
 
 
 class Difference(NamedTuple):
-    """An out-of-date file, with its content on disk and its newly built content. None means no file."""
+    """An out-of-date output file, with its content on disk and its newly built content.
+
+    Either content is None if the file does not exist on that side.
+    """
 
     path: Path
     old: bytes | None

@@ -27,7 +27,10 @@ _FORMAT = 1
 
 
 class Script(NamedTuple):
-    """The manifest entry of a node script. `joins` is the member through which the node joins, or ""."""
+    """One node script as listed in manifest.toml.
+
+    `joins` is the cluster member through which the node joins, or "" if it does not join.
+    """
 
     file: str
     node: str
@@ -36,11 +39,14 @@ class Script(NamedTuple):
 
 
 class Manifest(NamedTuple):
-    """The contents of manifest.toml.
+    """The contents of manifest.toml, which describes one build.
 
-    `version` is the pvegen version of the build. `join` and `trust` come from the description, and `digest` is the
-    description's checksum. `order` lists the script files in run order. `runbook` maps the other files to their
-    checksums. `stated` holds the description's tables, and is None in old manifests.
+    - `version`: the pvegen version that made the build.
+    - `join`, `trust`: the settings of the same name in the cluster description.
+    - `digest`: the checksum of the description.
+    - `order`: the script files, in the order in which they run.
+    - `runbook`: the checksums of the files other than node scripts.
+    - `stated`: the description's TOML tables, or None in old manifests.
     """
 
     cluster: str
@@ -60,7 +66,7 @@ class Manifest(NamedTuple):
 
 
 def render_manifest(view: View, digests: Mapping[str, str], runbook: Sequence[str]) -> str:
-    """Returns the text of manifest.toml. `digests` has the checksum of each file, including those in `runbook`."""
+    """Returns the text of manifest.toml. `digests` maps every built file, also the runbook's, to its checksum."""
     import tomli_w
 
     from pvegen.describe.derivation.views import sort_nodes_in_run_order

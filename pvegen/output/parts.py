@@ -1,4 +1,4 @@
-"""The parts of node scripts, and the git files that make a pull request show each line once.
+"""Splits node scripts into part files, so that a pull request shows shared code once instead of once per node.
 
 A node script is the concatenation of the files that `parts/<node>.list` names. Reviewers read the parts.
 `.gitattributes` collapses the assembled scripts, which repeat the shared code for every node.
@@ -26,7 +26,10 @@ _HTML_RUNBOOK = "runbook.html"
 
 
 def split_into_parts(scripts: Sequence[RenderedScript]) -> dict[str, bytes]:
-    """Returns {path in the cluster's folder: content} for the parts of the scripts and each script's part list."""
+    """Splits node scripts into part files for code review, and returns {relative path: content}.
+
+    The result includes one list file per script, which names its parts in order.
+    """
     texts: dict[str, str] = {}
     lists: dict[str, str] = {}
     # The largest runtime gets the plain names, so that they do not depend on the order of the nodes.
@@ -37,7 +40,7 @@ def split_into_parts(scripts: Sequence[RenderedScript]) -> dict[str, bytes]:
 
 
 def _list_parts(script: RenderedScript) -> Iterator[tuple[str, str]]:
-    """Yields (file name without extension, text) for each part of a script, from top to bottom."""
+    """Splits a node script into its sections, and yields (file name without extension, text) from top to bottom."""
     from pvegen.shell.runtime import END
 
     yield f"node-{script.node}", script.head
@@ -48,7 +51,10 @@ def _list_parts(script: RenderedScript) -> Iterator[tuple[str, str]]:
 
 
 def _add_part(texts: dict[str, str], stem: str, text: str) -> str:
-    """Stores a part once and returns its file name. A different text with the same name gets a numeric suffix."""
+    """Adds one section of a script to `texts` unless it is already there, and returns its file name.
+
+    If the name is taken by a different text, it gets a numeric suffix.
+    """
     name, number = f"{stem}.sh", 1
     while texts.setdefault(name, text) != text:
         number += 1
@@ -57,7 +63,7 @@ def _add_part(texts: dict[str, str], stem: str, text: str) -> str:
 
 
 def assemble_script(files: Mapping[str, bytes], node: str) -> bytes | None:
-    """Concatenates the parts of a node's script. Returns None if its part list or a part is missing."""
+    """Rebuilds a node's script from the part files that it was split into. Returns None if any file is missing."""
     try:
         names = files[f"{PARTS}/{node}.list"].decode(errors="replace").split()
         return b"".join(files[f"{PARTS}/{name}"] for name in names)
@@ -66,7 +72,7 @@ def assemble_script(files: Mapping[str, bytes], node: str) -> bytes | None:
 
 
 def list_collapsed_files(nodes: Iterable[str]) -> list[str]:
-    """Returns the files that pull requests collapse, because they only repeat other files."""
+    """Returns the built files to hide in pull request diffs, because their content repeats that of other files."""
     return [*(f"{node}.sh" for node in sorted(nodes)), _HTML_RUNBOOK]
 
 
@@ -86,5 +92,5 @@ def render_gitignore(collapsed: Iterable[str]) -> bytes:
 
 
 def is_part_path(path: str) -> bool:
-    """Returns whether a path in a cluster's folder is named like a part or a part list."""
+    """Returns whether a path in the build output names a section of a split script, or a list of such sections."""
     return _PART_PATH.fullmatch(path) is not None

@@ -1,4 +1,4 @@
-"""The digest in the last line of a receipt, which is short enough to be read from a console and typed in."""
+"""The short checksum that ends a node's result file (receipt). A user can read it from a console and type it in."""
 
 from __future__ import annotations
 

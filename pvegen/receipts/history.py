@@ -18,10 +18,11 @@ _LOG = (
 
 
 class PastBuild(NamedTuple):
-    """A build in the Git history.
+    """An earlier or later version of a node script, found in the Git history.
 
-    age is "older" or "newer" than the local build, or "branch" if neither is an ancestor of the other. commit is the
-    abbreviated hash of the commit that introduced it, and date its date (YYYY-MM-DD).
+    - `age`: "older" or "newer" than the local build, or "branch" if neither is an ancestor of the other.
+    - `commit`: the abbreviated hash of the commit that introduced it.
+    - `date`: the date of that commit (YYYY-MM-DD).
     """
 
     age: str
@@ -36,11 +37,13 @@ class _Commit(NamedTuple):
 
 
 def find_build_in_history(folder: Path, node: str, digest: str, built: str) -> PastBuild | None:
-    """Find the build of a node's script by its digest. Return None if Git is missing, has no such build, or the clone
-    is shallow.
+    """Search the Git history for the version of the script that a node ran.
 
-    folder is the build folder in the working tree. digest is that of the script that ran on the node, and built that of
-    the local script; both are the 64 hexadecimal digits in a script's second line.
+    - `folder`: the build folder in the working tree.
+    - `digest`: the checksum of the script that ran on the node: the 64 hexadecimal digits in its second line.
+    - `built`: the same checksum of the local script.
+
+    Return None if Git is missing, has no such version, or the clone is shallow.
     """
     if not _DIGEST.fullmatch(digest) or _read_git_output(folder, "rev-parse", "--is-shallow-repository") != "false\n":
         return None
@@ -60,13 +63,19 @@ def _make_past_build(age: str, commit: _Commit) -> PastBuild:
 
 
 def _find_current_build_commit(folder: Path, node: str, built: str) -> str:
-    """Return the commit of the local build: HEAD, unless the working tree holds a build from another commit."""
+    """Return the Git commit that the local node script belongs to.
+
+    This is HEAD, unless the working tree holds a script from another commit.
+    """
     commits = [] if _commit_has_build(folder, node, built, "HEAD") else _list_commits_adding_build(folder, node, built)
     return commits[0].full_hash if commits else (_read_git_output(folder, "rev-parse", "HEAD") or "").strip()
 
 
 def _list_commits_adding_build(folder: Path, node: str, digest: str) -> list[_Commit]:
-    """Return the commits that introduced a build, newest first. Merges and moved build folders are included."""
+    """Return the Git commits that introduced the node script with this checksum, newest first.
+
+    Merges and moved build folders are included.
+    """
     lines = (_read_git_output(folder, *_LOG, f"-S{digest}", "--", *_build_script_pathspecs(node)) or "").splitlines()
     commits = [_Commit(*line.split()) for line in dict.fromkeys(lines)]
     # `git log -S` also finds the commits that removed the digest.
@@ -74,7 +83,10 @@ def _list_commits_adding_build(folder: Path, node: str, digest: str) -> list[_Co
 
 
 def _build_script_pathspecs(node: str) -> list[str]:
-    """Matches a node's script and its node-specific part, which has the digest if only the parts are committed."""
+    """Return the Git pathspecs of the files that can contain the checksum of a node's script.
+
+    These are the script itself and, for repositories that commit scripts in split form, its node-specific part.
+    """
     return [f":(top,glob)**/{node}.sh", f":(top,glob)**/parts/node-{node}.sh"]
 
 
@@ -86,7 +98,7 @@ def _commit_has_build(folder: Path, node: str, digest: str, commit: str) -> bool
 
 
 def _is_ancestor(folder: Path, one: str, other: str) -> bool:
-    """Return whether the first commit is the other one or an ancestor of it."""
+    """Return whether Git commit `one` is an ancestor of commit `other`, or the same commit."""
     return _read_git_output(folder, "merge-base", "--is-ancestor", one, other) is not None
 
 

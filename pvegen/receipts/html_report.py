@@ -47,7 +47,7 @@ tr, li {{ break-inside: avoid }}
 
 
 def format_summary_html(summary: Summary, built: Build | None) -> str:
-    """Return a page with the verdict, the tables and the lists of remarks."""
+    """Return the cluster's status as an HTML page: the overall result, the tables of nodes, and the remarks."""
     messages = load_receipt_messages()
     starts = range(0, len(summary.nodes), NODES_PER_TABLE)
     lists = ""

@@ -11,9 +11,9 @@ from pvegen.receipts.summary import Build, Remark, Summary
 
 
 def format_summary_json(summary: Summary, built: Build | None) -> str:
-    """Return the summary as one JSON object.
+    """Return the cluster's status as one JSON object.
 
-    Times are Unix timestamps. as_built, build and a node's receipt are null if unknown.
+    Times are Unix timestamps. The fields `as_built`, `build` and each node's `receipt` are null if unknown.
     """
     nodes = [{"node": node, "receipt": _serialize_receipt(summary, node, built)} for node in summary.nodes]
     document = {

@@ -24,7 +24,7 @@ _MAX_ENTRIES = 100
 
 
 class BrokenReceipt(Exception):
-    """The receipt cannot be used. reason is a key of the [receipts] messages."""
+    """A node's result file (receipt) is invalid. `reason` names the error message in the [receipts] table."""
 
     def __init__(self, reason: str) -> None:
         super().__init__(reason)
@@ -35,11 +35,16 @@ class BrokenReceipt(Exception):
 class Receipt:
     """The results of one run of a node script.
 
-    source: the file. began, ended: Unix timestamps. every: the interval of the node's scheduled check in seconds, or 0.
-    steps: "ok", "waits", "failed" or "accepted" for each step. failures: the text of each failed test point. manual:
-    actions left to the administrator, such as entering a password.
-    For each other node, names has the address that its name resolves to, reach whether it answered, and clocks the
-    seconds by which its clock is ahead. members says which members were online, and is None outside a cluster.
+    - `source`: the file that they were read from.
+    - `began`, `ended`: Unix timestamps.
+    - `every`: the interval of the node's scheduled check in seconds, or 0.
+    - `steps`: "ok", "waits", "failed" or "accepted" for each step.
+    - `failures`: the text of each failed check.
+    - `manual`: actions left to the administrator, such as entering a password.
+    - `names`: the address to which each other node's name resolves.
+    - `reach`: whether each other node answered.
+    - `clocks`: the seconds by which each other node's clock is ahead.
+    - `members`: which cluster members were online, or None outside a cluster.
     """
 
     source: str
@@ -146,7 +151,7 @@ def _parse_seconds(text: str) -> int:
 
 
 def _parse_repeated_line(receipt: Receipt, key: str, value: str) -> None:
-    """Add a line of a kind that can occur many times. Unknown and malformed lines are ignored."""
+    """Store a key-value line whose key may occur many times in a receipt. Unknown and malformed lines are ignored."""
     words = value.split(maxsplit=20)
     counts = {"step": receipt.steps, "point": receipt.failures + receipt.manual, "name": receipt.names,
               "reach": receipt.reach, "clock": receipt.clocks}  # fmt: skip
@@ -177,7 +182,7 @@ def _is_address(text: str) -> bool:
 
 
 def _parse_cluster_members(receipt: Receipt, text: str) -> None:
-    """Add the membership from the content of /etc/pve/.members. Malformed JSON is ignored."""
+    """Parse the JSON of /etc/pve/.members, and store the cluster members in the receipt. Malformed JSON is ignored."""
     try:
         found: Any = json.loads(text)
         cluster = found.get("cluster")

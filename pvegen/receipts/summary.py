@@ -20,10 +20,11 @@ _MANUAL_COMMAND = re.compile(r"\bsh \S+\.sh (?=secret |apply --only )")
 
 
 class Build(NamedTuple):
-    """The local build of a cluster.
+    """The scripts that were built locally for a cluster.
 
-    order lists the nodes in the order in which they run. digests maps each node to its script's digest, and joins to
-    the member that it joins through.
+    - `order`: the nodes, in the order in which their scripts run.
+    - `digests`: the checksum of each node's script.
+    - `joins`: the cluster member through which each node joins.
     """
 
     cluster: str
@@ -33,18 +34,20 @@ class Build(NamedTuple):
 
 
 class Remark(NamedTuple):
-    """One line of the report: the key of a [receipts] message, and the values of its placeholders."""
+    """One line of the cluster status report, stored as a message name and the values for its placeholders."""
 
     code: str
     facts: dict[str, str]
 
 
 class Summary(NamedTuple):
-    """The state of a cluster according to its receipts.
+    """The state of a cluster, according to the result files (receipts) of its nodes.
 
-    latest: the latest receipt of each node. steps: the rows of the table. ignored: files and digests that were not
-    used, with the reason. past_builds: the build that a node ran, if it is not the local one and Git knows it. ages:
-    the age of the receipt in seconds, for nodes with a scheduled check.
+    - `latest`: the latest receipt of each node.
+    - `steps`: the steps, which are the rows of the status table.
+    - `ignored`: the files and checksums that were not used, with the reason.
+    - `past_builds`: the script version that a node ran, if it is not the local one and Git knows it.
+    - `ages`: the age of the receipt in seconds, for nodes with a scheduled check.
     """
 
     cluster: str
@@ -66,10 +69,12 @@ def summarize_receipts(
     ignored: Sequence[Remark] = (),
     find_past_build: Callable[[Receipt], PastBuild | None] = lambda receipt: None,
 ) -> Summary:
-    """Combine the receipts of one cluster into a summary.
+    """Combine the result files (receipts) of one cluster's nodes into a status summary.
 
-    If built is None, the cluster cannot be complete. now is the workstation's time. ignored lists the inputs that the
-    caller has already rejected. find_past_build is called for each receipt whose script is not the local one.
+    - `built`: the local build. Without it, the cluster is never reported as complete.
+    - `now`: the workstation's time.
+    - `ignored`: the inputs that the caller has already rejected.
+    - `find_past_build`: called for each receipt that comes from a script other than the local one.
     """
     now = time.time() if now is None else now
     latest = _pick_latest_receipts(receipts)
@@ -123,7 +128,7 @@ def is_check_overdue(receipt: Receipt, age: float) -> bool:
 
 
 def format_age(seconds: float) -> str:
-    """Format a duration in the largest unit of which it has at least two, such as "3 h"."""
+    """Format seconds as a short text such as "3 h", using the largest unit in which the number is at least 2."""
     for length, unit in ((86400, "d"), (3600, "h"), (60, "min")):
         if seconds >= 2 * length:
             return f"{seconds // length:.0f} {unit}"
@@ -158,7 +163,10 @@ def _ran_other_build(receipt: Receipt, built: Build | None) -> bool:
 def _check_builds(
     latest: Mapping[str, Receipt], built: Build | None, others: Sequence[str], past_builds: Mapping[str, PastBuild]
 ) -> list[Remark]:
-    """Report nodes that did not run the local build. Without a local build, report differing pvegen versions."""
+    """Report nodes that ran a different script than the locally built one.
+
+    If nothing is built locally, report whether the nodes' scripts come from different pvegen versions.
+    """
     if built is None:
         versions = {receipt.pvegen for receipt in latest.values()}
         return [_make_disagreement_remark("pvegens", _group_nodes_by(latest, "pvegen"))] if len(versions) > 1 else []
@@ -209,7 +217,10 @@ def _check_name_resolution(latest: Mapping[str, Receipt]) -> list[Remark]:
 
 
 def _check_membership(latest: Mapping[str, Receipt], nodes: Sequence[str]) -> list[Remark]:
-    """Report problems in each member's view of the cluster. A receipt need not list nodes that joined later."""
+    """Report problems in the cluster membership as each node saw it.
+
+    A node's member list may lack nodes that joined after its script ran.
+    """
     remarks = []
     in_cluster = {node: receipt for node, receipt in latest.items() if receipt.members is not None}
     for node, receipt in in_cluster.items():
@@ -240,8 +251,9 @@ def _check_reachability(latest: Mapping[str, Receipt]) -> list[Remark]:
 
 
 def _check_clocks(latest: Mapping[str, Receipt], built: Build | None, now: float) -> list[Remark]:
-    """Report clocks that differ, and impossible times: in the future, an end before its start, a join before its
-    cluster.
+    """Report nodes whose clocks differ, and implausible timestamps in their results.
+
+    A run is implausible if it lies in the future, ends before it starts, or joins a cluster before that was created.
     """
     remarks = [
         _make_remark("clock_ahead", node=node)
@@ -294,9 +306,9 @@ def _list_next_actions(
 
 
 def _await_manual_action(failures: Sequence[str], latest: Mapping[str, Receipt]) -> bool:
-    """Return whether every failure only waits for a manual action, which may be due on another node.
+    """Return whether all of a node's failed checks are only waiting for the administrator to act, on any node.
 
-    For example, the cluster firewall is off on all nodes, but is enabled and confirmed on one.
+    For example, the cluster firewall is off on all nodes, but is enabled and confirmed on only one.
     """
     waiting = {
         _get_failure_subject(what)

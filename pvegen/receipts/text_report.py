@@ -21,14 +21,14 @@ LISTS = (("contradictions", "inconsistencies"), ("todo", "next_actions"), ("left
 
 
 def load_receipt_messages() -> dict[str, str]:
-    """Return the [receipts] messages."""
+    """Return the message templates for the output of `pvegen receipts`."""
     return catalogue.load_catalogue().get_topic("receipts")
 
 
 def format_remark(remark: Remark, *, over_ssh: bool = False) -> str:
-    """Format a remark. Its values are truncated, and control characters in them are escaped.
+    """Format one line of the cluster status report. Values are truncated, and control characters are escaped.
 
-    With over_ssh, the advice uses `pvegen run`, and is "" if that command prints the next step itself.
+    With `over_ssh`, advice refers to `pvegen run`. The result is "" if that command prints the same advice itself.
     """
     facts = {name: catalogue.escape_unprintable(fact[:_MAX_VALUE_LENGTH]) for name, fact in remark.facts.items()}
     name = f"{remark.code}_over_ssh"
@@ -38,9 +38,9 @@ def format_remark(remark: Remark, *, over_ssh: bool = False) -> str:
 
 
 def format_summary_text(summary: Summary, built: Build | None, call: str = "") -> str:
-    """Return the tables, the inconsistencies, the next actions, the ignored files and the verdict.
+    """Return the cluster's status as text: tables, inconsistencies, next actions, ignored files and overall result.
 
-    call is the action of `pvegen run` that fetched the receipts, if any. After check and apply, "not complete" is
+    `call` is the action of `pvegen run` that fetched the receipts, if any. After check and apply, "not complete" is
     omitted, because only verify can decide that.
     """
     messages = load_receipt_messages()
@@ -63,7 +63,7 @@ def format_summary_text(summary: Summary, built: Build | None, call: str = "") -
 
 
 def format_verdict(summary: Summary) -> str:
-    """Return the line that says whether the cluster is complete."""
+    """Return the last line of the status report, which says whether the cluster is completely set up."""
     return load_receipt_messages()["complete" if summary.complete else "not_complete"].format(cluster=summary.cluster)
 
 
@@ -72,7 +72,7 @@ def _format_list_item(line: str) -> list[str]:
 
 
 def list_table_rows(summary: Summary, built: Build | None, nodes: Sequence[str]) -> Iterator[list[str]]:
-    """Yield the header and then the rows of the table. Each has a label, followed by one cell for each node."""
+    """Yield the header and the rows of the cluster status table. Each row has a label and one cell per node."""
     messages = load_receipt_messages()
     yield [messages["node"], *nodes]
     yield [messages["run"], *(_format_cell(summary, node, lambda r: r.call) for node in nodes)]

@@ -16,10 +16,12 @@ from pvegen.targets import Targets
 
 
 class ManualChange(NamedTuple):
-    """A change that needs manual steps.
+    """A cluster change that the administrator must carry out manually, such as removing a node.
 
-    script is the content of `change.sh`. removed_nodes leave permanently. blocks_apply means that the node scripts must
-    wait for the change. If a link is added, network_steps maps each node to the step that configures its new address.
+    - `script`: the content of `change.sh`, which guides the administrator.
+    - `removed_nodes`: the nodes that leave permanently.
+    - `blocks_apply`: whether the node scripts must wait until the change is done.
+    - `network_steps`: if a corosync link is added, the script step that configures each node's new address.
     """
 
     script: bytes
@@ -29,9 +31,9 @@ class ManualChange(NamedTuple):
 
 
 def find_manual_change(cluster: Cluster, member: Node, fresh: Collection[str]) -> ManualChange | None:
-    """Compare this member's cluster with the build. Return None if the node scripts are all that is needed.
+    """Return the manual steps that the running cluster needs to match the built scripts, or None if it needs none.
 
-    fresh names the nodes whose machine has never been in a cluster.
+    The cluster's state is read from the node `member`. `fresh` names the nodes that have never been in a cluster.
     """
     converted = convert_to_description(Source(str(cluster.folder), ""), dict(cluster.stated))
     if converted.mistakes:

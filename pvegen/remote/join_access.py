@@ -23,9 +23,9 @@ _CLOSE_TIMEOUT = 30.0
 def grant_temporary_ssh_access(
     node: Node, member: Node, cluster: Cluster, print_line: Callable[[str], None]
 ) -> Iterator[None]:
-    """Let root on `node` log in to `member` with its key, until the block ends.
+    """Temporarily let root on a joining node log in to a cluster member by SSH key, for use in a `with` block.
 
-    print_line receives the messages about the member. If root has no key yet, the node's script creates one. Raises
+    `print_line` receives the messages about the member. If root has no key yet, the node's script creates one. Raises
     UserError if either node cannot be prepared.
     """
     result = node.ssh.run(build_remote_command("own_key", arguments=node.plan_options, file=node.script_path))
@@ -53,7 +53,10 @@ def grant_temporary_ssh_access(
 
 
 class _TemporaryAccess:
-    """Keeps a node's key authorized on a member while an ssh connection is open, and reconnects if it is lost."""
+    """Keeps a joining node's SSH key authorized on a cluster member.
+
+    The authorization lasts while an ssh connection to the member is open, so a lost connection is reopened.
+    """
 
     def __init__(self, node: Node, member: Node, cluster: Cluster, key: str, print_line: Callable[[str], None]) -> None:
         self._node, self._member, self._cluster, self._key, self._print_line = node, member, cluster, key, print_line
@@ -63,7 +66,10 @@ class _TemporaryAccess:
         self._holder = threading.Thread(target=self._keep_connected, daemon=True)
 
     def build_program(self) -> str:
-        """Return the remote command that authorizes the key. Each connection gets its own ID."""
+        """Return the shell command that authorizes the joining node's SSH key on a cluster member.
+
+        Each connection gets its own ID.
+        """
         return build_remote_command(
             "keys",
             "admit",
@@ -74,13 +80,16 @@ class _TemporaryAccess:
         )
 
     def open(self) -> None:
-        """Authorize the key. Raises UserError if that fails."""
+        """Authorize the joining node's SSH key on the cluster member. Raises UserError if that fails."""
         if why := self._connect():
             raise run_error("not_open", node=self._node.name, member=self._member.name, why=why)
         self._holder.start()
 
     def close(self) -> bool:
-        """End the access, and return whether the key is removed. The member removes it once no join is in progress."""
+        """End the joining node's temporary SSH access, and return whether its key was removed from the cluster member.
+
+        The member removes the key once no join is in progress.
+        """
         self._closing.set()
         with contextlib.suppress(OSError):
             self._process.stdin.close()  # type: ignore[union-attr]
@@ -92,7 +101,7 @@ class _TemporaryAccess:
         return done
 
     def _connect(self) -> str:
-        """Connect to the member and authorize the key. Return the error message, or "" on success."""
+        """Connect to the cluster member and authorize the joining node's SSH key. Return an error message, or ""."""
         self._process = process = self._member.ssh.start(self.build_program())
         assert process.stdin and process.stdout and process.stderr
         with contextlib.suppress(OSError):
@@ -106,7 +115,7 @@ class _TemporaryAccess:
         return ""
 
     def _keep_connected(self) -> None:
-        """Reconnect whenever the connection is lost, until the access is closed."""
+        """Reopen the ssh connection to the cluster member whenever it is lost, until `close` is called."""
         while True:
             assert self._process.stdout
             self._process.stdout.read()
@@ -121,7 +130,7 @@ class _TemporaryAccess:
             self._is_lost = False
 
     def _reconnect(self) -> bool:
-        """Retry the connection, and return whether the key is authorized again."""
+        """Reconnect to the cluster member, and return whether the joining node's SSH key is authorized again."""
         for pause in RETRY_DELAYS:
             if self._closing.wait(pause):
                 return False

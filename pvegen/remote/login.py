@@ -24,10 +24,11 @@ LOGIN_NOTICE_DELAY = 10.0
 
 
 class Login(NamedTuple):
-    """The result of a login test.
+    """The result of testing the ssh login to a node.
 
-    error is the message for the user, or "" on success. state is "member", "new" (never in a cluster) or "".
-    ssh_error is the last line that ssh printed, if the login failed for an ordinary reason.
+    - `error`: the message for the user, or "" on success.
+    - `state`: "member" of a cluster, "new" (never in a cluster), or "".
+    - `ssh_error`: the last line that ssh printed, if the login failed for an ordinary reason.
     """
 
     node: Node
@@ -37,7 +38,10 @@ class Login(NamedTuple):
 
 
 def check_login(node: Node, print_line: Callable[[str], None], *, may_be_joining: bool) -> Login:
-    """Log in to the node as root. may_be_joining: an earlier apply may still be running there."""
+    """Test whether root can log in to a node over ssh, and return the result.
+
+    `may_be_joining` means that an earlier run may still be joining the node to the cluster.
+    """
     destination = node.ssh.destination
     notice = run_message("login_waits", destination=destination, seconds=round(LOGIN_TIMEOUT))
     timer = threading.Timer(LOGIN_NOTICE_DELAY, print_line, [notice])
@@ -73,7 +77,7 @@ def _explain_changed_host_key(node: Node, ssh_output: str) -> str:
 
 
 def explain_failed_logins(logins: Sequence[Login]) -> str:
-    """Return the error of each login, followed by the advice that applies to them."""
+    """Return the error messages of failed ssh logins, followed by advice on how to fix them."""
     lines = [*(login.error for login in logins), run_message("nothing_done")]
     # ssh prefixes its own name to errors of name resolution and of the TCP connection.
     if any(login.ssh_error.startswith("ssh: ") for login in logins):

@@ -15,10 +15,10 @@ _CREATE_KEY = ("apply", "--only", "trust", "--quiet")
 def list_manual_commands(
     cluster: Cluster, nodes: Sequence[Node], call: str, arguments: Sequence[str], get_local_path: Callable[[str], Path]
 ) -> Iterator[str]:
-    """Yield shell commands for the workstation, assuming that no node has joined the cluster yet.
+    """Yield the ssh commands with which a user could run the node scripts manually, for `--dry-run`.
 
-    Unlike pvegen's own commands, these do not survive a lost connection. get_local_path returns where a node's receipt
-    or new plan is saved, given the node's name.
+    They assume that no node has joined the cluster yet, and they do not survive a lost connection. `get_local_path`
+    maps a node's name to the local file for its receipt or new plan.
     """
     known = {node.name: node for node in cluster.nodes}
     yield run_message("by_hand", call=call, cluster=cluster.name)
@@ -72,7 +72,10 @@ def _format_download_command(node: Node, path: str, destination: Path) -> str:
 
 
 def _list_ssh_trust_commands(node: Node, member: Node) -> Iterator[str]:
-    """Yield the commands that authorize root's key on the member, and add the member's host keys to the node."""
+    """Yield the commands that let a joining node log in to a cluster member over ssh.
+
+    They authorize the node's root SSH key on the member, and add the member's host keys to the node.
+    """
     yield _format_ssh_command(node, shlex.join(["sh", node.script_path, *_CREATE_KEY, *node.plan_options]))
     public_key = _format_ssh_command(node, "cat /root/.ssh/id_rsa.pub")
     yield f"{public_key} | {_format_ssh_command(member, 'cat >>/root/.ssh/authorized_keys')}"
@@ -82,7 +85,7 @@ def _list_ssh_trust_commands(node: Node, member: Node) -> Iterator[str]:
 
 
 def _list_api_join_commands(node: Node, member: Node, run: str, receipt: str) -> Iterator[str]:
-    """Yield the commands of an API join, in which the script itself prompts for the member's root password."""
+    """Yield the commands that join a node through the Proxmox VE API. The script prompts for the root password."""
     found = """sed -n 's/^fingerprint = "\\(.*\\)"$/\\1/p'"""
     yield f"fingerprint=$({_format_ssh_command(member, f'sh {member.script_path} fingerprint')} | {found})"
     text = f"""{shlex.quote(f"{run} --fingerprint ")}"$fingerprint"{shlex.quote(receipt)}"""

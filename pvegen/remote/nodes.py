@@ -22,10 +22,12 @@ _DESTINATION = re.compile(r"[^\s\x00-\x1f\x7f-][^\s\x00-\x1f\x7f]*")
 
 @dataclass(frozen=True)
 class Node:
-    """One node.
+    """A cluster node on which a script is run over ssh.
 
-    script is the content of the local file source. joins is the member that the node joins through. plan is the
-    reviewed plan to which its runs are bound, if any.
+    - `script`: the content of its script.
+    - `source`: the local file that the script was read from.
+    - `joins`: the cluster member through which the node joins.
+    - `plan`: the reviewed list of changes that the script may make, if any.
     """
 
     name: str
@@ -43,28 +45,31 @@ class Node:
 
     @property
     def receipt_path(self) -> str:
-        """The path on the node to which the script writes its receipt."""
+        """The path on the node to which the script writes its result file (receipt)."""
         return f"/root/{self.name}.receipt"
 
     @property
     def plan_path(self) -> str:
-        """The path of the plan on the node."""
+        """The path on the node of the plan file, which lists the changes that the script intends to make."""
         return f"/root/{self.name}.plan"
 
     @property
     def plan_options(self) -> list[str]:
-        """The script options that bind a run to the node's plan, if it has one."""
+        """The options that restrict the node's script to the changes in its reviewed plan, if it has one."""
         return ["--plan", self.plan_path] if self.plan else []
 
     def upload(self, path: str, content: bytes, source: Path | str = "") -> None:
-        """Atomically write a file on the node. Raises UserError if that fails. source is shown by `--dry-run`."""
+        """Atomically write a file on the node. Raises UserError if that fails.
+
+        `source` is the name of the local file, which is used only in the output of `--dry-run`.
+        """
         command = build_remote_command("put", file=path, sum=hashlib.sha256(content).hexdigest())
         result = self.ssh.run(command, content, source=source)
         if result.status:
             raise run_error("not_put", node=self.name, file=path, why=result.err.strip())
 
     def upload_script(self) -> None:
-        """Copy the node's script to it, together with its plan if it has one."""
+        """Upload the script to the node, along with the node's reviewed plan file if there is one."""
         self.upload(self.script_path, self.script, self.source)
         if self.plan:
             self.upload(self.plan_path, self.plan.content, Path(self.plan.source))
@@ -72,7 +77,10 @@ class Node:
 
 @dataclass(frozen=True)
 class Cluster:
-    """A build folder. join, trust and limits are described settings, and stated is the whole description."""
+    """A cluster as loaded from its build folder, ready to be run over ssh.
+
+    `stated` is the whole cluster description. `join`, `trust` and `limits` are its settings of the same name.
+    """
 
     name: str
     folder: Path
@@ -84,7 +92,7 @@ class Cluster:
 
     @property
     def join_minutes(self) -> int:
-        """The longest time that a join may take, calculated as in the scripts (lock_join)."""
+        """The maximum minutes that joining the cluster may take. The node scripts use the same formula."""
         return (self.limits.get("join", 600) + self.limits.get("quorum", 120)) // 60 + 1
 
     @property

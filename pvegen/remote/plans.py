@@ -1,4 +1,4 @@
-"""The local folder of plans: `pvegen run plan` fills it, and `--plan` binds a run to it."""
+"""Reads and writes the local plan files, which `pvegen run plan` saves and `--plan` restricts a later run to."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def require_plan_support(cluster: Cluster) -> None:
 
 
 def attach_plans(cluster: Cluster, names: Sequence[str], folder: Path) -> Cluster:
-    """Return the cluster with a plan from the folder attached to each named node.
+    """Load the saved plan file of each named node from a folder, and return the cluster with these plans attached.
 
     Raises one UserError for all plans that are missing, invalid, or not made by the node's built script.
     """

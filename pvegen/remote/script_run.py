@@ -39,7 +39,7 @@ class RunLostError(Exception):
 
 
 class ScriptRun:
-    """One run of a script on the named node. print_line receives each line of output as it arrives."""
+    """One run of a script on a node over ssh. `print_line` receives each line of output as it arrives."""
 
     def __init__(self, ssh: Ssh, name: str, print_line: Callable[[str], None]) -> None:
         self._ssh, self._name, self._print_line = ssh, name, print_line
@@ -49,10 +49,10 @@ class ScriptRun:
         self._connected = self._stopped = self._ended = False
 
     def run(self, arguments: Sequence[str], receipt: str = "", stdin: bytes = b"") -> int:
-        """Run a script and return its exit status. Raises RunLostError.
+        """Run a script on the node and return its exit status. Raises RunLostError if contact with the run is lost.
 
-        arguments start with the script's path. receipt is the path to which the run writes its receipt; an older file
-        there is removed first.
+        - `arguments`: the script's path, followed by its arguments.
+        - `receipt`: the path to which the script writes its result. An older file there is removed first.
         """
         if self._stopped:
             self._ended = True
@@ -82,11 +82,17 @@ class ScriptRun:
             time.sleep(0.5)
 
     def finish(self, path: str = "") -> bytes:
-        """Remove the run's temporary files, and return the receipt or plan at this path; b"" if there is none."""
+        """Remove a script run's temporary files from the node, and return the content of its result file at `path`.
+
+        The result file is a receipt or a plan. Return b"" if there is none.
+        """
         return _extract_result_file(self._ssh.run(build_remote_command("receipt", id=self._id, file=path)))
 
     def _reconnect(self) -> int:
-        """Reconnect and relay the rest of the output. Return the exit status, or LOST after another interruption."""
+        """Reconnect to the node and print the rest of the running script's output.
+
+        Return the script's exit status, or the constant `LOST` if the connection is interrupted again.
+        """
         self._print_line(run_message("lost"))
         end = time.monotonic() + RECONNECT_TIMEOUT
         for pause in itertools.chain(RETRY_DELAYS, itertools.repeat(RETRY_DELAYS[-1])):
@@ -100,7 +106,10 @@ class ScriptRun:
         raise RunLostError(run_message("silent", node=self._name, minutes=round(RECONNECT_TIMEOUT / 60)))
 
     def _relay_output(self, text: str, stdin: bytes = b"") -> int:
-        """Run a remote command and relay the script's output until either ends. Return the exit status."""
+        """Run a command over ssh and print the script output that it streams. Return the exit status.
+
+        This ends when either the script or the ssh command ends.
+        """
         process = self._ssh.start(text)
         assert process.stdin and process.stdout and process.stderr
         with contextlib.suppress(OSError):

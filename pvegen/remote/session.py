@@ -30,14 +30,15 @@ _CHANGE_SCRIPT = "/root/change.sh"
 
 
 class Session:
-    """One action on some nodes of a cluster.
+    """Runs one script action, such as apply, on selected nodes of a cluster over ssh.
 
-    action is apply, check, plan, verify, or status, which only fetches receipts. options are passed to the scripts.
-    ask_password returns the root password for nodes that join through the API. marker_folder is a local folder that
-    records where an apply is running, so that the next run knows it even if this one is killed.
+    - `action`: apply, check, plan, verify, or status, which only fetches receipts.
+    - `options`: passed to the scripts.
+    - `ask_password`: returns the root password for nodes that join through the API.
+    - `marker_folder`: a local folder that records where an apply is running, in case this process is killed.
 
-    After `run`, statuses, receipts and plans hold each node's results, and manual_steps holds the output of change.sh
-    if the cluster needs manual steps.
+    After `run`, the attributes `statuses`, `receipts` and `plans` hold each node's results. `manual_steps` holds the
+    output of change.sh if the cluster needs manual steps.
     """
 
     def __init__(
@@ -65,7 +66,10 @@ class Session:
         self._is_stopped = False
 
     def run(self, jobs: int) -> bool:
-        """Run the action on `jobs` nodes at a time, and return whether all succeeded. A failure ends apply."""
+        """Run the script action on the nodes, `jobs` at a time, and return whether it succeeded on all.
+
+        During apply, no further node is started after a failure.
+        """
         try:
             nodes = self._find_reachable_nodes()
             if self._action == "apply" and any(node.plan for node in nodes):
@@ -105,7 +109,7 @@ class Session:
         return [node for node in self._nodes if not self._logins[node.name].error]
 
     def _check_plans(self, nodes: Sequence[Node]) -> None:
-        """Raise UserError unless the plans of all nodes are still valid, so that a stale one leaves no node changed."""
+        """Raise UserError if any node's saved plan is out of date. This is checked before any node is modified."""
         refused: list[str] = []
 
         def check_plan(node: Node) -> bool:
@@ -135,9 +139,9 @@ class Session:
         return [login.node for login in logins if login and login.state == state]
 
     def _prepare_manual_change(self, nodes: Sequence[Node]) -> bool:
-        """Return whether the scripts can be applied to the running cluster as it is.
+        """Check whether the running cluster needs manual steps first, and return True if the scripts can run now.
 
-        If it needs manual steps, copy change.sh to the members, and configure the addresses of any new link.
+        If manual steps are needed, copy change.sh to the members, and configure the addresses of any new corosync link.
         """
         members = self._list_nodes_in_state("member")
         fresh = {node.name for node in self._list_nodes_in_state("new")}
@@ -189,7 +193,10 @@ class Session:
         self.receipts[node.name] = run.finish(node.receipt_path)
 
     def _collect_plan(self, node: Node, run: ScriptRun) -> None:
-        """Run plan, and fetch the plan if it succeeds. After a failure, the node may still have an older one."""
+        """Run the script's `plan` action on a node, and download the resulting plan file.
+
+        Nothing is downloaded after a failure, because the file on the node may be from an earlier run.
+        """
         status = self.statuses[node.name] = run.run([node.script_path, "plan", node.plan_path, *self._options])
         content = run.finish(node.plan_path)
         if status not in self.success_statuses or isinstance(node.ssh, DryRunSsh):
@@ -200,7 +207,7 @@ class Session:
 
     @contextlib.contextmanager
     def _track_run(self, node: Node, print_line: Callable[[str], None]) -> Iterator[ScriptRun]:
-        """Create a run that Ctrl+C stops for as long as the block lasts."""
+        """Provide a ScriptRun for a `with` block, and register it so that Ctrl+C stops the script on the node."""
         run = self._active_runs[node.name] = ScriptRun(node.ssh, node.name, print_line)
         try:
             yield run
@@ -212,7 +219,7 @@ class Session:
 
     @contextlib.contextmanager
     def _mark_as_running(self, node: Node) -> Iterator[None]:
-        """Keep a local marker file while apply runs on the node. It stays if the outcome is unknown."""
+        """Create a local marker file while apply runs on a node. The file is left behind if the outcome is unknown."""
         marker = self._get_running_marker(node)
         if marker is None or self._action != "apply":
             yield
@@ -229,7 +236,7 @@ class Session:
         return self._is_about_to_join(node) and self._cluster.join == "api"
 
     def _build_api_join_options(self, node: Node) -> list[str]:
-        """Return the options that pass the member's fingerprint and password to a node that joins through the API."""
+        """Return the script options for joining through the API: the cluster member's fingerprint and root password."""
         if not self._joins_through_api(node):
             return []
         member = self._nodes_by_name[node.joins]
@@ -241,7 +248,10 @@ class Session:
         return ["--fingerprint", found[1], "--password-fd", "0"]
 
     def _open_access_to_member(self, node: Node) -> contextlib.AbstractContextManager[None]:
-        """Remove leftover temporary keys, and authorize the node on its member if it is about to join over ssh."""
+        """Give a node temporary SSH access to a cluster member, if it is about to join the cluster over ssh.
+
+        Temporary SSH keys that earlier runs left behind are removed.
+        """
         if self._action != "apply":
             return contextlib.nullcontext()
         cleanup = node.ssh.run(build_remote_command("keys", "close", join_minutes=self._cluster.join_minutes))

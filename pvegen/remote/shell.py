@@ -12,9 +12,9 @@ _PROGRAMS = Path(__file__).parent / "programs"
 
 
 def build_remote_command(*names: str, arguments: Sequence[str] = (), **variables: str | int) -> str:
-    """Return one command for a login shell, consisting of the named files in `programs/`.
+    """Combine the named shell files from `programs/` into one command to run over ssh.
 
-    arguments become "$@", and variables become shell variables. Both are quoted, so they may contain any text.
+    `arguments` become "$@", and `variables` become shell variables. Both are quoted, so they may contain any text.
     """
     # Output from .bashrc may not end with a newline.
     lines = ["echo", *(f"{name}={strip_data_marks(quote_word(value))}" for name, value in variables.items())]

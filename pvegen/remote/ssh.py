@@ -21,7 +21,7 @@ LOST = 255
 
 
 class CommandResult(NamedTuple):
-    """The result of a remote command. The status LOST comes from ssh itself."""
+    """The result of a command run over ssh. The status `LOST` means that ssh itself failed."""
 
     status: int
     out: str
@@ -29,10 +29,11 @@ class CommandResult(NamedTuple):
 
 
 class Ssh:
-    """The ssh connections to one node.
+    """Runs commands on one node over ssh.
 
-    destination is USER@HOST or a host from the ssh configuration. address is the node's described address, which is
-    also tried when reconnecting, because a network change may have moved the node there.
+    - `destination`: USER@HOST, or a host from the ssh configuration.
+    - `address`: the node's address in the cluster description. It is also tried when reconnecting, because a network
+      change may have moved the node there.
     """
 
     def __init__(self, destination: str, address: str = "") -> None:
@@ -49,9 +50,9 @@ class Ssh:
     def run(
         self, program: str, stdin: bytes = b"", source: Path | str = "", timeout: float | None = None
     ) -> CommandResult:
-        """Run a program on the node and wait for it. Raises subprocess.TimeoutExpired after timeout seconds.
+        """Run a shell program on the node and wait for it. Raises subprocess.TimeoutExpired after `timeout` seconds.
 
-        source is the file that stdin comes from, or a description of it; only `--dry-run` uses it.
+        `source` says where the data in `stdin` comes from, and is used only in the output of `--dry-run`.
         """
         process = self.start(program)
         try:
@@ -92,9 +93,9 @@ class Ssh:
             process.kill()
 
     def try_other_address(self) -> None:
-        """Alternate between the original destination and the node's described address.
+        """Switch the next ssh connection between the original destination and the node's address in the description.
 
-        At the described address, the node must present the host key that is known for the original destination.
+        At either address, the node must present the host key that is known for the original destination.
         """
         if self._address_options:
             self._address_options = ()

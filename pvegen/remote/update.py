@@ -1,4 +1,4 @@
-"""`pvegen run update`: runs the actions of update.sh on one node at a time, until the administrator has to act."""
+"""`pvegen run update`: performs a rolling update, one node at a time, until it ends or needs the administrator."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ _MAX_REPEATS = 4
 
 
 class Step(NamedTuple):
-    """The action that is due next. reason is the node's status line, such as "4 packages are new"."""
+    """The next action of a rolling update. `reason` is the node's status line, such as "4 packages are new"."""
 
     node: str
     action: str
@@ -47,9 +47,10 @@ class Boot(NamedTuple):
 
 
 def run_rolling_update(cluster: Cluster, arguments: Sequence[str]) -> int:
-    """Continue the update of a cluster or a single node. Return 0 if nothing is left, 4 if the user must act, else 1.
+    """Start or continue the rolling update of a cluster or a single node, and return the exit status.
 
-    arguments are passed to each action, such as the folder of a medium. Raises UserError if a node cannot be reached.
+    The status is 0 if the update is finished, 4 if the user must act, and 1 on failure. `arguments` are passed to each
+    run of update.sh, such as the folder of an update medium. Raises UserError if a node cannot be reached.
     """
     script = cluster.folder / UPDATE
     if not script.is_file():
@@ -81,7 +82,7 @@ def run_rolling_update(cluster: Cluster, arguments: Sequence[str]) -> int:
 
 
 def _convert_status(status: int) -> int:
-    """Return pvegen's exit status for that of update.sh."""
+    """Translate an exit status of update.sh into the exit status of `pvegen run update`."""
     return {0: 0, _PENDING: errors.EXIT_CHANGES, _REFUSED: errors.EXIT_CHANGES}.get(status, errors.EXIT_FAILURE)
 
 
@@ -95,7 +96,7 @@ def _parse_next_step(output: str) -> Step | None:
 
 
 def _is_loop(history: Sequence[Step], step: Step) -> bool:
-    """Return whether this step would only repeat what has not helped before.
+    """Return whether the rolling update is stuck, because its next step has already been tried without effect.
 
     The same action may be due again for a different reason: an upgrade visits each node twice.
     """
@@ -118,7 +119,10 @@ def _query_update_status(nodes: Sequence[Node], run_id: str, arguments: Sequence
 
 
 def _run_update_action(node: Node, run_id: str, action: str, arguments: Sequence[str]) -> Outcome:
-    """Run one action on its node, and wait for the reboot if it causes one. A lost connection repeats the action."""
+    """Run one action of update.sh on a node, and wait for any reboot that it causes.
+
+    The action is run again if the connection is lost.
+    """
 
     def show(line: str) -> None:
         print(f"{node.name}  {escape_unprintable(line)}", flush=True)
@@ -147,7 +151,7 @@ def _run_update_action(node: Node, run_id: str, action: str, arguments: Sequence
 
 
 def _read_boot(node: Node) -> Boot | None:
-    """Return None if the node does not answer."""
+    """Return the node's boot ID and whether it is shutting down, or None if the node does not answer."""
     try:
         done = node.ssh.run(build_remote_command("boot"), timeout=30)
     except subprocess.TimeoutExpired:
@@ -167,10 +171,10 @@ def _wait_for_node(node: Node) -> Boot:
 
 
 def _wait_for_reboot(node: Node, boot_before: str, *, is_certain: bool) -> bool:
-    """Wait until the node has a new boot ID. Raises UserError if it does not come back, or does not go down.
+    """Wait until the node has rebooted, which a new boot ID shows. Raises UserError if it stays up or stays down.
 
-    is_certain: the reboot was requested. Otherwise the connection may have been lost before that: return False
-    if the node keeps running normally.
+    `is_certain` means that the reboot was definitely requested. Otherwise the connection may have been lost before the
+    request, and False is returned if the node keeps running normally.
     """
     print(run_message("update_boots", node=node.name), flush=True)
     deadline = time.monotonic() + BOOT_TIMEOUT

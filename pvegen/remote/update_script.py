@@ -1,4 +1,4 @@
-"""Runs update.sh once on a node over ssh: relays its output and its question, and ends it when pvegen ends."""
+"""Runs update.sh on a node over ssh, relays its output and confirmation prompt, and stops it if pvegen exits."""
 
 from __future__ import annotations
 
@@ -24,7 +24,11 @@ _STOP_TIMEOUT = 70.0
 
 
 class Outcome(NamedTuple):
-    """The result of one run. ssh_error: the last line of ssh's standard error; asked: the script asked a question."""
+    """The result of one run of update.sh on a node.
+
+    - `ssh_error`: the last line of ssh's standard error.
+    - `asked`: whether the script prompted for confirmation.
+    """
 
     status: int
     output: str
@@ -35,10 +39,10 @@ class Outcome(NamedTuple):
 def run_update_script(
     node: Node, run_id: str, arguments: Sequence[str], show: Callable[[str], None] | None = None
 ) -> Outcome:
-    """Run update.sh with these arguments, and pass each line of its output to `show`.
+    """Run update.sh on a node with these arguments, and pass each line of its output to `show`.
 
-    A run that has the same run_id and survived a lost connection is ended first. Standard input stays open until
-    the script has ended, because the node takes its end as the request to stop.
+    If an earlier run with the same `run_id` is still active after a lost connection, it is stopped first. Standard
+    input stays open until the script has ended, because the node treats end of input as a request to stop.
     """
     process = node.ssh.start(build_remote_command("update", arguments=[SCRIPT_PATH, *arguments], id=run_id))
     assert process.stdin and process.stdout and process.stderr
@@ -74,7 +78,7 @@ def _is_question(line: str) -> bool:
 
 
 def _read_lines(stream: IO[bytes]) -> Iterator[str]:
-    """Yield the lines as they arrive. A question is yielded at once, although it may have no line end."""
+    """Yield the output lines of update.sh as they arrive. A prompt is yielded without waiting for a line break."""
     pending = b""
     while chunk := os.read(stream.fileno(), 65536):
         *complete, pending = (pending + chunk).split(b"\n")
@@ -97,6 +101,9 @@ def _prompt_confirmation(node: Node) -> str:
 
 
 def _send_answer(stream: IO[bytes], answer: str) -> None:
-    """Write past the buffer, so that closing the stream cannot fail if the connection was lost during the question."""
+    """Send the user's reply to a confirmation prompt to the standard input of update.sh.
+
+    The write is unbuffered, so that closing the stream cannot fail if the connection was lost during the prompt.
+    """
     with contextlib.suppress(OSError):
         os.write(stream.fileno(), f"{answer}\n".encode())

@@ -17,7 +17,7 @@ FORMATS = ("text", "json", "github", "sarif")
 
 
 class Finding(NamedTuple):
-    """A diagnostic with its position and its formatted texts."""
+    """An error or warning that is ready to be printed, with its file position and formatted message."""
 
     diagnostic: Diagnostic
     place: Place | None
@@ -57,7 +57,7 @@ def render_report(
     strict: bool = False,
     colour: bool = False,
 ) -> str:
-    """Formats the diagnostics of several files in one of FORMATS."""
+    """Formats the errors and warnings of several files as one report. `form` is the output format, such as "json"."""
     from pvegen import catalogue
 
     texts = catalogue.load_catalogue()

@@ -42,10 +42,10 @@ _format = partial(catalogue.format_message, "review")
 
 
 class DiffReport(NamedTuple):
-    """The result of `pvegen diff`: the baseline, the name of the new description, and their comparison.
+    """The result of `pvegen diff`: the old state of the cluster, the new description's name, and their differences.
 
-    `runbook` is the command that writes the manual procedure, or "" if none is needed. `reverted` maps a node to the
-    earlier commit whose script it would get again.
+    - `runbook`: the command that writes instructions for the manual steps, or "" if there are none.
+    - `reverted`: maps each node whose script returns to an earlier version to the commit of that version.
     """
 
     before: Baseline
@@ -56,7 +56,7 @@ class DiffReport(NamedTuple):
 
     @property
     def old(self) -> str:
-        """The printable name of the baseline."""
+        """The display name of the old side of the comparison, such as a build folder or git revision."""
         return catalogue.escape_unprintable(self.before.name)
 
     @property
@@ -66,7 +66,7 @@ class DiffReport(NamedTuple):
 
     @property
     def has_code_changes(self) -> bool:
-        """Whether this pvegen builds different code from the earlier description."""
+        """Whether the scripts would change even with an unchanged description, for example after a pvegen upgrade."""
         return self.before.code is not None and self.before.code.parts.has_changes
 
     @property
@@ -138,7 +138,7 @@ def _convert_change_to_json(change: Change) -> dict[str, Any]:
 
 
 def _format_header(report: DiffReport) -> list[str]:
-    """Returns the opening lines, which name the two compared states."""
+    """Returns the opening lines of the `pvegen diff` report, which name the old and the new side."""
     names = {"old": report.old, "new": report.after}
     if report.new or report.compared.changes:
         return [_format("new_cluster" if report.new else "head", **names)]
@@ -170,7 +170,7 @@ def _format_footer(report: DiffReport) -> list[str]:
 
 
 def _format_code_changes(code: CodeChanges) -> list[str]:
-    """Returns the lines about differences that do not come from the description."""
+    """Returns the report lines about script changes that the description did not cause, as after a pvegen upgrade."""
     lines, parts = [], code.parts
     if code.scripts:
         scripts = ", ".join(code.scripts)
@@ -194,7 +194,10 @@ def _format_change_title(change: Change) -> str:
 
 
 def _format_effects(change: Change) -> Iterator[tuple[str, str]]:
-    """Yields (risk, line) for each effect of a change. All harmless effects are combined in the last line."""
+    """Yields (risk level, report line) for each effect that a description change has on the nodes.
+
+    All harmless effects are combined in the last line.
+    """
     for effect in change.effects:
         if effect.risk != "harmless":
             yield effect.risk, _format_effect(effect.nodes, [effect], effect.risk)
@@ -206,7 +209,10 @@ def _format_effects(change: Change) -> Iterator[tuple[str, str]]:
 
 
 def _format_effect(nodes: list[str], effects: list[Effect], risk: str, rest: bool = False) -> str:
-    """Formats one line with nodes, steps and risk. `rest` means that other lines list riskier effects."""
+    """Formats one line of the `pvegen diff` report: the affected nodes, the affected steps and the risk level.
+
+    `rest` is true if earlier lines have already listed riskier effects of the same change.
+    """
     # Effects outside the steps are mentioned only if no step is affected.
     steps = list(dict.fromkeys(effect.step for effect in effects if effect.step)) or [""]
     described = [

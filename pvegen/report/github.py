@@ -17,7 +17,7 @@ _MAX_ANNOTATIONS = 10
 
 
 def render(report: Report, texts: Catalogue) -> str:
-    """Returns one workflow command per finding."""
+    """Formats each error or warning as a GitHub Actions annotation command."""
     commands = "".join(_format_annotation(finding) + "\n" for finding in report.findings)
     if max(Counter(finding.severity for finding in report.findings).values(), default=0) <= _MAX_ANNOTATIONS:
         return commands

@@ -16,7 +16,7 @@ _COLOURS = {"error": "31", "warning": "33", "help": "36", "gutter": "34"}
 
 
 def render(report: Report, texts: Catalogue) -> str:
-    """Returns one paragraph per finding, followed by a summary."""
+    """Formats errors and warnings for a terminal: one paragraph for each, followed by a summary."""
     paint = _Colourizer(report.colour)
     shown = [_format_finding(finding, texts, paint) for finding in report.findings[:_MAX_FINDINGS]]
     if len(report.findings) > _MAX_FINDINGS:

@@ -36,10 +36,13 @@ class CodeChanges(NamedTuple):
 
 
 class Baseline(NamedTuple):
-    """The earlier state of a cluster.
+    """The earlier state of a cluster, with which `pvegen diff` compares the current description.
 
-    `name` is shown to the user. `view` is None if the description did not exist yet. `kind` is "file", "folder" or
-    "revision". `code` is None if there are no built scripts to compare. `plans` are the plans of `view`, if known.
+    - `name`: shown to the user.
+    - `view`: the earlier description with its derived values, or None if it did not exist yet.
+    - `kind`: where it was loaded from: "file", "folder" or "revision".
+    - `code`: how its built scripts differ from a fresh build, or None if there are none to compare.
+    - `plans`: the planned steps of each node's script, if known.
     """
 
     name: str
@@ -105,7 +108,10 @@ def _load_recorded_description(manifest: Manifest, targets: Targets) -> View | N
 def _compare_code(
     manifest: Manifest, files: Mapping[str, bytes], plans: Iterable[Script], snippets: Path | None
 ) -> CodeChanges:
-    """Compares the scripts among a build's files, assembled from their parts if needed, with newly rendered ones."""
+    """Compares the scripts of an earlier build with what this pvegen version renders from the same description.
+
+    Scripts that are stored only in split form are assembled first.
+    """
     renderer, checksums = Renderer(snippets), manifest.digests
     new = {f"{plan.node}.sh": renderer.render_script(plan).text for plan in plans}
     contents = {name: files.get(name) or assemble_script(files, name.removesuffix(".sh")) for name in new}

@@ -46,9 +46,10 @@ def open_built_folder(place: Path) -> BuiltFolder:
 
 
 def find_source_description(folder: BuiltFolder, stated: str | None, targets: Targets) -> LoadResult:
-    """Loads the description named by `stated`, or finds the one that the folder was built from.
+    """Finds and loads the cluster description from which a build folder was generated.
 
-    If no checksum matches, the only description with the same cluster name is returned; the caller must compare the
+    `stated` is the description's path, if the user gave one. Otherwise the description is searched for by its checksum.
+    If no checksum matches, the only description with the same cluster name is returned, and the caller must compare the
     scripts. Raises UserError if there is no unique match.
     """
     if stated is not None:
@@ -77,7 +78,7 @@ def _list_candidate_descriptions() -> list[str]:
 
 
 def _looks_like_description(path: Path) -> bool:
-    """Returns whether a file contains the words that every description has. This avoids parsing other files."""
+    """Returns whether a TOML file may be a cluster description, using a quick text search instead of parsing it."""
     try:
         text = textfile.normalize_text_bytes(path.read_bytes()) if path.is_file() else b""
     except OSError:

@@ -1,4 +1,4 @@
-"""The risks of changes to Ceph. Unlike the other cluster-wide steps, its step changes each node that runs Ceph."""
+"""Assesses the risk of changing Ceph settings. Unlike other cluster-wide settings, they affect every Ceph node."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ STEP = "ceph"
 
 
 def is_ceph_key(path: Path) -> bool:
-    """Returns whether a path of the description is a key of [ceph] or a node's `ceph_disks`."""
+    """Returns whether a TOML key path belongs to the [ceph] table or to a node's `ceph_disks`."""
     return path[0] == "ceph" or path[-1] == "ceph_disks"
 
 
 def list_risks(key: str, old: Script | None, new: Script) -> Iterator[str]:
-    """Yields the risks that a change of this key has on one node, given the node's complete old and new plans."""
+    """Yields the risks that changing a Ceph setting has for one node, by comparing its old and new script steps."""
     was, now = _read_values(old), _read_values(new)
     if key in ("network", "cluster_network"):
         if now.get(key) and now[key] != was.get(key):

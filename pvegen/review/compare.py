@@ -1,7 +1,7 @@
-"""Compares two descriptions, and finds the nodes, steps and risk of each change.
+"""Compares two cluster descriptions, and finds the affected nodes, the affected steps and the risk of each change.
 
-The comparison uses the scripts' plans, so reformatting a description is not a change. To find the steps that one change
-affects, the old description is planned again with only that change applied.
+It compares the planned steps of the scripts, so reformatting a description is not a change. To find the steps that one
+change affects, the old description is planned again with only that change applied.
 """
 
 from __future__ import annotations
@@ -38,7 +38,10 @@ _FIXED = {("cluster", "name"), ("cluster", "target")}
 
 
 class Effect(NamedTuple):
-    """The effect of a change on one step of some nodes. The step is "" for the script's timeouts and actions."""
+    """The effect of a description change on one script step, with the affected nodes and the risk level.
+
+    `step` is "" if the change affects the script's timeouts or available actions instead of a step.
+    """
 
     step: str
     risk: str
@@ -46,11 +49,12 @@ class Effect(NamedTuple):
 
 
 class Change(NamedTuple):
-    """One change of a description, with its effects.
+    """One difference between two cluster descriptions, with its effects on the nodes.
 
-    `kind` is "changed" for a key, "added" or "removed" for a table or node, "renamed" for a node that keeps its
-    address, and "order" for any remaining difference. `key` is the name shown to users. `old` and `new` are model
-    values, or None if absent.
+    - `kind`: "changed" for a key, "added" or "removed" for a table or node, "renamed" for a node that keeps its
+      address, and "order" for any remaining difference.
+    - `key`: the name shown to users.
+    - `old`, `new`: the values, or None if absent.
     """
 
     kind: str
@@ -78,7 +82,7 @@ class Comparison(NamedTuple):
 
 
 class _ChangedStep(NamedTuple):
-    """A step of one node that differs between two plans, with its risk."""
+    """A step of one node's script that differs between the old and the new description, with its risk level."""
 
     node: str
     step: str
@@ -93,9 +97,9 @@ def compare_clusters(
     renderer: Renderer | None = None,
     plans: Sequence[Script] = (),
 ) -> Comparison:
-    """Compares two descriptions, each with its target. Raises SnippetError.
+    """Compares two cluster descriptions, each for its own OS and Proxmox VE version. Raises SnippetError.
 
-    `plans` are the old cluster's plans, if the caller has already computed them.
+    `plans` are the planned scripts of the old description, if the caller has already computed them.
     """
     if old_target is new_target and hash_description(old) == hash_description(new):
         return Comparison([], [], [], [])
@@ -178,9 +182,10 @@ def compare_clusters(
 def _use_complete_effect_of_nic(
     steps: list[_ChangedStep], all_steps: list[_ChangedStep], old: dict[str, Script], new: dict[str, Script]
 ) -> list[_ChangedStep]:
-    """Corrects the effects of a main bridge key on nodes that gain or lose `nic`.
+    """Corrects the list of changed steps for nodes whose `nic` setting was added or removed.
 
-    These keys come and go together with `nic`, so only the comparison of the complete plans is meaningful.
+    The settings of the main bridge are added and removed together with `nic`, so their effect cannot be measured one at
+    a time. These nodes get the network steps that differ between the complete old and new scripts instead.
     """
 
     def requires_address(script: Script) -> bool:
@@ -195,9 +200,9 @@ def _use_complete_effect_of_nic(
 
 
 def _list_ceph_steps(key: str, nodes: list[str], old: dict[str, Script], new: dict[str, Script]) -> list[_ChangedStep]:
-    """Returns the effects of a changed Ceph key on these nodes.
+    """Returns the script steps that a changed Ceph setting affects on these nodes.
 
-    It compares the complete plans, because one Ceph key on its own may produce no step.
+    It compares the complete old and new scripts, because one Ceph setting on its own may produce no step.
     """
     return [
         _ChangedStep(node, ceph.STEP, risk) for node in nodes for risk in ceph.list_risks(key, old.get(node), new[node])
@@ -205,13 +210,13 @@ def _list_ceph_steps(key: str, nodes: list[str], old: dict[str, Script], new: di
 
 
 def _is_upgrade_path(old: Target, new: Target) -> bool:
-    """Returns whether running nodes can be upgraded from one target to the other: a later release of the same OS."""
+    """Returns whether an in-place upgrade is possible, because the new system is a later release of the same OS."""
     same = old.release["package_manager"] == new.release["package_manager"]
     return bool(same and old.pve["released"] < new.pve["released"])
 
 
 def _look_up_key(path: Path) -> Key:
-    """Returns the model's definition of the key at a description path."""
+    """Returns the schema definition of the TOML key at a path in the cluster description."""
     tables: type[Table] = Description
     *above, name = (part for part in path if isinstance(part, str))
     for part in above:
@@ -220,7 +225,7 @@ def _look_up_key(path: Path) -> Key:
 
 
 def _render_for_comparison(renderer: Renderer, plan: Script) -> tuple[str, list[str]]:
-    """Returns the two things that determine a script: its network manager and its node-specific lines."""
+    """Returns (network manager, node-specific lines) for a script. Two scripts are equal if these are equal."""
     return plan.values["manager"], renderer.render_node_lines(plan)
 
 
@@ -233,7 +238,10 @@ def _index_by_node(plans: Sequence[Script]) -> dict[str, Script]:
 
 
 def _try_planning(description: Description, target: Target, otherwise: dict[str, Script]) -> dict[str, Script]:
-    """Plans a description that has only one of several changes. Returns `otherwise` if that is not a valid cluster."""
+    """Plans each node's script for a description to which only one of several changes has been applied.
+
+    Such a description may be invalid. In that case, the fallback `otherwise` is returned.
+    """
     try:
         return _plan_by_node(derive_view(description), target)
     except (ValueError, KeyError, StopIteration):
@@ -241,7 +249,10 @@ def _try_planning(description: Description, target: Target, otherwise: dict[str,
 
 
 def _find_changed_steps(old: dict[str, Script], new: dict[str, Script]) -> list[_ChangedStep]:
-    """Returns the steps that differ between two sets of plans, for the nodes that are in both."""
+    """Compares the old and new script of each node, and returns the steps that differ.
+
+    Nodes that exist on only one side are skipped.
+    """
     return [step for name in new if name in old for step in _find_node_step_changes(old[name], new[name])]
 
 
@@ -265,14 +276,20 @@ def _find_node_step_changes(old: Script, new: Script) -> Iterator[_ChangedStep]:
 
 
 def _assess_step_risk(step: str, old: dict[str, Any], new: dict[str, Any]) -> str:
-    """Returns the risk of a step whose values changed. It is "harmless" if the step only checks those values."""
+    """Returns the risk level of a script step whose settings changed.
+
+    It is "harmless" if the step only verifies these settings and does not apply them.
+    """
     differing = {name for name in old.keys() | new.keys() if old.get(name) != new.get(name)}
     facts = load_step_metadata()[step]
     return "harmless" if differing <= facts.looks_at else facts.risk
 
 
 def _requires_nothing_new(now: Any, was: Any, key: str = "") -> bool:
-    """Returns whether a step's new values are a subset of its old ones. Omitted objects stay in the cluster."""
+    """Returns whether a step's new settings only omit entries of its old settings, and add or change nothing.
+
+    An object that is omitted from the description is not deleted from the cluster.
+    """
     if isinstance(now, dict) and isinstance(was, dict):
         return all(name in was and _requires_nothing_new(value, was[name], name) for name, value in now.items())
     # Roles are an exception: a role that is no longer listed for a path is revoked.
@@ -294,7 +311,11 @@ def _group_into_effects(steps: list[_ChangedStep]) -> list[Effect]:
 
 
 class KeyChange(NamedTuple):
-    """One changed key or table. `path` refers to the old description, and `made` is that with this change applied."""
+    """One changed TOML key or table of a cluster description.
+
+    - `path`: its location in the old description.
+    - `made`: a copy of the old description with only this change applied.
+    """
 
     kind: str
     key: str
@@ -310,7 +331,10 @@ def find_description_changes(old: Description, new: Description) -> Iterator[Key
 
 
 def _compare_tables(old: Table, new: Table, description: Description, path: Path, at: Path) -> Iterator[KeyChange]:
-    """Yields the changes in one table, which is at `path` in the old description and at `at` in the new one."""
+    """Yields the differences between the old and the new version of one TOML table.
+
+    `path` is the table's location in the old description, and `at` is its location in the new one.
+    """
     for name, key in old.KEYS.items():
         was, now = getattr(old, name), getattr(new, name)
         here, there = (*path, name), (*at, name)
@@ -357,7 +381,10 @@ def _compare_table_arrays(
 
 
 def _list_table_identities(items: tuple[Any, ...], by_place: bool) -> Iterator[str]:
-    """Yields a unique identity for each table in an array. `by_place` says that both arrays are equally long."""
+    """Yields a unique identifier for each table in a TOML array, with which old and new tables are matched.
+
+    `by_place` is true if the old and the new array have the same length.
+    """
     seen: Counter[str] = Counter()
     for number, item in enumerate(items):
         name = _identify_table(item, number)

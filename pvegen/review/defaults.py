@@ -1,4 +1,7 @@
-"""Removes former default values, which manifests before pvegen 0.3.0 list as if the user had written them."""
+"""Removes default values from cluster descriptions that were recorded by pvegen versions before 0.3.0.
+
+These versions wrote defaults into the manifest as if the user had set them.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +24,10 @@ _TABLES: dict[str, dict[str, object]] = {
 
 
 def drop_legacy_defaults(old: View, new: View) -> View:
-    """Returns the old description without the former defaults that the new description does not set either."""
+    """Removes the default values that pvegen before 0.3.0 recorded in the old description as if the user had set them.
+
+    A value is kept if the new description also sets it.
+    """
     description = old.description
     for change in find_description_changes(description, new.description):
         *_, table, key = [part for part in change.path if isinstance(part, str)]

@@ -12,12 +12,15 @@ STEP = "disks"
 
 
 def is_local_disk_key(path: Path) -> bool:
-    """Returns whether a path of the description is a node's pool, one of its keys, or `zfs_arc_max`."""
+    """Returns whether a TOML key path concerns a node's local disks: a storage pool, its settings, or `zfs_arc_max`."""
     return len(path) > 2 and path[0] == "node" and path[2] in (*POOL_KINDS, "zfs_arc_max")
 
 
 def rate_disk_change(path: Path, new_value: Any) -> str:
-    """Returns the risk of giving this path a new value. For a pool that is its name, or None if it was removed."""
+    """Returns the risk level of changing one local disk setting of a node to `new_value`.
+
+    If `path` refers to a whole storage pool, `new_value` is the pool's name, or None if the pool was removed.
+    """
     if new_value is None or new_value is False:
         return "left"
     if isinstance(path[-1], int):

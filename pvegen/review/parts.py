@@ -1,4 +1,4 @@
-"""Finds which parts of built scripts have changed: the node-specific part, the chapters or the runtime.
+"""Finds which sections of built scripts have changed: node-specific code, optional modules or the shared library.
 
 Parts are located by their marker lines (`# CHAPTER`, `# RUNTIME`, `# HANDS`, `# INSPECT`), so comments can be
 reworded freely. The comments that are searched for below belong to released scripts, which never change.
@@ -24,11 +24,12 @@ _RUNTIME_COMMENT_0_1 = "# The runtime: the same in every script."
 
 
 class PartChanges(NamedTuple):
-    """The differences between two builds of the same description.
+    """Which sections of the node scripts differ between two builds of the same description.
 
-    `old` and `new` identify the runtime by version, network manager and checksum. They are equal if it is unchanged,
-    and `old` is "" for pvegen 0.1.0. `chapters` are the new or changed chapters. `node_parts` are the scripts whose
-    node-specific part changed.
+    - `old`, `new`: the version, network manager and checksum of the shared shell library (runtime). They are equal if
+      it is unchanged. `old` is "" for pvegen 0.1.0.
+    - `chapters`: the optional shell modules that are new or changed.
+    - `node_parts`: the scripts whose node-specific code changed.
     """
 
     old: str
@@ -39,7 +40,7 @@ class PartChanges(NamedTuple):
 
     @property
     def has_changes(self) -> bool:
-        """Whether any part has changed."""
+        """Whether any section of the node scripts differs between the two builds."""
         return self.old != self.new or bool(self.chapters or self.node_parts)
 
 
@@ -61,13 +62,19 @@ def compare_script_parts(old_scripts: Mapping[str, str], new_scripts: Mapping[st
 
 
 def _identify_runtime(script: str) -> str:
-    """Returns the version, network manager and actual checksum of a script's runtime, or "" if it has no marker."""
+    """Identifies the shared shell library in a script by its version, network manager and actual checksum.
+
+    Returns "" if the script has no marker line for the library.
+    """
     marker = _RUNTIME_MARKER.search(script)
     return f"{marker[1]} {hashlib.sha256(script[marker.end() :].encode()).hexdigest()}" if marker else ""
 
 
 def _extract_state_changing_code(script: str) -> str:
-    """Returns the runtime code that can modify a node: all below `# HANDS` except the read-only section."""
+    """Returns the shared shell code in a script that can modify a node.
+
+    This is everything below the marker line `# HANDS`, except for the read-only section.
+    """
     marker = _STATE_CHANGING_MARKER.search(script)
     if not marker:
         return ""
@@ -76,7 +83,7 @@ def _extract_state_changing_code(script: str) -> str:
 
 
 def _extract_chapters(script: str) -> set[tuple[str, str]]:
-    """Returns (name, text) for each chapter of a script."""
+    """Returns (name, text) for each optional shell module (chapter) that a node script contains."""
     sections = ((_CHAPTER_MARKER.search(section), section) for section in _SECTION_START.split(script))
     return {(marker[1], section[marker.end() :]) for marker, section in sections if marker}
 

@@ -17,7 +17,10 @@ class Rename(NamedTuple):
 
 
 def find_renamed_nodes(old: Description, new: Description) -> list[Rename]:
-    """Returns the nodes that have the same address in both descriptions, but a name that the other lacks."""
+    """Detects renamed nodes: those that have the same address but a different name in the old and new description.
+
+    A name that appears in both descriptions does not count as renamed.
+    """
     before, after = ({node.name for node in description.node} for description in (old, new))
     names = {_get_node_address(node): node.name for node in new.node if node.name not in before}
     return [

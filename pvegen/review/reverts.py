@@ -1,7 +1,7 @@
-"""Finds the scripts that a change turns back into an earlier version, as `git revert` does.
+"""Detects when a description change returns a node's script to an earlier version, as `git revert` does.
 
-The same description always gives the same script, so a node that has run the earlier version and then a later one
-recognizes it, and refuses it without `--take-back` (`need_newest` in the runtime).
+The same description always gives the same script. A node that has since run a newer script recognizes the old one, and
+refuses to run it without `--take-back` (see the shell function `need_newest`).
 """
 
 from __future__ import annotations
@@ -23,10 +23,10 @@ MAX_COMMITS = 20
 
 
 def find_reverted_scripts(path: str, now: View, nodes: Collection[str] | None, targets: Targets) -> dict[str, str]:
-    """Returns {node: commit} for each script that is identical to its version in that commit, but differed since.
+    """Finds the nodes whose new script is identical to an earlier, since replaced version in the git history.
 
-    `nodes` are the nodes whose scripts change. None selects the nodes of the latest committed change, which is already
-    built. The result is empty if the description is not in git.
+    Returns {node: commit of that version}, which is empty if the description is not in git. `nodes` are the nodes whose
+    scripts change. None selects the nodes of the latest committed change, which is already built.
     """
     target = targets.load(now.description.cluster.target)
     history = [*_read_history(Path(path), targets)] if nodes is None or nodes else []

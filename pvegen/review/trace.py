@@ -1,7 +1,8 @@
-"""Traces script lines back to their step, snippet, description keys and target facts.
+"""Traces lines of a built script back to the step, template and settings that produced them.
 
-No source map is stored. Instead, the script is rendered again with a different value for each key and fact. A line
-depends on every key and fact that changes it.
+Settings are the keys of the cluster description, and the properties (facts) of the OS and Proxmox VE version. No source
+map is stored. Instead, the script is rendered again with a different value for each setting. A line depends on every
+setting that changes it.
 """
 
 from __future__ import annotations
@@ -30,7 +31,10 @@ _FUNCTION = re.compile(r"([a-z_][a-z0-9_]*)\(\) \{")
 
 
 class Influence(NamedTuple):
-    """A key or fact that affects some lines. `sets` is True if it sets their text, False if only their presence."""
+    """A description key or OS property that affects some lines of a script.
+
+    `sets` is True if it determines the text of these lines, and False if it only determines whether they are present.
+    """
 
     name: str
     sets: bool
@@ -38,11 +42,14 @@ class Influence(NamedTuple):
 
 
 class Trace(NamedTuple):
-    """The origin of a range of script lines.
+    """The origin of a range of lines in a built script.
 
-    `step`, `title` and `why` are "" outside steps. `snippet` is relative to snippets/, and `snippet_line` is 0 if
-    unknown. `function` is the enclosing shared function, or "". In `keys` and `facts`, those that set the text come
-    first.
+    - `step`, `title`, `why`: the enclosing step's name, title and purpose, or "" outside steps.
+    - `snippet`: the template file, relative to snippets/.
+    - `snippet_line`: the line in that file, or 0 if unknown.
+    - `function`: the enclosing shared shell function, or "".
+    - `keys`, `facts`: the description keys and OS properties that affect the lines. Those that determine the text come
+      first.
     """
 
     first: int
@@ -59,7 +66,10 @@ class Trace(NamedTuple):
 
 
 class Tracer:
-    """Traces lines of one node's script. The script's variants are rendered once and reused for all lines."""
+    """Finds the templates and settings that produced given lines of one node's script.
+
+    It renders the script once for each altered setting, and reuses the results for all lines.
+    """
 
     def __init__(self, view: View, index: int, target: Target, renderer: Renderer | None = None) -> None:
         """Renders the script of the node at `index` in the description. Raises SnippetError."""
@@ -77,7 +87,7 @@ class Tracer:
         return [step.name for step in self._plan.steps]
 
     def find_step_lines(self, name: str) -> tuple[int, int]:
-        """Returns the first and last line that a step's snippet produced. Raises KeyError for an unknown step."""
+        """Returns the first and last line number of a step in the built script. Raises KeyError for an unknown step."""
         number = self.list_steps().index(name) if name in self.list_steps() else -1
         if number < 0:
             raise KeyError(name)
@@ -126,9 +136,10 @@ class Tracer:
         return ""
 
     def _find_source_line(self, snippet: str, line: int) -> tuple[str, int]:
-        """Returns the snippet, possibly an included one, and the line in it that produced a script line.
+        """Returns the template file and line number that produced a line of the built script.
 
-        The line is 0 if it is unknown. A multi-line value belongs to the line that prints it.
+        The file may be one that another template includes. The line number is 0 if unknown. All lines of a multi-line
+        value are attributed to the template line that inserts the value.
         """
         file = snippet if is_shared_snippet(snippet) else "script.sh"
         if file not in self._printed:
@@ -137,7 +148,7 @@ class Tracer:
         return (found.snippet, found.number) if found else (snippet, 0)
 
     def _map_source_lines(self, file: str) -> dict[int, SourceLine]:
-        """Maps script line numbers to their source lines, for one shared file or for the node-specific part."""
+        """Maps line numbers of the script to template lines, for one shared file or for the node-specific code."""
         if file == "script.sh":
             last = len(self.lines) - 1
             numbers = [*range(1, len(self._own) + 1), last]
@@ -164,7 +175,10 @@ class Tracer:
         return sorted(found, key=lambda part: not part.sets)
 
     def _compute_effects(self) -> list[tuple[Influence, str, dict[int, bool]]]:
-        """Returns each key and fact with the lines that it changes, and for each line whether it sets the text."""
+        """Determines which script lines each description key and OS property affects. The result is cached.
+
+        Each line number maps to True if the setting determines the line's text, and to False if only its presence.
+        """
         if self._effects is None:
             self._effects = [*self._compute_key_effects(), *self._compute_fact_effects()]
         return self._effects
@@ -187,7 +201,7 @@ class Tracer:
             )
 
     def _can_affect_node(self, leaf: Leaf) -> bool:
-        """Returns whether a key is worth varying. Keys that another node leaves unset do not affect this script."""
+        """Returns whether a description key might affect this node's script. Unset keys of other nodes cannot."""
         own = leaf.path[:1] != ("node",) or leaf.path[1] == self._index
         return own or (leaf.value is not None and leaf.value != leaf.key.default)
 
@@ -201,7 +215,7 @@ class Tracer:
                 yield Influence(f"{section}.{key}", False), "fact", self._find_lines_changed_by(variants)
 
     def _find_lines_changed_by(self, variants: Iterator[tuple[Description, Target]]) -> dict[int, bool]:
-        """Returns the node-specific lines that differ in at least one variant of the description or target."""
+        """Renders the node's script with each altered set of settings, and returns the lines that ever change."""
         changed: dict[int, bool] = {}
         for description, target in variants:
             try:
@@ -216,7 +230,7 @@ class Tracer:
 def format_finding_sources(
     views: list[View], node: str, line: int, site: str | os.PathLike[str] | None, targets: Targets
 ) -> str:
-    """Returns a suffix for a ShellCheck finding that names the keys and facts which set its line, or ""."""
+    """Returns a note to append to a ShellCheck finding, naming the settings that produced the line, or "" if none."""
     view = next(view for view in views if view.node(node))
     index = next(one.index for one in view.nodes if one.name == node)
     tracer = Tracer(view, index, targets.load(view.description.cluster.target), Renderer(site))
@@ -226,14 +240,20 @@ def format_finding_sources(
 
 
 def _diff_header_and_body(old: list[str], new: list[str]) -> dict[int, bool]:
-    """Finds differing lines separately in a script's header and body, since the header repeats values of the body."""
+    """Returns the lines that differ between two versions of a script.
+
+    The header and the body are compared separately, because the header repeats values of the body.
+    """
     a, b = (next((i for i, line in enumerate(lines) if line.startswith("node=")), 0) for lines in (old, new))
     rest = find_differing_lines(old[a:], new[b:])
     return find_differing_lines(old[:a], new[:b]) | {line + a: sets for line, sets in rest.items()}
 
 
 def find_differing_lines(old: list[str], new: list[str]) -> dict[int, bool]:
-    """Returns {line number from 1: is replaced one for one} for the lines of `old` that are not in `new`."""
+    """Returns the numbers (from 1) of the lines in `old` that are changed or missing in `new`.
+
+    Each number maps to True if the line was replaced by exactly one other line, and otherwise to False.
+    """
     start = 0
     while start < min(len(old), len(new)) and old[start] == new[start]:
         start += 1

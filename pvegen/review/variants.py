@@ -1,6 +1,6 @@
-"""Creates descriptions and targets that differ from a given one in a single key or fact.
+"""Creates copies of a cluster description, or of the OS properties, in which a single value is altered.
 
-Rendering such a variant shows which script lines the key affects, so no list of key effects has to be maintained.
+Rendering such a copy shows which script lines the value affects, so no list of these effects has to be maintained.
 """
 
 from __future__ import annotations
@@ -83,7 +83,7 @@ _SAMPLES = (
 
 
 class Leaf(NamedTuple):
-    """A key that holds a value: its path, its definition in the model, and its value or default."""
+    """A TOML key that holds a plain value, not a table: its path, its schema definition, and its value or default."""
 
     path: Path
     key: Key
@@ -91,7 +91,7 @@ class Leaf(NamedTuple):
 
 
 def list_leaves(table: Table, path: Path = ()) -> Iterator[Leaf]:
-    """Yields every key of a description that holds a value, whether it is set or not."""
+    """Yields every TOML key of a cluster description that takes a plain value, including unset keys."""
     for name, key in table.KEYS.items():
         value = getattr(table, name)
         if key.many:
@@ -104,7 +104,10 @@ def list_leaves(table: Table, path: Path = ()) -> Iterator[Leaf]:
 
 
 def list_alternative_values(leaf: Leaf) -> list[Any]:
-    """Returns other valid values for a key: one for a scalar, one per item for a list, or none if there is none."""
+    """Returns valid values for a TOML key that differ from its current value, to test what the key affects.
+
+    There is one for a scalar, and one per item for a list. The result is empty if no other value is valid.
+    """
     kind = leaf.key.kind
     if isinstance(kind, ListOf):
         if not leaf.value:
@@ -154,7 +157,10 @@ def copy_with_value(table: Any, path: Path, value: Any) -> Any:
 
 
 def vary_description(description: Description, leaf: Leaf) -> Iterator[Description]:
-    """Yields descriptions that differ in one key. If a node is renamed, references to it are updated."""
+    """Yields copies of a cluster description in which one TOML key has a different value.
+
+    If the key is a node's name, references to the node are updated as well.
+    """
     is_node = len(leaf.path) == 3 and leaf.path[0] == "node"
     for value in (
         _list_joinable_nodes(description, leaf)
@@ -183,7 +189,7 @@ def _list_joinable_nodes(description: Description, leaf: Leaf) -> list[str]:
 
 
 def vary_target(target: Target, section: str, key: str) -> Iterator[Target]:
-    """Yields copies of a target that differ from it in one fact."""
+    """Yields copies of the properties of an OS and Proxmox VE version, with one property set to a different value."""
     kind = validation.SHAPE[section][key]
     for value in _list_alternative_facts(kind, target.data[section][key]):
         yield Target(target.name, target.title, {**target.data, section: {**target.data[section], key: value}})

@@ -32,10 +32,12 @@ def render_runbook(
     digests: dict[str, str],
     renderer: Renderer,
 ) -> dict[str, str]:
-    """Return the content of the runbook's files, by file name.
+    """Render the runbook, the administrator's setup checklist, and return {file name: content}.
 
-    scripts and rendered cover all nodes, in the order of the description. digests maps each script's file name to its
-    SHA-256 checksum. Raises SnippetError if a site's own message cannot be formatted.
+    - `scripts`, `rendered`: the planned and the rendered script of each node, in the order of the description.
+    - `digests`: the SHA-256 checksum of each script, by file name.
+
+    Raises SnippetError if a custom message cannot be formatted.
     """
     values = build_runbook_values(view, target, scripts, rendered, digests, renderer)
     page_renderer = _get_shared_renderer()

@@ -16,7 +16,10 @@ from pvegen.runbook.tree import Row, load_diagram_labels
 
 
 def list_follow_up_commands(script: Script) -> Iterator[tuple[str, str, str]]:
-    """Yield the kind, command and object name of each command that the first node needs in addition to apply."""
+    """Yield the commands that the administrator must run on the first node in addition to `apply`.
+
+    Each item is (kind, command, name of the cluster object that it concerns).
+    """
     steps = {step.name: step.values for step in script.steps}
     if not script.values["creates"]:
         return

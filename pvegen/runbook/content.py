@@ -171,7 +171,7 @@ def _list_key_setup_tasks(view: View, order: list[NodeView], by_node: dict[str, 
 
 
 def _list_prerequisites(view: View, target: Target) -> dict[str, Any]:
-    """Return what the switches, DNS and the installation must provide before the first script runs."""
+    """Return the runbook's list of prerequisites for the network switches, DNS and the OS installation."""
     interfaces = [interface for node in view.nodes for interface in node.interfaces]
     return {
         "lacp": any(interface.bond_mode == "802.3ad" for interface in interfaces),
@@ -185,7 +185,10 @@ def _list_prerequisites(view: View, target: Target) -> dict[str, Any]:
 
 
 def _pick_one_task_per_kind(tasks: list[Task]) -> list[Task]:
-    """Return one example of each kind of task. A joining node's apply is preferred, because it has prompts."""
+    """Pick one example of each kind of checklist task, for the runbook.
+
+    For `apply`, a node that joins the cluster is preferred, because its run includes prompts.
+    """
     found: dict[str, Task] = {}
     for task in tasks:
         if task.kind not in found or (task.other and not found[task.kind].other):

@@ -21,7 +21,7 @@ COLOURS = 6
 
 
 class Text(NamedTuple):
-    """A line of text, positioned at its baseline. name is printed in bold, followed by rest."""
+    """A line of text in the SVG diagram, placed at its baseline. `name` is its bold start and `rest` the rest."""
 
     x: float
     y: float
@@ -31,7 +31,7 @@ class Text(NamedTuple):
 
 
 class Box(NamedTuple):
-    """A rectangle. kind is its CSS class: the type of an interface, or "node"."""
+    """A rectangle in the SVG diagram. `kind` is its CSS class: the type of a network interface, or "node"."""
 
     x: float
     y: float
@@ -41,14 +41,14 @@ class Box(NamedTuple):
 
 
 class Line(NamedTuple):
-    """A line, as an SVG path. kind is its CSS class: "tree", or the colour of a network."""
+    """A line in the SVG diagram, as a path. `kind` is its CSS class: "tree", or the colour of a network."""
 
     path: str
     kind: str
 
 
 class Tile:
-    """One node's part of the diagram. Its shapes and height grow as it is drawn."""
+    """The area of the cluster diagram that shows one node. Shapes are added and the height grows during drawing."""
 
     def __init__(self, node: str) -> None:
         self.node = node
@@ -61,7 +61,10 @@ class Tile:
 
 
 def draw_cluster_diagram(nodes: list[dict[str, Any]], networks: list[Network]) -> list[Tile]:
-    """Return a tile for each node. A node is a dict with the keys "name", "role" and "tree"."""
+    """Lay out the cluster's network diagram, and return one drawing area (tile) per node.
+
+    Each item of `nodes` is a dict with the keys "name", "role" and "tree".
+    """
     shared = [network for network in networks if len({end[0] for end in network.endpoints}) > 1 or len(nodes) == 1][
         :MAX_NETWORKS
     ]

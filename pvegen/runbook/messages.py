@@ -1,4 +1,4 @@
-"""Quotes messages of the node scripts in the runbook, from the catalogue that the scripts are built with."""
+"""Formats the messages of the node scripts, so that the runbook can quote their exact wording."""
 
 from __future__ import annotations
 
@@ -10,15 +10,15 @@ _RUN_TIME_NAMES = {"why": "REASON"}
 
 
 class ScriptMessages:
-    """Formats script messages. A value that is known only at run time appears as a word in capitals."""
+    """Formats node script messages for the runbook. A value that is unknown until run time appears in capitals."""
 
     def __init__(self, renderer: Renderer, known: dict[str, str]) -> None:
-        """known maps placeholder names to the values that are the same in all scripts."""
+        """Store the renderer's message catalogue, and the placeholder values (`known`) that all scripts share."""
         self._messages = renderer.messages
         self.known = known
 
     def __call__(self, name: str, **known: str) -> str:
-        """Format one message with further placeholder values. Raises KeyError for an unknown message."""
+        """Format the named script message with the given placeholder values. Raises KeyError for an unknown name."""
         known = self.known | known
         values = {
             field: known.get(field, _RUN_TIME_NAMES.get(field, field.upper())) for field in self._messages.fields[name]

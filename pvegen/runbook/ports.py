@@ -22,8 +22,10 @@ NTP, DNS = "udp 123", "udp and tcp 53"
 
 
 class Port(NamedTuple):
-    """One row of the port table. direction is "nodes", "workstations" or "out"; purpose selects a label in the
-    template.
+    """One row in the runbook's table of network ports that must be open.
+
+    - `direction`: "nodes", "workstations" or "out".
+    - `purpose`: selects a label in the template.
     """
 
     direction: str
@@ -33,7 +35,7 @@ class Port(NamedTuple):
 
 
 def list_required_ports(view: View, target: Target, renderer: Renderer) -> list[Port]:
-    """Return all rows of the port table. A standalone node needs no ports between nodes."""
+    """Return the network ports that the cluster needs open. A standalone node needs no ports between nodes."""
     found = []
     if view.is_cluster:
         found.append(

@@ -6,10 +6,12 @@ from typing import Any, NamedTuple
 
 
 class Task(NamedTuple):
-    """A command that the administrator runs.
+    """One item of the runbook's checklist: a command that the administrator runs.
 
-    kind selects its text in the template. console is the node to run it on. other is the second node involved, if any.
-    facts holds further values for the template.
+    - `kind`: selects its text in the template.
+    - `console`: the node to run it on.
+    - `other`: the second node involved, if any.
+    - `facts`: further values for the template.
     """
 
     kind: str

@@ -10,11 +10,12 @@ from pvegen.describe.derivation.views import NodeView, View
 
 
 class Row(NamedTuple):
-    """One interface in the tree.
+    """One line in the tree view of a node's network interfaces.
 
-    depth is its indentation, and details describes it. Each of addresses is (address or a label, the corosync links
-    that use it, its network or None). is_repeated means that the interface and its children are already listed further
-    up.
+    - `depth`: its indentation level.
+    - `details`: a short description of the interface.
+    - `addresses`: tuples of (address or a label, the corosync links that use it, its network or None).
+    - `is_repeated`: whether the interface and its children are already listed further up.
     """
 
     depth: int
@@ -26,8 +27,10 @@ class Row(NamedTuple):
 
 
 class Network(NamedTuple):
-    """A network in which nodes have addresses. links are corosync link numbers; an endpoint is (node, interface,
-    address).
+    """An IP network in which nodes have addresses.
+
+    - `links`: the numbers of the corosync links that use it.
+    - `endpoints`: tuples of (node, interface, address).
     """
 
     network: Any
@@ -66,7 +69,7 @@ def build_interface_tree(node: NodeView, *, alone: bool) -> list[Row]:
 
 
 def format_interface_tree(rows: list[Row]) -> list[str]:
-    """Format the rows as indented lines of text."""
+    """Format the tree of a node's network interfaces as indented lines of text."""
     lines = []
     for row in rows:
         ends = "".join(f", {address}" + (f", {links}" if links else "") for address, links, _ in row.addresses)

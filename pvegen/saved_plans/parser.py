@@ -24,10 +24,10 @@ _HEADER_FIELDS = {
 
 
 class Change(NamedTuple):
-    """One planned change.
+    """One change that a node script plans to make.
 
-    checksums holds the "before" and "after" lines of a file. details holds all other lines, such as commands and the
-    diff, exactly as the plan has them.
+    - `checksums`: for a file change, the plan's "before" and "after" lines.
+    - `details`: all other lines, such as commands and the diff, exactly as they appear in the plan.
     """
 
     step: str
@@ -40,11 +40,13 @@ class Change(NamedTuple):
 
 
 class SavedPlan(NamedTuple):
-    """The plan of one node.
+    """The changes that one node's script plans to make, as read from a plan file.
 
-    source names the file. content is its text without a byte order mark, carriage returns and trailing spaces.
-    script is the digest of the script that made it, and options are that script's options. notes are warnings, and
-    manual_actions are tasks for the administrator.
+    - `source`: the file name.
+    - `content`: the file's text, without a byte order mark, carriage returns and trailing spaces.
+    - `script`, `options`: the checksum and the options of the script that made the plan.
+    - `notes`: warnings.
+    - `manual_actions`: tasks for the administrator.
     """
 
     source: str
@@ -71,7 +73,7 @@ def load_plan(path: Path) -> SavedPlan:
 
 
 def parse_plan(source: str, data: bytes) -> SavedPlan:
-    """Parse the bytes of a plan, and check them against its code. For any invalid input, it raises only UserError."""
+    """Parse the bytes of a plan file and verify its checksum. Any invalid input raises UserError."""
     if len(data) > MAX_SIZE:
         raise plan_error("too_large", path=source)
     lines = _split_normalized_lines(data)
@@ -109,14 +111,17 @@ def parse_plan(source: str, data: bytes) -> SavedPlan:
 
 
 def _split_normalized_lines(data: bytes) -> list[bytes]:
-    """Split the file into lines, without what editors and transfers add. `normalize_plan` does the same on the node."""
+    """Split a plan file into lines, and drop any byte order mark, carriage returns and trailing spaces.
+
+    The shell function `normalize_plan` does the same on the node.
+    """
     # normalize_text_bytes leaves invalid UTF-8 unchanged, which a diff of a Latin-1 file contains.
     data = textfile.normalize_text_bytes(data).removeprefix(codecs.BOM_UTF8)
     return [line.rstrip() for line in data.strip().split(b"\n")]
 
 
 def _split_blocks(lines: Sequence[str]) -> list[list[str]]:
-    """Split the lines into the header and one block for each change, without the blank line that ends a block."""
+    """Split the lines of a plan file into the header and one block per change, dropping the blank separator lines."""
     blocks: list[list[str]] = [[]]
     for line in lines:
         if line.startswith("change "):
@@ -131,7 +136,7 @@ def _list_values(lines: Sequence[str], key: str) -> tuple[str, ...]:
 
 
 def _parse_change(block: Sequence[str]) -> Change:
-    """Parse one change. Unknown lines become details, so that a reviewer sees everything that the plan permits."""
+    """Parse one change from a plan file. Unknown lines are kept as details, so that reviewers see them."""
     _, step, kind, name = [*block[0].split(" ", 3), "", ""][:4]
     lines = list(block[1:])
     title = lines.pop(0).removeprefix("title ") if lines and lines[0].startswith("title ") else ""

@@ -111,7 +111,10 @@ def _format_title(summary: PlanSummary) -> str:
 
 
 def _list_table_rows(summary: PlanSummary) -> list[list[str]]:
-    """Return the header and one row for each plan. The options column appears only if a plan has options."""
+    """Return the overview table of the nodes' plans: a header and one row per plan.
+
+    The options column appears only if a plan has options.
+    """
     columns = ("node", "changes", "conditional", "irreversible", "code", "options")
     rows = [[plan_message(f"column_{name}") for name in columns]]
     for plan in summary.plans:
@@ -121,7 +124,7 @@ def _list_table_rows(summary: PlanSummary) -> list[list[str]]:
 
 
 def _group_by_risk(summary: PlanSummary) -> Iterator[tuple[str, Iterator[SharedChange]]]:
-    """Yield the heading and the changes of each risk level."""
+    """Group the planned changes by risk level, and yield (heading, changes) for each level."""
     for risk, changes in groupby(summary.changes, key=lambda shared: shared.risk):
         yield plan_message(f"risk_{risk}"), changes
 
@@ -132,9 +135,9 @@ def _list_text_sections(summary: PlanSummary) -> list[tuple[str, list[SharedText
 
 
 def _format_change_title(change: Change) -> str:
-    """Return the step and the title, without a command that the details repeat.
+    """Return the heading of a planned change: its step name and title, without any command shown in the details.
 
-    The node does not compare titles, so the object is added unless the title or a command already shows it.
+    The node does not verify titles. The changed object is therefore added, unless the title or a command shows it.
     """
     title, subject = change.title, f"{change.kind} {change.object}"
     commands = [line for line in change.details if line.startswith("run ")]
@@ -147,7 +150,10 @@ def _format_change_title(change: Change) -> str:
 
 
 def _list_mark_explanations(change: Change) -> list[str]:
-    """Return a line for each mark except "irreversible", which has its own heading."""
+    """Return an explanation for each warning label (mark) on a planned change.
+
+    The label "irreversible" is skipped, because such changes are listed under their own heading.
+    """
     return [
         plan_message(f"mark_{mark}") if mark in _EXPLAINED_MARKS else plan_message("mark_other", mark=mark)
         for mark in change.marks
@@ -156,7 +162,10 @@ def _list_mark_explanations(change: Change) -> list[str]:
 
 
 def _list_details(change: Change) -> list[str]:
-    """Return the detail lines with tabs expanded, and without a diff header that only repeats the file name."""
+    """Return the commands and diff lines of a planned change for display.
+
+    Tabs are expanded, and a diff header that only repeats the file name is dropped.
+    """
     header = (f"--- {change.object}", f"+++ {change.object}")
     lines = list(change.details)
     start = next((index for index in range(len(lines)) if tuple(lines[index : index + 2]) == header), None)

@@ -28,7 +28,7 @@ _LEVEL_OF_STEP_RISK = {
 
 
 class SharedChange(NamedTuple):
-    """A change, its risk level, and the nodes whose plans have it."""
+    """A planned change, with its risk level and all nodes that plan to make it."""
 
     change: Change
     risk: str
@@ -36,16 +36,17 @@ class SharedChange(NamedTuple):
 
 
 class SharedText(NamedTuple):
-    """A note or a manual action, and the nodes whose plans have it."""
+    """A warning or a task for the administrator, with all nodes whose plans contain it."""
 
     text: str
     nodes: list[str]
 
 
 class PlanSummary(NamedTuple):
-    """The plans of one cluster.
+    """The planned changes of all nodes of one cluster.
 
-    outdated_nodes have a plan from a script other than the built one. missing_nodes are built, but have no plan.
+    - `outdated_nodes`: nodes whose plan was made by a script other than the currently built one.
+    - `missing_nodes`: nodes that have a built script but no plan.
     """
 
     cluster: str
@@ -84,7 +85,7 @@ def summarize_plans(plans: Sequence[SavedPlan], build: Build | None) -> PlanSumm
 
 
 def list_warnings(summary: PlanSummary) -> Iterator[str]:
-    """Yield a message for each way in which the plans do not match the build."""
+    """Yield a warning for each mismatch between the nodes' saved plans and the currently built scripts."""
     if summary.outdated_nodes:
         yield plan_message("outdated", nodes=", ".join(summary.outdated_nodes))
     if summary.missing_nodes:
@@ -92,7 +93,7 @@ def list_warnings(summary: PlanSummary) -> Iterator[str]:
 
 
 def assess_risk(change: Change) -> str:
-    """Return the change's entry of RISK_LEVELS, according to its marks, its kind and its step."""
+    """Return the risk level of a planned change, based on its warning labels, its kind and its step."""
     if "irreversible" in change.marks:
         return "irreversible"
     if change.kind == "network":

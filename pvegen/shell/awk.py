@@ -29,5 +29,8 @@ def read_program(*names: str) -> str:
 
 
 def quote_program(*names: str) -> quote.Sh:
-    """Return that program as one shell word. It begins and ends with a line break, so such words can be joined."""
+    """Join the named awk files into one program, and quote it as a single shell word.
+
+    The program begins and ends with a line break, so that several such words can be concatenated.
+    """
     return quote.Sh("'\n" + read_program(*names).replace("'", "'\\''") + "'")

@@ -1,4 +1,4 @@
-"""Adds a comment to the first call of each shared function in a script's steps.
+"""Annotates generated scripts: the first call of each shell library function gets a comment that explains it.
 
 The comment is the first sentence of the comment above the function's definition.
 """
@@ -31,7 +31,11 @@ def parse_function_comment(name: str, function: str) -> tuple[str, str]:
 
 
 def annotate_first_calls(step: str, uses: Mapping[str, str], known: set[str]) -> str:
-    """Adds a comment from `uses` to the first call of each function that is not in `known`, and updates `known`."""
+    """Adds an explanatory comment to the first call of each library function in a step's shell code.
+
+    - `uses`: maps each function name to its comment.
+    - `known`: the functions that already have a comment. This set is updated.
+    """
     lines: list[str] = []
     heredoc_end, is_continuation, open_quote = "", False, ""
     for line in step.split("\n"):
@@ -65,7 +69,7 @@ def _find_unclosed_quote(line: str) -> str:
 
 
 def _format_trailing_comment(word: str, line: str, summary: str) -> str:
-    """Returns a comment for the end of the line, or "" if the comment must go above the line.
+    """Formats a comment to append to a line of shell code. Returns "" if it must go above the line instead.
 
     The choice assumes typical arguments, so that nodes with longer names or addresses get the same layout.
     """

@@ -18,14 +18,14 @@ _NO_CALL = re.compile(
 
 
 def build_call_graph(texts: dict[str, str]) -> dict[str, frozenset[str]]:
-    """Returns {function name: names of the functions that it may call} for {function name: shell code}."""
+    """Maps each shell function's name to the functions that it may call. `texts` maps the names to their code."""
     return {
         name: frozenset((_find_identifiers(text, _NO_CALL) & texts.keys()) - {name}) for name, text in texts.items()
     }
 
 
 def find_reachable_functions(own: str, calls: dict[str, frozenset[str]]) -> set[str]:
-    """Returns the functions that the shell code `own` may call, directly or indirectly."""
+    """Returns the shell functions that a piece of shell code may call, directly or indirectly."""
     waiting, found = _find_identifiers(own) & calls.keys(), set[str]()
     while waiting:
         name = waiting.pop()

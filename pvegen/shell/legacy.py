@@ -1,7 +1,7 @@
-"""Runs the packed pvegen 0.2.0 for custom snippets that work only with that version.
+"""Runs a bundled copy of pvegen 0.2.0 for custom script templates (snippets) that work only with that version.
 
-Up to 0.2.0, a site could replace any runtime function. If a snippets folder does that, or uses a name that has since
-been removed, the command is handed over to the unchanged 0.2.0 release.
+Up to 0.2.0, users could replace any function of the shared shell library. If a snippets folder does that, or uses a
+name that has since been removed, the command is handed over to the unchanged 0.2.0 release.
 """
 
 from __future__ import annotations
@@ -53,7 +53,10 @@ def find_legacy_snippets(site: str) -> list[str]:
 
 
 def _is_legacy_snippet(site: str, name: str) -> bool:
-    """Returns whether a custom snippet overrides the runtime or script.sh, or uses a removed name."""
+    """Returns whether a custom script template needs pvegen 0.2.0.
+
+    It does if it overrides the shared shell library or script.sh, or uses a name that has since been removed.
+    """
     if name.startswith("runtime/") or name == "script.sh" or name in find_removed_names():
         return True
     try:

@@ -1,8 +1,8 @@
 """Quotes data for shell scripts. The Python type of a string says whether it is data or shell code.
 
-A plain `str` is data. It enters a script only through the quoting functions of this module, which return `Sh`. Quoted
-data stays between two marks until rendering ends, so that `strip_data` can show whether two scripts differ only in
-their data.
+A plain `str` is data. It enters a script only through the quoting functions of this module, which return `Sh`. Until
+rendering ends, quoted data is enclosed in marker characters. `strip_data` uses them to tell whether two scripts differ
+only in their data.
 """
 
 from __future__ import annotations
@@ -58,7 +58,7 @@ class Expansion(str):
 
 
 def mark_as_data(value: Any) -> Any:
-    """Converts every string in a template value, at any depth, to `Data`.
+    """Wraps every string in a nested template value in the `Data` type, so that it is always shell-quoted.
 
     Raises TypeError for types that templates must not receive.
     """
@@ -81,7 +81,7 @@ def make_nic_placeholder(mac: str) -> str:
 
 
 def mark_as_shell(value: str) -> Sh:
-    """Marks text to be inserted without quotes. Raises ValueError unless it has only names and spaces."""
+    """Declares text to be shell code that needs no quoting. Raises ValueError unless it is only names and spaces."""
     if isinstance(value, Sh):
         return value
     if not _NAMES.fullmatch(value):
@@ -90,7 +90,10 @@ def mark_as_shell(value: str) -> Sh:
 
 
 def mark_as_expansion(text: str) -> Expansion:
-    """Marks text whose shell variables are to be expanded in a message. Raises TypeError for description data."""
+    """Declares that the shell should expand the variables in this text when it prints a message.
+
+    Raises TypeError for text from the cluster description, which must never be expanded.
+    """
     if isinstance(text, Data):
         raise TypeError(f"{text!r} is description data, so variables in it must not be expanded")
     if "$" in _VARIABLE.sub("", text):
@@ -226,9 +229,10 @@ def _escape_for_single_quotes(kind: str, text: str) -> str:
 
 
 def _escape_for_double_quotes(kind: str, text: str, after: str) -> str:
-    """Escapes one part of a double-quoted message. Only a "variable" part keeps its shell variables.
+    """Escapes a fragment of a message for a double-quoted shell string.
 
-    `after` is the following text, which must not become part of a variable name.
+    Shell variables stay expandable only if `kind` is "variable". `after` is the text that follows the fragment, and
+    must not become part of a variable name.
     """
     if kind == "text":
         return _escape_shell_specials(text)
@@ -249,7 +253,10 @@ def _escape_shell_specials(text: str) -> str:
 
 
 def _reject_unprintable(text: str) -> None:
-    """Raises ValueError for line breaks, control characters and marks, which validation should have rejected."""
+    """Raises ValueError if text contains line breaks, control characters or pvegen's internal marker characters.
+
+    Validation should already have rejected such text.
+    """
     text = _NIC_PLACEHOLDER.sub("", text)
     if not text.isprintable():
         found = next(character for character in text if not character.isprintable())
@@ -267,10 +274,13 @@ def split_into_rows(words: Iterable[str], width: int = 90) -> list[list[str]]:
 
 
 def strip_data_marks(marked: str) -> str:
-    """Removes the marks around data and comments, which gives the final script text."""
+    """Returns the final script text, by removing the internal marker characters that enclose data and comments."""
     return marked.replace(_OPEN, "").replace(_CLOSE, "").replace(_COMMENT, "")
 
 
 def strip_data(marked: str) -> str:
-    """Removes all data and generated comments from marked script text, which leaves only the code."""
+    """Reduces a rendered script to its code, by removing all quoted data and generated comments.
+
+    The input must still contain the internal marker characters that enclose them.
+    """
     return _MARKED.sub("", marked)

@@ -1,4 +1,4 @@
-"""Renders node scripts from their plans: the step snippets, followed by the shared code.
+"""Renders node scripts: the templates (snippets) of each node's steps, followed by the shared shell library.
 
 Snippets are Jinja templates. Every value that they print is quoted automatically (see `quote`).
 """
@@ -66,8 +66,11 @@ _OPTIONS = {
 class RenderedScript(NamedTuple):
     """A rendered node script.
 
-    `head` is the node-specific part, and `own` is the same text without data. `chapters` and `runtime` are the shared
-    code below it. `origins` lists (first line, snippet) pairs in ascending order.
+    - `head`: the node-specific code at the top.
+    - `own`: the same code without its quoted data.
+    - `chapters`: the optional shell modules that follow it.
+    - `runtime`: the shell library that all scripts share.
+    - `origins`: (first line, template file) pairs, in ascending order.
     """
 
     node: str
@@ -79,7 +82,7 @@ class RenderedScript(NamedTuple):
 
     @property
     def shared(self) -> str:
-        """The shared code of the script: its chapters and the runtime, without the final call of `main`."""
+        """The shared code of the script: the optional modules and the shell library, without the call of `main`."""
         return "".join(chapter.text for chapter in self.chapters) + self.runtime.text
 
     @property
@@ -103,10 +106,10 @@ class Renderer:
     def __init__(
         self, site: str | os.PathLike[str] | None = None, language: str = "en", *, marked: bool = False
     ) -> None:
-        """Loads the snippets and messages. Raises SnippetError.
+        """Loads the script templates (snippets) and messages. Raises SnippetError.
 
-        `site` is a folder of custom snippets that override the built-in ones. With `marked`, the output contains source
-        marks for `render_with_sources`.
+        - `site`: a folder of custom snippets that override the built-in ones.
+        - `marked`: tag each output line with its template position, for `render_with_sources`.
         """
         self._site = os.fspath(site) if site else None
         self._language = language
@@ -175,7 +178,7 @@ class Renderer:
         )
 
     def _reject_network_calls(self, parts: list[dict[str, Any]], runtime: Runtime) -> None:
-        """Raises SnippetError if a site's step calls a function that scripts without network code lack."""
+        """Raises SnippetError if a custom step calls a network function in a script built without network code."""
         missing = self.get_runtime("ifupdown2").calls.keys() - runtime.calls.keys()
         for part in parts:
             code = _QUOTED.sub("", quote.strip_data(part["text"]))
@@ -189,21 +192,24 @@ class Renderer:
         return quote.strip_data_marks(self._render_snippet(name, quote.mark_as_data(values)))
 
     def render_node_lines(self, script: Script) -> list[str]:
-        """Returns the lines of a script's node-specific part, with a zero checksum. Raises SnippetError."""
+        """Renders the node-specific lines of a script, with zeros in place of the checksum. Raises SnippetError."""
         return quote.strip_data_marks(self._render_node_part(script)[0].removesuffix(_REST)).split("\n")[:-1]
 
     def get_runtime(self, manager: str) -> Runtime:
-        """Returns the runtime for nodes that use this network manager."""
+        """Returns the shared shell library (runtime) for nodes with this network manager, such as ifupdown2."""
         return self._runtimes.get_runtime(manager)
 
     def _render_shared_file(self, name: str, manager: str, digest: str = NO_DIGEST) -> str:
-        """Renders one file of the runtime or of a chapter."""
+        """Renders one template file of the shared shell library or of an optional shell module."""
         values: dict[str, Any] = {"version": __version__, "manager": manager, "digest": digest}
         values |= {"steps": list(steps.load_step_metadata().values()), "limits": _LIMITS}
         return quote.strip_data_marks(self._shared.get_template(name).render(values))
 
     def _render_node_part(self, script: Script) -> tuple[str, list[dict[str, Any]]]:
-        """Returns a script's node-specific text, with a placeholder for the shared code, and its rendered steps."""
+        """Renders the node-specific code of a script, and returns (text, rendered steps).
+
+        The text has a placeholder where the shared shell code will be inserted.
+        """
         values = quote.mark_as_data(script.values)
         parts = [self._render_step(step, values) for step in script.steps]
         uses, known = self.get_runtime(script.values["manager"]).uses, set[str]()
@@ -247,7 +253,7 @@ class Renderer:
         )
 
     def _render_step(self, step: Step, common: dict[str, Any]) -> dict[str, Any]:
-        """Renders a step's shell function, title and explanation, as values for script.sh."""
+        """Renders one step's shell function, title and explanation, for insertion into the main template script.sh."""
         values = common | quote.mark_as_data(step.values)
         if step.name == "time":
             configs = values["config_of"]
@@ -271,7 +277,10 @@ class Renderer:
         }
 
     def _pick_message_values(self, message: str, *tables: dict[str, Any]) -> dict[str, Any]:
-        """Returns the strings and numbers for a message's placeholders, each from the first table that has it."""
+        """Looks up a value for each placeholder of a message, in the first of the given dicts that contains it.
+
+        Values other than strings and integers are left out.
+        """
         found = {}
         for name in self.messages.fields.get(message, ()):
             value = next((table[name] for table in tables if name in table), None)
@@ -319,7 +328,10 @@ class Renderer:
         return self.messages.format_plain(title, **self._pick_message_values(title, step.values, script.values))
 
     def _render_snippet(self, name: str, values: dict[str, Any]) -> str:
-        """Renders a snippet. Data is quoted and marked, except in configuration files, which are quoted as a whole."""
+        """Renders a Jinja template (snippet), and shell-quotes the data that it inserts.
+
+        Data in configuration files is not quoted here, because these files are quoted as a whole.
+        """
         environment = self._files if name.startswith("files/") else self._environment
         try:
             return environment.get_template(name).render(values)
@@ -367,7 +379,7 @@ def _list_extra_actions(script: Script) -> list[str]:
 
 @jinja2.pass_context
 def _quote_template_value(_: jinja2.runtime.Context, value: Any) -> str:
-    """Formats the value of `{{ }}` in a script: shell code is kept, and everything else is quoted."""
+    """Converts the result of a Jinja `{{ }}` expression for a shell script: all but shell code is quoted."""
     if isinstance(value, jinja2.Undefined):
         return str(value)
     return quote.quote_word(value)
@@ -394,7 +406,11 @@ def _describe_render_error(error: Exception) -> str:
 
 
 def insert_script_digest(head: str, rest: str = "") -> str:
-    """Writes the SHA-256 of all other lines, including `rest`, into the second line of a script."""
+    """Computes a script's SHA-256, and returns `head` with that checksum in its second line.
+
+    `head` is the start of the script, and `rest` is the remainder. The checksum covers both, except for the second
+    line.
+    """
     first, _, others = head.split("\n", 2)
     digest = hashlib.sha256(f"{first}\n{others}{rest}".encode()).hexdigest()
     return f"{first}\ndigest='{digest}'\n{others}"
@@ -406,7 +422,11 @@ def read_script_digest(script: str) -> str:
 
 
 def _locate_steps(head: str, steps: list[dict[str, Any]]) -> Iterator[tuple[int, str]]:
-    """Yields (line number, snippet) for the start of each step, and for the return to script.sh after it."""
+    """Finds where each step begins and ends in a rendered script, and yields (line number, template file) pairs.
+
+    A step's first line is paired with its template. The line after the step is paired with the main template,
+    script.sh.
+    """
     at, line = 0, 1
     for step in steps:
         start = head.find(step["text"], at)
@@ -418,7 +438,10 @@ def _locate_steps(head: str, steps: list[dict[str, Any]]) -> Iterator[tuple[int,
 
 
 def _locate_shared_files(line: int, pieces: list[Piece]) -> Iterator[tuple[int, str]]:
-    """Yields (line number, snippet) for the start of each shared file, counting from `line`, and for the end."""
+    """Yields (first line number, file name) for each shared shell file in a script. The first file starts at `line`.
+
+    A final pair assigns the remaining lines to the main template, script.sh.
+    """
     for piece in pieces:
         yield line, piece.name
         line += piece.lines

@@ -1,4 +1,4 @@
-"""Builds the shared code of node scripts: the runtime and the chapters.
+"""Builds the shell code that node scripts share: a common library (the runtime) and optional modules (chapters).
 
 The runtime is the same for all nodes with the same network manager. A chapter is an optional module that a script
 includes only if it calls one of its functions. The runtime, its state-changing part and each chapter have a marker line
@@ -35,12 +35,12 @@ END = 'main "$@"\n'
 
 
 def is_shared_snippet(snippet: str) -> bool:
-    """Returns whether a snippet belongs to the runtime or to a chapter."""
+    """Returns whether a template file belongs to the shared shell library or to one of its optional modules."""
     return snippet.startswith(("runtime/", f"{CHAPTERS}/"))
 
 
 class Piece(NamedTuple):
-    """The rendered text of one shared snippet file, with its name and number of lines."""
+    """One rendered file of the shared shell code, with its name and number of lines."""
 
     name: str
     text: str
@@ -48,7 +48,7 @@ class Piece(NamedTuple):
 
 
 class Chapter(NamedTuple):
-    """An optional module of shared code, and the snippet files that it consists of."""
+    """An optional module of shell functions, which a node script includes only if it calls one of them."""
 
     name: str
     text: str
@@ -56,11 +56,15 @@ class Chapter(NamedTuple):
 
 
 class Runtime(NamedTuple):
-    """The rendered runtime, its checksum, and an index of all shared functions.
+    """The shell library that all node scripts share, with an index of its functions and optional modules.
 
-    `pieces` are its files, in order. `chapters` are all available chapters, and `inside` maps each chapter function to
-    its chapter. `calls` is the call graph of all functions, and `between` is that of the chapter functions only. `uses`
-    maps a function to its one-line documentation.
+    - `text`, `digest`: the rendered library and its checksum.
+    - `pieces`: its files, in order.
+    - `chapters`: all available optional modules.
+    - `inside`: maps each function of an optional module to that module's name.
+    - `calls`: the call graph of all functions.
+    - `between`: the call graph of only the functions in optional modules.
+    - `uses`: maps each function to its one-line documentation.
     """
 
     text: str
@@ -73,7 +77,7 @@ class Runtime(NamedTuple):
     uses: dict[str, str]
 
     def select_chapters(self, own: str) -> list[Chapter]:
-        """Returns the chapters that are needed by the shell code `own`, directly or through other chapters."""
+        """Returns the optional shell modules (chapters) that the given code uses, directly or indirectly."""
         found = {self.inside[name] for name in find_reachable_functions(own, self.between)}
         # An included chapter needs the callees of all its functions, including those that this script never calls.
         beside = " ".join(name for name, chapter in self.inside.items() if chapter in found)
@@ -82,15 +86,19 @@ class Runtime(NamedTuple):
 
 
 class RuntimeBuilder:
-    """Builds and caches the runtime for each network manager."""
+    """Builds and caches the shared shell library (runtime) of node scripts, once for each network manager."""
 
     def __init__(self, folders: list[str], messages: Messages, render: Callable[..., str]) -> None:
-        """`folders` are the snippet folders, the built-in one last. `render` renders a file for a network manager."""
+        """Stores the inputs for building the shared shell library.
+
+        - `folders`: the template folders, with the built-in one last.
+        - `render`: a function that renders one template file for a network manager.
+        """
         self._folders, self._messages, self._render = folders, messages, render
         self._made: dict[str, Runtime] = {}
 
     def get_runtime(self, manager: str) -> Runtime:
-        """Returns the runtime for a network manager, from the cache if possible."""
+        """Returns the shared shell library (runtime) for a network manager, from the cache if possible."""
         if manager not in self._made:
             source = b"\0".join([__version__.encode(), self._messages.source, *self._read_cache_inputs(manager)])
             cached = Cache().get_or_compute(
@@ -105,7 +113,7 @@ class RuntimeBuilder:
         return self._made[manager]
 
     def _list_runtime_files(self, manager: str) -> Iterator[str]:
-        """Yields the snippet files of the runtime, in script order."""
+        """Yields the template files of the shared shell library, in the order in which they appear in a script."""
         variants = [manager] if manager == NO_NETWORK else ["network", manager]
         places = ["runtime"]
         for folder in (CHANGE_FOLDER, INSPECT_FOLDER):
@@ -115,7 +123,7 @@ class RuntimeBuilder:
             yield from (f"{place}/{name}" for name in names if name.endswith(".sh"))
 
     def _list_chapter_files(self) -> Iterator[str]:
-        """Yields the snippet files of all chapters."""
+        """Yields the template files of all optional shell modules (chapters)."""
         for name in sorted(list_folder(os.path.join(self._folders[-1], CHAPTERS))):
             place = f"{CHAPTERS}/{name}"
             yield from (f"{place}/{file}" for file in sorted(list_folder(os.path.join(self._folders[-1], place))))
@@ -128,7 +136,10 @@ class RuntimeBuilder:
             yield name.encode() + b"\0" + read_normalized_bytes(os.path.join(self._folders[-1], name))
 
     def _build_runtime(self, manager: str) -> dict[str, Any]:
-        """Renders the runtime and the chapters, indexes their functions, and returns plain data for the cache."""
+        """Renders the shared shell library and its optional modules, and indexes their functions.
+
+        The result consists of plain data types, so that it can be cached.
+        """
         pieces = [_make_piece(name, self._render(name, manager)) for name in self._list_runtime_files(manager)]
         hands = [piece for piece in pieces if piece.name.startswith(CHANGE_FOLDER)]
         pieces[1 : 1 + len(hands)] = _insert_checksum(hands)[0]
@@ -148,7 +159,7 @@ class RuntimeBuilder:
         }
 
     def _build_chapters(self, manager: str) -> Iterator[Chapter]:
-        """Renders all chapters, sorted by name."""
+        """Renders all optional shell modules (chapters), sorted by name."""
         made: dict[str, list[Piece]] = {}
         for name in self._list_chapter_files():
             made.setdefault(name.split("/")[1], []).append(_make_piece(name, self._render(name, manager)))
@@ -158,7 +169,10 @@ class RuntimeBuilder:
 
 
 def _insert_checksum(pieces: list[Piece], end: str = "") -> tuple[list[Piece], str]:
-    """Writes the SHA-256 of the following text into the first piece's marker line. Returns pieces and checksum."""
+    """Computes the SHA-256 of a section of shared shell code, and writes it into the section's marker line.
+
+    The checksum covers all text below that line, followed by `end`. Returns (updated files, checksum).
+    """
     first, *others = pieces
     below = "".join([first.text.partition(f" {NO_DIGEST}\n")[2], *(piece.text for piece in others), end])
     digest = hashlib.sha256(below.encode()).hexdigest()
@@ -166,6 +180,6 @@ def _insert_checksum(pieces: list[Piece], end: str = "") -> tuple[list[Piece], s
 
 
 def _make_piece(name: str, text: str) -> Piece:
-    """Returns a rendered file as a Piece that ends with exactly one empty line."""
+    """Wraps the text of a rendered shell file in a `Piece`, and makes it end with exactly one empty line."""
     text = text.strip("\n") + "\n\n"
     return Piece(name, text, text.count("\n"))

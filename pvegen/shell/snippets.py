@@ -161,10 +161,10 @@ class Messages:
             raise self._attribute_format_error(name, error) from error
 
     def format_fault(self, name: str, /, *, not_in_id: str = "", **values: object) -> quote.Sh:
-        """Returns the shell words `--fault ID TEXT` for a failure.
+        """Returns the shell arguments `--fault ID TEXT`, which identify and describe a failed check.
 
-        The ID consists of the message key and the values, so it does not depend on wording. not_in_id names a value to
-        leave out of it, such as one that is itself a message.
+        The ID consists of the message key and the placeholder values, so it does not depend on wording. `not_in_id`
+        names a placeholder to leave out of the ID, such as one whose value is itself a message.
         """
         id_template = "|".join([name, *(f"{key}={{{key}}}" for key in values if key != not_in_id)])
         if name + FAILED not in self._texts:
@@ -177,7 +177,10 @@ class Messages:
         return quote.Sh(f"--fault {quote.quote_message(id_template, values)} {text}")
 
     def format_check(self, name: str, /, *, not_in_id: str = "", **values: object) -> quote.Sh:
-        """Returns the first arguments of `need`, `expect` or `leave_to_people`: the fault, then the condition."""
+        """Returns the quoted arguments that describe a check in a script: its failure message, then its condition.
+
+        They are the first arguments of the shell functions `need`, `expect` and `leave_to_people`.
+        """
         if name + FAILED not in self._texts:
             raise KeyError(name + FAILED)
         fault = self.format_fault(name, not_in_id=not_in_id, **values)
@@ -192,7 +195,10 @@ class Messages:
             raise self._attribute_format_error(name, error) from error
 
     def _fill_missing_values(self, name: str, values: dict[str, object]) -> dict[str, object]:
-        """Adds "..." for placeholders that have no value because a custom snippet was written for an older version."""
+        """Supplies "..." for message placeholders that have no value.
+
+        This happens if a custom template was written for an older pvegen version.
+        """
         if self._site is None:
             return values
         left = self.fields.get(name, frozenset()) - values.keys()
@@ -229,7 +235,10 @@ def _list_message_files(folder: str, language: str) -> list[str]:
 
 
 def _parse_message_file(site: str | None, name: str, source: bytes) -> dict[str, Any]:
-    """Returns the messages of one TOML file. `site` is the custom folder, if any. Raises SnippetError."""
+    """Parses one TOML file of script messages. Raises SnippetError if it is invalid.
+
+    `site` is the custom snippets folder that contains the file, or None for a built-in file.
+    """
     try:
         found = tomllib.loads(source.decode())
     except ValueError as error:

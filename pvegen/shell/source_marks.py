@@ -1,7 +1,7 @@
-"""Maps rendered lines back to the snippet lines that produced them.
+"""Maps the lines of a rendered script back to the template lines that produced them.
 
-A Jinja extension appends a mark with the snippet's name and line number to its literal text. The marks are removed
-after rendering.
+A Jinja extension tags each line of a template with its file name and line number. These tags, called source marks, are
+removed after rendering.
 """
 
 from __future__ import annotations
@@ -26,10 +26,10 @@ class SourceLine(NamedTuple):
 
 
 class SourceMarks(Extension):
-    """A Jinja extension that makes templates print source marks."""
+    """A Jinja extension that tags each output line with the template file and line number that produced it."""
 
     def filter_stream(self, stream: TokenStream) -> Iterator[Token]:
-        """Appends a source mark to each line of literal text in a template."""
+        """Appends a tag with the file name and line number to each line of literal text in a Jinja template."""
         for token in stream:
             if token.type == "data":
                 *whole, rest = token.value.split("\n")
@@ -49,9 +49,9 @@ def _format_source_mark(snippet: str | None, number: int) -> str:
 
 
 def parse_marked_lines(marked: str) -> list[SourceLine]:
-    """Splits rendered text into lines, and returns each with the source position from its first mark.
+    """Splits rendered text into lines, and returns each with the template position that it is tagged with.
 
-    A line without a mark is part of a multi-line value, and belongs to the snippet line that printed the value.
+    A line without a tag is part of a multi-line value, and is attributed to the template line that inserted the value.
     """
     found: list[SourceLine] = []
     waiting: list[str] = []
@@ -65,7 +65,10 @@ def parse_marked_lines(marked: str) -> list[SourceLine]:
 
 
 def align_with_sources(texts: Iterable[str], printed: list[SourceLine]) -> list[SourceLine]:
-    """Finds each line of `texts` among the rendered lines, in order. Stops at the first line that is not found."""
+    """Finds the template position of each line in `texts`, by matching it in order against the lines in `printed`.
+
+    Stops at the first line that has no match.
+    """
     found: list[SourceLine] = []
     rest = iter(printed)
     for text in texts:

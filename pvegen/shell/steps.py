@@ -14,12 +14,15 @@ from pvegen.shell.snippets import find_snippets_folder, list_folder, read_normal
 
 
 class StepMetadata(NamedTuple):
-    """The metadata of one step.
+    """The metadata of one step of a node script.
 
-    `name` is the name for --only, and `snippet` is the file name. `does` is a short summary. `risk` is the effect of a
-    change on a running node, one of `review.compare.RISKS`. `looks_at` lists values that are only checked, so that
-    changing them is harmless. `of_cluster` means that one node applies the step for the whole cluster. `member_undoes`
-    lists what rollback reverts on a cluster member: "files" or "units".
+    - `name`: the name to use with --only.
+    - `snippet`: the name of its template file.
+    - `does`: a short summary.
+    - `risk`: the risk level of changing the step on a running node, one of `review.compare.RISKS`.
+    - `looks_at`: values that the step only checks, so that changing them is harmless.
+    - `of_cluster`: whether one node applies the step for the whole cluster.
+    - `member_undoes`: what rollback reverts on a cluster member: "files" or "units".
     """
 
     name: str

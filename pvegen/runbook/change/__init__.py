@@ -25,10 +25,12 @@ _NETWORK_STEPS = ("bridge", "address")
 def render_change_runbook(
     old: View, new: View, target: Target, run: list[str], replaced: Sequence[str], digests: Mapping[str, str]
 ) -> dict[str, str]:
-    """Return the content of the change runbook's files, by file name.
+    """Render the instructions for changing a running cluster, and return {file name: content}.
 
-    target is that of the new description. run lists the nodes whose scripts are applied at the end, and replaced those
-    that get a new machine. digests maps each node to the digest of its new script.
+    - `target`: the OS and Proxmox VE version of the new description.
+    - `run`: the nodes whose scripts are applied at the end.
+    - `replaced`: the nodes that get a new machine.
+    - `digests`: the checksum of each node's new script.
     """
     found = find_change_parts(old, new, replaced)
     # Before version 3, corosync reads its links only at startup, so they must be changed manually.

@@ -1,5 +1,6 @@
-"""Splits the difference between two descriptions into parts: upgrade, leaving and joining nodes, links, QDevice,
-removals.
+"""Splits the difference between two cluster descriptions into manual operations, called parts.
+
+These are upgrades, nodes that leave or join, corosync link changes, QDevice changes, and removed objects.
 """
 
 from __future__ import annotations
@@ -15,7 +16,11 @@ from pvegen.plan.update import can_upgrade_directly
 
 
 class Part(NamedTuple):
-    """One part of a change. kind selects its text in the template and its steps; facts holds the values for both."""
+    """One manual operation within a cluster change, such as removing a node.
+
+    - `kind`: selects the instruction text and the steps.
+    - `facts`: the values to insert into both.
+    """
 
     kind: str
     facts: dict[str, Any]
@@ -32,7 +37,10 @@ class LinkChange(NamedTuple):
 
 
 class RemovedObject(NamedTuple):
-    """An object that is no longer described, with the command that removes it and its line in a file of /etc/pve."""
+    """A cluster object, such as a storage, that was dropped from the description and must be deleted manually.
+
+    It holds the command that deletes the object, and the object's line in a file of /etc/pve.
+    """
 
     table: str
     name: tuple[str, ...]
@@ -42,7 +50,7 @@ class RemovedObject(NamedTuple):
 
 
 def find_change_parts(old: View, new: View, replaced: Sequence[str]) -> list[Part]:
-    """Return all parts of the change, in dependency order.
+    """Return the manual operations that take a cluster from the old description to the new one, in dependency order.
 
     A node whose address changes leaves and joins again, because Proxmox VE cannot change the address of a member.
     """
@@ -78,10 +86,11 @@ def find_change_parts(old: View, new: View, replaced: Sequence[str]) -> list[Par
 def plan_node_removals(
     stay: Sequence[str], gone: Mapping[str, str], rejoining: Sequence[str], moved: Sequence[str]
 ) -> Iterator[Part]:
-    """Yield a part for each node that leaves.
+    """Yield one manual operation for each node that must be removed from the cluster.
 
-    gone maps these nodes to their addresses. rejoining names those that come back as new machines, and moved those that
-    come back with another address.
+    - `gone`: maps these nodes to their addresses.
+    - `rejoining`: those that come back as new machines.
+    - `moved`: those that come back with another address.
     """
     left = len(stay) + len(gone)
     for name, address in gone.items():
@@ -91,7 +100,7 @@ def plan_node_removals(
 
 
 def plan_qdevice_change(was: str, new: View, nodes: Sequence[str], found: Sequence[Part]) -> Iterator[Part]:
-    """Yield a part if the QDevice changes, or must be set up again after nodes have left or joined."""
+    """Yield a manual operation if the QDevice changes, or must be set up again after nodes have left or joined."""
     address = _get_qdevice_address(new)
     if address != was or (address and any(part.kind in ("leaves", "comes") for part in found)):
         options = described_device(new).get("options", [])
@@ -117,7 +126,10 @@ def _describe_upgrade(old: View, new: View) -> dict[str, Any]:
 
 
 def plan_link_changes(was: dict[int, dict[str, str]], new: View, nodes: list[str]) -> Iterator[Part]:
-    """Yield a part if the current links (addresses by link number and node) differ from the described ones."""
+    """Yield a manual operation if the cluster's corosync links differ from those in the new description.
+
+    `was` holds the current addresses, by link number and node.
+    """
     if moves := _order_link_changes(was, new, nodes):
         yield Part("links", {"by": nodes[0], "moves": moves, "nodes": list(nodes)})
 

@@ -13,7 +13,7 @@ from pvegen.runbook.change.parts import Part, plan_link_changes, plan_node_remov
 
 
 def find_removed_node_leftovers(configuration: str, folders: Collection[str], new: View) -> list[Part]:
-    """Return the cleanup parts for former members that still have a directory in /etc/pve/nodes."""
+    """Return a manual cleanup operation for each former cluster member that still has a directory in /etc/pve/nodes."""
     current = {member.name for member in parse_corosync_conf([*map(str.strip, configuration.splitlines())]).members}
     stay = [node.name for node in new.nodes if node.name in current]
     gone = [name for name in folders if name not in current and new.node(name) is None]
@@ -23,8 +23,9 @@ def find_removed_node_leftovers(configuration: str, folders: Collection[str], ne
 def compare_with_running_cluster(configuration: str, members: str, new: View, fresh: Collection[str]) -> list[Part]:
     """Return the manual changes that the cluster needs before the scripts of the new description can be applied.
 
-    configuration and members are the content of corosync.conf and .members. fresh names the nodes whose machine has
-    never been in a cluster.
+    - `configuration`: the content of corosync.conf.
+    - `members`: the content of /etc/pve/.members.
+    - `fresh`: the nodes whose machine has never been in a cluster.
     """
     current = {
         member.name: member.links

@@ -1,4 +1,4 @@
-"""Turns the parts of a change into numbered steps, and renders `change.sh`, which runs the step that is due."""
+"""Turns the manual operations of a cluster change into numbered steps, and renders `change.sh` to run them."""
 
 from __future__ import annotations
 
@@ -35,10 +35,13 @@ _OPTIONAL_KINDS = ("gone", "named")
 
 
 class Step(NamedTuple):
-    """One step of a change.
+    """One numbered step of a manual cluster change.
 
-    after is the number of the step that it waits for, or 0. node is where it runs, and result describes the state after
-    it. kind names its file in `shell/`, whose functions receive the arguments.
+    - `after`: the number of the step that must be finished first, or 0.
+    - `node`: where the step runs.
+    - `result`: describes the state after the step.
+    - `kind`: the name of the file in `shell/` that implements the step.
+    - `arguments`: passed to the functions in that file.
     """
 
     number: int
@@ -50,9 +53,9 @@ class Step(NamedTuple):
 
 
 def build_change_steps(parts: Sequence[Part], network_steps: Mapping[str, str]) -> list[list[Step]]:
-    """Return the steps of each part, numbered consecutively across all parts.
+    """Expand the manual operations of a cluster change into consecutively numbered steps.
 
-    Each step waits for the previous one, unless that is optional (`is_optional` in `shell/frame.sh`). network_steps
+    Each step waits for the previous one, unless that is optional (`is_optional` in `shell/frame.sh`). `network_steps`
     maps each node to the step of its script that configures its addresses.
     """
     steps_by_part: list[list[Step]] = []
@@ -72,9 +75,10 @@ def build_change_steps(parts: Sequence[Part], network_steps: Mapping[str, str]) 
 def render_change_script(
     cluster: str, parts: Sequence[Part], all_steps: Sequence[Step], digests: Mapping[str, str] | None = None
 ) -> str:
-    """Return `change.sh`: the table of steps, and the functions for their kinds.
+    """Return the text of `change.sh`, the script that guides an administrator through a manual cluster change.
 
-    digests maps each node to the digest of the script that belongs to this change.
+    It contains the table of steps and the shell functions that implement them. `digests` maps each node to the checksum
+    of its new script.
     """
     kinds = list(dict.fromkeys(step.kind for step in all_steps))
     what = ", ".join(_change_message(f"head_{part.kind}", **part.facts) for part in parts if part.kind not in _NO_STEPS)
