@@ -27,9 +27,11 @@ def render_answer_file(view: View, target: Target, node: NodeView, login: RootLo
     settings = derive_installation(view, node)
     # Section names and udev properties are spelled the same in all installer versions.
     sections = {
-        "global": _apply_key_spelling(_build_global_section(view, target, node, settings, login), target),
+        "global": _convert_key_separators(
+            _build_answer_file_global_section(view, target, node, settings, login), target
+        ),
         "network": _build_network_section(view, node, settings),
-        "disk-setup": _apply_key_spelling(_build_disk_section(settings), target),
+        "disk-setup": _convert_key_separators(_build_disk_section(settings), target),
     }
     if settings.first_boot:
         sections["first-boot"] = {"source": "from-iso", "ordering": settings.first_boot}
@@ -40,12 +42,12 @@ def render_answer_file(view: View, target: Target, node: NodeView, login: RootLo
     return f"{head}\n{tomli_w.dumps(sections)}"
 
 
-def _apply_key_spelling(section: dict[str, Any], target: Target) -> dict[str, Any]:
+def _convert_key_separators(section: dict[str, Any], target: Target) -> dict[str, Any]:
     """Rewrites the keys of an answer file section with hyphens or underscores, as the installer version expects."""
     return {name.replace("-", target.release["answer_keys"]): value for name, value in section.items()}
 
 
-def _build_global_section(
+def _build_answer_file_global_section(
     view: View, target: Target, node: NodeView, settings: Installation, login: RootLogin
 ) -> dict[str, Any]:
     zone = view.description.cluster.timezone or "UTC"

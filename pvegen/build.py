@@ -98,7 +98,7 @@ def _render_clusters(
     renderer = Renderer(site)
     for view in views:
         folder, scripts = _render_cluster(view, targets, renderer)
-        folders.append(_add_review_files(folder, scripts, parts_only=parts_only))
+        folders.append(_add_code_review_files(folder, scripts, parts_only=parts_only))
         yield from scripts
 
 
@@ -120,10 +120,10 @@ def _render_cluster(view: View, targets: Targets, renderer: Renderer) -> tuple[F
     return Folder(view.description.cluster.name, files | {SUMS: manifest.format_sha256sums(digests)}), rendered
 
 
-def _add_review_files(folder: Folder, scripts: list[RenderedScript], *, parts_only: bool) -> Folder:
+def _add_code_review_files(folder: Folder, scripts: list[RenderedScript], *, parts_only: bool) -> Folder:
     """Adds the files for code review to a cluster's output: the scripts split into parts, and the git settings."""
-    collapsed = parts.list_collapsed_files(script.node for script in scripts)
-    files = folder.files | parts.split_into_parts(scripts)
+    collapsed = parts.list_files_hidden_in_diffs(script.node for script in scripts)
+    files = folder.files | parts.split_scripts_into_part_files(scripts)
     for script in scripts:
         if parts.assemble_script(files, script.node) != files[f"{script.node}.sh"]:
             raise InternalError(f"{script.node}.sh is not the concatenation of its parts")
@@ -148,10 +148,10 @@ def _lint_scripts(views: list[View], scripts: Iterator[RenderedScript], site: Pa
         raise UserError(str(error)) from error
     if not findings:
         return
-    from pvegen.review.trace import format_finding_sources
+    from pvegen.review.trace import format_settings_behind_lint_finding
 
     listed = "\n".join(
-        f"{one}{format_finding_sources(views, one.node, one.line, site, targets)}"
+        f"{one}{format_settings_behind_lint_finding(views, one.node, one.line, site, targets)}"
         for one in findings[:_MAX_TRACED_FINDINGS]
     )
     listed += "".join(f"\n{one}" for one in findings[_MAX_TRACED_FINDINGS:])
@@ -167,11 +167,11 @@ def _report_stale_files(place: Path, folders: list[Folder], stream: TextIO | Non
     other clusters are merely mentioned.
     """
     with output.lock_for_reading(place):
-        output.reject_foreign_files(place, folders)
+        output.reject_files_not_from_build(place, folders)
         differences = list(output.find_stale_files(place, folders))
         others = output.find_other_cluster_folders(place, folders)
     for stale in differences:
-        lines = stale.format_unified_diff() if diff else [_format(_classify_difference(stale), path=stale.path)]
+        lines = stale.format_unified_diff() if diff else [_format(_classify_stale_file(stale), path=stale.path)]
         print(*lines, sep="\n", file=stream, flush=True)
     is_complete = len(folders) > 1
     if others:
@@ -185,7 +185,7 @@ def _report_stale_files(place: Path, folders: list[Folder], stream: TextIO | Non
     return 0
 
 
-def _classify_difference(stale: Difference) -> str:
+def _classify_stale_file(stale: Difference) -> str:
     """Returns the key of the message that says whether a stale file is missing, obsolete or different."""
     return "missing" if stale.old is None else "left_over" if stale.new is None else "differs"
 

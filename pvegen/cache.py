@@ -66,7 +66,7 @@ class Cache:
         temporary = f"{path}.{os.getpid()}"
         try:
             content = _MAGIC + head + marshal.dumps(value)
-            with open(temporary, "xb", opener=_open_private) as file:
+            with open(temporary, "xb", opener=_open_with_owner_only_mode) as file:
                 file.write(hashlib.sha256(content).digest() + content)
             os.replace(temporary, path)
         except (OSError, ValueError):  # marshal raises ValueError for unsupported types, such as dates
@@ -103,7 +103,7 @@ def _is_private_to_user(status: os.stat_result) -> bool:
     return not _HAS_UNIX_OWNERS or (status.st_uid == os.geteuid() and not status.st_mode & 0o022)
 
 
-def _open_private(path: str, flags: int) -> int:
+def _open_with_owner_only_mode(path: str, flags: int) -> int:
     return os.open(path, flags | _NO_FOLLOW, 0o600)
 
 

@@ -46,22 +46,22 @@ class Catalogue:
     def __init__(self, folders: list[str]) -> None:
         self._folders = folders
 
-    def get_topic(self, name: str) -> dict[str, Any]:
+    def get_message_section(self, name: str) -> dict[str, Any]:
         """Returns the messages of one topic, such as the [run] table of run.toml."""
-        return self._merge_table(name, name)
+        return self._merge_message_table(name, name)
 
     @property
     def codes(self) -> list[str]:
         """All diagnostic codes, in ascending order."""
         return sorted(_read_message_tables(self._folders[-1], "errors-*"))
 
-    def get_entry(self, code: str) -> Entry:
+    def get_diagnostic_texts(self, code: str) -> Entry:
         """Returns the texts of a diagnostic code. Raises KeyError for an unknown code."""
-        if found := self._merge_table("errors-*", code):
+        if found := self._merge_message_table("errors-*", code):
             return Entry(code, **found)
         raise KeyError(code)
 
-    def _merge_table(self, files: str, name: str) -> dict[str, Any]:
+    def _merge_message_table(self, files: str, name: str) -> dict[str, Any]:
         """Returns a message table merged from all folders, so that untranslated messages fall back to English."""
         found: dict[str, Any] = {}
         for folder in reversed(self._folders):
@@ -72,24 +72,24 @@ class Catalogue:
         """Formats a number with the correct singular or plural noun, such as "3 errors"."""
         import gettext
 
-        report = self.get_topic("report")
+        report = self.get_message_section("report")
         return str(report[name][gettext.c2py(report["plural"])(number)].format(n=number))
 
     def format_diagnostic(self, template: str, diagnostic: Diagnostic) -> str:
         """Fills the placeholders of a message template with the values of a diagnostic."""
-        facts = {name: self._format_fact(value, diagnostic) for name, value in diagnostic.facts.items()}
+        facts = {name: self._format_placeholder_value(value, diagnostic) for name, value in diagnostic.facts.items()}
         return template.format_map(facts)
 
-    def _format_fact(self, value: object, diagnostic: Diagnostic) -> str:
+    def _format_placeholder_value(self, value: object, diagnostic: Diagnostic) -> str:
         if isinstance(value, VerbatimText):
-            return _escape_lines(value)
+            return _escape_multiline_text(value)
         if isinstance(value, GlossaryTerm):
-            return str(self.get_topic("words")[value])
+            return str(self.get_message_section("words")[value])
         if isinstance(value, LineReference):
             line = diagnostic.source.locate(value.path, value.part).line
-            return str(self.get_topic("words")["line"].format(n=line))
+            return str(self.get_message_section("words")["line"].format(n=line))
         if isinstance(value, list | tuple):
-            return ", ".join(self._format_fact(item, diagnostic) for item in value)
+            return ", ".join(self._format_placeholder_value(item, diagnostic) for item in value)
         return escape_unprintable(_truncate_value(value))
 
 
@@ -111,7 +111,7 @@ def escape_unprintable(text: str) -> str:
     return "".join(c if c.isprintable() else c.encode("unicode_escape").decode() for c in text)
 
 
-def _escape_lines(sample: VerbatimText) -> str:
+def _escape_multiline_text(sample: VerbatimText) -> str:
     """Escapes the unprintable characters of a text, but keeps its line breaks."""
     return "\n".join(map(escape_unprintable, sample.split("\n")))
 
@@ -122,12 +122,12 @@ def format_message(topic: str, text: str, /, **facts: object) -> str:
     Unprintable characters in the values are escaped. An OSError is shown as its `strerror`.
     """
     values = {
-        name: _escape_lines(fact)
+        name: _escape_multiline_text(fact)
         if isinstance(fact, VerbatimText)
         else escape_unprintable(str(getattr(fact, "strerror", None) or fact))
         for name, fact in facts.items()
     }
-    return str(load_catalogue().get_topic(topic)[text].format(**values)).strip("\n")
+    return str(load_catalogue().get_message_section(topic)[text].format(**values)).strip("\n")
 
 
 def format_suggestion(word: str, known: Sequence[str], likeness: float = 0.6) -> str:

@@ -21,7 +21,7 @@ from pvegen.report import json as json_format
 from pvegen.runbook.messages import ScriptMessages
 from pvegen.shell.call_comments import parse_function_comment
 from pvegen.shell.call_graph import split_functions
-from pvegen.shell.legacy import find_command_words
+from pvegen.shell.legacy import find_shell_command_names
 from pvegen.shell.render import Renderer
 from pvegen.shell.snippets import DO, FAILED, find_snippets_folder, list_snippet_files, read_normalized_bytes
 
@@ -96,7 +96,7 @@ def render_errors_page(texts: Catalogue) -> str:
         "",
     ]
     for code in texts.codes:
-        entry = texts.get_entry(code)
+        entry = texts.get_diagnostic_texts(code)
         lines += [f"## {code}: {entry.title}", "", f"> {entry.what}", ">"]
         lines += [f"> {line}".rstrip() for line in entry.do.strip().splitlines()]
         lines += ["", "```text", entry.explain.strip(), "```", ""]
@@ -131,7 +131,10 @@ def render_functions_page() -> str:
     # Some functions are provided only for custom steps.
     step_folders = ("steps/", "chapters/custom-steps/")
     steps = {
-        word for name, text in snippets.items() if name.startswith(step_folders) for word in find_command_words(text)
+        word
+        for name, text in snippets.items()
+        if name.startswith(step_folders)
+        for word in find_shell_command_names(text)
     }
     rows = []
     for name, function in sorted(split_functions("\n".join(shared))):

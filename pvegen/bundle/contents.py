@@ -26,7 +26,7 @@ class Bundle(NamedTuple):
 
 def create_bundle_from_folder(folder: Path) -> Bundle:
     """Creates the bundle for a built folder. Raises UserError if the folder was modified after the build."""
-    names, files = read_folder(folder)
+    names, files = read_build_folder(folder)
     where = str(folder)
     manifest = read_manifest(where, files)
     _reject_unlisted_files(where, set(names) - REVIEW_NAMES, {MANIFEST, SUMS, *manifest.digests})
@@ -37,7 +37,7 @@ def create_bundle_from_folder(folder: Path) -> Bundle:
     return Bundle(manifest.cluster, sort_bundle_files(files | {SUMS: compute_sha256sums(files)}))
 
 
-def read_folder(folder: Path) -> tuple[list[str], dict[str, bytes]]:
+def read_build_folder(folder: Path) -> tuple[list[str], dict[str, bytes]]:
     """Returns the entry names and file contents of a build output folder, and locks out builds while reading."""
     try:
         with lock.lock_folder(folder.parent) if folder.is_dir() else contextlib.nullcontext():

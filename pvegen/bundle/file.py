@@ -9,7 +9,7 @@ from pathlib import Path
 
 from pvegen.bundle import archive, make_bundle_error
 from pvegen.bundle.contents import Bundle, verify_bundle_contents
-from pvegen.bundle.iso import is_iso
+from pvegen.bundle.iso import is_iso_image
 
 
 def read_bundle_bytes(path: Path) -> bytes:
@@ -44,7 +44,7 @@ def write_atomically(path: Path, data: bytes, mode: int = 0o644) -> None:
 
 def unpack_and_verify(path: Path, data: bytes) -> Bundle:
     """Unpacks a tar archive or ISO image in memory. Raises UserError unless it is an intact bundle."""
-    if is_iso(data):
+    if is_iso_image(data):
         from pvegen.bundle import iso
 
         bundle = iso.unpack_iso(str(path), data)

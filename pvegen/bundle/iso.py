@@ -21,7 +21,7 @@ _MAGIC = slice(0x8001, 0x8006)
 _JOLIET = 64
 
 
-def is_iso(data: bytes) -> bool:
+def is_iso_image(data: bytes) -> bool:
     """Returns whether the bytes are an ISO 9660 image."""
     return data[_MAGIC] == b"CD001"
 

@@ -85,7 +85,7 @@ def verify_signature(where: str, data: bytes, signature: bytes, keys: Sequence[s
 def extract_signer_key(where: str, signature: bytes) -> str:
     """Returns the public key embedded in a signature, without verifying it. Raises UserError if it is malformed."""
     try:
-        blob = _decode_armour(signature)
+        blob = _decode_armoured_signature(signature)
         if not blob.startswith(_FRAME):
             raise ValueError
         key = _read_ssh_string(blob[len(_FRAME) :])
@@ -94,7 +94,7 @@ def extract_signer_key(where: str, signature: bytes) -> str:
         raise make_bundle_error("no_signature", path=where) from error
 
 
-def _decode_armour(signature: bytes) -> bytes:
+def _decode_armoured_signature(signature: bytes) -> bytes:
     """Decodes the base64 armour of a signature. Raises ValueError unless the armour is in canonical form."""
     if not signature.startswith(_BEGIN) or not signature.endswith(b"\n" + _END):
         raise ValueError

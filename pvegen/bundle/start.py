@@ -27,7 +27,7 @@ def render_start_here(manifest: Manifest) -> str:
         lines += [*_wrap_paragraph(_format("start_order_do"), 3), ""]
     if manifest.trust == "keys":
         lines += [*_wrap_paragraph(_format("start_keys"), 3), ""]
-    scripts, acts = {script.file: script for script in manifest.scripts}, _list_node_commands(manifest)
+    scripts, acts = {script.file: script for script in manifest.scripts}, _list_node_setup_commands(manifest)
     for number, file in enumerate(manifest.order, 1):
         lines += _format_node_instructions(manifest, scripts[file], number, acts[scripts[file].node])
     lines += [_format("start_stops"), ""]
@@ -67,7 +67,7 @@ def _format_node_instructions(manifest: Manifest, script: Script, number: int, a
     lines = [*_wrap_paragraph(f"[ ] {number}. {script.node}: {role}", 3), ""]
     for command, act in commands:
         explanation = _wrap_paragraph(
-            _format(f"start_{_choose_message_key(act, script.joins)}", other=act.other), 7 + width + 2
+            _format(f"start_{_choose_command_help_message(act, script.joins)}", other=act.other), 7 + width + 2
         )
         if len(command) <= width:
             explanation[0] = f"       {command:<{width}}  {explanation[0].lstrip()}"
@@ -77,12 +77,12 @@ def _format_node_instructions(manifest: Manifest, script: Script, number: int, a
     return [*lines, ""]
 
 
-def _choose_message_key(act: Task, member: str) -> str:
+def _choose_command_help_message(act: Task, member: str) -> str:
     """Selects the message that explains a setup command in START-HERE.txt, and returns the last part of its key."""
     return "password" if act.kind == "apply" and member and (act.facts["by_api"] or act.facts["admits"]) else act.kind
 
 
-def _list_node_commands(manifest: Manifest) -> dict[str, list[Task]]:
+def _list_node_setup_commands(manifest: Manifest) -> dict[str, list[Task]]:
     """Returns the setup commands for each node of a build.
 
     They are the same as in the runbook. Old manifests do not record the cluster description, and get generic commands.
@@ -106,10 +106,10 @@ def _list_node_commands(manifest: Manifest) -> dict[str, list[Task]]:
             for script in plan_scripts(view, get_builtin_targets().load(view.description.cluster.target))
         }
         return {node: list_node_tasks(script, scripts)[1:] for node, script in scripts.items()}
-    return {script.node: list(_list_default_commands(manifest, script)) for script in manifest.scripts}
+    return {script.node: list(_list_default_setup_commands(manifest, script)) for script in manifest.scripts}
 
 
-def _list_default_commands(manifest: Manifest, script: Script) -> Iterator[Task]:
+def _list_default_setup_commands(manifest: Manifest, script: Script) -> Iterator[Task]:
     """Yields generic setup commands for a node, for use when the cluster description is not available."""
     by_api, admits = manifest.join == "api", manifest.join != "api" and manifest.trust == "password"
     yield Task("check", script.node, f"sh {script.file}")

@@ -20,10 +20,10 @@ def load_description_or_exit(file: str, targets: Targets, *, strict: bool = Fals
     loaded = load_descriptions([] if file == DEFAULT else [file], targets)
     if code := report_diagnostics(loaded, "text", strict=strict, stream=sys.stderr):
         raise Exit(code)
-    return get_view_or_exit(loaded[0])
+    return get_valid_description_or_exit(loaded[0])
 
 
-def get_view_or_exit(loaded: LoadResult) -> View:
+def get_valid_description_or_exit(loaded: LoadResult) -> View:
     """Returns a loaded cluster description with its derived values. If it has errors, prints them and exits."""
     if loaded.view is None:
         raise Exit(report_diagnostics([loaded], "text", strict=False, stream=sys.stderr))

@@ -13,7 +13,7 @@ import click
 from pvegen import catalogue, errors
 from pvegen.bundle import file
 from pvegen.commands import options
-from pvegen.commands.diagnostics import get_view_or_exit
+from pvegen.commands.diagnostics import get_valid_description_or_exit
 from pvegen.describe.derivation.views import View, sort_nodes_in_run_order
 from pvegen.describe.load import DEFAULT, load_description
 from pvegen.output.manifest import MANIFEST
@@ -25,7 +25,7 @@ from pvegen.review.compare import Comparison, compare_clusters
 from pvegen.review.defaults import drop_legacy_defaults
 from pvegen.review.reverts import find_reverted_scripts
 from pvegen.runbook.change import render_change_runbook
-from pvegen.runbook.change.parts import find_change_parts
+from pvegen.runbook.change.parts import list_manual_change_operations
 from pvegen.runbook.change.steps import SCRIPT
 from pvegen.shell.render import Renderer, read_script_digest
 from pvegen.targets import Targets
@@ -84,16 +84,16 @@ def print_diff(
     """
     known = Targets(targets)
     new = load_description(described, known)
-    now = get_view_or_exit(new)
+    now = get_valid_description_or_exit(new)
     if against is not None:
         loaded = load_description(against, known)
-        before = Baseline(loaded.source.name, get_view_or_exit(loaded))
+        before = Baseline(loaded.source.name, get_valid_description_or_exit(loaded))
     elif since is not None:
         before = _load_revision_baseline(described, since, dist, known, snippets)
     else:
         before = _load_dist_baseline(Path(dist or "dist"), now, known, snippets)
     runbook_command = ""
-    if runbook is None and before.view is not None and find_change_parts(before.view, now, replaced):
+    if runbook is None and before.view is not None and list_manual_change_operations(before.view, now, replaced):
         runbook_command = _format_runbook_command(
             described, dist=dist, against=against, since=since, snippets=snippets, targets=targets
         )
@@ -162,7 +162,7 @@ def _load_revision_baseline(
     loaded = load_description_at_revision(described, revision, known)
     if loaded is None:
         return Baseline(f"{revision}:{described}", None, "revision")
-    view = get_view_or_exit(loaded)
+    view = get_valid_description_or_exit(loaded)
     outputs = [Path(dist).absolute()] if dist else [Path("dist"), Path(described).with_name("dist")]
     code = compare_committed_code(view, dict.fromkeys(outputs), revision, known, snippets)
     return Baseline(loaded.source.name, view, "revision", code)

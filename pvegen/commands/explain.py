@@ -19,7 +19,10 @@ def _list_explain_topics(_: click.Context) -> list[tuple[str, str]]:
     from pvegen.commands.explain_key import list_key_names
 
     texts = catalogue.load_catalogue()
-    return [*((name, "") for name in list_key_names()), *((code, texts.get_entry(code).title) for code in texts.codes)]
+    return [
+        *((name, "") for name in list_key_names()),
+        *((code, texts.get_diagnostic_texts(code).title) for code in texts.codes),
+    ]
 
 
 @click.command("explain")
@@ -39,7 +42,7 @@ def explain_topic(name: str | None) -> int:
     texts = catalogue.load_catalogue()
     if name is None:
         for known in (known for known in texts.codes if known not in catalogue.FORMER):
-            print(f"{known}  {texts.get_entry(known).title}")
+            print(f"{known}  {texts.get_diagnostic_texts(known).title}")
         return 0
     if not _CODE.fullmatch(name):
         from pvegen.commands.explain_key import explain_key
@@ -49,13 +52,13 @@ def explain_topic(name: str | None) -> int:
     code = code if code.startswith("PVE") else f"PVE{code}"
     if code not in texts.codes:
         return _report_unknown_code(name, texts)
-    print(format_explanation(texts.get_entry(code), texts))
+    print(format_explanation(texts.get_diagnostic_texts(code), texts))
     return 0
 
 
 def format_explanation(entry: Entry, texts: Catalogue) -> str:
     """Formats the title, severity and long explanation of a diagnostic code."""
-    severity = texts.get_topic("report")["warning" if is_warning(entry.code) else "error"]
+    severity = texts.get_message_section("report")["warning" if is_warning(entry.code) else "error"]
     return f"{entry.code} ({severity}): {entry.title}\n\n{entry.explain.strip()}"
 
 

@@ -29,19 +29,19 @@ def explain_key(stated: str) -> int:
     name = _SELECTORS.sub("", stated)
     headers = {header.strip("[]"): (header, kind, doc) for header, kind, doc in list_tables()}
     if name in headers and name:
-        print("\n".join(_format_table_reference(*headers[name])))
+        print("\n".join(_format_toml_table_help(*headers[name])))
         return 0
     known = {
         f"{table}.{key}".lstrip("."): (key, header, kind.KEYS[key])
         for table, (header, kind, _) in headers.items()
-        for key in _list_value_keys(kind)
+        for key in _list_non_table_keys(kind)
     }
     found = [full for full in known if full == name] or [full for full in known if full.endswith(f".{name}")]
     if not found:
         texts = {table: (doc,) for table, (_, _, doc) in headers.items() if table}
         texts_of_keys = {full: (key.doc, key.lands) for full, (_, _, key) in known.items()}
-        return _report_unknown_key(stated, name, {**texts, **texts_of_keys})
-    print("\n".join(line for full in found for line in _format_key_reference(*known[full])).strip())
+        return _report_unknown_toml_key(stated, name, {**texts, **texts_of_keys})
+    print("\n".join(line for full in found for line in _format_toml_key_help(*known[full])).strip())
     return 0
 
 
@@ -50,28 +50,28 @@ def list_key_names() -> list[str]:
     found = []
     for header, kind, _ in list_tables():
         table = header.strip("[]")
-        found += [*filter(None, [table]), *(f"{table}.{key}".lstrip(".") for key in _list_value_keys(kind))]
+        found += [*filter(None, [table]), *(f"{table}.{key}".lstrip(".") for key in _list_non_table_keys(kind))]
     return found
 
 
-def _list_value_keys(kind: type[Table]) -> list[str]:
+def _list_non_table_keys(kind: type[Table]) -> list[str]:
     """Returns the keys of a TOML table that hold plain values rather than subtables."""
     return [name for name, key in kind.KEYS.items() if not isinstance(key.kind, type)]
 
 
-def _format_table_reference(header: str, kind: type[Table], doc: str) -> list[str]:
+def _format_toml_table_help(header: str, kind: type[Table], doc: str) -> list[str]:
     """Formats the documentation of a TOML table: its purpose, its subtables and all its keys."""
     lines = [header, *_wrap_paragraph(doc), ""]
-    inner = [name for name in kind.KEYS if name not in _list_value_keys(kind)]
+    inner = [name for name in kind.KEYS if name not in _list_non_table_keys(kind)]
     if inner:
         names = ", ".join(f"{header.strip('[]')}.{name}" for name in inner)
         lines += [*_wrap_paragraph(_format("tables_in_it", tables=names)), ""]
-    for name in _list_value_keys(kind):
-        lines += _format_key_reference(name, "", kind.KEYS[name])
+    for name in _list_non_table_keys(kind):
+        lines += _format_toml_key_help(name, "", kind.KEYS[name])
     return lines[:-1]
 
 
-def _format_key_reference(name: str, header: str, key: Key) -> list[str]:
+def _format_toml_key_help(name: str, header: str, key: Key) -> list[str]:
     """Formats the documentation of a TOML key: its meaning, type, default, example and effect."""
     assert not isinstance(key.kind, type)
     lines = [_format("key_in", key=name, table=header) if header else name, *_wrap_paragraph(key.doc)]
@@ -90,15 +90,15 @@ def _wrap_paragraph(text: str, further: str = "  ") -> list[str]:
     )
 
 
-def _report_unknown_key(stated: str, name: str, docs: Mapping[str, Sequence[str]]) -> int:
+def _report_unknown_toml_key(stated: str, name: str, docs: Mapping[str, Sequence[str]]) -> int:
     """Reports that `pvegen explain` does not know a name, and suggests TOML keys and error codes that mention it.
 
     `docs` maps each TOML key to its documentation texts.
     """
     texts = catalogue.load_catalogue()
-    entries = [texts.get_entry(code) for code in texts.codes if code not in catalogue.FORMER]
-    keys = _find_mentions(stated, docs)
-    codes = _find_mentions(stated, {one.code: (one.title, one.what, one.do, one.explain) for one in entries})
+    entries = [texts.get_diagnostic_texts(code) for code in texts.codes if code not in catalogue.FORMER]
+    keys = _search_help_topics(stated, docs)
+    codes = _search_help_topics(stated, {one.code: (one.title, one.what, one.do, one.explain) for one in entries})
     # A word from the documentation is probably no typo, so only a very similar key is suggested.
     likeness = 0.85 if keys or codes else 0.6
     by_last_part = {full.rpartition(".")[2]: full for full in docs}
@@ -119,7 +119,7 @@ def _report_unknown_key(stated: str, name: str, docs: Mapping[str, Sequence[str]
     return errors.EXIT_USAGE
 
 
-def _find_mentions(word: str, topics: Mapping[str, Sequence[str]]) -> dict[str, str]:
+def _search_help_topics(word: str, topics: Mapping[str, Sequence[str]]) -> dict[str, str]:
     """Searches the names and texts of help topics for words that start with `word`.
 
     Returns a dict that maps each matching topic to its first text.

@@ -60,7 +60,7 @@ def import_description(
     if output and output.exists():
         raise UserError(import_message("exists", path=output))
     known = Targets(targets)
-    found = _parse_all_facts([*_read_fact_files(paths), *_fetch_facts_over_ssh(hosts)])
+    found = _parse_probe_outputs([*_read_probe_output_files(paths), *_run_probe_over_ssh(hosts)])
     data, notes = import_cluster(found, known, with_network=not no_network)
     text = commented_toml.dump_commented_toml(data, notes)
     if output is None:
@@ -73,7 +73,7 @@ def import_description(
     return check_descriptions([str(output)], targets=targets, strict=False, form="text")
 
 
-def _read_fact_files(paths: Sequence[Path]) -> Iterator[tuple[str, bytes | str]]:
+def _read_probe_output_files(paths: Sequence[Path]) -> Iterator[tuple[str, bytes | str]]:
     """Reads files that hold the output of the probe script, and yields (file name, content as bytes) for each.
 
     For an unreadable file, an error message (a string) takes the place of the content.
@@ -86,7 +86,7 @@ def _read_fact_files(paths: Sequence[Path]) -> Iterator[tuple[str, bytes | str]]
             yield str(path), import_message("unreadable", path=path, why=error)
 
 
-def _fetch_facts_over_ssh(hosts: Sequence[str]) -> Iterator[tuple[str, bytes | str]]:
+def _run_probe_over_ssh(hosts: Sequence[str]) -> Iterator[tuple[str, bytes | str]]:
     """Collects the settings of each host by running the probe script over ssh.
 
     Yields the script's output as bytes, or an error message as a string if the host failed.
@@ -107,7 +107,7 @@ def _fetch_facts_over_ssh(hosts: Sequence[str]) -> Iterator[tuple[str, bytes | s
             yield host, done.out.encode("utf-8", "surrogateescape")
 
 
-def _parse_all_facts(texts: Iterable[tuple[str, bytes | str]]) -> list[Facts]:
+def _parse_probe_outputs(texts: Iterable[tuple[str, bytes | str]]) -> list[Facts]:
     """Parses the settings collected from all nodes. Raises one UserError that lists every unusable input."""
     by_node: dict[str, Facts] = {}
     problems = []

@@ -49,11 +49,11 @@ def create_description(file: str, stated: dict[str, str | None]) -> int:
         raise catalogue.make_user_error("init", "exists", path=file)
     given = {name: value for name, value in stated.items() if value is not None}
     if not given and sys.stdin is not None and sys.stdin.isatty():
-        given = _prompt_for_answers()
+        given = _prompt_for_cluster_settings()
     answers = InitAnswers(given)
     loaded = load_description_text(file, render_starter_description(answers, file))
     if loaded.view is None:
-        return _report_invalid_answers(loaded)
+        return _report_invalid_init_settings(loaded)
     if file == "-":
         print(loaded.source.text, end="")
         return 0
@@ -62,11 +62,11 @@ def create_description(file: str, stated: dict[str, str | None]) -> int:
     return 0
 
 
-def _prompt_for_answers() -> dict[str, str]:
+def _prompt_for_cluster_settings() -> dict[str, str]:
     """Prompts for each value of a new description, and validates it before asking for the next."""
     import click
 
-    words = catalogue.load_catalogue().get_topic("init")
+    words = catalogue.load_catalogue().get_message_section("init")
     given: dict[str, str] = {}
     for name in ANSWERS:
 
@@ -83,11 +83,11 @@ def _prompt_for_answers() -> dict[str, str]:
     return given
 
 
-def _report_invalid_answers(loaded: LoadResult) -> int:
+def _report_invalid_init_settings(loaded: LoadResult) -> int:
     """Reports why the values given to `pvegen init` would produce an invalid cluster description."""
     from pvegen.commands.diagnostics import report_diagnostics
 
-    errors.print_error(catalogue.load_catalogue().get_topic("init")["wrong"])
+    errors.print_error(catalogue.load_catalogue().get_message_section("init")["wrong"])
     return report_diagnostics([loaded], "text", strict=False, stream=sys.stderr)
 
 

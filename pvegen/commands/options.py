@@ -74,7 +74,9 @@ def _list_target_names(_: click.Context) -> Iterable[tuple[str, str]]:
     return [(name, targets.load(name).title) for name in targets.list_names()]
 
 
-def _delegate_legacy_snippets(context: click.Context, _: click.Parameter, folder: Path | None) -> Path | None:
+def _run_old_version_if_snippets_need_it(
+    context: click.Context, _: click.Parameter, folder: Path | None
+) -> Path | None:
     """Hands the whole command over to pvegen 0.2.0 if the custom snippets work only with that version."""
     if folder is not None and not context.resilient_parsing:
         from pvegen.shell import legacy
@@ -108,7 +110,7 @@ snippets = click.option(
     "--snippets",
     type=FOLDER_PATH,
     metavar="DIR",
-    callback=_delegate_legacy_snippets,
+    callback=_run_old_version_if_snippets_need_it,
     help="Custom shell snippets; they override built-in snippets of the same name.",
 )
 report_format = make_format_option(*FORMATS)

@@ -55,7 +55,7 @@ def show_receipts(
 
     Returns 0 if the cluster is completely set up and all inputs were usable, otherwise 1.
     """
-    typed = [str(path) for path in paths if digest.normalize_typed_digest(str(path)) and not path.exists()]
+    typed = [str(path) for path in paths if digest.normalize_user_entered_checksum(str(path)) and not path.exists()]
     good, complaints = _load_receipts([path for path in paths if str(path) not in typed])
     known = builds.load_build(built) if built else None
     cluster = known.cluster if known else good[0].cluster if good else ""
@@ -65,9 +65,9 @@ def show_receipts(
             facts = {"path": receipt.source, "found": receipt.cluster, "cluster": cluster}
             complaints.append(Remark("of_other_cluster", facts))
     if ours:
-        complaints += [remark for text in (*typed, *seen) for remark in _check_console_digest(text, ours)]
+        complaints += [remark for text in (*typed, *seen) for remark in _check_user_entered_checksum(text, ours)]
     for remark in complaints:
-        print(f"pvegen: {text_report.format_remark(remark)}", file=sys.stderr)
+        print(f"pvegen: {text_report.format_report_message(remark)}", file=sys.stderr)
     if not ours:
         raise UserError(text_report.load_receipt_messages()["none"])
     known = known or builds.find_build(cluster)
@@ -103,12 +103,12 @@ def _load_receipts(paths: Sequence[Path]) -> tuple[list[Receipt], list[Remark]]:
     return good, complaints
 
 
-def _check_console_digest(text: str, ours: Sequence[Receipt]) -> list[Remark]:
+def _check_user_entered_checksum(text: str, ours: Sequence[Receipt]) -> list[Remark]:
     """Checks a checksum that the user copied from a node's console against the loaded receipt files.
 
     Returns a warning if it is mistyped or matches none of them.
     """
-    right = digest.normalize_typed_digest(text)
+    right = digest.normalize_user_entered_checksum(text)
     if right is None:
         return [Remark("mistyped", {"digest": text})]
     return [] if right in {receipt.digest for receipt in ours} else [Remark("not_seen", {"digest": right})]

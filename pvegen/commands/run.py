@@ -25,7 +25,7 @@ from pvegen.saved_plans.reports import format_plans_as_text
 from pvegen.saved_plans.summary import summarize_plans
 
 
-def _list_built_nodes(context: click.Context) -> list[tuple[str, str]]:
+def _list_nodes_for_completion(context: click.Context) -> list[tuple[str, str]]:
     """Returns the names and addresses of the built nodes, for shell completion. An invalid folder has none."""
     try:
         cluster = nodes.load_cluster(context.params.get("built") or find_only_built_folder(Path("dist")), (), Ssh)
@@ -43,7 +43,7 @@ def _list_built_nodes(context: click.Context) -> list[tuple[str, str]]:
 @click.option(
     "--node",
     "only",
-    type=options.CompletedName(_list_built_nodes),
+    type=options.CompletedName(_list_nodes_for_completion),
     multiple=True,
     metavar="NODE",
     help="Run only on this node; can be repeated.",

@@ -12,7 +12,7 @@ import click
 
 from pvegen import __version__, catalogue, errors
 from pvegen.commands import options
-from pvegen.commands.diagnostics import get_view_or_exit
+from pvegen.commands.diagnostics import get_valid_description_or_exit
 from pvegen.commands.targets import check_target_exists
 from pvegen.describe.load import load_description
 from pvegen.plan import plan_scripts
@@ -43,10 +43,10 @@ def command(**given: Any) -> int:
     """
     if given["function"] is not None and (given["digest"] or given["form"] == "json"):
         raise click.UsageError("--function cannot be combined with --digest or --format json.")
-    return print_runtime(**given)
+    return print_shared_shell_library(**given)
 
 
-def print_runtime(
+def print_shared_shell_library(
     file: str | None,
     *,
     target: str | None,
@@ -68,7 +68,7 @@ def print_runtime(
     known = Targets(targets)
     view = None
     if target is None and (file is not None or os.path.exists(_DESCRIPTION)):
-        view = get_view_or_exit(load_description(file or _DESCRIPTION, known))
+        view = get_valid_description_or_exit(load_description(file or _DESCRIPTION, known))
         target = view.description.cluster.target
     elif target is None:
         target = _TARGET
@@ -86,7 +86,7 @@ def print_runtime(
     runtime = renderer.get_runtime(manager)
     if function is not None:
         return _print_function_with_callees(runtime, function)
-    needed = set().union(*(_list_chapter_names(renderer.render_script(script)) for script in scripts))
+    needed = set().union(*(_list_optional_module_names(renderer.render_script(script)) for script in scripts))
     chapters = [chapter for chapter in runtime.chapters if chapter.name in needed]
     text = "".join(chapter.text for chapter in chapters) + runtime.text + END
     if form == "json":
@@ -97,7 +97,7 @@ def print_runtime(
     return 0
 
 
-def _list_chapter_names(script: RenderedScript) -> set[str]:
+def _list_optional_module_names(script: RenderedScript) -> set[str]:
     """Returns the names of the optional shell modules (chapters) that a node script includes."""
     return {chapter.name for chapter in script.chapters}
 

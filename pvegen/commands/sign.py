@@ -12,7 +12,7 @@ from typing import Any
 import click
 
 from pvegen.bundle import file, format_bundle_message, signature
-from pvegen.bundle.iso import is_iso
+from pvegen.bundle.iso import is_iso_image
 from pvegen.commands import options
 
 
@@ -50,7 +50,7 @@ def _print_verification_commands(path: Path, data: bytes, target: Path, signer: 
     digest = hashlib.sha256(data).hexdigest()
     print(format_bundle_message("signed", path=target, fingerprint=signature.compute_fingerprint(signer)))
     print(format_bundle_message("on_the_desk", path=_quote_for_local_shell(path), key="KEY.pub"))
-    if is_iso(data):
+    if is_iso_image(data):
         print(format_bundle_message("from_a_drive"))
         print(f"  head -c {len(data)} /dev/sr0 | sha256sum | grep -q {digest} && echo OK")
     print(format_bundle_message("on_a_node", namespace=signature.NAMESPACE))

@@ -30,7 +30,7 @@ def command(words: tuple[str, ...], targets: str | None, form: str) -> int:
     if not words:
         return print_target_table(targets, form=form)
     if len(words) == 1:
-        return print_target_facts(words[0], targets, form=form)
+        return print_os_properties(words[0], targets, form=form)
     if words[0] == "diff" and len(words) == 3:
         return print_target_diff(words[1], words[2], targets, form=form)
     raise click.UsageError("Expected no argument, NAME, or diff NAME NAME.")
@@ -42,23 +42,25 @@ def print_target_table(site: str | None, *, form: str) -> int:
     if form == "json":
         return _print_json([{"name": name, **row} for name, row in rows.items()])
     for line in _align_columns(
-        [catalogue.load_catalogue().get_topic("targets")["head"], *format_capability_rows(rows)]
+        [catalogue.load_catalogue().get_message_section("targets")["head"], *format_capability_rows(rows)]
     ):
         print(line)
     return 0
 
 
-def print_target_facts(name: str, site: str | None, *, form: str) -> int:
+def print_os_properties(name: str, site: str | None, *, form: str) -> int:
     """Prints the properties of one supported OS and Proxmox VE version, each with its confidence and source.
 
     Returns exit status 2 if the name is unknown.
     """
     targets = Targets(site)
-    if (found := _load_target_facts(targets, name)) is None:
+    if (found := _load_os_properties(targets, name)) is None:
         return errors.EXIT_USAGE
     if form == "json":
         title = targets.load(name).title
-        return _print_json({"name": name, "title": title, "facts": [_convert_fact_to_json(fact) for fact in found]})
+        return _print_json(
+            {"name": name, "title": title, "facts": [_convert_os_property_to_json(fact) for fact in found]}
+        )
     print(f"{name}: {targets.load(name).title}")
     section = ""
     for fact in found:
@@ -66,10 +68,10 @@ def print_target_facts(name: str, site: str | None, *, form: str) -> int:
             section = fact.section
             print(f"\n[{section}]")
         print(
-            f"{_format_inferred_flag(fact)} {fact.key} = {format_fact_value(fact.value)}\n"
-            f"      {_format_fact_remark(fact)}"
+            f"{_format_unverified_marker(fact)} {fact.key} = {format_fact_value(fact.value)}\n"
+            f"      {_format_os_property_note(fact)}"
         )
-    print(f"\n{_summarize_inferred_facts(found)}")
+    print(f"\n{_summarize_unverified_os_properties(found)}")
     return 0
 
 
@@ -79,14 +81,17 @@ def print_target_diff(first: str, second: str, site: str | None, *, form: str) -
     Returns exit status 2 if either name is unknown.
     """
     targets = Targets(site)
-    both = [_load_target_facts(targets, name) for name in (first, second)]
+    both = [_load_os_properties(targets, name) for name in (first, second)]
     a, b = both
     if a is None or b is None:
         return errors.EXIT_USAGE
-    pairs = find_differing_facts(a, b)
+    pairs = find_differing_os_properties(a, b)
     if form == "json":
         return _print_json(
-            [{"name": x.name, first: _convert_fact_to_json(x), second: _convert_fact_to_json(y)} for x, y in pairs]
+            [
+                {"name": x.name, first: _convert_os_property_to_json(x), second: _convert_os_property_to_json(y)}
+                for x, y in pairs
+            ]
         )
     if not pairs:
         print(_format("same", a=first, b=second))
@@ -98,7 +103,7 @@ def print_target_diff(first: str, second: str, site: str | None, *, form: str) -
     for x, y in pairs:
         print(f"\n{x.name}: {format_value_change(x.value, y.value)}")
         for name, fact in ((first, x), (second, y)):
-            print(f"    {_format_inferred_flag(fact)} {name:<{width}}  {_format_fact_remark(fact)}")
+            print(f"    {_format_unverified_marker(fact)} {name:<{width}}  {_format_os_property_note(fact)}")
     return 0
 
 
@@ -141,7 +146,7 @@ def format_capability_rows(rows: dict[str, dict[str, Any]]) -> list[list[str]]:
     return [[name, *format_row(row)] for name, row in rows.items()]
 
 
-def find_differing_facts(first: Iterable[Fact], second: Iterable[Fact]) -> list[tuple[Fact, Fact]]:
+def find_differing_os_properties(first: Iterable[Fact], second: Iterable[Fact]) -> list[tuple[Fact, Fact]]:
     """Compares the properties (facts) of two supported systems, and returns the pairs whose values differ.
 
     The pairs are in the order of the first system's properties.
@@ -152,7 +157,7 @@ def find_differing_facts(first: Iterable[Fact], second: Iterable[Fact]) -> list[
 
 def format_value_change(old: Any, new: Any) -> str:
     """Formats a changed value as "old → new", or as the removed and added items of a list or table."""
-    before, after = _list_value_items(old), _list_value_items(new)
+    before, after = _format_collection_items(old), _format_collection_items(new)
     kept = [item for item in before if item in after]
     if kept and kept == [item for item in after if item in before]:
         gone = [f"-{item}" for item in before if item not in after]
@@ -160,14 +165,14 @@ def format_value_change(old: Any, new: Any) -> str:
     return f"{format_fact_value(old)} → {format_fact_value(new)}"
 
 
-def _list_value_items(value: Any) -> list[str]:
+def _format_collection_items(value: Any) -> list[str]:
     """Splits a TOML value into formatted items: a list's elements, or a table's sorted entries. A scalar has none."""
     if isinstance(value, dict):
         return sorted(f"{key} = {format_fact_value(item)}" for key, item in value.items())
     return [format_fact_value(item) for item in value] if isinstance(value, list) else []
 
 
-def _load_target_facts(targets: Targets, name: str) -> list[Fact] | None:
+def _load_os_properties(targets: Targets, name: str) -> list[Fact] | None:
     """Returns the properties of the named OS and Proxmox VE version. For an unknown name, prints an error instead."""
     return parse_facts(targets.read_text(name), targets.load(name).data) if check_target_exists(targets, name) else None
 
@@ -187,23 +192,23 @@ def check_target_exists(targets: Targets, name: str) -> bool:
     return False
 
 
-def _format_inferred_flag(fact: Fact) -> str:
+def _format_unverified_marker(fact: Fact) -> str:
     return "!" if fact.confidence == "inferred" else " "
 
 
-def _format_fact_remark(fact: Fact) -> str:
+def _format_os_property_note(fact: Fact) -> str:
     """Formats the note shown with one property of a supported system: its comment, confidence and source."""
     source = "; ".join(str(mark).replace("inferred", "INFERRED", 1) for mark in fact.marks)
     return f"{fact.remark} [{source}]".lstrip()
 
 
-def _summarize_inferred_facts(found: Sequence[Fact]) -> str:
+def _summarize_unverified_os_properties(found: Sequence[Fact]) -> str:
     """Returns a sentence that lists the properties of a supported system that were inferred rather than observed."""
     names = [fact.name for fact in found if fact.confidence == "inferred"]
     return _format("guesses" if names else "no_guesses", count=len(names), all=len(found), names=", ".join(names))
 
 
-def _convert_fact_to_json(fact: Fact) -> dict[str, Any]:
+def _convert_os_property_to_json(fact: Fact) -> dict[str, Any]:
     value = fact.value if isinstance(fact.value, str | int | list | dict) else str(fact.value)
     sources = [{"confidence": mark.confidence, "source": mark.source} for mark in fact.marks]
     return {

@@ -12,7 +12,7 @@ import click
 
 from pvegen import catalogue, errors
 from pvegen.commands import options
-from pvegen.commands.diagnostics import get_view_or_exit
+from pvegen.commands.diagnostics import get_valid_description_or_exit
 from pvegen.describe.derivation.views import View
 from pvegen.describe.document.source import Source
 from pvegen.describe.document.toml import to_plain_value
@@ -56,7 +56,7 @@ def print_trace(where: str, *, stated: str | None, snippets: Path | None, target
     Returns the exit status: 1 if the description has errors or does not produce this script, and 2 if the line or step
     does not exist.
     """
-    file, place = split_location(where)
+    file, place = split_file_and_position(where)
     if not place.strip():
         errors.print_error(_format("no_place", where=where))
         return errors.EXIT_USAGE
@@ -64,9 +64,9 @@ def print_trace(where: str, *, stated: str | None, snippets: Path | None, target
     path = Path(file)
     folder = beside.open_built_folder(path.parent)
     loaded = beside.find_source_description(folder, stated, known)
-    view = get_view_or_exit(loaded)
-    tracer = _create_tracer(view, path, snippets, known)
-    _require_matching_script(tracer, folder, path, loaded.source)
+    view = get_valid_description_or_exit(loaded)
+    tracer = _create_script_line_tracer(view, path, snippets, known)
+    _require_script_matches_description(tracer, folder, path, loaded.source)
     lines = _resolve_line_range(tracer, place)
     if lines is None:
         facts = {"place": place, "file": file, "last": len(tracer.lines) - 1, "steps": ", ".join(tracer.list_steps())}
@@ -77,7 +77,7 @@ def print_trace(where: str, *, stated: str | None, snippets: Path | None, target
     return 0
 
 
-def split_location(where: str) -> tuple[str, str]:
+def split_file_and_position(where: str) -> tuple[str, str]:
     """Splits the argument of `pvegen trace` into the file name and the position in that file.
 
     Both may contain colons: the file name after a Windows drive letter, and the position if it is a line of TAP output.
@@ -90,7 +90,7 @@ def split_location(where: str) -> tuple[str, str]:
     return where[:drive] + file, place
 
 
-def _create_tracer(view: View, path: Path, snippets: Path | None, targets: Targets) -> Tracer:
+def _create_script_line_tracer(view: View, path: Path, snippets: Path | None, targets: Targets) -> Tracer:
     """Creates the object that traces the lines of a node's script back to their sources.
 
     Raises UserError if the cluster description has no such node.
@@ -102,7 +102,7 @@ def _create_tracer(view: View, path: Path, snippets: Path | None, targets: Targe
     return Tracer(view, number, targets.load(view.description.cluster.target), Renderer(snippets))
 
 
-def _require_matching_script(tracer: Tracer, folder: beside.BuiltFolder, path: Path, source: Source) -> None:
+def _require_script_matches_description(tracer: Tracer, folder: beside.BuiltFolder, path: Path, source: Source) -> None:
     """Raises UserError unless the description produces exactly this script, because the trace would be wrong."""
     from pvegen import __version__
 
@@ -160,7 +160,7 @@ class _TraceReport:
             "snippet_line": traced.snippet_line or None,
             "function": traced.function or None,
             "keys": [self._convert_key_to_json(part) for part in traced.keys],
-            "facts": [self._convert_fact_to_json(part) for part in traced.facts],
+            "facts": [self._convert_os_property_to_json(part) for part in traced.facts],
         }
 
     def _convert_key_to_json(self, part: Influence) -> dict[str, Any]:
@@ -181,7 +181,7 @@ class _TraceReport:
             "doc": part.leaf.key.doc,
         }
 
-    def _convert_fact_to_json(self, part: Influence) -> dict[str, Any]:
+    def _convert_os_property_to_json(self, part: Influence) -> dict[str, Any]:
         fact: Fact | None = self._facts.get(part.name)
         file = f"targets/{self._target}.toml"
         if fact is None:
@@ -208,13 +208,13 @@ class _TraceReport:
         if traced.function:
             lines.append(_format("runtime", function=traced.function))
         for sets in (True, False):
-            lines += [self._format_key(key) for key in data["keys"] if key["sets"] == sets]
-            lines += [self._format_fact(fact) for fact in data["facts"] if fact["sets"] == sets]
+            lines += [self._format_description_key(key) for key in data["keys"] if key["sets"] == sets]
+            lines += [self._format_os_property(fact) for fact in data["facts"] if fact["sets"] == sets]
         if not data["keys"] and not data["facts"] and not traced.function:
             lines.append(_format("fixed"))
         return "\n".join(lines)
 
-    def _format_key(self, key: dict[str, Any]) -> str:
+    def _format_description_key(self, key: dict[str, Any]) -> str:
         kind = "key" if key["sets"] else "decides"
         value = _format("value", value=key["value"]) if key["value"] is not None else ""
         if not key["stated"]:
@@ -222,7 +222,7 @@ class _TraceReport:
         where = f"{key['file']}:{key['line']}:{key['column']}"
         return _format(kind, where=where, key=key["key"], value=value, doc=key["doc"])
 
-    def _format_fact(self, fact: dict[str, Any]) -> str:
+    def _format_os_property(self, fact: dict[str, Any]) -> str:
         value = _format("value", value=fact["value"]) if fact["value"] is not None else ""
         source = f" [{fact['source']}]" if fact["source"] else ""
         kind, where = "fact" if fact["sets"] else "fact_decides", f"{fact['file']}:{fact['line']}"

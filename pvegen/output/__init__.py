@@ -38,7 +38,7 @@ class Folder(NamedTuple):
     ignored: tuple[str, ...] = ()
 
 
-def find_foreign_files(output: Path, folders: list[Folder]) -> list[str]:
+def find_files_not_from_build(output: Path, folders: list[Folder]) -> list[str]:
     """Returns the paths in the output folder that no build created.
 
     Another cluster's folder is allowed, unless its name differs from one of `folders` only in case: some file systems
@@ -55,7 +55,7 @@ def find_foreign_files(output: Path, folders: list[Folder]) -> list[str]:
         if entry.is_symlink() or not entry.is_dir():
             found.append(str(entry))
         elif entry.name in built:
-            found += _find_foreign_files_in(entry, built[entry.name])
+            found += _find_unexpected_files_in_cluster_folder(entry, built[entry.name])
         elif entry.name.lower() in lower or not _is_built_folder(entry):
             found.append(f"{entry}/")
     return found
@@ -78,18 +78,18 @@ def find_other_cluster_folders(output: Path, folders: list[Folder]) -> list[str]
     return [f"{entry}/" for entry in rest if not entry.name.startswith(lock.PREFIX) and _is_built_folder(entry)]
 
 
-def _find_foreign_files_in(place: Path, folder: Folder) -> list[str]:
+def _find_unexpected_files_in_cluster_folder(place: Path, folder: Folder) -> list[str]:
     """Returns the paths in a cluster's folder that belong neither to the previous build nor to this one."""
-    paths = _list_paths(place)
+    paths = _list_cluster_folder_entries(place)
     known = set(folder.files)
     if paths.keys() - known:
-        known |= _read_recorded_files(place) | set(filter(parts.is_part_path, paths))
+        known |= _list_files_in_previous_manifest(place) | set(filter(parts.is_script_part_file, paths))
         if _is_generated_git_file(place / parts.GITIGNORE):
             known.add(parts.GITIGNORE)
     return [str(path) for name, path in paths.items() if name not in known or path.is_symlink() or not path.is_file()]
 
 
-def _list_paths(place: Path) -> dict[str, Path]:
+def _list_cluster_folder_entries(place: Path) -> dict[str, Path]:
     """Lists the entries of a cluster's output folder and of its parts/ subfolder, as {relative path: full path}."""
     paths = {entry.name: entry for entry in sorted(place.iterdir())}
     subfolder = place / parts.PARTS
@@ -103,7 +103,7 @@ def _is_generated_git_file(path: Path) -> bool:
     return path.is_file() and path.read_bytes().startswith(parts.GIT_FILE_HEADER.rstrip())
 
 
-def _read_recorded_files(place: Path) -> set[str]:
+def _list_files_in_previous_manifest(place: Path) -> set[str]:
     """Returns the files that the previous build created, according to its manifest."""
     try:
         return list_built_files((place / MANIFEST).read_text("utf-8"))
@@ -127,14 +127,16 @@ class Difference(NamedTuple):
 
         path = catalogue.escape_unprintable(str(self.path))
         names = ("/dev/null" if self.old is None else path, "/dev/null" if self.new is None else f"{path} (built now)")
-        return difflib.unified_diff(_split_for_diff(self.old), _split_for_diff(self.new), *names, lineterm="")
+        return difflib.unified_diff(
+            _split_lines_for_diff(self.old), _split_lines_for_diff(self.new), *names, lineterm=""
+        )
 
 
 def find_stale_files(output: Path, folders: list[Folder]) -> Iterator[Difference]:
     """Yields the files on disk that differ from what a build would write, sorted by name."""
     for folder in folders:
         place = output / folder.name
-        present = set(_list_paths(place)) if place.is_dir() else set()
+        present = set(_list_cluster_folder_entries(place)) if place.is_dir() else set()
         for name in sorted(present | (folder.files.keys() - folder.ignored)):
             path = place / name
             old = path.read_bytes() if name in present else None
@@ -143,7 +145,7 @@ def find_stale_files(output: Path, folders: list[Folder]) -> Iterator[Difference
                 yield Difference(path, old, new)
 
 
-def _split_for_diff(content: bytes | None) -> list[str]:
+def _split_lines_for_diff(content: bytes | None) -> list[str]:
     """Splits file content into lines for a diff. Control characters are escaped, so that CR LF is visible."""
     if not content:
         return []
@@ -162,7 +164,7 @@ def write_folders(output: Path, folders: list[Folder]) -> None:
     """
     with _translate_os_errors("unwritable", output), lock.lock_folder(output):
         with _translate_os_errors("unreadable", output):
-            reject_foreign_files(output, folders)
+            reject_files_not_from_build(output, folders)
         if changed := [folder for folder in folders if not _is_up_to_date(output / folder.name, folder)]:
             _clean_up_killed_builds(output)
             _replace_folders(output, changed)
@@ -188,9 +190,9 @@ def _translate_os_errors(text: str, output: Path) -> Iterator[None]:
         raise catalogue.make_user_error("build", text, path=path, why=error) from error
 
 
-def reject_foreign_files(output: Path, folders: list[Folder]) -> None:
+def reject_files_not_from_build(output: Path, folders: list[Folder]) -> None:
     """Raises UserError if the output folder contains files that no build created."""
-    if found := find_foreign_files(output, folders):
+    if found := find_files_not_from_build(output, folders):
         files = "\n".join(f"  {catalogue.escape_unprintable(one)}" for one in found)
         raise catalogue.make_user_error("build", "stray", files=VerbatimText(files))
 
@@ -198,7 +200,7 @@ def reject_foreign_files(output: Path, folders: list[Folder]) -> None:
 def _is_up_to_date(place: Path, folder: Folder) -> bool:
     """Returns whether a folder on disk has exactly the files of a build."""
     try:
-        if _list_paths(place).keys() != folder.files.keys():
+        if _list_cluster_folder_entries(place).keys() != folder.files.keys():
             return False
         return all((place / name).read_bytes() == content for name, content in folder.files.items())
     except OSError:
@@ -238,7 +240,7 @@ def _replace_folders(output: Path, folders: list[Folder]) -> None:
 
 def _write_folder(place: Path, folder: Folder) -> None:
     place.mkdir(parents=True)
-    if any(map(parts.is_part_path, folder.files)):
+    if any(map(parts.is_script_part_file, folder.files)):
         (place / parts.PARTS).mkdir()
     for name, content in folder.files.items():
         with (place / name).open("xb") as file:

@@ -84,7 +84,7 @@ def render_manifest(view: View, digests: Mapping[str, str], runbook: Sequence[st
             "order": [f"{node.name}.sh" for node in sort_nodes_in_run_order(view.nodes)],
             "script": [_build_script_entry(node.name, node.member, digests) for node in view.nodes],
             "runbook": [{"file": name, "sha256": digests[name]} for name in runbook],
-            "stated": _canonicalize(view.description),
+            "stated": _normalize_for_hashing(view.description),
         }
     )
 
@@ -99,17 +99,21 @@ def hash_description(view: View) -> str:
     """Returns the SHA-256 of a description's values, ignoring comments, key order and formatting."""
     import json
 
-    text = json.dumps(_canonicalize(view.description), sort_keys=True, separators=(",", ":"), ensure_ascii=False)
+    text = json.dumps(
+        _normalize_for_hashing(view.description), sort_keys=True, separators=(",", ":"), ensure_ascii=False
+    )
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def _canonicalize(value: Any) -> Any:
+def _normalize_for_hashing(value: Any) -> Any:
     """Converts description tables to plain dicts and lists, and drops unset keys and empty tables."""
     if hasattr(value, "KEYS"):
-        found = {name: _canonicalize(item) for name, item in vars(value).items() if item is not None and item != ()}
+        found = {
+            name: _normalize_for_hashing(item) for name, item in vars(value).items() if item is not None and item != ()
+        }
         return {name: item for name, item in found.items() if item != {}}
     if isinstance(value, (list, tuple)):
-        return [_canonicalize(item) for item in value]
+        return [_normalize_for_hashing(item) for item in value]
     return value if isinstance(value, (int, bool)) else str(value)
 
 

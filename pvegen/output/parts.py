@@ -25,7 +25,7 @@ _PART_PATH = re.compile(rf"{PARTS}/(?:(?:node|chapter|runtime)-[\w.-]+\.sh|[\w.-
 _HTML_RUNBOOK = "runbook.html"
 
 
-def split_into_parts(scripts: Sequence[RenderedScript]) -> dict[str, bytes]:
+def split_scripts_into_part_files(scripts: Sequence[RenderedScript]) -> dict[str, bytes]:
     """Splits node scripts into part files for code review, and returns {relative path: content}.
 
     The result includes one list file per script, which names its parts in order.
@@ -34,12 +34,12 @@ def split_into_parts(scripts: Sequence[RenderedScript]) -> dict[str, bytes]:
     lists: dict[str, str] = {}
     # The largest runtime gets the plain names, so that they do not depend on the order of the nodes.
     for script in sorted(scripts, key=lambda script: -len(script.runtime.text)):
-        names = [_add_part(texts, stem, text) for stem, text in _list_parts(script)]
+        names = [_store_script_section(texts, stem, text) for stem, text in _split_script_into_sections(script)]
         lists[f"{script.node}.list"] = "".join(f"{name}\n" for name in names)
     return {f"{PARTS}/{name}": text.encode() for name, text in (texts | lists).items()}
 
 
-def _list_parts(script: RenderedScript) -> Iterator[tuple[str, str]]:
+def _split_script_into_sections(script: RenderedScript) -> Iterator[tuple[str, str]]:
     """Splits a node script into its sections, and yields (file name without extension, text) from top to bottom."""
     from pvegen.shell.runtime import END
 
@@ -50,7 +50,7 @@ def _list_parts(script: RenderedScript) -> Iterator[tuple[str, str]]:
     yield "runtime-last-line", END
 
 
-def _add_part(texts: dict[str, str], stem: str, text: str) -> str:
+def _store_script_section(texts: dict[str, str], stem: str, text: str) -> str:
     """Adds one section of a script to `texts` unless it is already there, and returns its file name.
 
     If the name is taken by a different text, it gets a numeric suffix.
@@ -71,7 +71,7 @@ def assemble_script(files: Mapping[str, bytes], node: str) -> bytes | None:
         return None
 
 
-def list_collapsed_files(nodes: Iterable[str]) -> list[str]:
+def list_files_hidden_in_diffs(nodes: Iterable[str]) -> list[str]:
     """Returns the built files to hide in pull request diffs, because their content repeats that of other files."""
     return [*(f"{node}.sh" for node in sorted(nodes)), _HTML_RUNBOOK]
 
@@ -91,6 +91,6 @@ def render_gitignore(collapsed: Iterable[str]) -> bytes:
     return GIT_FILE_HEADER + "".join(f"/{name}\n" for name in collapsed).encode()
 
 
-def is_part_path(path: str) -> bool:
+def is_script_part_file(path: str) -> bool:
     """Returns whether a path in the build output names a section of a split script, or a list of such sections."""
     return _PART_PATH.fullmatch(path) is not None

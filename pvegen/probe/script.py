@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from pvegen.shell.awk import quote_program
+from pvegen.shell.awk import quote_awk_program
 
 _AWK_FILES = re.compile(r"\{\{ awk\(([^)]*)\) \}\}")
 
@@ -13,4 +13,4 @@ _AWK_FILES = re.compile(r"\{\{ awk\(([^)]*)\) \}\}")
 def build_probe_script() -> str:
     """Return probe.sh with each `{{ awk("NAME", ...) }}` replaced by those files of snippets/awk."""
     template = Path(__file__).with_name("probe.sh").read_text("utf-8")
-    return _AWK_FILES.sub(lambda found: quote_program(*re.findall(r'"([^"]+)"', found[1])), template)
+    return _AWK_FILES.sub(lambda found: quote_awk_program(*re.findall(r'"([^"]+)"', found[1])), template)

@@ -33,7 +33,7 @@ def validate_imported_data(data: dict[str, Any], targets: Targets) -> Validation
 def format_error_reason(mistake: Diagnostic) -> str:
     """Format an error on one line. Line numbers are avoided, because imported data has no source text."""
     texts = catalogue.load_catalogue()
-    entry = texts.get_entry(mistake.code)
+    entry = texts.get_diagnostic_texts(mistake.code)
     if any(isinstance(fact, LineReference) for fact in mistake.facts.values()):
         return entry.title
     return " ".join(texts.format_diagnostic(entry.what, mistake).split())

@@ -6,7 +6,7 @@ import re
 from pathlib import Path
 
 from pvegen.bundle import make_bundle_error
-from pvegen.bundle.contents import read_folder, read_manifest
+from pvegen.bundle.contents import read_build_folder, read_manifest
 from pvegen.output.manifest import MANIFEST
 from pvegen.receipts.summary import Build
 
@@ -15,7 +15,7 @@ _DIGEST = re.compile(rb"#!/bin/sh\ndigest='?([0-9a-f]{64})'?\n")
 
 def load_build(folder: Path) -> Build:
     """Load a build folder. Raises Refused if its files were modified after the build."""
-    _, files = read_folder(folder)
+    _, files = read_build_folder(folder)
     manifest = read_manifest(str(folder), files)
     digests = {}
     for script in manifest.scripts:

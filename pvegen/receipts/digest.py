@@ -27,7 +27,7 @@ def _compute_luhn_sum(digits: list[int]) -> int:
     return total
 
 
-def normalize_typed_digest(text: str) -> str | None:
+def normalize_user_entered_checksum(text: str) -> str | None:
     """Return a typed digest in its canonical form, or None if it is mistyped. Case, spaces and hyphens are ignored."""
     letters = re.sub(r"[\s-]", "", text).upper()
     if len(letters) != _DIGITS + 1 or set(letters) - set(ALPHABET):

@@ -49,16 +49,18 @@ def find_build_in_history(folder: Path, node: str, digest: str, built: str) -> P
         return None
     found = _list_commits_adding_build(folder, node, digest)
     here = _find_current_build_commit(folder, node, built)
-    after = [commit for commit in found if commit.full_hash != here and _is_ancestor(folder, here, commit.full_hash)]
+    after = [
+        commit for commit in found if commit.full_hash != here and _is_ancestor_commit(folder, here, commit.full_hash)
+    ]
     if after:
-        return _make_past_build("newer", after[-1])
-    before = [commit for commit in found if _is_ancestor(folder, commit.full_hash, here)]
+        return _make_build_record_from_commit("newer", after[-1])
+    before = [commit for commit in found if _is_ancestor_commit(folder, commit.full_hash, here)]
     if before:
-        return _make_past_build("older", before[0])
-    return _make_past_build("branch", found[0]) if found else None
+        return _make_build_record_from_commit("older", before[0])
+    return _make_build_record_from_commit("branch", found[0]) if found else None
 
 
-def _make_past_build(age: str, commit: _Commit) -> PastBuild:
+def _make_build_record_from_commit(age: str, commit: _Commit) -> PastBuild:
     return PastBuild(age, commit.short, commit.date)
 
 
@@ -97,7 +99,7 @@ def _commit_has_build(folder: Path, node: str, digest: str, commit: str) -> bool
     )
 
 
-def _is_ancestor(folder: Path, one: str, other: str) -> bool:
+def _is_ancestor_commit(folder: Path, one: str, other: str) -> bool:
     """Return whether Git commit `one` is an ancestor of commit `other`, or the same commit."""
     return _read_git_output(folder, "merge-base", "--is-ancestor", one, other) is not None
 

@@ -8,7 +8,7 @@ from pvegen.receipts.summary import Build, Summary
 from pvegen.receipts.text_report import (
     LISTS,
     NODES_PER_TABLE,
-    format_remark,
+    format_report_message,
     format_verdict,
     list_table_rows,
     load_receipt_messages,
@@ -53,7 +53,7 @@ def format_summary_html(summary: Summary, built: Build | None) -> str:
     lists = ""
     for title, name in LISTS:
         if remarks := getattr(summary, name):
-            items = "".join(f"<li>{html.escape(format_remark(remark))}</li>" for remark in remarks)
+            items = "".join(f"<li>{html.escape(format_report_message(remark))}</li>" for remark in remarks)
             lists += f"<h2>{html.escape(messages[title])}</h2>\n<ul>{items}</ul>\n"
     return _PAGE.format(
         title=html.escape(messages["title"].format(cluster=summary.cluster)),

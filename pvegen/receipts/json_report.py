@@ -42,4 +42,6 @@ def _serialize_receipt(summary: Summary, node: str, built: Build | None) -> dict
 
 
 def _serialize_remarks(remarks: Sequence[Remark]) -> list[dict[str, Any]]:
-    return [{"code": remark.code, "text": text_report.format_remark(remark), **remark.facts} for remark in remarks]
+    return [
+        {"code": remark.code, "text": text_report.format_report_message(remark), **remark.facts} for remark in remarks
+    ]

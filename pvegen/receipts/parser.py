@@ -136,7 +136,7 @@ def _build_receipt(source: str, digest: str, lines: list[tuple[str, str]]) -> Re
         setattr(receipt, key, first.get(key, "").strip())
     before = 0
     for key, value in lines:
-        _parse_repeated_line(receipt, key, value)
+        _parse_repeatable_receipt_field(receipt, key, value)
         if key == "step":
             # Findings that the administrator has accepted are not failures.
             if value.endswith(" accepted"):
@@ -150,7 +150,7 @@ def _parse_seconds(text: str) -> int:
     return int(found[1]) if found else 0
 
 
-def _parse_repeated_line(receipt: Receipt, key: str, value: str) -> None:
+def _parse_repeatable_receipt_field(receipt: Receipt, key: str, value: str) -> None:
     """Store a key-value line whose key may occur many times in a receipt. Unknown and malformed lines are ignored."""
     words = value.split(maxsplit=20)
     counts = {"step": receipt.steps, "point": receipt.failures + receipt.manual, "name": receipt.names,
@@ -163,7 +163,7 @@ def _parse_repeated_line(receipt: Receipt, key: str, value: str) -> None:
         what, _, todo = value.removeprefix("not ok - ")[:_MAX_VALUE_LENGTH].partition(" # TODO ")
         what = re.sub(r"\\([\\#])", r"\1", what)
         (receipt.manual if todo else receipt.failures).append(f"{what}: {todo}" if todo else what)
-    elif key == "name" and len(words) > 1 and _is_address(words[0]):
+    elif key == "name" and len(words) > 1 and _is_ip_address(words[0]):
         receipt.names.update((word, words[0]) for word in words[1:] if _WORD.fullmatch(word) and "." not in word)
     elif key == "reach" and len(words) == 3 and _WORD.fullmatch(words[0]):
         receipt.reach[words[0]] = words[2] == "answers"
@@ -173,7 +173,7 @@ def _parse_repeated_line(receipt: Receipt, key: str, value: str) -> None:
         _parse_cluster_members(receipt, value)
 
 
-def _is_address(text: str) -> bool:
+def _is_ip_address(text: str) -> bool:
     try:
         ipaddress.ip_address(text)
     except ValueError:

@@ -82,11 +82,11 @@ def summarize_receipts(
     known = built.order if built else [*latest, *named]
     nodes = list(dict.fromkeys([*known, *sorted(latest)]))
     steps = list(dict.fromkeys(step for receipt in latest.values() for step in ["requirements", *receipt.planned]))
-    others = {node: receipt for node, receipt in latest.items() if _ran_other_build(receipt, built)}
+    others = {node: receipt for node, receipt in latest.items() if _has_run_different_script(receipt, built)}
     past_builds = {node: found for node, receipt in others.items() if (found := find_past_build(receipt))}
     inconsistencies = [
-        *_check_builds(latest, built, list(others), past_builds),
-        *_check_undescribed_nodes(latest, built),
+        *_check_script_versions(latest, built, list(others), past_builds),
+        *_check_nodes_missing_from_description(latest, built),
         *_check_pve_versions(latest),
     ]
     inconsistencies += [
@@ -100,12 +100,12 @@ def summarize_receipts(
     )
     ages = {node: max(0, now - receipt.ended) for node, receipt in latest.items() if receipt.every}
     todo += [
-        _make_remark("next_late", node=node, age=format_age(age))
+        _make_report_message("next_late", node=node, age=format_age(age))
         for node, age in ages.items()
         if is_check_overdue(latest[node], age)
     ]
     if built is None:
-        todo.append(_make_remark("not_built", cluster=receipts[0].cluster))
+        todo.append(_make_report_message("not_built", cluster=receipts[0].cluster))
     steps = [step for step in steps if step != "host"]
     ignored = [*ignored, *_report_superseded_receipts(receipts, latest)]
     return Summary(
@@ -155,12 +155,12 @@ def _report_superseded_receipts(receipts: Sequence[Receipt], latest: Mapping[str
     return remarks
 
 
-def _ran_other_build(receipt: Receipt, built: Build | None) -> bool:
+def _has_run_different_script(receipt: Receipt, built: Build | None) -> bool:
     """Return whether the node ran a script other than the one in the local build."""
     return built is not None and receipt.script != built.digests.get(receipt.node, receipt.script)
 
 
-def _check_builds(
+def _check_script_versions(
     latest: Mapping[str, Receipt], built: Build | None, others: Sequence[str], past_builds: Mapping[str, PastBuild]
 ) -> list[Remark]:
     """Report nodes that ran a different script than the locally built one.
@@ -169,24 +169,24 @@ def _check_builds(
     """
     if built is None:
         versions = {receipt.pvegen for receipt in latest.values()}
-        return [_make_disagreement_remark("pvegens", _group_nodes_by(latest, "pvegen"))] if len(versions) > 1 else []
-    remarks = [_make_build_remark(f"ran_{found.age}", node, found) for node, found in past_builds.items()]
+        return [_make_node_mismatch_warning("pvegens", _group_nodes_by(latest, "pvegen"))] if len(versions) > 1 else []
+    remarks = [_make_script_version_warning(f"ran_{found.age}", node, found) for node, found in past_builds.items()]
     unknown = [node for node in others if node not in past_builds]
-    return remarks + ([_make_remark("another", nodes=", ".join(unknown))] if unknown else [])
+    return remarks + ([_make_report_message("another", nodes=", ".join(unknown))] if unknown else [])
 
 
-def _make_build_remark(text: str, node: str, found: PastBuild) -> Remark:
-    return _make_remark(text, node=node, commit=found.commit, date=found.date)
+def _make_script_version_warning(text: str, node: str, found: PastBuild) -> Remark:
+    return _make_report_message(text, node=node, commit=found.commit, date=found.date)
 
 
-def _check_undescribed_nodes(latest: Mapping[str, Receipt], built: Build | None) -> list[Remark]:
+def _check_nodes_missing_from_description(latest: Mapping[str, Receipt], built: Build | None) -> list[Remark]:
     undescribed = [node for node in latest if built and node not in built.digests]
-    return [_make_remark("not_described", nodes=", ".join(undescribed))] if undescribed else []
+    return [_make_report_message("not_described", nodes=", ".join(undescribed))] if undescribed else []
 
 
 def _check_pve_versions(latest: Mapping[str, Receipt]) -> list[Remark]:
     found = {receipt.pve for receipt in latest.values() if receipt.pve}
-    return [_make_disagreement_remark("versions", _group_nodes_by(latest, "pve"))] if len(found) > 1 else []
+    return [_make_node_mismatch_warning("versions", _group_nodes_by(latest, "pve"))] if len(found) > 1 else []
 
 
 def _group_nodes_by(latest: Mapping[str, Receipt], key: str) -> dict[str, list[str]]:
@@ -198,9 +198,9 @@ def _group_nodes_by(latest: Mapping[str, Receipt], key: str) -> dict[str, list[s
     return found
 
 
-def _make_disagreement_remark(text: str, by: Mapping[str, Sequence[str]], **facts: str) -> Remark:
+def _make_node_mismatch_warning(text: str, by: Mapping[str, Sequence[str]], **facts: str) -> Remark:
     groups = "; ".join(f"{value} ({', '.join(nodes)})" for value, nodes in sorted(by.items()))
-    return _make_remark(text, said=groups, **facts)
+    return _make_report_message(text, said=groups, **facts)
 
 
 def _check_name_resolution(latest: Mapping[str, Receipt]) -> list[Remark]:
@@ -212,7 +212,7 @@ def _check_name_resolution(latest: Mapping[str, Receipt]) -> list[Remark]:
             if name in receipt.names:
                 by.setdefault(receipt.names[name], []).append(node)
         if len(by) > 1:
-            remarks.append(_make_disagreement_remark("names", by, name=name))
+            remarks.append(_make_node_mismatch_warning("names", by, name=name))
     return remarks
 
 
@@ -226,17 +226,19 @@ def _check_membership(latest: Mapping[str, Receipt], nodes: Sequence[str]) -> li
     for node, receipt in in_cluster.items():
         members = receipt.members or {}
         if receipt.member_of != receipt.cluster:
-            remarks.append(_make_remark("other_cluster", node=node, found=receipt.member_of, cluster=receipt.cluster))
+            remarks.append(
+                _make_report_message("other_cluster", node=node, found=receipt.member_of, cluster=receipt.cluster)
+            )
         if not receipt.quorate:
-            remarks.append(_make_remark("no_quorum", node=node))
+            remarks.append(_make_report_message("no_quorum", node=node))
         before = [other for other in nodes if other in in_cluster and in_cluster[other].ended <= receipt.ended]
         missing = [other for other in before if other not in members]
         if missing:
-            remarks.append(_make_remark("unknown_members", node=node, missing=", ".join(missing)))
+            remarks.append(_make_report_message("unknown_members", node=node, missing=", ".join(missing)))
         if down := [other for other, up in members.items() if not up]:
-            remarks.append(_make_remark("down", node=node, down=", ".join(down)))
+            remarks.append(_make_report_message("down", node=node, down=", ".join(down)))
         if foreign := [other for other in members if other not in nodes]:
-            remarks.append(_make_remark("foreign_members", node=node, foreign=", ".join(foreign)))
+            remarks.append(_make_report_message("foreign_members", node=node, foreign=", ".join(foreign)))
     return remarks
 
 
@@ -247,7 +249,7 @@ def _check_reachability(latest: Mapping[str, Receipt]) -> list[Remark]:
         for other, answers in receipt.reach.items():
             if not answers and not (receipt.members or {}).get(other):
                 by.setdefault(other, []).append(node)
-    return [_make_remark("silent", node=other, nodes=", ".join(nodes)) for other, nodes in sorted(by.items())]
+    return [_make_report_message("silent", node=other, nodes=", ".join(nodes)) for other, nodes in sorted(by.items())]
 
 
 def _check_clocks(latest: Mapping[str, Receipt], built: Build | None, now: float) -> list[Remark]:
@@ -256,21 +258,23 @@ def _check_clocks(latest: Mapping[str, Receipt], built: Build | None, now: float
     A run is implausible if it lies in the future, ends before it starts, or joins a cluster before that was created.
     """
     remarks = [
-        _make_remark("clock_ahead", node=node)
+        _make_report_message("clock_ahead", node=node)
         for node, receipt in latest.items()
         if receipt.ended > now + _WORKSTATION_CLOCK_TOLERANCE
     ]
     remarks += [
-        _make_remark("clock_back", node=node) for node, receipt in latest.items() if receipt.ended < receipt.began
+        _make_report_message("clock_back", node=node)
+        for node, receipt in latest.items()
+        if receipt.ended < receipt.began
     ]
     for node, receipt in latest.items():
         for other, ahead in receipt.clocks.items():
             if abs(ahead) > _NODE_CLOCK_TOLERANCE:
                 text = "clock_other_ahead" if ahead > 0 else "clock_other_behind"
-                remarks.append(_make_remark(text, node=node, other=other, seconds=f"{abs(ahead):.0f}"))
+                remarks.append(_make_report_message(text, node=node, other=other, seconds=f"{abs(ahead):.0f}"))
     for node, member in (built.joins if built else {}).items():
         if node in latest and member in latest and latest[node].members is not None and latest[member].members is None:
-            remarks.append(_make_remark("joined_before", node=node, member=member))
+            remarks.append(_make_report_message("joined_before", node=node, member=member))
     return remarks
 
 
@@ -280,32 +284,37 @@ def _list_next_actions(
     """Return what the administrator should do next on one node, if anything."""
     receipt = latest.get(node)
     if receipt is None:
-        return [_make_remark("next_run", node=node)]
+        return [_make_report_message("next_run", node=node)]
     if node in past_builds and past_builds[node].age != "older":
-        return [_make_build_remark(f"next_{past_builds[node].age}", node, past_builds[node])]
-    if _ran_other_build(receipt, built):
-        return [_make_remark("next_again", node=node)]
+        return [_make_script_version_warning(f"next_{past_builds[node].age}", node, past_builds[node])]
+    if _has_run_different_script(receipt, built):
+        return [_make_report_message("next_again", node=node)]
     if receipt.call == "check" and receipt.status != 78:
-        return [_make_remark("next_apply" if receipt.status else "next_prove", node=node)]
-    if receipt.status != 0 and receipt.failures and not receipt.bail and _await_manual_action(receipt.failures, latest):
+        return [_make_report_message("next_apply" if receipt.status else "next_prove", node=node)]
+    if (
+        receipt.status != 0
+        and receipt.failures
+        and not receipt.bail
+        and _are_failures_awaiting_manual_action(receipt.failures, latest)
+    ):
         # A failure without a command is reported by the node whose receipt has the command.
         return [
-            _make_remark("next_typed", node=node, what=what)
+            _make_report_message("next_typed", node=node, what=what)
             for what in receipt.failures
             if _MANUAL_COMMAND.search(what)
         ]
     if receipt.status != 0:
         why = receipt.bail or (receipt.failures[0] if receipt.failures else f"status {receipt.status}")
         text = "next_unsound" if receipt.call == "verify" else "next_mend"
-        return [_make_remark(text, node=node, why=why, call=receipt.call)]
+        return [_make_report_message(text, node=node, why=why, call=receipt.call)]
     if receipt.call != "check" and receipt.manual:
-        return [_make_remark("next_typed", node=node, what=what) for what in receipt.manual]
+        return [_make_report_message("next_typed", node=node, what=what) for what in receipt.manual]
     if not receipt.complete:
-        return [_make_remark("next_whole", node=node, call=receipt.call)]
-    return [_make_remark("next_verify", node=node)] if receipt.call == "apply" else []
+        return [_make_report_message("next_whole", node=node, call=receipt.call)]
+    return [_make_report_message("next_verify", node=node)] if receipt.call == "apply" else []
 
 
-def _await_manual_action(failures: Sequence[str], latest: Mapping[str, Receipt]) -> bool:
+def _are_failures_awaiting_manual_action(failures: Sequence[str], latest: Mapping[str, Receipt]) -> bool:
     """Return whether all of a node's failed checks are only waiting for the administrator to act, on any node.
 
     For example, the cluster firewall is off on all nodes, but is enabled and confirmed on only one.
@@ -333,5 +342,5 @@ def _merge_duplicate_actions(remarks: list[Remark]) -> list[Remark]:
     return list(found.values())
 
 
-def _make_remark(text: str, **facts: str) -> Remark:
+def _make_report_message(text: str, **facts: str) -> Remark:
     return Remark(text, facts)

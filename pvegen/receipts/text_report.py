@@ -22,10 +22,10 @@ LISTS = (("contradictions", "inconsistencies"), ("todo", "next_actions"), ("left
 
 def load_receipt_messages() -> dict[str, str]:
     """Return the message templates for the output of `pvegen receipts`."""
-    return catalogue.load_catalogue().get_topic("receipts")
+    return catalogue.load_catalogue().get_message_section("receipts")
 
 
-def format_remark(remark: Remark, *, over_ssh: bool = False) -> str:
+def format_report_message(remark: Remark, *, over_ssh: bool = False) -> str:
     """Format one line of the cluster status report. Values are truncated, and control characters are escaped.
 
     With `over_ssh`, advice refers to `pvegen run`. The result is "" if that command prints the same advice itself.
@@ -54,7 +54,7 @@ def format_summary_text(summary: Summary, built: Build | None, call: str = "") -
     has_run = call not in ("", "status")
     for title, name in LISTS:
         if remarks := [
-            found for remark in getattr(summary, name) if (found := format_remark(remark, over_ssh=has_run))
+            found for remark in getattr(summary, name) if (found := format_report_message(remark, over_ssh=has_run))
         ]:
             lines += [messages[title], *(line for remark in remarks for line in _format_list_item(remark)), ""]
     if summary.complete or call in ("", "verify", "status"):
@@ -78,7 +78,10 @@ def list_table_rows(summary: Summary, built: Build | None, nodes: Sequence[str])
     yield [messages["run"], *(_format_cell(summary, node, lambda r: r.call) for node in nodes)]
     yield [messages["ended"], *(_format_cell(summary, node, lambda r: _format_timestamp(r.ended)) for node in nodes)]
     if summary.ages:
-        yield [messages["age"], *(_format_cell(summary, node, partial(_format_check_age, summary)) for node in nodes)]
+        yield [
+            messages["age"],
+            *(_format_cell(summary, node, partial(_format_time_since_last_check, summary)) for node in nodes),
+        ]
     yield [messages["script"], *(_format_build_status(summary, built, node) for node in nodes)]
     yield ["Proxmox VE", *(_format_cell(summary, node, lambda r: r.pve or "-") for node in nodes)]
     for step in summary.steps:
@@ -92,7 +95,7 @@ def _format_cell(summary: Summary, node: str, format_value: Callable[[Receipt], 
     return catalogue.escape_unprintable(format_value(receipt))[:_MAX_CELL_WIDTH] if receipt else "?"
 
 
-def _format_check_age(summary: Summary, receipt: Receipt) -> str:
+def _format_time_since_last_check(summary: Summary, receipt: Receipt) -> str:
     """Return the time since the node's latest scheduled check, or "-" if it has none."""
     age = summary.ages.get(receipt.node)
     if age is None:

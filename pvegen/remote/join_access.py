@@ -41,7 +41,7 @@ def grant_temporary_ssh_access(
         raise run_error("not_known", node=node.name, member=member.name, why=known.err.strip())
     access = _TemporaryAccess(node, member, cluster, key[0], print_line)
     if isinstance(member.ssh, DryRunSsh):
-        member.ssh.run(access.build_program(), source=run_message("key_of", node=node.name))
+        member.ssh.run(access.build_authorize_key_command(), source=run_message("key_of", node=node.name))
         yield
         return
     access.open()
@@ -65,7 +65,7 @@ class _TemporaryAccess:
         self._is_lost = False
         self._holder = threading.Thread(target=self._keep_connected, daemon=True)
 
-    def build_program(self) -> str:
+    def build_authorize_key_command(self) -> str:
         """Return the shell command that authorizes the joining node's SSH key on a cluster member.
 
         Each connection gets its own ID.
@@ -102,7 +102,7 @@ class _TemporaryAccess:
 
     def _connect(self) -> str:
         """Connect to the cluster member and authorize the joining node's SSH key. Return an error message, or ""."""
-        self._process = process = self._member.ssh.start(self.build_program())
+        self._process = process = self._member.ssh.start(self.build_authorize_key_command())
         assert process.stdin and process.stdout and process.stderr
         with contextlib.suppress(OSError):
             process.stdin.write(self._key.encode() + b"\n")

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from pvegen import catalogue
-from pvegen.bundle.contents import read_folder, read_manifest
+from pvegen.bundle.contents import read_build_folder, read_manifest
 from pvegen.remote import run_error
 from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import Ssh
@@ -107,7 +107,7 @@ def load_cluster(folder: Path, hosts: Sequence[str], create_ssh: Callable[[str, 
     hosts are NODE=DESTINATION overrides for ssh. create_ssh is called with each node's destination and described
     address.
     """
-    _, files = read_folder(folder)
+    _, files = read_build_folder(folder)
     manifest = read_manifest(str(folder), files)
     scripts = {script.file: script for script in manifest.scripts}
     stated = manifest.stated or {}

@@ -76,7 +76,7 @@ class Session:
                 self._check_plans(nodes)
             if self._action == "apply" and "--only" not in self._options and not self._prepare_manual_change(nodes):
                 return False
-            if any(self._joins_through_api(node) for node in nodes):
+            if any(self._is_joining_through_api(node) for node in nodes):
                 self._password = f"{self._ask_password()}\n".encode()
             run_parallel(self._run_on_node, nodes, jobs, self._stop_scripts)
             return all(self.statuses.get(node.name) in self.success_statuses for node in self._nodes)
@@ -92,7 +92,7 @@ class Session:
         nodes = [node for node in self._cluster.nodes if node in self._nodes or node.name in join_members]
 
         def log_in(node: Node) -> bool:
-            marker = self._get_running_marker(node)
+            marker = self._get_running_marker_path(node)
             may_be_joining = marker is not None and marker.exists()
             self._logins[node.name] = check_login(node, self._make_node_printer(node), may_be_joining=may_be_joining)
             return True
@@ -116,7 +116,7 @@ class Session:
             output: list[str] = []
             print_line = self._make_node_printer(node)
             try:
-                with self._track_run(node, output.append) as run:
+                with self._create_interruptible_script_run(node, output.append) as run:
                     node.upload_script()
                     status = run.run([node.script_path, "check", *self._options, *node.plan_options])
                     run.finish()
@@ -169,12 +169,12 @@ class Session:
             return True
         print_line = self._make_node_printer(node)
         try:
-            with self._track_run(node, print_line) as run:
+            with self._create_interruptible_script_run(node, print_line) as run:
                 if self._is_stopped:
                     return False
                 node.upload_script()
                 if self._action == "plan":
-                    self._collect_plan(node, run)
+                    self._generate_and_download_plan(node, run)
                 else:
                     self._run_with_receipt(node, run, extra_options)
         except (UserError, RunLostError) as error:
@@ -184,15 +184,15 @@ class Session:
 
     def _run_with_receipt(self, node: Node, run: ScriptRun, extra_options: Sequence[str]) -> None:
         """Run check, apply or verify, and fetch the receipt."""
-        with self._open_access_to_member(node):
+        with self._grant_ssh_access_for_join(node):
             options = [*extra_options, *self._options, *node.plan_options, *self._build_api_join_options(node)]
             arguments = [node.script_path, self._action, *options, "--receipt", node.receipt_path]
-            stdin = self._password if self._joins_through_api(node) else b""
+            stdin = self._password if self._is_joining_through_api(node) else b""
             with self._mark_as_running(node):
                 self.statuses[node.name] = run.run(arguments, node.receipt_path, stdin)
         self.receipts[node.name] = run.finish(node.receipt_path)
 
-    def _collect_plan(self, node: Node, run: ScriptRun) -> None:
+    def _generate_and_download_plan(self, node: Node, run: ScriptRun) -> None:
         """Run the script's `plan` action on a node, and download the resulting plan file.
 
         Nothing is downloaded after a failure, because the file on the node may be from an earlier run.
@@ -206,7 +206,7 @@ class Session:
         self.plans[node.name] = parse_plan(f"{node.name}:{node.plan_path}", content)
 
     @contextlib.contextmanager
-    def _track_run(self, node: Node, print_line: Callable[[str], None]) -> Iterator[ScriptRun]:
+    def _create_interruptible_script_run(self, node: Node, print_line: Callable[[str], None]) -> Iterator[ScriptRun]:
         """Provide a ScriptRun for a `with` block, and register it so that Ctrl+C stops the script on the node."""
         run = self._active_runs[node.name] = ScriptRun(node.ssh, node.name, print_line)
         try:
@@ -214,13 +214,13 @@ class Session:
         finally:
             del self._active_runs[node.name]
 
-    def _get_running_marker(self, node: Node) -> Path | None:
+    def _get_running_marker_path(self, node: Node) -> Path | None:
         return self._marker_folder and self._marker_folder / f".{node.name}.running"
 
     @contextlib.contextmanager
     def _mark_as_running(self, node: Node) -> Iterator[None]:
         """Create a local marker file while apply runs on a node. The file is left behind if the outcome is unknown."""
-        marker = self._get_running_marker(node)
+        marker = self._get_running_marker_path(node)
         if marker is None or self._action != "apply":
             yield
             return
@@ -232,12 +232,12 @@ class Session:
     def _is_about_to_join(self, node: Node) -> bool:
         return self._action == "apply" and bool(node.joins) and self._logins[node.name].state != "member"
 
-    def _joins_through_api(self, node: Node) -> bool:
+    def _is_joining_through_api(self, node: Node) -> bool:
         return self._is_about_to_join(node) and self._cluster.join == "api"
 
     def _build_api_join_options(self, node: Node) -> list[str]:
         """Return the script options for joining through the API: the cluster member's fingerprint and root password."""
-        if not self._joins_through_api(node):
+        if not self._is_joining_through_api(node):
             return []
         member = self._nodes_by_name[node.joins]
         member.upload_script()
@@ -247,7 +247,7 @@ class Session:
             raise run_error("no_fingerprint", node=node.name, member=member.name, why=(result.out + result.err).strip())
         return ["--fingerprint", found[1], "--password-fd", "0"]
 
-    def _open_access_to_member(self, node: Node) -> contextlib.AbstractContextManager[None]:
+    def _grant_ssh_access_for_join(self, node: Node) -> contextlib.AbstractContextManager[None]:
         """Give a node temporary SSH access to a cluster member, if it is about to join the cluster over ssh.
 
         Temporary SSH keys that earlier runs left behind are removed.
@@ -257,7 +257,7 @@ class Session:
         cleanup = node.ssh.run(build_remote_command("keys", "close", join_minutes=self._cluster.join_minutes))
         if cleanup.status:
             self._make_node_printer(node)(run_message("left_open", node=node.name))
-        if not self._is_about_to_join(node) or self._joins_through_api(node) or self._cluster.trust == "keys":
+        if not self._is_about_to_join(node) or self._is_joining_through_api(node) or self._cluster.trust == "keys":
             return contextlib.nullcontext()
         member = self._nodes_by_name[node.joins]
         return grant_temporary_ssh_access(node, member, self._cluster, self._make_node_printer(member))

@@ -19,9 +19,9 @@ def build_remote_command(*names: str, arguments: Sequence[str] = (), **variables
     # Output from .bashrc may not end with a newline.
     lines = ["echo", *(f"{name}={strip_data_marks(quote_word(value))}" for name, value in variables.items())]
     lines += [f"set -- {strip_data_marks(quote_word(list(arguments)))}"] if arguments else []
-    return "\n".join([*lines, *map(_read_program, names)])
+    return "\n".join([*lines, *map(_read_remote_shell_file, names)])
 
 
 @cache
-def _read_program(name: str) -> str:
+def _read_remote_shell_file(name: str) -> str:
     return (_PROGRAMS / f"{name}.sh").read_text("utf-8").rstrip("\n")

@@ -66,27 +66,27 @@ def run_rolling_update(cluster: Cluster, arguments: Sequence[str]) -> int:
         if step is None:
             survey = _query_update_status(cluster.nodes, run_id, arguments)
             if survey.status != _PENDING:
-                return _convert_status(survey.status)
-            step = _parse_next_step(survey.output)
+                return _translate_update_exit_status(survey.status)
+            step = _parse_next_update_step(survey.output)
         if step is None or step.node not in nodes:
             return errors.EXIT_CHANGES
-        if _is_loop(history, step):
+        if _is_update_stuck(history, step):
             print(run_message("update_loops", node=step.node, call=step.action))
             return errors.EXIT_CHANGES
         history.append(step)
         outcome = _run_update_action(nodes[step.node], run_id, step.action, arguments)
         if outcome.status != 0:
             print(run_message("update_stops", node=step.node, call=step.action))
-            return _convert_status(outcome.status)
-        step = _parse_next_step(outcome.output)
+            return _translate_update_exit_status(outcome.status)
+        step = _parse_next_update_step(outcome.output)
 
 
-def _convert_status(status: int) -> int:
+def _translate_update_exit_status(status: int) -> int:
     """Translate an exit status of update.sh into the exit status of `pvegen run update`."""
     return {0: 0, _PENDING: errors.EXIT_CHANGES, _REFUSED: errors.EXIT_CHANGES}.get(status, errors.EXIT_FAILURE)
 
 
-def _parse_next_step(output: str) -> Step | None:
+def _parse_next_update_step(output: str) -> Step | None:
     steps = _NEXT.findall(output)
     if not steps:
         return None
@@ -95,7 +95,7 @@ def _parse_next_step(output: str) -> Step | None:
     return Step(node, action, reasons[-1] if reasons else "")
 
 
-def _is_loop(history: Sequence[Step], step: Step) -> bool:
+def _is_update_stuck(history: Sequence[Step], step: Step) -> bool:
     """Return whether the rolling update is stuck, because its next step has already been tried without effect.
 
     The same action may be due again for a different reason: an upgrade visits each node twice.
@@ -132,7 +132,7 @@ def _run_update_action(node: Node, run_id: str, action: str, arguments: Sequence
         outcome = run_update_script(node, run_id, [action, *arguments], show)
         # A shutdown may also kill the script before it exits.
         lost = outcome.status == LOST or (action == "reboot" and outcome.status > 128)
-        if action == "reboot" and (lost or outcome.status == 0) and not _parse_next_step(outcome.output):
+        if action == "reboot" and (lost or outcome.status == 0) and not _parse_next_update_step(outcome.output):
             if _wait_for_reboot(node, boot_before, is_certain=not lost):
                 # No survey here: `back` waits for the cluster, which may not see the node yet.
                 return Outcome(0, f"Next, on {node.name}: sh {UPDATE} back")
@@ -150,7 +150,7 @@ def _run_update_action(node: Node, run_id: str, action: str, arguments: Sequence
     return outcome
 
 
-def _read_boot(node: Node) -> Boot | None:
+def _query_boot_state(node: Node) -> Boot | None:
     """Return the node's boot ID and whether it is shutting down, or None if the node does not answer."""
     try:
         done = node.ssh.run(build_remote_command("boot"), timeout=30)
@@ -163,7 +163,7 @@ def _read_boot(node: Node) -> Boot | None:
 def _wait_for_node(node: Node) -> Boot:
     """Wait until the node answers. Raises UserError if it does not."""
     deadline = time.monotonic() + BOOT_TIMEOUT
-    while (boot := _read_boot(node)) is None:
+    while (boot := _query_boot_state(node)) is None:
         if time.monotonic() >= deadline:
             raise run_error("update_unreachable", node=node.name, minutes=round(BOOT_TIMEOUT / 60))
         time.sleep(PAUSE)
@@ -179,7 +179,7 @@ def _wait_for_reboot(node: Node, boot_before: str, *, is_certain: bool) -> bool:
     print(run_message("update_boots", node=node.name), flush=True)
     deadline = time.monotonic() + BOOT_TIMEOUT
     normal_answers = 0
-    while (boot := _read_boot(node)) is None or boot.id == boot_before:
+    while (boot := _query_boot_state(node)) is None or boot.id == boot_before:
         normal_answers = normal_answers + 1 if boot and not boot.stopping else 0
         # systemd-logind may delay a shutdown by five seconds (InhibitDelayMaxSec).
         if normal_answers > 3 and not is_certain:

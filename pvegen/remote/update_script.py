@@ -53,7 +53,7 @@ def run_update_script(
             if not begun:
                 begun = line == _OUTPUT_BEGINS
                 continue
-            is_question = not asked and _is_question(line)
+            is_question = not asked and _is_confirmation_prompt(line)
             text = line.rstrip().removesuffix(_QUESTION).rstrip() if is_question else line
             if text or not is_question:
                 lines.append(text)
@@ -61,7 +61,7 @@ def run_update_script(
                     show(text)
             if is_question:
                 asked = True
-                _send_answer(process.stdin, _prompt_confirmation(node))
+                _send_confirmation_reply(process.stdin, _prompt_confirmation(node))
         ssh_error = process.stderr.read().decode("utf-8", "replace").strip().rpartition("\n")[2]
         return Outcome(process.wait(), "\n".join(lines), ssh_error, asked)
     except KeyboardInterrupt:
@@ -73,7 +73,7 @@ def run_update_script(
         node.ssh.close_process(process)
 
 
-def _is_question(line: str) -> bool:
+def _is_confirmation_prompt(line: str) -> bool:
     return line.rstrip().endswith(_QUESTION)
 
 
@@ -82,7 +82,7 @@ def _read_lines(stream: IO[bytes]) -> Iterator[str]:
     pending = b""
     while chunk := os.read(stream.fileno(), 65536):
         *complete, pending = (pending + chunk).split(b"\n")
-        if _is_question(pending.decode("utf-8", "replace")):
+        if _is_confirmation_prompt(pending.decode("utf-8", "replace")):
             complete, pending = [*complete, pending], b""
         yield from (line.decode("utf-8", "replace") for line in complete)
     if pending:
@@ -100,7 +100,7 @@ def _prompt_confirmation(node: Node) -> str:
         raise errors.abort_prompt() from None
 
 
-def _send_answer(stream: IO[bytes], answer: str) -> None:
+def _send_confirmation_reply(stream: IO[bytes], answer: str) -> None:
     """Send the user's reply to a confirmation prompt to the standard input of update.sh.
 
     The write is unbuffered, so that closing the stream cannot fail if the connection was lost during the prompt.

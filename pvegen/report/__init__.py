@@ -75,7 +75,7 @@ def _collect_findings(texts: Catalogue, diagnostics: list[Diagnostic]) -> list[F
     """Formats the diagnostics of one file, removes duplicates, and sorts them by position."""
     found: dict[tuple[Place, str, str], Finding] = {}
     for diagnostic in diagnostics:
-        entry = texts.get_entry(diagnostic.code)
+        entry = texts.get_diagnostic_texts(diagnostic.code)
         finding = Finding(
             diagnostic,
             _locate_diagnostic(diagnostic),

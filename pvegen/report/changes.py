@@ -80,7 +80,7 @@ def format_diff_text(report: DiffReport, *, colour: bool) -> str:
     lines = _format_header(report)
     for change in report.compared.changes:
         lines += ["", f"{_format_change_title(change)}"]
-        for risk, line in _format_effects(change):
+        for risk, line in _format_change_impact_lines(change):
             lines.append("  " + (f"\x1b[{_COLOURS[risk]}m{line}\x1b[0m" if colour else line))
         if not change.effects:
             lines.append("  " + _format("no_effect"))
@@ -93,7 +93,7 @@ def format_diff_markdown(report: DiffReport) -> str:
     lines = [*map(escape_outside_code, _format_header(report)), ""]
     for change in report.compared.changes:
         lines.append(f"- **{escape_markdown(_format_change_title(change))}**")
-        lines += [f"  - {escape_outside_code(effect)}" for _, effect in _format_effects(change)]
+        lines += [f"  - {escape_outside_code(effect)}" for _, effect in _format_change_impact_lines(change)]
         if not change.effects:
             lines.append(f"  - {_format('no_effect')}")
     for line in _format_footer(report):
@@ -193,22 +193,25 @@ def _format_change_title(change: Change) -> str:
     return _format(f"change_{change.kind}", key=change.key, old=old, new=new)
 
 
-def _format_effects(change: Change) -> Iterator[tuple[str, str]]:
+def _format_change_impact_lines(change: Change) -> Iterator[tuple[str, str]]:
     """Yields (risk level, report line) for each effect that a description change has on the nodes.
 
     All harmless effects are combined in the last line.
     """
     for effect in change.effects:
         if effect.risk != "harmless":
-            yield effect.risk, _format_effect(effect.nodes, [effect], effect.risk)
+            yield effect.risk, _format_change_impact_line(effect.nodes, [effect], effect.risk)
     if harmless := [effect for effect in change.effects if effect.risk == "harmless"]:
         most_first = sorted(harmless, key=lambda effect: -len(effect.nodes))
         nodes = list(dict.fromkeys(node for effect in most_first for node in effect.nodes))
         # A node with a risky network change may also have a harmless effect in the same step.
-        yield "harmless", _format_effect(nodes, harmless, "harmless", rest=len(harmless) < len(change.effects))
+        yield (
+            "harmless",
+            _format_change_impact_line(nodes, harmless, "harmless", rest=len(harmless) < len(change.effects)),
+        )
 
 
-def _format_effect(nodes: list[str], effects: list[Effect], risk: str, rest: bool = False) -> str:
+def _format_change_impact_line(nodes: list[str], effects: list[Effect], risk: str, rest: bool = False) -> str:
     """Formats one line of the `pvegen diff` report: the affected nodes, the affected steps and the risk level.
 
     `rest` is true if earlier lines have already listed riskier effects of the same change.

@@ -22,7 +22,7 @@ def render(report: Report, texts: Catalogue) -> str:
     if max(Counter(finding.severity for finding in report.findings).values(), default=0) <= _MAX_ANNOTATIONS:
         return commands
     counts = [texts.format_count("errors", report.errors), texts.format_count("warnings", report.warnings)]
-    notice = texts.get_topic("report")["github"].format(counts=", ".join(counts), shown=_MAX_ANNOTATIONS)
+    notice = texts.get_message_section("report")["github"].format(counts=", ".join(counts), shown=_MAX_ANNOTATIONS)
     plain_report = _disable_workflow_commands(text.render(report, texts))
     return f"::notice title=pvegen::{_escape_annotation_message(notice)}\n{commands}{plain_report}"
 

@@ -24,7 +24,7 @@ _START = Place(1, 1, 1, 1)
 def render(report: Report, texts: Catalogue) -> str:
     """Returns a SARIF log with one run. It has a rule for each diagnostic code that occurs."""
     codes = sorted({finding.diagnostic.code for finding in report.findings})
-    rules = [_build_sarif_rule(texts.get_entry(code)) for code in codes]
+    rules = [_build_sarif_rule(texts.get_diagnostic_texts(code)) for code in codes]
     run = {
         "tool": {"driver": {"name": "pvegen", "version": __version__, "rules": rules}},
         "columnKind": "unicodeCodePoints",

@@ -39,11 +39,11 @@ def _format_finding(finding: Finding, texts: Catalogue, paint: _Colourizer) -> s
     where = escape_unprintable(diagnostic.source.name)
     if place is not None:
         where += f":{place.line}:{place.column}"
-    severity = texts.get_topic("report")[finding.severity]
+    severity = texts.get_message_section("report")[finding.severity]
     lines = [f"{where}: {paint(finding.severity, severity + ' ' + diagnostic.code)}: {finding.what}"]
     if place is not None and diagnostic.source.text is not None:
         lines += _format_source_excerpt(diagnostic.source.lines, place, finding.severity, paint)
-    label = texts.get_topic("report")["help"] + ": "
+    label = texts.get_message_section("report")["help"] + ": "
     first, *others = finding.do.splitlines()
     lines.append("  " + paint("help", label) + first)
     lines += [(" " * (2 + len(label)) + line).rstrip() for line in others]
@@ -56,7 +56,7 @@ def _format_source_excerpt(lines: list[str], place: Place, severity: str, paint:
     start = place.column - 1
     end = place.end_column - 1 if place.end_line == place.line else len(line)
     line, start, end = _crop_long_line(line, start, max(end, start + 1))
-    shown, columns = lay_out_for_terminal(line)
+    shown, columns = compute_terminal_line_layout(line)
     width = max(columns[min(end, len(line))] - columns[start], 1) if start < len(line) else 1
     number = str(place.line)
     gutter = " " * len(number)
@@ -78,7 +78,7 @@ def _crop_long_line(line: str, start: int, end: int) -> tuple[str, int, int]:
     return cut, start + shift, min(end + shift, len(before) + _MAX_LINE_WIDTH)
 
 
-def lay_out_for_terminal(line: str) -> tuple[str, list[int]]:
+def compute_terminal_line_layout(line: str) -> tuple[str, list[int]]:
     """Returns a printable version of a line, and the screen column of each character and of the line's end.
 
     Tabs advance to the next multiple of 4. Unprintable characters are escaped. Wide characters take two columns, and
@@ -107,10 +107,10 @@ def _format_summary(report: Report, texts: Catalogue) -> str:
     names = [escape_unprintable(source.name) for source in report.sources]
     where = names[0] if len(names) == 1 else texts.format_count("files", len(names))
     if not counts:
-        return str(texts.get_topic("report")["fine"].format(where=where)) + "\n"
-    lines = [texts.get_topic("report")["summary"].format(counts=", ".join(counts), where=where)]
+        return str(texts.get_message_section("report")["fine"].format(where=where)) + "\n"
+    lines = [texts.get_message_section("report")["summary"].format(counts=", ".join(counts), where=where)]
     if report.strict and not report.errors:
-        lines.append(texts.get_topic("report")["strict"])
+        lines.append(texts.get_message_section("report")["strict"])
     code = min(report.findings, key=lambda finding: finding.diagnostic.is_warning).diagnostic.code
-    lines.append(texts.get_topic("report")["more"].format(code=code))
+    lines.append(texts.get_message_section("report")["more"].format(code=code))
     return "\n".join(lines) + "\n"

@@ -65,7 +65,7 @@ def load_built_baseline(place: Path, targets: Targets, snippets: Path | None) ->
         raise make_user_error("review", "edited_manifest", **values)
     plans = plan_scripts(view, targets.load(view.description.cluster.target))
     files = {path.relative_to(place).as_posix(): path.read_bytes() for path in place.rglob("*") if path.is_file()}
-    code = _compare_code(manifest, files, plans, snippets)
+    code = _compare_scripts_with_fresh_build(manifest, files, plans, snippets)
     return Baseline(escape_unprintable(str(place)), view, "folder", code, tuple(plans))
 
 
@@ -89,7 +89,7 @@ def compare_committed_code(
             continue
         # The committed build may be older than the committed description.
         source = _load_recorded_description(manifest, targets) or view
-        return _compare_code(
+        return _compare_scripts_with_fresh_build(
             manifest, files, plan_scripts(source, targets.load(source.description.cluster.target)), snippets
         )
     return None
@@ -105,7 +105,7 @@ def _load_recorded_description(manifest: Manifest, targets: Targets) -> View | N
     return derive_view(converted.description)
 
 
-def _compare_code(
+def _compare_scripts_with_fresh_build(
     manifest: Manifest, files: Mapping[str, bytes], plans: Iterable[Script], snippets: Path | None
 ) -> CodeChanges:
     """Compares the scripts of an earlier build with what this pvegen version renders from the same description.
@@ -128,11 +128,13 @@ def load_description_at_revision(path: str, revision: str, targets: Targets) -> 
     Raises UserError if the revision does not exist.
     """
     place = Path(path)
-    shown = _run_git_beside(place, "show", "--end-of-options", f"{revision}:./{place.name}")
+    shown = _run_git_in_parent_folder(place, "show", "--end-of-options", f"{revision}:./{place.name}")
     if shown.returncode == 0:
         return load_description_text(f"{revision}:{path}", shown.stdout, targets)
     if (
-        _run_git_beside(place, "rev-parse", "--verify", "-q", "--end-of-options", f"{revision}^{{tree}}").returncode
+        _run_git_in_parent_folder(
+            place, "rev-parse", "--verify", "-q", "--end-of-options", f"{revision}^{{tree}}"
+        ).returncode
         == 0
     ):
         return None
@@ -140,7 +142,7 @@ def load_description_at_revision(path: str, revision: str, targets: Targets) -> 
     raise make_user_error("review", "no_revision", what=f"{revision}:{path}", why=why)
 
 
-def _run_git_beside(place: Path, *arguments: str) -> subprocess.CompletedProcess[bytes]:
+def _run_git_in_parent_folder(place: Path, *arguments: str) -> subprocess.CompletedProcess[bytes]:
     """Runs git in the folder that contains a file. Raises UserError if git cannot be run."""
     try:
         return run_git(place.parent, *arguments)

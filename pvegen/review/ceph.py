@@ -16,9 +16,9 @@ def is_ceph_key(path: Path) -> bool:
     return path[0] == "ceph" or path[-1] == "ceph_disks"
 
 
-def list_risks(key: str, old: Script | None, new: Script) -> Iterator[str]:
+def list_ceph_change_risks(key: str, old: Script | None, new: Script) -> Iterator[str]:
     """Yields the risks that changing a Ceph setting has for one node, by comparing its old and new script steps."""
-    was, now = _read_values(old), _read_values(new)
+    was, now = _get_ceph_step_values(old), _get_ceph_step_values(new)
     if key in ("network", "cluster_network"):
         if now.get(key) and now[key] != was.get(key):
             if was:
@@ -41,5 +41,5 @@ def list_risks(key: str, old: Script | None, new: Script) -> Iterator[str]:
         yield "left"
 
 
-def _read_values(script: Script | None) -> Mapping[str, Any]:
+def _get_ceph_step_values(script: Script | None) -> Mapping[str, Any]:
     return next((step.values for step in script.steps if step.name == STEP), {}) if script else {}

@@ -107,9 +107,9 @@ def compare_clusters(
     names = {one.old: one.new for one in named}
     before = {
         names.get(node, node): script
-        for node, script in (_index_by_node(plans) or _plan_by_node(old, old_target)).items()
+        for node, script in (_index_scripts_by_node(plans) or _plan_scripts_by_node(old, old_target)).items()
     }
-    after = _plan_by_node(new, new_target)
+    after = _plan_scripts_by_node(new, new_target)
     renderer = renderer or Renderer()
     both = [node for node in after if node in before]
     # Plans can differ in a value that the node's script does not use.
@@ -125,20 +125,22 @@ def compare_clusters(
     origin, basis = old.description, before
     for one in named:
         origin = vary.rename_node(origin, one.number, one.new)
-        basis, earlier = _try_planning(origin, old_target, after), basis
+        basis, earlier = _plan_scripts_or_fall_back(origin, old_target, after), basis
         steps = [_ChangedStep(one.new, "host", "renamed"), *_find_changed_steps(earlier, basis)]
         explained |= {(step.node, step.step) for step in steps}
         reported = [step for step in steps if step.risk == "renamed" or step.node not in same | {one.new}]
-        changes.append(Change("renamed", f"node[{one.old}]", one.old, one.new, _group_into_effects(reported)))
+        changes.append(
+            Change("renamed", f"node[{one.old}]", one.old, one.new, _group_changes_by_step_and_risk(reported))
+        )
     for kind, key, path, was, now, made in find_description_changes(origin, new.description):
         if kind == "changed" and path == ("cluster", "target"):
             steps = list(all_steps)
         else:
-            steps = _find_changed_steps(basis, _try_planning(made, old_target, after))
+            steps = _find_changed_steps(basis, _plan_scripts_or_fall_back(made, old_target, after))
         if path == ("cluster", "target") and _is_upgrade_path(old_target, new_target):
             steps = [step._replace(risk="upgraded") for step in steps]
         elif disks.is_local_disk_key(path):
-            risk = disks.rate_disk_change(path, now)
+            risk = disks.assess_disk_change_risk(path, now)
             steps = [step._replace(risk=risk) if step.step == disks.STEP else step for step in steps]
         elif ceph.is_ceph_key(path):
             nodes = both if path[0] == "ceph" else [origin.node[int(path[1])].name]
@@ -152,7 +154,7 @@ def compare_clusters(
             steps = [step._replace(risk="compared") if step.step == "create" else step for step in steps]
         elif kind == "changed" and is_immutable_key(origin, path):
             steps = [step._replace(risk="remade") if step.risk in ("shared", "guests") else step for step in steps]
-        elif kind == "changed" and now in (None, ()) and _look_up_key(path).is_unmanaged_if_omitted:
+        elif kind == "changed" and now in (None, ()) and _look_up_key_definition(path).is_unmanaged_if_omitted:
             steps = [step._replace(risk="left") for step in steps]
         elif path in _FIXED:
             steps = [step._replace(risk="refused") for step in steps]
@@ -164,12 +166,12 @@ def compare_clusters(
                 for step in steps
             ]
         if kind == "changed" and path[-1] in ("nic", *MAIN_BRIDGE_KEYS):
-            steps = _use_complete_effect_of_nic(steps, all_steps, before, after)
+            steps = _correct_steps_for_added_or_removed_nic(steps, all_steps, before, after)
         explained |= {(step.node, step.step) for step in steps}
         reported = [step for step in steps if step.node not in same]
-        changes.append(Change(kind, key, was, now, _group_into_effects(reported)))
+        changes.append(Change(kind, key, was, now, _group_changes_by_step_and_risk(reported)))
     if left := [step for step in all_steps if (step.node, step.step) not in explained]:
-        changes.append(Change("order", "", None, None, _group_into_effects(left)))
+        changes.append(Change("order", "", None, None, _group_changes_by_step_and_risk(left)))
     # A setting that is merely no longer described needs no run.
     effects = [(node, effect) for change in changes for effect in change.effects for node in effect.nodes]
     acting = {(node, effect.step) for node, effect in effects if effect.risk != "left"}
@@ -179,7 +181,7 @@ def compare_clusters(
     return Comparison(changes, run, [n for n in after if n not in before], [n for n in before if n not in after])
 
 
-def _use_complete_effect_of_nic(
+def _correct_steps_for_added_or_removed_nic(
     steps: list[_ChangedStep], all_steps: list[_ChangedStep], old: dict[str, Script], new: dict[str, Script]
 ) -> list[_ChangedStep]:
     """Corrects the list of changed steps for nodes whose `nic` setting was added or removed.
@@ -188,11 +190,11 @@ def _use_complete_effect_of_nic(
     a time. These nodes get the network steps that differ between the complete old and new scripts instead.
     """
 
-    def requires_address(script: Script) -> bool:
+    def has_address_step(script: Script) -> bool:
         return any(step.name == "address" for step in script.steps)
 
     nodes = {one.node for one in steps if one.node in old and one.node in new}
-    nodes = {node for node in nodes if requires_address(old[node]) != requires_address(new[node])}
+    nodes = {node for node in nodes if has_address_step(old[node]) != has_address_step(new[node])}
     network = [
         one for one in all_steps if one.node in nodes and one.step in ("", "host", "address", "bridge", "mirror")
     ]
@@ -205,7 +207,9 @@ def _list_ceph_steps(key: str, nodes: list[str], old: dict[str, Script], new: di
     It compares the complete old and new scripts, because one Ceph setting on its own may produce no step.
     """
     return [
-        _ChangedStep(node, ceph.STEP, risk) for node in nodes for risk in ceph.list_risks(key, old.get(node), new[node])
+        _ChangedStep(node, ceph.STEP, risk)
+        for node in nodes
+        for risk in ceph.list_ceph_change_risks(key, old.get(node), new[node])
     ]
 
 
@@ -215,7 +219,7 @@ def _is_upgrade_path(old: Target, new: Target) -> bool:
     return bool(same and old.pve["released"] < new.pve["released"])
 
 
-def _look_up_key(path: Path) -> Key:
+def _look_up_key_definition(path: Path) -> Key:
     """Returns the schema definition of the TOML key at a path in the cluster description."""
     tables: type[Table] = Description
     *above, name = (part for part in path if isinstance(part, str))
@@ -229,21 +233,23 @@ def _render_for_comparison(renderer: Renderer, plan: Script) -> tuple[str, list[
     return plan.values["manager"], renderer.render_node_lines(plan)
 
 
-def _plan_by_node(view: View, target: Target) -> dict[str, Script]:
-    return _index_by_node(plan_scripts(view, target))
+def _plan_scripts_by_node(view: View, target: Target) -> dict[str, Script]:
+    return _index_scripts_by_node(plan_scripts(view, target))
 
 
-def _index_by_node(plans: Sequence[Script]) -> dict[str, Script]:
+def _index_scripts_by_node(plans: Sequence[Script]) -> dict[str, Script]:
     return {script.node: script for script in plans}
 
 
-def _try_planning(description: Description, target: Target, otherwise: dict[str, Script]) -> dict[str, Script]:
+def _plan_scripts_or_fall_back(
+    description: Description, target: Target, otherwise: dict[str, Script]
+) -> dict[str, Script]:
     """Plans each node's script for a description to which only one of several changes has been applied.
 
     Such a description may be invalid. In that case, the fallback `otherwise` is returned.
     """
     try:
-        return _plan_by_node(derive_view(description), target)
+        return _plan_scripts_by_node(derive_view(description), target)
     except (ValueError, KeyError, StopIteration):
         return otherwise
 
@@ -268,7 +274,7 @@ def _find_node_step_changes(old: Script, new: Script) -> Iterator[_ChangedStep]:
             of_cluster = load_step_metadata()[name].of_cluster
             only_looks = of_cluster and new.values["member"] != ""
             of_tables = risk in ("shared", "guests")
-            if of_cluster and was and (now is None or (of_tables and _requires_nothing_new(now.values, was.values))):
+            if of_cluster and was and (now is None or (of_tables and _is_subset_of_old_values(now.values, was.values))):
                 risk = "left"
             if name in ("bridge", "mirror") and now is None:
                 risk = "left"
@@ -285,20 +291,20 @@ def _assess_step_risk(step: str, old: dict[str, Any], new: dict[str, Any]) -> st
     return "harmless" if differing <= facts.looks_at else facts.risk
 
 
-def _requires_nothing_new(now: Any, was: Any, key: str = "") -> bool:
+def _is_subset_of_old_values(now: Any, was: Any, key: str = "") -> bool:
     """Returns whether a step's new settings only omit entries of its old settings, and add or change nothing.
 
     An object that is omitted from the description is not deleted from the cluster.
     """
     if isinstance(now, dict) and isinstance(was, dict):
-        return all(name in was and _requires_nothing_new(value, was[name], name) for name, value in now.items())
+        return all(name in was and _is_subset_of_old_values(value, was[name], name) for name, value in now.items())
     # Roles are an exception: a role that is no longer listed for a path is revoked.
     if isinstance(now, list) and isinstance(was, list) and key != "roles":
-        return all(one in was or any(_requires_nothing_new(one, other) for other in was) for one in now)
+        return all(one in was or any(_is_subset_of_old_values(one, other) for other in was) for one in now)
     return bool(now == was)
 
 
-def _group_into_effects(steps: list[_ChangedStep]) -> list[Effect]:
+def _group_changes_by_step_and_risk(steps: list[_ChangedStep]) -> list[Effect]:
     """Groups changed steps by step and risk, and sorts the groups with the highest risk first."""
     found: dict[tuple[str, str], list[str]] = {}
     for step in steps:
@@ -357,8 +363,8 @@ def _compare_table_arrays(
     old: tuple[Any, ...], new: tuple[Any, ...], description: Description, path: Path, at: Path
 ) -> Iterator[KeyChange]:
     """Yields the changes in an array of tables. Tables are matched by their identifying keys, or by position."""
-    before = {name: i for i, name in enumerate(_list_table_identities(old, len(old) == len(new)))}
-    after = {name: i for i, name in enumerate(_list_table_identities(new, len(old) == len(new)))}
+    before = {name: i for i, name in enumerate(_list_toml_table_identifiers(old, len(old) == len(new)))}
+    after = {name: i for i, name in enumerate(_list_toml_table_identifiers(new, len(old) == len(new)))}
     for name, i in before.items():
         here = (*path, i)
         if name in after:
@@ -380,14 +386,14 @@ def _compare_table_arrays(
             yield KeyChange("added", _format_table_name(added, name, made), added, None, name, made)
 
 
-def _list_table_identities(items: tuple[Any, ...], by_place: bool) -> Iterator[str]:
+def _list_toml_table_identifiers(items: tuple[Any, ...], by_place: bool) -> Iterator[str]:
     """Yields a unique identifier for each table in a TOML array, with which old and new tables are matched.
 
     `by_place` is true if the old and the new array have the same length.
     """
     seen: Counter[str] = Counter()
     for number, item in enumerate(items):
-        name = _identify_table(item, number)
+        name = _get_toml_table_identifier(item, number)
         # ACL entries have no name. Matching them by content keeps later entries stable when one is added or removed.
         if isinstance(item, Acl) and not by_place:
             name = " ".join([item.path, *item.groups, *item.users, *item.tokens])
@@ -395,7 +401,7 @@ def _list_table_identities(items: tuple[Any, ...], by_place: bool) -> Iterator[s
         yield name if seen[name] == 1 else f"{name} ({seen[name]})"
 
 
-def _identify_table(item: Any, number: int) -> str:
+def _get_toml_table_identifier(item: Any, number: int) -> str:
     """Returns the name or ID that identifies a table in its array, or else its position from 1."""
     for key in ("name", "id"):
         if isinstance(name := getattr(item, key, None), str):

@@ -16,7 +16,7 @@ def is_local_disk_key(path: Path) -> bool:
     return len(path) > 2 and path[0] == "node" and path[2] in (*POOL_KINDS, "zfs_arc_max")
 
 
-def rate_disk_change(path: Path, new_value: Any) -> str:
+def assess_disk_change_risk(path: Path, new_value: Any) -> str:
     """Returns the risk level of changing one local disk setting of a node to `new_value`.
 
     If `path` refers to a whole storage pool, `new_value` is the pool's name, or None if the pool was removed.

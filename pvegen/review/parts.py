@@ -47,21 +47,31 @@ class PartChanges(NamedTuple):
 def compare_script_parts(old_scripts: Mapping[str, str], new_scripts: Mapping[str, str]) -> PartChanges:
     """Compares two builds of one description, each given as {file name: text}. Missing old scripts are skipped."""
     changed = {name: (old_scripts[name], new) for name, new in new_scripts.items() if old_scripts.get(name, new) != new}
-    current = _identify_runtime(next(iter(new_scripts.values())))
+    current = _identify_shell_library_version(next(iter(new_scripts.values())))
     # A single script that is left from an earlier build is enough to count as a runtime change.
-    runtimes = ((_identify_runtime(old), _identify_runtime(new)) for old, new in changed.values())
+    runtimes = (
+        (_identify_shell_library_version(old), _identify_shell_library_version(new)) for old, new in changed.values()
+    )
     old_runtime, new_runtime = next(((old, new) for old, new in runtimes if old != new), (current, current))
-    chapters = {name for old, new in changed.values() for name, _ in _extract_chapters(new) - _extract_chapters(old)}
+    chapters = {
+        name
+        for old, new in changed.values()
+        for name, _ in _extract_optional_shell_modules(new) - _extract_optional_shell_modules(old)
+    }
     return PartChanges(
         old_runtime,
         new_runtime,
         any(_extract_state_changing_code(old) != _extract_state_changing_code(new) for old, new in changed.values()),
         tuple(sorted(chapters)),
-        tuple(name for name, (old, new) in changed.items() if _extract_node_part(old) != _extract_node_part(new)),
+        tuple(
+            name
+            for name, (old, new) in changed.items()
+            if _extract_node_specific_code(old) != _extract_node_specific_code(new)
+        ),
     )
 
 
-def _identify_runtime(script: str) -> str:
+def _identify_shell_library_version(script: str) -> str:
     """Identifies the shared shell library in a script by its version, network manager and actual checksum.
 
     Returns "" if the script has no marker line for the library.
@@ -82,13 +92,13 @@ def _extract_state_changing_code(script: str) -> str:
     return "".join([first, *(section for section in others if not _READ_ONLY_MARKER.search(section))])
 
 
-def _extract_chapters(script: str) -> set[tuple[str, str]]:
+def _extract_optional_shell_modules(script: str) -> set[tuple[str, str]]:
     """Returns (name, text) for each optional shell module (chapter) that a node script contains."""
     sections = ((_CHAPTER_MARKER.search(section), section) for section in _SECTION_START.split(script))
     return {(marker[1], section[marker.end() :]) for marker, section in sections if marker}
 
 
-def _extract_node_part(script: str) -> str:
+def _extract_node_specific_code(script: str) -> str:
     """Returns the node-specific part of a script, without the checksum line."""
     marker = _RUNTIME_MARKER.search(script)
     head = script[: marker.start()] if marker else script.partition(_RUNTIME_COMMENT_0_1)[0]

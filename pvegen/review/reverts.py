@@ -29,7 +29,7 @@ def find_reverted_scripts(path: str, now: View, nodes: Collection[str] | None, t
     scripts change. None selects the nodes of the latest committed change, which is already built.
     """
     target = targets.load(now.description.cluster.target)
-    history = [*_read_history(Path(path), targets)] if nodes is None or nodes else []
+    history = [*_read_description_git_history(Path(path), targets)] if nodes is None or nodes else []
     while history and hash_description(history[0][1]) == hash_description(now):
         del history[0]
     if len(history) < 2:
@@ -37,11 +37,11 @@ def find_reverted_scripts(path: str, now: View, nodes: Collection[str] | None, t
     if nodes is None:
         previous = history[0][1]
         nodes = compare_clusters(previous, targets.load(previous.description.cluster.target), now, target).run
-    current = _plan_by_node(now, targets)
+    current = _plan_scripts_by_node(now, targets)
     differed: set[str] = set()
     reverted: dict[str, str] = {}
     for commit, view in history:
-        earlier = _plan_by_node(view, targets)
+        earlier = _plan_scripts_by_node(view, targets)
         # A node that was not described in between has left the cluster, and returns as a new installation.
         for node in earlier.keys() & nodes:
             if earlier[node] != current[node]:
@@ -51,11 +51,11 @@ def find_reverted_scripts(path: str, now: View, nodes: Collection[str] | None, t
     return {node: reverted[node] for node in nodes if node in reverted}
 
 
-def _plan_by_node(view: View, targets: Targets) -> dict[str, Script]:
+def _plan_scripts_by_node(view: View, targets: Targets) -> dict[str, Script]:
     return {script.node: script for script in plan_scripts(view, targets.load(view.description.cluster.target))}
 
 
-def _read_history(path: Path, targets: Targets) -> Iterator[tuple[str, View]]:
+def _read_description_git_history(path: Path, targets: Targets) -> Iterator[tuple[str, View]]:
     """Yields (commit, description) for the valid committed versions of a description, newest first."""
     try:
         log = run_git(path.parent, "rev-list", "--abbrev-commit", f"--max-count={MAX_COMMITS}", "HEAD", "--", path.name)

@@ -23,7 +23,7 @@ from pvegen.review.variants import Leaf
 from pvegen.shell.render import Renderer
 from pvegen.shell.runtime import is_shared_snippet
 from pvegen.shell.snippets import SnippetError
-from pvegen.shell.source_marks import SourceLine, align_with_sources
+from pvegen.shell.source_marks import SourceLine, match_lines_to_template_positions
 from pvegen.targets import Target, Targets
 from pvegen.targets.validation import SHAPE
 
@@ -98,7 +98,7 @@ class Tracer:
     def trace_lines(self, first: int, last: int) -> Trace:
         """Returns the origin of the lines from `first` to `last`, which must come from one snippet."""
         snippet = self.script.find_snippet_for_line(first)
-        step = self._find_step_at(first) if snippet.startswith("steps/") else ""
+        step = self._find_step_at_line(first) if snippet.startswith("steps/") else ""
         title, why = self._renderer.describe_step(self._plan, step) if step else ("", "")
         printed_by, number = self._find_source_line(snippet, first) if first == last else (snippet, 0)
         return Trace(
@@ -110,18 +110,18 @@ class Tracer:
             why,
             printed_by,
             number,
-            self._find_function_at(first) if is_shared_snippet(snippet) else "",
-            self._find_influences("key", first, last),
-            self._find_influences("fact", first, last),
+            self._find_function_at_line(first) if is_shared_snippet(snippet) else "",
+            self._find_settings_affecting_lines("key", first, last),
+            self._find_settings_affecting_lines("fact", first, last),
         )
 
-    def _find_step_at(self, line: int) -> str:
+    def _find_step_at_line(self, line: int) -> str:
         """Returns the name of the step that contains a line."""
         return next(
             name for name in self.list_steps() if self.find_step_lines(name)[0] <= line <= self.find_step_lines(name)[1]
         )
 
-    def _find_function_at(self, line: int) -> str:
+    def _find_function_at_line(self, line: int) -> str:
         """Returns the shared function that contains a line in its body or leading comment, or ""."""
         for number in range(line, 0, -1):
             if found := _FUNCTION.fullmatch(self.lines[number - 1]):
@@ -159,45 +159,47 @@ class Tracer:
             numbers = list(range(start, end))
             texts = self.lines[start - 1 : end - 1]
         try:
-            printed = self._renderer.render_with_sources(self._plan, file)
+            printed = self._renderer.render_with_source_positions(self._plan, file)
         except SnippetError:  # a custom snippet processes its text in a way that breaks the marks
             return {}
-        return dict(zip(numbers, align_with_sources(texts, printed), strict=False))
+        return dict(zip(numbers, match_lines_to_template_positions(texts, printed), strict=False))
 
-    def _find_influences(self, kind: str, first: int, last: int) -> list[Influence]:
+    def _find_settings_affecting_lines(self, kind: str, first: int, last: int) -> list[Influence]:
         found: list[Influence] = []
         if first > len(self._own):  # the runtime, and the last line
             return found
-        for part, sort, changed in self._compute_effects():
+        for part, sort, changed in self._map_settings_to_script_lines():
             touched = [sets for line, sets in changed.items() if first <= line <= last]
             if sort == kind and touched:
                 found.append(part._replace(sets=any(touched)))
         return sorted(found, key=lambda part: not part.sets)
 
-    def _compute_effects(self) -> list[tuple[Influence, str, dict[int, bool]]]:
+    def _map_settings_to_script_lines(self) -> list[tuple[Influence, str, dict[int, bool]]]:
         """Determines which script lines each description key and OS property affects. The result is cached.
 
         Each line number maps to True if the setting determines the line's text, and to False if only its presence.
         """
         if self._effects is None:
-            self._effects = [*self._compute_key_effects(), *self._compute_fact_effects()]
+            self._effects = [*self._map_description_keys_to_script_lines(), *self._map_os_properties_to_script_lines()]
         return self._effects
 
-    def _compute_key_effects(self) -> Iterator[tuple[Influence, str, dict[int, bool]]]:
+    def _map_description_keys_to_script_lines(self) -> Iterator[tuple[Influence, str, dict[int, bool]]]:
         description = self._view.description
-        for leaf in vary.list_leaves(description):
+        for leaf in vary.list_leaf_keys(description):
             if leaf.path == ("cluster", "target"):
                 named = Target("another", self._target.title, self._target.data)
                 renamed = vary.copy_with_value(description, leaf.path, "another")
                 variants: Iterator[tuple[Description, Target]] = iter([(renamed, named)])
             elif self._can_affect_node(leaf):
-                variants = ((changed, self._target) for changed in vary.vary_description(description, leaf))
+                variants = (
+                    (changed, self._target) for changed in vary.generate_description_variants(description, leaf)
+                )
             else:
                 continue
             yield (
                 Influence(format_key_path(leaf.path, description), False, leaf),
                 "key",
-                self._find_lines_changed_by(variants),
+                self._find_lines_changed_by_variants(variants),
             )
 
     def _can_affect_node(self, leaf: Leaf) -> bool:
@@ -205,16 +207,18 @@ class Tracer:
         own = leaf.path[:1] != ("node",) or leaf.path[1] == self._index
         return own or (leaf.value is not None and leaf.value != leaf.key.default)
 
-    def _compute_fact_effects(self) -> Iterator[tuple[Influence, str, dict[int, bool]]]:
+    def _map_os_properties_to_script_lines(self) -> Iterator[tuple[Influence, str, dict[int, bool]]]:
         description = self._view.description
         named = Target(self._target.name, self._target.title + "x", self._target.data)
-        yield Influence("title", False), "fact", self._find_lines_changed_by(iter([(description, named)]))
+        yield Influence("title", False), "fact", self._find_lines_changed_by_variants(iter([(description, named)]))
         for section, keys in SHAPE.items():
             for key in keys:
-                variants = ((description, changed) for changed in vary.vary_target(self._target, section, key))
-                yield Influence(f"{section}.{key}", False), "fact", self._find_lines_changed_by(variants)
+                variants = (
+                    (description, changed) for changed in vary.generate_os_property_variants(self._target, section, key)
+                )
+                yield Influence(f"{section}.{key}", False), "fact", self._find_lines_changed_by_variants(variants)
 
-    def _find_lines_changed_by(self, variants: Iterator[tuple[Description, Target]]) -> dict[int, bool]:
+    def _find_lines_changed_by_variants(self, variants: Iterator[tuple[Description, Target]]) -> dict[int, bool]:
         """Renders the node's script with each altered set of settings, and returns the lines that ever change."""
         changed: dict[int, bool] = {}
         for description, target in variants:
@@ -227,7 +231,7 @@ class Tracer:
         return changed
 
 
-def format_finding_sources(
+def format_settings_behind_lint_finding(
     views: list[View], node: str, line: int, site: str | os.PathLike[str] | None, targets: Targets
 ) -> str:
     """Returns a note to append to a ShellCheck finding, naming the settings that produced the line, or "" if none."""

@@ -90,15 +90,15 @@ class Leaf(NamedTuple):
     value: Any
 
 
-def list_leaves(table: Table, path: Path = ()) -> Iterator[Leaf]:
+def list_leaf_keys(table: Table, path: Path = ()) -> Iterator[Leaf]:
     """Yields every TOML key of a cluster description that takes a plain value, including unset keys."""
     for name, key in table.KEYS.items():
         value = getattr(table, name)
         if key.many:
             for number, item in enumerate(value):
-                yield from list_leaves(item, (*path, name, number))
+                yield from list_leaf_keys(item, (*path, name, number))
         elif isinstance(key.kind, type):
-            yield from list_leaves(value or key.kind(), (*path, name))
+            yield from list_leaf_keys(value or key.kind(), (*path, name))
         else:
             yield Leaf((*path, name), key, value)
 
@@ -156,14 +156,14 @@ def copy_with_value(table: Any, path: Path, value: Any) -> Any:
     return type(table)(**values | {str(first): copy_with_value(now, rest, value)})
 
 
-def vary_description(description: Description, leaf: Leaf) -> Iterator[Description]:
+def generate_description_variants(description: Description, leaf: Leaf) -> Iterator[Description]:
     """Yields copies of a cluster description in which one TOML key has a different value.
 
     If the key is a node's name, references to the node are updated as well.
     """
     is_node = len(leaf.path) == 3 and leaf.path[0] == "node"
     for value in (
-        _list_joinable_nodes(description, leaf)
+        _list_nodes_to_join_through(description, leaf)
         if is_node and leaf.path[2] == "joins"
         else list_alternative_values(leaf)
     ):
@@ -183,19 +183,19 @@ def rename_node(description: Description, number: int, name: str) -> Description
     return changed
 
 
-def _list_joinable_nodes(description: Description, leaf: Leaf) -> list[str]:
+def _list_nodes_to_join_through(description: Description, leaf: Leaf) -> list[str]:
     """Returns the other nodes through which a node could join the cluster."""
     return [node.name for i, node in enumerate(description.node) if i != leaf.path[1] and node.name != leaf.value]
 
 
-def vary_target(target: Target, section: str, key: str) -> Iterator[Target]:
+def generate_os_property_variants(target: Target, section: str, key: str) -> Iterator[Target]:
     """Yields copies of the properties of an OS and Proxmox VE version, with one property set to a different value."""
     kind = validation.SHAPE[section][key]
-    for value in _list_alternative_facts(kind, target.data[section][key]):
+    for value in _list_alternative_os_property_values(kind, target.data[section][key]):
         yield Target(target.name, target.title, {**target.data, section: {**target.data[section], key: value}})
 
 
-def _list_alternative_facts(kind: Any, value: Any) -> list[Any]:
+def _list_alternative_os_property_values(kind: Any, value: Any) -> list[Any]:
     if isinstance(kind, tuple):
         return [other for other in kind if other != value]
     if isinstance(value, bool):

@@ -66,10 +66,10 @@ def list_cluster_objects(view: View) -> list[tuple[str, str, str]]:
     ]
     for kind, table in (("datacenter", described.datacenter), ("firewall", described.firewall)):
         found += [(kind, name, _format_value(getattr(table, name))) for name in table.list_explicit_keys()]
-    return [*found, *_list_collection_objects(view)]
+    return [*found, *_list_ha_sdn_and_similar_objects(view)]
 
 
-def _list_collection_objects(view: View) -> Iterator[tuple[str, str, str]]:
+def _list_ha_sdn_and_similar_objects(view: View) -> Iterator[tuple[str, str, str]]:
     """Yield the type, name and a summary of each HA, notification, SDN or similar object."""
     for name, one in load_collections().items():
         tables: Any = view.description

@@ -35,7 +35,7 @@ def build_runbook_values(
     """Return the values for `templates/runbook.j2`. The arguments are those of `render_runbook`."""
     by_node = {script.node: script for script in scripts}
     order = sort_nodes_in_run_order(view.nodes)
-    nodes = [_build_node_values(view, node, by_node) for node in order]
+    nodes = [_build_node_template_values(view, node, by_node) for node in order]
     networks = list_node_networks(view)
     managed = [node for node in order if node.managed_interfaces]
     confirm_timeout = _find_confirm_timeout(rendered) if managed else ""
@@ -62,9 +62,9 @@ def build_runbook_values(
         "nodes": nodes,
         "networks": networks,
         "tiles": draw_cluster_diagram(nodes, networks),
-        "keys": _list_key_setup_tasks(view, order, by_node),
+        "keys": _list_ssh_key_setup_tasks(view, order, by_node),
         "needs": _list_prerequisites(view, target),
-        "checksums": [(name, _group_digits(digest)) for name, digest in digests.items()],
+        "checksums": [(name, _split_checksum_into_groups(digest)) for name, digest in digests.items()],
         "ports": list_required_ports(view, target, renderer),
         "cluster_objects": cluster_objects.list_cluster_objects(view),
         "storages": bool(view.description.storage),
@@ -88,7 +88,7 @@ def _get_common_placeholders(view: View, target: Target, renderer: Renderer) -> 
         "dir": str(target.ssh["config"]),
     }
     if view.is_cluster:
-        known["ports"] = renderer.messages.format_plain(f"cluster.ports_{target.pve['corosync']}")
+        known["ports"] = renderer.messages.format_plain_message(f"cluster.ports_{target.pve['corosync']}")
     return known
 
 
@@ -98,12 +98,12 @@ def _find_confirm_timeout(rendered: list[RenderedScript]) -> str:
     return found[1] if found else ""
 
 
-def _group_digits(digest: str) -> list[str]:
+def _split_checksum_into_groups(digest: str) -> list[str]:
     """Split a checksum into groups of eight digits."""
     return [digest[at : at + _DIGITS_PER_GROUP] for at in range(0, len(digest), _DIGITS_PER_GROUP)]
 
 
-def _build_node_values(view: View, node: NodeView, by_node: dict[str, Script]) -> dict[str, Any]:
+def _build_node_template_values(view: View, node: NodeView, by_node: dict[str, Script]) -> dict[str, Any]:
     """Return the template values of one node: its role, interfaces, storages and checklist."""
     script = by_node[node.name]
     rows = build_interface_tree(node, alone=not script.values["is_cluster"]) + cluster_objects.list_storage_rows(
@@ -158,7 +158,7 @@ def list_node_tasks(script: Script, by_node: dict[str, Script]) -> list[Task]:
     return found
 
 
-def _list_key_setup_tasks(view: View, order: list[NodeView], by_node: dict[str, Script]) -> list[Task]:
+def _list_ssh_key_setup_tasks(view: View, order: list[NodeView], by_node: dict[str, Script]) -> list[Task]:
     """Return the commands that create and print each node's SSH keys, if the description lacks any of them."""
     steps = [step for script in by_node.values() for step in script.steps if step.name == "trust"]
     if view.description.ssh.trust != "keys" or not any(step.values["missing"] for step in steps):

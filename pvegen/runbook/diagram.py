@@ -92,7 +92,7 @@ def _draw_node_tile(name: str, role: str, rows: list[Row], networks: list[Networ
         if above:
             x, start = above[-1]
             middle = box.y + PAD + LINE / 2
-            tile.lines.append(Line(_format_elbow_path(x, start, box.x, middle), "tree"))
+            tile.lines.append(Line(_format_right_angle_svg_path(x, start, box.x, middle), "tree"))
         above.append((box.x + INDENT / 2, box.y + box.height))
     tile.boxes.insert(0, Box(EDGE, top, right - EDGE, tile.height - top, "node"))
     tile.height += GAP
@@ -130,7 +130,7 @@ def _draw_interface_box(tile: Tile, row: Row, right: float, rails: dict[Any, tup
     for address, links, network in row.addresses:
         if network in rails:
             lane, rail, colour = rails[network]
-            tile.lines.append(Line(_format_elbow_path(lane, rail, right, y + LINE - 4), colour))
+            tile.lines.append(Line(_format_right_angle_svg_path(lane, rail, right, y + LINE - 4), colour))
             tile.dots.append((lane, rail, colour))
         for line in _wrap_text(f"{address} {links}".strip(), room):
             y += LINE
@@ -166,7 +166,7 @@ def _split_long_word(word: str, max_length: int) -> Iterator[str]:
     yield word
 
 
-def _format_elbow_path(start_x: float, start_y: float, end_x: float, end_y: float) -> str:
+def _format_right_angle_svg_path(start_x: float, start_y: float, end_x: float, end_y: float) -> str:
     """Return an SVG path that goes vertically from the start, and then horizontally to the end."""
     return "M{} {}V{}H{}".format(*map(_format_coordinate, (start_x, start_y, end_y, end_x)))
 

@@ -24,4 +24,4 @@ class ScriptMessages:
             field: known.get(field, _RUN_TIME_NAMES.get(field, field.upper())) for field in self._messages.fields[name]
         }
         # A placeholder directly after a word expects a value that starts with a space.
-        return re.sub(r"(?<=[a-z:])(?=[A-Z]{4})", " ", self._messages.format_plain(name, **values).strip())
+        return re.sub(r"(?<=[a-z:])(?=[A-Z]{4})", " ", self._messages.format_plain_message(name, **values).strip())

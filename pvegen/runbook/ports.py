@@ -39,7 +39,7 @@ def list_required_ports(view: View, target: Target, renderer: Renderer) -> list[
     found = []
     if view.is_cluster:
         found.append(
-            Port("nodes", "corosync", renderer.messages.format_plain(f"cluster.ports_{target.pve['corosync']}"))
+            Port("nodes", "corosync", renderer.messages.format_plain_message(f"cluster.ports_{target.pve['corosync']}"))
         )
         found += [Port("nodes", purpose, number) for purpose, number in BETWEEN_NODES.items()]
         found += _list_ceph_ports(view)

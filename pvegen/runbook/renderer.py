@@ -33,7 +33,7 @@ class PageRenderer:
             code=_format_markdown_code,
             name=_format_markdown_name,
             fenced=_format_code_block,
-            flat=flatten_markup,
+            flat=collapse_markup_to_one_line,
         )
         self._html = _create_jinja_environment(_escape_for_html, code=_format_html_code, name=_format_html_name)
 
@@ -80,7 +80,7 @@ def _escape_for_html(_: jinja2.runtime.Context, value: Any) -> Any:
     return value if hasattr(value, "__html__") else catalogue.escape_unprintable(str(value))
 
 
-def flatten_markup(value: object) -> Markup:
+def collapse_markup_to_one_line(value: object) -> Markup:
     """Collapse all whitespace, so that the value fits on one Markdown line. Data is escaped first."""
     text = str(value) if isinstance(value, Markup) else escape_markdown(value)
     return Markup(" ".join(text.split()))

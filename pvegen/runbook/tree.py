@@ -79,7 +79,7 @@ def format_interface_tree(rows: list[Row]) -> list[str]:
 
 def load_diagram_labels() -> dict[str, str]:
     """Return the labels of the diagram. They are English, like the scripts, whatever the workstation's locale is."""
-    return catalogue.load_catalogue("en").get_topic("runbook")
+    return catalogue.load_catalogue("en").get_message_section("runbook")
 
 
 def _describe_interface(interface: Interface, is_repeated: bool) -> str:

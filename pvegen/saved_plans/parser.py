@@ -87,10 +87,10 @@ def parse_plan(source: str, data: bytes) -> SavedPlan:
     code = compute_short_digest(b"".join(line + b"\n" for line in lines[:-1]))
     if lines[-1] != f"code {code}".encode():
         raise plan_error("modified", path=source)
-    header, *blocks = _split_blocks([line.decode("utf-8", "backslashreplace") for line in lines[1:-1]])
+    header, *blocks = _split_plan_into_blocks([line.decode("utf-8", "backslashreplace") for line in lines[1:-1]])
 
     def get_field(key: str) -> str:
-        return next(iter(_list_values(header, key)), "")
+        return next(iter(_list_values_for_key(header, key)), "")
 
     for key, pattern in _HEADER_FIELDS.items():
         if not pattern.fullmatch(get_field(key)):
@@ -104,8 +104,8 @@ def parse_plan(source: str, data: bytes) -> SavedPlan:
         script=get_field("script"),
         pvegen=get_field("pvegen"),
         options=get_field("options"),
-        notes=_list_values(header, "note"),
-        manual_actions=_list_values(header, "manual"),
+        notes=_list_values_for_key(header, "note"),
+        manual_actions=_list_values_for_key(header, "manual"),
         changes=tuple(map(_parse_change, blocks)),
     )
 
@@ -120,7 +120,7 @@ def _split_normalized_lines(data: bytes) -> list[bytes]:
     return [line.rstrip() for line in data.strip().split(b"\n")]
 
 
-def _split_blocks(lines: Sequence[str]) -> list[list[str]]:
+def _split_plan_into_blocks(lines: Sequence[str]) -> list[list[str]]:
     """Split the lines of a plan file into the header and one block per change, dropping the blank separator lines."""
     blocks: list[list[str]] = [[]]
     for line in lines:
@@ -130,7 +130,7 @@ def _split_blocks(lines: Sequence[str]) -> list[list[str]]:
     return [block[:-1] if block[-1:] == [""] else block for block in blocks]
 
 
-def _list_values(lines: Sequence[str], key: str) -> tuple[str, ...]:
+def _list_values_for_key(lines: Sequence[str], key: str) -> tuple[str, ...]:
     """Return the values of all lines of the form "KEY VALUE"."""
     return tuple(line.removeprefix(f"{key} ") for line in lines if line.startswith(f"{key} "))
 
@@ -142,4 +142,6 @@ def _parse_change(block: Sequence[str]) -> Change:
     title = lines.pop(0).removeprefix("title ") if lines and lines[0].startswith("title ") else ""
     checksums = tuple(line for line in lines if line.startswith(("before ", "after ")))
     details = tuple(line for line in lines if not line.startswith(("before ", "after ", "mark ")))
-    return Change(step, kind, name, title, tuple(dict.fromkeys(_list_values(lines, "mark"))), checksums, details)
+    return Change(
+        step, kind, name, title, tuple(dict.fromkeys(_list_values_for_key(lines, "mark"))), checksums, details
+    )

@@ -10,7 +10,7 @@ from pvegen.catalogue import escape_unprintable
 from pvegen.markdown import escape_markdown, format_code_block, format_code_span
 from pvegen.saved_plans import plan_message
 from pvegen.saved_plans.parser import Change
-from pvegen.saved_plans.summary import PlanSummary, SharedChange, SharedText, list_warnings
+from pvegen.saved_plans.summary import PlanSummary, SharedChange, SharedText, list_plan_mismatch_warnings
 
 _EXPLAINED_MARKS = ("conditional", "unknown")
 
@@ -21,13 +21,13 @@ def format_plans_as_text(summary: PlanSummary) -> str:
     rows = [[escape_unprintable(cell) for cell in row] for row in _list_table_rows(summary)]
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     lines += ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
-    for warning in list_warnings(summary):
+    for warning in list_plan_mismatch_warnings(summary):
         lines += ["", warning]
     for heading, changes in _group_by_risk(summary):
         lines += ["", f"{heading}:"]
         for change, _, nodes in changes:
             lines += ["", f"  {', '.join(nodes)}: {escape_unprintable(_format_change_title(change))}"]
-            details = [*_list_mark_explanations(change), *_list_details(change)]
+            details = [*_explain_warning_labels(change), *_list_change_detail_lines(change)]
             lines += [f"      {escape_unprintable(line)}".rstrip() for line in details]
     for heading, texts in _list_text_sections(summary):
         lines += ["", f"{heading}:", ""]
@@ -45,14 +45,14 @@ def format_plans_as_markdown(summary: PlanSummary) -> str:
         "|---" * len(header) + "|",
     ]
     lines += [f"| {' | '.join(format_code_span(cell) if cell else '' for cell in row)} |" for row in rows]
-    for warning in list_warnings(summary):
+    for warning in list_plan_mismatch_warnings(summary):
         lines += ["", f"> {escape_markdown(warning)}"]
     for heading, changes in _group_by_risk(summary):
         lines += ["", f"### {heading}"]
         for change, _, nodes in changes:
             lines += ["", f"**{escape_markdown(', '.join(nodes))}**: {format_code_span(_format_change_title(change))}"]
-            lines += [escape_markdown(explanation) for explanation in _list_mark_explanations(change)]
-            if details := _list_details(change):
+            lines += [escape_markdown(explanation) for explanation in _explain_warning_labels(change)]
+            if details := _list_change_detail_lines(change):
                 lines += ["", format_code_block(details, "diff")]
     for heading, texts in _list_text_sections(summary):
         lines += ["", f"### {heading}", ""]
@@ -149,7 +149,7 @@ def _format_change_title(change: Change) -> str:
     return f"[{change.step}] {subject}" + (f": {title}" if title else "")
 
 
-def _list_mark_explanations(change: Change) -> list[str]:
+def _explain_warning_labels(change: Change) -> list[str]:
     """Return an explanation for each warning label (mark) on a planned change.
 
     The label "irreversible" is skipped, because such changes are listed under their own heading.
@@ -161,7 +161,7 @@ def _list_mark_explanations(change: Change) -> list[str]:
     ]
 
 
-def _list_details(change: Change) -> list[str]:
+def _list_change_detail_lines(change: Change) -> list[str]:
     """Return the commands and diff lines of a planned change for display.
 
     Tabs are expanded, and a diff header that only repeats the file name is dropped.

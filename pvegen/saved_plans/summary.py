@@ -77,14 +77,14 @@ def summarize_plans(plans: Sequence[SavedPlan], build: Build | None) -> PlanSumm
         cluster,
         ordered,
         sorted(_merge_changes(ordered), key=lambda shared: RISK_LEVELS.index(shared.risk)),
-        _merge_texts((plan.node, text) for plan in ordered for text in plan.manual_actions),
-        _merge_texts((plan.node, text) for plan in ordered for text in plan.notes),
+        _group_nodes_by_identical_text((plan.node, text) for plan in ordered for text in plan.manual_actions),
+        _group_nodes_by_identical_text((plan.node, text) for plan in ordered for text in plan.notes),
         [plan.node for plan in ordered if build and build.digests.get(plan.node) != plan.script],
         [node for node in built_nodes if node not in by_node],
     )
 
 
-def list_warnings(summary: PlanSummary) -> Iterator[str]:
+def list_plan_mismatch_warnings(summary: PlanSummary) -> Iterator[str]:
     """Yield a warning for each mismatch between the nodes' saved plans and the currently built scripts."""
     if summary.outdated_nodes:
         yield plan_message("outdated", nodes=", ".join(summary.outdated_nodes))
@@ -117,7 +117,7 @@ def _merge_changes(plans: Sequence[SavedPlan]) -> list[SharedChange]:
     return list(merged.values())
 
 
-def _merge_texts(texts: Iterable[tuple[str, str]]) -> list[SharedText]:
+def _group_nodes_by_identical_text(texts: Iterable[tuple[str, str]]) -> list[SharedText]:
     """Merge (node, text) pairs that have the same text."""
     nodes_by_text: dict[str, list[str]] = {}
     for node, text in dict.fromkeys(texts):

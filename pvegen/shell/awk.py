@@ -21,16 +21,16 @@ def list_awk_files() -> list[str]:
     )
 
 
-def read_program(*names: str) -> str:
+def read_awk_program(*names: str) -> str:
     """Join the files snippets/awk/NAME.awk into one program. A comment above each says where it comes from."""
     paths = [f"{FOLDER}/{name}.awk" for name in names]
     texts = [read_normalized_bytes(os.path.join(find_snippets_folder(), path)).decode() for path in paths]
     return "\n".join(f"# --- {path}\n{text}" for path, text in zip(paths, texts, strict=True))
 
 
-def quote_program(*names: str) -> quote.Sh:
+def quote_awk_program(*names: str) -> quote.Sh:
     """Join the named awk files into one program, and quote it as a single shell word.
 
     The program begins and ends with a line break, so that several such words can be concatenated.
     """
-    return quote.Sh("'\n" + read_program(*names).replace("'", "'\\''") + "'")
+    return quote.Sh("'\n" + read_awk_program(*names).replace("'", "'\\''") + "'")

@@ -30,7 +30,7 @@ def parse_function_comment(name: str, function: str) -> tuple[str, str]:
     return call, summary.partition(". ")[0].rstrip(".")
 
 
-def annotate_first_calls(step: str, uses: Mapping[str, str], known: set[str]) -> str:
+def add_comments_to_first_function_calls(step: str, uses: Mapping[str, str], known: set[str]) -> str:
     """Adds an explanatory comment to the first call of each library function in a step's shell code.
 
     - `uses`: maps each function name to its comment.

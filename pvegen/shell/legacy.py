@@ -57,21 +57,21 @@ def _is_legacy_snippet(site: str, name: str) -> bool:
 
     It does if it overrides the shared shell library or script.sh, or uses a name that has since been removed.
     """
-    if name.startswith("runtime/") or name == "script.sh" or name in find_removed_names():
+    if name.startswith("runtime/") or name == "script.sh" or name in find_names_removed_since_legacy_version():
         return True
     try:
         text = read_normalized_bytes(os.path.join(site, name)).decode()
         if name.startswith("messages/"):
-            return not find_removed_names().isdisjoint(_list_message_names(text))
-        named = {*_MESSAGE.findall(text), *find_command_words(text), *_list_template_values(text)} - {
+            return not find_names_removed_since_legacy_version().isdisjoint(_list_message_names(text))
+        named = {*_MESSAGE.findall(text), *find_shell_command_names(text), *_list_template_values(text)} - {
             *_FUNCTION.findall(text)
         }
     except (ValueError, jinja2.TemplateSyntaxError):  # reported later, when the file is loaded
         return False
-    return name.endswith(".sh") and not find_removed_names().isdisjoint(named)
+    return name.endswith(".sh") and not find_names_removed_since_legacy_version().isdisjoint(named)
 
 
-def find_command_words(snippet: str) -> list[str]:
+def find_shell_command_names(snippet: str) -> list[str]:
     """Returns the words in a step snippet that may be commands or function calls."""
     return _WORD.findall(_NO_CALL.sub(" ", snippet))
 
@@ -94,7 +94,7 @@ def _list_template_values(snippet: str) -> set[str]:
 
 
 @cache
-def find_removed_names() -> frozenset[str]:
+def find_names_removed_since_legacy_version() -> frozenset[str]:
     """Returns the files, functions, messages and template values of pvegen 0.2.0 that no longer exist."""
     with zipfile.ZipFile(RELEASED) as archive:
         names = [name for name in archive.namelist() if name.startswith("snippets/") and not name.endswith("/")]

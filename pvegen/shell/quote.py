@@ -80,7 +80,7 @@ def make_nic_placeholder(mac: str) -> str:
     return _NIC + mac.replace(":", "")
 
 
-def mark_as_shell(value: str) -> Sh:
+def mark_as_shell_code(value: str) -> Sh:
     """Declares text to be shell code that needs no quoting. Raises ValueError unless it is only names and spaces."""
     if isinstance(value, Sh):
         return value
@@ -89,7 +89,7 @@ def mark_as_shell(value: str) -> Sh:
     return Sh(value)
 
 
-def mark_as_expansion(text: str) -> Expansion:
+def mark_for_variable_expansion(text: str) -> Expansion:
     """Declares that the shell should expand the variables in this text when it prints a message.
 
     Raises TypeError for text from the cluster description, which must never be expanded.
@@ -187,7 +187,7 @@ def format_comment(text: str, width: int = _WIDTH) -> Sh:
     lines = [line for paragraph in text.split("\n") for line in _wrap_paragraph(paragraph, width)]
     if lines[-1] == "":
         lines.pop()
-    return Sh("\n".join(f"{_COMMENT}# {_defuse_shellcheck_directive(line)}".rstrip() for line in lines))
+    return Sh("\n".join(f"{_COMMENT}# {_escape_shellcheck_directive(line)}".rstrip() for line in lines))
 
 
 def _wrap_paragraph(paragraph: str, width: int) -> list[str]:
@@ -204,7 +204,7 @@ def _wrap_paragraph(paragraph: str, width: int) -> list[str]:
     return [*lines, paragraph.rstrip()]
 
 
-def _defuse_shellcheck_directive(line: str) -> str:
+def _escape_shellcheck_directive(line: str) -> str:
     """Prefixes a comment line that ShellCheck would otherwise read as a directive."""
     return f"- {line}" if line.lstrip(" ").startswith("shellcheck") else line
 
@@ -263,7 +263,7 @@ def _reject_unprintable(text: str) -> None:
         raise ValueError(f"character {found!r} in {text!r}")
 
 
-def split_into_rows(words: Iterable[str], width: int = 90) -> list[list[str]]:
+def wrap_words_into_rows(words: Iterable[str], width: int = 90) -> list[list[str]]:
     """Splits words into rows that each fit into a line of the given width."""
     found: list[list[str]] = []
     for word in words:

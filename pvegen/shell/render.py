@@ -19,7 +19,7 @@ from pvegen.describe.model.description import Limits
 from pvegen.plan import Script, Step
 from pvegen.plan.script import NO_NETWORK
 from pvegen.shell import awk, quote, steps
-from pvegen.shell.call_comments import annotate_first_calls
+from pvegen.shell.call_comments import add_comments_to_first_function_calls
 from pvegen.shell.call_graph import find_reachable_functions
 from pvegen.shell.runtime import END, NO_DIGEST, Chapter, Piece, Runtime, RuntimeBuilder
 from pvegen.shell.snippets import Messages, SnippetError, SnippetLoader, find_snippets_folder, make_snippet_error
@@ -109,7 +109,7 @@ class Renderer:
         """Loads the script templates (snippets) and messages. Raises SnippetError.
 
         - `site`: a folder of custom snippets that override the built-in ones.
-        - `marked`: tag each output line with its template position, for `render_with_sources`.
+        - `marked`: tag each output line with its template position, for `render_with_source_positions`.
         """
         self._site = os.fspath(site) if site else None
         self._language = language
@@ -139,26 +139,26 @@ class Renderer:
             **SYNTAX,
         )
         environment.globals |= {
-            "m": self.messages.format_quoted,
-            "check": self.messages.format_check,
-            "fault": self.messages.format_fault,
-            "t": self.messages.format_plain,
-            "v": quote.mark_as_expansion,
-            "awk": awk.quote_program,
+            "m": self.messages.format_shell_quoted_message,
+            "check": self.messages.format_check_arguments,
+            "fault": self.messages.format_failure_arguments,
+            "t": self.messages.format_plain_message,
+            "v": quote.mark_for_variable_expansion,
+            "awk": awk.quote_awk_program,
         }
         environment.filters |= {
             "string": quote.quote_string,
             "lines": quote.quote_lines,
             "heredoc": quote.format_heredoc,
             "comment": quote.format_comment,
-            "sh": quote.mark_as_shell,
-            "rows": quote.split_into_rows,
+            "sh": quote.mark_as_shell_code,
+            "rows": quote.wrap_words_into_rows,
         }
         return environment
 
     def render_script(self, script: Script) -> RenderedScript:
         """Renders the script of one node. Raises SnippetError."""
-        own, parts = self._render_node_part(script)
+        own, parts = self._render_node_specific_code(script)
         head = own.removesuffix(_REST)
         runtime = self.get_runtime(script.values["manager"])
         called = [_OPTIONS[name][1] for name in _list_extra_options(script)]
@@ -167,14 +167,19 @@ class Renderer:
         bare = quote.strip_data(head)
         if self._site and script.values["manager"] == NO_NETWORK:
             self._reject_network_calls(parts, runtime)
-        chapters = runtime.select_chapters("\n".join([bare, *called]))
+        chapters = runtime.select_required_shell_modules("\n".join([bare, *called]))
         ours = insert_script_digest(
             quote.strip_data_marks(head), "".join([*(chapter.text for chapter in chapters), runtime.text, END])
         )
         pieces = [*(piece for chapter in chapters for piece in chapter.pieces), *runtime.pieces]
-        shared = _locate_shared_files(head.count("\n") + 1, pieces)
+        shared = _find_shared_file_line_numbers(head.count("\n") + 1, pieces)
         return RenderedScript(
-            script.node, ours, bare, chapters, runtime, [(1, "script.sh"), *_locate_steps(head, parts), *shared]
+            script.node,
+            ours,
+            bare,
+            chapters,
+            runtime,
+            [(1, "script.sh"), *_find_step_line_numbers(head, parts), *shared],
         )
 
     def _reject_network_calls(self, parts: list[dict[str, Any]], runtime: Runtime) -> None:
@@ -193,7 +198,7 @@ class Renderer:
 
     def render_node_lines(self, script: Script) -> list[str]:
         """Renders the node-specific lines of a script, with zeros in place of the checksum. Raises SnippetError."""
-        return quote.strip_data_marks(self._render_node_part(script)[0].removesuffix(_REST)).split("\n")[:-1]
+        return quote.strip_data_marks(self._render_node_specific_code(script)[0].removesuffix(_REST)).split("\n")[:-1]
 
     def get_runtime(self, manager: str) -> Runtime:
         """Returns the shared shell library (runtime) for nodes with this network manager, such as ifupdown2."""
@@ -205,7 +210,7 @@ class Renderer:
         values |= {"steps": list(steps.load_step_metadata().values()), "limits": _LIMITS}
         return quote.strip_data_marks(self._shared.get_template(name).render(values))
 
-    def _render_node_part(self, script: Script) -> tuple[str, list[dict[str, Any]]]:
+    def _render_node_specific_code(self, script: Script) -> tuple[str, list[dict[str, Any]]]:
         """Renders the node-specific code of a script, and returns (text, rendered steps).
 
         The text has a placeholder where the shared shell code will be inserted.
@@ -214,7 +219,7 @@ class Renderer:
         parts = [self._render_step(step, values) for step in script.steps]
         uses, known = self.get_runtime(script.values["manager"]).uses, set[str]()
         for part in parts:
-            part["text"] = quote.Sh(annotate_first_calls(part["text"], uses, known))
+            part["text"] = quote.Sh(add_comments_to_first_function_calls(part["text"], uses, known))
         values |= {
             "version": quote.Data(__version__),
             "steps": parts,
@@ -225,16 +230,16 @@ class Renderer:
         }
         return self._render_snippet("script.sh", values), parts
 
-    def render_with_sources(self, script: Script, snippet: str = "script.sh") -> list[SourceLine]:
+    def render_with_source_positions(self, script: Script, snippet: str = "script.sh") -> list[SourceLine]:
         """Renders a script's node-specific part or one shared file, and returns each line with its source position.
 
         Raises SnippetError.
         """
-        from pvegen.shell.source_marks import parse_marked_lines
+        from pvegen.shell.source_marks import parse_lines_with_source_positions
 
         marked = Renderer(self._site, self._language, marked=True)
         if snippet == "script.sh":
-            made, _ = marked._render_node_part(script)
+            made, _ = marked._render_node_specific_code(script)
         else:
             manager = script.values["manager"]
             runtime = self.get_runtime(manager)
@@ -242,14 +247,14 @@ class Renderer:
             digest = _DIGEST.search(next(piece.text for piece in pieces if piece.name == snippet))
             digested = digest[0] if digest else NO_DIGEST
             made = marked._render_shared_file(snippet, manager, digested)
-        return parse_marked_lines(quote.strip_data_marks(made))
+        return parse_lines_with_source_positions(quote.strip_data_marks(made))
 
     def describe_step(self, script: Script, name: str) -> tuple[str, str]:
         """Returns the title of a step and the explanation of its purpose. Raises SnippetError."""
         step = next(step for step in script.steps if step.name == name)
         why = f"step.{step.snippet}.why"
-        return self.format_step_title(script, step), self.messages.format_plain(
-            why, **self._pick_message_values(why, step.values, script.values)
+        return self.format_step_title(script, step), self.messages.format_plain_message(
+            why, **self._look_up_placeholder_values(why, step.values, script.values)
         )
 
     def _render_step(self, step: Step, common: dict[str, Any]) -> dict[str, Any]:
@@ -265,18 +270,18 @@ class Renderer:
         if function not in _STEP.findall(text):
             raise self._make_snippet_error(name, 0, f"does not define step_{function}()")
         title, why = f"step.{step.snippet}.title", f"step.{step.snippet}.why"
-        named = self._pick_message_values(title, values)
+        named = self._look_up_placeholder_values(title, values)
         return {
             "name": step.name,
             "function": function,
             "snippet": name,
             "text": quote.Sh(text),
-            "title": self.messages.format_plain(title, **named),
-            "title_word": self.messages.format_quoted(title, **named),
-            "why": self.messages.format_plain(why, **self._pick_message_values(why, values)),
+            "title": self.messages.format_plain_message(title, **named),
+            "title_word": self.messages.format_shell_quoted_message(title, **named),
+            "why": self.messages.format_plain_message(why, **self._look_up_placeholder_values(why, values)),
         }
 
-    def _pick_message_values(self, message: str, *tables: dict[str, Any]) -> dict[str, Any]:
+    def _look_up_placeholder_values(self, message: str, *tables: dict[str, Any]) -> dict[str, Any]:
         """Looks up a value for each placeholder of a message, in the first of the given dicts that contains it.
 
         Values other than strings and integers are left out.
@@ -290,7 +295,9 @@ class Renderer:
 
     def _render_usage(self, script: Script) -> str:
         """Returns a script's usage text, which lists its actions and options."""
-        lines: list[str] = [self.messages.format_plain("usage.short", node=script.node, script=f"{script.node}.sh")]
+        lines: list[str] = [
+            self.messages.format_plain_message("usage.short", node=script.node, script=f"{script.node}.sh")
+        ]
         lines += [f"  {call:<12} {text}" for call, text in self.list_actions(script)]
         lines += [f"  {text}" for text in self.list_options(script)]
         return "\n".join(lines) + "\n"
@@ -311,7 +318,8 @@ class Renderer:
         if script.values["manager"] == NO_NETWORK and all(step.name != "firewall" for step in script.steps):
             shown.remove("confirm")
         return [
-            (call, self.messages.format_plain(f"usage.{call}", minutes=script.values["open_minutes"])) for call in shown
+            (call, self.messages.format_plain_message(f"usage.{call}", minutes=script.values["open_minutes"]))
+            for call in shown
         ]
 
     def list_options(self, script: Script) -> list[str]:
@@ -320,12 +328,14 @@ class Renderer:
         if script.values["manager"] == NO_NETWORK:
             options = [option for option in options if option not in ("within", "confirm", "activate")]
         options += [option for option in _list_extra_options(script) if option != "secret"]
-        return [self.messages.format_plain(f"usage.option_{option}") for option in options]
+        return [self.messages.format_plain_message(f"usage.option_{option}") for option in options]
 
     def format_step_title(self, script: Script, step: Step) -> str:
         """Returns the title of a step, as the script prints it."""
         title = f"step.{step.snippet}.title"
-        return self.messages.format_plain(title, **self._pick_message_values(title, step.values, script.values))
+        return self.messages.format_plain_message(
+            title, **self._look_up_placeholder_values(title, step.values, script.values)
+        )
 
     def _render_snippet(self, name: str, values: dict[str, Any]) -> str:
         """Renders a Jinja template (snippet), and shell-quotes the data that it inserts.
@@ -421,7 +431,7 @@ def read_script_digest(script: str) -> str:
     return script.split("\n", 2)[1].removeprefix("digest='").removesuffix("'")
 
 
-def _locate_steps(head: str, steps: list[dict[str, Any]]) -> Iterator[tuple[int, str]]:
+def _find_step_line_numbers(head: str, steps: list[dict[str, Any]]) -> Iterator[tuple[int, str]]:
     """Finds where each step begins and ends in a rendered script, and yields (line number, template file) pairs.
 
     A step's first line is paired with its template. The line after the step is paired with the main template,
@@ -437,7 +447,7 @@ def _locate_steps(head: str, steps: list[dict[str, Any]]) -> Iterator[tuple[int,
         yield line, "script.sh"
 
 
-def _locate_shared_files(line: int, pieces: list[Piece]) -> Iterator[tuple[int, str]]:
+def _find_shared_file_line_numbers(line: int, pieces: list[Piece]) -> Iterator[tuple[int, str]]:
     """Yields (first line number, file name) for each shared shell file in a script. The first file starts at `line`.
 
     A final pair assigns the remaining lines to the main template, script.sh.

@@ -76,7 +76,7 @@ class Runtime(NamedTuple):
     between: dict[str, frozenset[str]]
     uses: dict[str, str]
 
-    def select_chapters(self, own: str) -> list[Chapter]:
+    def select_required_shell_modules(self, own: str) -> list[Chapter]:
         """Returns the optional shell modules (chapters) that the given code uses, directly or indirectly."""
         found = {self.inside[name] for name in find_reachable_functions(own, self.between)}
         # An included chapter needs the callees of all its functions, including those that this script never calls.
@@ -102,7 +102,7 @@ class RuntimeBuilder:
         if manager not in self._made:
             source = b"\0".join([__version__.encode(), self._messages.source, *self._read_cache_inputs(manager)])
             cached = Cache().get_or_compute(
-                make_cache_key(*self._folders, manager), source, lambda: self._build_runtime(manager)
+                make_cache_key(*self._folders, manager), source, lambda: self._build_shell_library(manager)
             )
             pieces = [Piece(*one) for one in cached["pieces"]]
             chapters = [Chapter(name, text, [Piece(*one) for one in made]) for name, text, made in cached["chapters"]]
@@ -112,7 +112,7 @@ class RuntimeBuilder:
             self._made[manager] = made
         return self._made[manager]
 
-    def _list_runtime_files(self, manager: str) -> Iterator[str]:
+    def _list_shell_library_files(self, manager: str) -> Iterator[str]:
         """Yields the template files of the shared shell library, in the order in which they appear in a script."""
         variants = [manager] if manager == NO_NETWORK else ["network", manager]
         places = ["runtime"]
@@ -122,7 +122,7 @@ class RuntimeBuilder:
             names = sorted(list_folder(os.path.join(self._folders[-1], place)))
             yield from (f"{place}/{name}" for name in names if name.endswith(".sh"))
 
-    def _list_chapter_files(self) -> Iterator[str]:
+    def _list_optional_module_files(self) -> Iterator[str]:
         """Yields the template files of all optional shell modules (chapters)."""
         for name in sorted(list_folder(os.path.join(self._folders[-1], CHAPTERS))):
             place = f"{CHAPTERS}/{name}"
@@ -132,19 +132,27 @@ class RuntimeBuilder:
         package = os.path.dirname(os.path.abspath(__file__))
         yield from (read_normalized_bytes(os.path.join(package, name)) for name in _MAKERS)
         included = (f"shared/{name}" for name in sorted(list_folder(os.path.join(self._folders[-1], "shared"))))
-        for name in (*self._list_runtime_files(manager), *self._list_chapter_files(), *included, *list_awk_files()):
+        for name in (
+            *self._list_shell_library_files(manager),
+            *self._list_optional_module_files(),
+            *included,
+            *list_awk_files(),
+        ):
             yield name.encode() + b"\0" + read_normalized_bytes(os.path.join(self._folders[-1], name))
 
-    def _build_runtime(self, manager: str) -> dict[str, Any]:
+    def _build_shell_library(self, manager: str) -> dict[str, Any]:
         """Renders the shared shell library and its optional modules, and indexes their functions.
 
         The result consists of plain data types, so that it can be cached.
         """
-        pieces = [_make_piece(name, self._render(name, manager)) for name in self._list_runtime_files(manager)]
+        pieces = [
+            _make_rendered_file_record(name, self._render(name, manager))
+            for name in self._list_shell_library_files(manager)
+        ]
         hands = [piece for piece in pieces if piece.name.startswith(CHANGE_FOLDER)]
         pieces[1 : 1 + len(hands)] = _insert_checksum(hands)[0]
         pieces, digest = _insert_checksum(pieces, END)
-        chapters = [*self._build_chapters(manager)]
+        chapters = [*self._render_optional_shell_modules(manager)]
         whole = "".join(piece.text for piece in pieces) + "".join(chapter.text for chapter in chapters)
         texts = {name: text for name, text in split_functions(whole) if name}
         return {
@@ -158,11 +166,13 @@ class RuntimeBuilder:
             },
         }
 
-    def _build_chapters(self, manager: str) -> Iterator[Chapter]:
+    def _render_optional_shell_modules(self, manager: str) -> Iterator[Chapter]:
         """Renders all optional shell modules (chapters), sorted by name."""
         made: dict[str, list[Piece]] = {}
-        for name in self._list_chapter_files():
-            made.setdefault(name.split("/")[1], []).append(_make_piece(name, self._render(name, manager)))
+        for name in self._list_optional_module_files():
+            made.setdefault(name.split("/")[1], []).append(
+                _make_rendered_file_record(name, self._render(name, manager))
+            )
         for name, pieces in made.items():
             pieces, _ = _insert_checksum(pieces)
             yield Chapter(name, "".join(piece.text for piece in pieces), pieces)
@@ -179,7 +189,7 @@ def _insert_checksum(pieces: list[Piece], end: str = "") -> tuple[list[Piece], s
     return [first._replace(text=first.text.replace(NO_DIGEST, digest)), *others], digest
 
 
-def _make_piece(name: str, text: str) -> Piece:
+def _make_rendered_file_record(name: str, text: str) -> Piece:
     """Wraps the text of a rendered shell file in a `Piece`, and makes it end with exactly one empty line."""
     text = text.strip("\n") + "\n\n"
     return Piece(name, text, text.count("\n"))

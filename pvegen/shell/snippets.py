@@ -149,18 +149,18 @@ class Messages:
             if site is not None:
                 self._of_site |= dict.fromkeys(found, name)
                 for message, text in found.items():
-                    if why := _find_message_defect(text):
+                    if why := _find_message_template_error(text):
                         raise make_snippet_error(site, name, 0, f'"{message}" {why}')
             self._texts |= found
 
-    def format_quoted(self, name: str, /, **values: object) -> quote.Sh:
+    def format_shell_quoted_message(self, name: str, /, **values: object) -> quote.Sh:
         """Fills in a message and returns it as one quoted shell word."""
         try:
             return quote.quote_message(self._texts[name], self._fill_missing_values(name, values))
         except _UNFILLED as error:
-            raise self._attribute_format_error(name, error) from error
+            raise self._make_message_format_error(name, error) from error
 
-    def format_fault(self, name: str, /, *, not_in_id: str = "", **values: object) -> quote.Sh:
+    def format_failure_arguments(self, name: str, /, *, not_in_id: str = "", **values: object) -> quote.Sh:
         """Returns the shell arguments `--fault ID TEXT`, which identify and describe a failed check.
 
         The ID consists of the message key and the placeholder values, so it does not depend on wording. `not_in_id`
@@ -168,31 +168,34 @@ class Messages:
         """
         id_template = "|".join([name, *(f"{key}={{{key}}}" for key in values if key != not_in_id)])
         if name + FAILED not in self._texts:
-            text = self.format_quoted(name, **values)
+            text = self.format_shell_quoted_message(name, **values)
         elif name in self._of_site and name + FAILED not in self._of_site:
             # The site has reworded or translated only the condition, so its text is kept.
-            text = quote.Sh(self.format_quoted("expect.not_true", what="") + self.format_quoted(name, **values))
+            text = quote.Sh(
+                self.format_shell_quoted_message("expect.not_true", what="")
+                + self.format_shell_quoted_message(name, **values)
+            )
         else:
-            text = self.format_quoted(name + FAILED, **values)
+            text = self.format_shell_quoted_message(name + FAILED, **values)
         return quote.Sh(f"--fault {quote.quote_message(id_template, values)} {text}")
 
-    def format_check(self, name: str, /, *, not_in_id: str = "", **values: object) -> quote.Sh:
+    def format_check_arguments(self, name: str, /, *, not_in_id: str = "", **values: object) -> quote.Sh:
         """Returns the quoted arguments that describe a check in a script: its failure message, then its condition.
 
         They are the first arguments of the shell functions `need`, `expect` and `leave_to_people`.
         """
         if name + FAILED not in self._texts:
             raise KeyError(name + FAILED)
-        fault = self.format_fault(name, not_in_id=not_in_id, **values)
-        return quote.Sh(f"{fault} \\\n        {self.format_quoted(name, **values)}")
+        fault = self.format_failure_arguments(name, not_in_id=not_in_id, **values)
+        return quote.Sh(f"{fault} \\\n        {self.format_shell_quoted_message(name, **values)}")
 
-    def format_plain(self, name: str, /, **values: object) -> quote.Data:
+    def format_plain_message(self, name: str, /, **values: object) -> quote.Data:
         """Fills in a message and returns it as plain text."""
         shown = {k: ", ".join(v) if isinstance(v, list) else v for k, v in values.items()}
         try:
             return quote.Data(self._texts[name].format_map(self._fill_missing_values(name, shown)))
         except _UNFILLED as error:
-            raise self._attribute_format_error(name, error) from error
+            raise self._make_message_format_error(name, error) from error
 
     def _fill_missing_values(self, name: str, values: dict[str, object]) -> dict[str, object]:
         """Supplies "..." for message placeholders that have no value.
@@ -214,7 +217,7 @@ class Messages:
             for name, text in self._texts.items()
         }
 
-    def _attribute_format_error(self, name: str, error: Exception) -> Exception:
+    def _make_message_format_error(self, name: str, error: Exception) -> Exception:
         """Returns the exception to raise for a formatting error. For a custom message, it names the message file."""
         if name not in self._of_site:
             return error
@@ -249,7 +252,7 @@ def _parse_message_file(site: str | None, name: str, source: bytes) -> dict[str,
     return {f"step.{step}.{word}": found[word] for word in STEP_WORDS if word in found}
 
 
-def _find_message_defect(text: object) -> str:
+def _find_message_template_error(text: object) -> str:
     """Returns why a value is not a valid message template, or "" if it is valid."""
     if not isinstance(text, str):
         return "is not a string"

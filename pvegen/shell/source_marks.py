@@ -48,7 +48,7 @@ def _format_source_mark(snippet: str | None, number: int) -> str:
     return f"\ue003{snippet}:{number}\ue004"
 
 
-def parse_marked_lines(marked: str) -> list[SourceLine]:
+def parse_lines_with_source_positions(marked: str) -> list[SourceLine]:
     """Splits rendered text into lines, and returns each with the template position that it is tagged with.
 
     A line without a tag is part of a multi-line value, and is attributed to the template line that inserted the value.
@@ -64,7 +64,7 @@ def parse_marked_lines(marked: str) -> list[SourceLine]:
     return found
 
 
-def align_with_sources(texts: Iterable[str], printed: list[SourceLine]) -> list[SourceLine]:
+def match_lines_to_template_positions(texts: Iterable[str], printed: list[SourceLine]) -> list[SourceLine]:
     """Finds the template position of each line in `texts`, by matching it in order against the lines in `printed`.
 
     Stops at the first line that has no match.

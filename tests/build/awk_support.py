@@ -7,7 +7,7 @@ import shutil
 import subprocess
 from collections.abc import Iterable, Mapping, Sequence
 
-from pvegen.shell.awk import read_program
+from pvegen.shell.awk import read_awk_program
 
 # PVEGEN_AWKS adds further programs, such as mawk 1.3.3 of Proxmox VE 6, separated by colons.
 _CANDIDATES = ["mawk", "gawk", "original-awk", "busybox", *os.environ.get("PVEGEN_AWKS", "").split(":")]
@@ -32,7 +32,7 @@ def run_awk(
     """Run the files of snippets/awk, followed by the awk text `main`, and return the output. Any error fails the test."""
     options = [word for name, value in (variables or {}).items() for word in ("-v", f"{name}={value}")]
     done = subprocess.run(
-        [*get_awk_command(awk), *options, read_program(*files) + main, *operands],
+        [*get_awk_command(awk), *options, read_awk_program(*files) + main, *operands],
         input=stdin.encode(errors="surrogateescape"),
         capture_output=True,
         env={**os.environ, "LC_ALL": "C"},

@@ -7,7 +7,7 @@ from pathlib import Path
 import workstation
 
 from pvegen.runbook.change import render_change_runbook
-from pvegen.runbook.change.parts import find_change_parts
+from pvegen.runbook.change.parts import list_manual_change_operations
 from pvegen.targets import Targets
 
 TABLES = '[[storage]]\nid = "tank"\ntype = "dir"\npath = "/srv/tank"\n[[user]]\nname = "petr@pve"\n'
@@ -29,5 +29,8 @@ def change(tmp_path: Path, old: str, new: str, *replaced: str) -> tuple[list[str
     """The parts by their kinds, and the files."""
     before, after = workstation.view_of(old, tmp_path), workstation.view_of(new, tmp_path)
     target = Targets(None).load(after.description.cluster.target)
-    kinds = [f"{part.kind} {part.facts.get('node', '')}".strip() for part in find_change_parts(before, after, replaced)]
+    kinds = [
+        f"{part.kind} {part.facts.get('node', '')}".strip()
+        for part in list_manual_change_operations(before, after, replaced)
+    ]
     return kinds, render_change_runbook(before, after, target, [], replaced, {})

@@ -11,7 +11,7 @@ import pytest
 import workstation
 from awk_support import AWKS, COMMON, get_awk_command
 
-from pvegen.shell.awk import list_awk_files, quote_program, read_program
+from pvegen.shell.awk import list_awk_files, quote_awk_program, read_awk_program
 
 MODEL = ("interfaces/model", "interfaces/options", "interfaces/parse", "interfaces/ports")
 EDITS = ("edit", "edit_lines", "edit_moves", "edit_addresses", "edit_routes", "edit_ports", "edit_mtu")
@@ -97,20 +97,20 @@ def test_every_file_belongs_to_a_program() -> None:
 
 @pytest.mark.parametrize("name", PROGRAMS)
 def test_variables_are_declared(name: str) -> None:
-    assert list(find_faults(read_program(*PROGRAMS[name]))) == []
+    assert list(find_faults(read_awk_program(*PROGRAMS[name]))) == []
 
 
 @pytest.mark.parametrize("name", PROGRAMS)
 def test_fields_are_documented(name: str) -> None:
     """A misspelt field, as in Line[line, "txet"], would silently read as empty."""
-    program = read_program(*PROGRAMS[name])
+    program = read_awk_program(*PROGRAMS[name])
     comments = set(re.findall(r"\w+", "\n".join(re.findall(r"^#.*", program, re.MULTILINE))))
     assert sorted({found for found in _FIELD.findall(program) if found[1] not in comments}) == []
 
 
 def test_every_function_is_called() -> None:
     snippets = "".join(path.read_text("utf-8") for path in (workstation.ROOT / "snippets").rglob("*.sh"))
-    code = strip_literals(read_program(*FILES))
+    code = strip_literals(read_awk_program(*FILES))
     definitions = Counter(found[1] for found in _FUNCTION.finditer(code))
     mentions = Counter(re.findall(r"\b(\w+)\(", code + snippets))
     assert [name for name, count in definitions.items() if mentions[name] == count] == []
@@ -118,19 +118,19 @@ def test_every_function_is_called() -> None:
 
 @pytest.mark.parametrize("name", FILES)
 def test_lines_fit(name: str) -> None:
-    assert [line for line in read_program(name).splitlines() if len(line.replace("'", "'\\''")) > 120] == []
+    assert [line for line in read_awk_program(name).splitlines() if len(line.replace("'", "'\\''")) > 120] == []
 
 
 @pytest.mark.parametrize("name", PROGRAMS)
 def test_program_fits_into_one_argument(name: str) -> None:
-    assert len(read_program(*PROGRAMS[name]).encode()) < LONGEST_ARGUMENT
+    assert len(read_awk_program(*PROGRAMS[name]).encode()) < LONGEST_ARGUMENT
 
 
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize("name", PROGRAMS)
 def test_program_compiles(name: str, awk: str) -> None:
     # An exit in BEGIN runs the END rules, so the first of those exits as well.
-    program = "BEGIN { exit }\nEND { exit }\n" + read_program(*PROGRAMS[name])
+    program = "BEGIN { exit }\nEND { exit }\n" + read_awk_program(*PROGRAMS[name])
     done = subprocess.run([*get_awk_command(awk), program], capture_output=True, text=True, check=False)
     assert (done.returncode, done.stderr) == (0, "")
 
@@ -139,7 +139,7 @@ def test_program_compiles(name: str, awk: str) -> None:
 @pytest.mark.ci
 @pytest.mark.parametrize("name", PROGRAMS)
 def test_gawk_lint_is_silent(name: str) -> None:
-    program = "BEGIN { exit }\nEND { exit }\n" + read_program(*PROGRAMS[name])
+    program = "BEGIN { exit }\nEND { exit }\n" + read_awk_program(*PROGRAMS[name])
     done = subprocess.run(["gawk", "--lint", "--posix", program], capture_output=True, text=True, check=False)
     # No program uses all of the shared functions; test_every_function_is_called covers that.
     assert [line for line in done.stderr.splitlines() if "never called" not in line] == []
@@ -147,6 +147,6 @@ def test_gawk_lint_is_silent(name: str) -> None:
 
 def test_quoted_program_reaches_awk_unchanged() -> None:
     done = subprocess.run(
-        ["sh", "-s"], input=f"printf %s {quote_program(*FILES)}", capture_output=True, text=True, check=True
+        ["sh", "-s"], input=f"printf %s {quote_awk_program(*FILES)}", capture_output=True, text=True, check=True
     )
-    assert done.stdout == "\n" + read_program(*FILES)
+    assert done.stdout == "\n" + read_awk_program(*FILES)

@@ -119,7 +119,9 @@ def test_an_image_gets_the_same_name_as_its_bundle(
     for name in ("a.tar", "b.iso"):
         assert run(["bundle", str(built), "--iso", "-o", name]) == 0
     assert sorted(path.name for path in tmp_path.iterdir()) == ["a.iso", "a.tar", "b.iso", "b.tar"]
-    assert iso.is_iso((tmp_path / "b.iso").read_bytes()) and not iso.is_iso((tmp_path / "b.tar").read_bytes())
+    assert iso.is_iso_image((tmp_path / "b.iso").read_bytes()) and not iso.is_iso_image(
+        (tmp_path / "b.tar").read_bytes()
+    )
 
 
 @pytest.mark.parametrize(

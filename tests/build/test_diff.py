@@ -59,7 +59,7 @@ def keys_told(rich: View, own: bool = False, once: bool = False) -> set[tuple[st
     """
     right = {script.node: script.text for script in workstation.rendered(rich)}
     seen = set()
-    for leaf in vary.list_leaves(rich.description):
+    for leaf in vary.list_leaf_keys(rich.description):
         if own and (
             leaf.path[0] in ("cluster", "network", "time", "ssh", "limits", "node") or leaf.value in (None, ())
         ):
@@ -67,7 +67,7 @@ def keys_told(rich: View, own: bool = False, once: bool = False) -> set[tuple[st
         table = table_of(rich.description, leaf.path)
         if once and (table, leaf.path[-1]) in seen:
             continue
-        for changed in vary.vary_description(rich.description, leaf):
+        for changed in vary.generate_description_variants(rich.description, leaf):
             seen.add((table, leaf.path[-1]))
             if leaf.path == ("cluster", "target"):
                 continue
@@ -104,7 +104,7 @@ def test_every_key_of_the_format_is_told_with_its_risk(rich: View, tmp_path: Pat
 
 
 def test_every_step_and_risk_has_its_words() -> None:
-    words = catalogue.load_catalogue().get_topic("review")
+    words = catalogue.load_catalogue().get_message_section("review")
     assert {f"risk_{risk}" for risk in RISKS} - words.keys() == {"risk_none"}
     steps = {
         step.name
@@ -453,8 +453,8 @@ def test_one_thing_to_compare_with(place: Path) -> None:
 
 
 def test_markdown_and_colours(rich: View) -> None:
-    leaf = next(leaf for leaf in vary.list_leaves(rich.description) if leaf.path == ("network", "gateway"))
-    changed = derive_view(next(iter(vary.vary_description(rich.description, leaf))))
+    leaf = next(leaf for leaf in vary.list_leaf_keys(rich.description) if leaf.path == ("network", "gateway"))
+    changed = derive_view(next(iter(vary.generate_description_variants(rich.description, leaf))))
     one = DiffReport(Baseline("a_b", rich), "c*d", compared(rich, changed))
     shown = format_diff_markdown(one)
     assert shown.startswith("Changes from a\\_b to c\\*d:\n\n- **network.gateway: ")

@@ -19,7 +19,7 @@ import pytest
 import workstation
 
 from pvegen import catalogue, targets
-from pvegen.commands.targets import find_differing_facts
+from pvegen.commands.targets import find_differing_os_properties
 from pvegen.describe.derivation.views import View
 from pvegen.plan import plan_scripts
 from pvegen.shell import lint
@@ -136,7 +136,7 @@ def test_neighbours_differ_by_the_facts_that_targets_diff_names(
         parse_facts(targets.get_builtin_targets().read_text(name), targets.load_builtin_target(name).data)
         for name in (old, new)
     ]
-    told = find_differing_facts(*both)
+    told = find_differing_os_properties(*both)
     assert told
     for cluster in CLUSTERS:
         view = views[cluster, min(old, new, key=lambda name: targets.load_builtin_target(name).corosync["links"])]

@@ -55,14 +55,14 @@ def test_nobody_develops_the_released_version() -> None:
 )
 def test_what_needs_it(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, name: str, text: str, needs: bool) -> None:
     """Functions and the frame do, and whatever names what has gone since."""
-    gone = legacy.find_removed_names() | {
+    gone = legacy.find_names_removed_since_legacy_version() | {
         "gone_now",
         "gone.now",
         "need.root {gone_gap}",
         "{gone_value}",
         "steps/gone.sh",
     }
-    monkeypatch.setattr(legacy, "find_removed_names", lambda: gone)
+    monkeypatch.setattr(legacy, "find_names_removed_since_legacy_version", lambda: gone)
     path = tmp_path / name
     path.parent.mkdir(parents=True, exist_ok=True)
     path.write_text(text, "utf-8")

@@ -79,20 +79,20 @@ def test_what_is_the_same_is_not_touched(dist: Path) -> None:
 
 def test_a_node_that_left_the_description_leaves_the_folder(dist: Path) -> None:
     smaller = _folder("one", "a.sh")
-    assert output.find_foreign_files(dist, [smaller]) == []
+    assert output.find_files_not_from_build(dist, [smaller]) == []
     output.write_folders(dist, [smaller])
     assert sorted(os.listdir(dist / "one")) == ["SHA256SUMS", "a.sh", "manifest.toml"]
 
 
 def test_a_script_that_was_changed_by_hand_is_built_anew(dist: Path) -> None:
     (dist / "one" / "a.sh").write_text("edited")
-    assert output.find_foreign_files(dist, OLD) == []
+    assert output.find_files_not_from_build(dist, OLD) == []
     output.write_folders(dist, OLD)
     assert _is(dist, OLD)
 
 
 def test_other_clusters_stay(dist: Path) -> None:
-    assert output.find_foreign_files(dist, [NEW[0]]) == []
+    assert output.find_files_not_from_build(dist, [NEW[0]]) == []
     output.write_folders(dist, [NEW[0]])
     assert _is(dist, [NEW[0], OLD[1]])
 
@@ -132,7 +132,9 @@ def test_files_can_be_read_by_whoever_the_umask_lets(tmp_path: Path) -> None:
 )  # fmt: skip
 def test_what_no_build_made_is_a_stray(dist: Path, make: object, found: str | None) -> None:
     make(dist)  # type: ignore[operator]
-    assert output.find_foreign_files(dist, NEW) == ([str(dist / found) + "/" * found.endswith("/")] if found else [])
+    assert output.find_files_not_from_build(dist, NEW) == (
+        [str(dist / found) + "/" * found.endswith("/")] if found else []
+    )
 
 
 def test_a_stray_stops_a_build_and_a_check(tmp_path: Path) -> None:
@@ -507,4 +509,4 @@ def test_an_output_folder_that_cannot_be_read_is_told_with_what_to_do(
 
 def test_another_clusters_folder_that_cannot_be_read_is_left_alone(dist: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     _refuse(monkeypatch, dist / "two")
-    assert output.find_foreign_files(dist, NEW[:1]) == []
+    assert output.find_files_not_from_build(dist, NEW[:1]) == []

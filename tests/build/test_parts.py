@@ -12,7 +12,7 @@ import workstation
 from repository_support import Repository, read_documented_command
 
 from pvegen.errors import EXIT_CHANGES, EXIT_FAILURE
-from pvegen.output.parts import assemble_script, is_part_path, split_into_parts
+from pvegen.output.parts import assemble_script, is_script_part_file, split_scripts_into_part_files
 
 CHECK = ("build", "--no-lint", "--check")
 DESCRIPTION = workstation.small(target="pve-9")
@@ -26,9 +26,9 @@ def repository(tmp_path: Path) -> Repository:
 @pytest.mark.parametrize("example", workstation.EXAMPLES, ids=lambda path: path.stem)
 def test_scripts_are_their_parts_and_no_part_is_repeated(example: Path) -> None:
     scripts = workstation.rendered(workstation.view(example))
-    files = split_into_parts(scripts)
+    files = split_scripts_into_part_files(scripts)
     assert [assemble_script(files, script.node) for script in scripts] == [script.text.encode() for script in scripts]
-    assert all(map(is_part_path, files))
+    assert all(map(is_script_part_file, files))
     assert max(Counter(content for name, content in files.items() if name.endswith(".sh")).values()) == 1
 
 
@@ -37,8 +37,8 @@ def test_different_runtimes_share_their_common_files(tmp_path: Path) -> None:
         workstation.rendered(workstation.view_of(workstation.small(target=target, nodes=[node]), tmp_path))[0]
         for target, node in (("pve-9", "a"), ("alt-p8", "b"))
     ]
-    files = split_into_parts(scripts)
-    assert files == split_into_parts(scripts[::-1])
+    files = split_scripts_into_part_files(scripts)
+    assert files == split_scripts_into_part_files(scripts[::-1])
     assert [assemble_script(files, node) for node in "ab"] == [script.text.encode() for script in scripts]
     assert sum(b"\nset_unit() {\n" in content for content in files.values()) == 1
 

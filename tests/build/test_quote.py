@@ -127,16 +127,16 @@ def test_a_variable_does_not_run_into_what_follows() -> None:
 
 def test_variables_never_come_from_data() -> None:
     with pytest.raises(TypeError):
-        quote.mark_as_expansion(Data("$x"))
+        quote.mark_for_variable_expansion(Data("$x"))
     with pytest.raises(ValueError, match="messages do not support"):
-        quote.mark_as_expansion("$1${2:+ $2}")
+        quote.mark_for_variable_expansion("$1${2:+ $2}")
 
 
 def test_only_names_go_in_unquoted() -> None:
-    assert quote.mark_as_shell("step_one two") == "step_one two"
+    assert quote.mark_as_shell_code("step_one two") == "step_one two"
     for text in ("a;b", "$x", "a\nb", "'", "a(", "x=y"):
         with pytest.raises(ValueError, match="without quotes"):
-            quote.mark_as_shell(text)
+            quote.mark_as_shell_code(text)
 
 
 def test_a_comment_stays_one_whatever_it_says() -> None:

@@ -14,7 +14,7 @@ from history import LAST_RELEASE, export_release
 
 from pvegen.build import build_clusters
 from pvegen.describe.derivation.views import View
-from pvegen.shell.legacy import find_command_words, find_legacy_snippets
+from pvegen.shell.legacy import find_legacy_snippets, find_shell_command_names
 from pvegen.shell.site import find_unused_snippets
 from pvegen.shell.snippets import Messages, find_snippets_folder
 
@@ -64,7 +64,7 @@ def test_functions_that_released_steps_call_still_exist(release: Path) -> None:
     removed = list_shared_functions(release / "snippets") - list_shared_functions(Path(find_snippets_folder()))
     steps = {path.name: path.read_text("utf-8") for path in (release / "snippets/steps").glob("*.sh")}
     assert len(steps) > 20
-    assert {name: calls for name, text in steps.items() if (calls := removed & {*find_command_words(text)})} == {}
+    assert {name: calls for name, text in steps.items() if (calls := removed & {*find_shell_command_names(text)})} == {}
 
 
 def test_released_message_keys_still_exist(release: Path) -> None:
@@ -85,7 +85,7 @@ def test_released_snippets_render_complete_scripts(
     scripts = {script.own: script for view in views for script in workstation.rendered(view, renderer)}
     for script in scripts.values():
         steps = script.own.partition("\neach_step() {")[2]
-        assert steps and (functions & {*find_command_words(steps)}) - {*FUNCTION.findall(script.text)} == set()
+        assert steps and (functions & {*find_shell_command_names(steps)}) - {*FUNCTION.findall(script.text)} == set()
     used = {snippet for script in scripts.values() for _, snippet in script.origins}
     assert {f"steps/{path.name}" for path in (release / "snippets/steps").glob("*.sh")} - used == set()
 

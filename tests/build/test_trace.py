@@ -11,7 +11,7 @@ import pytest
 import workstation
 
 from pvegen import __version__, targets
-from pvegen.commands.trace import split_location
+from pvegen.commands.trace import split_file_and_position
 from pvegen.describe.derivation.views import View
 from pvegen.review import variants as vary
 from pvegen.review.trace import Tracer
@@ -50,7 +50,7 @@ def test_a_line_with_an_address_is_of_the_key_that_holds_it(example: str, index:
     """Each line of the steps that has the address of a node or a gateway comes from that key and no other address."""
     one = tracer(example, index)
     held: dict[str, set[str]] = {}
-    for leaf in vary.list_leaves(view(example).description):
+    for leaf in vary.list_leaf_keys(view(example).description):
         for value in leaf.value if isinstance(leaf.value, tuple) else (leaf.value,):
             if not str(leaf.path[-1]).endswith("network") and ADDRESS.fullmatch(text := str(value).split("/")[0]):
                 held.setdefault(text, set()).add(".".join(map(str, leaf.path)))
@@ -273,4 +273,4 @@ def test_a_description_is_found_however_it_is_saved(tmp_path: Path) -> None:
 @pytest.mark.parametrize("place", ["118", "time", "not ok 5 - names: host names of all nodes"])
 @pytest.mark.parametrize("file", ["dist/mypve/pve1.sh", "C:\\dist\\mypve\\pve1.sh", "c:/dist/mypve/pve1.sh"])
 def test_a_place_is_told_from_its_file(file: str, place: str) -> None:
-    assert split_location(f"{file}:{place}") == (file, place)
+    assert split_file_and_position(f"{file}:{place}") == (file, place)

@@ -21,7 +21,7 @@ CODES = sorted(code for code in WHOLE if code.startswith("PVE"))
 def test_codes_read_one_by_one_are_those_of_the_whole_file() -> None:
     texts = catalogue.load_catalogue("en")
     assert texts.codes == CODES
-    assert {code: texts.get_entry(code)._asdict() for code in CODES} == {
+    assert {code: texts.get_diagnostic_texts(code)._asdict() for code in CODES} == {
         code: {"code": code, **WHOLE[code]} for code in CODES
     }
 
@@ -45,7 +45,7 @@ def test_every_language_uses_the_facts_of_the_english_text(language: str) -> Non
     other = catalogue.load_catalogue(language)
     for code in CODES:
         for name in ("what", "do"):
-            assert fields(getattr(other.get_entry(code), name)) <= fields(WHOLE[code]["what"]) | fields(
+            assert fields(getattr(other.get_diagnostic_texts(code), name)) <= fields(WHOLE[code]["what"]) | fields(
                 WHOLE[code]["do"]
             )
 
@@ -68,8 +68,8 @@ def test_a_second_language_falls_back_to_english(tmp_path: Path) -> None:
     (tmp_path / "report.toml").write_text('[report]\nerror = "ошибка"\n', "utf-8")
     (tmp_path / "errors-keys.toml").write_text('[PVE101]\ntitle = "неизвестный ключ"\n', "utf-8")
     both = catalogue.Catalogue([str(tmp_path), str(PACKAGE / "messages" / "en")])
-    assert both.get_topic("report")["error"] == "ошибка"
-    assert both.get_topic("report")["warning"] == "warning"
-    assert both.get_entry("PVE101").title == "неизвестный ключ"
-    assert both.get_entry("PVE101").what == WHOLE["PVE101"]["what"]
+    assert both.get_message_section("report")["error"] == "ошибка"
+    assert both.get_message_section("report")["warning"] == "warning"
+    assert both.get_diagnostic_texts("PVE101").title == "неизвестный ключ"
+    assert both.get_diagnostic_texts("PVE101").what == WHOLE["PVE101"]["what"]
     assert both.codes == CODES

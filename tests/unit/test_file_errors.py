@@ -170,7 +170,7 @@ def test_target_that_does_not_exist_yet(
 
 
 def test_the_description_to_start_from_has_no_mistake() -> None:
-    text = textwrap.dedent(catalogue.load_catalogue().get_entry("PVE011").explain.partition("\n\n")[2])
+    text = textwrap.dedent(catalogue.load_catalogue().get_diagnostic_texts("PVE011").explain.partition("\n\n")[2])
     Path("cluster.toml").write_text(text, "utf-8")
     loaded = load_description("cluster.toml")
     assert loaded.view is not None and {mistake.code for mistake in loaded.mistakes} == {"PVE901"}

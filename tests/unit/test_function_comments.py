@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pvegen.shell.call_comments import annotate_first_calls
+from pvegen.shell.call_comments import add_comments_to_first_function_calls
 
 USES = {"want_link": "want_link LINK TARGET: it is a link", "want_mode": "want_mode FILE MODE: it has these rights"}
 
@@ -18,7 +18,7 @@ the last'
 '
 }"""
     assert (
-        annotate_first_calls(step, USES, set())
+        add_comments_to_first_function_calls(step, USES, set())
         == """\
 step_note() {
     want_setting /etc/motd NOTE 'it'\\''s the first line
@@ -37,5 +37,11 @@ def test_marks_of_values_take_no_room() -> None:
     told = "x" * 60
     line = "    want_copy " + "y" * 39
     value = line.replace("y" * 39, f"\ue000{'y' * 39}\ue001")
-    assert annotate_first_calls(value, {"want_copy": f"want_copy FILE: {told}"}, set()) == f"{value} # {told}"
-    assert annotate_first_calls(f"{value}y", {"want_copy": f"want_copy FILE: {told}"}, set()) != f"{value}y # {told}"
+    assert (
+        add_comments_to_first_function_calls(value, {"want_copy": f"want_copy FILE: {told}"}, set())
+        == f"{value} # {told}"
+    )
+    assert (
+        add_comments_to_first_function_calls(f"{value}y", {"want_copy": f"want_copy FILE: {told}"}, set())
+        != f"{value}y # {told}"
+    )

@@ -98,7 +98,7 @@ def test_a_file_is_read_alike_however_it_is_saved(tmp_path: Path, saved: str) ->
 @pytest.mark.parametrize("code", ["PVE007", "PVE008", "PVE668"])
 def test_a_code_that_is_no_more_given_is_still_explained(code: str) -> None:
     """Reports of earlier versions have it."""
-    assert "Earlier versions" in catalogue.load_catalogue().get_entry(code).explain
+    assert "Earlier versions" in catalogue.load_catalogue().get_diagnostic_texts(code).explain
 
 
 def test_no_such_file(tmp_path: Path) -> None:

@@ -168,7 +168,7 @@ def test_clocks_that_differ_are_told() -> None:
     for line in ("clock pve1 5000", "clock pve1 -4999", "clock pve1 1e9", "clock pve1", "clock pve1 999999999"):
         assert told(ALL[0], receipt("pve2", line), ALL[2]) == [], line
     picture = summarize_receipts([ALL[0], receipt("pve2", "clock pve1 -61000", "clock pve3 7000"), ALL[2]], BUILT, NOW)
-    assert [text_report.format_remark(remark) for remark in picture.inconsistencies] == [
+    assert [text_report.format_report_message(remark) for remark in picture.inconsistencies] == [
         "the clock of pve1 is 61 s behind that of pve2",
         "the clock of pve3 is 7 s ahead of that of pve2",
     ]
@@ -391,11 +391,13 @@ def test_very_many_lines_stay_bounded(kind: str) -> None:
 def test_one_wrong_letter_is_seen(data: bytes, place: int, letter: str) -> None:
     right = digest.compute_short_digest(data)
     assert (
-        digest.normalize_typed_digest(right) == digest.normalize_typed_digest(right.lower().replace("-", " ")) == right
+        digest.normalize_user_entered_checksum(right)
+        == digest.normalize_user_entered_checksum(right.lower().replace("-", " "))
+        == right
     )
     letters = right.replace("-", "")
     wrong = letters[:place] + letter + letters[place + 1 :]
-    assert digest.normalize_typed_digest(wrong) == (right if wrong == letters else None)
+    assert digest.normalize_user_entered_checksum(wrong) == (right if wrong == letters else None)
 
 
 @given(st.binary(max_size=50), st.integers(0, 19))
@@ -404,7 +406,7 @@ def test_two_letters_that_changed_places_are_seen(data: bytes, place: int) -> No
     one, other = letters[place], letters[place + 1]
     # Luhn's sum does not see the first and the last digit of the alphabet change places.
     if one != other and {one, other} != {digest.ALPHABET[0], digest.ALPHABET[-1]}:
-        assert digest.normalize_typed_digest(letters[:place] + other + one + letters[place + 2 :]) is None
+        assert digest.normalize_user_entered_checksum(letters[:place] + other + one + letters[place + 2 :]) is None
 
 
 def test_what_looks_alike_is_not_in_it() -> None:

@@ -15,7 +15,7 @@ from pvegen.describe.document.source import Place, Source
 from pvegen.describe.load import load_description_text
 from pvegen.diagnostic import Diagnostic
 from pvegen.report import fingerprints, paths
-from pvegen.report.text import lay_out_for_terminal
+from pvegen.report.text import compute_terminal_line_layout
 
 
 def rendered(text: str, place: Place, form: str = "text", *, name: str = "x.toml", colour: bool = False) -> str:
@@ -51,7 +51,7 @@ def test_long_lines_are_cut_around_the_place() -> None:
 
 
 def test_columns_go_on_after_the_last_character() -> None:
-    assert lay_out_for_terminal("a\tЖ日") == ("a   Ж日", [0, 1, 4, 5, 7])
+    assert compute_terminal_line_layout("a\tЖ日") == ("a   Ж日", [0, 1, 4, 5, 7])
 
 
 @pytest.mark.parametrize("form", report.FORMATS)

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from pvegen import errors, targets
-from pvegen.commands.targets import collect_capabilities, find_differing_facts, format_value_change
+from pvegen.commands.targets import collect_capabilities, find_differing_os_properties, format_value_change
 from pvegen.main import run
 from pvegen.shell.snippets import find_snippets_folder
 from pvegen.targets import Targets, validation
@@ -163,7 +163,7 @@ def test_the_difference_of_two(capsys: pytest.CaptureFixture[str]) -> None:
     )
     heads = [line.split(":")[0] for line in rest if line and not line.startswith(" ")]
     assert count.startswith(f"{len(heads)} of {len(facts_of('alt-p8'))} facts differ") and blank == ""
-    assert heads == [x.name for x, y in find_differing_facts(facts_of("alt-p8"), facts_of("alt-p11"))]
+    assert heads == [x.name for x, y in find_differing_os_properties(facts_of("alt-p8"), facts_of("alt-p11"))]
     assert (
         'network.manager: "etcnet" → "ifupdown2"\n      alt-p8   PVE up to 8.2.3 on ALT [read: changelog of pve-common]\n'
         in out

@@ -58,7 +58,7 @@ class InitAnswers:
             return str(refused)
         for diagnostic in loaded.mistakes:
             if not diagnostic.is_warning:
-                entry = texts.get_entry(diagnostic.code)
+                entry = texts.get_diagnostic_texts(diagnostic.code)
                 # Line numbers mean nothing at a prompt.
                 return re.sub(
                     r" \(line \d+\)",
@@ -114,7 +114,7 @@ def _add_prefix_length(address: str, length: int) -> str:
 
 def render_starter_description(answers: InitAnswers, file: str = DEFAULT) -> str:
     """Return the text of the description, with explanatory comments. Raises UserError for an unusable answer."""
-    words = catalogue.load_catalogue().get_topic("init")
+    words = catalogue.load_catalogue().get_message_section("init")
     known = get_builtin_targets()
     title = known.load(answers["target"]).title if answers["target"] in known.list_names() else ""
     facts = {

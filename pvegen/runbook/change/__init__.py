@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from pvegen import __version__
 from pvegen.describe.derivation.views import View
 from pvegen.plan import plan_scripts
-from pvegen.runbook.change.parts import find_change_parts
+from pvegen.runbook.change.parts import list_manual_change_operations
 from pvegen.runbook.change.steps import SCRIPT, build_change_steps, render_change_script
 from pvegen.runbook.renderer import PageRenderer
 from pvegen.targets import Target
@@ -32,7 +32,7 @@ def render_change_runbook(
     - `replaced`: the nodes that get a new machine.
     - `digests`: the checksum of each node's new script.
     """
-    found = find_change_parts(old, new, replaced)
+    found = list_manual_change_operations(old, new, replaced)
     # Before version 3, corosync reads its links only at startup, so they must be changed manually.
     by_script = [part for part in found if part.kind != "links" or target.pve["corosync"] == 3]
     network_steps = {

@@ -49,7 +49,7 @@ class RemovedObject(NamedTuple):
     line: str
 
 
-def find_change_parts(old: View, new: View, replaced: Sequence[str]) -> list[Part]:
+def list_manual_change_operations(old: View, new: View, replaced: Sequence[str]) -> list[Part]:
     """Return the manual operations that take a cluster from the old description to the new one, in dependency order.
 
     A node whose address changes leaves and joins again, because Proxmox VE cannot change the address of a member.
