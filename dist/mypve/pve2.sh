@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d7590b41350392ac5886653ec29d7ce4091c98bba4cf0c954a2445d34c98502d'
+digest='cfcd97f3896af3ffdc2c55d956098f78a6dbd417497c2aa896ed39dece83d3a3'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1333,7 +1333,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.4.0 etcnet 03aa246d3dcf5bf5d5f9cf40cc4fef556ef4a5c0332d97e6273a447d497fa6e0
+# RUNTIME 0.4.0 etcnet 26f5166ee80ae66fceb450a71553b8fe925e11e089396dcea8dd7d28e95b866d
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3227,20 +3227,30 @@ compare_with_plan() {
         change == "" || $0 == "" || /^info / { next }
         /^title / { title = substr($0, 7); next }
         $0 == "mark conditional" { is_conditional = is_pending; next }
-        $0 == "mark unknown" { if (!is_pending) accepts_any[change]; next }
+        $0 == "mark unknown" { if (!is_pending) is_unknown[change]; next }
         is_pending { pending[++count] = $0; if (/^[-+]/) has_values = 1; next }
+        match($0, /^[+][^=]*[+]=/) { merged[change, substr($0, 1, RLENGTH - 1)] }
         { planned[change, $0]; planned_lines[change, ++planned_count[change]] = $0 }
         END { judge() }
 
+        function is_covered(line,    key) {
+            if ((change, line) in planned) return 1
+            # The command that changes an object follows from its values.
+            if (line ~ /^run /) return kind == "object" && (has_values || change in is_unknown)
+            if (!(change in is_unknown)) return 0
+            # The old value is unknown, and so is the result of adding parts to it ("+KEY+=PARTS").
+            key = line
+            sub(/=.*/, "", key)
+            return line ~ /^-/ || (change, key "+") in merged
+        }
         function judge(    i, added, is_now, reason, text) {
-            # The options of the command that changes an object follow from its values.
             for (i = 1; i <= count; i++) {
                 is_now[pending[i]]
-                if ((change, pending[i]) in planned || kind == "object" && has_values && pending[i] ~ /^run /) continue
+                if (is_covered(pending[i])) continue
                 added = added "+" pending[i] "\n"
                 if (pending[i] ~ /^before /) reason = "edited"
             }
-            if (added != "" && !is_conditional && !(change in accepts_any)) {
+            if (added != "" && !is_conditional) {
                 if (kind == "command" || !(change in planned_count)) reason = "new"
                 for (i = 1; reason != "new" && i <= planned_count[change]; i++)
                     if (!(planned_lines[change, i] in is_now)) text = text "-" planned_lines[change, i] "\n"

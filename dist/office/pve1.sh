@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a5fe3568ae68ab44e1cb6b80c113a75030e92d214679d2885e43ad70a4ab9c02'
+digest='f1e45f962d8d0a6fa0baf9777d99abc2b6ed93de6743d52c14804dd23cb5ae43'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -896,7 +896,7 @@ accepts_writes() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.4.0 ifupdown2 eba11e942a8b5ce20c9dd36d39676c5dcfe0b2dff89d68d752e53dc22b437d8b
+# RUNTIME 0.4.0 ifupdown2 8438aea3f7340da8de32cd259d4cef442daa2e26b86ac4f79988b4ecdba7fb28
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -2791,20 +2791,30 @@ compare_with_plan() {
         change == "" || $0 == "" || /^info / { next }
         /^title / { title = substr($0, 7); next }
         $0 == "mark conditional" { is_conditional = is_pending; next }
-        $0 == "mark unknown" { if (!is_pending) accepts_any[change]; next }
+        $0 == "mark unknown" { if (!is_pending) is_unknown[change]; next }
         is_pending { pending[++count] = $0; if (/^[-+]/) has_values = 1; next }
+        match($0, /^[+][^=]*[+]=/) { merged[change, substr($0, 1, RLENGTH - 1)] }
         { planned[change, $0]; planned_lines[change, ++planned_count[change]] = $0 }
         END { judge() }
 
+        function is_covered(line,    key) {
+            if ((change, line) in planned) return 1
+            # The command that changes an object follows from its values.
+            if (line ~ /^run /) return kind == "object" && (has_values || change in is_unknown)
+            if (!(change in is_unknown)) return 0
+            # The old value is unknown, and so is the result of adding parts to it ("+KEY+=PARTS").
+            key = line
+            sub(/=.*/, "", key)
+            return line ~ /^-/ || (change, key "+") in merged
+        }
         function judge(    i, added, is_now, reason, text) {
-            # The options of the command that changes an object follow from its values.
             for (i = 1; i <= count; i++) {
                 is_now[pending[i]]
-                if ((change, pending[i]) in planned || kind == "object" && has_values && pending[i] ~ /^run /) continue
+                if (is_covered(pending[i])) continue
                 added = added "+" pending[i] "\n"
                 if (pending[i] ~ /^before /) reason = "edited"
             }
-            if (added != "" && !is_conditional && !(change in accepts_any)) {
+            if (added != "" && !is_conditional) {
                 if (kind == "command" || !(change in planned_count)) reason = "new"
                 for (i = 1; reason != "new" && i <= planned_count[change]; i++)
                     if (!(planned_lines[change, i] in is_now)) text = text "-" planned_lines[change, i] "\n"

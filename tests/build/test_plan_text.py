@@ -94,6 +94,7 @@ def test_text_cannot_forge_lines_of_a_plan(tmp_path: Path) -> None:
 
 
 OBJECT = "change access object user/a\ntitle t\nrun mod --x 1 --y 2\n-x=0\n+x=1\n-y=0\n+y=2"
+UNKNOWN = "change access object user/a\ntitle t\nmark unknown\nrun add --x 1 --y 2\n+x=1\n+y+=2"
 UNIT = "change time unit chrony\ntitle t\nrun systemctl enable chrony\nrun systemctl start chrony"
 
 
@@ -106,6 +107,9 @@ UNIT = "change time unit chrony\ntitle t\nrun systemctl enable chrony\nrun syste
         (OBJECT, "change access object user/a\ntitle t\nrun add --x 1 --y 2", ["different"]),
         (OBJECT, OBJECT.replace("user/a", "user/b"), ["new"]),
         (OBJECT.replace("title t", "title t\nmark unknown"), OBJECT.replace("-y=0", "-y=5"), []),
+        (UNKNOWN, OBJECT.replace("+y=2", "+y=2,7"), []),
+        (UNKNOWN, OBJECT.replace("+x=1", "+x=3"), ["different"]),
+        (UNKNOWN, f"{OBJECT}\n-disable=\n+disable=1", ["different"]),
         (UNIT, UNIT.replace("run systemctl enable chrony\n", ""), []),
         (UNIT, f"{UNIT}\nrun systemctl mask chrony", ["different"]),
         (UNIT, f"{UNIT}\nmark irreversible", ["different"]),

@@ -1,9 +1,9 @@
 """Runs a node script where the kernel forbids changes, and returns every change that it attempted.
 
-All mounts are read-only except the script's log directory and /dev. The script has no capability but reading any file
-and pinging, so it cannot change the network, mounts, the clock or kernel settings. strace records the
-system calls, so a denied change is noticed even if its error is ignored. Signals to other processes and requests to
-systemd cannot be forbidden to root in this way, and are found in the trace.
+All mounts are read-only except the script's log directory and /dev, where clients of corosync and pmxcfs keep shared
+memory. The script has no capability but reading any file and pinging, so it cannot change the network, mounts, the
+clock or kernel settings. strace records the system calls, so a denied change is noticed even if its error is ignored.
+Signals to other processes and requests to systemd cannot be forbidden to root in this way, and are found in the trace.
 """
 
 from __future__ import annotations
@@ -26,9 +26,10 @@ CONFINE = r"""
 set -e
 writable=$1
 shift
-for path in $writable; do [ -e "$path" ] || mkdir -p "$path"; mount --bind "$path" "$path"; done
+mkdir -p "${writable%% *}"
+for path in $writable; do [ -e "$path" ] || touch "$path"; mount --bind "$path" "$path"; done
 for path in $(findmnt -rn -o TARGET | sort -u); do
-    case " $writable /dev /dev/pts /proc " in *" $path "*) ;; *) mount -o remount,bind,ro "$path" ;; esac
+    case " $writable /dev /dev/pts /dev/shm /proc " in *" $path "*) ;; *) mount -o remount,bind,ro "$path" ;; esac
 done
 mount --bind /proc/sys /proc/sys
 mount -o remount,bind,ro /proc/sys
@@ -53,7 +54,7 @@ class ConfinedRun:
 
 
 def run_confined(node: Machine, *command: str, writable: Sequence[str] = ()) -> ConfinedRun:
-    """Runs a command on the node under these restrictions. WRITABLE lists further paths that stay writable."""
+    """Runs a command on the node under these restrictions. WRITABLE lists further files that stay writable."""
     node.put("/usr/sbin/find", FIND, 0o755)
     paths = " ".join([support.LOG, *writable])
     unshare = ["unshare", "--mount", "--propagation", "private"]

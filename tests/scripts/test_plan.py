@@ -200,3 +200,24 @@ def test_a_firewall_rule_is_removed_by_its_later_number(make: Make) -> None:
     assert "\nrun pvesh delete /cluster/firewall/groups/pvegen/1\n" in make_plan(box, "--only", "firewall")
     apply_exactly(box, "--only", "firewall")
     assert re.findall(r"-dport (\d+)", box.read("/etc/pve/firewall/cluster.fw")) == ["9200"]
+
+
+def test_the_old_url_of_a_webhook_is_hidden_but_compared(make: Make) -> None:
+    hook = '[[notifications.webhook]]\nname = "chat"\nmethod = "post"\nurl = "https://chat.example.org/new"\n'
+    box = make(ONE + hook, system="pve-9:iso")
+    path = "/cluster/notifications/endpoints/webhook"
+    box.run(f"pvesh create {path} --name chat --method post --url https://chat.example.org/hunter2").check()
+    plan = make_plan(box, "--only", "notifications")
+    assert "hunter2" not in plan and "\n+url=https://chat.example.org/new\n" in plan
+    box.run(f"pvesh set {path}/chat --url https://chat.example.org/hunter3").check()
+    assert "hunter3" not in apply_plan(box, "--only", "notifications").expect(78).stdout
+
+
+def test_all_values_are_planned_while_the_old_ones_are_unknown(make: Make) -> None:
+    """pmxcfs is stopped when the plan is made, so the user seems to be new."""
+    box = make(ONE + OBJECTS, system="pve-9:iso")
+    box.run("pveum useradd anna@pam --comment old && systemctl stop pve-cluster").check()
+    [user] = [change for change in parse_changes(make_plan(box)) if change.name == "user/anna@pam"]
+    assert {"mark unknown", "+comment=Anna", "+email=anna@example.org"} <= set(user.lines)
+    apply_plan(box).expect(0)
+    assert ":anna@example.org:Anna:" in box.read("/etc/pve/user.cfg")

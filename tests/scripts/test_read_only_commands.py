@@ -60,6 +60,8 @@ def test_all_three_commands_before_and_after_apply(target: str) -> None:
     with Nodes(description(target, own, tables=OBJECTS + (CEPH if has_ceph else ""))) as nodes:
         for name, box in nodes.node.items():
             install_ceph(box, DISK)
+            # verify calls "pvesm status", which activates storages. On a real node pvestatd has done so already.
+            box.run("pvesm status")
             for command in ("check", "plan", "verify"):
                 assert_read_only(box, f"/root/{name}.sh", command, MOCK_LOG)
         nodes.form()

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='201fff0d76833ee2052012903a8de4db108abc44005cecdc16ae4f65bd9841dd'
+digest='c6b4c23f2ebe846b2c27b26a34b413d0dd891d7b562a7eb2b06d2cb1e9e126b3'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

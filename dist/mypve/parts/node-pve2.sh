@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d7590b41350392ac5886653ec29d7ce4091c98bba4cf0c954a2445d34c98502d'
+digest='cfcd97f3896af3ffdc2c55d956098f78a6dbd417497c2aa896ed39dece83d3a3'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

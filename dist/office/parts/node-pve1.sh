@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a5fe3568ae68ab44e1cb6b80c113a75030e92d214679d2885e43ad70a4ab9c02'
+digest='f1e45f962d8d0a6fa0baf9777d99abc2b6ed93de6743d52c14804dd23cb5ae43'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

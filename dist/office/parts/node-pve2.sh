@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e660b697552757057fffa3d3589986bf5cfef3db7865d875586f5624d3910b42'
+digest='a79d29829b083f07049e462ee8da6d440a8e1b1a6c7bdeb57752190f5120a0dc'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a90b05f557589ec4460f78e3e821cc2b1825ffeba05d5644989f7ce512d3c151'
+digest='6d45441c30a890bcf72ddd16eac7570be85dab742ea1a670709dc25e28e21fc3'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

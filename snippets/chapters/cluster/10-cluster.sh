@@ -47,19 +47,45 @@ change_thing() {
 }
 
 # describe_run_in_cluster COMMAND...: describes a change of $thing, for a plan. If $changed_object names it, the change
-# is identified by its old and new values. The old values of a built-in object are unknown until its file lists it.
+# is identified by its old and new values. If the old ones are unknown, all described values are listed.
 describe_run_in_cluster() {
     if [ -z "${changed_object:-}" ]; then
         printf 'command %s\n' "$1"
     else
         printf 'object %s\n' "$changed_object"
-        if is_cluster_state_unknown || [ -n "${has_implicit_values:-}" ]; then
-            printf 'mark unknown\n'
-            change_difference=$(printf '%s\n' "$change_difference" | sed '/^-/d')
-        fi
+    fi
+    if [ -n "${has_unknown_values:-}" ]; then
+        printf 'mark unknown\n'
+        change_difference=$(decode_escapes "$(list_described_values)")
     fi
     printf 'run %s\n' "$thing_ran"
-    print_change_difference
+    print_change_difference | hide_old_values
+}
+
+# list_described_values: prints "+KEY=VALUE" for each key in $thing_words, with several values joined as in a difference.
+list_described_values() {
+    printf '%s\n' "${thing_words:-}" | awk '
+        at = index($0, "=") {
+            key = substr($0, 1, at)
+            if (key in values) values[key] = values[key] ","; else keys[++count] = key
+            values[key] = values[key] substr($0, at + 1)
+        }
+        END { for (i = 1; i <= count; i++) print "+" keys[i] values[keys[i]] }'
+}
+
+# hide_old_values <DIFFERENCE: replaces an old URL or request body by a salted checksum. These do not come from the
+# description, and the URL of a webhook is often its only credential.
+hide_old_values() {
+    while IFS= read -r value_line; do
+        case ${value_line%%=*} in -url | -body | -*-url)
+            if [ -n "${value_line#*=}" ]; then
+                value_sum=$(printf '%s' "$(cat /etc/machine-id 2>/dev/null)$value_line" | sha256sum | cut -c -16)
+                value_line="${value_line%%=*}=(hidden, checksum $value_sum)"
+            fi
+            ;;
+        esac
+        printf '%s\n' "$value_line"
+    done
 }
 
 # make_so [--fault ID TEXT] TEST COMMAND...: runs the command for $thing unless the test succeeds. TEST is a function

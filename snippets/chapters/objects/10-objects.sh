@@ -42,6 +42,13 @@ want_thing() {
     if is_cluster_state_unknown; then conditionally plan_all_values "$@"; fi
 }
 
+# are_old_values_unknown: returns whether check cannot read the values that $thing will have before its change. A
+# built-in object has default values, which appear in its file only when something else is written there.
+are_old_values_unknown() {
+    if is_cluster_state_unknown; then return 0; fi
+    [ "$thing_create" = "$thing_change" ] && [ "$thing" != options ] && ! value_of "$thing" type
+}
+
 # plan_all_values WORD...: plans to set every described value of $thing, although it seems to have them already.
 plan_all_values() {
     thing_always=all
@@ -60,12 +67,10 @@ END
     # shellcheck disable=SC2086 # split into words on purpose
     set -- "$@" ${thing_more:-}
     changed_object=$thing
-    if [ -n "$is_planning" ] && [ "$thing_create" = "$thing_change" ] && [ "$thing" != options ]; then
-        value_of "$thing" type || has_implicit_values=yes
-    fi
+    if [ -n "$is_planning" ] && are_old_values_unknown; then has_unknown_values=yes; fi
     change_thing "$@"
     set -- "$?"
-    changed_object='' has_implicit_values=''
+    changed_object='' has_unknown_values=''
     return "$1"
 }
 

@@ -3,6 +3,7 @@
 # include the keys in $thing_always, which may be "all". If a fixed option differs, $other_is has its current value.
 thing_is() {
     thing_there='' other_is=''
+    if [ -n "${is_planning:-}" ]; then thing_words=$(printf '%s\n' "$@"); fi
     if [ "${thing_create:-}" = "${thing_change:-}" ]; then thing_there=yes; fi
     thing_differs=$(cluster_values "$thing" | perl -e '
         my ($there, $always, @words) = @ARGV;

@@ -91,20 +91,30 @@ compare_with_plan() {
         change == "" || $0 == "" || /^info / { next }
         /^title / { title = substr($0, 7); next }
         $0 == "mark conditional" { is_conditional = is_pending; next }
-        $0 == "mark unknown" { if (!is_pending) accepts_any[change]; next }
+        $0 == "mark unknown" { if (!is_pending) is_unknown[change]; next }
         is_pending { pending[++count] = $0; if (/^[-+]/) has_values = 1; next }
+        match($0, /^[+][^=]*[+]=/) { merged[change, substr($0, 1, RLENGTH - 1)] }
         { planned[change, $0]; planned_lines[change, ++planned_count[change]] = $0 }
         END { judge() }
 
+        function is_covered(line,    key) {
+            if ((change, line) in planned) return 1
+            # The command that changes an object follows from its values.
+            if (line ~ /^run /) return kind == "object" && (has_values || change in is_unknown)
+            if (!(change in is_unknown)) return 0
+            # The old value is unknown, and so is the result of adding parts to it ("+KEY+=PARTS").
+            key = line
+            sub(/=.*/, "", key)
+            return line ~ /^-/ || (change, key "+") in merged
+        }
         function judge(    i, added, is_now, reason, text) {
-            # The options of the command that changes an object follow from its values.
             for (i = 1; i <= count; i++) {
                 is_now[pending[i]]
-                if ((change, pending[i]) in planned || kind == "object" && has_values && pending[i] ~ /^run /) continue
+                if (is_covered(pending[i])) continue
                 added = added "+" pending[i] "\n"
                 if (pending[i] ~ /^before /) reason = "edited"
             }
-            if (added != "" && !is_conditional && !(change in accepts_any)) {
+            if (added != "" && !is_conditional) {
                 if (kind == "command" || !(change in planned_count)) reason = "new"
                 for (i = 1; reason != "new" && i <= planned_count[change]; i++)
                     if (!(planned_lines[change, i] in is_now)) text = text "-" planned_lines[change, i] "\n"
