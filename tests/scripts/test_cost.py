@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from bench.node import traced
+from bench.node import trace_script
 from sandbox import Sandbox
 
 from . import support
@@ -20,5 +20,5 @@ def test_a_check_of_a_finished_node_runs_few_commands(target: str) -> None:
         box.put(support.PLACE, support.build(support.ONE.format(target=target))["pve1"])
         support.apply(box).expect(0)
         support.run(box, "check").expect(0)
-        names = [words[0] for words in traced(box, "check").commands]
+        names = [words[0] for words in trace_script(box, "check").commands]
     assert "pveversion" in names and len(names) <= COMMANDS[target], sorted(names)
