@@ -209,6 +209,8 @@ def test_a_late_power_cut_is_finished_by_the_next_apply(node: PveNode, tables: s
 def test_an_exported_pool_is_named_and_kept(node: PveNode) -> None:
     tables = format_pool_table("zfs", "moved", "w", raidlevel="single", add_storage=False)
     node.run(f"zpool create moved {get_disk_path('w')} && zpool export moved && udevadm settle").check()
+    on_empty_disk = format_pool_table("zfs", "moved", "B", raidlevel="single", add_storage=False)
+    assert "a ZFS pool named moved" in run_disks_step(node, on_empty_disk, "apply").expect(78).failures[0]
     refused = run_disks_step(node, tables, "apply").expect(78)
     (command,) = {re.findall("zpool import [^.]*", one.yaml["help"])[0] for one in refused.tap.failures()}
     node.run(command).check()

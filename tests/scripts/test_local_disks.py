@@ -177,6 +177,22 @@ def test_other_obstacles_are_refused(box: Sandbox, preparation: str, tables: str
     assert read_mock_disk(box, "z") == {}
 
 
+def test_no_second_pool_gets_the_name_of_an_exported_one(box: Sandbox) -> None:
+    write_mock_disk(box, "g", {"partitions": {"1": {"fstype": "zfs_member", "label": "away"}}})
+    (failure,) = run_step(box, format_pool_table("zfs", "away", "z", raidlevel="single"), "apply").expect(78).failures
+    assert "a ZFS pool named away" in failure
+
+
+@pytest.mark.parametrize("serial", ["g", "z"], ids=["its-own-disk", "an-empty-disk"])
+def test_an_unmounted_directory_in_fstab_is_not_created_again(box: Sandbox, serial: str) -> None:
+    write_mock_disk(box, "g", {"other": "ext4"})
+    box.put("/etc/fstab", "UUID=1234 /mnt/pve/listed ext4 nofail\n")
+    table = format_pool_table("directory", "listed", serial)
+    applied = run_step(box, table, "apply").expect(0)
+    assert (applied.changes, box.calls("pvesh")) == (0, []) and "wipefs" not in applied.stdout
+    assert run_step(box, table, "verify").expect(1).failures == ["directory/listed is not mounted on /mnt/pve/listed"]
+
+
 def test_a_disk_that_is_used_during_the_run_is_not_formatted(box: Sandbox) -> None:
     # The script calls udevadm after it has created the first pool.
     box.put("/usr/bin/udevadm", """#!/bin/sh\necho '{"other": "xfs"}' >/var/lib/standin/disks/sdj\n""")
@@ -229,8 +245,9 @@ def test_a_late_interruption_is_finished(box: Sandbox, table: str, stage: str, c
     # The mock of systemd has no templates.
     for instance in ("", "cut\\x2do"):
         box.put(f"/usr/lib/systemd/system/zfs-import@{instance}.service", "[Install]\nWantedBy=multi-user.target\n")
+    run_step(box, table, "plan", "/root/plan").expect(2)
     interrupt_creation(box, table, stage)
-    assert command in run_step(box, table, "apply").expect(0).stdout
+    assert command in run_step(box, table, "apply", "--plan", "/root/plan").expect(0).stdout
     assert box.calls("pvesh") == []
     run_step(box, table, "verify").expect(0)
 

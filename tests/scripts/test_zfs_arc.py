@@ -69,6 +69,13 @@ def test_a_limit_that_the_kernel_does_not_take_stops_the_run(box: Sandbox) -> No
     assert [int(box.read(f"/root/zfs_arc_{name}")) for name in ("min", "max")] == [4 << 30, 8 << 30]
 
 
+def test_a_plan_does_not_depend_on_the_old_running_limit(box: Sandbox) -> None:
+    write_statistics(box, limit=32)
+    support.run(box, "plan", "/root/plan", "--only", "disks").expect(2)
+    write_statistics(box, limit=31)
+    support.run(box, "check", "--plan", "/root/plan", "--only", "disks").expect(2)
+
+
 def test_a_limit_that_would_be_ignored_is_refused(box: Sandbox) -> None:
     write_statistics(box, memory=8)
     box.put("/etc/modprobe.d/zz.conf", "options zfs zfs_arc_max=1\n")

@@ -7,9 +7,22 @@
 want_disk_directory() {
     select_local_pool directory "$1" "$2"
     mount_path=/mnt/pve/$1 mount_unit=mnt-pve-$(escape_unit_name "$1").mount
+    # A file system in /etc/fstab exists even while it is not mounted.
+    if ! has_disk_directory && is_in_fstab "$mount_path"; then
+        if [ "$phase" = need ]; then return 0; fi
+        actual='' pool_differs=yes
+        leave_to_people {{ check("disks.mounted", pool=v("$pool_id"), path=v("$mount_path")) }} {{ m("disks.mounted_todo") }} \
+            {{ m("disks.mounted_do", path=v("$mount_path")) }} has_disk_directory
+        return 0
+    fi
     if [ "$phase" = need ]; then
         if ! has_disk_directory; then need_room_for_directory "${3:-ext4}"; fi
         return 0
+    fi
+    if ! has_disk_directory; then
+        # An interrupted creation may leave these undone.
+        conditionally want_mount_unit enable {{ fault("unit.not_enabled", unit=v("$mount_unit")) }}
+        conditionally want_mount_unit start {{ fault("disks.mounted", pool=v("$pool_id"), path=v("$mount_path")) }}
     fi
     want_pool_created has_disk_directory --device "$2" ${3:+--filesystem "$3"} || return 0
     mount_source=$(get_mount_source)

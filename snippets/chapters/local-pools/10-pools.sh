@@ -79,6 +79,8 @@ want_pool_created() {
     shift
     if "$pool_test"; then return 0; fi
     set -- pvesh create "/nodes/$node/disks/$pool_kind" --name "$pool_name" "$@"
+    # The plan stays valid after an interruption.
+    conditionally finish_pool_creation
     irreversible differs {{ fault("disks.absent", pool=v("$pool_id")) }} \
         "$pool_id" {{ m("unit.to_run", command=v("$*")) }} "$(list_formatted_disks)" \
         create_local_pool "$pool_id" "$pool_record" "$pool_disks" "$pool_test" "$@"
@@ -100,7 +102,11 @@ describe_create_local_pool() {
 
 # want_creation_finished: removes the record of a creation, once the pool has been completed.
 want_creation_finished() {
-    if [ ! -e "$pool_record" ]; then return 0; fi
+    if [ -e "$pool_record" ]; then finish_pool_creation; fi
+}
+
+# finish_pool_creation: handles the record that an interrupted creation has left.
+finish_pool_creation() {
     differs {{ fault("disks.unfinished", pool=v("$pool_id")) }} \
         "$pool_id" {{ m("disks.finish") }} '' remove_pool_record "$pool_record"
 }

@@ -15,8 +15,9 @@ want_zfs_arc_max() {
     if [ "$arc_found" = "$1" ]; then
         same {{ m("disks.arc_is", bytes=v("$1")) }}
     else
+        # The old value can vary between boots, so it is not given as a "-" line, which a plan would compare.
         differs {{ fault("disks.arc_is", bytes=v("$1")) }} \
-            {{ m("disks.arc") }} {{ m("disks.arc_set", bytes=v("$1")) }} "-zfs_arc_max=$arc_found$line_break+zfs_arc_max=$1" set_arc_max "$1"
+            {{ m("disks.arc") }} {{ m("disks.arc_set", bytes=v("$1")) }} "zfs_arc_max: $arc_found -> $1" set_arc_max "$1"
     fi
     # With the root file system on ZFS, the initramfs loads the module, and has its own copy of the file.
     if ! grep -q -e '^[^ ]* / zfs ' /proc/self/mounts; then return 0; fi

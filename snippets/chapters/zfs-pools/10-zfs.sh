@@ -19,10 +19,13 @@ want_zfs_pool() {
         elif ! has_zfs_pool; then
             # zpool tests the mount point only after it has partitioned the disks (zpool_do_create).
             need_free_mount_point "/$pool_name"
-            need_empty_disks
+            if need_empty_disks && zpool import 2>/dev/null | grep -q -x -e " *pool: $pool_name"; then
+                need_failed {{ fault("disks.zfs_name", name=v("$pool_name")) }} {{ m("disks.zfs_name_do") }}
+            fi
         fi
         return 0
     fi
+    if ! has_zfs_pool; then conditionally finish_zfs_pool; fi
     want_pool_created has_zfs_pool --raidlevel "$zfs_level" --devices "$(printf '%s\n' "$@" | paste -s -d , -)" \
         ${zfs_ashift:+--ashift "$zfs_ashift"} ${zfs_compression:+--compression "$zfs_compression"} || return 0
     zfs_status=$(zpool status -P "$pool_name" 2>&1) zfs_health=$(zpool list -H -o health "$pool_name" 2>&1)
@@ -31,11 +34,17 @@ want_zfs_pool() {
     if [ "$zfs_health" = ONLINE ]; then compare_zfs_layout; fi
     if [ -n "$pool_differs" ]; then return 0; fi
     if was_creation_interrupted; then
-        zfs_compression=${zfs_compression:-on}
-        want_zfs_import_unit
+        finish_zfs_pool
+    elif [ -n "$zfs_compression" ]; then
+        want_zfs_compression "$zfs_compression"
     fi
-    if [ -n "$zfs_compression" ]; then want_zfs_compression "$zfs_compression"; fi
     want_creation_finished
+}
+
+# finish_zfs_pool: does what the API does after "zpool create", if an interruption has prevented that.
+finish_zfs_pool() {
+    want_zfs_import_unit
+    want_zfs_compression "${zfs_compression:-on}"
 }
 
 # has_zfs_pool: returns whether the pool is imported.
@@ -75,14 +84,14 @@ format_zfs_layout() {
 
 # want_zfs_compression ALGORITHM: sets it for the pool. It applies to data that is written from now on.
 want_zfs_compression() {
-    zfs_found=$(zfs get -H -o value compression "$pool_name" 2>&1)
+    zfs_found=$(zfs get -H -o value compression "$pool_name" 2>/dev/null)
     if [ "$zfs_found" = "$1" ]; then
         same {{ m("disks.property", pool=v("$pool_id"), property="compression", value=v("$1"), found="") }}
         return 0
     fi
     differs {{ fault("disks.property", pool=v("$pool_id"), property="compression", value=v("$1"), found=v("$zfs_found")) }} \
         "$pool_id" {{ m("unit.to_run", command=v("zfs set compression=$1 $pool_name")) }} \
-        "-compression=$zfs_found$line_break+compression=$1" run "$pool_id" zfs set "compression=$1" "$pool_name"
+        "compression: ${zfs_found:--} -> $1" run "$pool_id" zfs set "compression=$1" "$pool_name"
 }
 
 # want_zfs_import_unit: enables the unit that imports the pool at boot. Only Proxmox's build of ZFS has it.

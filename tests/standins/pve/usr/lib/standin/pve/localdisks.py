@@ -111,6 +111,9 @@ def zpool(words: list[str]) -> None:
         print(*(f"{name}\n" for name in _read_pools()), sep="", end="")
     elif words[:3] == ["list", "-H", "-o"]:
         print((_get_pool(words[4]) | {"name": words[4]})[words[3]])
+    elif words == ["import"]:
+        labels = {disk.get("partitions", {}).get("1", {}).get("label") for _, disk in list_disks()}
+        print(*(f"  pool: {name}\n" for name in sorted(labels - {None, *_read_pools()})), sep="", end="")
     elif words[0] == "offline":
         _update_pool(words[1], health="DEGRADED")
     elif words[0] == "online":
