@@ -6,12 +6,14 @@ import hashlib
 import json
 import re
 import subprocess
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
 import pytest
 import workstation
 from diff_support import compared, told
+from scripts.disks_support import format_pool_table
 
 from pvegen import __version__, catalogue, targets
 from pvegen.describe.derivation.views import View, derive_view
@@ -27,6 +29,12 @@ from pvegen.shell.steps import load_step_metadata
 RICH = (workstation.ROOT / "tests" / "golden" / "rich.toml").read_text("utf-8").replace('"alt-p11"', '"pve-9"')
 OF_CLUSTER = (workstation.ROOT / "tests" / "fixtures" / "descriptions" / "whole_cluster.toml").read_text("utf-8")
 OF_CLUSTER = OF_CLUSTER.replace('name = "prometheus"\n', 'name = "prometheus"\nprivsep = true\n')
+WITH_POOLS = (
+    workstation.small(target="pve-9", nodes=["pve1"])
+    + format_pool_table("zfs", "tank", "ab", raidlevel="mirror", add_storage=False)
+    + format_pool_table("lvmthin", "fast", "c", add_storage=False)
+    + format_pool_table("directory", "files", "d", add_storage=False)
+)
 LOCAL = (workstation.ROOT / "examples" / "mypve.toml").read_text("utf-8")
 
 
@@ -51,11 +59,11 @@ def rich(tmp_path_factory: pytest.TempPathFactory) -> View:
     return workstation.view_of(RICH, tmp_path_factory.mktemp("rich"))
 
 
-def keys_told(rich: View, own: bool = False, once: bool = False) -> set[tuple[str, str]]:
+def keys_told(rich: View, own: bool = False, once: bool = False, only: Sequence[str] = ()) -> set[tuple[str, str]]:
     """Each key of each table, changed: the change is named, and where the scripts differ, so are nodes and risk.
 
     once: takes each key in the first table of its kind alone; own: leaves out the tables that every
-    description has, and keys that this one does not state.
+    description has, and keys that this one does not state; only: the tables to take, by default all.
     """
     right = {script.node: script.text for script in workstation.rendered(rich)}
     seen = set()
@@ -65,7 +73,7 @@ def keys_told(rich: View, own: bool = False, once: bool = False) -> set[tuple[st
         ):
             continue
         table = table_of(rich.description, leaf.path)
-        if once and (table, leaf.path[-1]) in seen:
+        if (once and (table, leaf.path[-1]) in seen) or (only and table not in only):
             continue
         for changed in vary.generate_description_variants(rich.description, leaf):
             seen.add((table, leaf.path[-1]))
@@ -97,6 +105,7 @@ def keys_told(rich: View, own: bool = False, once: bool = False) -> set[tuple[st
 @pytest.mark.slow
 def test_every_key_of_the_format_is_told_with_its_risk(rich: View, tmp_path: Path) -> None:
     seen = keys_told(rich, once=True) | keys_told(workstation.view_of(OF_CLUSTER, tmp_path), own=True, once=True)
+    seen |= keys_told(workstation.view_of(WITH_POOLS, tmp_path), only=("Zfs", "LvmThin", "Directory"))
     # Proxmox VE 9 has no groups for high availability.
     gone = {key for key in model_keys() if key[0] == "HaGroup" or key == ("HaResource", "group")}
     one_value = {("SdnDns", "type"), ("SdnZone", "dhcp")}
