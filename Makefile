@@ -1,30 +1,30 @@
-# What the README and the docs name, in short. PYTEST=... names another pytest.
+# Shortcuts for the commands in the README and the docs. PYTEST=... selects another pytest.
 PYTEST = .venv/bin/pytest
 
 .PHONY: quick check check-all bench properties nodes check-busy faults matrix table lab lab-check lab-networks lab-list lab-down lab-clean lab-enter lab-start lab-stop lab-reboot \
 	lab-cut lab-plug lab-unplug lab-put lab-get lab-install
 
-# Tests, first tier: `pytest` alone. About two minutes, for everybody: no root, no Debian packages.
+# Tests, first tier: `pytest` alone. A few minutes; needs no root and no Debian packages.
 quick:
 	$(PYTEST) 2>&1
 
-# Second tier: what each submission has to pass. A quarter of an hour on a fresh Debian 12, as root, with .ci/install.
+# Second tier: the tests that every change must pass. About 20 minutes on a fresh Debian 12, as root, with .ci/install.
 check: quick
 	$(PYTEST) --tier ci -n auto --dist loadgroup --durations 25 tests 2>&1
 
 # Third tier: what the second leaves out. Further shells and targets, runs that are killed, cut off from power or short of disk
-# space at a fixed sample of points, pages in a browser, the lab. Three quarters of an hour on two processors, as
-# root, with .ci/install all. For whoever changed the scripts' switch, store, joins or rollback, and before a release.
+# space at a fixed sample of points, pages in a browser, the lab. About an hour on two processors, as
+# root, with .ci/install all. Run it after changing network, state, join or rollback code, and before a release.
 check-all:
 	$(PYTEST) --tier rest -n auto --dist loadgroup --durations 25 tests 2>&1
 
-# What pvegen costs, as ratios to what cannot be had for less; what holds for every description, tried on ten times as many.
+# Benchmarks, as ratios within one run; the property tests with ten times as many examples.
 bench:
 	$(dir $(PYTEST))python tests/bench/run.py
 properties:
 	PVEGEN_PROPERTIES=long $(PYTEST) -q -n auto tests/build/test_properties.py
 
-# Nodes as people have them, made from seeds: nothing on them may be lost. make nodes COUNT=500 SEED=1; or one node by its words.
+# Seeded nodes, whose configuration must survive the scripts. make nodes COUNT=500 SEED=1; or NODE=... for one.
 # With PLAN=yes, each node is planned first and applied with --plan.
 COUNT = 20
 SEED = 1
@@ -44,7 +44,7 @@ faults:
 matrix:
 	PVEGEN_EVERY=1 $(PYTEST) -q -n auto tests/scripts/test_matrix.py tests/scripts/test_join_api_targets.py
 
-# The table of docs/safety.md, written anew.
+# Regenerates the table in docs/safety.md.
 table:
 	$(PYTEST) -q -n auto --renew tests/faults
 
@@ -82,6 +82,6 @@ else
 	$(PYTEST) -q -m 'not vm' tests/lab $(wildcard tests/contracts)
 endif
 
-# Every network and cluster of the virtual machine (docs/lab-vm.md), a tool for who changes bonds and VLANs: hours, in no tier.
+# Every network and cluster of the virtual machine (docs/lab-vm.md), for changes to bonds and VLANs: hours, in no tier.
 lab-networks:
 	PVEGEN_EVERY=1 $(PYTEST) -q tests/lab/inside

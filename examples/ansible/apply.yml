@@ -1,11 +1,11 @@
-# Built scripts on their nodes: clusters side by side, in each one node after another.
+# Runs built scripts on their nodes: clusters in parallel, and the nodes of each cluster in order.
 #
 #   pvegen build clusters/*.toml
 #   ansible-playbook -i examples/ansible/inventory.py examples/ansible/apply.yml --check    # shows, changes nothing
 #   ansible-playbook -i examples/ansible/inventory.py examples/ansible/apply.yml            # --limit mypve: one cluster
 #
-# The desk needs ansible-core and nothing beside it, and root has to let you in by key. The nodes need Python 3.8 or
-# later; where they have an older one, as Debian 10 with its 3.7, take ansible-core 2.17 or earlier.
+# The workstation needs only ansible-core, and key-based SSH access as root. The nodes need Python 3.8 or
+# later; for an older one, such as 3.7 on Debian 10, use ansible-core 2.17 or earlier.
 
 - name: Clusters as they are described
   hosts: clusters

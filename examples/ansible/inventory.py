@@ -12,7 +12,7 @@ from pathlib import Path
 
 SSH = {
     "ansible_user": "root",
-    # While a node's network is switched, a login may break; it is looked for again.
+    # A login may drop during a network change, so Ansible must reconnect.
     "ansible_ssh_retries": 20,
     "ansible_ssh_extra_args": "-o ConnectTimeout=10 -o ServerAliveInterval=5 -o ServerAliveCountMax=3",
     "ansible_python_interpreter": "auto_silent",
@@ -41,9 +41,9 @@ def main() -> None:
                 "address": address,
                 "node_name": name,
                 "script": str(path.with_name(file).resolve()),
-                # The member that has to let it in while it joins; with keys in the description it does already.
+                # The member that must authorize this node for the join, unless the description has the keys.
                 "member": f"{member}.{cluster}" if member and lets_in else "",
-                # Ansible would leave the password that this takes in a file on the node.
+                # Ansible would leave the required password in a file on the node.
                 "joins_by_password": bool(member) and manifest["join"] == "api",
             }
     nodes = [name for name in found if name not in clusters]

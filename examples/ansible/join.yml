@@ -1,4 +1,4 @@
-# What a node needs to join: root's key in its member, for as long as that takes, and the member's host keys.
+# Prepares a join: temporarily authorizes the node's root key on the member, and installs the member's host keys.
 
 - name: Root has a key
   ansible.builtin.command:
@@ -27,8 +27,8 @@
   delegate_to: "{{ node }}"
   changed_when: false
 
-# sshd from OpenSSH 7.7 on passes it over after two hours, whatever becomes of this desk. More than one word behind
-# the key keeps Proxmox VE from taking the line for the one that the node has for good.
+# OpenSSH 7.7 and later ignore the line after two hours, even if this run dies. The comment has several words so that
+# Proxmox VE does not mistake the line for the node's permanent one.
 - name: The key is let in
   ansible.builtin.shell: |
     read -r key

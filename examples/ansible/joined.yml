@@ -1,5 +1,5 @@
-# The key that a node has joined with is let in no longer. The lock is that of the node scripts: taken away in the
-# middle of a join, the key would cost the cluster its quorum; then the next run does it.
+# Removes the temporary key of a join. It takes the node scripts' join lock, because removing the key during a join
+# would cost the cluster its quorum. If the lock is held, the next run removes the key.
 
 - name: The key is let in no longer
   ansible.builtin.shell: |

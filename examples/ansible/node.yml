@@ -1,4 +1,4 @@
-# One node: its script says what is to be done, does it, and whether anything was.
+# Checks one node, applies its script, and reports whether anything changed.
 
 - name: Its script is there
   ansible.builtin.copy:
@@ -37,7 +37,7 @@
       ansible.builtin.include_tasks: join.yml
       when: hostvars[node].member != ""
 
-    # It runs by itself, so that a login that breaks while the network is switched ends nothing.
+    # The script runs detached, so that it survives a login that drops during a network change.
     - name: They are begun
       ansible.builtin.command: "sh /root/{{ hostvars[node].node_name }}.sh apply --quiet"
       delegate_to: "{{ node }}"

@@ -5,6 +5,7 @@ prints; a line `[...]` stands for any lines that are left out. A command that fa
 blocks a comment, which no reader sees, tells the test what a person does by hand:
 
     <!-- test: file NAME -->            the next block is the text of this file
+    <!-- test: ssh -->                  the workstation can reach the nodes over SSH from here on
     <!-- test: carry FILE... to HOST... -->   files of the desk's folder go to /root of these nodes
     <!-- test: fetch FILE... from HOST... -->     files of these nodes come to the desk's folder
 

@@ -15,21 +15,15 @@ from sandbox.requirements import require_sandbox
 from scripts.nodes import Nodes
 from scripts.support import ROOT
 
-from .blocks import events
 from .walk import Console, Desk, Host
 
-
-def tutorials_cluster() -> str:
-    """The description that docs/tutorial.md ends with: its first, without the slip in it."""
-    file = next(event for event in events((ROOT / "docs" / "tutorial.md").read_text("utf-8")) if event.words)
-    before, slip, after = file.text.rpartition("10.0.0.252")
-    assert slip
-    return f"{before}10.0.0.253{after}"
+# The description that pages use unless they write their own.
+DEFAULT_CLUSTER = Path(__file__).with_name("cluster.toml")
 
 
 @pytest.fixture
 def desk(tmp_path: Path) -> Desk:
-    """A checkout's targets and examples, the tutorial's description, a key of ssh's, and `pvegen`."""
+    """A checkout's targets and examples, a description, an SSH key, and `pvegen`."""
     tools = tmp_path / "bin"
     tools.mkdir()
     command = f'PYTHONPATH={shlex.quote(str(ROOT))} exec {shlex.quote(sys.executable)} -P -m pvegen "$@"'
@@ -39,7 +33,7 @@ def desk(tmp_path: Path) -> Desk:
     made.env["PATH"] = f"{tools}:{made.env['PATH']}"
     shutil.copytree(ROOT / "pvegen" / "targets", made.folder / "pvegen" / "targets")
     shutil.copytree(ROOT / "examples", made.folder / "examples")
-    made.put("cluster.toml", tutorials_cluster().encode())
+    made.put("cluster.toml", DEFAULT_CLUSTER.read_bytes())
     key = str(made.home / ".ssh" / "id_ed25519")
     subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "alice", "-f", key], check=True)
     return made
@@ -54,6 +48,7 @@ def nodes(desk: Desk) -> Iterator[dict[str, Host]]:
             def __missing__(self, name: str) -> Host:
                 require_sandbox()
                 made = stack.enter_context(Nodes((desk.folder / "cluster.toml").read_text("utf-8"), key=False))
+                desk.nodes = made
                 for node, box in made.node.items():
                     box.remove(f"/root/{node}.sh")
                     self[node] = Console(box)

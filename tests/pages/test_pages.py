@@ -12,7 +12,7 @@ from .walk import Desk, Host, Walk, compare
 
 DESK = ("targets", "review", "bundle", "commands", "install")
 ON_A_NODE = ("../README", "node-script", "watch")
-OF_A_CLUSTER = ("ru/README",)
+OF_A_CLUSTER = ("air-gapped", "ru/README")
 
 
 @pytest.mark.needs("ssh-keygen")

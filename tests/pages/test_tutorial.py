@@ -50,8 +50,7 @@ def test_the_tutorial_is_about_the_whole_way() -> None:
     """Every step of the way is in a block that the test above runs."""
     lines = [command.line for event in events(PAGE.read_text("utf-8")) for command in event.commands]
     for call in (
-        "pip install", "pvegen check", "pvegen build", "git commit", "pvegen diff --since", "pvegen bundle", "pvegen sign",
-        "pvegen verify-bundle", "ssh-keygen -Y verify", "sh pve1.sh apply", "sh pve1.sh admit", "sh pve2.sh apply",
-        "sh pve3.sh apply", "sh pve1.sh close", "sh pve3.sh verify", "--receipt", "pvegen receipts",
+        "pip install", "pvegen check", "pvegen build", "git commit", "pvegen diff --since",
+        "pvegen run plan", "pvegen run apply --plan", "pvegen run verify",
     ):  # fmt: skip
         assert [line for line in lines if call in line], call

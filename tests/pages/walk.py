@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Protocol
 
 from sandbox import Sandbox
-from scripts.nodes import ANSWERS
+from scripts.nodes import ANSWERS, Nodes, address
 
 from .blocks import Command, Event, compared, cut, events, masked
 
@@ -55,9 +55,12 @@ class Desk:
             path.mkdir()
         (self.home / ".ssh").mkdir(mode=0o700)
         self.state = str(folder / "state")
+        self.nodes: Nodes | None = None
+        self._enter_network: list[str] = []
+        self._ssh_tools = folder / "ssh-tools"
         kept = {name: os.environ[name] for name in os.environ if name.startswith(("PIP_", "SSL_", "UV_", "XDG_CACHE_"))}
         self.env = {
-            **kept, "PATH": os.environ["PATH"], "HOME": str(self.home), "LC_ALL": "C.UTF-8", "TERM": "dumb",
+            **kept, "PATH": f"{self._ssh_tools}:{os.environ['PATH']}", "HOME": str(self.home), "LC_ALL": "C.UTF-8", "TERM": "dumb",
             "GIT_CONFIG_NOSYSTEM": "1", "GIT_AUTHOR_NAME": "Alice", "GIT_AUTHOR_EMAIL": "alice@example.org",
             "GIT_COMMITTER_NAME": "Alice", "GIT_COMMITTER_EMAIL": "alice@example.org", "PIP_DISABLE_PIP_VERSION_CHECK": "1",
             **(env or {}),
@@ -65,10 +68,27 @@ class Desk:
 
     def run(self, script: str) -> tuple[int, str]:
         done = subprocess.run(
-            ["sh", "-c", script], cwd=self.folder, env=self.env, stdin=subprocess.DEVNULL,
+            [*self._enter_network, "sh", "-c", script], cwd=self.folder, env=self.env, stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=600, check=False,
         )  # fmt: skip
         return done.returncode, done.stdout
+
+    def connect(self) -> None:
+        """Join the nodes' network and authorize a new SSH key on each node, as ssh-copy-id would."""
+        assert self.nodes is not None
+        self._ssh_tools.mkdir()
+        key, known = self._ssh_tools / "key", self._ssh_tools / "known"
+        subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key], check=True)
+        public, host_keys = key.with_suffix(".pub").read_text(), ""
+        for number, box in enumerate(self.nodes.node.values(), 1):
+            box.run("mkdir -p -m 700 /root/.ssh && cat >>/root/.ssh/authorized_keys", stdin=public).check()
+            host_keys += f"{address(number)} {box.read(f'{self.nodes.ssh_dir}/ssh_host_rsa_key.pub')}"
+        known.write_text(host_keys)
+        # ssh finds its files through /etc/passwd, not through $HOME.
+        options = f"-F none -i {key} -o IdentitiesOnly=yes -o UserKnownHostsFile={known}"
+        (self._ssh_tools / "ssh").write_text(f'#!/bin/sh\nexec /usr/bin/ssh {options} "$@"\n')
+        (self._ssh_tools / "ssh").chmod(0o755)
+        self._enter_network = list(self.nodes.switch.enter())
 
     def put(self, name: str, content: bytes) -> None:
         (self.folder / name).write_bytes(content)
@@ -145,6 +165,9 @@ class Walk:
         match event.words:
             case ["file", name]:
                 self.desk.put(name, event.text.encode())
+            case ["ssh"]:
+                self.node("pve1")  # starts the nodes
+                self.desk.connect()
             case [("carry" | "fetch") as what, *rest]:
                 between = rest.index("to" if what == "carry" else "from")
                 self._carry(what, rest[:between], rest[between + 1 :])
