@@ -13,7 +13,7 @@ from scripts.plan_support import PLAN, find_mismatches, parse_changes
 from .told import Told, said
 
 UNRELATED_FILE = "/etc/motd"
-SIDE_EFFECTS = re.compile(r"/etc/resolv\.conf")
+SIDE_EFFECTS = re.compile(r"/etc/(resolv\.conf|iproute2/rt_tables\.d/ifupdown2_vrf_map\.conf)")
 """Files that other programs write when the planned network change or service start runs them."""
 
 

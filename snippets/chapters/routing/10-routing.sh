@@ -10,8 +10,9 @@ want_command() {
     is_done=$(printf '%s\n' "$*" | sed 's/ -[AI] / -C /; s|^sysctl -w \(.*\)=1|grep -q -x 1 /proc/sys/\1|')
     # shellcheck disable=SC2086 # the variable is a command with its arguments
     if $is_done 2>/dev/null; then is_done=yes; else is_done=''; fi
-    # ifupdown runs the command itself when it reloads the network. With etcnet, its hook is written only afterwards.
-    if [ -n "$is_done" ] || { [ -n "$is_network_reloaded" ] && [ -z "${network_unit:-}" ]; }; then
+    # A network reload has the same effect, except for etcnet's iptables hook, which is written only afterwards.
+    if [ -n "$is_done" ] ||
+        { [ -n "$is_network_reloaded" ] && [ "$1 ${network_unit:+etcnet}" != 'iptables etcnet' ]; }; then
         if [ -n "$is_done" ]; then same "$*"; fi
         if is_word network "${network_differs:-}" || [ -n "$is_network_reloaded" ]; then
             conditionally differs "$*" {{ m("net.command_how") }} '' run network "$@"
