@@ -22,8 +22,9 @@ EXACT = re.compile(
 LINES = {"PVE051", "PVE148", "PVE152"}
 # A table that takes the place of a line.
 TABLE = re.compile(
-    r"(?:Write (?P<line>.+) instead, and|Remove it, and|Remove this line, change that one to (?P<other>.+), and)"
-    r" add this after the last line of the current table:\n(?P<table>.+)",
+    r"(?:Write (?P<line>.+) instead, and|Remove this key, and"
+    r"|Remove this line, change the other line to (?P<other>.+), and)"
+    r" add these lines just before the next \[header\], or at the end of the file:\n(?P<table>.+)",
     re.DOTALL,
 )
 AT_THE_END = re.compile(

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c6b4c23f2ebe846b2c27b26a34b413d0dd891d7b562a7eb2b06d2cb1e9e126b3'
+digest='06d72269818a0c2d4adee3f5754529033f75c44a5471ea8302e9b243cd1e1313'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -13,7 +13,7 @@ digest='c6b4c23f2ebe846b2c27b26a34b413d0dd891d7b562a7eb2b06d2cb1e9e126b3'
 #   rollback     undo apply: restore the previous state
 #   keys         print this node's public SSH keys for the description
 #   admit        allow root password login for 15 minutes, for joins
-#   close        end the password login that admit allowed
+#   close        end the root password login that "admit" allowed
 #   steps        list the steps
 #   help         show this help
 #   --plan FILE               refuse any change that is not in this saved plan
@@ -322,7 +322,7 @@ step_manager() {
 
 # ---------------------------------------------------------------------------
 # "admit" temporarily allows root password login, so that other nodes can join this one. "close" ends it.
-# CHAPTER admission 975cda71553e49ede8878c79d93401d89d77d5dfbf6447f81f0fa56e86a012b7
+# CHAPTER admission 25b9f730bb735f44995d6db82bb75db1642939d648572a01b74b35935930898f
 
 # Meanwhile sshd reads an extended copy of its configuration. All these files are in /run, so a reboot removes them.
 admission=/run/pvegen/sshd_config
@@ -375,7 +375,7 @@ call_close() {
     begin_call admission
     take_lock 60
     end_admission
-    if [ -e "$admission_ends" ]; then end_call 1 "sshd does not start with its regular configuration, so it still uses the temporary copy from admit. See: sshd -t; systemctl status $sshd_unit"; fi
+    if [ -e "$admission_ends" ]; then end_call 1 "sshd does not start with its regular configuration, so it still uses the temporary configuration that allows root password login. See: sshd -t; systemctl status $sshd_unit"; fi
     open_store # refuses if a script up to 0.2.0 has allowed root login, and explains how to end that
     say 'Root login is restored to its state before admit.'
 }
@@ -805,7 +805,7 @@ list_root_login_blockers() {
 
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health 2d50a5835af0829e55eb723e30784bc610e50947eef5ebd497409d4b3cdab23d
+# CHAPTER storage-health f5e574cf4a6311838420c79a2305027158378f2fad917b4125a15d6a8cc8c645
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -815,7 +815,7 @@ expect_usable_storage() {
         checked_storages="${checked_storages:-} $1"
         actual=$(printf '%s\n' "$storages_now" | grep -w -F -e "$1")
         leave_to_people --fault "storage.active|id=$1" "storage $1 is not active on this node" \
-        "storage $1 is active on this node" 'see pvesm status; the remaining steps continue without it' 'See: pvesm status. Check that the server is reachable and accepts this node, then run apply again.' \
+        "storage $1 is active on this node" 'see pvesm status; the remaining steps continue without this storage' 'See: pvesm status. Check that the server is reachable and accepts this node, then run apply again.' \
             has_storage_state "$1" 'active|1'
     fi
     if ! has_storage_state "$1" 'active|1' || is_word "$1" "${write_tested_storages:-}"; then return 0; fi
@@ -823,7 +823,7 @@ expect_usable_storage() {
     if [ -z "$storage_directory" ]; then return 0; fi
     write_tested_storages="${write_tested_storages:-} $1"
     leave_to_people --fault "storage.writable|id=$1" "storage $1 is not writable on this node" \
-        "storage $1 is writable on this node" 'allow this node to write to it' 'Allow root on this node to write to it. For NFS, export it with rw, and check root_squash and the directory'\''s owner. If it is meant to be read-only, add ro to its mount options, or remove backup, images and rootdir from its content, and send no backup job there.' \
+        "storage $1 is writable on this node" 'allow this node to write to the storage' 'Allow root on this node to write to the storage. For NFS, export it with rw, and check root_squash and the directory'\''s owner. If it is meant to be read-only, add ro to its mount options, or remove backup, images and rootdir from its content, and send no backup job there.' \
         accepts_writes "$storage_directory"
 }
 
@@ -860,7 +860,7 @@ report_other_storages() {
         fi
         checked_storages="${checked_storages:-} $storage_id"
         failed --fault "storage.active|id=$storage_id" "storage $storage_id is not active on this node" found "$(printf '%s\n' "$storages_now" | grep -w -F -e "$storage_id")" \
-            help "These guests use it and would not start at the next boot: ${storage_guests% }. Repair the storage, or move their disks to another one."
+            help "These guests use the storage and would not start at the next boot: ${storage_guests% }. Repair the storage, or move their disks to another one."
     done
 }
 
@@ -1010,7 +1010,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.4.0 etcnet 26f5166ee80ae66fceb450a71553b8fe925e11e089396dcea8dd7d28e95b866d
+# RUNTIME 0.4.0 etcnet 93567a13717bd889f6315b9cad7a43975664c8e55e876eae196ce60bce670c16
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1018,7 +1018,7 @@ is_as_packaged() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 93fa69d11f911eff254338400b16c30bbabb67fdcef8d83436cbd8bd1a302426
+# HANDS d7f04cb3fc4a824a9bad89309e36c02f2545837113c271e03eb2e8afb47a6e67
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -1081,7 +1081,7 @@ run() {
     shift
     # A command outside "differs" is invisible to check, and therefore in no plan.
     if [ -n "${plan_from:-}" ] && [ "$phase $call $allows_commands" = 'want apply ' ]; then
-        stop "a step runs a command that no plan can list: $*" 'Change the step so that it runs the command through "differs", or run apply without --plan.'
+        stop "a step runs a command that cannot be recorded in a plan: $*" 'Change the step so that it runs the command through "differs", or run apply without --plan.'
     fi
     # Use a file, because a pipe would break if this script is killed. If /run is full, the output is discarded.
     run_file=$(mktemp /run/pvegen/output.XXXXXX 2>/dev/null) || run_file=/dev/null
@@ -1349,7 +1349,7 @@ put_back() {
     fi
     if is_ours "$1"; then restore_result='restored'; else restore_result='pvegen'\''s lines removed, other changes kept'; fi
     if [ -d "$1" ] && [ ! -L "$1" ]; then
-        if rmdir "$1" 2>/dev/null; then changed "$1" 'removed'; else point ok "$1" 'SKIP kept: it is not empty'; fi
+        if rmdir "$1" 2>/dev/null; then changed "$1" 'removed'; else point ok "$1" 'SKIP kept: the directory is not empty'; fi
     elif ! merge_into_first "$1"; then
         tell_left "$1"
         return 0
@@ -1585,7 +1585,7 @@ confirm_switch() {
     touch "$switch/confirmed" 2>/dev/null
     while [ -e "$switch/is-trying" ] && systemctl is-active pvegen-switch >/dev/null; do sleep 0.2; done
     case $(readlink "/proc/$$/fd/7") in
-        */is-kept*) say 'The new network is kept. The run that applied it continues; if that run has ended, start it again.' ;;
+        */is-kept*) say 'The new network is kept. The apply run that changed the network continues; if that run has ended, start it again.' ;;
         *) end_call 1 'too late: the old network is being restored' ;;
     esac
 }
@@ -2082,7 +2082,7 @@ read_call() {
         secret) [ -z "$only$from$overwrite$take_back" ] ;;
         watch) [ "$activate$only$from$overwrite$take_back$receipt_file$quiet" = now ] ;;
         *) [ "$words" -le 1 ] ;;
-    esac || wrong_call "$call does not accept all of these options"
+    esac || wrong_call "the command $call does not accept one of the given options"
 }
 
 # reject_argument WORD: exits with a usage error. For an option of other tools it names the equivalent command.
@@ -2353,7 +2353,7 @@ changed() {
 # --quiet and TAP output, the rows are printed as TAP comments.
 people() {
     # These reasons for a skip are common, and are shown only with --text. "@" is the start of a variable part.
-    common_skips=$(printf '%s\n' 'SKIP not on this system' 'SKIP its start condition is not met here' \
+    common_skips=$(printf '%s\n' 'SKIP not installed on this system' 'SKIP the unit'\''s start condition is not met on this node' \
         'SKIP set together with the token @' 'SKIP checked when this node has joined the cluster' \
         'SKIP not as described; apply the script of @, or this one with --only @' | sed 's/@.*//') \
         all="Full details:  sh $again check --text | more" \
@@ -3591,7 +3591,7 @@ need_packages() {
         case $packages in *"${line_break}installed $package "*) ;; *) missing="$missing$package " ;; esac
     done
     need --fault "need.packages|names=$*|missing=${missing% }" "packages are not installed: ${missing% }" \
-        "packages are installed: $*" "Install them first: apt-get update && apt-get install ${missing% }. If the node's APT repositories do not have them, set another repository in [packages] in the description." \
+        "packages are installed: $*" "Install the missing packages first: apt-get update && apt-get install ${missing% }. If the node's APT repositories do not have them, set another repository in [packages] in the description." \
         test -z "$missing"
 }
 
@@ -3681,9 +3681,9 @@ want_units() {
             want-loaded) want_unit ;;
             want-disabled) point ok "$unit" 'SKIP disabled: left unchanged' ;;
             want-masked) point ok "$unit" 'SKIP masked: left unchanged' ;;
-            want-*) point ok "$unit" 'SKIP not on this system' ;;
+            want-*) point ok "$unit" 'SKIP not installed on this system' ;;
             *-loaded) ;;
-            *-masked) need_failed --fault "unit.masked|unit=$unit" "$unit is masked" "If it no longer needs to be masked: systemctl unmask $unit" ;;
+            *-masked) need_failed --fault "unit.masked|unit=$unit" "$unit is masked" "If the unit no longer needs to be masked: systemctl unmask $unit" ;;
             *) need_failed --fault "unit.missing|unit=$unit" "unit $unit does not exist" "Install the package that provides $unit. If it is installed, check that its version fits this target." ;;
         esac
     done
@@ -3713,7 +3713,7 @@ want_unit() {
     fi
     case $unit_verbs-$unit_active-$unit_state in
         -active-*) same "$unit is enabled and running" ;;
-        -*-unmet) point ok "$unit" 'SKIP its start condition is not met here' ;;
+        -*-unmet) point ok "$unit" 'SKIP the unit'\''s start condition is not met on this node' ;;
         -*) same "$unit is enabled" ;;
         *)
             unit_wrong="$unit is not running"
@@ -3781,7 +3781,7 @@ want_time_service() {
     time_service=''
     for time_unit in $time_running $time_enabled $time_off; do time_service=${time_service:-$time_unit}; done
     need --fault 'time.service' 'no time service is available' \
-        'a time service is installed' "If one is masked and no longer needs to be: systemctl unmask NAME. Otherwise install one of: $*" test -n "$time_service"
+        'a time service is installed' "If a time service is masked and no longer needs to be: systemctl unmask NAME. Otherwise install one of: $*" test -n "$time_service"
     if [ -z "$time_service" ]; then return 0; fi
     on_change "$time_service"
     if [ -n "$time_lines" ]; then want_time_servers "$time_service" "$time_lines"; fi
@@ -3861,7 +3861,7 @@ need_hosts_kept() {
     case $cloud_says in
         '' | *[Ff]alse* | *no | *off) ;;
         *) need --fault "names.cloud|value=$cloud_says" "cloud-init rewrites /etc/hosts at each boot; found: $cloud_says" \
-        "cloud-init does not rewrite /etc/hosts at each boot; found: $cloud_says" 'Disable it: touch /etc/cloud/cloud-init.disabled. Otherwise the node'\''s name resolves to a loopback address after the next boot, and pve-cluster does not start.' test -e /etc/cloud/cloud-init.disabled ;;
+        "cloud-init does not rewrite /etc/hosts at each boot; found: $cloud_says" 'Disable cloud-init: touch /etc/cloud/cloud-init.disabled. Otherwise the node'\''s name resolves to a loopback address after the next boot, and pve-cluster does not start.' test -e /etc/cloud/cloud-init.disabled ;;
     esac
 }
 
@@ -4183,7 +4183,7 @@ need_free() {
     nic_master=$(readlink "/sys/class/net/$1/master")
     nic_master=${nic_master##*/}
     need --fault "need.nic_free|nic=$1" "interface $1 belongs to another bridge or bond" \
-        "interface $1 belongs to no other bridge or bond" "It is a port of $nic_master. Remove it from there, also in the network configuration files, or correct the description." is_word "$nic_master" "$2"
+        "interface $1 belongs to no other bridge or bond" "The interface is a port of $nic_master. Remove it from $nic_master, also in the network configuration files, or correct the description." is_word "$nic_master" "$2"
 }
 
 # --- Functions for the awk programs that read network configuration
@@ -4702,12 +4702,12 @@ switch_network() {
     if [ -n "${servers_lack:-}" ]; then guests=''; fi
     if [ -n "$network_lacks" ] || { is_word network "$network_differs" && [ -z "$guests" ]; }; then
         if [ "$call" != apply ]; then network_files; fi
-        if [ "$call" != verify ]; then differs 'running network' 'apply it; systemd restores the old one unless the new one passes its test' "$network_lacks" switch_over; fi
+        if [ "$call" != verify ]; then differs 'running network' 'apply the new network; systemd restores the old one unless the new one passes its test' "$network_lacks" switch_over; fi
         if [ "$call" = check ]; then predict_network; fi
     else
         network_files
         # Only the running guests prevent a reload.
-        if is_word network "$network_differs"; then conditionally differs 'running network' 'apply it; systemd restores the old one unless the new one passes its test' '' switch_over; fi
+        if is_word network "$network_differs"; then conditionally differs 'running network' 'apply the new network; systemd restores the old one unless the new one passes its test' '' switch_over; fi
     fi
     expect --fault 'net.runs' 'the running network differs from the description' \
         'the running network is as described' "$limit_network" 'The commands above show what is missing. See: ip addr; ip route; bridge link. The original files are under /var/lib/pvegen.' is_network_as_described
@@ -4936,7 +4936,7 @@ resolver_after_rollback() {
 announce_network_change() {
     if [ "$2" -lt "$confirm_within" ]; then announce 'HA is active, and its watchdog resets a node that loses the cluster for a minute. The new network therefore has only 30 s to pass its test. To allow more time, first run: systemctl stop pve-ha-lrm pve-ha-crm; start both again afterwards.'; fi
     if [ -n "$1" ] && ! grep -q -x -F -e "$1" "$switch/must-answer"; then
-        announce "$1, from which you are logged in, does not respond to ping, so the test of the new network leaves it out."
+        announce "$1, from which you are logged in, does not respond to ping, so the test of the new network does not ping that address."
     fi
     announce "The new network is being applied: SSH sessions may hang for a few seconds. systemd restores the old one after $2 s unless the new one passes its test."
     if [ "$confirm" = manual ]; then announce "The new network is being brought up. Log in again over it, and within $2 s run: sh $again confirm. Otherwise the old network is restored."; fi
@@ -4984,7 +4984,7 @@ report_earlier_network_change() {
 print_revert_reason() {
     why='No error was found: the network was not confirmed in time, or the test was interrupted.'
     lacked=$(tr '\n' ';' <"$(existing "$switch/missing")")
-    if [ -n "$lacked" ]; then why="Still missing at the end: ${lacked%;}."; fi
+    if [ -n "$lacked" ]; then why="Still missing when the network test ended: ${lacked%;}."; fi
     lacked=$(tr '\n' ';' <"$(existing "$switch/not-back")")
     if [ -n "$lacked" ]; then why="$why ""The old network was restored incompletely. Restore this manually: ${lacked%;}."; fi
     printf '%s\n' "$why"
@@ -5557,7 +5557,7 @@ need_unused_address() {
         grep -v -E -e '^(in force: (from|to) |a command of )' \
             -e "^/etc/net/ifaces/($our_names)/ipv" -e '^/etc/default/pveproxy: ALLOW_FROM=')
     if [ "$1" = "$own_now" ] && is_member; then broken="corosync.conf: this node uses that address in cluster $member_cluster"; fi
-    [ -z "$broken" ] || need_failed --fault "net.old_address|old=$1|new=$2" "the address $1 would be replaced by $2, but other parts of the system need it" \
+    [ -z "$broken" ] || need_failed --fault "net.old_address|old=$1|new=$2" "the address $1 would be replaced by $2, but other parts of the system need the old address" \
         "$broken -- These would stop working. Change or remove each one (a server can listen on all addresses), or keep the old address as an additional one (addresses); then run the script again. To ignore them: sh $again apply --overwrite"
     if [ -z "$broken" ]; then note_possible_users "$1" "$2"; fi
     keeper=$(ip -o address show to "$1" | awk '{ print $2 }' | grep -v -x -E -e "$our_names")
@@ -5916,7 +5916,7 @@ note_possible_users() {
         network_text | sed 's/^/files /'
         print_running_state | sed 's/^/running /'
     } | awk -v Name="$1" "$awk_common$awk_state_lines$awk_mentions$awk_unconfigured")
-    if [ -n "$possible" ]; then note "also: ""these settings are in no network configuration file, so they move from $1 to $2 only until the next boot; update whatever sets them at boot: $possible"; fi
+    if [ -n "$possible" ]; then note "also: ""these settings are moved from $1 to $2 only until the next boot, because they are not in a network configuration file; update whatever sets them at boot: $possible"; fi
 }
 
 # print_references OLD NEW: prints "PLACE: LINE" for each line that names either of them, in the running system and in

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6d45441c30a890bcf72ddd16eac7570be85dab742ea1a670709dc25e28e21fc3'
+digest='b3efe7d4679116dd89a04469d32da4c51ddc1b6efffdb0e3cb4e7bc85e7ec229'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -291,7 +291,7 @@ print_corosync_links() {
 # ---------------------------------------------------------------------------
 # A join replaces this node's storage.cfg with the cluster's. That matters if the nodes were installed on different
 # file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
-# CHAPTER join-storages 2a29a3f1ead63b97a84430cab8ac8ac84226c3c32bed333bc785714928ca315d
+# CHAPTER join-storages b850c22aa7ffdd83ba8ce55e5f70a87220a31bcd4bda14a9e33069d1cb48c2fe
 
 # warn_of_storages_at_risk: names the installer's storages that a join may remove. It is for check, which does not ask
 # the member.
@@ -335,10 +335,10 @@ list_installer_storages() {
 advise_keeping_storage() {
     if ! grep -q -E -e "^(lvmthin|zfspool): *$1\$" /etc/pve/storage.cfg; then
         storage_command=$(format_pvesm_add "$1")
-        note "also: $2 ""To keep it, run after the join: $storage_command"
+        note "also: $2 ""To keep the storage, run after the join: $storage_command"
         return 0
     fi
-    note "also: $2 "'To keep it, add these lines to the description, build again, and run apply on the first node:'
+    note "also: $2 "'To keep the storage, add these lines to the description, build again, and run apply on the first node:'
     while read -r storage_line; do note "also: $storage_line"; done <<END
 $(format_storage_table "$1")
 END
@@ -370,7 +370,7 @@ format_pvesm_add() {
 
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining 64e840c12c243172a3da378c916b14daf2e9ef99d333c233d38e8ee9f90dc187
+# CHAPTER joining 3643b69daae3630b4ca90a803c30a7d0470e54749e320d22f20c90a837e35ee0
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -394,7 +394,7 @@ want_joined() {
 # describe_join_cluster [OPTION...]: describes a join over ssh, for a plan.
 describe_join_cluster() {
     print_join_details /etc/pve/priv/pvegen-join "$@"
-    if [ "$trust" = password ]; then printf 'member %s: %s\n' "$join_member" 'add root'\''s public key to /etc/pve/priv/authorized_keys, unless it is there'; fi
+    if [ "$trust" = password ]; then printf 'member %s: %s\n' "$join_member" 'add root'\''s public key to /etc/pve/priv/authorized_keys, unless it is already listed'; fi
 }
 
 # print_join_details LOCK [OPTION...]: prints the command of a join and its writes on the member, for a plan.
@@ -411,8 +411,8 @@ print_join_details() {
 # need_joinable: requires that nothing on this node prevents a join.
 need_joinable() {
     if is_member; then return 0; fi
-    need --fault 'join.nothing_left' 'an interrupted join has left files on this node' \
-        'no interrupted join has left files on this node' "/etc/corosync/authkey exists, but the node is in no cluster. On a member, see: pvecm nodes. If $node is listed, run there: pvecm delnode $node. Then move the remaining files away here: systemctl stop corosync; mv /etc/corosync/authkey /root/; rm -f /etc/corosync/corosync.conf" test ! -e /etc/corosync/authkey
+    need --fault 'join.nothing_left' 'this node has leftover files from an interrupted cluster join' \
+        'this node has no leftover files from an interrupted cluster join' "/etc/corosync/authkey exists, but the node is in no cluster. On a member, see: pvecm nodes. If $node is listed, run there: pvecm delnode $node. Then move the remaining files away here: systemctl stop corosync; mv /etc/corosync/authkey /root/; rm -f /etc/corosync/corosync.conf" test ! -e /etc/corosync/authkey
     valuables=$(list_data_lost_by_join)
     need --fault 'cluster.nothing_to_lose' 'joining would delete guests or settings from /etc/pve' \
         'joining would delete nothing important from /etc/pve' "Back up guests and remove them here, then restore them after joining. If another node also uses a guest's disks, only move its .conf file away. Other settings are replaced by the cluster's: note them down and remove them here. Found in /etc/pve: $valuables" test -z "$valuables"
@@ -531,7 +531,7 @@ judge_member() {
     elif [ "${seconds#-}" -gt "$limit_clock" ]; then
         wrong="the clock of this node differs by ${seconds#-} s from that of $join_member" wrong_do='Certificates and tickets would be rejected. Compare the output of date on both nodes, and check their time services.'
     elif printf '%s\n' "$member_said" 2>/dev/null | grep -q -F -e "$ids_here"; then
-        wrong="this node has the same machine ID or SSH host key as $join_member: one is a clone of the other" wrong_do="Generate new ones on the clone. If that is this node, run: rm -f /etc/machine-id /var/lib/dbus/machine-id $ssh_dir/ssh_host_*; systemd-machine-id-setup; ssh-keygen -A; systemctl restart $sshd_unit"
+        wrong="this node has the same machine ID or SSH host key as $join_member: one is a clone of the other" wrong_do="Generate a new machine ID and new SSH host keys on the clone. If that is this node, run: rm -f /etc/machine-id /var/lib/dbus/machine-id $ssh_dir/ssh_host_*; systemd-machine-id-setup; ssh-keygen -A; systemctl restart $sshd_unit"
     fi
     [ -z "$wrong" ]
 }
@@ -559,7 +559,7 @@ want_join_finished() {
 # describe_finish_join: describes the end of a join, for a plan.
 describe_finish_join() {
     printf '%s\n' "cluster $cluster" 'run pvecm updatecerts' 'run systemctl try-restart pveproxy'
-    printf 'info %s\n' 'Root'\''s earlier authorized keys are added to the cluster'\''s, and the lock of the join is removed.'
+    printf 'info %s\n' 'Root'\''s earlier authorized keys are added to the cluster'\''s, and the join lock is removed.'
 }
 
 # holds_join_lock: returns whether this node holds the join lock, for a join over SSH or through the API.
@@ -602,7 +602,7 @@ send_key() {
         </root/.ssh/id_rsa.pub 8>&- 9>&-
     case $? in
         0) ask_member ;;
-        255) wrong_do="Run this on a terminal, and enter the root password of $join_member, not that of this node. If the password was correct, password login is not allowed yet; run on $join_member: sh $join_member.sh admit (valid for $open_minutes minutes)" ;;
+        255) wrong_do="Run this on a terminal, and enter the root password of $join_member, not that of this node. If the correct password was rejected, $join_member does not allow root password login yet. To allow it, run on $join_member: sh $join_member.sh admit (valid for $open_minutes minutes)" ;;
         # The member's authorized_keys is in /etc/pve, which is read-only without quorum.
         *)
             stop "$join_member has no quorum, so it cannot add a node" "See on $join_member: pvecm status. If it is waiting for $node after an interrupted join: pvecm expected 1; sleep 3; pvecm delnode $node; then run apply here again."
@@ -692,7 +692,7 @@ remove_key_backup() {
 
 # ---------------------------------------------------------------------------
 # Corosync links.
-# CHAPTER links f0ae39cb505e7a2b0b9b6f6cad4804b192877439885707f8e39156ee5e734ca5
+# CHAPTER links 46f031533adc473bdc65c7f938ebc452704f4ce1fde36f9cc85f82f2546ea7dc
 
 # want_links "NUMBER=ADDRESS ...": checks that corosync.conf has these links for this node. Changing them is a manual
 # task.
@@ -715,7 +715,7 @@ want_links() {
 expect_links() {
     if [ "$phase" = need ] || [ "$call" = check ]; then return 0; fi
     leave_to_people --fault 'links.work' 'a corosync link is down' \
-        'every corosync link reaches all online nodes' 'repair it; the cluster runs on the remaining links. See: corosync-cfgtool -s' 'Check the cable, and that UDP ports 5405-5412 are open on that network. See on both nodes: corosync-cfgtool -s; ip addr' within 5 are_links_up
+        'every corosync link reaches all online nodes' 'repair the link; the cluster runs on the remaining links. See: corosync-cfgtool -s' 'Check the cable, and that UDP ports 5405-5412 are open on that network. See on both nodes: corosync-cfgtool -s; ip addr' within 5 are_links_up
 }
 
 # are_links_up: returns whether every link reaches all online members, according to corosync's statistics (stats.c:
@@ -1056,7 +1056,7 @@ list_root_login_blockers() {
 
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health 2d50a5835af0829e55eb723e30784bc610e50947eef5ebd497409d4b3cdab23d
+# CHAPTER storage-health f5e574cf4a6311838420c79a2305027158378f2fad917b4125a15d6a8cc8c645
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -1066,7 +1066,7 @@ expect_usable_storage() {
         checked_storages="${checked_storages:-} $1"
         actual=$(printf '%s\n' "$storages_now" | grep -w -F -e "$1")
         leave_to_people --fault "storage.active|id=$1" "storage $1 is not active on this node" \
-        "storage $1 is active on this node" 'see pvesm status; the remaining steps continue without it' 'See: pvesm status. Check that the server is reachable and accepts this node, then run apply again.' \
+        "storage $1 is active on this node" 'see pvesm status; the remaining steps continue without this storage' 'See: pvesm status. Check that the server is reachable and accepts this node, then run apply again.' \
             has_storage_state "$1" 'active|1'
     fi
     if ! has_storage_state "$1" 'active|1' || is_word "$1" "${write_tested_storages:-}"; then return 0; fi
@@ -1074,7 +1074,7 @@ expect_usable_storage() {
     if [ -z "$storage_directory" ]; then return 0; fi
     write_tested_storages="${write_tested_storages:-} $1"
     leave_to_people --fault "storage.writable|id=$1" "storage $1 is not writable on this node" \
-        "storage $1 is writable on this node" 'allow this node to write to it' 'Allow root on this node to write to it. For NFS, export it with rw, and check root_squash and the directory'\''s owner. If it is meant to be read-only, add ro to its mount options, or remove backup, images and rootdir from its content, and send no backup job there.' \
+        "storage $1 is writable on this node" 'allow this node to write to the storage' 'Allow root on this node to write to the storage. For NFS, export it with rw, and check root_squash and the directory'\''s owner. If it is meant to be read-only, add ro to its mount options, or remove backup, images and rootdir from its content, and send no backup job there.' \
         accepts_writes "$storage_directory"
 }
 
@@ -1111,7 +1111,7 @@ report_other_storages() {
         fi
         checked_storages="${checked_storages:-} $storage_id"
         failed --fault "storage.active|id=$storage_id" "storage $storage_id is not active on this node" found "$(printf '%s\n' "$storages_now" | grep -w -F -e "$storage_id")" \
-            help "These guests use it and would not start at the next boot: ${storage_guests% }. Repair the storage, or move their disks to another one."
+            help "These guests use the storage and would not start at the next boot: ${storage_guests% }. Repair the storage, or move their disks to another one."
     done
 }
 
@@ -1198,7 +1198,7 @@ accepts_writes() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.4.0 ifupdown2 8438aea3f7340da8de32cd259d4cef442daa2e26b86ac4f79988b4ecdba7fb28
+# RUNTIME 0.4.0 ifupdown2 fee756356f6cbe8c4236c69cf2b8e3886e889e9be9bb634020333aa9f4fd394e
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1206,7 +1206,7 @@ accepts_writes() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 2354bed66c0222da366eacb4916b16991231f6f54bede0b831bc0143123b55e5
+# HANDS 242cb254267dd44d67296aa3930efbeeaed6d4406963efe35b34a35be17938ee
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -1269,7 +1269,7 @@ run() {
     shift
     # A command outside "differs" is invisible to check, and therefore in no plan.
     if [ -n "${plan_from:-}" ] && [ "$phase $call $allows_commands" = 'want apply ' ]; then
-        stop "a step runs a command that no plan can list: $*" 'Change the step so that it runs the command through "differs", or run apply without --plan.'
+        stop "a step runs a command that cannot be recorded in a plan: $*" 'Change the step so that it runs the command through "differs", or run apply without --plan.'
     fi
     # Use a file, because a pipe would break if this script is killed. If /run is full, the output is discarded.
     run_file=$(mktemp /run/pvegen/output.XXXXXX 2>/dev/null) || run_file=/dev/null
@@ -1537,7 +1537,7 @@ put_back() {
     fi
     if is_ours "$1"; then restore_result='restored'; else restore_result='pvegen'\''s lines removed, other changes kept'; fi
     if [ -d "$1" ] && [ ! -L "$1" ]; then
-        if rmdir "$1" 2>/dev/null; then changed "$1" 'removed'; else point ok "$1" 'SKIP kept: it is not empty'; fi
+        if rmdir "$1" 2>/dev/null; then changed "$1" 'removed'; else point ok "$1" 'SKIP kept: the directory is not empty'; fi
     elif ! merge_into_first "$1"; then
         tell_left "$1"
         return 0
@@ -1773,7 +1773,7 @@ confirm_switch() {
     touch "$switch/confirmed" 2>/dev/null
     while [ -e "$switch/is-trying" ] && systemctl is-active pvegen-switch >/dev/null; do sleep 0.2; done
     case $(readlink "/proc/$$/fd/7") in
-        */is-kept*) say 'The new network is kept. The run that applied it continues; if that run has ended, start it again.' ;;
+        */is-kept*) say 'The new network is kept. The apply run that changed the network continues; if that run has ended, start it again.' ;;
         *) end_call 1 'too late: the old network is being restored' ;;
     esac
 }
@@ -2271,7 +2271,7 @@ read_call() {
         secret) [ -z "$only$from$overwrite$take_back" ] ;;
         watch) [ "$activate$only$from$overwrite$take_back$receipt_file$quiet" = now ] ;;
         *) [ "$words" -le 1 ] ;;
-    esac || wrong_call "$call does not accept all of these options"
+    esac || wrong_call "the command $call does not accept one of the given options"
 }
 
 # reject_argument WORD: exits with a usage error. For an option of other tools it names the equivalent command.
@@ -2542,7 +2542,7 @@ changed() {
 # --quiet and TAP output, the rows are printed as TAP comments.
 people() {
     # These reasons for a skip are common, and are shown only with --text. "@" is the start of a variable part.
-    common_skips=$(printf '%s\n' 'SKIP not on this system' 'SKIP its start condition is not met here' \
+    common_skips=$(printf '%s\n' 'SKIP not installed on this system' 'SKIP the unit'\''s start condition is not met on this node' \
         'SKIP set together with the token @' 'SKIP checked when this node has joined the cluster' \
         'SKIP not as described; apply the script of @, or this one with --only @' | sed 's/@.*//') \
         all="Full details:  sh $again check --text | more" \
@@ -3780,7 +3780,7 @@ need_packages() {
         case $packages in *"${line_break}installed $package "*) ;; *) missing="$missing$package " ;; esac
     done
     need --fault "need.packages|names=$*|missing=${missing% }" "packages are not installed: ${missing% }" \
-        "packages are installed: $*" "Install them first: apt-get update && apt-get install ${missing% }. If the node's APT repositories do not have them, set another repository in [packages] in the description." \
+        "packages are installed: $*" "Install the missing packages first: apt-get update && apt-get install ${missing% }. If the node's APT repositories do not have them, set another repository in [packages] in the description." \
         test -z "$missing"
 }
 
@@ -3870,9 +3870,9 @@ want_units() {
             want-loaded) want_unit ;;
             want-disabled) point ok "$unit" 'SKIP disabled: left unchanged' ;;
             want-masked) point ok "$unit" 'SKIP masked: left unchanged' ;;
-            want-*) point ok "$unit" 'SKIP not on this system' ;;
+            want-*) point ok "$unit" 'SKIP not installed on this system' ;;
             *-loaded) ;;
-            *-masked) need_failed --fault "unit.masked|unit=$unit" "$unit is masked" "If it no longer needs to be masked: systemctl unmask $unit" ;;
+            *-masked) need_failed --fault "unit.masked|unit=$unit" "$unit is masked" "If the unit no longer needs to be masked: systemctl unmask $unit" ;;
             *) need_failed --fault "unit.missing|unit=$unit" "unit $unit does not exist" "Install the package that provides $unit. If it is installed, check that its version fits this target." ;;
         esac
     done
@@ -3902,7 +3902,7 @@ want_unit() {
     fi
     case $unit_verbs-$unit_active-$unit_state in
         -active-*) same "$unit is enabled and running" ;;
-        -*-unmet) point ok "$unit" 'SKIP its start condition is not met here' ;;
+        -*-unmet) point ok "$unit" 'SKIP the unit'\''s start condition is not met on this node' ;;
         -*) same "$unit is enabled" ;;
         *)
             unit_wrong="$unit is not running"
@@ -3970,7 +3970,7 @@ want_time_service() {
     time_service=''
     for time_unit in $time_running $time_enabled $time_off; do time_service=${time_service:-$time_unit}; done
     need --fault 'time.service' 'no time service is available' \
-        'a time service is installed' "If one is masked and no longer needs to be: systemctl unmask NAME. Otherwise install one of: $*" test -n "$time_service"
+        'a time service is installed' "If a time service is masked and no longer needs to be: systemctl unmask NAME. Otherwise install one of: $*" test -n "$time_service"
     if [ -z "$time_service" ]; then return 0; fi
     on_change "$time_service"
     if [ -n "$time_lines" ]; then want_time_servers "$time_service" "$time_lines"; fi
@@ -4050,7 +4050,7 @@ need_hosts_kept() {
     case $cloud_says in
         '' | *[Ff]alse* | *no | *off) ;;
         *) need --fault "names.cloud|value=$cloud_says" "cloud-init rewrites /etc/hosts at each boot; found: $cloud_says" \
-        "cloud-init does not rewrite /etc/hosts at each boot; found: $cloud_says" 'Disable it: touch /etc/cloud/cloud-init.disabled. Otherwise the node'\''s name resolves to a loopback address after the next boot, and pve-cluster does not start.' test -e /etc/cloud/cloud-init.disabled ;;
+        "cloud-init does not rewrite /etc/hosts at each boot; found: $cloud_says" 'Disable cloud-init: touch /etc/cloud/cloud-init.disabled. Otherwise the node'\''s name resolves to a loopback address after the next boot, and pve-cluster does not start.' test -e /etc/cloud/cloud-init.disabled ;;
     esac
 }
 
@@ -4372,7 +4372,7 @@ need_free() {
     nic_master=$(readlink "/sys/class/net/$1/master")
     nic_master=${nic_master##*/}
     need --fault "need.nic_free|nic=$1" "interface $1 belongs to another bridge or bond" \
-        "interface $1 belongs to no other bridge or bond" "It is a port of $nic_master. Remove it from there, also in the network configuration files, or correct the description." is_word "$nic_master" "$2"
+        "interface $1 belongs to no other bridge or bond" "The interface is a port of $nic_master. Remove it from $nic_master, also in the network configuration files, or correct the description." is_word "$nic_master" "$2"
 }
 
 # --- Functions for the awk programs that read network configuration
@@ -4891,12 +4891,12 @@ switch_network() {
     if [ -n "${servers_lack:-}" ]; then guests=''; fi
     if [ -n "$network_lacks" ] || { is_word network "$network_differs" && [ -z "$guests" ]; }; then
         if [ "$call" != apply ]; then network_files; fi
-        if [ "$call" != verify ]; then differs 'running network' 'apply it; systemd restores the old one unless the new one passes its test' "$network_lacks" switch_over; fi
+        if [ "$call" != verify ]; then differs 'running network' 'apply the new network; systemd restores the old one unless the new one passes its test' "$network_lacks" switch_over; fi
         if [ "$call" = check ]; then predict_network; fi
     else
         network_files
         # Only the running guests prevent a reload.
-        if is_word network "$network_differs"; then conditionally differs 'running network' 'apply it; systemd restores the old one unless the new one passes its test' '' switch_over; fi
+        if is_word network "$network_differs"; then conditionally differs 'running network' 'apply the new network; systemd restores the old one unless the new one passes its test' '' switch_over; fi
     fi
     expect --fault 'net.runs' 'the running network differs from the description' \
         'the running network is as described' "$limit_network" 'The commands above show what is missing. See: ip addr; ip route; bridge link. The original files are under /var/lib/pvegen.' is_network_as_described
@@ -5125,7 +5125,7 @@ resolver_after_rollback() {
 announce_network_change() {
     if [ "$2" -lt "$confirm_within" ]; then announce 'HA is active, and its watchdog resets a node that loses the cluster for a minute. The new network therefore has only 30 s to pass its test. To allow more time, first run: systemctl stop pve-ha-lrm pve-ha-crm; start both again afterwards.'; fi
     if [ -n "$1" ] && ! grep -q -x -F -e "$1" "$switch/must-answer"; then
-        announce "$1, from which you are logged in, does not respond to ping, so the test of the new network leaves it out."
+        announce "$1, from which you are logged in, does not respond to ping, so the test of the new network does not ping that address."
     fi
     announce "The new network is being applied: SSH sessions may hang for a few seconds. systemd restores the old one after $2 s unless the new one passes its test."
     if [ "$confirm" = manual ]; then announce "The new network is being brought up. Log in again over it, and within $2 s run: sh $again confirm. Otherwise the old network is restored."; fi
@@ -5173,7 +5173,7 @@ report_earlier_network_change() {
 print_revert_reason() {
     why='No error was found: the network was not confirmed in time, or the test was interrupted.'
     lacked=$(tr '\n' ';' <"$(existing "$switch/missing")")
-    if [ -n "$lacked" ]; then why="Still missing at the end: ${lacked%;}."; fi
+    if [ -n "$lacked" ]; then why="Still missing when the network test ended: ${lacked%;}."; fi
     lacked=$(tr '\n' ';' <"$(existing "$switch/not-back")")
     if [ -n "$lacked" ]; then why="$why ""The old network was restored incompletely. Restore this manually: ${lacked%;}."; fi
     printf '%s\n' "$why"
@@ -5746,7 +5746,7 @@ need_unused_address() {
         grep -v -E -e '^(in force: (from|to) |a command of )' \
             -e "^/etc/net/ifaces/($our_names)/ipv" -e '^/etc/default/pveproxy: ALLOW_FROM=')
     if [ "$1" = "$own_now" ] && is_member; then broken="corosync.conf: this node uses that address in cluster $member_cluster"; fi
-    [ -z "$broken" ] || need_failed --fault "net.old_address|old=$1|new=$2" "the address $1 would be replaced by $2, but other parts of the system need it" \
+    [ -z "$broken" ] || need_failed --fault "net.old_address|old=$1|new=$2" "the address $1 would be replaced by $2, but other parts of the system need the old address" \
         "$broken -- These would stop working. Change or remove each one (a server can listen on all addresses), or keep the old address as an additional one (addresses); then run the script again. To ignore them: sh $again apply --overwrite"
     if [ -z "$broken" ]; then note_possible_users "$1" "$2"; fi
     keeper=$(ip -o address show to "$1" | awk '{ print $2 }' | grep -v -x -E -e "$our_names")
@@ -6105,7 +6105,7 @@ note_possible_users() {
         network_text | sed 's/^/files /'
         print_running_state | sed 's/^/running /'
     } | awk -v Name="$1" "$awk_common$awk_state_lines$awk_mentions$awk_unconfigured")
-    if [ -n "$possible" ]; then note "also: ""these settings are in no network configuration file, so they move from $1 to $2 only until the next boot; update whatever sets them at boot: $possible"; fi
+    if [ -n "$possible" ]; then note "also: ""these settings are moved from $1 to $2 only until the next boot, because they are not in a network configuration file; update whatever sets them at boot: $possible"; fi
 }
 
 # print_references OLD NEW: prints "PLACE: LINE" for each line that names either of them, in the running system and in

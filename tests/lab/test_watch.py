@@ -64,7 +64,7 @@ DOWN = "corosync-cmapctl -m stats | grep -q 'link1.connected.* 0'"
 FAULTS = {
     "a dead service": Fault(
         typed("systemctl kill --signal=KILL crond; systemctl stop crond"), typed("systemctl start crond"), "not as described: services",
-        ("crond is not running", "To fix them: sh /var/lib/pvegen/mypve/newest.sh apply"),
+        ("crond is not running", "To fix the differences: sh /var/lib/pvegen/mypve/newest.sh apply"),
     ),
     "a link that is down": Fault(
         lambda lab: lab["pve2"].unplug("eth1"), lambda lab: lab["pve2"].plug("eth1"), "link 1 to pve2 is down",

@@ -33,7 +33,7 @@ def test_a_new_login_keeps_it(make: Make) -> None:
     box = make(FIREWALL)
     # Without a terminal nobody is asked, and the rest is done.
     assert (
-        "TODO confirming it needs a terminal: run sh /root/pve1.sh apply --only firewall"
+        "TODO enabling the firewall needs a terminal: run sh /root/pve1.sh apply --only firewall"
         in support.apply(box).expect(0).stdout
     )
     assert enabled(box) == ""
@@ -80,7 +80,7 @@ def test_a_new_login_keeps_it(make: Make) -> None:
     # Where nobody states which are open, or whether it is on, that stays.
     box.run(f"{more}; pvesh set /cluster/firewall/options --enable 0").check()
     box.put("/root/pve1.sh", support.build(FIREWALL[: FIREWALL.index("allow")])["pve1"], 0o755)
-    assert "it was disabled manually" in support.apply(box).expect(0).stdout
+    assert "the firewall was disabled manually" in support.apply(box).expect(0).stdout
     assert enabled(box) == "0" and "-dport 23" in box.read("/etc/pve/firewall/cluster.fw")
 
 

@@ -295,7 +295,7 @@ def test_an_authkey_without_a_cluster_is_refused(still_a_pair: Nodes) -> None:
     try:
         refused = still_a_pair.apply("pve2").expect(78)
         assert "/etc/corosync/authkey exists, but the node is in no cluster" in help_of(
-            refused, "an interrupted join has left files on this node"
+            refused, "this node has leftover files from an interrupted cluster join"
         )
     finally:
         box.remove("/etc/corosync/authkey")
@@ -566,7 +566,7 @@ def test_what_a_join_that_was_broken_off_has_left_is_led_out_by_the_messages() -
             text = nodes["pve1"].run(f"base64 /etc/corosync/{name}").stdout
             nodes["pve2"].run(f"umask 077; base64 -d >/etc/corosync/{name}", stdin=text).check()
         refused = nodes.apply("pve2").expect(78)
-        help_ = help_of(refused, "an interrupted join has left files on this node")
+        help_ = help_of(refused, "this node has leftover files from an interrupted cluster join")
         assert "pve2" in nodes["pve1"].run("pvecm nodes").stdout + nodes["pve1"].read("/etc/pve/corosync.conf")
         there = re.search(r"is listed, run there: (.+?)\. Then", help_)
         assert there is not None

@@ -99,7 +99,7 @@ def test_what_a_daemon_wrote_into_a_directory_of_ours_is_no_failure() -> None:
         support.apply(box, "--only", "rrdcached").expect(0)
         box.put("/var/lib/rrdcached/journal/rrd.journal.1", "update\n")
         done = rollback(box).expect(0)
-        assert "ok 1 - /var/lib/rrdcached/journal # SKIP kept: it is not empty" in done.stdout, done
+        assert "ok 1 - /var/lib/rrdcached/journal # SKIP kept: the directory is not empty" in done.stdout, done
         assert box.read("/var/lib/rrdcached/journal/rrd.journal.1") == "update\n"
         assert not box.exists("/var/lib/rrdcached/db") and not box.exists(support.STATE)
 

@@ -85,7 +85,10 @@ def test_a_network_that_is_not_proved_is_taken_back(manner: str) -> None:
         before, disk = network(box), files(box)
         said = taken_back(nodes, "a response from 10.0.0.9")
         assert "the new network did not pass its test within 600 s; the old one is restored" in said
-        assert "Still missing at the end: a response from 10.0.0.9." in said and "--confirm manual" in said
+        assert (
+            "Still missing when the network test ended: a response from 10.0.0.9." in said
+            and "--confirm manual" in said
+        )
         assert network(box) == before
         assert [str(c) for c in diff_trees(disk, files(box))] == []
         clean(box)
@@ -288,7 +291,7 @@ def test_confirm_manual_keeps_what_a_person_confirms() -> None:
             assert again.status == 78 and "another pvegen script is running" in again.stdout
             wait(box, f"[ -s {DIRECTORY}/missing ] && ip route show default | grep -q 10.0.0.9", 10)
             said = nodes.call("pve1", "confirm").expect(0)
-            assert "Still missing at the end: a response from 10.0.0.9." in said.stdout
+            assert "Still missing when the network test ended: a response from 10.0.0.9." in said.stdout
         # The description's gateway is still not there, which the run goes on to say.
         assert done[0].status == 1 and "gateway 10.0.0.9 does not respond (waited" in done[0].stdout, done
         assert "vmbr0" in addresses(box) and default_routes(box) == [("10.0.0.9", "vmbr0")]
@@ -381,7 +384,7 @@ def test_the_administrators_own_address_is_a_part_of_the_proof() -> None:
             wait(box, f"grep -q 10.0.0.5 {DIRECTORY}/missing", 30)
             box.run("systemctl stop pvegen-switch").check()
             support.until_free(box)
-            assert "Still missing at the end: a response from 10.0.0.5." in box.read("/run/said")
+            assert "Still missing when the network test ended: a response from 10.0.0.5." in box.read("/run/said")
             assert network(box) == before
             box.remove("/run/go")
         box.remove("/usr/sbin/ping")

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # A join replaces this node's storage.cfg with the cluster's. That matters if the nodes were installed on different
 # file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
-# CHAPTER join-storages 2a29a3f1ead63b97a84430cab8ac8ac84226c3c32bed333bc785714928ca315d
+# CHAPTER join-storages b850c22aa7ffdd83ba8ce55e5f70a87220a31bcd4bda14a9e33069d1cb48c2fe
 
 # warn_of_storages_at_risk: names the installer's storages that a join may remove. It is for check, which does not ask
 # the member.
@@ -45,10 +45,10 @@ list_installer_storages() {
 advise_keeping_storage() {
     if ! grep -q -E -e "^(lvmthin|zfspool): *$1\$" /etc/pve/storage.cfg; then
         storage_command=$(format_pvesm_add "$1")
-        note "also: $2 ""To keep it, run after the join: $storage_command"
+        note "also: $2 ""To keep the storage, run after the join: $storage_command"
         return 0
     fi
-    note "also: $2 "'To keep it, add these lines to the description, build again, and run apply on the first node:'
+    note "also: $2 "'To keep the storage, add these lines to the description, build again, and run apply on the first node:'
     while read -r storage_line; do note "also: $storage_line"; done <<END
 $(format_storage_table "$1")
 END

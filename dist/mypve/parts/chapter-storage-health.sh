@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health 2d50a5835af0829e55eb723e30784bc610e50947eef5ebd497409d4b3cdab23d
+# CHAPTER storage-health f5e574cf4a6311838420c79a2305027158378f2fad917b4125a15d6a8cc8c645
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -10,7 +10,7 @@ expect_usable_storage() {
         checked_storages="${checked_storages:-} $1"
         actual=$(printf '%s\n' "$storages_now" | grep -w -F -e "$1")
         leave_to_people --fault "storage.active|id=$1" "storage $1 is not active on this node" \
-        "storage $1 is active on this node" 'see pvesm status; the remaining steps continue without it' 'See: pvesm status. Check that the server is reachable and accepts this node, then run apply again.' \
+        "storage $1 is active on this node" 'see pvesm status; the remaining steps continue without this storage' 'See: pvesm status. Check that the server is reachable and accepts this node, then run apply again.' \
             has_storage_state "$1" 'active|1'
     fi
     if ! has_storage_state "$1" 'active|1' || is_word "$1" "${write_tested_storages:-}"; then return 0; fi
@@ -18,7 +18,7 @@ expect_usable_storage() {
     if [ -z "$storage_directory" ]; then return 0; fi
     write_tested_storages="${write_tested_storages:-} $1"
     leave_to_people --fault "storage.writable|id=$1" "storage $1 is not writable on this node" \
-        "storage $1 is writable on this node" 'allow this node to write to it' 'Allow root on this node to write to it. For NFS, export it with rw, and check root_squash and the directory'\''s owner. If it is meant to be read-only, add ro to its mount options, or remove backup, images and rootdir from its content, and send no backup job there.' \
+        "storage $1 is writable on this node" 'allow this node to write to the storage' 'Allow root on this node to write to the storage. For NFS, export it with rw, and check root_squash and the directory'\''s owner. If it is meant to be read-only, add ro to its mount options, or remove backup, images and rootdir from its content, and send no backup job there.' \
         accepts_writes "$storage_directory"
 }
 
@@ -55,7 +55,7 @@ report_other_storages() {
         fi
         checked_storages="${checked_storages:-} $storage_id"
         failed --fault "storage.active|id=$storage_id" "storage $storage_id is not active on this node" found "$(printf '%s\n' "$storages_now" | grep -w -F -e "$storage_id")" \
-            help "These guests use it and would not start at the next boot: ${storage_guests% }. Repair the storage, or move their disks to another one."
+            help "These guests use the storage and would not start at the next boot: ${storage_guests% }. Repair the storage, or move their disks to another one."
     done
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c6b4c23f2ebe846b2c27b26a34b413d0dd891d7b562a7eb2b06d2cb1e9e126b3'
+digest='06d72269818a0c2d4adee3f5754529033f75c44a5471ea8302e9b243cd1e1313'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -13,7 +13,7 @@ digest='c6b4c23f2ebe846b2c27b26a34b413d0dd891d7b562a7eb2b06d2cb1e9e126b3'
 #   rollback     undo apply: restore the previous state
 #   keys         print this node's public SSH keys for the description
 #   admit        allow root password login for 15 minutes, for joins
-#   close        end the password login that admit allowed
+#   close        end the root password login that "admit" allowed
 #   steps        list the steps
 #   help         show this help
 #   --plan FILE               refuse any change that is not in this saved plan

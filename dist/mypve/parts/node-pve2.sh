@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='cfcd97f3896af3ffdc2c55d956098f78a6dbd417497c2aa896ed39dece83d3a3'
+digest='8649643dd7ae6d8e1ee02d909a9247f8631b8a4fa784a5646458441116e89858'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

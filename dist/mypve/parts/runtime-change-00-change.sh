@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 93fa69d11f911eff254338400b16c30bbabb67fdcef8d83436cbd8bd1a302426
+# HANDS d7f04cb3fc4a824a9bad89309e36c02f2545837113c271e03eb2e8afb47a6e67
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic

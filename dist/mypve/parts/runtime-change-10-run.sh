@@ -45,7 +45,7 @@ run() {
     shift
     # A command outside "differs" is invisible to check, and therefore in no plan.
     if [ -n "${plan_from:-}" ] && [ "$phase $call $allows_commands" = 'want apply ' ]; then
-        stop "a step runs a command that no plan can list: $*" 'Change the step so that it runs the command through "differs", or run apply without --plan.'
+        stop "a step runs a command that cannot be recorded in a plan: $*" 'Change the step so that it runs the command through "differs", or run apply without --plan.'
     fi
     # Use a file, because a pipe would break if this script is killed. If /run is full, the output is discarded.
     run_file=$(mktemp /run/pvegen/output.XXXXXX 2>/dev/null) || run_file=/dev/null

@@ -119,7 +119,7 @@ confirm_switch() {
     touch "$switch/confirmed" 2>/dev/null
     while [ -e "$switch/is-trying" ] && systemctl is-active pvegen-switch >/dev/null; do sleep 0.2; done
     case $(readlink "/proc/$$/fd/7") in
-        */is-kept*) say 'The new network is kept. The run that applied it continues; if that run has ended, start it again.' ;;
+        */is-kept*) say 'The new network is kept. The apply run that changed the network continues; if that run has ended, start it again.' ;;
         *) end_call 1 'too late: the old network is being restored' ;;
     esac
 }

@@ -63,7 +63,7 @@ read_call() {
         secret) [ -z "$only$from$overwrite$take_back" ] ;;
         watch) [ "$activate$only$from$overwrite$take_back$receipt_file$quiet" = now ] ;;
         *) [ "$words" -le 1 ] ;;
-    esac || wrong_call "$call does not accept all of these options"
+    esac || wrong_call "the command $call does not accept one of the given options"
 }
 
 # reject_argument WORD: exits with a usage error. For an option of other tools it names the equivalent command.

@@ -5,7 +5,7 @@
 # --quiet and TAP output, the rows are printed as TAP comments.
 people() {
     # These reasons for a skip are common, and are shown only with --text. "@" is the start of a variable part.
-    common_skips=$(printf '%s\n' 'SKIP not on this system' 'SKIP its start condition is not met here' \
+    common_skips=$(printf '%s\n' 'SKIP not installed on this system' 'SKIP the unit'\''s start condition is not met on this node' \
         'SKIP set together with the token @' 'SKIP checked when this node has joined the cluster' \
         'SKIP not as described; apply the script of @, or this one with --only @' | sed 's/@.*//') \
         all="Full details:  sh $again check --text | more" \

@@ -19,7 +19,7 @@ want_time_service() {
     time_service=''
     for time_unit in $time_running $time_enabled $time_off; do time_service=${time_service:-$time_unit}; done
     need --fault 'time.service' 'no time service is available' \
-        'a time service is installed' "If one is masked and no longer needs to be: systemctl unmask NAME. Otherwise install one of: $*" test -n "$time_service"
+        'a time service is installed' "If a time service is masked and no longer needs to be: systemctl unmask NAME. Otherwise install one of: $*" test -n "$time_service"
     if [ -z "$time_service" ]; then return 0; fi
     on_change "$time_service"
     if [ -n "$time_lines" ]; then want_time_servers "$time_service" "$time_lines"; fi

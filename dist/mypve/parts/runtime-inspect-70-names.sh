@@ -49,7 +49,7 @@ need_hosts_kept() {
     case $cloud_says in
         '' | *[Ff]alse* | *no | *off) ;;
         *) need --fault "names.cloud|value=$cloud_says" "cloud-init rewrites /etc/hosts at each boot; found: $cloud_says" \
-        "cloud-init does not rewrite /etc/hosts at each boot; found: $cloud_says" 'Disable it: touch /etc/cloud/cloud-init.disabled. Otherwise the node'\''s name resolves to a loopback address after the next boot, and pve-cluster does not start.' test -e /etc/cloud/cloud-init.disabled ;;
+        "cloud-init does not rewrite /etc/hosts at each boot; found: $cloud_says" 'Disable cloud-init: touch /etc/cloud/cloud-init.disabled. Otherwise the node'\''s name resolves to a loopback address after the next boot, and pve-cluster does not start.' test -e /etc/cloud/cloud-init.disabled ;;
     esac
 }
 

@@ -14,6 +14,6 @@ need_free() {
     nic_master=$(readlink "/sys/class/net/$1/master")
     nic_master=${nic_master##*/}
     need --fault "need.nic_free|nic=$1" "interface $1 belongs to another bridge or bond" \
-        "interface $1 belongs to no other bridge or bond" "It is a port of $nic_master. Remove it from there, also in the network configuration files, or correct the description." is_word "$nic_master" "$2"
+        "interface $1 belongs to no other bridge or bond" "The interface is a port of $nic_master. Remove it from $nic_master, also in the network configuration files, or correct the description." is_word "$nic_master" "$2"
 }
 

@@ -4,7 +4,7 @@
 announce_network_change() {
     if [ "$2" -lt "$confirm_within" ]; then announce 'HA is active, and its watchdog resets a node that loses the cluster for a minute. The new network therefore has only 30 s to pass its test. To allow more time, first run: systemctl stop pve-ha-lrm pve-ha-crm; start both again afterwards.'; fi
     if [ -n "$1" ] && ! grep -q -x -F -e "$1" "$switch/must-answer"; then
-        announce "$1, from which you are logged in, does not respond to ping, so the test of the new network leaves it out."
+        announce "$1, from which you are logged in, does not respond to ping, so the test of the new network does not ping that address."
     fi
     announce "The new network is being applied: SSH sessions may hang for a few seconds. systemd restores the old one after $2 s unless the new one passes its test."
     if [ "$confirm" = manual ]; then announce "The new network is being brought up. Log in again over it, and within $2 s run: sh $again confirm. Otherwise the old network is restored."; fi
@@ -52,7 +52,7 @@ report_earlier_network_change() {
 print_revert_reason() {
     why='No error was found: the network was not confirmed in time, or the test was interrupted.'
     lacked=$(tr '\n' ';' <"$(existing "$switch/missing")")
-    if [ -n "$lacked" ]; then why="Still missing at the end: ${lacked%;}."; fi
+    if [ -n "$lacked" ]; then why="Still missing when the network test ended: ${lacked%;}."; fi
     lacked=$(tr '\n' ';' <"$(existing "$switch/not-back")")
     if [ -n "$lacked" ]; then why="$why ""The old network was restored incompletely. Restore this manually: ${lacked%;}."; fi
     printf '%s\n' "$why"

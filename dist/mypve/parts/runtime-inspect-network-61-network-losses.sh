@@ -53,7 +53,7 @@ need_unused_address() {
         grep -v -E -e '^(in force: (from|to) |a command of )' \
             -e "^/etc/net/ifaces/($our_names)/ipv" -e '^/etc/default/pveproxy: ALLOW_FROM=')
     if [ "$1" = "$own_now" ] && is_member; then broken="corosync.conf: this node uses that address in cluster $member_cluster"; fi
-    [ -z "$broken" ] || need_failed --fault "net.old_address|old=$1|new=$2" "the address $1 would be replaced by $2, but other parts of the system need it" \
+    [ -z "$broken" ] || need_failed --fault "net.old_address|old=$1|new=$2" "the address $1 would be replaced by $2, but other parts of the system need the old address" \
         "$broken -- These would stop working. Change or remove each one (a server can listen on all addresses), or keep the old address as an additional one (addresses); then run the script again. To ignore them: sh $again apply --overwrite"
     if [ -z "$broken" ]; then note_possible_users "$1" "$2"; fi
     keeper=$(ip -o address show to "$1" | awk '{ print $2 }' | grep -v -x -E -e "$our_names")

@@ -248,7 +248,7 @@ note_possible_users() {
         network_text | sed 's/^/files /'
         print_running_state | sed 's/^/running /'
     } | awk -v Name="$1" "$awk_common$awk_state_lines$awk_mentions$awk_unconfigured")
-    if [ -n "$possible" ]; then note "also: ""these settings are in no network configuration file, so they move from $1 to $2 only until the next boot; update whatever sets them at boot: $possible"; fi
+    if [ -n "$possible" ]; then note "also: ""these settings are moved from $1 to $2 only until the next boot, because they are not in a network configuration file; update whatever sets them at boot: $possible"; fi
 }
 
 # print_references OLD NEW: prints "PLACE: LINE" for each line that names either of them, in the running system and in

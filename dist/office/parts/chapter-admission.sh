@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # "admit" temporarily allows root password login, so that other nodes can join this one. "close" ends it.
-# CHAPTER admission 975cda71553e49ede8878c79d93401d89d77d5dfbf6447f81f0fa56e86a012b7
+# CHAPTER admission 25b9f730bb735f44995d6db82bb75db1642939d648572a01b74b35935930898f
 
 # Meanwhile sshd reads an extended copy of its configuration. All these files are in /run, so a reboot removes them.
 admission=/run/pvegen/sshd_config
@@ -53,7 +53,7 @@ call_close() {
     begin_call admission
     take_lock 60
     end_admission
-    if [ -e "$admission_ends" ]; then end_call 1 "sshd does not start with its regular configuration, so it still uses the temporary copy from admit. See: sshd -t; systemctl status $sshd_unit"; fi
+    if [ -e "$admission_ends" ]; then end_call 1 "sshd does not start with its regular configuration, so it still uses the temporary configuration that allows root password login. See: sshd -t; systemctl status $sshd_unit"; fi
     open_store # refuses if a script up to 0.2.0 has allowed root login, and explains how to end that
     say 'Root login is restored to its state before admit.'
 }

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining 64e840c12c243172a3da378c916b14daf2e9ef99d333c233d38e8ee9f90dc187
+# CHAPTER joining 3643b69daae3630b4ca90a803c30a7d0470e54749e320d22f20c90a837e35ee0
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -24,7 +24,7 @@ want_joined() {
 # describe_join_cluster [OPTION...]: describes a join over ssh, for a plan.
 describe_join_cluster() {
     print_join_details /etc/pve/priv/pvegen-join "$@"
-    if [ "$trust" = password ]; then printf 'member %s: %s\n' "$join_member" 'add root'\''s public key to /etc/pve/priv/authorized_keys, unless it is there'; fi
+    if [ "$trust" = password ]; then printf 'member %s: %s\n' "$join_member" 'add root'\''s public key to /etc/pve/priv/authorized_keys, unless it is already listed'; fi
 }
 
 # print_join_details LOCK [OPTION...]: prints the command of a join and its writes on the member, for a plan.
@@ -41,8 +41,8 @@ print_join_details() {
 # need_joinable: requires that nothing on this node prevents a join.
 need_joinable() {
     if is_member; then return 0; fi
-    need --fault 'join.nothing_left' 'an interrupted join has left files on this node' \
-        'no interrupted join has left files on this node' "/etc/corosync/authkey exists, but the node is in no cluster. On a member, see: pvecm nodes. If $node is listed, run there: pvecm delnode $node. Then move the remaining files away here: systemctl stop corosync; mv /etc/corosync/authkey /root/; rm -f /etc/corosync/corosync.conf" test ! -e /etc/corosync/authkey
+    need --fault 'join.nothing_left' 'this node has leftover files from an interrupted cluster join' \
+        'this node has no leftover files from an interrupted cluster join' "/etc/corosync/authkey exists, but the node is in no cluster. On a member, see: pvecm nodes. If $node is listed, run there: pvecm delnode $node. Then move the remaining files away here: systemctl stop corosync; mv /etc/corosync/authkey /root/; rm -f /etc/corosync/corosync.conf" test ! -e /etc/corosync/authkey
     valuables=$(list_data_lost_by_join)
     need --fault 'cluster.nothing_to_lose' 'joining would delete guests or settings from /etc/pve' \
         'joining would delete nothing important from /etc/pve' "Back up guests and remove them here, then restore them after joining. If another node also uses a guest's disks, only move its .conf file away. Other settings are replaced by the cluster's: note them down and remove them here. Found in /etc/pve: $valuables" test -z "$valuables"
@@ -161,7 +161,7 @@ judge_member() {
     elif [ "${seconds#-}" -gt "$limit_clock" ]; then
         wrong="the clock of this node differs by ${seconds#-} s from that of $join_member" wrong_do='Certificates and tickets would be rejected. Compare the output of date on both nodes, and check their time services.'
     elif printf '%s\n' "$member_said" 2>/dev/null | grep -q -F -e "$ids_here"; then
-        wrong="this node has the same machine ID or SSH host key as $join_member: one is a clone of the other" wrong_do="Generate new ones on the clone. If that is this node, run: rm -f /etc/machine-id /var/lib/dbus/machine-id $ssh_dir/ssh_host_*; systemd-machine-id-setup; ssh-keygen -A; systemctl restart $sshd_unit"
+        wrong="this node has the same machine ID or SSH host key as $join_member: one is a clone of the other" wrong_do="Generate a new machine ID and new SSH host keys on the clone. If that is this node, run: rm -f /etc/machine-id /var/lib/dbus/machine-id $ssh_dir/ssh_host_*; systemd-machine-id-setup; ssh-keygen -A; systemctl restart $sshd_unit"
     fi
     [ -z "$wrong" ]
 }
@@ -189,7 +189,7 @@ want_join_finished() {
 # describe_finish_join: describes the end of a join, for a plan.
 describe_finish_join() {
     printf '%s\n' "cluster $cluster" 'run pvecm updatecerts' 'run systemctl try-restart pveproxy'
-    printf 'info %s\n' 'Root'\''s earlier authorized keys are added to the cluster'\''s, and the lock of the join is removed.'
+    printf 'info %s\n' 'Root'\''s earlier authorized keys are added to the cluster'\''s, and the join lock is removed.'
 }
 
 # holds_join_lock: returns whether this node holds the join lock, for a join over SSH or through the API.
@@ -232,7 +232,7 @@ send_key() {
         </root/.ssh/id_rsa.pub 8>&- 9>&-
     case $? in
         0) ask_member ;;
-        255) wrong_do="Run this on a terminal, and enter the root password of $join_member, not that of this node. If the password was correct, password login is not allowed yet; run on $join_member: sh $join_member.sh admit (valid for $open_minutes minutes)" ;;
+        255) wrong_do="Run this on a terminal, and enter the root password of $join_member, not that of this node. If the correct password was rejected, $join_member does not allow root password login yet. To allow it, run on $join_member: sh $join_member.sh admit (valid for $open_minutes minutes)" ;;
         # The member's authorized_keys is in /etc/pve, which is read-only without quorum.
         *)
             stop "$join_member has no quorum, so it cannot add a node" "See on $join_member: pvecm status. If it is waiting for $node after an interrupted join: pvecm expected 1; sleep 3; pvecm delnode $node; then run apply here again."

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Corosync links.
-# CHAPTER links f0ae39cb505e7a2b0b9b6f6cad4804b192877439885707f8e39156ee5e734ca5
+# CHAPTER links 46f031533adc473bdc65c7f938ebc452704f4ce1fde36f9cc85f82f2546ea7dc
 
 # want_links "NUMBER=ADDRESS ...": checks that corosync.conf has these links for this node. Changing them is a manual
 # task.
@@ -23,7 +23,7 @@ want_links() {
 expect_links() {
     if [ "$phase" = need ] || [ "$call" = check ]; then return 0; fi
     leave_to_people --fault 'links.work' 'a corosync link is down' \
-        'every corosync link reaches all online nodes' 'repair it; the cluster runs on the remaining links. See: corosync-cfgtool -s' 'Check the cable, and that UDP ports 5405-5412 are open on that network. See on both nodes: corosync-cfgtool -s; ip addr' within 5 are_links_up
+        'every corosync link reaches all online nodes' 'repair the link; the cluster runs on the remaining links. See: corosync-cfgtool -s' 'Check the cable, and that UDP ports 5405-5412 are open on that network. See on both nodes: corosync-cfgtool -s; ip addr' within 5 are_links_up
 }
 
 # are_links_up: returns whether every link reaches all online members, according to corosync's statistics (stats.c:

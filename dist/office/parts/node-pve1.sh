@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f1e45f962d8d0a6fa0baf9777d99abc2b6ed93de6743d52c14804dd23cb5ae43'
+digest='1a36e240fa8ebfacdd6f7280b9e47bd33b7d40de58b6ad3e062713e96fcefad0'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -13,7 +13,7 @@ digest='f1e45f962d8d0a6fa0baf9777d99abc2b6ed93de6743d52c14804dd23cb5ae43'
 #   rollback     undo apply: restore the previous state
 #   keys         print this node's public SSH keys for the description
 #   admit        allow root password login for 15 minutes, for joins
-#   close        end the password login that admit allowed
+#   close        end the root password login that "admit" allowed
 #   steps        list the steps
 #   help         show this help
 #   --plan FILE               refuse any change that is not in this saved plan

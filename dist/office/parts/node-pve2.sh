@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a79d29829b083f07049e462ee8da6d440a8e1b1a6c7bdeb57752190f5120a0dc'
+digest='8a735e2fc817f91a5b24386c2ffaf79623dbc8aa8fb4343f6e08412375797150'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

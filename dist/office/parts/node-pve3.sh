@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6d45441c30a890bcf72ddd16eac7570be85dab742ea1a670709dc25e28e21fc3'
+digest='b3efe7d4679116dd89a04469d32da4c51ddc1b6efffdb0e3cb4e7bc85e7ec229'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

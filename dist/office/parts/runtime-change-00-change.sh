@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 2354bed66c0222da366eacb4916b16991231f6f54bede0b831bc0143123b55e5
+# HANDS 242cb254267dd44d67296aa3930efbeeaed6d4406963efe35b34a35be17938ee
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic

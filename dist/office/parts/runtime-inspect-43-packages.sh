@@ -19,7 +19,7 @@ need_packages() {
         case $packages in *"${line_break}installed $package "*) ;; *) missing="$missing$package " ;; esac
     done
     need --fault "need.packages|names=$*|missing=${missing% }" "packages are not installed: ${missing% }" \
-        "packages are installed: $*" "Install them first: apt-get update && apt-get install ${missing% }. If the node's APT repositories do not have them, set another repository in [packages] in the description." \
+        "packages are installed: $*" "Install the missing packages first: apt-get update && apt-get install ${missing% }. If the node's APT repositories do not have them, set another repository in [packages] in the description." \
         test -z "$missing"
 }
 

@@ -59,9 +59,9 @@ want_units() {
             want-loaded) want_unit ;;
             want-disabled) point ok "$unit" 'SKIP disabled: left unchanged' ;;
             want-masked) point ok "$unit" 'SKIP masked: left unchanged' ;;
-            want-*) point ok "$unit" 'SKIP not on this system' ;;
+            want-*) point ok "$unit" 'SKIP not installed on this system' ;;
             *-loaded) ;;
-            *-masked) need_failed --fault "unit.masked|unit=$unit" "$unit is masked" "If it no longer needs to be masked: systemctl unmask $unit" ;;
+            *-masked) need_failed --fault "unit.masked|unit=$unit" "$unit is masked" "If the unit no longer needs to be masked: systemctl unmask $unit" ;;
             *) need_failed --fault "unit.missing|unit=$unit" "unit $unit does not exist" "Install the package that provides $unit. If it is installed, check that its version fits this target." ;;
         esac
     done
@@ -91,7 +91,7 @@ want_unit() {
     fi
     case $unit_verbs-$unit_active-$unit_state in
         -active-*) same "$unit is enabled and running" ;;
-        -*-unmet) point ok "$unit" 'SKIP its start condition is not met here' ;;
+        -*-unmet) point ok "$unit" 'SKIP the unit'\''s start condition is not met on this node' ;;
         -*) same "$unit is enabled" ;;
         *)
             unit_wrong="$unit is not running"

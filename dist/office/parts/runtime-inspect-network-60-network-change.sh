@@ -22,12 +22,12 @@ switch_network() {
     if [ -n "${servers_lack:-}" ]; then guests=''; fi
     if [ -n "$network_lacks" ] || { is_word network "$network_differs" && [ -z "$guests" ]; }; then
         if [ "$call" != apply ]; then network_files; fi
-        if [ "$call" != verify ]; then differs 'running network' 'apply it; systemd restores the old one unless the new one passes its test' "$network_lacks" switch_over; fi
+        if [ "$call" != verify ]; then differs 'running network' 'apply the new network; systemd restores the old one unless the new one passes its test' "$network_lacks" switch_over; fi
         if [ "$call" = check ]; then predict_network; fi
     else
         network_files
         # Only the running guests prevent a reload.
-        if is_word network "$network_differs"; then conditionally differs 'running network' 'apply it; systemd restores the old one unless the new one passes its test' '' switch_over; fi
+        if is_word network "$network_differs"; then conditionally differs 'running network' 'apply the new network; systemd restores the old one unless the new one passes its test' '' switch_over; fi
     fi
     expect --fault 'net.runs' 'the running network differs from the description' \
         'the running network is as described' "$limit_network" 'The commands above show what is missing. See: ip addr; ip route; bridge link. The original files are under /var/lib/pvegen.' is_network_as_described

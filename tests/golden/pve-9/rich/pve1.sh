@@ -335,7 +335,7 @@ step_create() {
         # leave_to_people [--fault ID TEXT] CONDITION TASK ADVICE COMMAND...
         leave_to_people --fault 'cluster.has_coefficient|value=200' 'corosync.conf does not have token_coefficient 200' \
         'corosync.conf has token_coefficient 200' 'change this manually, for all nodes at once' \
-            'pvecm sets it only when it creates a cluster. Edit /etc/pve/corosync.conf as the Proxmox VE manual describes (and increase config_version), or put the current value in the description and build again.' test "${actual##* }" = 200
+            'pvecm sets token_coefficient only when it creates a cluster. Edit /etc/pve/corosync.conf as the Proxmox VE manual describes (and increase config_version), or put the current value in the description and build again.' test "${actual##* }" = 200
     fi
 }
 
