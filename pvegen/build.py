@@ -16,7 +16,7 @@ from pvegen.diagnostic import VerbatimText
 from pvegen.errors import EXIT_CHANGES, InternalError, UserError
 from pvegen.output import Difference, Folder, manifest, parts
 from pvegen.output.manifest import MANIFEST, SUMS
-from pvegen.plan import plan_scripts
+from pvegen.plan import plan_node_scripts
 from pvegen.plan.auxiliary import plan_auxiliary_scripts
 from pvegen.plan.update import plan_update_script
 from pvegen.shell.render import RenderedScript, Renderer
@@ -107,7 +107,7 @@ def _render_cluster(view: View, targets: Targets, renderer: Renderer) -> tuple[F
     from pvegen.runbook import render_runbook
 
     target = targets.load(view.description.cluster.target)
-    scripts = plan_scripts(view, target)
+    scripts = plan_node_scripts(view, target)
     rendered = [renderer.render_script(script) for script in scripts]
     files = {f"{script.node}.sh": script.text.encode() for script in rendered}
     digests = _compute_checksums(files)

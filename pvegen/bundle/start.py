@@ -87,10 +87,10 @@ def _list_node_setup_commands(manifest: Manifest) -> dict[str, list[Task]]:
 
     They are the same as in the runbook. Old manifests do not record the cluster description, and get generic commands.
     """
-    from pvegen.describe.derivation.views import derive_view
+    from pvegen.describe.derivation.views import derive_cluster_settings
     from pvegen.describe.document.source import Source
     from pvegen.describe.parsing.converter import convert_to_description
-    from pvegen.plan import plan_scripts
+    from pvegen.plan import plan_node_scripts
     from pvegen.runbook.content import list_node_tasks
     from pvegen.targets import get_builtin_targets
 
@@ -100,10 +100,10 @@ def _list_node_setup_commands(manifest: Manifest) -> dict[str, list[Task]]:
         and not converted.mistakes
         and converted.description.cluster.target in get_builtin_targets().list_names()
     ):
-        view = derive_view(converted.description)
+        view = derive_cluster_settings(converted.description)
         scripts = {
             script.node: script
-            for script in plan_scripts(view, get_builtin_targets().load(view.description.cluster.target))
+            for script in plan_node_scripts(view, get_builtin_targets().load(view.description.cluster.target))
         }
         return {node: list_node_tasks(script, scripts)[1:] for node, script in scripts.items()}
     return {script.node: list(_list_default_setup_commands(manifest, script)) for script in manifest.scripts}

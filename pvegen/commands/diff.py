@@ -17,7 +17,7 @@ from pvegen.commands.diagnostics import get_valid_description_or_exit
 from pvegen.describe.derivation.views import View, sort_nodes_in_run_order
 from pvegen.describe.load import DEFAULT, load_description
 from pvegen.output.manifest import MANIFEST
-from pvegen.plan import plan_scripts
+from pvegen.plan import plan_node_scripts
 from pvegen.report import supports_colour
 from pvegen.report.changes import DiffReport, format_diff_json, format_diff_markdown, format_diff_text
 from pvegen.review.baseline import Baseline, compare_committed_code, load_built_baseline, load_description_at_revision
@@ -134,7 +134,7 @@ def _write_runbook(
         if old.node(name) is None or now.node(name) is None:
             raise catalogue.make_user_error("review", "no_such_node", node=name)
     target, renderer = known.load(now.description.cluster.target), Renderer(snippets)
-    digests = {one.node: read_script_digest(renderer.render_script(one).text) for one in plan_scripts(now, target)}
+    digests = {one.node: read_script_digest(renderer.render_script(one).text) for one in plan_node_scripts(now, target)}
     files = render_change_runbook(old, now, target, report.compared.run, replaced, digests)
     for name, text in files.items():
         file.write_atomically(folder / name, text.encode())

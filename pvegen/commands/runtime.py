@@ -15,7 +15,7 @@ from pvegen.commands import options
 from pvegen.commands.diagnostics import get_valid_description_or_exit
 from pvegen.commands.targets import check_target_exists
 from pvegen.describe.load import load_description
-from pvegen.plan import plan_scripts
+from pvegen.plan import plan_node_scripts
 from pvegen.plan.script import NO_NETWORK
 from pvegen.shell.call_graph import find_reachable_functions, split_functions
 from pvegen.shell.render import RenderedScript, Renderer
@@ -77,7 +77,7 @@ def print_shared_shell_library(
         return errors.EXIT_USAGE
     system = known.load(target)
     renderer = Renderer(snippets)
-    scripts = plan_scripts(view, system) if view else []
+    scripts = plan_node_scripts(view, system) if view else []
     used = {script.values["manager"] for script in scripts}
     manager = NO_NETWORK if no_network or used == {NO_NETWORK} else system.network["manager"]
     if manager != NO_NETWORK and NO_NETWORK in used:

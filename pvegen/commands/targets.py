@@ -12,7 +12,7 @@ import click
 from pvegen import catalogue, errors
 from pvegen.commands import options
 from pvegen.targets import Target, Targets
-from pvegen.targets.facts import Fact, format_fact_value, parse_facts
+from pvegen.targets.facts import Fact, format_os_property_value, parse_facts
 
 _format = partial(catalogue.format_message, "targets")
 
@@ -68,7 +68,7 @@ def print_os_properties(name: str, site: str | None, *, form: str) -> int:
             section = fact.section
             print(f"\n[{section}]")
         print(
-            f"{_format_unverified_marker(fact)} {fact.key} = {format_fact_value(fact.value)}\n"
+            f"{_format_unverified_marker(fact)} {fact.key} = {format_os_property_value(fact.value)}\n"
             f"      {_format_os_property_note(fact)}"
         )
     print(f"\n{_summarize_unverified_os_properties(found)}")
@@ -162,14 +162,14 @@ def format_value_change(old: Any, new: Any) -> str:
     if kept and kept == [item for item in after if item in before]:
         gone = [f"-{item}" for item in before if item not in after]
         return " ".join([*gone, *(f"+{item}" for item in after if item not in before)])
-    return f"{format_fact_value(old)} → {format_fact_value(new)}"
+    return f"{format_os_property_value(old)} → {format_os_property_value(new)}"
 
 
 def _format_collection_items(value: Any) -> list[str]:
     """Splits a TOML value into formatted items: a list's elements, or a table's sorted entries. A scalar has none."""
     if isinstance(value, dict):
-        return sorted(f"{key} = {format_fact_value(item)}" for key, item in value.items())
-    return [format_fact_value(item) for item in value] if isinstance(value, list) else []
+        return sorted(f"{key} = {format_os_property_value(item)}" for key, item in value.items())
+    return [format_os_property_value(item) for item in value] if isinstance(value, list) else []
 
 
 def _load_os_properties(targets: Targets, name: str) -> list[Fact] | None:

@@ -21,7 +21,7 @@ from pvegen.review import built_folder as beside
 from pvegen.review.trace import Influence, Trace, Tracer
 from pvegen.shell.render import Renderer
 from pvegen.targets import Targets
-from pvegen.targets.facts import Fact, format_fact_value, parse_facts
+from pvegen.targets.facts import Fact, format_os_property_value, parse_facts
 
 _format = partial(catalogue.format_message, "review")
 # Extracts the step name from a TAP line.
@@ -176,7 +176,7 @@ class _TraceReport:
             "file": catalogue.escape_unprintable(self._source.name),
             "line": place.line,
             "column": place.column,
-            "value": format_fact_value(to_plain_value(value)) if value is not None and value != () else None,
+            "value": format_os_property_value(to_plain_value(value)) if value is not None and value != () else None,
             "derived": part.leaf.key.derived or None,
             "doc": part.leaf.key.doc,
         }
@@ -191,7 +191,7 @@ class _TraceReport:
             "sets": part.sets,
             "file": file,
             "line": fact.line,
-            "value": format_fact_value(fact.value),
+            "value": format_os_property_value(fact.value),
             "source": fact.source or None,
         }
 

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from pvegen.describe.derivation.views import View, derive_view
+from pvegen.describe.derivation.views import View, derive_cluster_settings
 from pvegen.describe.document.source import Source
 from pvegen.describe.parsing.reader import Read, UnreadableDescription, parse_description_bytes, read_description_file
 from pvegen.diagnostic import Diagnostic, has_errors
@@ -67,7 +67,7 @@ def _load_with_reader(read: Callable[[], Read], targets: Targets | None) -> Load
 
 
 def _recover_missing_headers(source: Source, diagnostics: list[Diagnostic]) -> RecoveryResult | None:
-    """Parse the text again with forgotten table headers inserted. Return None if there are no more to insert."""
+    """Parse a description again after inserting forgotten table headers. Return None if none is missing."""
     from pvegen.describe.parsing.recovery import recover_missing_headers
 
     recovered = (
@@ -79,13 +79,16 @@ def _recover_missing_headers(source: Source, diagnostics: list[Diagnostic]) -> R
 def validate_description(
     source: Source, data: dict[str, Any], targets: Targets | None
 ) -> tuple[View, list[Diagnostic]]:
-    """Convert and check TOML data. Return the derived view, even if it is invalid, and all diagnostics."""
+    """Validate the parsed TOML of a cluster description.
+
+    Return the cluster's derived settings (even if there are errors), and all errors and warnings.
+    """
     from pvegen.describe import checks
     from pvegen.describe.parsing.converter import convert_to_description
 
     converted = convert_to_description(source, data, targets)
-    view = derive_view(converted.description)
-    return view, converted.mistakes + checks.run_checks(view, source, converted.invalid_paths, targets)
+    view = derive_cluster_settings(converted.description)
+    return view, converted.mistakes + checks.run_description_checks(view, source, converted.invalid_paths, targets)
 
 
 def load_descriptions(paths: Iterable[str | os.PathLike[str]], targets: Targets | None = None) -> list[LoadResult]:

@@ -54,7 +54,7 @@ def list_nic_macs(node: NodeView) -> list[str]:
 
 
 def replace_macs_with_nic_names(value: Any, known: list[str]) -> Any:
-    """Replace these MAC addresses, at any depth of a template value, with placeholders for the NICs' actual names."""
+    """Replace these MAC addresses anywhere in a nested value with placeholders, which become NIC names on the node."""
     if isinstance(value, str):
         for mac in known:
             value = re.sub(f"(?<![0-9a-f:]){mac}(?![0-9a-f:])", quote.make_nic_placeholder(mac), value)

@@ -17,11 +17,14 @@ BOND_MODES = {
 
 
 def render_etcnet_lines(node: NodeView, network: Any, domain: str, facts: dict[str, Any]) -> list[str]:
-    """Return the described content of /etc/net/ifaces as lines FILE:LINE, with upper interfaces first.
+    """Return a node's network configuration for etcnet (ALT Linux) as lines for the files in /etc/net/ifaces.
 
-    Other marks can take the place of the colon. FILE?LINE is a default, written only into a new file. FILE+LINE is a
-    default that is also added to an existing file. FILE~LINE is etcnet's own default, written only into a new file or
-    to replace another value.
+    Upper interfaces come first. The separator in each entry says when the line is written:
+
+    - FILE:LINE is always written.
+    - FILE?LINE is a default, written only into a new file.
+    - FILE+LINE is a default that is also added to an existing file.
+    - FILE~LINE is etcnet's own default, written only into a new file or to replace another value.
     """
     return [
         f"{interface.name}/{line}"
@@ -31,9 +34,10 @@ def render_etcnet_lines(node: NodeView, network: Any, domain: str, facts: dict[s
 
 
 def render_masquerade_hook(node: NodeView, interface: Interface) -> list[str]:
-    """Return the ifup-post script of a bridge whose guests are masqueraded, or no lines for any other interface.
+    """Return the lines of the ifup-post script that sets up NAT for a bridge's guests, or [] if there is no NAT.
 
-    etcnet has no other place for the rules of one interface: its own firewall, CONFIG_FW, applies to all (config-fw).
+    etcnet (ALT Linux) has no other place for the rules of one interface: its own firewall, CONFIG_FW, applies to all
+    interfaces (config-fw).
     """
     rules = list_masquerade_rules(node, interface)
     if not rules:
@@ -52,7 +56,10 @@ def render_masquerade_hook(node: NodeView, interface: Interface) -> list[str]:
 def _render_interface_files(
     interface: Interface, node: NodeView, network: Any, domain: str, facts: dict[str, Any]
 ) -> list[str]:
-    """Return the lines of one interface. `options` is last: etcnet skips an interface until that file exists."""
+    """Return the lines of one interface's configuration files for etcnet (ALT Linux).
+
+    The file `options` comes last, because etcnet skips an interface until that file exists.
+    """
     lines = []
     if interface.kind == "bridge":
         if facts["bridge_options"] == "brctl":
@@ -72,7 +79,7 @@ def _render_interface_files(
 
 
 def format_sysctl_name(path: str) -> str:
-    """Return the sysctl key for a path below /proc/sys. It keeps its slashes if an interface name in it has a dot."""
+    """Convert a path below /proc/sys to a sysctl name, keeping the slashes if an interface name has a dot."""
     return path if "." in path else path.replace("/", ".")
 
 
@@ -101,7 +108,7 @@ def format_route_lines(interface: Interface, version: int) -> list[str]:
     lines = []
     if gateway and not (interface.keep and version == 4):
         lines.append(f"default via {gateway}")
-        if interface.is_alone(version) and not gateway.is_link_local:
+        if interface.has_only_host_prefixes(version) and not gateway.is_link_local:
             outside.insert(0, gateway)
     for way in ways:
         line = f"{way.to} via {way.via}" if way.via else str(way.to)
@@ -110,7 +117,10 @@ def format_route_lines(interface: Interface, version: int) -> list[str]:
 
 
 def format_options_lines(interface: Interface, facts: dict[str, Any]) -> list[str]:
-    """Return the lines of the file `options`, each with one of the marks that `render_etcnet_lines` explains."""
+    """Return the lines of an interface's `options` file for etcnet (ALT Linux).
+
+    Each line has a marker that says when it is written; see `render_etcnet_lines`.
+    """
     versions = {one.version for one in [*interface.all_addresses, *(way.to for way in interface.ways)]}
     lines = [":BOOTPROTO=keep" if interface.keep else "~BOOTPROTO=static", "?CONFIG_WIRELESS=no"]
     lines.append(f"{'~' if interface.keep or 4 in versions else '?'}CONFIG_IPV4=yes")
@@ -134,7 +144,7 @@ def format_options_lines(interface: Interface, facts: dict[str, Any]) -> list[st
 
 
 def _format_bond_options(interface: Interface) -> list[str]:
-    """Return the mode and options of a bond. setup-bond sets a primary NIC only if the mode is given by name."""
+    """Return a bond's mode and options for etcnet, whose setup-bond sets a primary NIC only if the mode is a name."""
     policy, primary = interface.bond_hash, interface.bond_primary
     options = {"miimon": interface.bond_miimon, "xmit_hash_policy": policy, "primary": primary}
     words = {key: f"{key}={value}" for key, value in options.items() if value}

@@ -13,9 +13,10 @@ from pvegen.network.common import format_resolv_conf, list_forwarding_sysctls, l
 
 
 def render_interfaces_file(view: View, node: NodeView, *, whole: bool = True) -> list[str]:
-    """Return the described stanzas of /etc/network/interfaces. The method "keep" stands for the existing address.
+    """Return the stanzas of /etc/network/interfaces for a node's described interfaces.
 
-    If `whole` is false, the empty stanzas of ports are left out.
+    The pseudo-method "keep" means that the interface keeps its existing address. If `whole` is false, the empty stanzas
+    of ports are left out.
     """
     lines: list[str] = []
     lowers = {lower for interface in node.interfaces for lower in interface.lowers}
@@ -38,7 +39,10 @@ _LEGACY_OPTION_NAMES = {
 
 
 def render_legacy_interfaces_file(view: View, node: NodeView) -> list[str]:
-    """Return /etc/network/interfaces for pve-common before 4.0.63, which only reads it and runs no commands."""
+    """Return /etc/network/interfaces in the form that Proxmox VE reads with pve-common before 4.0.63.
+
+    Those versions only read the file and run none of its commands.
+    """
     lines = ["auto lo", "iface lo inet loopback", "", *render_interfaces_file(view, node)]
     lines = [line.partition(" # ")[0].replace(" inet keep", " inet manual") for line in lines]
     return [old for line in lines if "post-up " not in line for old in convert_to_legacy_syntax(line)]
@@ -67,7 +71,7 @@ def _render_stanza(view: View, node: NodeView, interface: Interface, is_lower: b
         lines.append(f"\taddress {interface.address}")
         if interface.gateway:
             lines.append(f"\tgateway {interface.gateway}")
-    lines += [f"\t{option}" for option in _list_link_options(interface)]
+    lines += [f"\t{option}" for option in _list_bridge_bond_or_vlan_options(interface)]
     if interface.mtu:
         lines.append(f"\tmtu {interface.mtu}")
     if interface.own:
@@ -114,16 +118,16 @@ def _format_dns_options(view: View) -> list[str]:
     servers = [line.split(" ", 1)[1] for line in lines[1:]]
     return [
         "\tdns-nameservers " + " ".join(servers),
-        f"\tdns-{lines[0]}{_mark_if_default(view.description.network.search)}",
+        f"\tdns-{lines[0]}{_get_default_line_marker(view.description.network.search)}",
     ]
 
 
-def _mark_if_default(stated: object) -> str:
-    """Return the suffix that marks a line as a default, or nothing if the description specifies its value."""
+def _get_default_line_marker(stated: object) -> str:
+    """Return the suffix that marks a configuration line as only a default, or "" if the user set the value."""
     return "" if stated else IF_NEW
 
 
-def _list_link_options(interface: Interface) -> list[str]:
+def _list_bridge_bond_or_vlan_options(interface: Interface) -> list[str]:
     """Return the options that make the interface a bridge, a bond or a VLAN."""
     stated = interface.stated
     if interface.kind == "bridge":
@@ -133,17 +137,17 @@ def _list_link_options(interface: Interface) -> list[str]:
             return [
                 *lines,
                 "bridge-vlan-aware yes",
-                f"bridge-vids {interface.vlans}{_mark_if_default('vlans' in stated)}",
+                f"bridge-vids {interface.vlans}{_get_default_line_marker('vlans' in stated)}",
             ]
         return [*lines, "bridge-vlan-aware no"] if "vlan_aware" in stated else lines
     if interface.kind == "bond":
         lines = [
             "bond-slaves " + " ".join(interface.lowers),
-            f"bond-miimon {interface.bond_miimon}{_mark_if_default('miimon' in stated)}",
-            f"bond-mode {interface.bond_mode}{_mark_if_default('mode' in stated)}",
+            f"bond-miimon {interface.bond_miimon}{_get_default_line_marker('miimon' in stated)}",
+            f"bond-mode {interface.bond_mode}{_get_default_line_marker('mode' in stated)}",
         ]
         lines += [f"bond-primary {interface.bond_primary}"] if interface.bond_primary else []
-        policy = f"bond-xmit-hash-policy {interface.bond_hash}{_mark_if_default('hash_policy' in stated)}"
+        policy = f"bond-xmit-hash-policy {interface.bond_hash}{_get_default_line_marker('hash_policy' in stated)}"
         return [*lines, policy] if interface.bond_hash else lines
     if interface.kind == "vlan":
         return [f"vlan-raw-device {interface.lowers[0]}{IF_NEW}", f"vlan-id {interface.vlan_id}{IF_NEW}"]

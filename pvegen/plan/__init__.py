@@ -17,16 +17,16 @@ from pvegen.plan.watch import plan_drift_detection
 from pvegen.plan.web import plan_web_access
 from pvegen.targets import Target
 
-__all__ = ["Script", "Step", "plan_script_at", "plan_scripts"]
+__all__ = ["Script", "Step", "plan_node_script_by_index", "plan_node_scripts"]
 
 
-def plan_scripts(view: View, target: Target) -> list[Script]:
-    """Plan the scripts of all nodes, in the order of the description."""
+def plan_node_scripts(view: View, target: Target) -> list[Script]:
+    """Decide the steps and template values of every node's setup script, in the order of the description."""
     return [_plan_node_script(view, target, node) for node in view.nodes]
 
 
-def plan_script_at(view: View, target: Target, number: int) -> Script:
-    """Plan the script of one node, given by its index in the description."""
+def plan_node_script_by_index(view: View, target: Target, number: int) -> Script:
+    """Decide the steps and template values of one node's setup script, given the node's index in the description."""
     return _plan_node_script(view, target, view.nodes[number])
 
 
@@ -38,16 +38,16 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
     if sources := plan_apt_repositories(view, target):
         steps.append(Step("packages", "packages", {"sources": sources}))
     if view.is_cluster:
-        steps.append(membership.plan_ssh(target))
+        steps.append(membership.plan_ssh_config_step(target))
     # Before pve-cluster 5.0-16, which includes every release with corosync 2, merely starting pve-cluster sets
     # PermitRootLogin (PVE/CLI/pvecm.pm, updatecerts). In later releases, creating or joining a cluster does.
     if view.is_cluster or target.pve["corosync"] == 2:
-        steps.append(Step("root-login", "root_login", membership.plan_root_login(view, target)))
+        steps.append(Step("root-login", "root_login", membership.plan_ssh_root_login_step(view, target)))
     if target.rrdcached["sysconfig"]:
         steps.append(Step("rrdcached", "rrdcached", dict(target.rrdcached)))
     if target.corosync["stub"]:
         steps.append(Step("stub", "stub", {}))
-    steps.append(Step("services", "services", own.plan_services(view, target)))
+    steps.append(Step("services", "services", own.plan_systemd_services_step(view, target)))
     if view.is_cluster:
         # This follows the services step, because root's authorized_keys may be a link into /etc/pve.
         if needs_ssh_trust(view):
@@ -57,7 +57,7 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
             if node.creates
             else membership.plan_cluster_join(view, target, node)
         )
-    steps.append(own.plan_pve_manager(view, target, node))
+    steps.append(own.plan_pve_manager_step(view, target, node))
     if access := plan_web_access(view):
         steps.append(Step("web", "web", access))
     if disks := plan_disks(view, node):
@@ -65,7 +65,7 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
     steps += [
         Step(name, name.replace("-", "_"), values) for name, values in cluster.plan_cluster_steps(view, target, node)
     ]
-    if qdevice_values := qdevice.plan_qdevice(view):
+    if qdevice_values := qdevice.plan_qdevice_step(view):
         steps.append(Step("qdevice", "qdevice", qdevice_values))
     watches = plan_drift_detection(view, node)
     if watches:
@@ -100,7 +100,7 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
 
 
 def _list_systemd_units(target: Target) -> list[str]:
-    """Return all systemd units whose state the steps inspect."""
+    """Return all systemd units whose state a node's setup script inspects."""
     services = target.services
     found = [*target.network["rivals"], *target.time["services"], *target.network["boot_units"], target.ssh["unit"]]
     return found + [unit for part in ("before", "cluster", "boot", "after", "onboot") for unit in services[part]]

@@ -10,14 +10,14 @@ from pvegen.describe.model.access import Acl, Realm
 from pvegen.describe.model.kinds_cluster import parse_epoch_seconds
 from pvegen.pve import access as known
 from pvegen.pve.text import escape_non_ascii, format_option_value
-from pvegen.pve.versions import get_required_version, get_version_range, parse_version, target_lacks_feature
+from pvegen.pve.versions import get_min_version_to_check_on_node, get_version_range, parse_version, target_lacks_feature
 from pvegen.targets import Target
 
 TABLES = ("realm", "role", "group", "user", "token", "pool", "acl")
 
 
-def plan_access(view: View, target: Target) -> dict[str, Any]:
-    """Return the template values of the `access` step."""
+def plan_access_control_step(view: View, target: Target) -> dict[str, Any]:
+    """Return the template values for the script step that sets up realms, roles, groups, users, tokens and ACLs."""
     description = view.description
     return {
         "maker": view.nodes[0].name,
@@ -51,14 +51,22 @@ def plan_access(view: View, target: Target) -> dict[str, Any]:
 
 
 def _get_password_requirement(view: View, name: str) -> str:
-    """Return "needed", "optional" (a user with an API token) or "" (Proxmox VE does not store this user's password)."""
+    """Return whether a Proxmox VE user needs a password.
+
+    - "needed": the user needs a password.
+    - "optional": the user has an API token.
+    - "": Proxmox VE does not store this user's password.
+    """
     if not name.endswith("@pve"):
         return ""
     return "optional" if any(token.user == name for token in view.description.token) else "needed"
 
 
 def _list_pve_options(table: Any, *excluded: str) -> list[str]:
-    """Return a table's specified keys as Proxmox VE options (KEY=VALUE), except its name and the excluded keys."""
+    """Return the settings of a description table as Proxmox VE options (KEY=VALUE).
+
+    The object's name, unspecified settings and excluded settings are left out.
+    """
     stated = {name: getattr(table, name) for name in table.KEYS if name not in ("name", *excluded)}
     return [
         f"{name}={parse_epoch_seconds(value) if name == 'expire' else format_option_value(table, name)}"
@@ -99,10 +107,12 @@ def _plan_realm_sync(realm: Realm) -> dict[str, Any]:
 
 
 def _plan_acl_entries(acls: tuple[Acl, ...]) -> list[dict[str, Any]]:
-    """Merge the ACL tables into one entry for each path and user, group or token.
+    """Merge the described ACLs into one entry for each combination of path and user, group or token.
 
-    In an entry, "roles" has the roles as they are created: "ROLE=0" for one that does not propagate. "stated" also has
-    "ROLE=1" where the description explicitly enables propagation.
+    Each entry has two lists of roles:
+
+    - `roles`: the roles as they are created, with "ROLE=0" for a role that does not propagate.
+    - `stated`: the same, but with "ROLE=1" where the description explicitly enables propagation.
     """
     found: dict[tuple[str, str, str], dict[str, str]] = {}
     for acl in acls:
@@ -124,7 +134,7 @@ def _plan_acl_entries(acls: tuple[Acl, ...]) -> list[dict[str, Any]]:
 
 
 def _list_removed_privileges(view: View, target: Target) -> Iterator[dict[str, str]]:
-    """Yield the described privileges that later releases of the target have removed."""
+    """Yield the privileges in the description that later Proxmox VE releases for the nodes' OS have removed."""
     for role in view.description.role:
         for name in role.privileges:
             gone = known.PRIVILEGES[name][1]
@@ -133,10 +143,10 @@ def _list_removed_privileges(view: View, target: Target) -> Iterator[dict[str, s
 
 
 def _list_version_requirements(view: View, target: Target) -> Iterator[dict[str, str]]:
-    """Yield the minimum Proxmox VE version for each feature that early releases of the target lack."""
+    """Yield the minimum Proxmox VE version for each access control feature that the nodes may be too old for."""
     found: dict[str, str] = {}
     for realm in view.description.realm:
-        since = [known.get_realm_key_min_version(realm, name) for name in realm.list_explicit_keys()]
+        since = [known.get_realm_setting_min_version(realm, name) for name in realm.list_explicit_keys()]
         # Targets without the "mode" option get the older "secure" option, which has no minimum version.
         if realm.mode and not target_lacks_feature(target, known.MODE_SINCE):
             since.append(known.MODE_SINCE)
@@ -151,5 +161,5 @@ def _list_version_requirements(view: View, target: Target) -> Iterator[dict[str,
     if view.description.token:
         found["tokens"] = known.TOKENS_SINCE
     for what, introduced in found.items():
-        if since_ := get_required_version(target, introduced):
+        if since_ := get_min_version_to_check_on_node(target, introduced):
             yield {"what": what, "since": since_}

@@ -11,7 +11,7 @@ QDEVICE_HOST, DEAD_CLUSTER = "qdevice_host.sh", "dead_cluster.sh"
 
 
 def plan_auxiliary_scripts(view: View) -> dict[str, dict[str, Any]]:
-    """Return the values of the disaster recovery script and of the QDevice host's script, by file name."""
+    """Return {file name: template values} for the disaster recovery script and the QDevice host's setup script."""
     if not view.is_cluster:
         return {}
     cluster, device = view.description.cluster.name, view.description.qdevice.address

@@ -9,8 +9,8 @@ from pvegen.pve.versions import get_version_range
 from pvegen.targets import Target
 
 
-def plan_ceph(view: View, target: Target, node: NodeView) -> dict[str, Any]:
-    """Return the template values of the `ceph` step, or nothing if the node has no role in Ceph."""
+def plan_ceph_step(view: View, target: Target, node: NodeView) -> dict[str, Any]:
+    """Return the template values for the script step that sets up Ceph, or nothing if the node has no role in Ceph."""
     stated, disks = view.description.ceph, node.node.ceph_disks
     has = {"mon": stated.monitors, "mgr": stated.managers or stated.monitors}
     daemons = [daemon for daemon, nodes in has.items() if node.name in nodes]

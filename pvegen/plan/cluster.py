@@ -14,32 +14,33 @@ from pvegen.plan import access, ceph, collections, firewall, ha, jobs
 from pvegen.plan.disks import is_provided_by_pool
 from pvegen.pve import storage as known
 from pvegen.pve.text import escape_non_ascii, format_option_value
-from pvegen.pve.versions import get_required_version, parse_version, target_lacks_feature
+from pvegen.pve.versions import get_min_version_to_check_on_node, parse_version, target_lacks_feature
 from pvegen.targets import Target
 
 
 def plan_cluster_steps(view: View, target: Target, node: NodeView) -> Iterator[tuple[str, dict[str, Any]]]:
-    """Yield the name and values of each step that runs after the node has joined. Its snippet has the same name."""
-    if values := ceph.plan_ceph(view, target, node):
+    """Yield (name, template values) for each script step that runs after the node has joined the cluster.
+
+    A step's shell template has the same name as the step.
+    """
+    if values := ceph.plan_ceph_step(view, target, node):
         yield "ceph", values
     if view.description.storage:
         yield "storage", _plan_storage_step(view, target, node)
     if any(getattr(view.description, table) for table in access.TABLES):
-        yield "access", access.plan_access(view, target)
+        yield "access", access.plan_access_control_step(view, target)
     if view.description.datacenter.list_explicit_keys():
-        yield "datacenter", jobs.plan_datacenter(view, target)
+        yield "datacenter", jobs.plan_datacenter_step(view, target)
     if view.description.backup:
-        yield "backup", jobs.plan_backup(view, target, node)
-    for name, values in collections.plan_collection_steps(view, target):
+        yield "backup", jobs.plan_backup_jobs_step(view, target, node)
+    for name, values in collections.plan_cluster_object_steps(view, target):
         yield name, (values | {"ha_services": ha.list_required_services(view, node)} if name == "ha" else values)
-    if firewall.is_described(view.description.firewall):
-        yield "firewall", firewall.plan_firewall(view)
+    if firewall.is_firewall_step_needed(view.description.firewall):
+        yield "firewall", firewall.plan_firewall_step(view)
 
 
 def list_secret_names(view: View) -> Iterator[str]:
-    """Yield the names that the `secret` command accepts: objects whose password, key or token is not in the
-    description.
-    """
+    """Yield the names of the objects whose password, key or token is set with the script's `secret` command."""
     description = view.description
     for storage in description.storage:
         if known.has_secret(storage):
@@ -47,7 +48,7 @@ def list_secret_names(view: View) -> Iterator[str]:
     yield from (f"realm/{realm.name}" for realm in description.realm if realm.bind_dn or realm.type == "openid")
     yield from (f"user/{escape_non_ascii(user.name)}" for user in description.user if user.name.endswith("@pve"))
     yield from (f"token/{escape_non_ascii(token.user)}!{token.name}" for token in description.token)
-    yield from collections.list_object_secrets(view)
+    yield from collections.list_objects_with_secrets(view)
 
 
 # ------------------------------------------------------------ storages
@@ -65,13 +66,13 @@ def _plan_storage_step(view: View, target: Target, node: NodeView) -> dict[str, 
             if need["kind"] == "version" or not is_provided_by_pool(storage, view, node)
         ],
         "pool_storages": "".join(f"storage/{name} " for name in find_pool_storages(view)),
-        "storages": [_plan_storage(storage, target) for storage in storages],
+        "storages": [_build_storage_arguments(storage, target) for storage in storages],
         "here": [storage.id for storage in here],
     }
 
 
-def _plan_storage(storage: Storage, target: Target) -> dict[str, Any]:
-    """Return the arguments of `want_storage` for one storage."""
+def _build_storage_arguments(storage: Storage, target: Target) -> dict[str, Any]:
+    """Return the arguments for the shell function `want_storage`, which creates or updates one storage."""
     kind = known.TYPES[storage.type]
     # Proxmox VE manages the path of its built-in storages.
     excluded = _NON_OPTION_KEYS | {"path"} if storage.id in known.OWN else _NON_OPTION_KEYS
@@ -86,7 +87,7 @@ def _plan_storage(storage: Storage, target: Target) -> dict[str, Any]:
         "id": storage.id,
         "secret": known.has_secret(storage),
         "fixed": fixed,
-        "words": [*words.values(), *known.format_retention(storage, target)],
+        "words": [*words.values(), *known.format_backup_retention(storage, target)],
     }
 
 
@@ -101,7 +102,7 @@ def _list_storage_requirements(storage: Storage, target: Target) -> list[dict[st
     """Return the preconditions that a node must meet to use a storage."""
     kind = known.TYPES[storage.type]
     found: list[dict[str, Any]] = []
-    if since := get_required_version(target, _get_minimum_pve_version(storage, target)):
+    if since := get_min_version_to_check_on_node(target, _get_minimum_pve_version(storage, target)):
         found.append({"kind": "version", "since": since, "what": storage.type})
     if kind.tool is not None:
         command, packages = kind.tool
@@ -135,7 +136,7 @@ def get_storage_server(storage: Storage) -> tuple[str, int] | None:
 def _get_minimum_pve_version(storage: Storage, target: Target) -> str:
     """Return the first Proxmox VE version that supports all specified options of a storage."""
     stated = storage.list_explicit_keys()
-    found = [known.get_storage_key_min_version(storage, name) for name in stated]
+    found = [known.get_storage_setting_min_version(storage, name) for name in stated]
     if any(name in stated for name in known.KEEP) and not target_lacks_feature(target, known.PRUNE_SINCE):
         found.append(known.PRUNE_SINCE)
     if storage.type == "rbd" and not storage.monhost:

@@ -10,24 +10,27 @@ from typing import Any
 from pvegen.describe.derivation.views import View
 from pvegen.pve.collections import (
     Collection,
+    format_object_location,
+    format_object_location_by_name,
     get_object_name,
     get_secret_option,
     get_section_type,
-    list_collections_under,
     list_described_objects,
-    load_collections,
-    locate_object,
-    locate_undescribed_object,
+    list_object_kinds_with_prefix,
+    load_cluster_object_kinds,
 )
 from pvegen.pve.text import encode_pve_text, escape_non_ascii
-from pvegen.pve.versions import get_required_version, get_version_range, parse_version, target_lacks_feature
+from pvegen.pve.versions import get_min_version_to_check_on_node, get_version_range, parse_version, target_lacks_feature
 from pvegen.targets import Target
 
 
-def plan_collection_steps(view: View, target: Target) -> Iterator[tuple[str, dict[str, Any]]]:
-    """Yield the name and values of each step for the described objects. Its snippet has the same name."""
+def plan_cluster_object_steps(view: View, target: Target) -> Iterator[tuple[str, dict[str, Any]]]:
+    """Yield (name, template values) for the script steps that set up objects such as HA rules and SDN zones.
+
+    A step's shell template has the same name as the step.
+    """
     groups: dict[str, list[Collection]] = {}
-    for one in load_collections().values():
+    for one in load_cluster_object_kinds().values():
         groups.setdefault(one.group, []).append(one)
     for name, group in groups.items():
         found = [(one, table) for one in group for table in list_described_objects(view.description, one.name)]
@@ -39,7 +42,7 @@ def plan_collection_steps(view: View, target: Target) -> Iterator[tuple[str, dic
                     "needs": [
                         {"what": f"{one.name} {getattr(table, one.id)}", "since": since}
                         for one, table in found
-                        if (since := get_required_version(target, one.get_min_version(table)))
+                        if (since := get_min_version_to_check_on_node(target, one.get_min_version(table)))
                     ],
                     "there": sorted(
                         {what for one, table in found for what in _list_external_prerequisites(one, table, view)}
@@ -49,7 +52,7 @@ def plan_collection_steps(view: View, target: Target) -> Iterator[tuple[str, dic
                         for one, table in found
                         for server in _list_required_servers(one, table, view.description)
                     ],
-                    "things": [_plan_object(one, table, view, target) for one, table in found],
+                    "things": [_build_cluster_object_arguments(one, table, view, target) for one, table in found],
                     "packages": _list_required_packages(name, view, target),
                     "files": sorted(
                         {one.file for one in group if not target_lacks_feature(target, one.since, one.until[0])}
@@ -60,11 +63,13 @@ def plan_collection_steps(view: View, target: Target) -> Iterator[tuple[str, dic
             yield "sdn-running", {"maker": view.nodes[0].name}
 
 
-def list_object_secrets(view: View) -> Iterator[str]:
-    """Yield the names under which the `secret` command knows the objects that have a secret."""
-    for one in load_collections().values():
+def list_objects_with_secrets(view: View) -> Iterator[str]:
+    """Yield the names by which the script's `secret` command knows the objects with a password or token."""
+    for one in load_cluster_object_kinds().values():
         tables = list_described_objects(view.description, one.name)
-        yield from (locate_object(one, table, view.description) for table in tables if get_secret_option(one, table))
+        yield from (
+            format_object_location(one, table, view.description) for table in tables if get_secret_option(one, table)
+        )
 
 
 def _list_required_packages(group: str, view: View, target: Target) -> list[str]:
@@ -84,8 +89,8 @@ def _list_required_packages(group: str, view: View, target: Target) -> list[str]
     return found
 
 
-def _plan_object(one: Collection, table: Any, view: View, target: Target) -> dict[str, Any]:
-    """Return the arguments of `want_thing` for one object."""
+def _build_cluster_object_arguments(one: Collection, table: Any, view: View, target: Target) -> dict[str, Any]:
+    """Return the arguments for the shell function `want_thing`, which creates or updates one Proxmox VE object."""
     description = view.description
     name, kind = get_object_name(one, table, description), get_section_type(one, table)
     path = one.path.format(vnet=getattr(table, "vnet", ""))
@@ -96,17 +101,17 @@ def _plan_object(one: Collection, table: Any, view: View, target: Target) -> dic
     in_path = [key for key in one.keys if f"{{{key}}}" in one.path]
     words = {
         key: list(_format_option_arguments(one, key, getattr(table, key)))
-        for key in _list_option_keys(one, table)
+        for key in _list_specified_option_names(one, table)
         if key not in in_path
     }
     fixed = [word for key in one.fixed for word in words.pop(key, ())]
     # Several types may share one file, and therefore one namespace.
-    if one.types or Counter(other.file for other in load_collections().values())[one.file] > 1:
+    if one.types or Counter(other.file for other in load_cluster_object_kinds().values())[one.file] > 1:
         fixed.insert(0, f"type={kind}")
     is_whole = get_version_range(target)[0] < parse_version(one.whole) if isinstance(one.whole, str) else one.whole
     wanted = [word for of_key in words.values() for word in of_key]
     return {
-        "thing": locate_object(one, table, description),
+        "thing": format_object_location(one, table, description),
         "secret": get_secret_option(one, table),
         "after": list(dict.fromkeys(_list_dependencies(one, table, view))),
         "create": change if name in one.built_in else create,
@@ -115,13 +120,13 @@ def _plan_object(one: Collection, table: Any, view: View, target: Target) -> dic
     }
 
 
-def _list_option_keys(one: Collection, table: Any) -> list[str]:
-    """Return the specified keys of a table, except its name and type."""
+def _list_specified_option_names(one: Collection, table: Any) -> list[str]:
+    """Return the names of the settings that the description specifies for an object, except its name and type."""
     return [key for key in table.list_explicit_keys() if key not in (one.id, "type")]
 
 
 def _format_option_arguments(one: Collection, key: str, value: Any) -> Iterator[str]:
-    """Yield an option as KEY=VALUE; a repeatable option yields one for each value."""
+    """Yield a Proxmox VE option as KEY=VALUE. An option that can repeat is yielded once for each of its values."""
     if one.keys[key].kind.startswith("many "):
         yield from (f"{key}={escape_non_ascii(str(item))}" for item in value)
     elif isinstance(value, tuple):
@@ -137,34 +142,37 @@ def _format_option_arguments(one: Collection, key: str, value: Any) -> Iterator[
 # ------------------------------------------------------------ dependencies
 
 
-def _list_key_values(one: Collection, table: Any, key: str) -> list[str]:
-    """Return the value of a key as a list of strings, which is empty if the key is not specified."""
+def _get_setting_as_string_list(one: Collection, table: Any, key: str) -> list[str]:
+    """Return the value of an object's setting as a list of strings, or [] if the setting is not specified."""
     value = getattr(table, key)
     return [] if value is None else [str(item) for item in (value if isinstance(value, tuple) else (value,))]
 
 
 def _list_referenced_objects(one: Collection, table: Any, description: Any) -> Iterator[tuple[Collection, str, Any]]:
-    """Yield the collection, name and table (None if not described) of each object that this object refers to."""
+    """Yield (kind, name, table) for each Proxmox VE object that this object refers to.
+
+    The table is None if the description does not define the referenced object.
+    """
     for key, refers in one.refers.items():
-        for name in _list_key_values(one, table, key):
-            others = [other for other in list_collections_under(refers) if name not in other.built_in]
+        for name in _get_setting_as_string_list(one, table, key):
+            others = [other for other in list_object_kinds_with_prefix(refers) if name not in other.built_in]
             tables = [(other, of) for other in others for of in list_described_objects(description, other.name)]
             found = [(other, name, of) for other, of in tables if getattr(of, other.id) == name]
             yield from found or [
-                (other, name, None) for other in others[:1] if len(others) == len(list_collections_under(refers))
+                (other, name, None) for other in others[:1] if len(others) == len(list_object_kinds_with_prefix(refers))
             ]
 
 
 def _list_external_prerequisites(one: Collection, table: Any, view: View) -> Iterator[str]:
     """Yield the guests, objects and paths that must already exist for this object, because no script creates them."""
     for key, known in one.keys.items():
-        names = _list_key_values(one, table, key)
+        names = _get_setting_as_string_list(one, table, key)
         if known.kind == "replication":
             yield from (f"guest/{name.partition('-')[0]}" for name in names)
         elif known.kind.endswith("guest"):
             yield from (f"guest/{name.partition(':')[2]}" for name in names)
     yield from (
-        locate_undescribed_object(other, name)
+        format_object_location_by_name(other, name)
         for other, name, of in _list_referenced_objects(one, table, view.description)
         if of is None
     )
@@ -175,17 +183,18 @@ def _list_external_prerequisites(one: Collection, table: Any, view: View) -> Ite
 
 
 def _list_dependencies(one: Collection, table: Any, view: View) -> Iterator[str]:
-    """Yield what an object may have to wait for: guests, nodes that join later, and referenced objects that need a
-    secret.
+    """Yield the things that must exist before a Proxmox VE object, such as an HA rule, can be created.
+
+    These are guests, nodes that join the cluster later, and referenced objects that still need a password or token.
     """
     yield from (what for what in _list_external_prerequisites(one, table, view) if not what.startswith("/"))
     for key in one.joined:
-        nodes = (name.partition(":")[0] for name in _list_key_values(one, table, key))
+        nodes = (name.partition(":")[0] for name in _get_setting_as_string_list(one, table, key))
         yield from (f"node/{name}" for name in nodes if name != view.nodes[0].name)
     for other, _, of in _list_referenced_objects(one, table, view.description):
         if of is not None:
             if get_secret_option(other, of).rstrip("?") == get_secret_option(other, of) != "":
-                yield locate_object(other, of, view.description)
+                yield format_object_location(other, of, view.description)
             yield from _list_dependencies(other, of, view)
 
 
@@ -194,4 +203,4 @@ def _list_required_servers(one: Collection, table: Any, description: Any) -> Ite
     if one.name != "metrics.server" or table.disable:
         return
     if {table.proto, table.influxdbproto} & {"tcp", "http", "https"} or table.type == "opentelemetry":
-        yield {"thing": locate_object(one, table, description), "server": table.server, "port": table.port}
+        yield {"thing": format_object_location(one, table, description), "server": table.server, "port": table.port}

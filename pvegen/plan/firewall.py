@@ -14,17 +14,23 @@ from pvegen.pve.collections import list_described_objects
 _CEPH_PORTS = ("3300", "6789", "6800:7300")
 
 
-def is_described(stated: Firewall) -> bool:
-    """Return whether the firewall step is needed. Without management networks, it can only disable the firewall."""
+def is_firewall_step_needed(stated: Firewall) -> bool:
+    """Return whether the node script needs a firewall step.
+
+    If no management networks are set, the step can only disable the firewall.
+    """
     return bool(stated.management) or stated.enable is False
 
 
-def plan_firewall(view: View) -> dict[str, Any]:
-    """Return the template values of the `firewall` step.
+def plan_firewall_step(view: View) -> dict[str, Any]:
+    """Return the template values for the script step that configures the Proxmox VE firewall.
 
-    members: the management IP set. rules: further open ports; lines: the same in the syntax of cluster.fw. are_all: the
-    description lists all rules, so others are removed. has_ceph: the rules include Ceph's ports. is_new: enable the
-    firewall only if it has never been configured.
+    - `members`: the entries of the management IP set.
+    - `rules`: the rules for additional open ports.
+    - `lines`: the same rules in the syntax of cluster.fw.
+    - `are_all`: whether the description lists all rules, so that other rules are removed.
+    - `has_ceph`: whether the rules include Ceph's ports.
+    - `is_new`: whether to enable the firewall only if it has never been configured.
     """
     stated = view.description.firewall
     inside = [node for node in _list_node_addresses(view) if not any(node in network for network in stated.management)]
@@ -32,7 +38,7 @@ def plan_firewall(view: View) -> dict[str, Any]:
     rules = dict.fromkeys([*_list_corosync_rules(view), *_list_ceph_rules(view), *_list_sdn_rules(view)])
     for port in stated.allow or ():
         ports = f"{port.first}:{port.last}" if port.last != port.first else str(port.first)
-        rules[_format_rule(port.source, port.protocol, ports)] = None
+        rules[_format_firewall_rule(port.source, port.protocol, ports)] = None
     return {
         "maker": view.nodes[0].name,
         "members": list(members),
@@ -55,8 +61,11 @@ def _format_ipset_member(network: Any) -> str:
     return str(network).removesuffix("/32").removesuffix("/128")
 
 
-def _format_rule(source: Any, protocol: str, ports: str) -> str:
-    """Format a rule as an argument of `want_ports`. The source "any" matches every address."""
+def _format_firewall_rule(source: Any, protocol: str, ports: str) -> str:
+    """Format a firewall rule as an argument for the shell function `want_ports`.
+
+    The source "any" matches every address.
+    """
     return f"{_format_ipset_member(source) if source else 'any'} {protocol} {ports}"
 
 
@@ -81,7 +90,7 @@ def _list_corosync_rules(view: View) -> Iterator[str]:
         return
     for link, number in zip(view.description.link, assign_link_numbers(view.description), strict=True):
         if number > 0:
-            yield _format_rule(link.network, "udp", _COROSYNC_PORTS)
+            yield _format_firewall_rule(link.network, "udp", _COROSYNC_PORTS)
 
 
 def _list_sdn_rules(view: View) -> Iterator[str]:
@@ -93,24 +102,27 @@ def _list_sdn_rules(view: View) -> Iterator[str]:
     controllers = {str(one.controller): one for one in list_described_objects(description, "sdn.controller")}
     for one in controllers.values():
         if one.type in ("evpn", "bgp"):
-            yield from (_format_rule(peer, "tcp", "179") for peer in one.peers or ())
+            yield from (_format_firewall_rule(peer, "tcp", "179") for peer in one.peers or ())
     for zone in list_described_objects(description, "sdn.zone"):
         controller = controllers.get(str(zone.controller)) if zone.type == "evpn" else None
         peers = (controller.peers if controller else zone.peers if zone.type == "vxlan" else None) or ()
-        yield from (_format_rule(peer, "udp", str(getattr(zone, "vxlan-port") or 4789)) for peer in peers)
+        yield from (_format_firewall_rule(peer, "udp", str(getattr(zone, "vxlan-port") or 4789)) for peer in peers)
         if zone.dhcp:
-            yield _format_rule(None, "udp", "67")
+            yield _format_firewall_rule(None, "udp", "67")
 
 
 def _list_ceph_rules(view: View) -> Iterator[str]:
-    """Yield the rules for Ceph if it runs on the nodes, according to [ceph] or to the monitors that storages name."""
+    """Yield the firewall rules for Ceph if it runs on the cluster's own nodes.
+
+    That is the case if [ceph] says so, or if a storage names the nodes as its monitors.
+    """
     ceph = view.description.ceph
     if ceph.network is not None:
         for network in filter(None, (ceph.network, ceph.cluster_network)):
-            yield from (_format_rule(network, "tcp", ports) for ports in _CEPH_PORTS)
+            yield from (_format_firewall_rule(network, "tcp", ports) for ports in _CEPH_PORTS)
         return
     own = [address for node in view.nodes for interface in node.interfaces for address in interface.first_addresses]
     monitors = {one.partition(":")[0] for storage in view.description.storage for one in storage.monhost}
     here = any(one.type in ("rbd", "cephfs") and not one.monhost for one in view.description.storage)
     if here or monitors & {str(address.ip) for address in own}:
-        yield from (_format_rule(address.network, "tcp", ports) for address in own for ports in _CEPH_PORTS)
+        yield from (_format_firewall_rule(address.network, "tcp", ports) for address in own for ports in _CEPH_PORTS)

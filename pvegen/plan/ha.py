@@ -14,11 +14,11 @@ SERVICES = ("pve-ha-crm", "pve-ha-lrm")
 def list_required_services(view: View, node: NodeView) -> list[str]:
     """Return the HA services if the node may have to run a described HA resource, and otherwise none."""
     resources = [one for one in list_described_objects(view.description, "ha.resource") if one.state != "ignored"]
-    return list(SERVICES) if any(_may_run(view, node, resource) for resource in resources) else []
+    return list(SERVICES) if any(_may_node_run_ha_resource(view, node, resource) for resource in resources) else []
 
 
-def _may_run(view: View, node: NodeView, resource: Any) -> bool:
-    """Return whether the node is allowed by the resource's restricted group and by its strict node affinity rules."""
+def _may_node_run_ha_resource(view: View, node: NodeView, resource: Any) -> bool:
+    """Return whether an HA resource's restricted group and strict node affinity rules allow it to run on the node."""
     groups = [
         one
         for one in list_described_objects(view.description, "ha.group")
@@ -26,8 +26,8 @@ def _may_run(view: View, node: NodeView, resource: Any) -> bool:
     ]
     rules = [one for one in list_described_objects(view.description, "ha.rule") if one.strict and not one.disable]
     limits = [*groups, *(rule for rule in rules if resource.sid in rule.resources)]
-    return all(node.name in _strip_priorities(limit.nodes) for limit in limits)
+    return all(node.name in _strip_ha_node_priorities(limit.nodes) for limit in limits)
 
 
-def _strip_priorities(nodes: Iterable[str]) -> set[str]:
+def _strip_ha_node_priorities(nodes: Iterable[str]) -> set[str]:
     return {name.partition(":")[0] for name in nodes}

@@ -7,27 +7,30 @@ from typing import Any
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.model.jobs import Backup, Datacenter
 from pvegen.pve import datacenter as known
-from pvegen.pve.storage import format_retention
+from pvegen.pve.storage import format_backup_retention
 from pvegen.pve.text import format_option_value
-from pvegen.pve.versions import get_required_version, parse_version, target_lacks_feature
+from pvegen.pve.versions import get_min_version_to_check_on_node, parse_version, target_lacks_feature
 from pvegen.targets import Target
 
 
-def plan_datacenter(view: View, target: Target) -> dict[str, Any]:
-    """Return the template values of the `datacenter` step."""
+def plan_datacenter_step(view: View, target: Target) -> dict[str, Any]:
+    """Return the template values for the script step that sets the options in datacenter.cfg."""
     options, stated = view.description.datacenter, view.description.datacenter.list_explicit_keys()
-    introduced = [known.get_datacenter_key_min_version(name, getattr(options, name)) for name in stated]
+    introduced = [known.get_datacenter_setting_min_version(name, getattr(options, name)) for name in stated]
     # An option that no release of the target supports has only caused a warning, and sets no minimum version.
     since = max((one for one in introduced if not target_lacks_feature(target, one)), key=parse_version, default="4.0")
     return {
         "maker": view.nodes[0].name,
-        "since": get_required_version(target, since),
+        "since": get_min_version_to_check_on_node(target, since),
         "words": _format_datacenter_options(options, stated),
     }
 
 
 def _format_datacenter_options(options: Datacenter, stated: list[str]) -> list[str]:
-    """Return the arguments of `want_thing`. A property string includes only its specified parts."""
+    """Return the datacenter.cfg options as arguments for the shell function `want_thing`, which applies them.
+
+    A property string includes only the properties that the description specifies.
+    """
     found: dict[str, str] = {}
     parts: dict[str, list[str]] = {}
     for name in stated:
@@ -40,18 +43,20 @@ def _format_datacenter_options(options: Datacenter, stated: list[str]) -> list[s
     return [f"{name}={value}" for name, value in found.items()]
 
 
-def plan_backup(view: View, target: Target, node: NodeView) -> dict[str, Any]:
-    """Return the template values of the `backup` step."""
+def plan_backup_jobs_step(view: View, target: Target, node: NodeView) -> dict[str, Any]:
+    """Return the template values for the script step that sets up the backup jobs."""
     jobs = view.description.backup
     has_names = not target_lacks_feature(target, known.NAMED_JOBS_SINCE)
-    introduced = [known.get_job_key_min_version(job, name) for job in jobs for name in job.list_explicit_keys()]
+    introduced = [known.get_backup_setting_min_version(job, name) for job in jobs for name in job.list_explicit_keys()]
     if has_names:
         introduced.append(known.NAMED_JOBS_SINCE)
     return {
         "maker": view.nodes[0].name,
-        "since": get_required_version(target, max(introduced, key=parse_version)),
+        "since": get_min_version_to_check_on_node(target, max(introduced, key=parse_version)),
         "has_names": has_names,
-        "jobs": [_plan_named_job(job, target) if has_names else _plan_cron_job(job, target) for job in jobs],
+        "jobs": [
+            _plan_jobs_cfg_backup_job(job, target) if has_names else _plan_vzdump_cron_job(job, target) for job in jobs
+        ],
         "storages": sorted({job.storage for job in jobs if job.enabled is not False and job.node in (None, node.name)}),
     }
 
@@ -64,14 +69,14 @@ def _format_guest_selection(job: Backup) -> str:
 
 
 def _format_job_options(job: Backup, target: Target) -> list[str]:
-    """Return the options that named jobs and cron jobs have in common."""
+    """Return the backup job options that are the same for jobs in jobs.cfg and in vzdump.cron."""
     found = [f"compress?={known.choose_default_compression(target)}"] if job.compress is None else []
     if job.exclude is not None:
         found.append(f"exclude={','.join(sorted(map(str, job.exclude)))}")
     for name in ("mode", "compress", "node", "mailto", "comment", "notes_template", "enabled"):
         if getattr(job, name) is not None:
             found.append(f"{name.replace('_', '-')}={format_option_value(job, name)}")
-    return found + format_retention(job, target)
+    return found + format_backup_retention(job, target)
 
 
 def _format_weekdays(job: Backup) -> str:
@@ -89,8 +94,11 @@ def _format_schedule(job: Backup) -> str:
     return "schedule=" + f"{_format_weekdays(job)} {job.time}".lstrip()
 
 
-def _plan_named_job(job: Backup, target: Target) -> dict[str, Any]:
-    """Return the values of a job in jobs.cfg."""
+def _plan_jobs_cfg_backup_job(job: Backup, target: Target) -> dict[str, Any]:
+    """Return the template values for a backup job in jobs.cfg.
+
+    If no weekdays are specified, an existing job keeps its current weekdays.
+    """
     words = [
         _format_schedule(job),
         f"storage={job.storage}",
@@ -100,8 +108,8 @@ def _plan_named_job(job: Backup, target: Target) -> dict[str, Any]:
     return {"id": job.id, "words": words}
 
 
-def _plan_cron_job(job: Backup, target: Target) -> dict[str, Any]:
-    """Return the values of a job in vzdump.cron, which is identified by its time, days, storage and guests."""
+def _plan_vzdump_cron_job(job: Backup, target: Target) -> dict[str, Any]:
+    """Return the template values for a backup job in vzdump.cron, identified by its time, days, storage and guests."""
     words = [
         f"starttime={job.time}",
         f"dow={_format_weekdays(job)}",

@@ -16,7 +16,7 @@ def needs_ssh_trust(view: View) -> bool:
     return view.is_cluster and (view.description.ssh.trust == "keys" or not joins_through_api(view))
 
 
-def plan_ssh(target: Target) -> Step:
+def plan_ssh_config_step(target: Target) -> Step:
     values = {
         "sshd_config": f"{target.ssh['config']}/sshd_config",
         "ssh_config": f"{target.ssh['config']}/ssh_config",
@@ -115,7 +115,7 @@ def _plan_common_membership_values(view: View, target: Target, node: NodeView) -
     }
 
 
-def plan_root_login(view: View, target: Target) -> dict[str, Any]:
+def plan_ssh_root_login_step(view: View, target: Target) -> dict[str, Any]:
     policy = view.description.ssh.root_login
     return {
         "login": target.ssh["root_by_key"] if policy == "prohibit-password" else policy,

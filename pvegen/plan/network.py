@@ -21,8 +21,8 @@ def list_underlying_nics(node: NodeView, name: str) -> list[str]:
     return [nic for lower in interface.lowers for nic in list_underlying_nics(node, lower)]
 
 
-def resolve_step_macs(node: NodeView, step: Step) -> Step:
-    """Return the step with placeholders for the names of the NICs that are identified by MAC address."""
+def replace_step_macs_with_nic_placeholders(node: NodeView, step: Step) -> Step:
+    """Replace the NICs' MAC addresses in a script step with placeholders, which become NIC names on the node."""
     known = network.list_nic_macs(node)
     macs = [{"digits": mac.replace(":", ""), "address": mac} for mac in known]
     # The step's title keeps the name from the description.
@@ -33,18 +33,22 @@ def resolve_step_macs(node: NodeView, step: Step) -> Step:
 
 
 def plan_network_steps(view: View, target: Target, node: NodeView) -> list[Step]:
-    """Return the steps that require the node's existing addresses and configure its described interfaces."""
-    steps = [] if node.manages_main_bridge else [plan_existing_addresses(node)]
+    """Return the script steps that check a node's existing IP addresses and configure its described interfaces."""
+    steps = [] if node.manages_main_bridge else [plan_existing_address_check(node)]
     if node.managed_interfaces:
-        steps.append(resolve_step_macs(node, plan_network(view, target, node)))
+        steps.append(replace_step_macs_with_nic_placeholders(node, plan_network(view, target, node)))
     # The copy is written as a whole, so it would lose a main bridge that is not described.
     if target.network["mirror_interfaces_before"] and node.manages_main_bridge:
-        steps.append(resolve_step_macs(node, plan_interfaces_mirror(view, target, node)))
+        steps.append(replace_step_macs_with_nic_placeholders(node, plan_etcnet_to_interfaces_copy(view, target, node)))
     return steps
 
 
-def plan_existing_addresses(node: NodeView) -> Step:
-    """Return the step that requires the addresses of a node without `nic`, each with its key in the description."""
+def plan_existing_address_check(node: NodeView) -> Step:
+    """Return the script step that checks that a node already has its described IP addresses.
+
+    This is for nodes without `nic`, whose main interface pvegen does not configure. Each address is passed with the
+    description key that sets it.
+    """
     main = node.main
     keyed = [(main.address, "address"), (main.address6, "address6"), *((one, "addresses") for one in main.addresses)]
     addresses = [[str(address), key] for address, key in keyed if address]
@@ -57,7 +61,7 @@ def list_main_nics(node: NodeView) -> list[str]:
 
 
 def plan_network(view: View, target: Target, node: NodeView) -> Step:
-    """Return the step that configures all described interfaces, for the network manager of the target."""
+    """Return the script step that configures all described interfaces with the OS's network manager."""
     main = node.main
     manager = target.network["manager"]
     # The templates differ only in their title: the node's address is on a bridge, on another interface, or not managed.
@@ -117,16 +121,17 @@ def plan_network(view: View, target: Target, node: NodeView) -> Step:
 
 
 def _list_configured_interfaces(node: NodeView) -> list[str]:
-    """Return the interfaces whose addresses the step may change: all except NICs that are only the parent of a VLAN."""
+    """Return the interfaces whose IP addresses the script may change: all except NICs that are only a VLAN's parent."""
     enslaved = {lower for one in node.interfaces if one.kind != "vlan" for lower in one.lowers}
     return [one.name for one in node.interfaces if one.kind != "nic" or one.name in enslaved or "interface" in one.path]
 
 
 def _list_required_ifupdown_features(interface: Interface) -> list[str]:
-    """Return the arguments of `need_brings_up` for what classic ifupdown cannot create by itself.
+    """Return the features that the node's interfaces need and classic ifupdown lacks without extra packages.
 
-    It creates a VLAN called PARENT.ID itself. The package vlan creates one called vlanID, also with the ID padded to
-    four digits. Nothing creates a VLAN with any other name (if-pre-up.d/vlan of vlan 2.0.5).
+    They are the arguments for the shell function `need_brings_up`. Classic ifupdown itself creates a VLAN called
+    PARENT.ID. The package vlan creates a VLAN called vlanID, also with the ID padded to four digits. Nothing creates a
+    VLAN with any other name (if-pre-up.d/vlan of vlan 2.0.5).
     """
     if interface.kind == "vlan":
         if interface.name == f"{interface.lowers[0]}.{interface.vlan_id}":
@@ -137,8 +142,8 @@ def _list_required_ifupdown_features(interface: Interface) -> list[str]:
     return [interface.kind, *aware] if interface.kind in ("bridge", "bond") else []
 
 
-def plan_interfaces_mirror(view: View, target: Target, node: NodeView) -> Step:
-    """Return the step that copies etcnet's configuration to /etc/network/interfaces for an old Proxmox VE."""
+def plan_etcnet_to_interfaces_copy(view: View, target: Target, node: NodeView) -> Step:
+    """Return the script step that copies ALT Linux's etcnet settings to /etc/network/interfaces for old Proxmox VE."""
     return Step(
         "mirror",
         "mirror",

@@ -65,13 +65,13 @@ def plan_host_names(view: View, target: Target, node: NodeView) -> Step:
     return Step("names", "names", values)
 
 
-def plan_services(view: View, target: Target) -> dict[str, Any]:
+def plan_systemd_services_step(view: View, target: Target) -> dict[str, Any]:
     # Older RPM packages may have left corosync's example configuration. Targets that always ship it use the stub step.
     example = target.release["package_manager"] == "rpm" and not target.corosync["stub"]
     return {**target.services, "alone": not view.is_cluster, "example": example}
 
 
-def plan_pve_manager(view: View, target: Target, node: NodeView) -> Step:
+def plan_pve_manager_step(view: View, target: Target, node: NodeView) -> Step:
     values = {
         "after": target.services["after"],
         "onboot": target.services["onboot"],

@@ -14,7 +14,7 @@ _DEBIAN_KEY = "/usr/share/keyrings/debian-archive-keyring.gpg"
 
 
 class _Repository(NamedTuple):
-    """One APT repository. key is the path of its signing key, or "" if APT already trusts it."""
+    """One APT repository. `key` is the path of its signing key, or "" if APT already trusts the repository."""
 
     kind: str
     uri: str

@@ -7,10 +7,10 @@ from typing import Any
 from pvegen.describe.derivation.views import View, sort_nodes_in_run_order
 
 
-def plan_qdevice(view: View) -> dict[str, Any]:
-    """Return the template values of the `qdevice` step, or nothing if no QDevice is described.
+def plan_qdevice_step(view: View) -> dict[str, Any]:
+    """Return the template values for the script step that sets up the QDevice, or nothing if there is no QDevice.
 
-    "maker" is the last node to join, because a QDevice can be set up only when all nodes are members.
+    `maker` is the node that runs the setup: the last to join, because all nodes must be cluster members by then.
     """
     address = view.description.qdevice.address
     if address is None or not view.is_cluster:

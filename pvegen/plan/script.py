@@ -11,10 +11,11 @@ NO_NETWORK = "none"
 
 
 class Step(NamedTuple):
-    """One step of a node script.
+    """One step of a node's setup script.
 
-    name is what `--only` accepts. snippet is the template in `snippets/steps/`. values are passed to that template and
-    to the step's title.
+    - `name`: the name that the script's `--only` option accepts.
+    - `snippet`: the step's shell template in `snippets/steps/`.
+    - `values`: the variables for that template and for the step's title.
     """
 
     name: str
@@ -23,7 +24,10 @@ class Step(NamedTuple):
 
 
 class Script(NamedTuple):
-    """A node script before rendering. values are passed to the script's frame and to the runtime."""
+    """The plan of a node's setup script, before it is rendered as shell code.
+
+    `values` are the variables for the script's outer template and its shared shell functions.
+    """
 
     node: str
     steps: list[Step]

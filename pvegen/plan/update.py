@@ -19,12 +19,12 @@ def has_update_script(view: View, target: Target) -> bool:
 
 
 def can_upgrade_directly(old: str, new: str) -> bool:
-    """Return whether update.sh can upgrade a node from the old target to the new one."""
+    """Return whether update.sh can upgrade a node from the old OS and Proxmox VE version to the new one."""
     return _PREVIOUS_TARGET.get(new) == old
 
 
 def plan_update_script(view: View, targets: Targets) -> dict[str, dict[str, Any]]:
-    """Return the template values of update.sh by file name, or nothing if the build does not include it."""
+    """Return {file name: template values} for the rolling update script update.sh, or nothing if it is not built."""
     target = targets.load(view.description.cluster.target)
     if not has_update_script(view, target):
         return {}

@@ -8,7 +8,7 @@ from pvegen.describe.derivation.views import NodeView, View
 
 
 def plan_drift_detection(view: View, node: NodeView) -> dict[str, Any]:
-    """Return the template values of the `watch` step, or nothing if drift detection is not described."""
+    """Return the template values for the script step that schedules drift checks, or nothing if [watch] is not set."""
     stated = view.description.watch
     if stated.every is None:
         return {}

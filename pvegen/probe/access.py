@@ -20,7 +20,10 @@ Notes = dict[Path, list[str]]
 
 
 def import_realms(lines: Sequence[str]) -> tuple[list[ImportedTable], list[str]]:
-    """Return the [[realm]] tables for domains.cfg, and the realms of unknown types. pam and pve are skipped."""
+    """Convert domains.cfg to [[realm]] tables, skipping the built-in realms pam and pve.
+
+    Return the tables, and the realms whose type pvegen does not know.
+    """
     found, others = [], []
     for section in parse_config_sections(lines):
         if section.type not in known.REALMS:
@@ -73,7 +76,7 @@ def find_directory_realms(realms: Sequence[str], jobs: Sequence[str]) -> dict[st
 
 
 def import_user_config(lines: Sequence[str], directories: Mapping[str, bool]) -> tuple[Tables, Notes]:
-    """Return the tables for user.cfg, and comments for them. Values that are Proxmox VE's defaults are omitted.
+    """Convert user.cfg to description tables, and return them with their comments. Default values are omitted.
 
     `directories` maps each LDAP or Active Directory realm to whether it is synced.
     """
@@ -107,14 +110,15 @@ def import_user_config(lines: Sequence[str], directories: Mapping[str, bool]) ->
         if table["name"] in groups and table["name"] != "root@pam":
             table["groups"] = groups[table["name"]]
     made["user"] = [table for table in made["user"] if table != {"name": "root@pam"}]
-    notes = _drop_directory_accounts(made, directories)
+    notes = _drop_unreferenced_ldap_accounts(made, directories)
     return {name: tables for name, tables in made.items() if tables}, notes
 
 
-def _drop_directory_accounts(made: Tables, directories: Mapping[str, bool]) -> Notes:
-    """Remove the directory users and groups that no ACL, token or local group refers to, and count them in comments.
+def _drop_unreferenced_ldap_accounts(made: Tables, directories: Mapping[str, bool]) -> Notes:
+    """Remove imported LDAP and Active Directory users and groups that no ACL, token or local group refers to.
 
-    A sync names its groups NAME-REALM, and sets the names and email addresses of its users (PVE::API2::Domains).
+    A comment says how many were removed. A realm sync names its groups NAME-REALM, and sets the names and email
+    addresses of its users (PVE::API2::Domains).
     """
     synced = tuple(f"-{realm}" for realm, is_synced in directories.items() if is_synced)
     named = {name for acl in made["acl"] for key in ("users", "groups") for name in acl.get(key, ())}

@@ -12,10 +12,11 @@ _NAMES = {"nic": kinds.NIC, "bond": kinds.BOND, "vlan": kinds.VLAN_NAME, "bridge
 
 
 class AddressLocation(NamedTuple):
-    """The place of a node's main address.
+    """Where a node's main IP address is configured.
 
-    carrier: the interface that has the address. main: the main bridge, or the NIC that is used instead of one.
-    keys: the [[node]] keys that describe this.
+    - `carrier`: the interface that has the address.
+    - `main`: the main bridge, or the NIC that is used instead of a bridge.
+    - `keys`: the [[node]] settings that describe this layout.
     """
 
     carrier: str
@@ -23,8 +24,8 @@ class AddressLocation(NamedTuple):
     keys: dict[str, Any]
 
 
-def locate_address(facts: Facts, address: str) -> AddressLocation | None:
-    """Return the place of the node's main address, or None if a description cannot express it."""
+def find_main_address_interface(facts: Facts, address: str) -> AddressLocation | None:
+    """Find the interface that has a node's main IP address. Return None if pvegen cannot describe that layout."""
     carrier = _find_interface_with_address(facts, address)
     link = facts.links.get(carrier, {})
     parent, number = link.get("parent", ""), link.get("id", "")
@@ -34,7 +35,7 @@ def locate_address(facts: Facts, address: str) -> AddressLocation | None:
         main, keys = parent, {"address_vlan": int(number)}
     else:
         main, keys = carrier, {}
-    if not has_describable_name(facts, main):
+    if not is_supported_interface_name(facts, main):
         return None
     if facts.links[main].get("kind") == "bridge":
         return AddressLocation(carrier, main, {**keys, "bridge_name": main})
@@ -42,14 +43,17 @@ def locate_address(facts: Facts, address: str) -> AddressLocation | None:
 
 
 def _find_interface_with_address(facts: Facts, address: str) -> str:
-    """Return the interface that has the address. Of several, prefer a default route, then the largest network."""
+    """Return the interface that has this IP address.
+
+    If several have it, prefer the interface with a default route, then the one with the largest subnet.
+    """
     outside = {route.link for route in facts.routes if route.to == "default"}
     found = [one for one in facts.addresses if str(one.value.ip) == address]
     found.sort(key=lambda one: (one.link not in outside, one.value.network.prefixlen))
     return found[0].link if found else ""
 
 
-def has_describable_name(facts: Facts, name: str) -> bool:
+def is_supported_interface_name(facts: Facts, name: str) -> bool:
     """Return whether a description accepts this name for this kind of interface."""
     try:
         _NAMES[facts.links[name]["kind"]].parse(name)

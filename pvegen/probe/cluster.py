@@ -12,7 +12,7 @@ from pvegen.errors import UserError
 from pvegen.probe import corosync, import_message
 from pvegen.probe.access import find_directory_realms, import_realm_sync_jobs, import_realms, import_user_config
 from pvegen.probe.ceph import import_ceph
-from pvegen.probe.collections import import_collection_objects
+from pvegen.probe.collections import import_section_config_objects
 from pvegen.probe.corosync import CorosyncConfig, Member
 from pvegen.probe.disks import import_local_disks
 from pvegen.probe.existing_network import add_cluster_addresses, import_node_without_network
@@ -21,7 +21,7 @@ from pvegen.probe.firewall import import_firewall
 from pvegen.probe.invalid_settings import drop_invalid_settings
 from pvegen.probe.jobs import import_backup_jobs, import_datacenter_options
 from pvegen.probe.node import ImportedNode, import_node
-from pvegen.probe.persistence import filter_persistent
+from pvegen.probe.persistence import filter_persistent_network_state
 from pvegen.probe.sections import ImportedTable
 from pvegen.probe.storage import import_storages
 from pvegen.targets import Targets
@@ -40,10 +40,10 @@ _DEFAULTS = {"bridge_name": "vmbr0"}
 def import_cluster(
     all_facts: Sequence[Facts], targets: Targets, *, with_network: bool = True
 ) -> tuple[dict[str, Any], Notes]:
-    """Return the description data and the comments for its tables.
+    """Build a description from the data collected on a running cluster. Return its TOML data and its comments.
 
-    `all_facts` must cover every node of exactly one cluster; otherwise UserError is raised. Without `with_network`,
-    nodes get no `nic`. The same applies to a node whose main interface cannot be described.
+    `all_facts` must cover every node of exactly one cluster; otherwise UserError is raised. A node gets no `nic`
+    setting if `with_network` is false, or if its main interface cannot be described.
     """
     if not with_network:
         return _import_cluster(all_facts, targets, {facts.node for facts in all_facts}, is_fallback=False)
@@ -55,13 +55,13 @@ def import_cluster(
 def _import_cluster(
     all_facts: Sequence[Facts], targets: Targets, without_nic: Collection[str], *, is_fallback: bool
 ) -> tuple[dict[str, Any], Notes]:
-    """Import the cluster, leaving out the network of the nodes named in `without_nic`."""
+    """Build a description from a running cluster, omitting the network settings of the nodes in `without_nic`."""
     configuration = corosync.parse_corosync_conf(
         next(filter(None, (facts.lines["corosync"] for facts in all_facts)), [])
     )
     ordered = _sort_by_node_id(all_facts, configuration)
     hosts = {facts.node: _find_host_address(facts, ordered, configuration) for facts in ordered}
-    running = {facts.node: _filter_persistent_facts(facts, hosts[facts.node], targets) for facts in ordered}
+    running = {facts.node: _drop_runtime_only_network_state(facts, hosts[facts.node], targets) for facts in ordered}
     # An existing address counts wherever it is configured.
     ordered = [facts if facts.node in without_nic else running[facts.node][0] for facts in ordered]
     data: dict[str, Any] = {"format": 1, "cluster": {}, "network": {}}
@@ -106,7 +106,7 @@ def _import_cluster(
 
 
 def _sort_by_node_id(all_facts: Sequence[Facts], configuration: CorosyncConfig) -> list[Facts]:
-    """Sort the facts by corosync node ID, so that the node that presumably created the cluster comes first."""
+    """Sort the nodes' collected data by corosync node ID, so that the presumed creator of the cluster comes first."""
     names = {corosync.parse_corosync_conf(facts.lines["corosync"]).name for facts in all_facts}
     if len(names) > 1 or (names == {""} and len(all_facts) > 1):
         raise UserError(import_message("several", clusters=", ".join(sorted(name or "-" for name in names))))
@@ -118,7 +118,7 @@ def _sort_by_node_id(all_facts: Sequence[Facts], configuration: CorosyncConfig) 
 
 
 def _find_host_address(facts: Facts, ordered: Sequence[Facts], configuration: CorosyncConfig) -> str:
-    """Return a node's main address: the one that its name resolves to, or else that of its first corosync link."""
+    """Return a node's main IP address: what its host name resolves to, or else its first corosync address."""
     if any(str(one.value.ip) == facts.one.get("known-as") and one.value.version == 4 for one in facts.addresses):
         return facts.one["known-as"]
     for one in (facts, *ordered):
@@ -142,7 +142,7 @@ def _import_cluster_table(
     first = ordered[0]
     table: dict[str, Any] = {"name": configuration.name or first.one.get("described-as") or first.node[:15]}
     notes[("cluster",)] = [] if configuration.name else [import_message("alone")]
-    found = {facts.node: _detect_target(facts, targets) for facts in ordered}
+    found = {facts.node: _detect_os_and_pve_version(facts, targets) for facts in ordered}
     table["target"] = found[first.node]
     if len(set(found.values())) > 1:
         notes[("cluster",)].append(
@@ -179,9 +179,9 @@ def _has_all_hosts_entries(facts: Facts, hosts: dict[str, str]) -> bool:
 
 
 def _list_conflicting_hosts_lines(facts: Facts, hosts: dict[str, str], domain: str) -> list[str]:
-    """Return the lines of /etc/hosts that a script with names = "hosts" would change.
+    """Return the lines of /etc/hosts that pvegen would change if it managed that file (`names = "hosts"`).
 
-    They give a node a loopback address or another machine's address, or do not start with the node's full name.
+    Such a line gives a node a loopback address or another machine's address, or does not list the node's FQDN first.
     """
     own = {str(one.value.ip) for one in facts.addresses}
     others = {there: names for there, names in facts.hosts.items() if there not in own and ":" not in there}
@@ -197,8 +197,8 @@ def _list_conflicting_hosts_lines(facts: Facts, hosts: dict[str, str], domain: s
     return found
 
 
-def _detect_target(facts: Facts, targets: Targets) -> str:
-    """Return the target that matches the node's release file and its major version of Proxmox VE."""
+def _detect_os_and_pve_version(facts: Facts, targets: Targets) -> str:
+    """Return the supported OS that matches a node's release file and its major version of Proxmox VE."""
     series = facts.one["pve"].partition(".")[0]
     for name in targets.list_names():
         target = targets.load(name)
@@ -217,7 +217,7 @@ def _import_corosync_links(
     following = 1
     for number in sorted({number for member in configuration.members for number in member.links}):
         ends = {
-            facts.node: _get_link_address(facts, _get_member(configuration, facts.node), number, hosts)
+            facts.node: _get_link_address(facts, _get_corosync_member(configuration, facts.node), number, hosts)
             for facts in ordered
         }
         priority = configuration.priorities.get(number)
@@ -237,7 +237,7 @@ def _import_corosync_links(
     return tables, notes
 
 
-def _get_member(configuration: CorosyncConfig, name: str) -> Member:
+def _get_corosync_member(configuration: CorosyncConfig, name: str) -> Member:
     return next(member for member in configuration.members if member.name == name)
 
 
@@ -255,9 +255,9 @@ def _find_network_of_address(facts: Facts, address: str) -> str:
     return next((str(one.value.network) for one in facts.addresses if str(one.value.ip) == address), "")
 
 
-def _filter_persistent_facts(facts: Facts, address: str, targets: Targets) -> tuple[Facts, list[str]]:
-    manager = targets.load(_detect_target(facts, targets)).network["manager"]
-    return filter_persistent(facts, address, is_etcnet=manager == "etcnet")
+def _drop_runtime_only_network_state(facts: Facts, address: str, targets: Targets) -> tuple[Facts, list[str]]:
+    manager = targets.load(_detect_os_and_pve_version(facts, targets)).network["manager"]
+    return filter_persistent_network_state(facts, address, is_etcnet=manager == "etcnet")
 
 
 def _import_ssh_keys(facts: Facts, made: ImportedNode, data: dict[str, Any]) -> None:
@@ -277,7 +277,7 @@ def _import_node_id_and_votes(configuration: CorosyncConfig, name: str, usual: i
 
 
 def _import_cluster_objects(facts: Facts, data: dict[str, Any], notes: Notes, targets: Targets) -> None:
-    """Add the cluster-wide objects, such as storages, users and jobs, from the facts of one node."""
+    """Add the cluster-wide objects, such as storages, users and jobs, from the data collected on one node."""
     target = targets.load(data["cluster"]["target"])
     _add_imported_tables("storage", import_storages(facts.lines["storage"], target), data, notes)
     found, others = import_realms(facts.lines["realm"])
@@ -293,7 +293,7 @@ def _import_cluster_objects(facts: Facts, data: dict[str, Any], notes: Notes, ta
     if datacenter.table or datacenter.left:
         data["datacenter"] = datacenter.table
     _add_imported_tables("backup", import_backup_jobs(facts, target, synced), data, notes)
-    for path, lines in import_collection_objects(facts.lines["object"], data).items():
+    for path, lines in import_section_config_objects(facts.lines["object"], data).items():
         notes.setdefault(path, []).extend(lines)
     if table := import_firewall(facts.lines["firewall"], data, targets):
         data["firewall"] = table
@@ -307,7 +307,10 @@ def _import_cluster_objects(facts: Facts, data: dict[str, Any], notes: Notes, ta
 def _add_imported_tables(
     name: str, read: tuple[list[ImportedTable], list[str]], data: dict[str, Any], notes: Notes
 ) -> None:
-    """Add tables of one kind to the data, with comments for the options and objects that cannot be described."""
+    """Add imported objects of one kind, such as storages, to the description.
+
+    Options and objects that a description cannot express become comments.
+    """
     found, others = read
     notes[(name,)] = [import_message("other_thing", thing=other) for other in others]
     if found:

@@ -10,13 +10,16 @@ from pvegen.describe.model.description import Description
 from pvegen.describe.model.kinds import ListOf
 from pvegen.probe import import_message
 from pvegen.probe.sections import ImportedTable, Section, import_option, parse_config_sections
-from pvegen.pve.collections import Collection, load_collections
+from pvegen.pve.collections import Collection, load_cluster_object_kinds
 
 Notes = dict[Path, list[str]]
 
 
-def import_collection_objects(lines: Sequence[str], data: dict[str, Any]) -> Notes:
-    """Add the objects in the "FILE LINE" facts to the description data, and return comments on the rest."""
+def import_section_config_objects(lines: Sequence[str], data: dict[str, Any]) -> Notes:
+    """Add objects such as HA rules and SDN zones to the description, from a node's configuration files.
+
+    Each input line has the form "FILE LINE". Return comments about whatever could not be imported.
+    """
     files: dict[str, list[str]] = {}
     notes: Notes = {}
     for line in lines:
@@ -27,8 +30,8 @@ def import_collection_objects(lines: Sequence[str], data: dict[str, Any]) -> Not
             one = next(
                 (
                     one
-                    for one in load_collections().values()
-                    if one.file == file and _belongs_to_collection(section, one)
+                    for one in load_cluster_object_kinds().values()
+                    if one.file == file and _is_section_of_object_kind(section, one)
                 ),
                 None,
             )
@@ -38,8 +41,8 @@ def import_collection_objects(lines: Sequence[str], data: dict[str, Any]) -> Not
             if one.name == "sdn.zone" and (fabric := dict(section.options).get("fabric")):
                 notes.setdefault((), []).append(import_message("zone_on_fabric", zone=section.id, fabric=fabric))
                 continue
-            found = _import_object(one, section)
-            tables = _get_collection_tables(data, one.name)
+            found = _convert_section_to_table(one, section)
+            tables = _get_tables_of_object_kind(data, one.name)
             tables.append(found.table)
             notes[(*one.name.split("."), len(tables) - 1)] = [
                 import_message("option", option=option) for option in found.left
@@ -47,12 +50,12 @@ def import_collection_objects(lines: Sequence[str], data: dict[str, Any]) -> Not
     return notes
 
 
-def _belongs_to_collection(section: Section, one: Collection) -> bool:
+def _is_section_of_object_kind(section: Section, one: Collection) -> bool:
     return one.type == "of id" or section.type in (one.type, *one.types)
 
 
-def _get_collection_tables(data: dict[str, Any], name: str) -> list[dict[str, Any]]:
-    """Return the list of a collection's tables in the description data, creating it if necessary."""
+def _get_tables_of_object_kind(data: dict[str, Any], name: str) -> list[dict[str, Any]]:
+    """Return the description's list of tables for one kind of object, such as HA rules, creating the list if needed."""
     *above, last = name.split(".")
     for part in above:
         data = data.setdefault(part, {})
@@ -60,8 +63,8 @@ def _get_collection_tables(data: dict[str, Any], name: str) -> list[dict[str, An
     return found
 
 
-def _import_object(one: Collection, section: Section) -> ImportedTable:
-    """Convert one section of a configuration file into a table."""
+def _convert_section_to_table(one: Collection, section: Section) -> ImportedTable:
+    """Convert one section of a Proxmox VE configuration file to a TOML table of the description."""
     kind: Any = Description
     for part in one.name.split("."):
         kind = kind.KEYS[part].kind

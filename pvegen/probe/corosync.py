@@ -34,7 +34,7 @@ def parse_corosync_conf(lines: Sequence[str]) -> CorosyncConfig:
         if line.endswith("{"):
             sections.append((line.removesuffix("{").strip(), {}))
         elif line.startswith("}") and sections:
-            _apply_section(found, *sections.pop())
+            _store_corosync_section(found, *sections.pop())
         elif ":" in line and sections:
             key, _, value = line.partition(":")
             sections[-1][1][key.strip()] = value.strip()
@@ -42,7 +42,7 @@ def parse_corosync_conf(lines: Sequence[str]) -> CorosyncConfig:
     return found
 
 
-def _apply_section(found: CorosyncConfig, section: str, values: dict[str, str]) -> None:
+def _store_corosync_section(found: CorosyncConfig, section: str, values: dict[str, str]) -> None:
     if section == "node":
         links = {number: values[key] for number in range(8) if (key := f"ring{number}_addr") in values}
         name = values.get("name", links.get(0, ""))

@@ -11,7 +11,10 @@ from pvegen.probe.node import ImportedNode
 
 
 def import_node_without_network(facts: Facts, address: str, *, is_fallback: bool) -> ImportedNode:
-    """Return a [[node]] table with only the name and the main address. A fallback gets a comment with its reason."""
+    """Return a [[node]] table with only the node's name and main IP address.
+
+    `is_fallback` means that the node's network could not be imported; a comment then says why.
+    """
     node = ImportedNode({"name": facts.node})
     found = next((one for one in facts.addresses if str(one.value.ip) == address), None)
     if found is None:
@@ -27,7 +30,7 @@ def import_node_without_network(facts: Facts, address: str, *, is_fallback: bool
 
 
 def add_cluster_addresses(facts: Facts, table: dict[str, Any], data: dict[str, Any]) -> None:
-    """Add the node's other addresses in the cluster's link, migration and Ceph networks to its table."""
+    """Add a node's IP addresses in the corosync, migration and Ceph networks to its [[node]] table."""
     texts = [link["network"] for link in data.get("link", ())]
     texts += [data.get("datacenter", {}).get("migration_network")]
     texts += [data.get("ceph", {}).get(key) for key in ("network", "cluster_network")]

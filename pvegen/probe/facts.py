@@ -30,7 +30,10 @@ of `other` is a file with the names of its sections, and that of `ceph` is "KEY 
 
 
 class BrokenFacts(Exception):
-    """The facts cannot be used. `reason` is the key of a message in the [import] catalogue."""
+    """Raised if the output of probe.sh, which collects a node's configuration, is unusable.
+
+    `reason` selects the error text from the [import] messages.
+    """
 
     def __init__(self, reason: str) -> None:
         super().__init__(reason)
@@ -46,7 +49,11 @@ class Address(NamedTuple):
 
 
 class Route(NamedTuple):
-    """A running route. `to` is a network or "default"; a missing router or interface is "-", a missing metric 0."""
+    """A route in a node's routing table.
+
+    `to` is a network or "default". `via` and `link` are "-" if there is no next hop or interface. `metric` defaults to
+    0.
+    """
 
     to: str
     via: str
@@ -56,15 +63,23 @@ class Route(NamedTuple):
 
 @dataclass
 class Facts:
-    """The facts of one node.
+    """The configuration and state that probe.sh collected on one node.
 
-    one: the facts that occur once. release: the first line of each release file. links: the attributes of each running
-    interface. hosts: the names of each address in /etc/hosts. lines: the facts that repeat, by keyword (`LINES`).
+    - `one`: the items that occur once, by keyword.
+    - `release`: the first line of each OS release file.
+    - `links`: the attributes of each running network interface.
+    - `hosts`: the names of each address in /etc/hosts.
+    - `lines`: the items that can repeat, by keyword (see `LINES`).
+    - `configured`: the settings of each interface in the network configuration files.
 
-    configured: what the network files set for each interface. Its keys are method, method6, mtu, bridge-vids,
-    dns-nameservers, dns-search, masquerade and routed; in (the included file that has the stanza); below (ports);
-    has (addresses); way (routes, as DESTINATION@ROUTER); net-has and net-way (the same from etcnet); and further (the
-    names of other options or files).
+    The settings in `configured` are:
+
+    - `method`, `method6`, `mtu`, `bridge-vids`, `dns-nameservers`, `dns-search`, `masquerade` and `routed`.
+    - `in`: the included file that has the interface's stanza.
+    - `below`: its ports.
+    - `has`: its addresses (`net-has` for etcnet).
+    - `way`: its routes, as DESTINATION@ROUTER (`net-way` for etcnet).
+    - `further`: the names of other options or files.
     """
 
     source: str
@@ -84,7 +99,7 @@ class Facts:
 
 
 def parse_facts(source: str, data: bytes) -> Facts:
-    """Parse the content of a facts file. Any unusable input raises BrokenFacts and no other exception."""
+    """Parse the output of probe.sh, which collects a node's configuration. Unusable input raises only BrokenFacts."""
     if len(data) > MAX_SIZE:
         raise BrokenFacts("too_large")
     lines = _decode_lines(data)
@@ -119,7 +134,10 @@ def parse_facts(source: str, data: bytes) -> Facts:
 
 
 def _decode_lines(data: bytes) -> list[str]:
-    """Decode the facts, undoing a mail program's no-break spaces and terminal colours. Lines may be in Latin-1."""
+    """Decode the output of probe.sh into lines, which may be in Latin-1.
+
+    Terminal colour codes and the no-break spaces that mail programs insert are undone.
+    """
     try:
         text = textfile.decode_text(data)
     except UnicodeDecodeError:
@@ -140,20 +158,20 @@ _SINGLE = (
 )  # fmt: skip
 
 
-def _parse_release_fact(facts: Facts, value: str) -> None:
+def _parse_os_release_line(facts: Facts, value: str) -> None:
     file, _, line = value.partition(" ")
     facts.release.setdefault(file, line)
 
 
-def _parse_interface_fact(links: dict[str, dict[str, str]], value: str) -> None:
-    """Record a "NAME KEY VALUE" fact. The values of a repeated key are joined with spaces."""
+def _parse_interface_line(links: dict[str, dict[str, str]], value: str) -> None:
+    """Store one "INTERFACE KEY VALUE" line of probe.sh's output. Repeated values are joined with spaces."""
     name, key, *rest = [*value.split(maxsplit=2), "", ""][:3]
     if _NAME.fullmatch(name) and key and len(links) < _MOST:
         found = links.setdefault(name, {})
         found[key] = f"{found.get(key, '')} {rest[0]}".strip()
 
 
-def _parse_address_fact(facts: Facts, value: str) -> None:
+def _parse_ip_address_line(facts: Facts, value: str) -> None:
     words = value.split()
     try:
         if len(words) == 3 and len(facts.addresses) < _MOST:
@@ -162,14 +180,14 @@ def _parse_address_fact(facts: Facts, value: str) -> None:
         return
 
 
-def _parse_route_fact(facts: Facts, value: str) -> None:
+def _parse_ip_route_line(facts: Facts, value: str) -> None:
     words = value.split()
     if len(words) in (3, 4) and len(facts.routes) < _MOST:
         metric = words[3] if len(words) == 4 and re.fullmatch(r"[0-9]{1,10}", words[3]) else "0"
         facts.routes.append(Route(words[0], words[1], words[2], int(metric)))
 
 
-def _parse_hosts_fact(facts: Facts, value: str) -> None:
+def _parse_etc_hosts_line(facts: Facts, value: str) -> None:
     address, *names = value.split() or [""]
     if names and len(facts.hosts) < _MOST:
         facts.hosts.setdefault(address, []).extend(names[:_MOST])
@@ -183,10 +201,10 @@ def _add_config_line(facts: Facts, key: str, value: str) -> None:
 
 
 _TAKEN: dict[str, Any] = {
-    "link": lambda facts, value: _parse_interface_fact(facts.links, value),
-    "configured": lambda facts, value: _parse_interface_fact(facts.configured, value),
-    "release": _parse_release_fact,
-    "address": _parse_address_fact,
-    "route": _parse_route_fact,
-    "host": _parse_hosts_fact,
+    "link": lambda facts, value: _parse_interface_line(facts.links, value),
+    "configured": lambda facts, value: _parse_interface_line(facts.configured, value),
+    "release": _parse_os_release_line,
+    "address": _parse_ip_address_line,
+    "route": _parse_ip_route_line,
+    "host": _parse_etc_hosts_line,
 }

@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from pvegen.plan.firewall import plan_firewall as planned
+from pvegen.plan.firewall import plan_firewall_step as planned
 from pvegen.probe.validation import validate_imported_data
 from pvegen.targets import Targets
 
@@ -19,9 +19,9 @@ _NOBODY = "192.0.2.1/32"
 
 
 def import_firewall(lines: Sequence[str], data: Mapping[str, Any], targets: Targets) -> dict[str, Any] | None:
-    """Return a [firewall] table with which scripts would leave the firewall unchanged, or None if there is none.
+    """Convert an existing cluster.fw to a [firewall] table, or return None if applying the table would change it.
 
-    `lines` are those of cluster.fw, and `data` is the rest of the description.
+    `lines` are the lines of cluster.fw, and `data` is the rest of the description.
     """
     found = _parse_firewall_sections(lines)
     members, group = found.get("ipset management", []), found.get("group pvegen", [])
@@ -30,14 +30,14 @@ def import_firewall(lines: Sequence[str], data: Mapping[str, Any], targets: Targ
         return None
     there = [f"{rule[1] or 'any'} {rule[2]} {rule[3]}" for rule in rules if rule]
     # Find what scripts allow by default, which the table need not list.
-    first = _plan_candidate_firewall({"management": [_NOBODY]}, data, targets)
+    first = _preview_firewall_for_table({"management": [_NOBODY]}, data, targets)
     if first is None:
         return None
     stated = [member for member in members if member not in first["members"]] or members
     table: dict[str, Any] = {"management": [_add_prefix_length(member) for member in stated]}
     if own := [_format_allow_entry(rule) for rule in there if rule not in first["rules"]]:
         table["allow"] = own
-    last = _plan_candidate_firewall(table, data, targets)
+    last = _preview_firewall_for_table(table, data, targets)
     if last is None or not set(last["members"]) <= set(members) or set(last["rules"]) != set(there):
         return None
     return table if not there or "GROUP pvegen" in found.get("rules", []) else None
@@ -66,8 +66,10 @@ def _format_allow_entry(rule: str) -> str:
     return f"{ports}/{protocol}" + ("" if source == "any" else f" from {_add_prefix_length(source)}")
 
 
-def _plan_candidate_firewall(table: dict[str, Any], data: Mapping[str, Any], targets: Targets) -> dict[str, Any] | None:
-    """Return the firewall that scripts would set up for this [firewall] table, or None if the table has errors."""
+def _preview_firewall_for_table(
+    table: dict[str, Any], data: Mapping[str, Any], targets: Targets
+) -> dict[str, Any] | None:
+    """Return the firewall configuration that a [firewall] table would produce, or None if the table has errors."""
     come_to = validate_imported_data({**data, "firewall": table}, targets)
     if any(path[:1] == ("firewall",) for path in come_to.invalid_tables):
         return None

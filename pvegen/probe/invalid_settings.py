@@ -30,7 +30,7 @@ def drop_invalid_settings(data: Data, notes: Notes, targets: Targets) -> None:
         for mistake in sorted(
             validate_imported_data(data, targets).mistakes, key=lambda one: _get_path_sort_key(one.path), reverse=True
         ):
-            table, key, item = _locate_setting(data, mistake.path)
+            table, key, item = _split_error_path(data, mistake.path)
             if not taken & {table, (*table, key)} and _drop_setting(data, notes, (table, key, item), mistake, reasons):
                 taken |= {table, (*table, key)}
         if not taken and not _drop_incomplete_acls(data, notes, had):
@@ -47,7 +47,10 @@ def _collect_acl_roles(data: Data) -> dict[tuple[str, str], set[str]]:
 
 
 def _drop_incomplete_acls(data: Data, notes: Notes, had: dict[tuple[str, str], set[str]]) -> bool:
-    """Remove the ACL entries that have lost some of their roles on a path, because scripts would revoke those."""
+    """Remove an imported ACL entirely if some of its roles were dropped as invalid.
+
+    Otherwise the generated scripts would revoke the dropped roles.
+    """
     parts = {place for place, roles in _collect_acl_roles(data).items() if roles != had[place]}
     for number, acl in reversed([*enumerate(data.get("acl", ()))] if parts else []):
         for key in _APART:
@@ -68,8 +71,8 @@ def _get_path_sort_key(path: Path) -> list[tuple[bool, int, str]]:
     return [(isinstance(part, int), part if isinstance(part, int) else 0, str(part)) for part in path]
 
 
-def _locate_setting(data: Data, path: Path) -> tuple[Path, str, int | None]:
-    """Split the path of an error into the path of its table, the key, and the index within the key's list."""
+def _split_error_path(data: Data, path: Path) -> tuple[Path, str, int | None]:
+    """Split the key path of a validation error into (path of the table, key, index in the key's list)."""
     here: Any = data
     for number, part in enumerate(path):
         if isinstance(here, list) and int(part) >= len(here):  # the table has just been removed
@@ -126,7 +129,10 @@ def _is_required(path: Path, key: str) -> bool:
 
 
 def _remove_table(data: Data, notes: Notes, path: Path) -> list[str]:
-    """Remove one table from an array of tables and return its comments. Later tables keep their comments."""
+    """Remove one table from a TOML array of tables, and return that table's comments.
+
+    The comments of the following tables stay attached to them.
+    """
     above, number = path[:-1], int(path[-1])
     tables = _get_value_at(data, above)
     del tables[number]

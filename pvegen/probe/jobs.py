@@ -70,7 +70,10 @@ class _Job(NamedTuple):
 def import_backup_jobs(
     facts: Facts, target: Target, told_already: Container[str] = ()
 ) -> tuple[list[ImportedTable], list[str]]:
-    """Return the [[backup]] tables, and a short text for each other job. Jobs in `told_already` are skipped."""
+    """Convert a cluster's scheduled jobs to [[backup]] tables.
+
+    Return the tables, and a short text for each job that could not be converted. Jobs in `told_already` are skipped.
+    """
     has_names = not target_lacks_feature(target, known.NAMED_JOBS_SINCE)
     named = [_Job(*section) for section in parse_config_sections(facts.lines["job"]) if section.id not in told_already]
     names = _NAMES | list_legacy_options(target)

@@ -11,7 +11,7 @@ _ALL_VLANS = "2-4094"
 
 
 def import_bridge_options(facts: Facts, name: str) -> dict[str, Any]:
-    """Return the VLAN keys of a bridge, which are the same for the main bridge and additional ones."""
+    """Return a running bridge's VLAN settings as description keys, for the main bridge or any other."""
     configured = facts.configured.get(name, {})
     table: dict[str, Any] = {}
     if facts.links[name].get("vlan-aware") == "1":
@@ -24,13 +24,16 @@ def import_bridge_options(facts: Facts, name: str) -> dict[str, Any]:
 def list_bridge_ports(facts: Facts, name: str) -> list[str]:
     """Return the ports of a bridge, in the order of the network configuration."""
     found = [one for one, link in facts.links.items() if link.get("master") == name]
-    return _sort_in_file_order(facts, name, found)
+    return _sort_ports_in_config_file_order(facts, name, found)
 
 
 def import_bond(facts: Facts, name: str) -> dict[str, Any]:
     """Return the table for a bond. The kernel reports mode and hash policy with a number: "active-backup 1"."""
     link = facts.links[name]
-    table: dict[str, Any] = {"name": name, "nics": _sort_in_file_order(facts, name, link.get("nics", "").split())}
+    table: dict[str, Any] = {
+        "name": name,
+        "nics": _sort_ports_in_config_file_order(facts, name, link.get("nics", "").split()),
+    }
     mode, policy = (link.get(key, "").partition(" ")[0] for key in ("mode", "hash-policy"))
     if mode and mode != "active-backup":
         table["mode"] = mode
@@ -61,13 +64,19 @@ def get_configured_mtu(facts: Facts, name: str) -> int | None:
 
 
 def list_ports_with_smaller_mtu(facts: Facts, name: str, mtu: int) -> list[str]:
-    """Return the ports of a bridge or bond that have a smaller MTU. A described MTU would apply to them too."""
+    """Return the ports whose MTU is smaller than that of their bridge or bond.
+
+    Setting the MTU of the bridge or bond in the description would change these ports too.
+    """
     below = {one: link.get("mtu", "") for one, link in facts.links.items() if link.get("master") == name}
     return [one for one, given in below.items() if given.isdecimal() and int(given) < mtu]
 
 
-def _sort_in_file_order(facts: Facts, name: str, found: list[str]) -> list[str]:
-    """Return the running ports that the network files list, in that order, or all of them if none is listed by name."""
+def _sort_ports_in_config_file_order(facts: Facts, name: str, found: list[str]) -> list[str]:
+    """Return the active ports of a bridge or bond that the network configuration lists, in the listed order.
+
+    If the configuration lists none of them by name, return all active ports.
+    """
     below = facts.configured.get(name, {}).get("below", "").split()
     # A bond with `bond-slaves none` gets its NICs from their own `bond-master` lines.
     if below == ["none"] and facts.links[name].get("kind") != "bond":

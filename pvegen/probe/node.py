@@ -9,26 +9,29 @@ from typing import Any
 
 from pvegen.describe.document.source import Path
 from pvegen.probe import import_message, links
-from pvegen.probe.address_location import AddressLocation, has_describable_name, locate_address
+from pvegen.probe.address_location import AddressLocation, find_main_address_interface, is_supported_interface_name
 from pvegen.probe.facts import Address, Facts, Route
 
 
 @dataclass
 class ImportedNode:
-    """A [[node]] table and its comments, which are keyed by their path below the table."""
+    """A [[node]] table imported from a running node, with its comments indexed by key path within the table."""
 
     table: dict[str, Any] = field(default_factory=dict)
     notes: dict[Path, list[str]] = field(default_factory=dict)
 
     def add_note(self, path: Path, text: str, **facts: object) -> None:
-        """Add the message with the key `text` as a comment at a path below the table."""
+        """Attach a comment to a key path in the imported [[node]] table. `text` is the ID of the message."""
         self.notes.setdefault(path, []).append(import_message(text, **facts))
 
 
 def import_node(facts: Facts, address: str) -> ImportedNode:
-    """Return the [[node]] table of a node whose main address is `address`. It may lack `nic`."""
+    """Build a [[node]] table from the data collected on a running node whose main IP address is `address`.
+
+    The table may have no `nic` setting.
+    """
     made = ImportedNode({"name": facts.node})
-    where = locate_address(facts, address)
+    where = find_main_address_interface(facts, address)
     if where is None:
         return made
     _import_main_interface(facts, made, where, address)
@@ -50,7 +53,7 @@ def _import_main_interface(facts: Facts, made: ImportedNode, where: AddressLocat
         table["address"] = "keep"
     for route in facts.routes:
         key = "gateway6" if ":" in route.via else "gateway"
-        if _is_gateway(route, where) and table["address"] != "keep":
+        if _is_main_default_route(route, where) and table["address"] != "keep":
             table.setdefault(key, route.via)
             # 1024 is the kernel's default metric for IPv6.
             if route.metric not in (0, 1024 if ":" in route.via else 0):
@@ -66,7 +69,7 @@ def _import_main_interface(facts: Facts, made: ImportedNode, where: AddressLocat
 
 
 def _import_dns_servers(facts: Facts, made: ImportedNode, configured: dict[str, str]) -> None:
-    """Add the DNS servers from the network files, if they are in use. Without resolvconf those lines have no effect."""
+    """Import the DNS servers from the network configuration, if they are in effect (which requires resolvconf)."""
     servers, search = (configured.get(f"dns-{name}", "").split() for name in ("nameservers", "search"))
     if "name-servers" in facts.one and not {*servers} <= {*facts.one["name-servers"].split()}:
         made.add_note((), "other_servers", key="dns-nameservers", values=" ".join(servers))
@@ -75,7 +78,7 @@ def _import_dns_servers(facts: Facts, made: ImportedNode, configured: dict[str, 
     made.table |= {"search": search} if search else {}
 
 
-def _is_gateway(route: Route, where: AddressLocation) -> bool:
+def _is_main_default_route(route: Route, where: AddressLocation) -> bool:
     return route.to == "default" and route.link == where.carrier and route.via != "-"
 
 
@@ -89,7 +92,7 @@ def _import_other_interfaces(facts: Facts, made: ImportedNode, where: AddressLoc
         own = name == where.main or name == where.carrier
         if own and (kind in ("bridge", "nic") or name != where.main):
             continue
-        if not has_describable_name(facts, name):
+        if not is_supported_interface_name(facts, name):
             made.add_note((), "other_link", link=name, kind=kind)
         elif kind == "bond":
             _add_interface_table(facts, made, kind, name, links.import_bond(facts, name), own)
@@ -115,7 +118,10 @@ def _import_bridge(facts: Facts, name: str) -> dict[str, Any]:
 def _add_interface_table(
     facts: Facts, made: ImportedNode, kind: str, name: str, table: dict[str, Any], own: bool
 ) -> None:
-    """Add the table of one interface. If `own` is true, its addresses and MTU are already in the [[node]] table."""
+    """Add the TOML table for one network interface to an imported node.
+
+    If `own` is true, the interface's addresses and MTU are already in the [[node]] table itself.
+    """
     tables = made.table.setdefault(kind, [])
     tables.append(table)
     path = (kind, len(tables) - 1)
@@ -129,7 +135,7 @@ def _add_interface_table(
 
 
 def _import_mtu(facts: Facts, made: ImportedNode, table: dict[str, Any], path: Path, name: str) -> None:
-    """Add the configured MTU of an interface as a key. Any other unusual MTU becomes a comment."""
+    """Import an interface's MTU from the network configuration. Any other unusual MTU becomes a comment."""
     given, has = links.get_configured_mtu(facts, name), facts.links[name].get("mtu", "")
     if given is not None and (smaller := links.list_ports_with_smaller_mtu(facts, name, given)):
         made.add_note(path, "mtu_of_ports", link=name, mtu=given, ports=", ".join(smaller))
@@ -140,7 +146,11 @@ def _import_mtu(facts: Facts, made: ImportedNode, table: dict[str, Any], path: P
 
 
 def _import_addresses(facts: Facts, table: dict[str, Any], link: str, known_as: str = "") -> None:
-    """Add `address` and `address6`, preferring the address `known_as`, and list the others in `addresses`."""
+    """Import an interface's static IP addresses into its TOML table.
+
+    The first IPv4 and IPv6 addresses become `address` and `address6`, and the rest go to `addresses`. The address
+    `known_as` counts as the first.
+    """
     further = []
     for version, key in ((4, "address"), (6, "address6")):
         static = sorted(
@@ -160,10 +170,10 @@ def _filter_static_addresses(addresses: Iterable[Address]) -> list[Address]:
 
 
 def _import_static_routes(facts: Facts, made: ImportedNode, where: AddressLocation) -> None:
-    """Add the static routes. A host route to a router is omitted, because scripts add it where it is needed."""
+    """Import a node's static routes, except host routes to a gateway, which the generated scripts add themselves."""
     routers = {route.via for route in facts.routes}
     for route in facts.routes:
-        if _is_gateway(route, where) or route.to in routers:
+        if _is_main_default_route(route, where) or route.to in routers:
             continue
         try:
             table: dict[str, Any] = {"to": str(ipaddress.ip_network(route.to))}

@@ -10,18 +10,19 @@ import ipaddress
 from dataclasses import replace
 
 from pvegen.probe import import_message
-from pvegen.probe.address_location import AddressLocation, locate_address
+from pvegen.probe.address_location import AddressLocation, find_main_address_interface
 from pvegen.probe.facts import Address, Facts, Route
 
 
-def filter_persistent(facts: Facts, address: str, *, is_etcnet: bool) -> tuple[Facts, list[str]]:
-    """Return the facts without the state that is only running, and a comment for each omitted item.
+def filter_persistent_network_state(facts: Facts, address: str, *, is_etcnet: bool) -> tuple[Facts, list[str]]:
+    """Remove the network state that would not survive a reboot from the data collected on a node.
 
-    The node's main `address` is always kept. Facts of older probes lack the configured addresses, and are not filtered.
+    Return the remaining data, and a comment for each removed item. The node's main `address` is always kept. Data from
+    older versions of probe.sh lacks the configured addresses, and is not filtered.
     """
     if "tells" not in facts.one:
         return facts, []
-    where = locate_address(facts, address)
+    where = find_main_address_interface(facts, address)
     left = _find_excluded_interfaces(facts, _list_main_interface_stack(facts, where) if where else set(), is_etcnet)
     notes = list(left.values())
     # If several interfaces have the same address, the main interface keeps it.
@@ -37,10 +38,10 @@ def filter_persistent(facts: Facts, address: str, *, is_etcnet: bool) -> tuple[F
 
 
 def _find_excluded_interfaces(facts: Facts, own: set[str], is_etcnet: bool) -> dict[str, str]:
-    """Map each interface that must not be described to the reason. Those in `own` are always described."""
+    """Return {interface: reason} for the interfaces that the import must skip. Those in `own` are never skipped."""
     left = {}
     for name, link in facts.links.items():
-        if name not in own and (why := _explain_exclusion(facts, name, link.get("kind", ""), is_etcnet)):
+        if name not in own and (why := _explain_why_interface_is_skipped(facts, name, link.get("kind", ""), is_etcnet)):
             left[name] = why
     for name, link in facts.links.items():
         upper = link.get("master", "")
@@ -52,7 +53,10 @@ def _find_excluded_interfaces(facts: Facts, own: set[str], is_etcnet: bool) -> d
 def _filter_persistent_addresses(
     facts: Facts, every: list[Address], own: str, is_etcnet: bool, notes: list[str]
 ) -> list[Address]:
-    """Return the addresses that survive a reboot, each on one interface only. Comments on the others go to `notes`."""
+    """Return the IP addresses that survive a reboot, each on one interface only.
+
+    A comment about each omitted address is added to `notes`.
+    """
     found: dict[str, Address] = {}
     kept = []
     for one in every:
@@ -67,7 +71,10 @@ def _filter_persistent_addresses(
 
 
 def _filter_persistent_routes(facts: Facts, every: list[Route], is_etcnet: bool, notes: list[str]) -> list[Route]:
-    """Return the configured routes and the host routes to routers. Comments on the others go to `notes`."""
+    """Return the routes that are in the network configuration files, and the host routes to gateways.
+
+    A comment about each omitted route is added to `notes`.
+    """
     routers = {route.via for route in facts.routes}
     found = [route for route in every if route.to in routers or _is_route_configured(facts, route, is_etcnet)]
     for route in every:
@@ -87,19 +94,19 @@ def _list_main_interface_stack(facts: Facts, where: AddressLocation) -> set[str]
     return set(found)
 
 
-def _explain_exclusion(facts: Facts, name: str, kind: str, is_etcnet: bool) -> str:
-    """Return why an interface must not be described, or "" if it can be."""
+def _explain_why_interface_is_skipped(facts: Facts, name: str, kind: str, is_etcnet: bool) -> str:
+    """Return why the import must skip a network interface, or "" if the interface can be imported."""
     configured = facts.configured.get(name, {})
     if "in" in configured and (kind != "nic" or "has" in configured):
         return import_message("sourced", link=name, file=configured["in"].split()[0])
-    if kind == "vlan" and not is_etcnet and _is_created_for_port(facts, name):
+    if kind == "vlan" and not is_etcnet and _is_implicit_bridge_port_vlan(facts, name):
         return ""
     if kind in ("bridge", "bond", "vlan") and not configured.keys() & {"method", "method6"}:
         return import_message("made", link=name, kind=kind)
     return ""
 
 
-def _is_created_for_port(facts: Facts, name: str) -> bool:
+def _is_implicit_bridge_port_vlan(facts: Facts, name: str) -> bool:
     """Return whether ifupdown creates this VLAN without a stanza, because a bridge lists it as the port PARENT.ID."""
     link = facts.links[name]
     upper = facts.configured.get(link.get("master", ""), {})
@@ -108,7 +115,7 @@ def _is_created_for_port(facts: Facts, name: str) -> bool:
 
 
 def _get_configured_values(facts: Facts, link: str, key: str, is_etcnet: bool) -> list[str]:
-    """Return the values of a fact from the network files, for an interface and its aliases such as "eth0:0"."""
+    """Return the values of one setting in the network configuration, for an interface and its aliases like "eth0:0"."""
     key = f"net-{key}" if is_etcnet else key
     names = [name for name in facts.configured if name.partition(":")[0] == link]
     return [word for name in names for word in facts.configured[name].get(key, "").split()]

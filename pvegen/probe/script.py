@@ -11,6 +11,9 @@ _AWK_FILES = re.compile(r"\{\{ awk\(([^)]*)\) \}\}")
 
 
 def build_probe_script() -> str:
-    """Return probe.sh with each `{{ awk("NAME", ...) }}` replaced by those files of snippets/awk."""
+    """Return the text of probe.sh, the read-only script that collects a node's configuration.
+
+    Each `{{ awk("NAME", ...) }}` in its template is replaced by the named files of snippets/awk.
+    """
     template = Path(__file__).with_name("probe.sh").read_text("utf-8")
     return _AWK_FILES.sub(lambda found: quote_awk_program(*re.findall(r'"([^"]+)"', found[1])), template)

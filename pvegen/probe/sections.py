@@ -17,7 +17,7 @@ _KEEP = re.compile(r"(keep-[a-z]+)=([0-9]{1,5})")
 
 
 class ImportedTable(NamedTuple):
-    """A table of the description, and the options that no key can express."""
+    """A TOML table imported from a Proxmox VE configuration file, and the options that pvegen has no setting for."""
 
     table: dict[str, Any]
     left: list[str]
@@ -49,9 +49,9 @@ def parse_config_sections(lines: Sequence[str]) -> Iterator[Section]:
 def import_option(
     one: ImportedTable, keys: Mapping[str, Key], names: Mapping[str, str], option: str, text: str
 ) -> None:
-    """Add one option to the table, or to its leftover options if it has no key.
+    """Add one Proxmox VE option to an imported TOML table, or to the leftovers if pvegen has no setting for it.
 
-    `keys` are the declared keys of the table, and `names` maps Proxmox VE's option names to them.
+    `keys` are the settings that the table supports, and `names` maps Proxmox VE's option names to them.
     """
     if option == "prune-backups":
         for part in text.split(","):

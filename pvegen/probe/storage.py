@@ -33,12 +33,12 @@ def import_storages(lines: Sequence[str], target: Target) -> tuple[list[Imported
             # The default mount point is omitted.
             if section.type in ("dir", "btrfs") or (option, value) != ("path", f"/mnt/pve/{section.id}"):
                 import_option(one, Storage.KEYS, names, option, value)
-        if section.id in known.OWN and one.table.pop("path", "") and _is_installer_default(one):
+        if section.id in known.OWN and one.table.pop("path", "") and _is_installer_default_storage(one):
             continue
         found.append(one)
     return found, others
 
 
-def _is_installer_default(one: ImportedTable) -> bool:
+def _is_installer_default_storage(one: ImportedTable) -> bool:
     said = {key for key, value in one.table.items() if (key, value) != ("keep_last", 0)}
     return not one.left and said == {"id", "type", "content"} and set(one.table["content"]) == _FIRST

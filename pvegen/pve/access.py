@@ -10,13 +10,13 @@ from typing import Any, NamedTuple
 
 
 class Realm(NamedTuple):
-    """One type of realm.
+    """The settings that one type of authentication realm, such as LDAP, supports.
 
-    since: the version that introduced it.
-    needs: its required keys.
-    fixed: the keys that cannot be changed later.
-    takes: its optional keys, with the version that introduced each.
-    secret: the key whose presence means that the realm needs a password.
+    - `since`: the Proxmox VE version that introduced the type.
+    - `needs`: its required settings.
+    - `fixed`: the settings that cannot be changed later.
+    - `takes`: its optional settings, each with the version that introduced it.
+    - `secret`: the setting whose presence means that the realm needs a password.
     """
 
     since: str
@@ -160,8 +160,8 @@ PATHS: dict[str, tuple[str, str]] = {
 }  # fmt: skip
 
 
-def get_realm_key_min_version(realm: Any, name: str) -> str:
-    """Return the first Proxmox VE version that supports a realm's key with its current value."""
+def get_realm_setting_min_version(realm: Any, name: str) -> str:
+    """Return the first Proxmox VE version that supports a setting of an authentication realm with its given value."""
     kind = REALMS[realm.type]
     return MODE_SINCE if getattr(realm, name) == "ldap+starttls" else kind.takes.get(name, kind.since)
 

@@ -15,7 +15,7 @@ from pvegen.pve.versions import parse_version
 
 
 class Key(NamedTuple):
-    """One key of a collection. `until` is the version that removed it, or ""."""
+    """One setting of a Proxmox VE object in collections.toml. `until` is the version that removed it, or ""."""
 
     kind: str
     example: str
@@ -26,7 +26,10 @@ class Key(NamedTuple):
 
 
 class Collection(NamedTuple):
-    """One kind of cluster-wide object. `name` is its table name, such as "ha.rule". See collections.toml."""
+    """One kind of cluster-wide Proxmox VE object, such as HA rules, as defined in collections.toml.
+
+    `name` is the name of its TOML table in a cluster description, such as "ha.rule".
+    """
 
     name: str
     doc: str
@@ -52,16 +55,16 @@ class Collection(NamedTuple):
 
     @property
     def group(self) -> str:
-        """The first part of its name, which is also the name of its step."""
+        """The first part of the name, such as "ha" for "ha.rule". The script step for these objects has this name."""
         return self.name.partition(".")[0]
 
-    def list_keys_of_type(self, kind: str) -> set[str]:
-        """Return the keys that are valid for objects of one type."""
+    def list_settings_for_object_type(self, kind: str) -> set[str]:
+        """Return the settings that are valid for objects of one type, such as SDN zones of type "vlan"."""
         others = {key for one in self.types.values() for key in _list_type_specific_keys(one)}
         return (self.keys.keys() - others) | set(_list_type_specific_keys(self.types.get(kind, {})))
 
     def get_min_version(self, table: Any) -> str:
-        """Return the first Proxmox VE version that supports an object's type and all keys that it sets."""
+        """Return the first Proxmox VE version that supports an object's type and all of its specified settings."""
         versions = [self.since, self.types.get(get_section_type(self, table), {}).get("since", "")]
         return max(
             [*versions, *(self.keys[name].since for name in table.list_explicit_keys() if name in self.keys)],
@@ -74,32 +77,34 @@ def _list_type_specific_keys(one: dict[str, Any]) -> list[str]:
 
 
 @cache
-def load_collections() -> dict[str, Collection]:
-    """Return all collections, indexed by table name."""
+def load_cluster_object_kinds() -> dict[str, Collection]:
+    """Return the kinds of Proxmox VE object that collections.toml defines, by table name such as "ha.rule"."""
     with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "collections.toml"), "rb") as file:
-        return {one.name: one for one in _parse_collections("", parse_toml_cached("collections", file.read()))}
+        return {one.name: one for one in _parse_cluster_object_kinds("", parse_toml_cached("collections", file.read()))}
 
 
-def _parse_collections(name: str, data: dict[str, Any]) -> Iterator[Collection]:
-    """Yield the collection that a table of collections.toml defines, or those of its nested tables."""
+def _parse_cluster_object_kinds(name: str, data: dict[str, Any]) -> Iterator[Collection]:
+    """Yield the kinds of Proxmox VE object that one table of collections.toml, or its nested tables, define."""
     if "path" not in data:
         for inner, table in data.items():
-            yield from _parse_collections(f"{name}.{inner}".lstrip("."), table)
+            yield from _parse_cluster_object_kinds(f"{name}.{inner}".lstrip("."), table)
         return
     lists = {key: tuple(value) for key, value in data.items() if isinstance(value, list)}
-    keys = {key: _parse_key(data["since"], *values) for key, values in data["keys"].items()}
+    keys = {key: _parse_setting_declaration(data["since"], *values) for key, values in data["keys"].items()}
     yield Collection(name, **{**data, **lists, "keys": keys})
 
 
-def _parse_key(first: str, kind: str, example: str, doc: str, *more: str) -> Key:
+def _parse_setting_declaration(first: str, kind: str, example: str, doc: str, *more: str) -> Key:
     versions = [*(one for one in more if one != "!"), "", ""]
     return Key(kind, example, doc, "!" in more, versions[0] or first, versions[1])
 
 
 def get_secret_option(one: Collection, table: Any) -> str:
-    """Return the name of the option that holds an object's secret, with "?" appended if it is optional, or "".
+    """Return the name of the Proxmox VE option that holds an object's password or token.
 
-    For a webhook the result is secret=NAME, where NAME is the one secret that its templates use.
+    - "" if the object has no secret.
+    - The name followed by "?" if the secret is optional.
+    - "secret=NAME" for a webhook, where NAME is the one secret that its templates use.
     """
     option, _, key = str(one.types.get(get_section_type(one, table), {}).get("ask", one.ask)).partition(" ")
     if key == "named":
@@ -118,23 +123,23 @@ def _list_webhook_secrets(table: Any) -> list[str]:
     return sorted({name for text in texts for name in re.findall(r"\{\{\s*secrets\.([\w.-]+?)\s*\}\}", text)})
 
 
-def locate_object(one: Collection, table: Any, description: Any) -> str:
-    """Return the location of a described object in the form FILE/ID."""
-    return locate_undescribed_object(one, get_object_name(one, table, description))
+def format_object_location(one: Collection, table: Any, description: Any) -> str:
+    """Return "FILE/ID" for an object in the description: its Proxmox VE configuration file and its section ID there."""
+    return format_object_location_by_name(one, get_object_name(one, table, description))
 
 
-def locate_undescribed_object(one: Collection, name: str) -> str:
-    """Return the location of the object with this Proxmox VE name, in the form FILE/ID."""
+def format_object_location_by_name(one: Collection, name: str) -> str:
+    """Return "FILE/ID" for the Proxmox VE object with this name: its configuration file and its section ID there."""
     return f"{one.file}/{name.partition(':')[2] if one.type == 'of id' else name}"
 
 
-def list_collections_under(name: str) -> list[Collection]:
-    """Return the collection with this name, or all collections whose names have it as a prefix."""
-    return [one for one in load_collections().values() if f"{one.name}.".startswith(f"{name}.")]
+def list_object_kinds_with_prefix(name: str) -> list[Collection]:
+    """Return the kinds of Proxmox VE object that match a name such as "ha.rule" or a prefix such as "ha"."""
+    return [one for one in load_cluster_object_kinds().values() if f"{one.name}.".startswith(f"{name}.")]
 
 
 def get_object_name(one: Collection, table: Any, description: Any) -> str:
-    """Return Proxmox VE's name for an object. A subnet is named after its zone and its network."""
+    """Return the ID that Proxmox VE uses for a described object. An SDN subnet's ID combines its zone and network."""
     name = str(getattr(table, one.id))
     if one.type != "subnet":
         return name
@@ -150,7 +155,7 @@ def get_section_type(one: Collection, table: Any) -> str:
 
 
 def list_described_objects(description: Any, name: str) -> tuple[Any, ...]:
-    """Return the tables that a description has for one collection."""
+    """Return the objects of one kind, such as "ha.rule", that a cluster description defines."""
     found = description
     for part in name.split("."):
         found = getattr(found, part)

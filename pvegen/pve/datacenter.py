@@ -9,13 +9,14 @@ from __future__ import annotations
 import re
 from typing import Any, NamedTuple
 
-from pvegen.pve.versions import get_required_version, parse_version
+from pvegen.pve.versions import get_min_version_to_check_on_node, parse_version
 
 
 class Option(NamedTuple):
-    """The Proxmox VE option behind a key: its name, the property within it, and the version that introduced it.
+    """The datacenter.cfg option that a [datacenter] setting maps to.
 
-    Proxmox VE replaces an option with several properties as a whole.
+    It holds the option name, the property within the option, and the version that introduced it. Proxmox VE always
+    replaces all properties of an option together.
     """
 
     name: str
@@ -72,23 +73,23 @@ DAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 
 
 def choose_default_compression(target: Any) -> str:
-    """Return the default compression for a new backup job: the best one that all versions of the target support."""
-    return "lzo" if get_required_version(target, ZSTD_SINCE) else "zstd"
+    """Return the best backup compression that every Proxmox VE version on the nodes' OS supports."""
+    return "lzo" if get_min_version_to_check_on_node(target, ZSTD_SINCE) else "zstd"
 
 
 _JOB_ID = re.compile("[A-Za-z][A-Za-z0-9_-]{1,49}|[0-9A-Fa-f]{8}(-[0-9A-Fa-f]{4}){3}-[0-9A-Fa-f]{12}")
 
 
-def is_job_id(name: str) -> bool:
+def is_valid_backup_job_id(name: str) -> bool:
     """Return whether Proxmox VE accepts a job ID: a pve-configid, or a UUID from create_job in PVE::API2::Backup."""
     return _JOB_ID.fullmatch(name) is not None
 
 
-def get_job_key_min_version(job: Any, name: str) -> str:
-    """Return the first Proxmox VE version that supports a backup job's key with its current value."""
+def get_backup_setting_min_version(job: Any, name: str) -> str:
+    """Return the first Proxmox VE version that supports a backup job's setting with its given value."""
     return ZSTD_SINCE if getattr(job, name) == "zstd" else _JOB.get(name, "4.0")
 
 
-def get_datacenter_key_min_version(name: str, value: object) -> str:
+def get_datacenter_setting_min_version(name: str, value: object) -> str:
     """Return the first Proxmox VE version that supports a `[datacenter]` key with this value."""
     return max(OPTIONS[name].since, VALUES.get(name, {}).get(str(value), "4.0"), key=parse_version)

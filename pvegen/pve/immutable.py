@@ -5,14 +5,14 @@ from __future__ import annotations
 from typing import Any
 
 from pvegen.pve import access, storage
-from pvegen.pve.collections import load_collections
+from pvegen.pve.collections import load_cluster_object_kinds
 
 _TYPES: dict[str | int, dict[str, Any]] = {"storage": storage.TYPES, "realm": access.REALMS}
 
 
-def is_immutable_key(description: Any, path: tuple[str | int, ...]) -> bool:
-    """Return whether the key at `path` cannot be changed after its object has been created."""
-    for one in load_collections().values():
+def is_immutable_setting(description: Any, path: tuple[str | int, ...]) -> bool:
+    """Return whether Proxmox VE forbids changing the setting at `path` once its object, such as a storage, exists."""
+    for one in load_cluster_object_kinds().values():
         if path[: one.name.count(".") + 1] == tuple(one.name.split(".")):
             return path[-1] == "type" or path[-1] in one.fixed
     if path[0] not in _TYPES:

@@ -13,16 +13,16 @@ from pvegen.pve.versions import parse_version, target_lacks_feature
 
 
 class StorageType(NamedTuple):
-    """One type of storage.
+    """The settings that one Proxmox VE storage type, such as NFS, supports.
 
-    since, gone: the versions that introduced and removed it.
-    needs: its required keys.
-    fixed: the keys that cannot be changed later.
-    takes: its optional keys, with the version that introduced each.
-    content: its default content types.
-    can: all content types that it supports.
-    tool: the command that a node needs for it, and the package that provides it for each package manager.
-    secret: the key whose presence means that the storage needs a password or a keyring.
+    - `since`, `gone`: the Proxmox VE versions that introduced and removed the type.
+    - `needs`: its required settings.
+    - `fixed`: the settings that cannot be changed later.
+    - `takes`: its optional settings, each with the version that introduced it.
+    - `content`: its default content types.
+    - `can`: all content types that it supports.
+    - `tool`: the command that a node needs for it, and the package that provides the command for each package manager.
+    - `secret`: the setting whose presence means that the storage needs a password or a keyring.
     """
 
     since: str
@@ -150,7 +150,7 @@ def to_storage_option_name(key: str) -> str:
 
 
 def list_legacy_options(target: Any) -> dict[str, str]:
-    """Return the obsolete options that the target still honours, mapped to the keys that replace them."""
+    """Map the obsolete storage options that this Proxmox VE version still honours to the settings that replace them."""
     return {} if target_lacks_feature(target, "4.0", _MAXFILES_GONE) else {"maxfiles": "keep_last"}
 
 
@@ -159,8 +159,8 @@ def get_content_types(storage: Any) -> tuple[str, ...]:
     return storage.content or (_INSTALLED if storage.id in OWN else TYPES[storage.type].content)
 
 
-def get_storage_key_min_version(storage: Any, name: str) -> str:
-    """Return the first Proxmox VE version that supports a storage's key with its current value."""
+def get_storage_setting_min_version(storage: Any, name: str) -> str:
+    """Return the first Proxmox VE version that supports a storage's setting with its given value."""
     kind, value = TYPES[storage.type], getattr(storage, name)
     versions = [kind.takes.get(name, kind.since)]
     if name == "content":
@@ -178,10 +178,11 @@ def has_secret(storage: Any) -> bool:
     return name != "" and getattr(storage, name) not in (None, ()) and storage.keyring is not False
 
 
-def format_retention(table: Any, target: Any) -> list[str]:
-    """Return the retention settings as a step argument in the target's syntax, or [] if none is set.
+def format_backup_retention(table: Any, target: Any) -> list[str]:
+    """Return the backup retention settings as a `prune-backups` option, or as `maxfiles` for old Proxmox VE versions.
 
-    If all counts are 0, all backups are kept (validate_prune_backups in PVE::Storage::Plugin).
+    The result is a list with one argument for the node script, or [] if no retention is set. If all counts are 0, all
+    backups are kept (validate_prune_backups in PVE::Storage::Plugin).
     """
     counts = {name: getattr(table, name) for name in KEEP if getattr(table, name) is not None}
     if not counts:

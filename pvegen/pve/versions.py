@@ -22,7 +22,10 @@ def parse_version(text: str) -> Version:
 
 
 def get_version_range(target: Any) -> tuple[Version, Version]:
-    """Return the oldest and newest Proxmox VE version of a target. Raises ValueError if it lists no major version."""
+    """Return the oldest and newest Proxmox VE version that a supported OS (`target`) can have.
+
+    Raises ValueError if its definition lists no major version.
+    """
     series = sorted(int(one) for one in target.pve["series"])
     if not series:
         raise ValueError("a target without a series")
@@ -31,12 +34,18 @@ def get_version_range(target: Any) -> tuple[Version, Version]:
 
 
 def target_lacks_feature(target: Any, since: str, gone: str = "") -> bool:
-    """Return whether no version of the target has a feature that was added in `since` and removed in `gone`."""
+    """Return whether a feature is missing from every Proxmox VE version that a supported OS (`target`) can have.
+
+    `since` is the version that added the feature, and `gone` the version that removed it.
+    """
     first, last = get_version_range(target)
     return parse_version(since) > last or (gone != "" and parse_version(gone) <= first)
 
 
-def get_required_version(target: Any, since: str) -> str:
-    """Return `since` if some versions of the target are older, so that the node must check it, or else ""."""
+def get_min_version_to_check_on_node(target: Any, since: str) -> str:
+    """Return the minimum Proxmox VE version that a node must check for at run time, or "" if no check is needed.
+
+    A feature added in version `since` needs the check if the node's OS (`target`) can have an older Proxmox VE.
+    """
     first, _ = get_version_range(target)
     return since if parse_version(since) > first else ""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import NamedTuple
 
-from pvegen.describe.derivation.views import derive_view
+from pvegen.describe.derivation.views import derive_cluster_settings
 from pvegen.describe.document.source import Source
 from pvegen.describe.parsing.converter import convert_to_description
 from pvegen.remote.nodes import Cluster, Node
@@ -43,7 +43,7 @@ def find_manual_change(cluster: Cluster, member: Node, fresh: Collection[str]) -
     members, _, folders = rest.partition("pvegen-folders\n")
     if not configuration or not members:
         return None
-    view = derive_view(converted.description)
+    view = derive_cluster_settings(converted.description)
     parts = compare_with_running_cluster(configuration, members, view, fresh)
     targets, target = Targets(None), converted.description.cluster.target
     if target in targets.list_names() and targets.load(target).pve["corosync"] != 3:

@@ -26,7 +26,7 @@ from pvegen.markdown import escape_markdown, escape_outside_code
 from pvegen.review.baseline import Baseline, CodeChanges
 from pvegen.review.compare import RISKS, Change, Comparison, Effect
 from pvegen.shell.steps import load_step_metadata
-from pvegen.targets.facts import format_fact_value
+from pvegen.targets.facts import format_os_property_value
 
 # Terminal colours: green for harmless, red for a change that fails, erases data or may need console access. All other
 # risks are yellow.
@@ -187,7 +187,7 @@ def _format_code_changes(code: CodeChanges) -> list[str]:
 
 def _format_change_title(change: Change) -> str:
     old, new = (
-        _format("unset") if value in (None, ()) else format_fact_value(to_plain_value(value))
+        _format("unset") if value in (None, ()) else format_os_property_value(to_plain_value(value))
         for value in (change.old, change.new)
     )
     return _format(f"change_{change.kind}", key=change.key, old=old, new=new)

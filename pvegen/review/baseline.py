@@ -10,14 +10,14 @@ from typing import NamedTuple
 
 from pvegen import __version__, textfile
 from pvegen.catalogue import escape_unprintable, make_user_error
-from pvegen.describe.derivation.views import View, derive_view
+from pvegen.describe.derivation.views import View, derive_cluster_settings
 from pvegen.describe.document.source import Source
 from pvegen.describe.load import LoadResult, load_description_text
 from pvegen.describe.parsing.converter import convert_to_description
 from pvegen.git import read_committed_folder, run_git
 from pvegen.output.manifest import MANIFEST, Manifest, hash_description, parse_manifest
 from pvegen.output.parts import assemble_script
-from pvegen.plan import Script, plan_scripts
+from pvegen.plan import Script, plan_node_scripts
 from pvegen.review.built_folder import open_built_folder
 from pvegen.review.parts import PartChanges, compare_script_parts
 from pvegen.shell.render import Renderer
@@ -63,7 +63,7 @@ def load_built_baseline(place: Path, targets: Targets, snippets: Path | None) ->
         raise make_user_error("review", "unknown_state", **values)
     if hash_description(view) != manifest.digest and manifest.version == __version__:
         raise make_user_error("review", "edited_manifest", **values)
-    plans = plan_scripts(view, targets.load(view.description.cluster.target))
+    plans = plan_node_scripts(view, targets.load(view.description.cluster.target))
     files = {path.relative_to(place).as_posix(): path.read_bytes() for path in place.rglob("*") if path.is_file()}
     code = _compare_scripts_with_fresh_build(manifest, files, plans, snippets)
     return Baseline(escape_unprintable(str(place)), view, "folder", code, tuple(plans))
@@ -90,7 +90,7 @@ def compare_committed_code(
         # The committed build may be older than the committed description.
         source = _load_recorded_description(manifest, targets) or view
         return _compare_scripts_with_fresh_build(
-            manifest, files, plan_scripts(source, targets.load(source.description.cluster.target)), snippets
+            manifest, files, plan_node_scripts(source, targets.load(source.description.cluster.target)), snippets
         )
     return None
 
@@ -102,7 +102,7 @@ def _load_recorded_description(manifest: Manifest, targets: Targets) -> View | N
     converted = convert_to_description(Source(MANIFEST, ""), manifest.stated)
     if converted.mistakes or converted.description.cluster.target not in targets.list_names():
         return None
-    return derive_view(converted.description)
+    return derive_cluster_settings(converted.description)
 
 
 def _compare_scripts_with_fresh_build(

@@ -11,14 +11,14 @@ from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
 from pvegen.describe.derivation.network import MAIN_BRIDGE_KEYS
-from pvegen.describe.derivation.views import View, derive_view, sort_nodes_in_run_order
+from pvegen.describe.derivation.views import View, derive_cluster_settings, sort_nodes_in_run_order
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.access import Acl
 from pvegen.describe.model.declarations import Key, Table
 from pvegen.describe.model.description import Description
 from pvegen.output.manifest import hash_description
-from pvegen.plan import Script, plan_scripts
-from pvegen.pve.immutable import is_immutable_key
+from pvegen.plan import Script, plan_node_scripts
+from pvegen.pve.immutable import is_immutable_setting
 from pvegen.review import ceph, disks
 from pvegen.review import variants as vary
 from pvegen.review.renames import find_renamed_nodes
@@ -152,7 +152,7 @@ def compare_clusters(
                 steps.append(_ChangedStep(now, disks.STEP, "formats"))
         elif path == ("cluster", "token_coefficient") and now is not None:
             steps = [step._replace(risk="compared") if step.step == "create" else step for step in steps]
-        elif kind == "changed" and is_immutable_key(origin, path):
+        elif kind == "changed" and is_immutable_setting(origin, path):
             steps = [step._replace(risk="remade") if step.risk in ("shared", "guests") else step for step in steps]
         elif kind == "changed" and now in (None, ()) and _look_up_key_definition(path).is_unmanaged_if_omitted:
             steps = [step._replace(risk="left") for step in steps]
@@ -234,7 +234,7 @@ def _render_for_comparison(renderer: Renderer, plan: Script) -> tuple[str, list[
 
 
 def _plan_scripts_by_node(view: View, target: Target) -> dict[str, Script]:
-    return _index_scripts_by_node(plan_scripts(view, target))
+    return _index_scripts_by_node(plan_node_scripts(view, target))
 
 
 def _index_scripts_by_node(plans: Sequence[Script]) -> dict[str, Script]:
@@ -249,7 +249,7 @@ def _plan_scripts_or_fall_back(
     Such a description may be invalid. In that case, the fallback `otherwise` is returned.
     """
     try:
-        return _plan_scripts_by_node(derive_view(description), target)
+        return _plan_scripts_by_node(derive_cluster_settings(description), target)
     except (ValueError, KeyError, StopIteration):
         return otherwise
 

@@ -5,7 +5,7 @@ These versions wrote defaults into the manifest as if the user had set them.
 
 from __future__ import annotations
 
-from pvegen.describe.derivation.views import View, derive_view
+from pvegen.describe.derivation.views import View, derive_cluster_settings
 from pvegen.review.compare import find_description_changes
 from pvegen.review.variants import copy_with_value
 
@@ -33,4 +33,4 @@ def drop_legacy_defaults(old: View, new: View) -> View:
         *_, table, key = [part for part in change.path if isinstance(part, str)]
         if change.now is None and change.was is not None and _TABLES.get(table, {}).get(key) == change.was:
             description = copy_with_value(description, change.path, None)
-    return derive_view(description)
+    return derive_cluster_settings(description)

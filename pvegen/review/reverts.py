@@ -14,7 +14,7 @@ from pvegen.describe.derivation.views import View
 from pvegen.describe.load import load_description_text
 from pvegen.git import run_git
 from pvegen.output.manifest import hash_description
-from pvegen.plan import Script, plan_scripts
+from pvegen.plan import Script, plan_node_scripts
 from pvegen.review.compare import compare_clusters
 from pvegen.targets import Targets
 
@@ -52,7 +52,7 @@ def find_reverted_scripts(path: str, now: View, nodes: Collection[str] | None, t
 
 
 def _plan_scripts_by_node(view: View, targets: Targets) -> dict[str, Script]:
-    return {script.node: script for script in plan_scripts(view, targets.load(view.description.cluster.target))}
+    return {script.node: script for script in plan_node_scripts(view, targets.load(view.description.cluster.target))}
 
 
 def _read_description_git_history(path: Path, targets: Targets) -> Iterator[tuple[str, View]]:

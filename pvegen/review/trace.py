@@ -14,10 +14,10 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from pvegen import catalogue
-from pvegen.describe.derivation.views import View, derive_view
+from pvegen.describe.derivation.views import View, derive_cluster_settings
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.description import Description
-from pvegen.plan import plan_script_at
+from pvegen.plan import plan_node_script_by_index
 from pvegen.review import variants as vary
 from pvegen.review.variants import Leaf
 from pvegen.shell.render import Renderer
@@ -75,7 +75,7 @@ class Tracer:
         """Renders the script of the node at `index` in the description. Raises SnippetError."""
         self._view, self._index, self._target = view, index, target
         self._renderer = renderer or Renderer()
-        self._plan = plan_script_at(view, target, index)
+        self._plan = plan_node_script_by_index(view, target, index)
         self.script = self._renderer.render_script(self._plan)
         self.lines = self.script.text.split("\n")
         self._own = self._renderer.render_node_lines(self._plan)
@@ -223,7 +223,9 @@ class Tracer:
         changed: dict[int, bool] = {}
         for description, target in variants:
             try:
-                made = self._renderer.render_node_lines(plan_script_at(derive_view(description), target, self._index))
+                made = self._renderer.render_node_lines(
+                    plan_node_script_by_index(derive_cluster_settings(description), target, self._index)
+                )
             except (ValueError, KeyError, SnippetError):  # this variant is invalid
                 continue
             for line, sets in _diff_header_and_body(self._own, made).items():

@@ -10,7 +10,7 @@ from typing import Any
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.plan import Script
 from pvegen.plan.cluster import get_storage_server
-from pvegen.pve.collections import load_collections
+from pvegen.pve.collections import load_cluster_object_kinds
 from pvegen.pve.storage import get_content_types
 from pvegen.runbook.tree import Row, load_diagram_labels
 
@@ -71,7 +71,7 @@ def list_cluster_objects(view: View) -> list[tuple[str, str, str]]:
 
 def _list_ha_sdn_and_similar_objects(view: View) -> Iterator[tuple[str, str, str]]:
     """Yield the type, name and a summary of each HA, notification, SDN or similar object."""
-    for name, one in load_collections().items():
+    for name, one in load_cluster_object_kinds().items():
         tables: Any = view.description
         for part in name.split("."):
             tables = getattr(tables, part, None) or ()

@@ -70,7 +70,7 @@ def build_runbook_values(
         "storages": bool(view.description.storage),
         "local_pools": {node.name: pools for node in order if (pools := list_local_pools(view, node))},
         "ceph": {script.node: step.values for script in scripts for step in script.steps if step.name == "ceph"},
-        "device": qdevice.plan_qdevice(view),
+        "device": qdevice.plan_qdevice_step(view),
         "sample_tasks": _pick_one_task_per_kind([task for node in nodes for task in node["tasks"]]),
         "message": ScriptMessages(renderer, placeholders),
         "first": first_script,

@@ -9,18 +9,18 @@ from functools import cache
 from typing import Any
 
 from pvegen import textfile
-from pvegen.targets.facts import FILE, LATER, list_target_files
+from pvegen.targets.facts import FILE, LATER, list_os_definition_files
 
 _FOLDER = os.path.dirname(__file__)
 
 
 @dataclass(eq=False, repr=False)
 class Target:
-    """One system that nodes can run.
+    """One supported combination of OS and Proxmox VE version.
 
-    name: the value of `cluster.target` that selects it.
-    title: its human-readable name.
-    data: its facts, by section.
+    - `name`: the value of `cluster.target` that selects it.
+    - `title`: its human-readable name.
+    - `data`: its properties, such as file paths and service names, by section of its definition file.
     """
 
     name: str
@@ -40,28 +40,32 @@ class Target:
 
 
 class Targets:
-    """The built-in targets and those in a site's folder. A site's target replaces a built-in one of the same name.
+    """All supported combinations of OS and Proxmox VE version: built in, or defined in the user's own folder.
 
-    All of a site's targets are validated before any of them is used.
+    A user's definition replaces a built-in one of the same name. All of the user's definitions are validated before any
+    is used.
     """
 
     def __init__(self, site: str | os.PathLike[str] | None = None) -> None:
-        """Find the targets. `site` is a folder with additional ones; raises UserError if any of those is invalid."""
-        self._paths = _find_target_files(_FOLDER)
+        """Find the definition files of all supported operating systems.
+
+        `site` is a folder with the user's additional definitions. Raises UserError if any of those is invalid.
+        """
+        self._paths = _find_os_definition_files(_FOLDER)
         self._loaded: dict[str, Target] = {}
         if site is not None:
-            from pvegen.targets.validation import validate_target_folder
+            from pvegen.targets.validation import validate_os_definition_folder
 
-            validate_target_folder(os.fspath(site))
-            self._paths |= _find_target_files(os.fspath(site))
+            validate_os_definition_folder(os.fspath(site))
+            self._paths |= _find_os_definition_files(os.fspath(site))
         self._names = sorted(self._paths, key=_get_release_sort_key)
 
     def list_names(self) -> list[str]:
-        """Return the names of all targets, sorted by system and release."""
+        """Return the names of all supported operating systems, sorted by distribution and release."""
         return self._names
 
     def load(self, name: str) -> Target:
-        """Return the target with this name. Raises KeyError if it is unknown."""
+        """Return the definition of the supported OS with this name. Raises KeyError if the name is unknown."""
         if name not in self._loaded:
             data = tomllib.loads(self.read_text(name))
             for (section, key), unknown in LATER.items():
@@ -70,13 +74,13 @@ class Targets:
         return self._loaded[name]
 
     def read_text(self, name: str) -> str:
-        """Return the text of a target's file. Raises KeyError if the target is unknown."""
+        """Return the text of the file that defines a supported OS. Raises KeyError if the name is unknown."""
         return textfile.read_text_file(self._paths[name])
 
 
-def _find_target_files(folder: str) -> dict[str, str]:
-    """Map the name of each target in a folder to the path of its file."""
-    return {name.removesuffix(FILE): os.path.join(folder, name) for name in list_target_files(folder)}
+def _find_os_definition_files(folder: str) -> dict[str, str]:
+    """Return {OS name: file path} for the OS definition files in a folder."""
+    return {name.removesuffix(FILE): os.path.join(folder, name) for name in list_os_definition_files(folder)}
 
 
 def _get_release_sort_key(name: str) -> tuple[str, int, str]:
@@ -86,15 +90,15 @@ def _get_release_sort_key(name: str) -> tuple[str, int, str]:
 
 @cache
 def get_builtin_targets() -> Targets:
-    """Return the targets that are shipped with pvegen."""
+    """Return the combinations of OS and Proxmox VE version that pvegen supports out of the box."""
     return Targets()
 
 
 def list_builtin_target_names() -> list[str]:
-    """Return the names of the targets that are shipped with pvegen."""
+    """Return the names of the combinations of OS and Proxmox VE version that pvegen supports out of the box."""
     return get_builtin_targets().list_names()
 
 
 def load_builtin_target(name: str) -> Target:
-    """Return the built-in target with this name. Raises KeyError if it is unknown."""
+    """Return pvegen's built-in definition of the OS with this name. Raises KeyError if the name is unknown."""
     return get_builtin_targets().load(name)

@@ -30,13 +30,13 @@ _MARK = re.compile(rf"\[((?:{'|'.join(CONFIDENCES)})\b[^\]]*)\]")
 _PART = re.compile(rf";\s*(?=(?:{'|'.join(CONFIDENCES)})\b)")
 
 
-def list_target_files(folder: str) -> list[str]:
-    """Return the names of the target files in a folder. Other files are ignored."""
+def list_os_definition_files(folder: str) -> list[str]:
+    """Return the names of the files in a folder that each define a supported OS. Other files are ignored."""
     return sorted(name for name in os.listdir(folder) if name.endswith(FILE) and not name.startswith("."))
 
 
 class Citation(NamedTuple):
-    """One source of a fact, with its confidence level. `source` is "" if none is named."""
+    """The evidence for one property of a supported OS, with a confidence level. `source` is "" if none is named."""
 
     confidence: str
     source: str
@@ -46,7 +46,10 @@ class Citation(NamedTuple):
 
 
 class Fact(NamedTuple):
-    """One fact of a target. `line` is its line number (0 if unknown), and `remark` its comment without citations."""
+    """One property of a supported OS, such as a file path, as read from the OS's definition file.
+
+    `line` is its line number (0 if unknown). `remark` is its comment without the citations.
+    """
 
     section: str
     key: str
@@ -57,7 +60,7 @@ class Fact(NamedTuple):
 
     @property
     def name(self) -> str:
-        """The fact's name in the form section.key."""
+        """The property's name in the form section.key."""
         return f"{self.section}.{self.key}"
 
     @property
@@ -72,32 +75,32 @@ class Fact(NamedTuple):
 
 
 def parse_facts(text: str, data: dict[str, Any]) -> list[Fact]:
-    """Return the facts of a target file in order, given its text and its parsed TOML data."""
+    """Return the properties in the definition file of a supported OS, given the file's text and its parsed TOML."""
     from pvegen.describe.document import positions
 
-    places, comments = positions.index_positions(text), positions.collect_comments(text)
+    places, comments = positions.index_key_positions(text), positions.collect_comments(text)
     found = []
     for section, table in data.items():
         for key, value in table.items() if isinstance(table, dict) else ():
             (first, *_), (_, _, last, _) = places.get((section, key), ((-1, 0, 0, 0), (0, 0, -1, 0)))
             # A value can span several lines.
             comment = " ".join(comments.get(row, "").lstrip("# ") for row in range(first, last + 1))
-            found.append(_parse_fact(section, key, value, first + 1, comment))
+            found.append(_parse_os_property(section, key, value, first + 1, comment))
     return found
 
 
-def _parse_fact(section: str, key: str, value: Any, line: int, comment: str) -> Fact:
+def _parse_os_property(section: str, key: str, value: Any, line: int, comment: str) -> Fact:
     parts = [part.partition(":") for inner in _MARK.findall(comment) for part in _PART.split(inner)]
     marks = tuple(Citation(confidence.strip(), source.strip()) for confidence, _, source in parts)
     remark = " ".join(_MARK.sub("", comment).split()).strip(" ;,").replace(" ;", ";")
     return Fact(section, key, value, line, marks, remark)
 
 
-def format_fact_value(value: Any) -> str:
+def format_os_property_value(value: Any) -> str:
     """Format a value as one line of TOML."""
     if isinstance(value, list):
-        return f"[{', '.join(map(format_fact_value, value))}]"
+        return f"[{', '.join(map(format_os_property_value, value))}]"
     if isinstance(value, dict):
-        items = ", ".join(f"{key} = {format_fact_value(item)}" for key, item in value.items())
+        items = ", ".join(f"{key} = {format_os_property_value(item)}" for key, item in value.items())
         return f"{{ {items} }}" if items else "{}"
     return json.dumps(value, ensure_ascii=False) if isinstance(value, str | int | float) else str(value)

@@ -9,7 +9,7 @@ from pvegen.targets import Targets
 
 
 def guess_target_name(name: str, targets: Targets) -> str | None:
-    """Return the target that was probably meant by a name such as PVE-9, pve-9.1, "ALT p10" or trixie, or None."""
+    """Return the supported OS that the user probably meant by a name such as PVE-9, "ALT p10" or trixie, or None."""
     known = {_normalize_name(target): target for target in targets.list_names()}
     if (normalized := _normalize_name(name)) in known:
         return known[normalized]
@@ -34,7 +34,7 @@ def _normalize_name(name: str) -> str:
 
 
 def format_target_choices(targets: Targets) -> list[str]:
-    """Return a `target = ...` line for each target, with its title as a comment."""
+    """Return one TOML line `target = ...` for each supported OS, with the OS's full name as a comment."""
     width = max(len(name) for name in targets.list_names())
     return [
         f'target = "{name}"{" " * (width - len(name))}  # {targets.load(name).title}' for name in targets.list_names()

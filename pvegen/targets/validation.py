@@ -56,16 +56,16 @@ SHAPE: dict[str, dict[str, Any]] = {
 }  # fmt: skip
 
 
-def validate_target_folder(folder: str) -> None:
-    """Validate a site's folder of targets. Raises UserError with all errors."""
+def validate_os_definition_folder(folder: str) -> None:
+    """Validate a folder of the user's own OS definition files. Raises UserError with all errors."""
     try:
-        names = facts.list_target_files(folder)
+        names = facts.list_os_definition_files(folder)
     except OSError as error:
         raise _make_error("no_folder", path=folder, why=error) from error
     errors = [
         f"  {catalogue.escape_unprintable(f'{name}{fault}')}"
         for name in names
-        for fault in _validate_target_file(folder, name)
+        for fault in _validate_os_definition_file(folder, name)
     ]
     if errors:
         raise _make_error("unusable", path=folder, faults=VerbatimText("\n".join(errors)))
@@ -73,8 +73,8 @@ def validate_target_folder(folder: str) -> None:
         raise _make_error("none", path=folder)
 
 
-def _validate_target_file(folder: str, name: str) -> Iterator[str]:
-    """Yield the errors in one target file, with line numbers where they are known."""
+def _validate_os_definition_file(folder: str, name: str) -> Iterator[str]:
+    """Yield the errors in one OS definition file, with line numbers where they are known."""
     try:
         kinds.TARGET.parse(name.removesuffix(".toml"))
     except kinds.InvalidValue:
@@ -89,11 +89,11 @@ def _validate_target_file(folder: str, name: str) -> Iterator[str]:
     except ValueError as error:
         yield ": " + _format_message("no_toml", why=error)
         return
-    yield from validate_facts(text, data)
+    yield from validate_os_properties(text, data)
 
 
-def validate_facts(text: str, data: dict[str, Any]) -> Iterator[str]:
-    """Yield the errors in a target's facts, given the text of its file and its parsed TOML data."""
+def validate_os_properties(text: str, data: dict[str, Any]) -> Iterator[str]:
+    """Yield the errors in the properties of an OS definition file, given the file's text and its parsed TOML."""
     if not _has_required_type(TEXT, data.get("title")) or not data["title"]:
         yield ": " + _format_message("title")
     for section, keys in SHAPE.items():
@@ -114,15 +114,16 @@ def validate_facts(text: str, data: dict[str, Any]) -> Iterator[str]:
     for fact in facts.parse_facts(text, data):
         if fact.section in SHAPE:
             yield from (
-                f":{fact.line}: {fault}" for fault in (*_validate_fact(fact), *_check_fact_consistency(fact, data))
+                f":{fact.line}: {fault}"
+                for fault in (*_validate_os_property(fact), *_check_os_property_consistency(fact, data))
             )
 
 
-def _check_fact_consistency(fact: facts.Fact, data: dict[str, Any]) -> Iterator[str]:
-    """Yield errors for a fact that contradicts another one.
+def _check_os_property_consistency(fact: facts.Fact, data: dict[str, Any]) -> Iterator[str]:
+    """Yield errors for properties in an OS definition file that contradict each other.
 
-    These are configuration files for unlisted time services, and VLAN-aware bridges with etcnet, which would pass no
-    VLANs.
+    - A configuration file is given for a time service that is not listed.
+    - VLAN-aware bridges are enabled with etcnet, where they would pass no VLANs.
     """
     name = fact.section, fact.key
     listed = data["time"].get("services")
@@ -133,16 +134,16 @@ def _check_fact_consistency(fact: facts.Fact, data: dict[str, Any]) -> Iterator[
         yield _format_message("filtered")
 
 
-def _validate_fact(fact: facts.Fact) -> Iterator[str]:
+def _validate_os_property(fact: facts.Fact) -> Iterator[str]:
     name = f"[{fact.section}] {fact.key}"
     kind = SHAPE[fact.section].get(fact.key)
     if kind is None:
         yield _format_unknown_name(name, fact.key, SHAPE[fact.section])
         return
     if not _has_required_type(kind, fact.value):
-        text, value = "kind", facts.format_fact_value(fact.value)
+        text, value = "kind", facts.format_os_property_value(fact.value)
         if isinstance(kind, tuple):
-            text, wanted = "choice", ", ".join(map(facts.format_fact_value, kind))
+            text, wanted = "choice", ", ".join(map(facts.format_os_property_value, kind))
         else:
             wanted = _format_message(kind, services=", ".join(sorted(TIME_SERVICES)))
         yield _format_message(text, name=name, value=value, wanted=wanted)
@@ -155,25 +156,25 @@ def _format_unknown_name(shown: str, name: str, known: dict[str, Any]) -> str:
 
 
 def _has_required_type(kind: str | tuple[Any, ...], value: object) -> bool:
-    """Return whether a value has the type that its fact requires."""
+    """Return whether a value in an OS definition file has the type that its property requires."""
     if isinstance(kind, tuple):
         return value in kind and type(value) is type(kind[0])
     if kind == WORDS:
-        return isinstance(value, list) and all(map(_is_word, value))
+        return isinstance(value, list) and all(map(_is_single_printable_word, value))
     if kind == SERVICES:
         # Without a time service, the description's time servers could not be configured.
         return (
             isinstance(value, dict)
             and value != {}
             and value.keys() <= TIME_SERVICES
-            and all(map(_is_word, value.values()))
+            and all(map(_is_single_printable_word, value.values()))
         )
     if kind == OPTION:
         # {} is replaced with the link number. "" means that there is no such option.
-        return isinstance(value, str) and (value == "" or (_is_word(value) and value.count("{}") == 1))
+        return isinstance(value, str) and (value == "" or (_is_single_printable_word(value) and value.count("{}") == 1))
     types = {TEXT: str, BOOLEAN: bool, NUMBER: int, DATE: date}
     return type(value) is types[kind] and (not isinstance(value, str) or value.isprintable())
 
 
-def _is_word(value: object) -> bool:
+def _is_single_printable_word(value: object) -> bool:
     return isinstance(value, str) and value.isprintable() and value.split() == [value]

@@ -10,7 +10,7 @@ import workstation
 
 from pvegen import targets
 from pvegen.describe.derivation.views import View
-from pvegen.plan import plan_scripts
+from pvegen.plan import plan_node_scripts
 from pvegen.runbook import MARKDOWN, render_runbook
 from pvegen.shell.render import RenderedScript
 
@@ -23,7 +23,7 @@ class Made(NamedTuple):
 
 def made(view: View) -> Made:
     system = targets.load_builtin_target(view.description.cluster.target)
-    scripts = plan_scripts(view, system)
+    scripts = plan_node_scripts(view, system)
     rendered = [workstation.renderer().render_script(script) for script in scripts]
     return Made(
         view, rendered, render_runbook(view, system, scripts, rendered, digests(rendered), workstation.renderer())

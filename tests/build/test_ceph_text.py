@@ -8,7 +8,7 @@ import pytest
 import workstation
 
 from pvegen import targets
-from pvegen.plan.ceph import plan_ceph
+from pvegen.plan.ceph import plan_ceph_step
 
 CEPH = '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
 
@@ -28,5 +28,5 @@ CEPH = '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
 )
 def test_how_it_is_installed(tmp_path: Path, target: str, more: str, install: str, packages: str) -> None:
     view = workstation.view_of(workstation.small(target=target) + CEPH + more, tmp_path)
-    values = plan_ceph(view, targets.load_builtin_target(target), view.nodes[0])
+    values = plan_ceph_step(view, targets.load_builtin_target(target), view.nodes[0])
     assert (values["install"], values["packages"]) == (install, packages)

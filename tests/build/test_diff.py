@@ -16,7 +16,7 @@ from diff_support import compared, told
 from scripts.disks_support import format_pool_table
 
 from pvegen import __version__, catalogue, targets
-from pvegen.describe.derivation.views import View, derive_view
+from pvegen.describe.derivation.views import View, derive_cluster_settings
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
 from pvegen.report.changes import DiffReport, format_diff_markdown, format_diff_text
@@ -79,7 +79,7 @@ def keys_told(rich: View, own: bool = False, once: bool = False, only: Sequence[
             seen.add((table, leaf.path[-1]))
             if leaf.path == ("cluster", "target"):
                 continue
-            view = derive_view(changed)
+            view = derive_cluster_settings(changed)
             comparison = compared(rich, view)
             said = told(comparison, rich)
             key = [one for one in comparison.changes if one.key.split(".")[-1] == leaf.path[-1]]
@@ -119,7 +119,7 @@ def test_every_step_and_risk_has_its_words() -> None:
         step.name
         for path in workstation.EXAMPLES
         for view in [workstation.view(path)]
-        for script in workstation.plan_scripts(view, targets.load_builtin_target(view.description.cluster.target))
+        for script in workstation.plan_node_scripts(view, targets.load_builtin_target(view.description.cluster.target))
         for step in script.steps
     }
     assert steps - load_step_metadata().keys() == set()
@@ -463,7 +463,7 @@ def test_one_thing_to_compare_with(place: Path) -> None:
 
 def test_markdown_and_colours(rich: View) -> None:
     leaf = next(leaf for leaf in vary.list_leaf_keys(rich.description) if leaf.path == ("network", "gateway"))
-    changed = derive_view(next(iter(vary.generate_description_variants(rich.description, leaf))))
+    changed = derive_cluster_settings(next(iter(vary.generate_description_variants(rich.description, leaf))))
     one = DiffReport(Baseline("a_b", rich), "c*d", compared(rich, changed))
     shown = format_diff_markdown(one)
     assert shown.startswith("Changes from a\\_b to c\\*d:\n\n- **network.gateway: ")

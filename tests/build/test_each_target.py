@@ -21,7 +21,7 @@ import workstation
 from pvegen import catalogue, targets
 from pvegen.commands.targets import find_differing_os_properties
 from pvegen.describe.derivation.views import View
-from pvegen.plan import plan_scripts
+from pvegen.plan import plan_node_scripts
 from pvegen.shell import lint
 from pvegen.shell.render import RenderedScript
 from pvegen.shell.snippets import find_snippets_folder
@@ -66,7 +66,7 @@ def views(tmp_path_factory: pytest.TempPathFactory) -> dict[tuple[str, str], Vie
 
 def scripts(view: View, system: Target | None = None) -> list[RenderedScript]:
     system = system or targets.load_builtin_target(view.description.cluster.target)
-    return [workstation.renderer().render_script(script) for script in plan_scripts(view, system)]
+    return [workstation.renderer().render_script(script) for script in plan_node_scripts(view, system)]
 
 
 def own(script: RenderedScript) -> str:

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 import workstation
 
-from pvegen.plan.firewall import plan_firewall
+from pvegen.plan.firewall import plan_firewall_step
 
 FIREWALL = '[firewall]\nmanagement = ["10.0.5.0/24"]\n'
 EVPN = '[[sdn.controller]]\ncontroller = "evpn"\ntype = "evpn"\nasn = 65000\npeers = ["10.0.0.1", "10.0.0.2"]\n'
@@ -30,4 +30,4 @@ EVPN = '[[sdn.controller]]\ncontroller = "evpn"\ntype = "evpn"\nasn = 65000\npee
 )
 def test_described_networks_open_what_they_need(tmp_path: Path, tables: str, wanted: list[str]) -> None:
     view = workstation.view_of(workstation.small(target="pve-9") + FIREWALL + tables, tmp_path)
-    assert plan_firewall(view)["lines"] == [f"IN ACCEPT {rule}" for rule in wanted]
+    assert plan_firewall_step(view)["lines"] == [f"IN ACCEPT {rule}" for rule in wanted]

@@ -31,7 +31,7 @@ from pvegen.describe.model.description import Limits
 from pvegen.describe.writing import commented_toml
 from pvegen.describe.writing.expanded import expand_description
 from pvegen.output.manifest import hash_description
-from pvegen.plan import Script, Step, plan_scripts
+from pvegen.plan import Script, Step, plan_node_scripts
 from pvegen.shell import lint
 from pvegen.shell.render import RenderedScript, Renderer, insert_script_digest
 from pvegen.shell.snippets import SnippetError
@@ -55,7 +55,7 @@ def _build(data: Mapping[str, Any], scratch: Path) -> list[RenderedScript]:
 def _rendered(view: View) -> list[RenderedScript]:
     return [
         workstation.renderer().render_script(one)
-        for one in plan_scripts(view, targets.load_builtin_target(view.description.cluster.target))
+        for one in plan_node_scripts(view, targets.load_builtin_target(view.description.cluster.target))
     ]
 
 
@@ -178,7 +178,7 @@ def _plans() -> list[Script]:
         if path.stem in ("bonds_and_vlans_etcnet", "keep_ifupdown2", "trust_by_keys")
     ]
     views = [workstation.view(path) for path in paths]
-    return [plan_scripts(view, targets.load_builtin_target(view.description.cluster.target))[-1] for view in views]
+    return [plan_node_scripts(view, targets.load_builtin_target(view.description.cluster.target))[-1] for view in views]
 
 
 def _own_part(renderer: Renderer, script: Script, text: str) -> str | None:
@@ -323,7 +323,7 @@ def test_no_string_of_the_format_gets_into_a_shell(path: Path, place: tuple[Any,
         takes_more = kind.free or kind.faults is not None
         assert text.isprintable() or takes_more, (place, text)
         assert CANARY not in text or takes_more, (place, text)
-        plans = plan_scripts(loaded.view, targets.load_builtin_target(loaded.view.description.cluster.target))
+        plans = plan_node_scripts(loaded.view, targets.load_builtin_target(loaded.view.description.cluster.target))
         made = [*map(workstation.renderer().render_script, plans)]
         for script in made:
             assert script.head.replace("\n", "").replace("\t", "").isprintable(), (place, text)

@@ -23,7 +23,7 @@ from strategies import descriptions
 
 from pvegen import targets
 from pvegen.describe.derivation.views import View, sort_nodes_in_run_order
-from pvegen.plan import plan_scripts
+from pvegen.plan import plan_node_scripts
 from pvegen.runbook import HTML, MARKDOWN, render_runbook
 from pvegen.runbook.content import build_runbook_values
 from pvegen.runbook.diagram import CHAR, Tile, draw_cluster_diagram
@@ -259,7 +259,7 @@ def test_a_site_says_it_in_its_own_words(tmp_path: Path) -> None:
     view = workstation.view(workstation.ROOT / "examples" / "mypve.toml")
     system = targets.load_builtin_target(view.description.cluster.target)
     own = Renderer(tmp_path)
-    scripts = plan_scripts(view, system)
+    scripts = plan_node_scripts(view, system)
     rendered = [own.render_script(script) for script in scripts]
     made = render_runbook(view, system, scripts, rendered, digests(rendered), own)
     assert "Alles \\<b\\>gut\\</b\\> \\| hier." in made[MARKDOWN]
@@ -351,7 +351,7 @@ def with_text(value: Any, text: str) -> Any:
 def of_trio() -> dict[str, Any]:
     view = workstation.view(workstation.ROOT / "examples" / "trio.toml")
     system = targets.load_builtin_target(view.description.cluster.target)
-    scripts = plan_scripts(view, system)
+    scripts = plan_node_scripts(view, system)
     rendered = [workstation.renderer().render_script(script) for script in scripts]
     return build_runbook_values(view, system, scripts, rendered, digests(rendered), workstation.renderer())
 

@@ -16,7 +16,7 @@ import workstation
 
 from pvegen import targets
 from pvegen.cache import Cache
-from pvegen.plan import plan_scripts
+from pvegen.plan import plan_node_scripts
 from pvegen.shell.render import RenderedScript, Renderer
 
 TEXT = workstation.small()
@@ -213,7 +213,7 @@ def test_the_command_finds_its_snippets_and_nothing_else_is_needed(tmp_path: Pat
 
 def test_what_is_spelled_out_once_is_what_each_node_would_get_alone() -> None:
     one = workstation.view(workstation.ROOT / "examples" / "company.toml")
-    scripts = plan_scripts(one, targets.load_builtin_target(one.description.cluster.target))
+    scripts = plan_node_scripts(one, targets.load_builtin_target(one.description.cluster.target))
     assert [Renderer().render_script(script).text for script in scripts] == [
         script.text for script in workstation.rendered(one)
     ]

@@ -20,7 +20,7 @@ from pvegen import __version__, targets
 from pvegen.build import build_clusters
 from pvegen.describe import load as description
 from pvegen.describe.derivation.views import View
-from pvegen.plan import plan_scripts
+from pvegen.plan import plan_node_scripts
 from pvegen.shell.render import RenderedScript, Renderer
 
 Done = subprocess.CompletedProcess[str]
@@ -96,7 +96,7 @@ def rendered(one: View, by: Renderer | Path | None = None) -> list[RenderedScrip
     chosen = by if isinstance(by, Renderer) else Renderer(by) if by else renderer()
     return [
         chosen.render_script(script)
-        for script in plan_scripts(one, targets.load_builtin_target(one.description.cluster.target))
+        for script in plan_node_scripts(one, targets.load_builtin_target(one.description.cluster.target))
     ]
 
 

@@ -69,10 +69,10 @@ def view(text: str) -> Any:
 def build(text: str) -> dict[str, str]:
     """{node: script} of a description's text; AssertionError with the mistakes where it has some."""
     from pvegen import targets
-    from pvegen.plan import plan_scripts
+    from pvegen.plan import plan_node_scripts
 
     system = targets.load_builtin_target(view(text).description.cluster.target)
-    return {script.node: renderer().render_script(script).text for script in plan_scripts(view(text), system)}
+    return {script.node: renderer().render_script(script).text for script in plan_node_scripts(view(text), system)}
 
 
 def others(text: str, node: str) -> dict[str, str]:

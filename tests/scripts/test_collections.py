@@ -11,9 +11,9 @@ import pytest
 from sandbox import Sandbox
 
 from pvegen import targets
-from pvegen.probe.collections import import_collection_objects
+from pvegen.probe.collections import import_section_config_objects
 from pvegen.probe.facts import parse_facts
-from pvegen.pve.collections import Collection, load_collections
+from pvegen.pve.collections import Collection, load_cluster_object_kinds
 from pvegen.pve.versions import target_lacks_feature
 from scripts.import_cluster_support import PROBE
 
@@ -43,7 +43,7 @@ FURTHER = {
 
 def tables(target: Any) -> Iterator[str]:
     """A table with every key for each type of every collection that the target has."""
-    for one in load_collections().values():
+    for one in load_cluster_object_kinds().values():
         for kind, of_type in (one.types or {"": {}}).items():
             if not target_lacks_feature(target, of_type.get("since", one.since), one.until[0]):
                 yield "\n".join([f"[[{one.name}]]", *keys(one, kind, target)])
@@ -61,7 +61,7 @@ def keys(one: Collection, kind: str, target: Any) -> Iterator[str]:
         # What is off is not asked for its server.
         if (
             example
-            and name in one.list_keys_of_type(kind)
+            and name in one.list_settings_for_object_type(kind)
             and not target_lacks_feature(target, key.since, key.until)
             and name != "disable"
         ):
@@ -144,12 +144,12 @@ def test_all_of_them(member: Nodes) -> None:
 
     found: dict[str, Any] = {}
     assert not any(
-        import_collection_objects(
+        import_section_config_objects(
             parse_facts("pve1", box.run(PROBE).check().stdout.encode()).lines["object"], found
         ).values()
     )
     wanted = tomllib.loads(text)
-    for group in {one.group for one in load_collections().values()} & wanted.keys():
+    for group in {one.group for one in load_cluster_object_kinds().values()} & wanted.keys():
         assert evened(found[group]) == evened(wanted[group]), group
 
 

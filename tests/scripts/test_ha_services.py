@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pvegen import targets
-from pvegen.plan import plan_scripts
+from pvegen.plan import plan_node_scripts
 
 from . import support
 from .conftest import Make
@@ -30,7 +30,9 @@ GROUP = 'group = "home"\n[[ha.group]]\ngroup = "home"\nnodes = ["pve1:2", "pve2"
     ],
 )
 def test_which_nodes_need_the_services(target: str, tables: str, expected: str) -> None:
-    scripts = plan_scripts(support.view(description(target, 3, tables=tables)), targets.load_builtin_target(target))
+    scripts = plan_node_scripts(
+        support.view(description(target, 3, tables=tables)), targets.load_builtin_target(target)
+    )
     found = [
         script.node for script in scripts for step in script.steps if step.name == "ha" and step.values["ha_services"]
     ]

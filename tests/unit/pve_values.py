@@ -13,7 +13,7 @@ from typing import Any
 
 from pvegen import targets
 from pvegen.describe.load import load_description
-from pvegen.plan import plan_scripts
+from pvegen.plan import plan_node_scripts
 from pvegen.shell.render import Renderer
 
 TESTS = Path(__file__).resolve().parents[1]
@@ -44,7 +44,7 @@ def view(text: str) -> Any:
 def steps(text: str) -> dict[str, dict[str, Any]]:
     """The values of the steps of a description's first node, by name."""
     seen = view(text)
-    first = plan_scripts(seen, targets.load_builtin_target(seen.description.cluster.target))[0]
+    first = plan_node_scripts(seen, targets.load_builtin_target(seen.description.cluster.target))[0]
     return {step.name: step.values for step in first.steps}
 
 
@@ -53,7 +53,7 @@ def functions(text: str) -> str:
     seen = view(text)
     script = (
         Renderer()
-        .render_script(plan_scripts(seen, targets.load_builtin_target(seen.description.cluster.target))[0])
+        .render_script(plan_node_scripts(seen, targets.load_builtin_target(seen.description.cluster.target))[0])
         .text
     )
     found = [re.search(rf"^{name}\(\) \{{\n.*?^\}}\n", script, re.M | re.S) for name in FUNCTIONS]

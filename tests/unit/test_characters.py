@@ -20,7 +20,7 @@ PLAIN = set(" !#%&()*+,-./0123456789:;<=>?@ABCDEFGHIJKLMNOPQRSTUVWXYZ[]^_abcdefg
 
 
 def test_every_character_that_is_not_plain_is_a_fault() -> None:
-    passed = {chr(code) for code in range(0x3000) if not characters.find_character_faults(f"a{chr(code)}b")}
+    passed = {chr(code) for code in range(0x3000) if not characters.find_invalid_characters(f"a{chr(code)}b")}
     assert passed == PLAIN
 
 
@@ -40,7 +40,7 @@ def test_every_character_that_is_not_plain_is_a_fault() -> None:
     ],
 )
 def test_each_kind_of_fault_is_told_once(text: str, codes: list[str]) -> None:
-    assert [fault.code for fault in characters.find_character_faults(text)] == codes
+    assert [fault.code for fault in characters.find_invalid_characters(text)] == codes
 
 
 @pytest.mark.parametrize("space", ["\u00a0", "\u2007", "\u202f"])

@@ -222,7 +222,7 @@ def test_every_example_and_default_is_a_value_of_its_kind(table: str, name: str,
 
     value = tomllib.loads(f"x = {key.example}")["x"]
     converter = _Converter(Source("x", ""), {})
-    converter._convert_key(key, (name,), value)
+    converter._convert_value_of_key(key, (name,), value)
     assert converter.diagnostics == []
     assert key.doc.endswith(".")
     assert key.lands

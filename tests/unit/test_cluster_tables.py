@@ -10,7 +10,7 @@ from storages_support import HEAD
 
 from pvegen import targets
 from pvegen.describe.load import load_description
-from pvegen.plan import plan_scripts
+from pvegen.plan import plan_node_scripts
 from pvegen.shell.render import Renderer
 
 EVERYWHERE = """
@@ -71,7 +71,7 @@ def test_a_script_is_made(name: str, tmp_path: Path) -> None:
     view = load_description(path).view
     assert view is not None
     first, second = (
-        Renderer().render_script(script).text for script in plan_scripts(view, targets.load_builtin_target(name))
+        Renderer().render_script(script).text for script in plan_node_scripts(view, targets.load_builtin_target(name))
     )
     for step in ("access", "datacenter", "backup", "firewall"):
         assert all(
@@ -89,7 +89,7 @@ def test_a_privilege_that_only_some_nodes_still_have_is_asked_for_on_the_node(tm
         assert codes(path, HEAD.format(target=name) + role) == set()
         view = load_description(path).view
         assert view is not None
-        text = Renderer().render_script(plan_scripts(view, targets.load_builtin_target(name))[0]).text
+        text = Renderer().render_script(plan_node_scripts(view, targets.load_builtin_target(name))[0]).text
         assert ("package_older pve-manager 9.0\n" in text) == (name == "alt-p11")
 
 

@@ -14,7 +14,7 @@ from pvegen.describe.load import LoadResult, load_description_text
 from pvegen.describe.writing.commented_toml import dump_commented_toml
 from pvegen.describe.writing.expanded import expand_description
 from pvegen.main import run
-from pvegen.plan import plan_scripts
+from pvegen.plan import plan_node_scripts
 from pvegen.review.compare import compare_clusters
 from pvegen.shell.render import Renderer
 from pvegen.shell.snippets import SnippetError
@@ -44,7 +44,7 @@ def load_node(lines: str = "", target: str = "pve-9") -> LoadResult:
 def build_scripts(loaded: LoadResult) -> list[str]:
     assert loaded.view is not None, [one.code for one in loaded.mistakes]
     target = load_builtin_target(loaded.view.description.cluster.target)
-    return [Renderer().render_script(script).text for script in plan_scripts(loaded.view, target)]
+    return [Renderer().render_script(script).text for script in plan_node_scripts(loaded.view, target)]
 
 
 def find_network_code(script: str) -> set[str]:
@@ -124,7 +124,7 @@ def test_diff_reports_a_network_change_only_when_nic_is_added() -> None:
 def test_a_site_step_cannot_call_the_missing_network_code(tmp_path: Path) -> None:
     view = load_node().view
     assert view is not None
-    (script,) = plan_scripts(view, load_builtin_target("pve-9"))
+    (script,) = plan_node_scripts(view, load_builtin_target("pve-9"))
     (tmp_path / "steps").mkdir()
     step = tmp_path / "steps/address.sh"
     step.write_text("step_address() {\n    expect 'the router answers' 5 'Check it.' ping -c 1 10.0.0.1 # answers\n}\n")

@@ -20,7 +20,7 @@ from pvegen.commands.probe import write_probe_script
 from pvegen.describe.writing import commented_toml
 from pvegen.errors import UserError
 from pvegen.probe.cluster import import_cluster
-from pvegen.probe.collections import import_collection_objects
+from pvegen.probe.collections import import_section_config_objects
 from pvegen.probe.facts import BrokenFacts, parse_facts
 from pvegen.probe.storage import import_storages
 from pvegen.targets import get_builtin_targets
@@ -510,5 +510,5 @@ def test_a_quorum_device_is_described() -> None:
 def test_a_zone_on_a_fabric_is_named_in_a_comment() -> None:
     lines = ["sdn/zones.cfg vxlan: overlay", "sdn/zones.cfg fabric spine"]
     data: dict[str, object] = {}
-    notes = import_collection_objects(lines, data)
+    notes = import_section_config_objects(lines, data)
     assert data == {} and "SDN zone overlay, which uses the fabric spine" in notes[()][0]

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 import tomli_w
 
-from pvegen.describe.derivation.views import derive_view
+from pvegen.describe.derivation.views import derive_cluster_settings
 from pvegen.describe.document.source import Source
 from pvegen.describe.parsing.converter import convert_to_description
 from pvegen.output.manifest import MANIFEST, SUMS, Script, list_built_files, parse_manifest, render_manifest
@@ -41,7 +41,9 @@ def test_a_build_writes_what_is_read() -> None:
     assert first.stated is not None
     converted = convert_to_description(Source("x", ""), first.stated)
     assert converted.mistakes == []
-    again = parse_manifest(render_manifest(derive_view(converted.description), first.digests, list(first.runbook)))
+    again = parse_manifest(
+        render_manifest(derive_cluster_settings(converted.description), first.digests, list(first.runbook))
+    )
     assert again._replace(version=first.version, digest=first.digest, stated=None) == first._replace(stated=None)
     assert again.stated is not None and again.stated["node"] == first.stated["node"]
 

@@ -9,7 +9,7 @@ import pytest
 
 from pvegen import targets
 from pvegen.describe.load import load_description
-from pvegen.plan import plan_scripts
+from pvegen.plan import plan_node_scripts
 
 PAGE = (Path(__file__).parents[2] / "docs" / "description" / "network-examples.md").read_text("utf-8")
 BLOCKS = re.findall(r"^```toml\n(.*?)^```$", PAGE, re.MULTILINE | re.DOTALL)
@@ -35,4 +35,4 @@ def test_a_shown_network_builds(block: str, name: str, tmp_path: Path) -> None:
     path.write_text(HEAD.format(target=name) + block, "utf-8")
     loaded = load_description(path)
     assert [str(mistake) for mistake in loaded.mistakes if not mistake.is_warning] == []
-    assert loaded.view is not None and [script.node for script in plan_scripts(loaded.view, system)] == ["pve1"]
+    assert loaded.view is not None and [script.node for script in plan_node_scripts(loaded.view, system)] == ["pve1"]

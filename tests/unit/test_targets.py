@@ -16,7 +16,7 @@ from pvegen.commands.targets import collect_capabilities, find_differing_os_prop
 from pvegen.main import run
 from pvegen.shell.snippets import find_snippets_folder
 from pvegen.targets import Targets, validation
-from pvegen.targets.facts import CONFIDENCES, Fact, format_fact_value, parse_facts
+from pvegen.targets.facts import CONFIDENCES, Fact, format_os_property_value, parse_facts
 
 NAMES = targets.list_builtin_target_names()
 EXAMPLE = os.fspath(Path(__file__).parent.parent.parent / "examples" / "depot.toml")
@@ -46,7 +46,7 @@ def test_every_fact_of_every_target_has_a_source(name: str) -> None:
 @pytest.mark.parametrize("name", NAMES)
 def test_every_target_has_the_facts_that_there_are(name: str) -> None:
     text = targets.get_builtin_targets().read_text(name)
-    assert list(validation.validate_facts(text, tomllib.loads(text))) == []
+    assert list(validation.validate_os_properties(text, tomllib.loads(text))) == []
 
 
 @pytest.mark.parametrize("name", NAMES)
@@ -102,7 +102,7 @@ def test_a_fact_has_its_source_in_every_spelling_of_toml() -> None:
 @pytest.mark.parametrize("name", NAMES)
 def test_values_are_shown_as_toml(name: str) -> None:
     for fact in facts_of(name):
-        assert tomllib.loads(f"k = {format_fact_value(fact.value)}") == {"k": fact.value}
+        assert tomllib.loads(f"k = {format_os_property_value(fact.value)}") == {"k": fact.value}
 
 
 def test_the_time_services_that_a_target_can_have_are_those_with_a_snippet() -> None:
@@ -140,7 +140,7 @@ def test_the_facts_of_one(name: str, capsys: pytest.CaptureFixture[str]) -> None
     assert marked == [guess.split(".")[1] for guess in guesses]
     assert out.count("INFERRED") == len(guesses) and ", ".join(guesses) in out
     for fact in facts_of(name):
-        assert f" {fact.key} = {format_fact_value(fact.value)}\n" in out and fact.remark in out
+        assert f" {fact.key} = {format_os_property_value(fact.value)}\n" in out and fact.remark in out
         assert all(mark.source in out for mark in fact.marks)
 
 

@@ -34,7 +34,7 @@ from pvegen.diagnostic import Diagnostic
 from pvegen.targets import Targets, get_builtin_targets
 
 _CHECKS = (
-    names.check_names,
+    names.check_names_and_timezone,
     addresses.check_addresses,
     gateways.check_gateways,
     interfaces.check_interfaces,
@@ -44,8 +44,8 @@ _CHECKS = (
     members.check_membership,
     qdevice.check_qdevice,
     links.check_corosync_links,
-    trust.check_node_trust,
-    target_support.check_target_support,
+    trust.check_ssh_trust_settings,
+    target_support.check_os_supports_settings,
     storage.check_storages,
     disks.check_local_disks,
     access.check_access_control,
@@ -55,15 +55,18 @@ _CHECKS = (
     packages.check_apt_repositories,
     web.check_web_access,
     ceph.check_ceph,
-    collections.check_collections,
+    collections.check_cluster_objects,
     sdn.check_sdn,
 )
 
 
-def run_checks(
+def run_description_checks(
     view: View, source: Source, invalid_paths: set[Path], targets: Targets | None = None
 ) -> list[Diagnostic]:
-    """Run all checks on a converted description. Values at `invalid_paths` already have errors and are skipped."""
+    """Run all consistency checks on a parsed cluster description.
+
+    The values at `invalid_paths` already have errors and are skipped.
+    """
     context = CheckContext(view, source, invalid_paths, targets or get_builtin_targets())
     for check in _CHECKS:
         check(context)

@@ -29,18 +29,18 @@ def check_access_control(context: CheckContext) -> None:
     _check_roles(context)
     for number, user in enumerate(context.description.user):
         _check_user(context, ("user", number), user)
-    _check_tokens(context)
+    _check_api_tokens(context)
     for number, acl in enumerate(context.description.acl):
         _check_acl(context, ("acl", number), acl)
-    _check_conflicting_propagation(context)
+    _check_acl_propagation_conflicts(context)
     for number, pool in enumerate(context.description.pool):
         ids = {storage.id for storage in context.description.storage} | {"local", *find_pool_storages(context.view)}
         warn_about_undescribed_names(context, ("pool", number, "storages"), pool.storages, ids, "storage")
-        _check_pool(context, ("pool", number), pool)
+        _check_nested_resource_pool(context, ("pool", number), pool)
 
 
-def _check_pool(context: CheckContext, here: Path, pool: Pool) -> None:
-    """Check that the target supports nested pools and that the parent pool is described."""
+def _check_nested_resource_pool(context: CheckContext, here: Path, pool: Pool) -> None:
+    """Check that a nested resource pool's parent is described, and that the Proxmox VE version supports nesting."""
     outer, path = pool.name.rpartition("/")[0], (*here, "name")
     if not outer or not context.is_valid(path):
         return
@@ -62,7 +62,10 @@ def check_unique_names(context: CheckContext, table: str, named: Iterable[tuple[
 def warn_about_undescribed_names(
     context: CheckContext, path: Path, names: Iterable[str], described: set[str], table: str
 ) -> None:
-    """Warn about references to objects that are not described. They may have been created manually."""
+    """Warn about references to objects that the cluster description does not define.
+
+    This is not an error, because they may have been created manually.
+    """
     for number, name in enumerate(names):
         here = (*path, number)
         if name not in described and context.is_valid(here):
@@ -70,7 +73,10 @@ def warn_about_undescribed_names(
 
 
 def _check_realm(context: CheckContext, here: Path, realm: Realm) -> None:
-    """Check that a realm has the required keys of its type and no others, and that the target supports them."""
+    """Check that an authentication realm has the settings that its type requires, and no others.
+
+    The Proxmox VE version must also support each setting.
+    """
     if not context.is_valid((*here, "type")):
         return
     kind = known.REALMS[realm.type]
@@ -95,7 +101,7 @@ def _check_realm(context: CheckContext, here: Path, realm: Realm) -> None:
         context.report("PVE630", (*here, "type"), value=realm.type, since=kind.since)
         return
     for name in realm.list_explicit_keys():
-        if context.target_lacks_feature(since := known.get_realm_key_min_version(realm, name)):
+        if context.target_lacks_feature(since := known.get_realm_setting_min_version(realm, name)):
             part, key = ("value", realm.mode) if name == "mode" else ("key", name)
             context.report("PVE606", (*here, name), part, key=key, since=since)
 
@@ -112,7 +118,7 @@ def _check_single_default_realm(context: CheckContext) -> None:
 
 
 def _check_roles(context: CheckContext) -> None:
-    """Check that roles do not use reserved names, and that the target has their privileges."""
+    """Check that custom roles use no reserved names, and only privileges that the Proxmox VE version has."""
     for number, role in enumerate(context.description.role):
         here: Path = ("role", number)
         if context.is_valid((*here, "name")) and (role.name in known.ROLES or role.name.upper().startswith("PVE")):
@@ -154,8 +160,8 @@ def _check_user(context: CheckContext, here: Path, user: User) -> None:
     warn_about_undescribed_names(context, (*here, "groups"), user.groups or (), groups, "group")
 
 
-def _check_tokens(context: CheckContext) -> None:
-    """Check that the target supports API tokens, and that each token has a user and effective permissions."""
+def _check_api_tokens(context: CheckContext) -> None:
+    """Check that the Proxmox VE version supports API tokens, and that each token has a user and permissions."""
     acls = [acl for acl in context.description.acl if _grants_access(acl)]
     described = {user.name: user for user in context.description.user}
     users = {*described, "root@pam"}
@@ -201,7 +207,7 @@ def _iter_acl_subjects(acl: Acl) -> Iterator[tuple[str, int, str]]:
             yield key, number, name
 
 
-def _check_conflicting_propagation(context: CheckContext) -> None:
+def _check_acl_propagation_conflicts(context: CheckContext) -> None:
     """Report ACLs that give the same subject the same role on a path with different propagate settings."""
     first: dict[tuple[str, str, str, str], tuple[bool, Path]] = {}
     for number, acl in enumerate(context.description.acl):
@@ -215,7 +221,7 @@ def _check_conflicting_propagation(context: CheckContext) -> None:
 
 
 def _check_acl_path(context: CheckContext, here: Path, acl: Acl) -> None:
-    """Check that the target supports permissions on the ACL's path."""
+    """Check that the Proxmox VE version supports permissions on the ACL's path."""
     target, path = context.target, (*here, "path")
     if target is None or not context.is_valid(path) or get_version_range(target)[0] < parse_version(known.PATHS_SINCE):
         return

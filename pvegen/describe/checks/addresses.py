@@ -11,7 +11,7 @@ from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.interface_view import EXISTING, Interface
 from pvegen.describe.derivation.views import NodeView
 from pvegen.describe.document.source import Path
-from pvegen.describe.model.kinds import is_numeric_label
+from pvegen.describe.model.kinds import is_numeric_dns_label
 from pvegen.diagnostic import GlossaryTerm, LineReference
 
 Interfaces = ipaddress.IPv4Interface | ipaddress.IPv6Interface
@@ -42,14 +42,20 @@ def check_addresses(context: CheckContext) -> None:
 
 
 def iter_primary_addresses(context: CheckContext, node: NodeView) -> Iterator[tuple[Path, Interfaces]]:
-    """Yield the path and value of each address that can carry cluster traffic, main interface first."""
+    """Yield each IP address of a node that can carry cluster traffic, with its key path in the description.
+
+    The addresses of the main interface come first.
+    """
     for interface, path, address in iter_all_addresses(context, node):
         if address in interface.first_addresses:
             yield path, address
 
 
 def iter_all_addresses(context: CheckContext, node: NodeView) -> Iterator[tuple[Interface, Path, Interfaces]]:
-    """Yield the interface, path and value of each valid address of a node, main interface first."""
+    """Yield (interface, key path in the description, address) for each valid IP address of a node.
+
+    The addresses of the main interface come first.
+    """
     for interface in sorted(node.interfaces, key=lambda i: not i.own):
         for key, address in (("address", interface.address), ("address6", interface.address6)):
             path = context.locate_interface_key(node, interface, key)
@@ -68,7 +74,7 @@ def has_onlink_gateway(interface: Interface, address: Interfaces) -> bool:
 
 
 def explain_unusable_address(address: Address) -> GlossaryTerm | None:
-    """Return the catalogue term for why an address cannot belong to a single host, or None if it can."""
+    """Return why an IP address cannot be assigned to a host, such as "multicast", or None if it can."""
     if address.is_loopback:
         return GlossaryTerm("loopback")
     if address.is_multicast:
@@ -89,7 +95,10 @@ _COMPATIBLE = ipaddress.ip_network("::/96")
 
 
 def _check_host_address(context: CheckContext, path: Path, address: Interfaces, *, alone: bool) -> bool:
-    """Report an address that a host cannot have, and return whether it is usable. `alone` allows /32 and /128."""
+    """Report an IP address that a host cannot have, and return whether the address is usable.
+
+    If `alone` is true, the prefix lengths /32 and /128 are allowed.
+    """
     reason = explain_unusable_address(address.ip)
     network: Any = address.network
     if reason is not None:
@@ -116,7 +125,10 @@ def _check_address_is_unique(context: CheckContext, first: dict[Address, Path], 
 
 
 def _check_hosts_file_address(context: CheckContext, node: NodeView, first: dict[Address, Path]) -> None:
-    """Check that the address for /etc/hosts is known if needed, belongs to this node, and is unique."""
+    """Check the IP address that /etc/hosts will list for a node.
+
+    The address must be known if it is needed, belong to this node, and be unique.
+    """
     path: Path = (*node.path, "hosts_address")
     stated_address = node.node.hosts_address
     keeps = node.node.address == "keep" and context.is_valid((*node.path, "address"))
@@ -138,10 +150,10 @@ def _check_hosts_file_address(context: CheckContext, node: NodeView, first: dict
 
 
 def _check_overlapping_networks(context: CheckContext, node: NodeView) -> None:
-    """Warn if two interfaces of a node are in the same network, because the kernel answers for both on either.
+    """Warn if two interfaces of a node are in the same subnet, because Linux answers for both addresses on each.
 
-    Two networks are either nested or disjoint. After sorting them by first address, each needs to be compared only with
-    the networks that still enclose it.
+    Two subnets are either nested or disjoint. After sorting by first address, each subnet therefore needs to be
+    compared only with the subnets that still enclose it.
     """
     # Several existing addresses may well be on one interface.
     primary = iter_primary_addresses(context, node)
@@ -207,7 +219,7 @@ def _check_time_servers(context: CheckContext) -> None:
     reserved = _collect_reserved_addresses(context) if servers else {}
     for number, server in enumerate(servers):
         path: Path = ("time", "servers", number)
-        if not context.is_valid(path) or not _is_address(server):
+        if not context.is_valid(path) or not _is_ip_address(server):
             continue
         address = ipaddress.ip_address(server)
         reason = explain_unusable_address(address) or reserved.get(address)
@@ -217,7 +229,7 @@ def _check_time_servers(context: CheckContext) -> None:
 
 
 def _collect_reserved_addresses(context: CheckContext) -> dict[Address, GlossaryTerm]:
-    """Return the network and broadcast addresses of the nodes' IPv4 networks, with their catalogue terms."""
+    """Map the network and broadcast addresses of the nodes' IPv4 subnets to their names for error messages."""
     found: dict[Address, GlossaryTerm] = {}
     for node in context.view.nodes:
         for _, address in iter_primary_addresses(context, node):
@@ -228,6 +240,6 @@ def _collect_reserved_addresses(context: CheckContext) -> dict[Address, Glossary
     return found
 
 
-def _is_address(server: str) -> bool:
+def _is_ip_address(server: str) -> bool:
     """Return whether a valid server value is an IP address and not a host name."""
-    return ":" in server or is_numeric_label(server.split(".")[-1])
+    return ":" in server or is_numeric_dns_label(server.split(".")[-1])

@@ -32,11 +32,11 @@ def check_ceph(context: CheckContext) -> None:
     if len(ceph.monitors) == 2:
         context.report("PVE930", (*here, "monitors"), first=ceph.monitors[0], second=ceph.monitors[1])
     if not missing:
-        _check_pools(context)
+        _check_ceph_pools(context)
 
 
-def _check_pools(context: CheckContext) -> None:
-    """Warn about pools that cannot get all their copies, and about storages on a pool that no script creates."""
+def _check_ceph_pools(context: CheckContext) -> None:
+    """Warn about Ceph pools that cannot place all their replicas, and storages whose pool will not be created."""
     pools = context.description.ceph.pools
     if not context.is_valid(("ceph", "pools")):
         return

@@ -8,12 +8,18 @@ from typing import Any
 from pvegen.describe.checks.access import check_unique_names
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.document.source import Path
-from pvegen.pve.collections import Collection, Key, list_collections_under, list_described_objects, load_collections
+from pvegen.pve.collections import (
+    Collection,
+    Key,
+    list_described_objects,
+    list_object_kinds_with_prefix,
+    load_cluster_object_kinds,
+)
 
 
-def check_collections(context: CheckContext) -> None:
-    """Check every object of every collection."""
-    for collection in load_collections().values():
+def check_cluster_objects(context: CheckContext) -> None:
+    """Check the described objects of the kinds defined in collections.toml, such as HA rules and SDN zones."""
+    for collection in load_cluster_object_kinds().values():
         head: Path = tuple(collection.name.split("."))
         tables = list_described_objects(context.description, collection.name)
         check_unique_names(
@@ -23,12 +29,12 @@ def check_collections(context: CheckContext) -> None:
             collection.id,
         )
         for number, table in enumerate(tables):
-            if _check_target_support(context, collection, (*head, number), table):
+            if _check_version_supports_object(context, collection, (*head, number), table):
                 _check_object_keys(context, collection, (*head, number), table)
 
 
-def _check_target_support(context: CheckContext, collection: Collection, here: Path, table: Any) -> bool:
-    """Report a collection or object type that the target lacks, and return whether the object is supported."""
+def _check_version_supports_object(context: CheckContext, collection: Collection, here: Path, table: Any) -> bool:
+    """Return whether the Proxmox VE version supports this kind of object, and report an error if it does not."""
     gone, instead = collection.until
     since = collection.types.get(getattr(table, "type", ""), {}).get("since", collection.since)
     if gone and context.target_lacks_feature(collection.since, gone):
@@ -43,9 +49,14 @@ def _check_target_support(context: CheckContext, collection: Collection, here: P
 
 
 def _check_object_keys(context: CheckContext, collection: Collection, here: Path, table: Any) -> None:
-    """Check that each key is valid for the object's type and the target, and that no required key is missing."""
+    """Check the settings of a cluster object, such as an SDN zone.
+
+    Each setting must be valid for the object's type and the Proxmox VE version, and no required one may be missing.
+    """
     kind = getattr(table, "type", "")
-    takes = collection.list_keys_of_type(kind) if context.is_valid((*here, "type")) else collection.keys.keys()
+    takes = (
+        collection.list_settings_for_object_type(kind) if context.is_valid((*here, "type")) else collection.keys.keys()
+    )
     for name in (
         name for name in table.list_explicit_keys() if name in collection.keys and context.is_valid((*here, name))
     ):
@@ -57,7 +68,7 @@ def _check_object_keys(context: CheckContext, collection: Collection, here: Path
         elif context.target_lacks_feature(known.since):
             context.report("PVE606", path, "key", key=name, since=known.since)
         else:
-            _check_references(context, collection, path, known, getattr(table, name))
+            _check_object_references(context, collection, path, known, getattr(table, name))
     needs = collection.types.get(kind, {}).get("needs", [])
     missing = [name for name in needs if getattr(table, name) is None and context.is_valid((*here, name))]
     if collection.any and all(
@@ -68,11 +79,11 @@ def _check_object_keys(context: CheckContext, collection: Collection, here: Path
         context.report("PVE672", here, "key", table=collection.name, type=kind or collection.type, keys=missing)
 
 
-def _check_references(context: CheckContext, collection: Collection, path: Path, known: Key, value: Any) -> None:
-    """Check that the nodes and objects that a value refers to are described."""
+def _check_object_references(context: CheckContext, collection: Collection, path: Path, known: Key, value: Any) -> None:
+    """Check that the cluster description defines the nodes and objects that a setting refers to."""
     items = [((*path, i), item) for i, item in enumerate(value)] if isinstance(value, tuple) else [(path, value)]
     refers = collection.refers.get(str(path[-1]), "")
-    names = set(_iter_referable_names(context, refers)) if refers else set()
+    names = set(_iter_known_object_names(context, refers)) if refers else set()
     nodes = [node.name for node in context.view.nodes]
     for place, item in items:
         if collection.type == "subnet" and refers and item not in names:
@@ -83,8 +94,8 @@ def _check_references(context: CheckContext, collection: Collection, path: Path,
             context.report("PVE609", place, value=item, known=nodes[:20])
 
 
-def _iter_referable_names(context: CheckContext, refers: str) -> Iterator[str]:
-    """Yield the names of the built-in and described objects in a collection or a group of collections."""
-    for other in list_collections_under(refers):
+def _iter_known_object_names(context: CheckContext, refers: str) -> Iterator[str]:
+    """Yield the names of all built-in and described objects of one kind (such as SDN zones) or group of kinds."""
+    for other in list_object_kinds_with_prefix(refers):
         yield from other.built_in
         yield from (str(getattr(table, other.id)) for table in list_described_objects(context.description, other.name))

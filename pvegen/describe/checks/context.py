@@ -15,12 +15,12 @@ from pvegen.targets import Targets
 
 
 class CheckContext:
-    """A description that is being checked.
+    """The state that all checks of one cluster description share.
 
-    view: the description with its derived settings.
-    targets: all known targets.
-    target: the description's target, or None if it is unknown.
-    diagnostics: the errors and warnings found so far.
+    - `view`: the description with its derived settings.
+    - `targets`: all supported combinations of OS and Proxmox VE version.
+    - `target`: the combination that the description selects, or None if it is unknown.
+    - `diagnostics`: the errors and warnings found so far.
     """
 
     def __init__(self, view: View, source: Source, invalid_paths: set[Path], targets: Targets) -> None:
@@ -42,9 +42,10 @@ class CheckContext:
         return self.view.description
 
     def report(self, code: str, path: Path, part: str = "value", **facts: Any) -> None:
-        """Report a problem at `path`, at most once per code, because all nodes share the keys of [network].
+        """Record an error or warning for the description key at `path`.
 
-        `facts` are the values for the message. The target name is added automatically.
+        Each `code` is recorded only once per path, because all nodes share the keys of [network]. `facts` fill the
+        placeholders of the message; the `target` placeholder is filled automatically.
         """
         if (code, path) not in self._reported:
             self._reported.add((code, path))
@@ -53,24 +54,30 @@ class CheckContext:
             self.diagnostics.append(Diagnostic(code, self._source, path, part, None, facts))
 
     def check_unique(self, first: dict[Any, Path], value: Any, path: Path, code: str, /, **facts: Any) -> bool:
-        """Report a duplicate `value`, and return whether it is new. `first` maps each value to its first path."""
+        """Return whether `value` occurs for the first time, and report a duplicate if it does not.
+
+        `first` maps each value seen so far to its key path in the description.
+        """
         there = first.setdefault(value, path)
         if there != path:
             self.report(code, path, **{"value": value, "first": LineReference(there), **facts})
         return there == path
 
     def target_lacks_feature(self, since: str, gone: str = "") -> bool:
-        """Return whether no version of the target has a feature that was added in `since` and removed in `gone`."""
+        """Return whether a feature is missing from every Proxmox VE version that the nodes may run.
+
+        `since` is the version that added the feature, and `gone` the version that removed it.
+        """
         return self.target is not None and target_lacks_feature(self.target, since, gone)
 
     def is_valid(self, *paths: Path) -> bool:
-        """Return whether the values at all these paths were read without errors."""
+        """Return whether the description's values at all these key paths were parsed without errors."""
         if not self._invalid_paths:
             return True
         return not any(path[:length] in self._invalid_paths for path in paths for length in range(len(path) + 1))
 
     def is_written(self, path: Path) -> bool:
-        """Return whether a key appears in the file, even if it has its default value."""
+        """Return whether a key appears in the description file, even if it is set to its default value."""
         return self._source.text is not None and str(path[-1]) in self._source.text and self._source.has_path(path)
 
     def mark_invalid(self, path: Path) -> None:
@@ -78,7 +85,7 @@ class CheckContext:
         self._invalid_paths.add(path)
 
     def locate_inherited_key(self, node: NodeView, key: str) -> Path:
-        """Return the path of a node's value for a key that it can inherit from [network]."""
+        """Return the key path from which a node gets a setting: in its own [[node]] table, or else in [network]."""
         own: Path = (*node.path, key)
         shared: Path = ("network", key)
         if getattr(node.node, key) not in (None, ()) or not self.is_valid(own):
@@ -88,14 +95,17 @@ class CheckContext:
         return shared if stated or not self.is_valid(shared) else own
 
     def locate_interface_key(self, node: NodeView, interface: Interface, key: str) -> Path:
-        """Return the path of an interface's key. The keys of the main bridge are in [[node]] or [network]."""
+        """Return the key path of an interface's setting in the description.
+
+        The main bridge has no table of its own: its settings are in [[node]] or [network].
+        """
         if key not in interface.keys:
             return (*interface.path, key)
         key = interface.keys[key]
         return self.locate_inherited_key(node, key) if key in Network.KEYS else (*node.path, key)
 
     def locate_lower_interface(self, node: NodeView, interface: Interface, name: str) -> Path:
-        """Return the path where an interface refers to its port, member or parent `name`."""
+        """Return the key path at which an interface lists `name` as its bridge port, bond member or VLAN parent."""
         number = interface.lowers.index(name)
         if interface.kind == "bond":
             return (*interface.path, "nics", number)

@@ -7,7 +7,11 @@ from graphlib import CycleError, TopologicalSorter
 
 
 def find_cycles(below: Mapping[str, Sequence[str]]) -> Iterator[list[str]]:
-    """Yield each cycle as a list of names, starting at its earliest key in `below`. No name is in two results."""
+    """Yield each cycle in a dependency graph as a list of names.
+
+    `below` maps each name to its dependencies. A cycle starts with the name that comes first in `below`, and no name
+    appears in two cycles.
+    """
     left, order = dict(below), list(below)
     while True:
         try:

@@ -13,7 +13,10 @@ from pvegen.diagnostic import LineReference
 
 
 def check_nodes_without_nic(context: CheckContext) -> None:
-    """Report a forgotten `nic`, once for all nodes that need it because of the same setting."""
+    """Report nodes that omit the `nic` key although another of their network settings requires it.
+
+    Nodes that need `nic` because of the same setting share one error.
+    """
     affected: dict[str, list[tuple[NodeView, Path]]] = {}
     for node in context.view.nodes:
         nic_paths: list[Path] = [("network", "nic"), (*node.path, "nic")]

@@ -25,7 +25,7 @@ def check_gateways(context: CheckContext) -> None:
 
 
 def _index_node_addresses(context: CheckContext) -> dict[Any, Path]:
-    """Map the addresses of all nodes, including each hosts_address, to the path where they are set."""
+    """Map every IP address of every node, including `hosts_address`, to the description key path that sets it."""
     owners: dict[Any, Path] = {}
     for node in context.view.nodes:
         for path, address in iter_primary_addresses(context, node):
@@ -39,7 +39,10 @@ def _index_node_addresses(context: CheckContext) -> dict[Any, Path]:
 def _check_node_gateway(
     context: CheckContext, node: NodeView, key: str, address_key: str, owners: dict[Any, Path]
 ) -> bool | None:
-    """Check one gateway of a node. Return whether it is outside the node's network, or None if that is unknown."""
+    """Check one default gateway of a node, and return whether the gateway is outside the node's subnet.
+
+    Return None if that cannot be determined.
+    """
     gateway = getattr(node.main, key)
     path = context.locate_inherited_key(node, key)
     if gateway is None or not context.is_valid(path, (*node.path, address_key)):
@@ -61,14 +64,14 @@ def _check_node_gateway(
     elif gateway in owners:
         context.report("PVE313", path, value=gateway, first=LineReference(owners[gateway]))
     elif gateway.is_link_local or gateway in address.network:
-        _check_gateway_is_host(context, path, gateway, address.network)
+        _check_gateway_is_host_address(context, path, gateway, address.network)
         return False
     elif address.network.prefixlen < address.max_prefixlen:
         return True
     return None
 
 
-def _check_gateway_is_host(context: CheckContext, path: Path, gateway: Any, network: Any) -> None:
+def _check_gateway_is_host_address(context: CheckContext, path: Path, gateway: Any, network: Any) -> None:
     """Check that a gateway is neither the network address nor the broadcast address."""
     if network.max_prefixlen - network.prefixlen < 2:
         return
@@ -79,9 +82,10 @@ def _check_gateway_is_host(context: CheckContext, path: Path, gateway: Any, netw
 def _report_gateway_outside_network(
     context: CheckContext, nodes: list[NodeView], key: str, address_key: str, affects_all_nodes: bool
 ) -> None:
-    """Report a gateway outside a node's network.
+    """Report a default gateway that is outside a node's subnet.
 
-    The error points to the gateway if it is the node's own or is wrong for all nodes, and else to the node's address.
+    The error points to the gateway setting if the node sets it itself, or if it is wrong for all nodes. Otherwise the
+    error points to the node's address.
     """
     for node in nodes:
         path = context.locate_inherited_key(node, key)

@@ -28,7 +28,7 @@ _SERIAL = ("ID_SERIAL", "ID_WWN")
 
 
 def check_installer_settings(context: CheckContext) -> None:
-    """Check that the target has an automated installer, and that each node's settings are valid for it."""
+    """Check that the nodes' OS has an automated installer, and that each node's installer settings are valid."""
     view = context.view
     if not is_installation_described(view) or context.target is None:
         return
@@ -49,7 +49,7 @@ def check_installer_settings(context: CheckContext) -> None:
 
 
 def _are_install_keys_valid(context: CheckContext, node: NodeView, *names: str) -> bool:
-    """Return whether these keys were read without errors, both in [install] and in the node's own table."""
+    """Return whether these installer settings were parsed without errors, in both [install] and [node.install]."""
     return context.is_valid(*((*table, name) for name in names for table in (("install",), (*node.path, "install"))))
 
 
@@ -74,7 +74,7 @@ def _report_missing_install_keys(context: CheckContext, path: Path) -> None:
 
 
 def _check_installer_network(context: CheckContext, node: NodeView) -> None:
-    """Check the node's network against the installer, which can only put one address on one plain NIC."""
+    """Check that the Proxmox VE installer can set up the node's network: it supports one address on one plain NIC."""
     path: Path = (*node.path, "address")
     if node.main.keep and context.is_valid(path):
         context.report("PVE807", path, node=node.name)

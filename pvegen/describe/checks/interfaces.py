@@ -28,7 +28,7 @@ _ALLOWED_LOWER_KINDS = {"bridge": {"nic", "bond", "vlan"}, "bond": {"nic"}, "vla
 
 
 def check_interfaces(context: CheckContext) -> None:
-    """Check that each interface has a unique name and suitable lower interfaces."""
+    """Check that each network interface has a unique name and valid bridge ports, bond members or VLAN parent."""
     for node in context.view.nodes:
         _check_interface_names(context, node)
         _check_lower_interfaces(context, node)
@@ -57,8 +57,11 @@ def guess_interface_kind(name: str) -> GlossaryTerm | None:
     return next((GlossaryTerm(kind) for pattern, kind in _KIND_PATTERNS if pattern.fullmatch(name)), None)
 
 
-def _has_valid_table(context: CheckContext, node: NodeView, interface: Interface) -> bool:
-    """Return whether an interface is defined by its own table or key, with a valid name, and not just referred to."""
+def _is_interface_validly_defined(context: CheckContext, node: NodeView, interface: Interface) -> bool:
+    """Return whether the description defines this interface, and with a valid name.
+
+    A NIC that is only mentioned as a port, bond member or VLAN parent does not count as defined.
+    """
     if interface.kind == "nic" and "interface" not in interface.path and not interface.main:
         return False
     return context.is_valid(context.locate_interface_key(node, interface, "name"))
@@ -67,7 +70,7 @@ def _has_valid_table(context: CheckContext, node: NodeView, interface: Interface
 def _check_interface_names(context: CheckContext, node: NodeView) -> None:
     first: dict[str, Path] = {}
     for interface in sorted(node.interfaces, key=lambda i: (not i.main, i.kind)):
-        if not _has_valid_table(context, node, interface):
+        if not _is_interface_validly_defined(context, node, interface):
             continue
         path = context.locate_interface_key(node, interface, "name")
         if context.check_unique(first, interface.name, path, "PVE322"):
@@ -123,7 +126,10 @@ def _check_lower_interfaces(context: CheckContext, node: NodeView) -> None:
 def _check_nic(
     context: CheckContext, node: NodeView, upper: Interface, lower: Interface, path: Path, are_names_valid: bool
 ) -> None:
-    """Check a lower interface that is treated as a NIC. `are_names_valid` is false if any interface name is invalid."""
+    """Check a bridge port, bond member or VLAN parent that is assumed to be a physical NIC.
+
+    `are_names_valid` is false if any interface name is invalid.
+    """
     mentioned = "interface" not in lower.path
     apparent_kind = guess_interface_kind(lower.name)
     hidden = [(*node.path, table) for table in ("bond", "vlan", "bridge")] + [("network", "bond")]
@@ -138,7 +144,7 @@ def _check_nic(
 
 
 def _has_invalid_interface_name(context: CheckContext, node: NodeView) -> bool:
-    """Return whether any interface has an invalid name, in which case a missing interface may be that one."""
+    """Return whether any interface has an invalid name, which could explain a reference to an unknown interface."""
     made = [i for i in node.interfaces if not i.main and i.kind != "nic"]
     return any(not context.is_valid((*interface.path, "name")) for interface in made)
 
@@ -180,7 +186,10 @@ def _check_interface_cycles(context: CheckContext, node: NodeView) -> None:
 
 
 def _report_interface_cycle(context: CheckContext, node: NodeView, names: list[str]) -> None:
-    """Report a cycle at its first bridge. Other checks report cycles of one interface or without a bridge."""
+    """Report interfaces that are stacked on each other in a loop, pointing to the first bridge in the loop.
+
+    Other checks report an interface that refers to itself, and loops without a bridge.
+    """
     bridges = [i for i in map(node.interface, names) if i is not None and i.kind == "bridge"]
     if bridges and len(names) > 1:
         first = bridges[0]

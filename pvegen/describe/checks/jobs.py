@@ -35,7 +35,7 @@ def _check_datacenter_options(context: CheckContext) -> None:
     options = context.description.datacenter
     for name in options.list_explicit_keys():
         value = getattr(options, name)
-        since = known.get_datacenter_key_min_version(name, value)
+        since = known.get_datacenter_setting_min_version(name, value)
         if not context.target_lacks_feature(since):
             continue
         if context.target_lacks_feature(known.OPTIONS[name].since):
@@ -75,7 +75,7 @@ def _check_backup_schedule(context: CheckContext, here: Path, job: Backup) -> No
 
 
 def _check_backup_job(context: CheckContext, here: Path, job: Backup) -> None:
-    """Check that a job's keys are consistent and that the target supports them."""
+    """Check that a backup job's settings are consistent, and that the Proxmox VE version supports them."""
     chosen = [name for name in ("guests", "pool") if getattr(job, name)]
     if len(chosen) > 1:
         context.report("PVE666", (*here, "pool"), "key", other="guests")
@@ -88,14 +88,14 @@ def _check_backup_job(context: CheckContext, here: Path, job: Backup) -> None:
     if context.target is None:
         return
     for name in job.list_explicit_keys():
-        min_version = known.get_job_key_min_version(job, name)
+        min_version = known.get_backup_setting_min_version(job, name)
         if context.target_lacks_feature(min_version):
             shown, part = ("zstd", "value") if name == "compress" else (name, "key")
             context.report("PVE606", (*here, name), part, key=shown, since=min_version)
     if (
         not context.target_lacks_feature(known.NAMED_JOBS_SINCE)
         and context.is_valid((*here, "id"))
-        and not known.is_job_id(job.id)
+        and not known.is_valid_backup_job_id(job.id)
     ):
         context.report("PVE615", (*here, "id"), value=job.id)
     check_retention_support(context, here, job)
@@ -108,8 +108,8 @@ def _check_backup_job(context: CheckContext, here: Path, job: Backup) -> None:
             context.report("PVE956", (*here, name), "key", key=name)
 
 
-def _may_have_retention(context: CheckContext, here: Path, table: object) -> bool:
-    """Return whether a job or storage sets a retention key, or tried to set one that has an error."""
+def _may_have_backup_retention(context: CheckContext, here: Path, table: object) -> bool:
+    """Return whether a backup job or storage has a retention setting such as `keep_last`, even an invalid one."""
     return any(getattr(table, name) is not None or not context.is_valid((*here, name)) for name in storages.KEEP)
 
 
@@ -118,13 +118,13 @@ def _check_backup_storage(context: CheckContext, here: Path, job: Backup) -> Non
     path = (*here, "storage")
     if not context.is_valid(path, ("storage",)):
         return
-    has_retention = _may_have_retention(context, here, job)
+    has_retention = _may_have_backup_retention(context, here, job)
     number, storage = next(
         ((i, one) for i, one in enumerate(context.description.storage) if one.id == job.storage), (0, None)
     )
     if storage is None:
         if pools := find_pool_storages(context.view).get(job.storage):
-            _check_pool_storage(context, path, job, pools)
+            _check_backup_storage_on_local_disks(context, path, job, pools)
         elif job.storage not in storages.OWN:
             context.report("PVE951", path, value=job.storage, table="storage")
         if not has_retention:
@@ -133,7 +133,7 @@ def _check_backup_storage(context: CheckContext, here: Path, job: Backup) -> Non
     where: Path = ("storage", number)
     if context.is_valid((*where, "type"), (*where, "content")) and "backup" not in storages.get_content_types(storage):
         context.report("PVE667", path, value=job.storage, first=LineReference((*where, "id")))
-    if not has_retention and not _may_have_retention(context, where, storage):
+    if not has_retention and not _may_have_backup_retention(context, where, storage):
         context.report("PVE958", here, "key", value=job.storage)
     job_nodes = [job.node] if job.node else [node.name for node in context.view.nodes]
     without = [name for name in job_nodes if storage.nodes and name not in storage.nodes]
@@ -141,8 +141,10 @@ def _check_backup_storage(context: CheckContext, here: Path, job: Backup) -> Non
         context.report("PVE669", path, value=job.storage, nodes=without[:10])
 
 
-def _check_pool_storage(context: CheckContext, path: Path, job: Backup, pools: dict[str, LocalPool]) -> None:
-    """Checks a job's storage that the nodes' own pools add: it must be a directory on each node that runs the job."""
+def _check_backup_storage_on_local_disks(
+    context: CheckContext, path: Path, job: Backup, pools: dict[str, LocalPool]
+) -> None:
+    """Check a backup job's storage on local disks: it must be a directory storage on each node that runs the job."""
     first = next(iter(pools.values()))
     if first.kind != "directory":
         context.report("PVE667", path, value=job.storage, first=LineReference((*first.path, "name")))

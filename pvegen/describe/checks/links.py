@@ -12,7 +12,7 @@ from pvegen.diagnostic import LineReference
 
 
 def check_corosync_links(context: CheckContext) -> None:
-    """Check that every link can be passed to pvecm on every node."""
+    """Check that every corosync link has a number, network and node addresses that pvecm accepts."""
     if not context.description.link or not context.view.is_cluster:
         return
     numbers = assign_link_numbers(context.description)
@@ -75,7 +75,10 @@ def _check_link_addresses(context: CheckContext, path: Path, index: int) -> None
 
 
 def _check_link_prefix_length(context: CheckContext, path: Path, network: Any, ends: list[tuple[Path, Any]]) -> None:
-    """Check that the link addresses have the link's prefix length. If they all agree on another one, only warn."""
+    """Check that the nodes' addresses on a corosync link have the prefix length of the link's network.
+
+    If all nodes use the same different prefix length, this is only a warning.
+    """
     odd = [(place, address) for place, address in ends if address.network != network]
     if odd and len({address.network for _, address in ends}) == 1:
         context.report("PVE921", path, value=network, right=odd[0][1].network, first=LineReference(odd[0][0]))
@@ -85,7 +88,7 @@ def _check_link_prefix_length(context: CheckContext, path: Path, network: Any, e
 
 
 def _has_invalid_address(context: CheckContext, index: int) -> bool:
-    """Return whether any address of a node is invalid, in which case a missing link address may be that one."""
+    """Return whether a node has an invalid IP address, which could explain a missing corosync link address."""
     node = context.view.nodes[index]
     paths = [context.locate_interface_key(node, i, key) for i in node.interfaces for key in ("address", "address6")]
     paths += [] if node.manages_main_bridge else [(*node.path, "addresses")]
@@ -94,7 +97,7 @@ def _has_invalid_address(context: CheckContext, index: int) -> bool:
 
 
 def _check_link_differs_from_link0(context: CheckContext, path: Path, index: int, number: int) -> None:
-    """Check that an additional link does not use the main addresses, which already form link 0."""
+    """Check that an additional corosync link does not reuse the nodes' main addresses, which form link 0."""
     network = context.description.link[index].network
     for node in context.view.nodes:
         if node.host_address is not None and node.host_address in find_addresses_in_network(node, network)[:1]:

@@ -16,9 +16,9 @@ def check_membership(context: CheckContext) -> None:
     nodes = context.view.nodes
     if not context.is_valid(("node",)) or not nodes:
         return
-    _check_join_targets(context)
+    _check_members_to_join_through(context)
     _check_node_ids(context)
-    _check_votes(context)
+    _check_quorum_votes(context)
     if len(nodes) == 1:
         _check_standalone_node(context, nodes[0])
     elif len(nodes) == 2:
@@ -42,7 +42,7 @@ def _list_vote_counts(nodes: list[NodeView]) -> list[int]:
     return [1 if node.node.votes is None else node.node.votes for node in nodes]
 
 
-def _check_join_targets(context: CheckContext) -> None:
+def _check_members_to_join_through(context: CheckContext) -> None:
     nodes = context.view.nodes
     by_name = {node.name: node for node in nodes}
     # A node with an invalid name may be the intended member, unless it is the joining node itself.
@@ -72,7 +72,7 @@ def _report_unknown_member(context: CheckContext, path: Path, member: str, names
 
 
 def _check_join_cycles(context: CheckContext, by_name: dict[str, NodeView]) -> None:
-    """Report each cycle of nodes that join through each other."""
+    """Report circular join orders, such as node A joining the cluster through B while B joins through A."""
     for names in find_cycles(
         {name: [node.member] for name, node in by_name.items() if node.member and not node.creates}
     ):
@@ -108,7 +108,7 @@ def _check_ids_not_already_assigned(context: CheckContext) -> None:
         taken[number] = node
 
 
-def _check_votes(context: CheckContext) -> None:
+def _check_quorum_votes(context: CheckContext) -> None:
     nodes = context.view.nodes
     paths: list[Path] = [(*node.path, "votes") for node in nodes]
     if not context.is_valid(*paths):

@@ -24,12 +24,14 @@ def check_mtus(context: CheckContext) -> None:
                 continue
             for name in upper.lowers:
                 if name in limit and name != upper.name:
-                    _check_mtu_fits(context, node, upper, *limit[name])
+                    _check_mtu_fits_lower_interfaces(context, node, upper, *limit[name])
     for network, found in _group_mtus_by_network(context, limits).items():
         _check_mtus_agree(context, network, found)
 
 
-def _check_mtu_fits(context: CheckContext, node: NodeView, upper: Interface, limiting: Interface, mtu: int) -> None:
+def _check_mtu_fits_lower_interfaces(
+    context: CheckContext, node: NodeView, upper: Interface, limiting: Interface, mtu: int
+) -> None:
     if upper.mtu is None or upper.mtu <= mtu:
         return
     path = context.locate_interface_key(node, limiting, "mtu")
@@ -44,7 +46,10 @@ def _check_mtu_fits(context: CheckContext, node: NodeView, upper: Interface, lim
 
 
 def _compute_mtu_limits(node: NodeView) -> Limits:
-    """Find the limiting interface and MTU for each interface of a node. Visits each once, even in a cycle."""
+    """For each interface of a node, find the largest MTU it can carry and the interface that imposes this limit.
+
+    Each interface is visited once, even if the interfaces form a loop.
+    """
     found: Limits = {}
     waiting: set[str] = set()
     stack = [*node.interfaces]
@@ -63,10 +68,10 @@ def _compute_mtu_limits(node: NodeView) -> Limits:
 
 
 def _compute_mtu_limit(interface: Interface, below: list[tuple[Interface, int]]) -> tuple[Interface, int]:
-    """Return the limiting interface and MTU of an interface, given those of its lower interfaces.
+    """Return (the interface that imposes the limit, the largest possible MTU) for one network interface.
 
-    A bridge or VLAN without an MTU inherits it from below. If no MTU is set at all, a bridge is named as the limit,
-    because that is where a larger one must be set.
+    `below` has the same pair for each of its ports or its parent. A bridge or VLAN without an MTU inherits theirs. If
+    no MTU is set at all, the bridge is returned, because that is where the user must set a larger MTU.
     """
     if interface.mtu is not None:
         return interface, interface.mtu

@@ -7,7 +7,7 @@ from functools import cache
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.document.source import Path
-from pvegen.describe.model.kinds import is_numeric_label
+from pvegen.describe.model.kinds import is_numeric_dns_label
 
 # Reserved names for the local machine or for groups of machines (hosts(5), RFC 6761).
 _RESERVED_NAMES = frozenset({"localhost", "localdomain", "ip6-localhost", "ip6-loopback", "broadcasthost", "loghost"})
@@ -20,7 +20,7 @@ _WINDOWS_DEVICES = frozenset(
 _ZONES = os.path.join(os.path.dirname(__file__), os.pardir, os.pardir, "timezones.txt")
 
 
-def check_names(context: CheckContext) -> None:
+def check_names_and_timezone(context: CheckContext) -> None:
     """Check that names and domains are usable, machines are distinct, and the time zone exists."""
     _check_node_names(context)
     _check_machine_identifiers(context)
@@ -43,7 +43,7 @@ def _check_node_names(context: CheckContext) -> None:
             continue
         if folded in _RESERVED_NAMES:
             context.report("PVE421", path, value=node.name)
-        elif is_numeric_label(folded):
+        elif is_numeric_dns_label(folded):
             context.report("PVE420", path, value=node.name)
         elif folded in _WINDOWS_DEVICES:
             context.report("PVE929", path, value=node.name)
@@ -52,7 +52,7 @@ def _check_node_names(context: CheckContext) -> None:
 
 
 def _check_machine_identifiers(context: CheckContext) -> None:
-    """Check that MAC addresses and machine IDs are unique. A cloned machine has those of its original."""
+    """Check that no two nodes have the same MAC address or machine ID, as happens with cloned machines."""
     for key in ("mac", "machine_id"):
         first: dict[str, Path] = {}
         for node in context.view.nodes:
@@ -70,7 +70,7 @@ def _check_domain(context: CheckContext) -> None:
     labels = cluster.domain.lower().split(".")
     # Nothing needs to resolve the name of a standalone node.
     needs_dns = cluster.names == "dns" and len(context.view.nodes) > 1
-    if is_numeric_label(labels[-1]):
+    if is_numeric_dns_label(labels[-1]):
         context.report("PVE423", path, value=cluster.domain)
     elif "localdomain" in labels and needs_dns and context.is_valid(("cluster", "names")):
         context.report("PVE419", path, value=cluster.domain)
@@ -83,7 +83,7 @@ def _check_domain(context: CheckContext) -> None:
 def _check_search_domains(context: CheckContext) -> None:
     for number, domain in enumerate(context.description.network.search):
         path: Path = ("network", "search", number)
-        if context.is_valid(path) and is_numeric_label(domain.split(".")[-1]):
+        if context.is_valid(path) and is_numeric_dns_label(domain.split(".")[-1]):
             context.report("PVE423", path, value=domain)
 
 

@@ -7,7 +7,7 @@ from pvegen.describe.document.source import Path
 
 
 def check_apt_repositories(context: CheckContext) -> None:
-    """Check that each repository applies to the target, and that the Ceph release is available for it."""
+    """Check that each APT repository and the Ceph release are available for the nodes' OS and Proxmox VE version."""
     stated = context.description.packages
     if context.target is None:
         return

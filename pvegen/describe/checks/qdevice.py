@@ -11,7 +11,10 @@ _SINCE = "5.4"
 
 
 def check_qdevice(context: CheckContext) -> None:
-    """Check that the target supports a QDevice and that it is outside the cluster. Warn about an odd node count."""
+    """Check that the nodes' OS supports a QDevice, and that the QDevice host is not a cluster node.
+
+    Also warn if the number of nodes is odd.
+    """
     path: Path = ("qdevice", "address")
     address = context.description.qdevice.address
     if address is None or not context.is_valid(path):

@@ -10,16 +10,16 @@ from pvegen.describe.derivation.views import NodeView
 
 
 def check_main_address_and_routed_bridges(context: CheckContext) -> None:
-    """Check the placement of each main address, and that each routed bridge can act as a gateway."""
+    """Check which interface has each node's main IP address, and that each routed bridge can be its guests' gateway."""
     for node in context.view.nodes:
-        _check_address_placement(context, node)
+        _check_main_address_interface(context, node)
         for bridge in node.interfaces:
             if bridge.kind == "bridge" and (bridge.masquerade or bridge.routed):
                 _check_routed_bridge(context, node, bridge)
 
 
-def _check_address_placement(context: CheckContext, node: NodeView) -> None:
-    """Check the interface that carries the main address, and report main bridge keys if there is no main bridge."""
+def _check_main_address_interface(context: CheckContext, node: NodeView) -> None:
+    """Check the interface that has a node's main IP address, and report bridge settings if there is no main bridge."""
     if not node.manages_main_bridge:
         return
     own, main = node.main, node.base

@@ -61,13 +61,14 @@ def _check_route_next_hop(context: CheckContext, node: NodeView, path: Path, rou
 
 
 def _is_router_reachable(node: NodeView, route: Route) -> bool:
-    """Return whether a route's router may be directly reachable from the node.
+    """Return whether the next hop of a static route may be directly reachable from the node.
 
-    With a /32 or /128 main address any router is on-link, and the network of a kept address is unknown.
+    Any next hop may be reachable if the node's main address is a /32 or /128, or is "keep" (its subnet is then
+    unknown).
     """
     return (
         route.via.is_link_local
-        or node.main.is_alone(route.via.version)
+        or node.main.has_only_host_prefixes(route.via.version)
         or (node.main.keep and route.via.version == 4)
         or any(interface.reaches(route.via) for interface in node.interfaces)
     )

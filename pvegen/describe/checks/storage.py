@@ -29,7 +29,7 @@ def check_storages(context: CheckContext) -> None:
         if not context.is_valid((*here, "type")):
             continue
         _check_storage_keys(context, here, storage)
-        _check_target_support(context, here, storage)
+        _check_version_supports_storage(context, here, storage)
         _check_content_types(context, here, storage)
         if context.is_valid(here, *((*here, name) for name in known.PLACE)):
             _check_storage_location_unique(context, here, storage, places)
@@ -67,15 +67,15 @@ def _check_storage_keys(context: CheckContext, here: Path, storage: Storage) -> 
         context.report("PVE604", here, "key", type=storage.type, keys=missing)
 
 
-def _check_target_support(context: CheckContext, here: Path, storage: Storage) -> None:
-    """Check that the target supports the storage's type, keys and values."""
+def _check_version_supports_storage(context: CheckContext, here: Path, storage: Storage) -> None:
+    """Check that the Proxmox VE version supports the storage's type, options and values."""
     kind = known.TYPES[storage.type]
     if context.target_lacks_feature(kind.since, kind.gone):
         context.report("PVE605", (*here, "type"), value=storage.type, since=kind.since)
         return
     for name in storage.list_explicit_keys():
         # Report a value separately if it is newer than its key. Content types have their own check.
-        since, key_since = known.get_storage_key_min_version(storage, name), kind.takes.get(name, kind.since)
+        since, key_since = known.get_storage_setting_min_version(storage, name), kind.takes.get(name, kind.since)
         if context.target_lacks_feature(key_since):
             context.report("PVE606", (*here, name), "key", key=name, since=key_since)
         elif name != "content" and context.target_lacks_feature(since):
@@ -84,7 +84,7 @@ def _check_target_support(context: CheckContext, here: Path, storage: Storage) -
 
 
 def check_retention_support(context: CheckContext, here: Path, table: object) -> None:
-    """Check that only keep_last is used on a target that predates `prune-backups`."""
+    """Check that `keep_last` is the only backup retention setting if Proxmox VE is too old for `prune-backups`."""
     if not context.target_lacks_feature(known.PRUNE_SINCE):
         return
     for name in known.KEEP[1:]:
@@ -93,7 +93,7 @@ def check_retention_support(context: CheckContext, here: Path, table: object) ->
 
 
 def _check_content_types(context: CheckContext, here: Path, storage: Storage) -> None:
-    """Check that the storage type and the target support each content type."""
+    """Check that the storage type and the Proxmox VE version support each of the storage's content types."""
     kind = known.TYPES[storage.type]
     for number, content in enumerate(storage.content):
         path = (*here, "content", number)
@@ -109,7 +109,7 @@ def _check_content_types(context: CheckContext, here: Path, storage: Storage) ->
 def _check_storage_location_unique(
     context: CheckContext, here: Path, storage: Storage, places: dict[tuple[object, ...], Path]
 ) -> None:
-    """Report a storage that holds the same content type in the same location as another one on a shared node."""
+    """Report two storages that keep the same content type in the same location and are used by the same node."""
     nodes = storage.nodes or tuple(node.name for node in context.view.nodes)
     for place in product(_iter_storage_locations(storage), nodes, known.get_content_types(storage)):
         first = places.setdefault(place, here)
@@ -120,7 +120,10 @@ def _check_storage_location_unique(
 
 
 def _iter_storage_locations(storage: Storage) -> Iterator[tuple[object, ...]]:
-    """Yield the normalized locations of a storage's data, including one for each Ceph monitor and its mount point."""
+    """Yield the places where a storage keeps its data, normalized so that two storages can be compared.
+
+    Each Ceph monitor and the mount point count as separate places.
+    """
     if storage.id in known.OWN:
         yield known.OWN[storage.id]
         return

@@ -10,16 +10,19 @@ from pvegen.describe.document.source import Path
 from pvegen.pve.versions import ANY_BRIDGE_SINCE, OLD_BRIDGE
 
 
-def check_target_support(context: CheckContext) -> None:
-    """Check that the target is known and supports the described links, bridges, bonds and NIC names."""
+def check_os_supports_settings(context: CheckContext) -> None:
+    """Check that the selected OS and Proxmox VE version is known and supports the described network.
+
+    This covers corosync links, bridges, bonds and NIC names.
+    """
     path: Path = ("cluster", "target")
     if not context.is_valid(path):
         return
     if context.target is None:
         _report_unknown_target(context, path)
         return
-    _check_link_support(context)
-    _check_token_coefficient(context)
+    _check_corosync_link_support(context)
+    _check_corosync_token_coefficient(context)
     _check_bridge_support(context)
     _check_bond_support(context)
     _check_nic_name_support(context)
@@ -37,7 +40,7 @@ def _report_unknown_target(context: CheckContext, path: Path) -> None:
         context.report("PVE502", path, value=name, nearest=near, known=known)
 
 
-def _check_link_support(context: CheckContext) -> None:
+def _check_corosync_link_support(context: CheckContext) -> None:
     assert context.target is not None
     if not context.view.is_cluster:
         return
@@ -57,7 +60,7 @@ def _check_link_support(context: CheckContext) -> None:
             context.report("PVE505", (*here, "priority"), value=link.priority, **facts)
 
 
-def _check_token_coefficient(context: CheckContext) -> None:
+def _check_corosync_token_coefficient(context: CheckContext) -> None:
     assert context.target is not None
     path: Path = ("cluster", "token_coefficient")
     value = context.description.cluster.token_coefficient
@@ -68,7 +71,7 @@ def _check_token_coefficient(context: CheckContext) -> None:
 
 
 def _check_bridge_support(context: CheckContext) -> None:
-    """Check that the target supports each bridge's name and VLAN awareness."""
+    """Check that the nodes' OS and Proxmox VE version support each bridge's name and VLAN-aware setting."""
     assert context.target is not None
     if context.target_lacks_feature(ANY_BRIDGE_SINCE):
         for node in context.view.nodes:
@@ -100,7 +103,7 @@ _KNOWN_NIC = re.compile(r"eth\d+|en[^:.]+|ib[^:.]+")
 
 
 def _check_nic_name_support(context: CheckContext) -> None:
-    """Warn about bonds and VLANs on NICs whose names the target's web interface does not recognize."""
+    """Warn about bonds and VLANs on NICs whose names this version's Proxmox VE web interface does not recognize."""
     assert context.target is not None
     if context.target.network["any_nic"]:
         return

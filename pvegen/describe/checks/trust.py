@@ -12,7 +12,7 @@ from pvegen.describe.document.source import Path
 from pvegen.diagnostic import LineReference
 
 
-def check_node_trust(context: CheckContext) -> None:
+def check_ssh_trust_settings(context: CheckContext) -> None:
     """Check that the SSH keys are valid, unique and consistent with ssh.trust."""
     if not context.view.is_cluster:
         return
@@ -30,7 +30,7 @@ def check_node_trust(context: CheckContext) -> None:
 
 
 def _check_join_method(context: CheckContext) -> None:
-    """Check that the target supports the join method, and warn about unused fingerprints."""
+    """Check that the Proxmox VE version supports the cluster join method, and warn about unused TLS fingerprints."""
     path: Path = ("cluster", "join")
     if not context.is_valid(path):
         return

@@ -34,7 +34,7 @@ def check_vlans(context: CheckContext) -> None:
                 _check_vlan_interface(context, node, interface, first)
                 _check_vlan_on_bridge_port(context, node, interface, bridge_on.get(interface.lowers[0]), conflicts)
     for (code, *_), found in conflicts.items():
-        _report_vlan_once(context, code, found)
+        _report_vlan_conflict_once(context, code, found)
 
 
 def parse_vlan_ranges(text: str) -> list[tuple[int, int]]:
@@ -108,7 +108,7 @@ def _check_bridge_allows_vlan(context: CheckContext, node: NodeView, vlan: Inter
 def _check_vlan_on_bridge_port(
     context: CheckContext, node: NodeView, vlan: Interface, bridge: Interface | None, conflicts: Conflicts
 ) -> None:
-    """Record a VLAN interface on a bridge port in `conflicts`, because guests on the bridge cannot use that VLAN."""
+    """Add a VLAN interface to `conflicts` if its parent is a bridge port: the bridge's guests cannot use that VLAN."""
     if not context.is_valid((*vlan.path, "parent"), (*vlan.path, "id"), (*vlan.path, "name")):
         return
     if bridge is None or not context.is_valid(
@@ -123,8 +123,10 @@ def _check_vlan_on_bridge_port(
         )
 
 
-def _report_vlan_once(context: CheckContext, code: str, found: list[tuple[NodeView, Interface, Interface]]) -> None:
-    """Report a VLAN conflict once, at the first of the nodes that have it."""
+def _report_vlan_conflict_once(
+    context: CheckContext, code: str, found: list[tuple[NodeView, Interface, Interface]]
+) -> None:
+    """Report one error for a VLAN conflict that several nodes may have, pointing to the first of those nodes."""
     _, bridge, vlan = found[0]
     context.report(
         code,
@@ -134,11 +136,11 @@ def _report_vlan_once(context: CheckContext, code: str, found: list[tuple[NodeVi
         parent=vlan.lowers[0],
         bridge=bridge.name,
         nodes=[node.name for node, _, _ in found],
-        rest=_format_vlans_without(bridge, vlan),
+        rest=_format_vlan_list_excluding_vlan(bridge, vlan),
     )
 
 
-def _format_vlans_without(bridge: Interface, vlan: Interface) -> str:
+def _format_vlan_list_excluding_vlan(bridge: Interface, vlan: Interface) -> str:
     """Return the bridge's VLAN list without the given VLAN, in the format of the `vlans` key."""
     number, rest = vlan.vlan_id or 0, []
     for low, high in parse_vlan_ranges(bridge.vlans):

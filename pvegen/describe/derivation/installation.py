@@ -25,11 +25,11 @@ def is_installation_described(view: View) -> bool:
 
 
 class Installation(NamedTuple):
-    """The installer settings of one node.
+    """The Proxmox VE installer settings of one node.
 
-    nic: the name or MAC address of the NIC that has the address until the node script has run.
-    disks: device names or PROPERTY=VALUE filters.
-    raid: the RAID level; None if the description must set it, and "" if the file system has none.
+    - `nic`: the name or MAC address of the NIC that has the node's IP address until the node's setup script has run.
+    - `disks`: device names or PROPERTY=VALUE filters.
+    - `raid`: the RAID level; None if the description must set it, and "" if the file system has no RAID.
     """
 
     country: str | None
@@ -62,7 +62,7 @@ def derive_installation(view: View, node: NodeView) -> Installation:
 
 
 def locate_install_key(view: View, node: NodeView, key: str) -> Path:
-    """Return the path where an installer key is set for a node, or where it should be added."""
+    """Return the description key path at which a node's installer setting is defined, or should be added."""
     own = node.node.install
     if has_install_settings(own) and (
         getattr(own, key) not in (None, ()) or not has_install_settings(view.description.install)
@@ -77,9 +77,9 @@ def _get_install_value(view: View, node: NodeView, key: str) -> Any:
 
 
 def list_lower_interfaces(node: NodeView) -> list[Interface]:
-    """Return the chain of interfaces from the node's main address down to its first NIC.
+    """Return the stack of interfaces that carries a node's main IP address, such as bridge, bond, first NIC.
 
-    The chain stops at a cycle, which an invalid description can contain.
+    The list ends early if an invalid description stacks the interfaces in a loop.
     """
     found: list[Interface] = []
     interface: Interface | None = node.main

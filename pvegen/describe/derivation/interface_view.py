@@ -21,11 +21,11 @@ EXISTING = "existing"
 
 
 class InterfaceRoute(NamedTuple):
-    """A static route over an interface.
+    """A static route over a network interface.
 
-    via: the router's address, or None if the destination is directly on the link.
-    onlink: whether the router is outside the interface's networks.
-    path: the route's table in the description.
+    - `via`: the next hop, or None if the destination is directly connected.
+    - `onlink`: whether the next hop is outside the interface's subnets.
+    - `path`: the key path of the route's table in the description.
     """
 
     to: Any
@@ -37,18 +37,19 @@ class InterfaceRoute(NamedTuple):
 
 @dataclass(eq=False, repr=False)
 class Interface:
-    """The desired state of one interface of a node.
+    """The desired state of one network interface of a node.
 
-    kind: "nic", "bond", "vlan" or "bridge"; or EXISTING.
-    path: its table in the description; for a NIC without a table, the table that refers to it.
-    keys: maps those of its keys that are set in [[node]] or [network] to their names there.
-    mtu: the MTU in bytes, or None to leave it unchanged. `mtu_stated` is false if it was derived.
-    lowers: the names of its ports, bond members or VLAN parent. The last `further_ports` of them come from `ports`.
-    main: whether it is the main bridge, or the interface that replaces it.
-    own: whether it carries the node's main address.
-    ways: its static routes.
-    stated: the keys with a default for new interfaces that the description sets. The others are left unchanged on an
-    existing interface.
+    - `kind`: "nic", "bond", "vlan", "bridge" or EXISTING.
+    - `path`: the key path of its table in the description; for a NIC without a table, of the table that mentions it.
+    - `keys`: for its settings that are in [[node]] or [network], the key names that they have there.
+    - `mtu`: the MTU in bytes, or None to leave it unchanged. `mtu_stated` is false if the MTU was derived.
+    - `lowers`: the names of its bridge ports, bond members or VLAN parent.
+    - `further_ports`: how many names at the end of `lowers` come from the `ports` key.
+    - `main`: whether it is the main bridge, or the interface that is used instead of a main bridge.
+    - `own`: whether it has the node's main IP address.
+    - `ways`: its static routes.
+    - `stated`: the settings that the description sets explicitly, among those that have a default for new interfaces.
+      The other such settings are left unchanged on an existing interface.
     """
 
     kind: str
@@ -92,11 +93,14 @@ class Interface:
 
     @property
     def is_table(self) -> bool:
-        """Whether it is defined by an interface table or a reference to it, and not by the keys of [[node]]."""
+        """Whether the interface comes from a table such as [[node.bond]], and not from the keys of [[node]] itself."""
         return "name" not in self.keys
 
-    def is_alone(self, version: int) -> bool:
-        """Return whether all its addresses of an IP version are /32 or /128, which makes every router on-link."""
+    def has_only_host_prefixes(self, version: int) -> bool:
+        """Return whether all of the interface's addresses of one IP version are /32 or /128.
+
+        Every gateway is then treated as on-link.
+        """
         own = [address for address in self.all_addresses if address.version == version]
         return bool(own) and all(address.network.prefixlen == address.max_prefixlen for address in own)
 

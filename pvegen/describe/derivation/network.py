@@ -33,34 +33,40 @@ def derive_interfaces(description: Description, index: int, node: Node) -> list[
 
 
 def merge_network_tables(description: Description, index: int, name: str) -> Iterator[tuple[Path, Any]]:
-    """Yield the paths and tables of one kind for a node: those of [network], unless overridden, then its own."""
+    """Yield (key path, table) for all of a node's network tables of one kind, such as its bonds or routes.
+
+    The shared tables in [network] come first, except those that the node overrides. The node's own tables follow.
+    """
     own = getattr(description.node[index], name)
-    names = {_get_table_identity(table) for table in own}
+    names = {_get_network_table_identifier(table) for table in own}
     for i, table in enumerate(getattr(description.network, name)):
-        if _get_table_identity(table) not in names:
+        if _get_network_table_identifier(table) not in names:
             yield ("network", name, i), table
     for i, table in enumerate(own):
         yield ("node", index, name, i), table
 
 
-def _get_table_identity(table: Any) -> Any:
-    """Return the name or route destination by which a node's table overrides one in [network]."""
+def _get_network_table_identifier(table: Any) -> Any:
+    """Return the interface name or route destination that identifies a network table.
+
+    A node's table overrides the shared table in [network] that has the same identifier.
+    """
     if isinstance(table, Route):
         return table.to
     return table.name or f"{table.parent}.{table.id}"
 
 
 def list_static_routes(description: Description, index: int, interfaces: list[Interface]) -> list[tuple[Path, Route]]:
-    """Return the paths and tables of a node's static routes, skipping shared routes whose router is this node."""
+    """Return (key path, table) for each static route of a node, except shared routes whose next hop is this node."""
     own = {address.ip for interface in interfaces for address in interface.all_addresses}
     every = merge_network_tables(description, index, "route")
     return [(path, route) for path, route in every if path[0] == "node" or route.via not in own]
 
 
 def find_route_interface(route: Route, interfaces: list[Interface], own: Interface) -> Interface | None:
-    """Return the interface of a route, or None if the route names an unknown interface.
+    """Return the interface that a static route uses, or None if the route names an unknown interface.
 
-    For a router address, this is the interface with the narrowest network that contains it, or else `own`.
+    If the next hop is an IP address, the interface with the smallest subnet containing it is chosen, or else `own`.
     """
     if isinstance(route.via, str):
         return next((interface for interface in interfaces if interface.name == route.via), None)
@@ -77,7 +83,7 @@ def _derive_route(path: Path, route: Route, carrier: Interface) -> InterfaceRout
     if isinstance(route.via, str):
         return InterfaceRoute(route.to, None, route.metric, False, path)
     # A kept IPv4 address has a network, even if the additional addresses are all /32.
-    is_alone = carrier.is_alone(route.via.version) and not (carrier.keep and route.via.version == 4)
+    is_alone = carrier.has_only_host_prefixes(route.via.version) and not (carrier.keep and route.via.version == 4)
     outside = is_alone and not (route.via.is_link_local or carrier.reaches(route.via))
     return InterfaceRoute(route.to, route.via, route.metric, outside, path)
 
@@ -95,7 +101,7 @@ def _build_interfaces(description: Description, index: int, node: Node) -> Itera
         uppers.append(own_vlan)
     above = _index_upper_interfaces(uppers)
     for made in lower:
-        _inherit_mtu(made, above)
+        _raise_mtu_for_upper_interfaces(made, above)
     if main.kind == EXISTING:
         yield main
     yield from _build_nics(here, node, nics, lower + uppers)
@@ -111,13 +117,13 @@ def _build_interfaces(description: Description, index: int, node: Node) -> Itera
 def _build_main_interfaces(
     description: Description, here: Path, node: Node, tables: list[Interface]
 ) -> tuple[Interface, Interface | None]:
-    """Return the main bridge (or the interface that replaces it) and the VLAN with the main address, if any."""
+    """Return a node's main bridge (or its substitute), and the VLAN that has the main IP address, if any."""
     network = description.network
     nic = node.nic or network.nic
     mtu = node.mtu or network.mtu
     vlan_id = node.address_vlan or network.address_vlan
     main: Interface | None
-    if not nic and not _configures_main_bridge(description, node):
+    if not nic and not _has_main_bridge_settings(description, node):
         main = Interface(EXISTING, "(existing)", here, keys={"name": "nic"})
     elif (node.address_on or network.address_on) == "nic" and nic:
         main = next((table for table in tables if table.name == nic), None)
@@ -152,8 +158,11 @@ def _build_main_interfaces(
     return main, None if carrier is main else carrier
 
 
-def _configures_main_bridge(description: Description, node: Node) -> bool:
-    """Return whether a key configures the main bridge. Even without `nic`, it is then derived for the checks."""
+def _has_main_bridge_settings(description: Description, node: Node) -> bool:
+    """Return whether the description has any setting for a node's main bridge.
+
+    If so, the bridge is derived even for a node without `nic`, so that the settings can be checked.
+    """
     explicit = {*description.network.list_explicit_keys(), *node.list_explicit_keys()}
     return node.address == "keep" or not explicit.isdisjoint(MAIN_BRIDGE_KEYS)
 
@@ -184,7 +193,7 @@ def _build_main_bridge(description: Description, here: Path, node: Node, nic: st
 
 
 def _derive_bridge_vlans(aware: bool | None, vlans: str | None) -> dict[str, Any]:
-    """Return the VLAN fields of a bridge's Interface."""
+    """Return a bridge's VLAN settings as keyword arguments for `Interface`."""
     return {
         "vlan_aware": bool(aware),
         "vlans": vlans or ALL_VLANS,
@@ -257,11 +266,11 @@ def _index_upper_interfaces(interfaces: list[Interface]) -> dict[str, list[Inter
     return above
 
 
-def _inherit_mtu(lower: Interface, above: dict[str, list[Interface]]) -> None:
-    """Raise the MTU of an interface without one to the largest MTU above 1500 that its upper interfaces need.
+def _raise_mtu_for_upper_interfaces(lower: Interface, above: dict[str, list[Interface]]) -> None:
+    """Give an interface without an explicit MTU the jumbo MTU that the bridges or VLANs on top of it need.
 
-    Bridges and VLANs without an MTU inherit that of their lower interface, so the other upper interfaces get an
-    explicit MTU that keeps them unchanged. The MTU is never lowered.
+    The other interfaces on top would inherit the larger MTU, so they get an explicit MTU that keeps them unchanged. An
+    MTU is never lowered.
     """
     uppers = above.get(lower.name, ())
     largest = max((_compute_needed_mtu(upper, above) or 0 for upper in uppers), default=0)
@@ -273,7 +282,7 @@ def _inherit_mtu(lower: Interface, above: dict[str, list[Interface]]) -> None:
 
 
 def _compute_needed_mtu(interface: Interface, above: dict[str, list[Interface]]) -> int | None:
-    """Return the MTU of an interface or, for a VLAN without one, the largest MTU on top of it."""
+    """Return an interface's MTU. For a VLAN without an MTU, return the largest MTU of the interfaces on top of it."""
     stated = []
     # An invalid description can contain a cycle.
     seen = set()
@@ -288,7 +297,10 @@ def _compute_needed_mtu(interface: Interface, above: dict[str, list[Interface]])
 
 
 def _build_nics(here: Path, node: Node, nics: list[Interface], others: list[Interface]) -> Iterator[Interface]:
-    """Yield a node's plain NICs: the one with the main address, those with a table, and those that others use."""
+    """Yield the physical NICs of a node that the description configures or mentions.
+
+    These are the NIC with the main IP address, NICs with their own table, and NICs that other interfaces use.
+    """
     nics += [
         Interface(
             "nic",
@@ -310,5 +322,5 @@ def _build_nics(here: Path, node: Node, nics: list[Interface], others: list[Inte
                 nics.append(Interface("nic", lower, other.path))
     above = _index_upper_interfaces(others)
     for nic in nics:
-        _inherit_mtu(nic, above)
+        _raise_mtu_for_upper_interfaces(nic, above)
         yield nic

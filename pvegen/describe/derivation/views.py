@@ -33,14 +33,14 @@ class Link:
 
 @dataclass(eq=False, repr=False)
 class NodeView:
-    """One node with all derived settings.
+    """One node with all its settings, including those derived from the rest of the description.
 
-    interfaces: lower interfaces come before those on top of them.
-    creates: whether the node creates the cluster.
-    member: the name of the node that it joins through, or None.
-    joined_by: the names of the nodes that join through it.
-    host_address: the address that its name resolves to, or None if only DNS knows it.
-    links: its corosync links; empty if the main address is the only link.
+    - `interfaces`: its network interfaces, with ports and parents before the interfaces on top of them.
+    - `creates`: whether this node creates the cluster.
+    - `member`: the name of the node through which it joins the cluster, or None.
+    - `joined_by`: the names of the nodes that join through this node.
+    - `host_address`: the IP address that its name resolves to, or None if only DNS has that address.
+    - `links`: its corosync links; empty if the main address is the only link.
     """
 
     index: int
@@ -57,7 +57,7 @@ class NodeView:
 
     @property
     def base(self) -> Interface:
-        """The main bridge, or the interface that replaces it with address_on = "nic" or without `nic`."""
+        """The node's main bridge, or the interface used instead if `address_on` is "nic" or `nic` is omitted."""
         return next(i for i in self.interfaces if i.main)
 
     @property
@@ -67,7 +67,7 @@ class NodeView:
 
     @property
     def manages_main_bridge(self) -> bool:
-        """Whether the script sets up the main address. Without `nic`, the node must already have it."""
+        """Whether the node's script configures its main IP address. If `nic` is omitted, the address must exist."""
         return self.main.kind != EXISTING
 
     @property
@@ -77,7 +77,10 @@ class NodeView:
 
     @cached_property
     def host(self) -> str:
-        """`host_address` as a string, or "" if only DNS knows it. Cached because every script contains it."""
+        """The IP address that the node's name resolves to, as a string, or "" if only DNS has that address.
+
+        The value is cached because every node's script contains it.
+        """
         return "" if self.host_address is None else str(self.host_address)
 
     @cached_property
@@ -113,7 +116,7 @@ class View:
         return next((n for n in self.nodes if n.name == name), None)
 
 
-def derive_view(description: Description) -> View:
+def derive_cluster_settings(description: Description) -> View:
     """Derive the complete settings of every node in a description."""
     first = description.node[0].name if description.node else ""
     numbers = assign_link_numbers(description)
@@ -134,7 +137,7 @@ def derive_view(description: Description) -> View:
             member=None if creates else (node.joins or first),
             host_address=host,
         )
-        view.links = _derive_node_links(description, numbers, view)
+        view.links = _derive_node_corosync_links(description, numbers, view)
         nodes.append(view)
     joined: dict[str | None, list[str]] = {}
     for view in nodes:
@@ -145,7 +148,10 @@ def derive_view(description: Description) -> View:
 
 
 def sort_nodes_in_run_order(nodes: list[NodeView]) -> list[NodeView]:
-    """Sort the nodes so that each comes after the member it joins through. Nodes that cannot join come last."""
+    """Sort the nodes so that each comes after the node through which it joins the cluster.
+
+    Nodes that cannot join come last.
+    """
     joiners: dict[str | None, list[NodeView]] = {}
     for node in nodes:
         joiners.setdefault(None if node.creates else node.member, []).append(node)
@@ -168,7 +174,7 @@ def find_addresses_in_network(view: NodeView, network: Any) -> list[Any]:
     return [address.ip for address in every if address.version == network.version and address.ip in network]
 
 
-def _derive_node_links(description: Description, numbers: list[int], view: NodeView) -> list[Link]:
+def _derive_node_corosync_links(description: Description, numbers: list[int], view: NodeView) -> list[Link]:
     """Return the node's end of each corosync link, or an empty list if there are no [[link]] tables."""
     if not description.link:
         return []

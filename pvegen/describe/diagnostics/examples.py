@@ -10,7 +10,7 @@ from typing import Any
 from pvegen.describe.document.source import Path
 from pvegen.describe.document.toml import format_toml_value, get_toml_type_name
 from pvegen.describe.model.declarations import REQUIRED, Key, Table
-from pvegen.describe.model.kinds import Kind, ListOf, is_value_of_kind
+from pvegen.describe.model.kinds import Kind, ListOf, is_valid_for_value_type
 from pvegen.describe.model.network import Network
 from pvegen.describe.model.placeholders import BROKEN
 
@@ -36,10 +36,10 @@ def suggest_example_value(key: Key, path: Path, data: dict[str, Any]) -> str:
 
 
 def suggest_table_lines(kind: type[Table], value: Any, path: Path, data: dict[str, Any]) -> list[str]:
-    """Return the lines of a table for which the user gave a single value.
+    """Return example TOML lines for a table, for an error where the user wrote a single value instead of the table.
 
-    The lines set the required keys (or else the first key), and use the value for the first key that accepts it. `path`
-    is the table's path in `data`, the entire description.
+    The lines set the table's required keys, or its first key if none is required. The user's value goes to the first
+    key that accepts it. `path` is the table's key path in `data`, the entire description.
     """
     required = [name for name, key in kind.KEYS.items() if key.default is REQUIRED and not isinstance(key.kind, type)]
     plain = bool(required) and (not isinstance(value, str) or (value.isascii() and value.isprintable()))
@@ -51,7 +51,7 @@ def suggest_table_lines(kind: type[Table], value: Any, path: Path, data: dict[st
             and not placed
             and isinstance(of, Kind)
             and get_toml_type_name(value) == of.base
-            and is_value_of_kind(of, value)
+            and is_valid_for_value_type(of, value)
         ):
             lines.append(f"{name} = {format_toml_value(value)}")
             placed = True
@@ -60,15 +60,23 @@ def suggest_table_lines(kind: type[Table], value: Any, path: Path, data: dict[st
     return lines
 
 
-def suggest_key_line(key: Key, path: Path, value: Any, data: dict[str, Any]) -> str:
-    """Return a line that sets the key at `path` to `value`, converted as needed, or else to an example."""
+def suggest_key_value_line(key: Key, path: Path, value: Any, data: dict[str, Any]) -> str:
+    """Return a suggested TOML line `key = value` for the key at `path`.
+
+    `value` is converted to the key's type if possible; otherwise an example value is used.
+    """
     if isinstance(key.kind, ListOf):
         items = re.split(r"[,;\s]+", value.strip()) if isinstance(value, str) else value
-        meant = [_coerce_to_kind(key.kind.item, item, data) for item in (items if isinstance(items, list) else [items])]
+        meant = [
+            _coerce_to_expected_type(key.kind.item, item, data)
+            for item in (items if isinstance(items, list) else [items])
+        ]
         right = None if None in meant or not meant else f"[{', '.join(map(str, meant))}]"
     else:
         assert isinstance(key.kind, Kind)
-        right = _coerce_to_kind(key.kind, value[0] if isinstance(value, list) and len(value) == 1 else value, data)
+        right = _coerce_to_expected_type(
+            key.kind, value[0] if isinstance(value, list) and len(value) == 1 else value, data
+        )
     shown = right is not None and right.isprintable() and len(right) <= _LONGEST_VALUE
     return f"{path[-1]} = {right if shown else suggest_example_value(key, path, data)}"
 
@@ -80,19 +88,26 @@ def could_accept_value(key: Key, value: Any, data: dict[str, Any]) -> bool:
     of = key.kind.item if isinstance(key.kind, ListOf) else key.kind
     items = value if isinstance(value, list) and isinstance(key.kind, ListOf) else [value]
     return all(
-        get_toml_type_name(item) in of.base.split(" or ") or _coerce_to_kind(of, item, data) is not None
+        get_toml_type_name(item) in of.base.split(" or ") or _coerce_to_expected_type(of, item, data) is not None
         for item in items
     )
 
 
-def _coerce_to_kind(kind: Kind, value: Any, data: dict[str, Any]) -> str | None:
-    """Return a value in TOML syntax, converting its type or adding a prefix length as needed, or None if invalid."""
+def _coerce_to_expected_type(kind: Kind, value: Any, data: dict[str, Any]) -> str | None:
+    """Convert a value to the type that a key expects, and return it in TOML syntax, or None if that is impossible.
+
+    An IP address gets a prefix length if it needs one.
+    """
     guesses: list[Any] = [value, parse_bool(value)]
     if isinstance(value, str):
         prefix = 64 if ":" in value else _guess_prefix_length(data)
         guesses += [int(value) if re.fullmatch("[0-9]{1,9}", value) else None, f"{value}/{prefix}"]
     for guess in guesses:
-        if guess is not None and get_toml_type_name(guess) in kind.base.split(" or ") and is_value_of_kind(kind, guess):
+        if (
+            guess is not None
+            and get_toml_type_name(guess) in kind.base.split(" or ")
+            and is_valid_for_value_type(kind, guess)
+        ):
             return format_toml_value(guess)
     return None
 
@@ -103,7 +118,7 @@ def parse_bool(value: Any) -> bool | None:
 
 
 def _guess_prefix_length(data: dict[str, Any]) -> int:
-    """Return the prefix length of the first node address that has one, or else 24."""
+    """Return the prefix length of the first node address that is in CIDR notation, or 24 if there is none."""
     nodes = [node.get("address") for node in _as_table_list(data.get("node")) if isinstance(node, dict)]
     stated = list(_parse_ipv4_addresses([address for address in nodes if "/" in str(address)]))
     return stated[0].network.prefixlen if stated else 24

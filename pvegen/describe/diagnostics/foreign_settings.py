@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 
 from pvegen.describe.document.toml import format_toml_value
 from pvegen.describe.model.declarations import Table
-from pvegen.describe.model.kinds import NIC, is_value_of_kind
+from pvegen.describe.model.kinds import NIC, is_valid_for_value_type
 from pvegen.diagnostic import GlossaryTerm, VerbatimText
 
 _MASKS = ("netmask", "mask", "prefix", "prefixlen", "prefix_length")
@@ -24,7 +24,10 @@ _NO_ADDRESS = frozenset({"dhcp", "auto", "automatic", "dynamic", "slaac", "stati
 
 
 class ForeignSetting(NamedTuple):
-    """A setting in another program's style: the error code, the key used, the key meant, and the message values."""
+    """A setting that the user wrote in another program's style, such as a separate `netmask`.
+
+    It holds the error code, the key that was written, the key that was meant, and the values for the error message.
+    """
 
     code: str
     key: str
@@ -35,9 +38,10 @@ class ForeignSetting(NamedTuple):
 def correct_foreign_settings(
     kind: type[Table], table: str, data: dict[str, Any], bonds: Callable[[], set[str]] = set
 ) -> Iterator[ForeignSetting]:
-    """Yield the foreign settings in a table, and replace each in `data` with its equivalent if that is certain.
+    """Yield the settings of a TOML table that are written in another program's style, such as a separate `netmask`.
 
-    `table` is the table name, such as "node.bond". `bonds` returns the bond names that are already taken.
+    Each is replaced in `data` with its pvegen equivalent if that is unambiguous. `table` is the table name, such as
+    "node.bond". `bonds` returns the bond names that are already taken.
     """
     keys = kind.KEYS
     for name in [name for name in _MASKS if name in data and name not in keys]:
@@ -66,8 +70,8 @@ def correct_foreign_settings(
         yield ForeignSetting("PVE101", name, "", {"right": VerbatimText(f"{name}_name = {format_toml_value(value)}")})
 
 
-def correct_nodes_listed_by_name(data: dict[str, Any]) -> ForeignSetting | None:
-    """Convert a table of lines such as pve1 = "10.0.0.251/24" to [[node]] tables after the existing ones."""
+def convert_name_address_pairs_to_nodes(data: dict[str, Any]) -> ForeignSetting | None:
+    """Convert lines such as `pve1 = "10.0.0.251/24"` to [[node]] tables, placed after any existing ones."""
     there = data.get("node", [])
     for name in ("node", "nodes", "hosts"):
         table = data.get(name)
@@ -103,13 +107,13 @@ def _is_address(value: Any) -> bool:
         return False
 
 
-def is_address_method(value: Any) -> bool:
+def is_address_assignment_method(value: Any) -> bool:
     """Return whether a value names a way to get an address, such as "dhcp", instead of an address."""
     return isinstance(value, str) and value.strip().lower() in _NO_ADDRESS
 
 
 def _is_nic(value: str) -> bool:
-    return is_value_of_kind(NIC, value)
+    return is_valid_for_value_type(NIC, value)
 
 
 def _merge_netmask_into_address(name: str, data: dict[str, Any]) -> ForeignSetting:
@@ -138,14 +142,14 @@ def _split_interface_names(value: Any) -> list[str]:
     """Return the interface names in a list or in a string of several names, or else an empty list."""
     if isinstance(value, str):
         value = re.split(r"[,;\s]+", value.strip())
-        return value if len(value) > 1 and all(is_value_of_kind(NIC, nic) for nic in value) else []
+        return value if len(value) > 1 and all(is_valid_for_value_type(NIC, nic) for nic in value) else []
     return value if isinstance(value, list) and all(isinstance(nic, str) for nic in value) else []
 
 
 def _convert_nics_to_bond(
     name: str, meant: str, table: str, nics: list[str], bonds: set[str], data: dict[str, Any]
 ) -> ForeignSetting:
-    """Suggest a bond for a list of NICs given where one interface is expected. `meant` is the key to use."""
+    """Suggest a bond where the user listed several NICs but one interface is expected. `meant` is the correct key."""
     from pvegen.catalogue import escape_unprintable
 
     shown = ", ".join(escape_unprintable(f'"{nic[:_LONGEST_NAME]}"') for nic in nics[:_MOST_NICS])

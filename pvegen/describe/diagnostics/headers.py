@@ -30,10 +30,10 @@ def guess_intended_header(line: str) -> str | None:
 
 
 def find_missing_headers(lines: list[str]) -> dict[int, str]:
-    """Map each row that needs a header above it to that header.
+    """Find the places where the user forgot a TOML table header, and return {line index: missing header}.
 
-    A header is missing where consecutive keys form a complete table, and the current table either does not accept them
-    or already has them.
+    A header is missing where consecutive keys form a complete table, and the current table either does not accept those
+    keys or already has them.
     """
     kinds = {header.strip("[]"): (header, kind) for header, kind, _ in list_tables()}
     there = {found[1] for line in lines if (found := _HEADER.fullmatch(line))}
@@ -55,7 +55,7 @@ def find_missing_headers(lines: list[str]) -> dict[int, str]:
 
 
 def find_misnamed_headers(lines: list[str]) -> dict[int, str]:
-    """Map the rows of headers that name an object, such as [pve1] or [storage.nas], to the corrected lines."""
+    """Find TOML headers that contain an object's name, such as [storage.nas]. Return {line index: corrected lines}."""
     kinds = {header.strip("[]"): kind for header, kind, _ in list_tables()}
     known = [name.rpartition(".")[2] for name in kinds if name]
     outer = {name for name in kinds if name in Description.KEYS} - {"node"}
@@ -90,7 +90,10 @@ def _rewrite_named_header(table: str, kind: type[Table], name: str, keys: set[st
 
 
 def find_plural_headers(lines: list[str]) -> dict[int, str]:
-    """Map the rows of plural headers such as [[nodes]] to the singular, if nested tables use the singular."""
+    """Find plural TOML headers such as [[nodes]] whose nested tables use the singular.
+
+    Return {line index: singular header}.
+    """
     headers = {row: found[1] for row, line in enumerate(lines) if (found := _HEADER.fullmatch(line))}
     owners = {name.partition(".")[0] for name in headers.values() if "." in name} & SEVERAL
     return {row: f"[[{name[:-1].lower()}]]" for row, name in headers.items() if name[:-1].lower() in owners - {name}}
@@ -109,7 +112,10 @@ def _iter_consecutive_keys(lines: list[str], row: int) -> Iterator[str]:
 
 
 def _find_tables_accepting_keys(keys: set[str], there: set[str]) -> Iterator[tuple[str, type[Table]]]:
-    """Yield the tables that accept all of `keys` and require no others, except single tables already in `there`."""
+    """Yield the description tables for which `keys` would be a valid and complete set of keys.
+
+    A table that may appear only once is skipped if its name is already in `there`.
+    """
     for name, is_single, kind, needed in _list_required_keys_by_table() if len(keys) > 1 else ():
         if needed <= keys and keys <= kind.KEYS.keys() and not (is_single and name in there):
             yield name, kind
@@ -124,7 +130,10 @@ def _list_required_keys_by_table() -> list[tuple[str, bool, type[Table], set[str
 
 
 def _pick_likeliest_table(current: str, candidates: dict[str, type[Table]]) -> str | None:
-    """Choose among candidate tables: the current kind, a node, or the only top-level one. None if uncertain."""
+    """Guess which TOML table some keys without a header belong to, or return None if that is ambiguous.
+
+    The order of preference is: another table like the current one, [[node]], the only top-level candidate.
+    """
     outer = [name for name in candidates if name in Description.KEYS]
     if current in candidates and outer in ([], [current]):
         return current

@@ -57,8 +57,8 @@ def detect_foreign_format(text: str) -> str | None:
     return "YAML" if len(lines) > 1 and all(_YAML.match(line) for line in lines) else None
 
 
-def diagnose_line_prefixes(source: Source) -> Diagnostic | None:
-    """Return an error if every line starts with a line number or a quote mark."""
+def diagnose_pasted_line_prefixes(source: Source) -> Diagnostic | None:
+    """Return an error if every line of a pasted text starts with a line number or a quote mark."""
     lines = [line for line in source.lines if line.strip()]
     if len(lines) < 3 or not all(map(_MARK.match, lines)):
         return None
@@ -70,7 +70,7 @@ def diagnose_line_prefixes(source: Source) -> Diagnostic | None:
 
 
 def strip_line_prefixes(lines: list[str]) -> dict[int, str]:
-    """Map the rows that have a line number or a quote mark to their text without it."""
+    """Return {line index: text without the prefix} for pasted lines that start with a line number or a quote mark."""
     return {row: line[found.end() :] for row, line in enumerate(lines) if (found := _MARK.match(line))}
 
 
@@ -79,7 +79,7 @@ def diagnose_pasted_interface(source: Source, place: Place) -> Diagnostic | None
     rows = _find_interface_block(source.lines, place.line - 1)
     if not rows:
         return None
-    if _VARIABLE.fullmatch(source.lines[rows[0]]) and not _are_interface_variables(
+    if _VARIABLE.fullmatch(source.lines[rows[0]]) and not _has_interface_config_variables(
         source.lines[rows[0] : rows[-1] + 1]
     ):
         return None
@@ -91,7 +91,7 @@ def diagnose_pasted_interface(source: Source, place: Place) -> Diagnostic | None
     return Diagnostic("PVE047", source, place=place, facts=facts)
 
 
-def _are_interface_variables(lines: list[str]) -> bool:
+def _has_interface_config_variables(lines: list[str]) -> bool:
     """Return whether shell-style variable assignments include settings of a network interface."""
     known = {*_MASKS, *_OTHERS, *(name for names in _KEYS.values() for name in names)}
     names = (found[1].lower().replace("_", "-") for line in lines if (found := _VARIABLE.fullmatch(line)))
@@ -135,8 +135,11 @@ def diagnose_foreign_comment(source: Source, place: Place) -> Diagnostic | None:
     return Diagnostic("PVE052", source, place=place, facts={"right": f"# {found[1]}".rstrip()})
 
 
-def translate_pasted_interface(lines: list[str], row: int) -> tuple[list[int], list[str]]:
-    """Return the rows of the interface configuration at `row`, and the keys it replaces in the current table."""
+def translate_pasted_interface_config(lines: list[str], row: int) -> tuple[list[int], list[str]]:
+    """Translate an ifupdown or etcnet configuration that was pasted into the description at line index `row`.
+
+    Return its line indexes, and the TOML lines that replace it in the current table.
+    """
     rows = _find_interface_block(lines, row)
     headers = [(number, found[1]) for number, line in enumerate(lines) if (found := _HEADER.fullmatch(line))]
     above = [(number, name) for number, name in headers if number < row]

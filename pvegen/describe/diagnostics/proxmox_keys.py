@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from pvegen.describe.diagnostics.examples import suggest_key_line
+from pvegen.describe.diagnostics.examples import suggest_key_value_line
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.characters import Fault
 from pvegen.describe.model.declarations import Table
@@ -56,17 +56,20 @@ _UNMANAGED_OPTIONS = {
 _ADVICE = {("backup", "all"): "no_all_guests", ("group", "users"): "no_members", ("group", "members"): "no_members"}
 
 
-def find_renamed_option(kind: type[Table], path: Path, name: str) -> str | None:
-    """Return the key that the table at `path` uses for the Proxmox VE option `name`, or None."""
-    table, option = _normalize_names(path, name)
+def find_key_for_proxmox_option(kind: type[Table], path: Path, name: str) -> str | None:
+    """Return pvegen's key for the Proxmox VE option `name` in the description table at `path`, or None."""
+    table, option = _normalize_table_and_option_name(path, name)
     key = _RENAMED_OPTIONS.get(table, {}).get(option)
     # Tables such as [[group]] and [[ha.group]] share the last part of their header.
     return key if key in kind.KEYS else None
 
 
 def diagnose_proxmox_option(kind: type[Table], path: Path, name: str, value: Any, data: dict[str, Any]) -> Fault | None:
-    """Return the error for a Proxmox VE option that maps to several keys or to none, or None for other names."""
-    table, option = _normalize_names(path, name)
+    """Return the error for a Proxmox VE option name that has no single equivalent key in a pvegen description.
+
+    Return None if the name is not such an option.
+    """
+    table, option = _normalize_table_and_option_name(path, name)
     if advice := _ADVICE.get((format_table_name(path), option)):
         return Fault("PVE152", {"advice": GlossaryTerm(advice)})
     if option in _UNMANAGED_OPTIONS.get(table, "").split():
@@ -74,18 +77,21 @@ def diagnose_proxmox_option(kind: type[Table], path: Path, name: str, value: Any
     keys = _PROPERTY_OPTIONS.get((table, option))
     if keys is None:
         return None
-    values = _translate_properties(value, keys)
-    lines = [suggest_key_line(kind.KEYS[key], (*path, key), one, data) for key, one in values.items()]
+    values = _translate_property_string(value, keys)
+    lines = [suggest_key_value_line(kind.KEYS[key], (*path, key), one, data) for key, one in values.items()]
     return Fault("PVE156", {"right": VerbatimText("\n".join(lines)), "keys": list(values)}) if lines else None
 
 
-def _normalize_names(path: Path, name: str) -> tuple[str, str]:
+def _normalize_table_and_option_name(path: Path, name: str) -> tuple[str, str]:
     """Return the table name and the option name in the form that the lookup tables use."""
     return format_table_name(path).rpartition(".")[2], name.lower().replace("-", "_")
 
 
-def _translate_properties(value: Any, keys: dict[str, str]) -> dict[str, Any]:
-    """Map the properties of an option to keys. If none is known, return the first key without a value."""
+def _translate_property_string(value: Any, keys: dict[str, str]) -> dict[str, Any]:
+    """Convert a Proxmox VE property string, such as "keep-last=3,keep-daily=7", to pvegen keys and values.
+
+    If no property is recognized, return the first of `keys` without a value.
+    """
     if not isinstance(value, dict):
         # In `migration: insecure,network=...`, a part without a name is the type.
         parts = (part.strip().rpartition("=") for part in str(value).split(","))

@@ -49,8 +49,11 @@ def diagnose_typographic_quotes(source: Source, place: Place) -> Diagnostic | No
     return Diagnostic("PVE035", source, place=place, facts=facts)
 
 
-def diagnose_backslash(source: Source, place: Place) -> Diagnostic:
-    """Return the error for an invalid escape, with the backslash removed, doubled or changed to a slash."""
+def diagnose_invalid_escape(source: Source, place: Place) -> Diagnostic:
+    """Return the error for an invalid escape in a TOML string, with a suggested fix.
+
+    The fix removes the backslash, doubles it or changes it to a slash.
+    """
     line = source.lines[place.line - 1]
     at = line.rfind("\\", 0, place.column)
     right = re.sub(r"\\", "", re.sub(r"(?<=\d)\\(?=\d+[\"'])", "/", line)).strip()

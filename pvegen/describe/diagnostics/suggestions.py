@@ -11,7 +11,7 @@ from pvegen.describe.document.source import Path
 from pvegen.describe.document.toml import parse_toml
 from pvegen.describe.model import kinds
 from pvegen.describe.model.declarations import Key, Table
-from pvegen.describe.model.kinds import Kind, is_value_of_kind
+from pvegen.describe.model.kinds import Kind, is_valid_for_value_type
 from pvegen.describe.model.lookup import format_table_name, render_required_keys
 from pvegen.diagnostic import VerbatimText
 from pvegen.targets import Targets, suggestions
@@ -25,13 +25,13 @@ def diagnose_missing_key(key: Key, path: Path, data: dict[str, Any], targets: Ta
     if isinstance(key.kind, type):
         lines = render_required_keys(key.kind)
         if key.many:
-            return "PVE115", {"example": _make_sample(lines)}
+            return "PVE115", {"example": _join_example_lines(lines)}
         stated = [line for line in lines if not line.startswith("target")]
-        return "PVE114", {"example": _make_sample([*stated, *suggestions.format_target_choices(targets)])}
+        return "PVE114", {"example": _join_example_lines([*stated, *suggestions.format_target_choices(targets)])}
     if key.kind is kinds.TARGET:
-        return "PVE143", {"choice": _make_sample(suggestions.format_target_choices(targets))}
+        return "PVE143", {"choice": _join_example_lines(suggestions.format_target_choices(targets))}
     if isinstance(key.kind, Kind) and "enum" in key.kind.schema:
-        return "PVE143", {"choice": _make_sample([f'{path[-1]} = "{word}"' for word in key.kind.schema["enum"]])}
+        return "PVE143", {"choice": _join_example_lines([f'{path[-1]} = "{word}"' for word in key.kind.schema["enum"]])}
     if path == ("format",):
         return "PVE149", {"example": VerbatimText(f"format = {key.example}")}
     return "PVE110", {
@@ -41,7 +41,10 @@ def diagnose_missing_key(key: Key, path: Path, data: dict[str, Any], targets: Ta
 
 
 def suggest_tables_for_value(key: Key, path: Path, value: Any, data: dict[str, Any]) -> VerbatimText:
-    """Return the lines of the table that should replace a value, or of one table for each item of a list."""
+    """Return suggested TOML lines for a place where the user wrote a plain value instead of a table.
+
+    If the value is a list, one table is suggested for each item.
+    """
     assert isinstance(key.kind, type)
     kind: type[Table] = key.kind
     name, first = next(iter(kind.KEYS.items()))
@@ -54,11 +57,14 @@ def suggest_tables_for_value(key: Key, path: Path, value: Any, data: dict[str, A
         table = suggest_table_lines(kind, item, (*path, len(made)), {**data, str(path[0]): made})
         lines += [header, *table]
         made.append(parse_toml("\n".join(table)))
-    return _make_sample(lines)
+    return _join_example_lines(lines)
 
 
 def suggest_target(value: str, targets: Targets) -> dict[str, Any]:
-    """Return the message values that suggest a target for an invalid target name, or {} if none is close."""
+    """Suggest a supported OS name for an invalid `target` setting.
+
+    Return the values for the error message, or {} if no supported name is similar.
+    """
     meant = suggestions.guess_target_name(value, targets)
     return {"nearest": meant, "known": targets.list_names()} if meant else {}
 
@@ -74,7 +80,7 @@ _CHOICES = {
 
 
 def suggest_choice(value: str, words: Sequence[str]) -> str | None:
-    """Return the valid choice for which `value` is a synonym or a different case, or None."""
+    """Return the allowed value that the user probably meant by a synonym or different capitalization, or None."""
     meant = _CHOICES.get(value.lower(), value.lower())
     return meant if meant in words else None
 
@@ -89,7 +95,7 @@ def suggest_host_name(value: str, data: dict[str, Any]) -> str:
         address = value.partition("/")[0]
         found = [node.get("name") for node in nodes if str(node.get("address")).partition("/")[0] == address]
         return next(
-            (name for name in found if isinstance(name, str) and is_value_of_kind(kinds.NODE_NAME, name)), "pve1"
+            (name for name in found if isinstance(name, str) and is_valid_for_value_type(kinds.NODE_NAME, name)), "pve1"
         )
     return re.sub(r"[^a-z0-9-]+", "-", value.partition(".")[0].lower())[:63].strip("-") or "pve1"
 
@@ -106,15 +112,20 @@ def iter_bond_names(path: Path, data: dict[str, Any]) -> Iterator[str]:
 
 
 def split_into_list_items(kind: Kind, value: Any) -> list[str]:
-    """Return the list items meant by a single value. A string is split only if that makes all parts valid."""
+    """Turn a single value that the user wrote instead of a list into the list items that were probably meant.
+
+    A string is split only if all of its parts are valid items.
+    """
     if not isinstance(value, str):
         return [str(value)]
     parts = re.split(r"[,;\s]+", value.strip())
     meant = (
-        parts if not is_value_of_kind(kind, value) and all(is_value_of_kind(kind, part) for part in parts) else [value]
+        parts
+        if not is_valid_for_value_type(kind, value) and all(is_valid_for_value_type(kind, part) for part in parts)
+        else [value]
     )
     return [f'"{item}"' for item in meant]
 
 
-def _make_sample(lines: list[str]) -> VerbatimText:
+def _join_example_lines(lines: list[str]) -> VerbatimText:
     return VerbatimText("\n".join(lines))

@@ -12,7 +12,7 @@ from pvegen.describe.diagnostics import pasted_text
 from pvegen.describe.diagnostics.headers import guess_intended_header
 from pvegen.describe.diagnostics.quotes import (
     ANY_PAIR,
-    diagnose_backslash,
+    diagnose_invalid_escape,
     diagnose_typographic_quotes,
     diagnose_unclosed_string,
 )
@@ -85,8 +85,8 @@ def diagnose_syntax_error(source: Source, error: Exception) -> Diagnostic:
     words = words[: found.start()]
     place = _locate_parser_error(source, found)
     copied = (
-        _diagnose_copy_artifacts(source, place)
-        or pasted_text.diagnose_line_prefixes(source)
+        _diagnose_copy_paste_artifacts(source, place)
+        or pasted_text.diagnose_pasted_line_prefixes(source)
         or pasted_text.diagnose_pasted_interface(source, place)
     )
     if (
@@ -112,16 +112,16 @@ def diagnose_syntax_error(source: Source, error: Exception) -> Diagnostic:
         found_there = (
             _diagnose_trailing_text(source, place)
             or diagnose_typographic_quotes(source, place)
-            or _diagnose_several_statements(source, place)
+            or _diagnose_several_keys_on_one_line(source, place)
             or _diagnose_unquoted_string(source, place)
         )
         return found_there or Diagnostic(code, source, place=place)
     if code == "PVE021":
-        return _diagnose_single_brackets(source, place) or _diagnose_repeated_key(source, place)
+        return _diagnose_mixed_header_brackets(source, place) or _diagnose_repeated_key(source, place)
     if code == "PVE022":
         return diagnose_unclosed_string(source, place)
     if code == "PVE025":
-        return diagnose_backslash(source, place)
+        return diagnose_invalid_escape(source, place)
     if code == "PVE026":
         return _diagnose_missing_equals_sign(source, place)
     if code == "PVE027":
@@ -153,7 +153,7 @@ def _diagnose_unquoted_string(source: Source, place: Place) -> Diagnostic | None
     if bare is None or len(line) > 1000:
         return None
     key, value = bare[1], bare[2]
-    if value.lower() in _NULL_WORDS and not _is_choice(key, value.lower()):
+    if value.lower() in _NULL_WORDS and not _is_allowed_value_for_key(key, value.lower()):
         return Diagnostic("PVE132", source, place=place, facts={"key": key})
     start, end = bare.span(2)
     end += line[end : end + 1] in ('"', "'")
@@ -168,15 +168,15 @@ def _diagnose_unquoted_string(source: Source, place: Place) -> Diagnostic | None
     return Diagnostic("PVE032", source, place=place, facts={"key": key, "value": value, "right": right})
 
 
-def _is_choice(key: str, word: str) -> bool:
-    """Return whether `word` is a valid choice for any key with this name."""
+def _is_allowed_value_for_key(key: str, word: str) -> bool:
+    """Return whether `word` is among the allowed values of any description key with this name."""
     kinds = (
         known.kind.item if isinstance(known.kind, ListOf) else known.kind for _, known in find_tables_with_key(key)
     )
     return any(word in kind.schema.get("enum", ()) for kind in kinds if isinstance(kind, Kind))
 
 
-def _diagnose_copy_artifacts(source: Source, place: Place) -> Diagnostic | None:
+def _diagnose_copy_paste_artifacts(source: Source, place: Place) -> Diagnostic | None:
     """Return an error for a non-ASCII space, a git conflict marker or a Markdown code fence."""
     line = source.lines[place.line - 1]
     if BLANK.match(line, place.column - 1):
@@ -187,7 +187,7 @@ def _diagnose_copy_artifacts(source: Source, place: Place) -> Diagnostic | None:
 
 
 def _diagnose_trailing_text(source: Source, place: Place) -> Diagnostic | None:
-    """Return an error if a value is followed by a comma, a semicolon or a foreign comment."""
+    """Return an error if a TOML value is followed by a comma, a semicolon or a comment in another language's syntax."""
     line, right = source.lines[place.line - 1], source.lines[place.line - 1][: place.column - 1].strip()
     found = _ENDS_IN_COMMA.match(line, place.column - 1)
     if found is None and (found := _OTHER_COMMENT.match(line, place.column - 1)):
@@ -197,7 +197,7 @@ def _diagnose_trailing_text(source: Source, place: Place) -> Diagnostic | None:
     return Diagnostic("PVE037", source, place=place, facts={"mark": found[1], "right": right})
 
 
-def _diagnose_several_statements(source: Source, place: Place) -> Diagnostic | None:
+def _diagnose_several_keys_on_one_line(source: Source, place: Place) -> Diagnostic | None:
     """Return an error if a line sets several keys, with a suggestion that has one line for each."""
     line = source.lines[place.line - 1]
     if len(line) > 1000 or not line.isprintable() or not (found := re.fullmatch(_PAIRS, line)):
@@ -261,7 +261,7 @@ def _find_unclosed_list(source: Source, place: Place) -> Place | None:
     return None
 
 
-def _diagnose_single_brackets(source: Source, place: Place) -> Diagnostic | None:
+def _diagnose_mixed_header_brackets(source: Source, place: Place) -> Diagnostic | None:
     """Return an error if a table appears both as [name] and as [[name]]."""
     row = place.line - 1
     above = [line.split("#")[0].strip() for line in source.lines[:row]]

@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 from pvegen.describe.diagnostics import suggestions
-from pvegen.describe.diagnostics.examples import could_accept_value, suggest_key_line
-from pvegen.describe.diagnostics.proxmox_keys import diagnose_proxmox_option, find_renamed_option
+from pvegen.describe.diagnostics.examples import could_accept_value, suggest_key_value_line
+from pvegen.describe.diagnostics.proxmox_keys import diagnose_proxmox_option, find_key_for_proxmox_option
 from pvegen.describe.diagnostics.unsupported_keys import diagnose_unsupported_key
 from pvegen.describe.document.source import Path
 from pvegen.describe.document.toml import format_toml_value, get_toml_type_name
@@ -16,7 +16,7 @@ from pvegen.describe.model.declarations import Key, Table
 from pvegen.describe.model.description import Cluster, Description
 from pvegen.describe.model.lookup import SEVERAL, find_tables_with_key, format_table_name
 from pvegen.diagnostic import GlossaryTerm, VerbatimText
-from pvegen.pve.collections import load_collections
+from pvegen.pve.collections import load_cluster_object_kinds
 from pvegen.targets import Targets
 
 # Finding the closest name is slow, so only this many unknown keys get a suggestion.
@@ -75,11 +75,14 @@ def _is_cluster_table_array(path: Path) -> bool:
     """Return whether a path is in a cluster-wide array of tables, such as storages or users."""
     top = str(path[0]) if path else ""
     is_list = top in SEVERAL - {"node", "link"}
-    return is_list or any(name.startswith(f"{top}.") for name in load_collections())
+    return is_list or any(name.startswith(f"{top}.") for name in load_cluster_object_kinds())
 
 
 class UnknownKeyExplainer:
-    """Explains the unknown keys of one description, whose TOML data is `data`. The number of suggestions is limited."""
+    """Builds the errors and "did you mean" hints for unknown keys in one description file.
+
+    `data` is the file's parsed TOML. The number of suggestions per file is limited.
+    """
 
     def __init__(self, data: dict[str, Any], targets: Targets) -> None:
         self._suggestions = 0
@@ -94,26 +97,26 @@ class UnknownKeyExplainer:
             return [Fault("PVE134" if name else "PVE133", {})], None
         if any(isinstance(word, str) and word.lower().startswith(_OPEN_VSWITCH) for word in (name, data[name])):
             return [Fault("PVE357", {"name": name})], None
-        if wrong := characters.find_character_faults(name):
+        if wrong := characters.find_invalid_characters(name):
             likely = characters.replace_lookalike_letters(name)
             return wrong, likely if likely in kind.KEYS else None
-        if renamed := find_renamed_option(kind, path, name):
+        if renamed := find_key_for_proxmox_option(kind, path, name):
             misspelt, meant = self._diagnose_misspelt_key(
                 kind.KEYS[renamed], (*path, renamed), data[name], renamed not in data
             )
             return [misspelt], meant
         if fault := diagnose_proxmox_option(kind, path, name, data[name], self._data):
             return [fault], next(iter(fault.facts.get("keys", ())), None)
-        if fault := diagnose_unsupported_key(path, name, data[name], self._data) or self._diagnose_tables_listed_as_key(
-            kind, path, name, data[name]
-        ):
+        if fault := diagnose_unsupported_key(
+            path, name, data[name], self._data
+        ) or self._diagnose_list_instead_of_tables(kind, path, name, data[name]):
             return [fault], None
         fault, meant = self._diagnose_similar_key(kind, path, name, data)
         return [
             fault or Fault("PVE103", {"known": list(kind.KEYS), "table": format_table_name(path) or "cluster"})
         ], meant
 
-    def _diagnose_tables_listed_as_key(self, kind: type[Table], path: Path, name: str, value: Any) -> Fault | None:
+    def _diagnose_list_instead_of_tables(self, kind: type[Table], path: Path, name: str, value: Any) -> Fault | None:
         """Return an error if a key lists objects that need their own tables, such as nodes or storages."""
         if get_toml_type_name(value) in ("table", "tables"):
             return None
@@ -139,12 +142,15 @@ class UnknownKeyExplainer:
         if isinstance(key.kind, type):
             header = format_table_name((*path, name))
             return VerbatimText(f"[[{header}]]" if key.many else f"[{header}]")
-        return VerbatimText(suggest_key_line(key, (*path, name), value, self._data))
+        return VerbatimText(suggest_key_value_line(key, (*path, name), value, self._data))
 
     def _diagnose_similar_key(
         self, kind: type[Table], path: Path, name: str, data: dict[str, Any]
     ) -> tuple[Fault | None, str | None]:
-        """Look for a similar key in this table or another one. Return the error and the key meant, or None for each."""
+        """Look for a valid key that resembles an unknown key, in the same TOML table or in another.
+
+        Return (the error, the key that was probably meant). Either can be None.
+        """
         value = data[name]
         # Never suggest a table for a value, or a value for a table.
         is_table = get_toml_type_name(value) in ("table", "tables")
@@ -157,7 +163,7 @@ class UnknownKeyExplainer:
         elsewhere = [header for header, key in find_tables_with_key(name) if isinstance(key.kind, type) == is_table]
         if synonym:
             # Prefer the nodes' own network to SDN tables with the same key.
-            elsewhere = [header for header in elsewhere if header.strip("[]") not in load_collections()]
+            elsewhere = [header for header in elsewhere if header.strip("[]") not in load_cluster_object_kinds()]
         free = [key for key in kind.KEYS if key not in data]
         nearest = synonym if synonym in free else self._find_nearest_name(name, free, _TYPO_SIMILARITY)
         if nearest is None and synonym in kind.KEYS:
@@ -200,7 +206,10 @@ class UnknownKeyExplainer:
         )
 
     def _diagnose_misspelt_key(self, key: Key, path: Path, value: Any, is_free: bool) -> tuple[Fault, str | None]:
-        """Return the error for a misspelling of the key at `path`. `is_free` is false if that key is already set."""
+        """Return the error for a misspelled key.
+
+        `path` is the correct key. `is_free` is false if the correct key is already set.
+        """
         nearest = str(path[-1])
         if not is_free and not key.many:
             return Fault("PVE135", {"nearest": nearest}), nearest
@@ -212,7 +221,7 @@ class UnknownKeyExplainer:
     def _diagnose_misplaced_key(
         self, kind: type[Table], path: Path, name: str, value: Any, elsewhere: list[str]
     ) -> tuple[Fault, str | None]:
-        """Return the error for a key that is valid only in the tables whose headers are in `elsewhere`."""
+        """Return the error for a key in the wrong TOML table. `elsewhere` lists the tables that accept the key."""
         if get_toml_type_name(value) in ("table", "tables"):
             if path == (name,) and isinstance(value, dict) and (line := _suggest_dotted_key_line(value)):
                 return Fault("PVE101", {"right": line}), next((key for key in value if key in kind.KEYS), None)

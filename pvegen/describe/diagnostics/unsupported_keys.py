@@ -7,7 +7,7 @@ from typing import Any
 from pvegen.describe.document.source import Path
 from pvegen.describe.document.toml import format_toml_value
 from pvegen.describe.model.characters import Fault
-from pvegen.describe.model.kinds import is_value_of_kind
+from pvegen.describe.model.kinds import is_valid_for_value_type
 from pvegen.describe.model.kinds_cluster import MAIL
 from pvegen.describe.model.lookup import SEVERAL, format_table_name
 from pvegen.describe.model.placeholders import AGAIN
@@ -47,11 +47,11 @@ def diagnose_unsupported_key(path: Path, name: str, value: Any, data: dict[str, 
 
 
 def _build_root_email_sample(value: Any, data: dict[str, Any]) -> VerbatimText:
-    """Return the lines that set root's mail address, without a header if root@pam is already described."""
+    """Return example TOML lines that set root's email address, without a header if root@pam has a table."""
     address = value[0] if isinstance(value, list) and value else value
     stated = (
         format_toml_value(address)
-        if isinstance(address, str) and is_value_of_kind(MAIL, address)
+        if isinstance(address, str) and is_valid_for_value_type(MAIL, address)
         else '"admin@example.org"'
     )
     users = data.get("user")

@@ -16,16 +16,20 @@ _KEYS = frozenset({"bare_key", "quoted_key", "dotted_key"})
 _HEADERS = frozenset({"table", "table_array_element"})
 
 
-def index_positions(text: str) -> Index:
-    """Map each path to the spans of its key and its value. Rows count from 0, and columns are in bytes.
+def index_key_positions(text: str) -> Index:
+    """Map each key path in a TOML text to the positions of the key and of its value.
 
-    The value span of a table is its header. A repeated key keeps its first position.
+    Rows count from 0, and columns are in bytes. A table's value position is its header. For a repeated key, the first
+    occurrence is used.
     """
     return _PositionIndexer().build_index(text)
 
 
 def find_repeated_key(text: str) -> tuple[Path, Span, Span] | None:
-    """Return the path of the first repeated key or table, the span of the repetition, and that of the original."""
+    """Find the first key or table that a TOML text defines twice.
+
+    Return (its key path, the position of the repetition, the position of the original).
+    """
     indexer = _PositionIndexer()
     found = indexer.build_index(text)
     return next(((path, again, found[path][0]) for path, again in indexer.repeats), None)
@@ -59,13 +63,13 @@ class _PositionIndexer:
     def build_index(self, text: str) -> Index:
         for child in _parse_syntax_tree(text).children:
             if child.type == "pair":
-                self._record_pairs([((), child)])
+                self._record_key_value_positions([((), child)])
             elif child.type in _HEADERS:
-                here = self._record_header(child)
-                self._record_pairs([(here, pair) for pair in child.children if pair.type == "pair"])
+                here = self._record_header_position(child)
+                self._record_key_value_positions([(here, pair) for pair in child.children if pair.type == "pair"])
         return self.found
 
-    def _record_header(self, table: Node) -> Path:
+    def _record_header_position(self, table: Node) -> Path:
         """Record the position of a [table] or [[table]] header, and return the table's path."""
         key = next((c for c in table.children if c.type in _KEYS), None)
         closing = next((c for c in table.children if c.type in ("]", "]]")), None)
@@ -93,8 +97,11 @@ class _PositionIndexer:
             self._headers.add(here)
         return here
 
-    def _record_pairs(self, pairs: list[tuple[Path, Node]]) -> None:
-        """Record key/value pairs and their nested values. Uses a work list because nesting can exhaust the stack."""
+    def _record_key_value_positions(self, pairs: list[tuple[Path, Node]]) -> None:
+        """Record the positions of TOML key/value pairs and their nested values.
+
+        This does not use recursion, because deep nesting could exhaust the stack.
+        """
         todo = list(reversed(pairs))
         while todo:
             here, pair = todo.pop()
@@ -112,10 +119,13 @@ class _PositionIndexer:
                 self.repeats.append((here, _get_span(node)))
             self.found.setdefault(here, (_get_span(node), _get_span(value)))
             self._values.add(here)
-            todo.extend(reversed(self._record_value(here, value)))
+            todo.extend(reversed(self._record_value_positions(here, value)))
 
-    def _record_value(self, here: Path, value: Node) -> list[tuple[Path, Node]]:
-        """Record the items of an array, and return the pairs of inline tables for the caller to record."""
+    def _record_value_positions(self, here: Path, value: Node) -> list[tuple[Path, Node]]:
+        """Record the positions of a TOML array's items.
+
+        Return the key/value pairs of inline tables, which the caller must record.
+        """
         pairs: list[tuple[Path, Node]] = []
         todo = [(here, value)]
         while todo:

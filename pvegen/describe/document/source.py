@@ -19,13 +19,13 @@ class Place(NamedTuple):
 
 
 class Source:
-    """The text of one description file.
+    """The text of one description file, with the positions needed for error messages.
 
-    name: the file name shown in messages.
-    text: the content, or None if the file could not be read.
-    parsed: the text that was parsed, if syntax errors were repaired first.
-    repaired: for each repaired line of `parsed` (from 1), the position of its value in `text`.
-    rows: for each line of `parsed`, the corresponding row of `text`, if the two differ.
+    - `name`: the file name shown in messages.
+    - `text`: the content, or None if the file could not be read.
+    - `parsed`: the text that was parsed, if syntax errors had to be repaired first.
+    - `repaired`: for each repaired line of `parsed` (from 1), the position of its value in `text`.
+    - `rows`: for each line of `parsed`, the index of the corresponding line of `text`, if the two differ.
     """
 
     def __init__(
@@ -54,10 +54,11 @@ class Source:
         return (self.text or "").split("\n")
 
     def locate(self, path: Path, part: str = "value", inside: tuple[int, int] | None = None) -> Place:
-        """Return the position of a key or value. The position of a table is its header.
+        """Return the line and column range of a key or value in the description file.
 
-        `part` is "key" or "value". `inside` narrows a string value to a range of characters (from 0, end exclusive).
-        For an omitted key, the result is the nearest enclosing table, or else the start of the file.
+        `part` is "key" or "value". `inside` narrows a string value to a range of characters (from 0, end exclusive). A
+        table is located at its header. An omitted key is located at the nearest enclosing table, or else at the start
+        of the file.
         """
         path = self._resolve_path_alias(path)
         while path not in self._positions:
@@ -75,7 +76,10 @@ class Source:
         return self._resolve_path_alias(path) in self._positions
 
     def add_path_alias(self, meant: Path, table: Path, *parts: str | int) -> None:
-        """Make the path `meant` resolve to the position of `parts` in `table`, as for a misspelled header."""
+        """Record where a misspelled table or key is in the file, so that errors about the correct path point there.
+
+        `meant` is the correct key path. The misspelled one is `parts` inside `table`.
+        """
         self._aliases[meant] = table, parts
 
     def _resolve_path_alias(self, path: Path) -> Path:
@@ -90,7 +94,7 @@ class Source:
         # Import the second parser lazily: positions are needed only to report an error.
         from pvegen.describe.document import positions
 
-        return positions.index_positions(self._parsed or "")
+        return positions.index_key_positions(self._parsed or "")
 
     def _convert_span_to_place(self, span: tuple[int, int, int, int]) -> Place:
         """Convert a parser span (rows from 0, columns in bytes) to a Place."""

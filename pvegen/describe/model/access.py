@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pvegen.describe.model import kinds
 from pvegen.describe.model import kinds_cluster as own
-from pvegen.describe.model.declarations import Table, declare_key, declare_option
+from pvegen.describe.model.declarations import Table, declare_optional_key, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
 from pvegen.pve import access as known
 
@@ -14,57 +14,65 @@ class Realm(Table):
 
     FILE = "`/etc/pve/domains.cfg`: "
 
-    name: str = declare_key(own.REALM_NAME, "The realm name. Users log in as name@realm.", "`<type>: <name>`", '"corp"')
-    type: str = declare_key(
-        kinds.make_choice_kind(*known.REALMS),
+    name: str = declare_toml_key(
+        own.REALM_NAME, "The realm name. Users log in as name@realm.", "`<type>: <name>`", '"corp"'
+    )
+    type: str = declare_toml_key(
+        kinds.make_enum_value_type(*known.REALMS),
         "The realm type: Active Directory, LDAP, OpenID Connect, or one of the built-in realms `pam` and `pve`, "
         "which always exist.",
         "`<type>: <name>`",
         '"ad"',
     )
-    comment: str | None = declare_option(own.TEXT, "The name shown in the login dialog.", '"Our domain"')
-    default: bool | None = declare_option(kinds.BOOLEAN, "Whether the login dialog preselects this realm.", "true")
-    domain: str | None = declare_option(kinds.DOMAIN, "`ad`: the domain.", '"corp.example.org"', unmanaged=False)
-    server1: str | None = declare_option(
+    comment: str | None = declare_optional_key(own.TEXT, "The name shown in the login dialog.", '"Our domain"')
+    default: bool | None = declare_optional_key(
+        kinds.BOOLEAN, "Whether the login dialog preselects this realm.", "true"
+    )
+    domain: str | None = declare_optional_key(kinds.DOMAIN, "`ad`: the domain.", '"corp.example.org"', unmanaged=False)
+    server1: str | None = declare_optional_key(
         kinds.SERVER, "`ad`, `ldap`: the server.", '"dc1.corp.example.org"', unmanaged=False
     )
-    server2: str | None = declare_option(kinds.SERVER, "`ad`, `ldap`: the fallback server.", '"dc2.corp.example.org"')
-    port: int | None = declare_option(kinds.make_integer_kind(1, 65535), "`ad`, `ldap`: the servers' port.", "636")
-    mode: str | None = declare_option(
-        kinds.make_choice_kind("ldap", "ldaps", "ldap+starttls"),
+    server2: str | None = declare_optional_key(
+        kinds.SERVER, "`ad`, `ldap`: the fallback server.", '"dc2.corp.example.org"'
+    )
+    port: int | None = declare_optional_key(
+        kinds.make_integer_value_type(1, 65535), "`ad`, `ldap`: the servers' port.", "636"
+    )
+    mode: str | None = declare_optional_key(
+        kinds.make_enum_value_type("ldap", "ldaps", "ldap+starttls"),
         "`ad`, `ldap`: the protocol; `ldap` sends passwords unencrypted.",
         '"ldaps"',
         "`mode`; before PVE 6.2 `secure`",
     )
-    verify: bool | None = declare_option(
+    verify: bool | None = declare_optional_key(
         kinds.BOOLEAN, "`ad`, `ldap`: whether to verify the servers' certificates.", "true"
     )
-    base_dn: str | None = declare_option(
+    base_dn: str | None = declare_optional_key(
         own.DIRECTORY,
         "`ldap`: where in the directory to search for users.",
         '"ou=people,dc=example,dc=org"',
         unmanaged=False,
     )
-    user_attr: str | None = declare_option(
+    user_attr: str | None = declare_optional_key(
         own.ATTRIBUTE, "`ldap`: the attribute that holds the login.", '"uid"', unmanaged=False
     )
-    bind_dn: str | None = declare_option(
+    bind_dn: str | None = declare_optional_key(
         own.DIRECTORY,
         "`ad`, `ldap`: the account for searches. Its password is not in the description.",
         '"cn=pve,dc=example,dc=org"',
     )
-    filter: str | None = declare_option(
+    filter: str | None = declare_optional_key(
         own.DIRECTORY,
         "`ad`, `ldap`: which users a sync imports.",
         '"(memberOf=cn=pve,dc=example,dc=org)"',
     )
-    case_sensitive: bool | None = declare_option(
+    case_sensitive: bool | None = declare_optional_key(
         kinds.BOOLEAN,
         "`ad`, `ldap`: whether logins are case-sensitive.",
         "false",
         "`case-sensitive`",
     )
-    sync_time: str | None = declare_option(
+    sync_time: str | None = declare_optional_key(
         own.TIME,
         "`ad`, `ldap`: time of the daily import of users and groups from the directory.",
         '"04:00"',
@@ -72,49 +80,49 @@ class Realm(Table):
         derived="run `pveum realm sync` manually",
         unmanaged=False,
     )
-    sync_scope: str | None = declare_option(
-        kinds.make_choice_kind("users", "groups", "both"),
+    sync_scope: str | None = declare_optional_key(
+        kinds.make_enum_value_type("users", "groups", "both"),
         "`ad`, `ldap`: what is imported at `sync_time`.",
         '"users"',
         "`/etc/pve/jobs.cfg`: `scope`",
         derived="a new sync imports both",
     )
-    sync_removes: tuple[str, ...] | None = declare_option(
-        ListOf(kinds.make_choice_kind("acl", "entry", "properties")),
+    sync_removes: tuple[str, ...] | None = declare_optional_key(
+        ListOf(kinds.make_enum_value_type("acl", "entry", "properties")),
         "`ad`, `ldap`: what to remove for users and groups that no longer exist in the directory: their "
         "permissions (`acl`), the entry itself (`entry`), or locally changed properties (`properties`).",
         '["acl", "entry"]',
         "`/etc/pve/jobs.cfg`: `remove-vanished`",
         derived="a new sync removes nothing",
     )
-    issuer_url: str | None = declare_option(
+    issuer_url: str | None = declare_optional_key(
         own.WORD,
         "`openid`: the provider.",
         '"https://login.example.org/realms/main"',
         "`issuer-url`",
         unmanaged=False,
     )
-    client_id: str | None = declare_option(
+    client_id: str | None = declare_optional_key(
         own.WORD,
         "`openid`: the client ID at the provider. The client key is not in the description.",
         '"pve"',
         "`client-id`",
         unmanaged=False,
     )
-    username_claim: str | None = declare_option(
+    username_claim: str | None = declare_optional_key(
         own.WORD,
         "`openid`: the claim that becomes the user name; cannot be changed later.",
         '"username"',
         "`username-claim`",
         unmanaged=False,
     )
-    autocreate: bool | None = declare_option(
+    autocreate: bool | None = declare_optional_key(
         kinds.BOOLEAN,
         "`openid`: whether a first login creates the user, without permissions.",
         "true",
     )
-    scopes: str | None = declare_option(own.LINE, "`openid`: the scopes to request.", '"email profile"')
-    groups_claim: str | None = declare_option(
+    scopes: str | None = declare_optional_key(own.LINE, "`openid`: the scopes to request.", '"email profile"')
+    groups_claim: str | None = declare_optional_key(
         own.WORD,
         "`openid`: the claim that lists the user's groups.",
         '"groups"',
@@ -127,8 +135,8 @@ class Role(Table):
 
     FILE = "`/etc/pve/user.cfg`: "
 
-    name: str = declare_key(own.GROUP_NAME, "The name.", "`role:`", '"Operator"')
-    privileges: tuple[str, ...] = declare_key(
+    name: str = declare_toml_key(own.GROUP_NAME, "The name.", "`role:`", '"Operator"')
+    privileges: tuple[str, ...] = declare_toml_key(
         ListOf(own.PRIVILEGE, at_least=1),
         "The privileges that the role grants.",
         "`role:`",
@@ -141,8 +149,8 @@ class Group(Table):
 
     FILE = "`/etc/pve/user.cfg`: "
 
-    name: str = declare_key(own.GROUP_NAME, "The name.", "`group:`", '"admins"')
-    comment: str | None = declare_option(own.TEXT, "A comment.", '"Who runs the cluster"', "`group:`")
+    name: str = declare_toml_key(own.GROUP_NAME, "The name.", "`group:`", '"admins"')
+    comment: str | None = declare_optional_key(own.TEXT, "A comment.", '"Who runs the cluster"', "`group:`")
 
 
 class User(Table):
@@ -150,30 +158,30 @@ class User(Table):
 
     FILE = "`/etc/pve/user.cfg`: "
 
-    name: str = declare_key(own.USER_NAME, "The login, with its realm.", "`user:`", '"ivan@corp"')
-    groups: tuple[str, ...] | None = declare_option(
+    name: str = declare_toml_key(own.USER_NAME, "The login, with its realm.", "`user:`", '"ivan@corp"')
+    groups: tuple[str, ...] | None = declare_optional_key(
         ListOf(own.GROUP_NAME),
         "All groups that the user is in.",
         '["admins"]',
         "`group:`",
     )
-    enable: bool | None = declare_option(
+    enable: bool | None = declare_optional_key(
         kinds.BOOLEAN,
         "Whether the user may log in.",
         "true",
         "`user:`",
         derived="a new user is enabled",
     )
-    expire: str | None = declare_option(
+    expire: str | None = declare_optional_key(
         own.MOMENT,
         "The date or UTC timestamp at which the account expires.",
         '"2027-01-31"',
         "`user:`",
     )
-    firstname: str | None = declare_option(own.TEXT, "First name.", '"Ivan"', "`user:`")
-    lastname: str | None = declare_option(own.TEXT, "Last name.", '"Petrov"', "`user:`")
-    email: str | None = declare_option(own.MAIL, "Email address.", '"ivan@example.org"', "`user:`")
-    comment: str | None = declare_option(own.TEXT, "A comment.", '"On call"', "`user:`")
+    firstname: str | None = declare_optional_key(own.TEXT, "First name.", '"Ivan"', "`user:`")
+    lastname: str | None = declare_optional_key(own.TEXT, "Last name.", '"Petrov"', "`user:`")
+    email: str | None = declare_optional_key(own.MAIL, "Email address.", '"ivan@example.org"', "`user:`")
+    comment: str | None = declare_optional_key(own.TEXT, "A comment.", '"On call"', "`user:`")
 
 
 class Token(Table):
@@ -181,9 +189,11 @@ class Token(Table):
 
     FILE = "`/etc/pve/user.cfg`: "
 
-    user: str = declare_key(own.USER_NAME, "The user that owns the token.", "`token:`", '"monitor@pve"')
-    name: str = declare_key(own.TOKEN_NAME, "The token name, at least two characters long.", "`token:`", '"prometheus"')
-    privsep: bool | None = declare_option(
+    user: str = declare_toml_key(own.USER_NAME, "The user that owns the token.", "`token:`", '"monitor@pve"')
+    name: str = declare_toml_key(
+        own.TOKEN_NAME, "The token name, at least two characters long.", "`token:`", '"prometheus"'
+    )
+    privsep: bool | None = declare_optional_key(
         kinds.BOOLEAN,
         "Privilege separation: whether the token has its own permissions, limited by those of its user. If false, "
         "it has all permissions of its user.",
@@ -191,13 +201,13 @@ class Token(Table):
         "`token:`",
         derived="a new token has privilege separation",
     )
-    expire: str | None = declare_option(
+    expire: str | None = declare_optional_key(
         own.MOMENT,
         "The date or UTC timestamp at which the token expires.",
         '"2027-01-31"',
         "`token:`",
     )
-    comment: str | None = declare_option(
+    comment: str | None = declare_optional_key(
         own.TEXT, "A comment, such as the program that uses the token.", '"Prometheus on mon1"', "`token:`"
     )
 
@@ -207,14 +217,16 @@ class Acl(Table):
 
     FILE = "`/etc/pve/user.cfg`: "
 
-    path: str = declare_key(own.RIGHTS_PATH, "The object path, such as `/vms` or `/storage/data`.", "`acl:`", '"/vms"')
-    roles: tuple[str, ...] = declare_key(
+    path: str = declare_toml_key(
+        own.RIGHTS_PATH, "The object path, such as `/vms` or `/storage/data`.", "`acl:`", '"/vms"'
+    )
+    roles: tuple[str, ...] = declare_toml_key(
         ListOf(own.GROUP_NAME, at_least=1),
         "All roles that the groups, users and tokens have on the path.",
         "`acl:`",
         '["PVEVMAdmin"]',
     )
-    groups: tuple[str, ...] = declare_option(
+    groups: tuple[str, ...] = declare_optional_key(
         ListOf(own.GROUP_NAME),
         "The groups that get the roles.",
         '["admins"]',
@@ -222,7 +234,7 @@ class Acl(Table):
         default=(),
         unmanaged=False,
     )
-    users: tuple[str, ...] = declare_option(
+    users: tuple[str, ...] = declare_optional_key(
         ListOf(own.USER_NAME),
         "The users that get the roles.",
         '["ivan@corp"]',
@@ -230,7 +242,7 @@ class Acl(Table):
         default=(),
         unmanaged=False,
     )
-    tokens: tuple[str, ...] = declare_option(
+    tokens: tuple[str, ...] = declare_optional_key(
         ListOf(own.TOKEN_ID),
         "The API tokens that get the roles.",
         '["monitor@pve!prometheus"]',
@@ -238,7 +250,7 @@ class Acl(Table):
         default=(),
         unmanaged=False,
     )
-    propagate: bool | None = declare_option(
+    propagate: bool | None = declare_optional_key(
         kinds.BOOLEAN,
         "Whether the permissions also apply to everything below the path.",
         "false",
@@ -252,11 +264,11 @@ class Pool(Table):
 
     FILE = "`/etc/pve/user.cfg`: "
 
-    name: str = declare_key(
+    name: str = declare_toml_key(
         own.POOL_NAME, "The pool name. `web/shop` is a pool nested in the pool `web`.", "`pool:`", '"web"'
     )
-    comment: str | None = declare_option(own.TEXT, "A comment.", '"The web shop"', "`pool:`")
-    storages: tuple[str, ...] = declare_option(
+    comment: str | None = declare_optional_key(own.TEXT, "A comment.", '"The web shop"', "`pool:`")
+    storages: tuple[str, ...] = declare_optional_key(
         ListOf(own.STORAGE_ID),
         "Storages to add to the pool. Its guests and other storages are left unchanged.",
         '["data"]',

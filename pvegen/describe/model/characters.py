@@ -36,15 +36,21 @@ _CONTROL = "[\x00-\x09\x0e-\x1f\x7f-\x84\x86-\x9f]"
 
 
 class Fault(NamedTuple):
-    """A problem in a string: the error code, the message values, and the affected range (None for all of it)."""
+    """A problem found in a string value.
+
+    It holds the error code, the values for the error message, and the affected characters (None for the whole string).
+    """
 
     code: str
     facts: dict[str, Any]
     inside: tuple[int, int] | None = None
 
 
-def find_character_faults(text: str) -> list[Fault]:
-    """Return the first character fault of each kind in a string. An empty string is a fault too."""
+def find_invalid_characters(text: str) -> list[Fault]:
+    """Return the errors for characters that are not allowed in a string, at most one error of each kind.
+
+    An empty string is also an error.
+    """
     if text and _PLAIN.fullmatch(text) and "PRIVATE KEY" not in text:
         return []
     if not text:
@@ -58,16 +64,16 @@ def find_character_faults(text: str) -> list[Fault]:
     return [*found, *_find_non_ascii_letters(text), *_find_shell_metacharacters(text)]
 
 
-def find_latin1_text_faults(text: str) -> list[Fault]:
-    """Return the character faults of a string in which Latin-1 letters are allowed."""
-    return find_character_faults(re.sub("[À-ÖØ-öø-ÿ]", "a", text))
+def find_invalid_latin1_text_characters(text: str) -> list[Fault]:
+    """Return the errors for disallowed characters in a string that may contain Latin-1 letters."""
+    return find_invalid_characters(re.sub("[À-ÖØ-öø-ÿ]", "a", text))
 
 
-def find_free_text_faults(text: str) -> list[Fault]:
-    """Return the faults of a string that can use any alphabet, such as invisible characters and outer spaces."""
+def find_invalid_free_text_characters(text: str) -> list[Fault]:
+    """Return the errors in a string that may use any alphabet, such as invisible characters or surrounding spaces."""
     if text and text.isprintable() and text == text.strip(" ") and not text.startswith("-"):
         return []
-    found = [fault for fault in find_character_faults(text) if fault.code in _FREE_TEXT_CODES]
+    found = [fault for fault in find_invalid_characters(text) if fault.code in _FREE_TEXT_CODES]
     strange = next((i for i, c in enumerate(text) if not c.isprintable()), None)
     if strange is not None and not found:
         found.append(
@@ -76,13 +82,16 @@ def find_free_text_faults(text: str) -> list[Fault]:
     return found
 
 
-def find_comment_faults(text: str) -> list[Fault]:
-    """Return the faults of a comment or a person's name: free text in which no-break spaces count as spaces."""
-    return find_free_text_faults(re.sub("[\u00a0\u2007\u202f]", " ", text))
+def find_invalid_comment_characters(text: str) -> list[Fault]:
+    """Return the errors for disallowed characters in a comment or a person's name.
+
+    Any alphabet is allowed, and no-break spaces count as spaces.
+    """
+    return find_invalid_free_text_characters(re.sub("[\u00a0\u2007\u202f]", " ", text))
 
 
 def _find_shell_metacharacters(text: str) -> Iterator[Fault]:
-    """Yield faults for quotes, $, backticks, backslashes, a leading hyphen, and spaces at either end."""
+    """Yield errors for quotes, $, backticks, backslashes, a leading hyphen, and spaces at either end of a string."""
     for code, characters in (("PVE123", "$"), ("PVE124", "`"), ("PVE125", "\\"), ("PVE122", "\"'")):
         place = next((place for place, character in enumerate(text) if character in characters), None)
         if place is not None:
@@ -97,11 +106,14 @@ def _find_shell_metacharacters(text: str) -> Iterator[Fault]:
 
 
 def _find_non_ascii_letters(text: str) -> Iterator[Fault]:
-    """Yield a fault for the first non-ASCII letter, with the corrected name if all of them look like Latin ones."""
+    """Yield an error for the first non-ASCII letter in a name.
+
+    If all non-ASCII letters look like Latin letters, the error suggests the name in ASCII.
+    """
     foreign = [
         place
         for place, character in enumerate(text)
-        if not character.isascii() and not _is_reported_separately(character)
+        if not character.isascii() and not _is_control_or_invisible_character(character)
     ]
     if not foreign:
         return
@@ -115,7 +127,7 @@ def _find_non_ascii_letters(text: str) -> Iterator[Fault]:
     yield Fault("PVE129", facts, (place, place + 1))
 
 
-def _is_reported_separately(character: str) -> bool:
+def _is_control_or_invisible_character(character: str) -> bool:
     """Return whether a character is a line break, a control character or invisible. These have their own errors."""
     return any(re.match(pattern, character) for pattern in (_LINE_BREAK, _CONTROL, _INVISIBLE))
 
@@ -126,7 +138,7 @@ def replace_lookalike_letters(text: str) -> str:
 
 
 def _describe_character(character: str) -> dict[str, Any]:
-    """Return the message values for a character: the character, its code point and its Unicode name."""
+    """Return a character, its code point and its Unicode name, as values for an error message."""
     import unicodedata
 
     point = f"U+{ord(character):04X}"

@@ -6,10 +6,10 @@ from typing import Any
 
 from pvegen.describe.model import kinds
 from pvegen.describe.model import kinds_cluster as own
-from pvegen.describe.model.declarations import REQUIRED, Key, Table, declare_key, declare_table_array
+from pvegen.describe.model.declarations import REQUIRED, Key, Table, declare_table_array, declare_toml_key
 from pvegen.describe.model.declarations import declare_table as inner
 from pvegen.describe.model.kinds import Kind, ListOf
-from pvegen.pve.collections import Collection, load_collections
+from pvegen.pve.collections import Collection, load_cluster_object_kinds
 
 _KINDS = {
     "boolean": kinds.BOOLEAN, "text": own.TEXT, "line": own.LINE, "word": own.WORD, "id": own.CONFIG_ID,
@@ -20,28 +20,31 @@ _KINDS = {
 }  # fmt: skip
 
 
-def _resolve_kind_name(text: str) -> Kind | ListOf:
-    """Return the value kind for a kind name in collections.toml."""
+def _resolve_value_type_name(text: str) -> Kind | ListOf:
+    """Return the value type (a parser and its schema) that a type name in collections.toml stands for."""
     first, _, rest = text.partition(" ")
     if first in ("list", "many"):
-        item = _resolve_kind_name(rest)
+        item = _resolve_value_type_name(rest)
         assert isinstance(item, Kind)
         return ListOf(item, at_least=1)
     if first == "number":
         low, high = map(int, rest.split())
-        return kinds.make_integer_kind(low, high)
-    return _KINDS[text] if text in _KINDS else kinds.make_choice_kind(*text.split("|"))
+        return kinds.make_integer_value_type(low, high)
+    return _KINDS[text] if text in _KINDS else kinds.make_enum_value_type(*text.split("|"))
 
 
-def _build_collection_keys(collection: Collection) -> dict[str, Key]:
-    """Return the keys of a collection's table, including `type` if it has several types."""
+def _declare_cluster_object_keys(collection: Collection) -> dict[str, Key]:
+    """Declare the TOML keys for one kind of Proxmox VE object, such as an SDN zone.
+
+    They include `type` if the object comes in several types.
+    """
     lands = f"`/etc/pve/{collection.file}`: "
     found = {}
     for name, known in collection.keys.items():
         needed = known.is_needed or name == collection.id
         where = f"{lands}`{'<type>: <' + name + '>' if name == collection.id else name}`"
-        found[name] = declare_key(
-            _resolve_kind_name(known.kind),
+        found[name] = declare_toml_key(
+            _resolve_value_type_name(known.kind),
             known.doc,
             where,
             known.example,
@@ -51,26 +54,35 @@ def _build_collection_keys(collection: Collection) -> dict[str, Key]:
         if name == collection.id and collection.types:
             example = f'"{next(iter(collection.types))}"'
             found["type"] = Key(
-                kinds.make_choice_kind(*collection.types), REQUIRED, "The type.", f"{lands}`<type>: <{name}>`", example
+                kinds.make_enum_value_type(*collection.types),
+                REQUIRED,
+                "The type.",
+                f"{lands}`<type>: <{name}>`",
+                example,
             )
     return found
 
 
-def _build_collection_table(collection: Collection) -> type[Table]:
+def _build_cluster_object_table_class(collection: Collection) -> type[Table]:
     return type(
         collection.name.title().replace(".", ""),
         (Table,),
-        {"__doc__": collection.doc, "SECRETS": collection.secret, **_build_collection_keys(collection)},
+        {"__doc__": collection.doc, "SECRETS": collection.secret, **_declare_cluster_object_keys(collection)},
     )
 
 
-def declare_collection_key(name: str, doc: str = "") -> Any:
-    """Declare the description key that holds a collection, or a group of collections with a common prefix."""
-    collections = load_collections()
+def declare_cluster_object_tables(name: str, doc: str = "") -> Any:
+    """Declare the TOML key that holds one kind of Proxmox VE object from collections.toml.
+
+    A common prefix, such as "sdn", declares a key that holds all kinds with that prefix.
+    """
+    collections = load_cluster_object_kinds()
     if name in collections:
-        return declare_table_array(_build_collection_table(collections[name]), collections[name].doc)
+        return declare_table_array(_build_cluster_object_table_class(collections[name]), collections[name].doc)
     below = {
-        collection.name.partition(".")[2]: declare_table_array(_build_collection_table(collection), collection.doc)
+        collection.name.partition(".")[2]: declare_table_array(
+            _build_cluster_object_table_class(collection), collection.doc
+        )
         for collection in collections.values()
         if collection.group == name
     }

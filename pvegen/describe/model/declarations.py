@@ -11,15 +11,15 @@ _UNMANAGED = "the current setting is left unchanged"
 
 
 class Key(NamedTuple):
-    """The declaration of one key.
+    """The declaration of one TOML key of a cluster description.
 
-    kind: a Kind, a ListOf or a subclass of Table. With `many`, the key is an array of such tables.
-    default: the value if the key is omitted, or REQUIRED.
-    doc: the key's text in the reference.
-    lands: the file or command in which the value ends up.
-    example: an example value in TOML syntax.
-    derived: for the reference, what happens if the key is omitted and has no default value.
-    is_unmanaged_if_omitted: whether omitting the key leaves the current setting unchanged.
+    - `kind`: its value type: a Kind, a ListOf or a subclass of Table. With `many`, an array of such tables.
+    - `default`: the value if the key is omitted, or REQUIRED.
+    - `doc`: the key's text in the reference manual.
+    - `lands`: the file or command on the node in which the value ends up.
+    - `example`: an example value in TOML syntax.
+    - `derived`: for the reference manual, what happens if the key is omitted and has no default value.
+    - `is_unmanaged_if_omitted`: whether omitting the key leaves the node's current setting unchanged.
     """
 
     kind: Kind | ListOf | type
@@ -69,7 +69,7 @@ class Table:
         raise AttributeError(f"{type(self).__name__}.{name} cannot be changed")
 
 
-def declare_key(
+def declare_toml_key(
     kind: Kind | ListOf,
     doc: str,
     lands: str,
@@ -79,13 +79,16 @@ def declare_key(
     derived: str = "",
     unmanaged: bool = False,
 ) -> Any:
-    """Declare a key that holds a value. With `unmanaged`, omitting the key leaves the current setting unchanged."""
+    """Declare a TOML key of the cluster description that holds a value.
+
+    If `unmanaged` is true, omitting the key leaves the node's current setting unchanged.
+    """
     if unmanaged:
         derived = f"{_UNMANAGED}; {derived}" if derived else _UNMANAGED
     return Key(kind, default, doc, lands, example, derived, is_unmanaged_if_omitted=unmanaged)
 
 
-def declare_option(
+def declare_optional_key(
     kind: Kind | ListOf,
     doc: str,
     example: str,
@@ -95,8 +98,8 @@ def declare_option(
     derived: str = "",
     unmanaged: bool = True,
 ) -> Any:
-    """Declare an optional key of a table that has a FILE."""
-    return declare_key(kind, doc, lands, example, default=default, derived=derived, unmanaged=unmanaged)
+    """Declare an optional TOML key for an option in a Proxmox VE configuration file, which the table's `FILE` names."""
+    return declare_toml_key(kind, doc, lands, example, default=default, derived=derived, unmanaged=unmanaged)
 
 
 def declare_table(kind: type[Table], doc: str, *, required: bool = False) -> Any:

@@ -11,8 +11,8 @@ from typing import Any
 from pvegen.describe.model import kinds
 from pvegen.describe.model.access import Acl, Group, Pool, Realm, Role, Token, User
 from pvegen.describe.model.ceph import Ceph
-from pvegen.describe.model.collections import declare_collection_key as collection
-from pvegen.describe.model.declarations import Table, declare_key, declare_table, declare_table_array
+from pvegen.describe.model.collections import declare_cluster_object_tables as collection
+from pvegen.describe.model.declarations import Table, declare_table, declare_table_array, declare_toml_key
 from pvegen.describe.model.firewall import Firewall
 from pvegen.describe.model.install import Install
 from pvegen.describe.model.jobs import Backup, Datacenter
@@ -31,26 +31,26 @@ SECONDS = "seconds"
 class Cluster(Table):
     """Settings that are the same on every node."""
 
-    name: str = declare_key(
+    name: str = declare_toml_key(
         kinds.CLUSTER_NAME,
         "Name of the cluster. It cannot be changed once the cluster is created.",
         "`pvecm create <name>`, the folder in `dist/`",
         '"mypve"',
     )
-    target: str = declare_key(
+    target: str = declare_toml_key(
         kinds.TARGET,
         "The system that the nodes run; `pvegen targets` lists them.",
         "the paths, service names and steps of the scripts",
         '"alt-p8"',
     )
-    domain: str = declare_key(
+    domain: str = declare_toml_key(
         kinds.DOMAIN,
         "DNS domain of the nodes.",
         "`/etc/hosts`: `<address> <node>.<domain> <node>`",
         '"example.org"',
         default="localdomain",
     )
-    timezone: str | None = declare_key(
+    timezone: str | None = declare_toml_key(
         kinds.TIMEZONE,
         "The time zone of the nodes, as an IANA name.",
         "`/etc/localtime`; `/etc/timezone` where the target reads it",
@@ -58,8 +58,8 @@ class Cluster(Table):
         default=None,
         unmanaged=True,
     )
-    names: str = declare_key(
-        kinds.make_choice_kind("hosts", "dns"),
+    names: str = declare_toml_key(
+        kinds.make_enum_value_type("hosts", "dns"),
         'How nodes resolve each other\'s names: "hosts" writes a block with all nodes to `/etc/hosts`, and "dns" '
         "changes nothing and only checks the names. All names must resolve before a node enters the cluster. On an "
         "existing member, another node's unresolvable name is only a note, unless `corosync.conf` uses it.",
@@ -67,16 +67,16 @@ class Cluster(Table):
         '"dns"',
         default="hosts",
     )
-    join: str = declare_key(
-        kinds.make_choice_kind("ssh", "api"),
+    join: str = declare_toml_key(
+        kinds.make_enum_value_type("ssh", "api"),
         'How nodes join the cluster: "ssh" works on every target; "api" needs no SSH between the nodes, but '
         "requires Proxmox VE 5.2 or later and the member's root password for each join.",
         "`pvecm add <member> --use_ssh 1`, or `pvecm add <member> --fingerprint <fingerprint>`",
         '"api"',
         default="ssh",
     )
-    token_coefficient: int | None = declare_key(
-        kinds.make_integer_kind(0, 10000, "milliseconds"),
+    token_coefficient: int | None = declare_toml_key(
+        kinds.make_integer_value_type(0, 10000, "milliseconds"),
         "The time that corosync adds to its token timeout for each node beyond the second.",
         "`--token-coefficient` of `pvecm create`, since Proxmox VE 9.1",
         "125",
@@ -88,7 +88,7 @@ class Cluster(Table):
 class Time(Table):
     """Time synchronization."""
 
-    servers: tuple[str, ...] = declare_key(
+    servers: tuple[str, ...] = declare_toml_key(
         ListOf(kinds.SERVER),
         "NTP servers.",
         "a block of `server` lines in `/etc/chrony.conf` or `/etc/ntpd.conf`",
@@ -101,24 +101,24 @@ class Time(Table):
 class Ssh(Table):
     """How root logs in from one node to another."""
 
-    trust: str = declare_key(
-        kinds.make_choice_kind("password", "keys"),
+    trust: str = declare_toml_key(
+        kinds.make_enum_value_type("password", "keys"),
         'How a joining node logs in to its member: "password" prompts for the root password, and "keys" uses the '
         "public keys in the [[node]] tables.",
         "`/root/.ssh/authorized_keys` and `/root/.ssh/known_hosts`, or a prompt of `pvecm add`",
         '"keys"',
         default="password",
     )
-    root_login: str = declare_key(
-        kinds.make_choice_kind("keep", "prohibit-password", "yes"),
+    root_login: str = declare_toml_key(
+        kinds.make_enum_value_type("keep", "prohibit-password", "yes"),
         'The PermitRootLogin setting of sshd after the cluster is formed. pvecm sets it to yes; "keep" restores '
         "the previous value.",
         "`PermitRootLogin` in `sshd_config`",
         '"prohibit-password"',
         default="keep",
     )
-    open_minutes: int = declare_key(
-        kinds.make_integer_kind(1, 120, "minutes"),
+    open_minutes: int = declare_toml_key(
+        kinds.make_integer_value_type(1, 120, "minutes"),
         "How long `sh <node>.sh admit` allows root to log in with a password, so that other nodes can join through "
         "this one.",
         "a systemd timer on the node",
@@ -130,57 +130,57 @@ class Ssh(Table):
 class Limits(Table):
     """Timeouts of the node scripts."""
 
-    unit: int = declare_key(
-        kinds.make_integer_kind(1, 3600, SECONDS),
+    unit: int = declare_toml_key(
+        kinds.make_integer_value_type(1, 3600, SECONDS),
         "The timeout for starting a service.",
         "`expect_*` of services",
         "60",
         default=60,
     )
-    network: int = declare_key(
-        kinds.make_integer_kind(1, 3600, SECONDS),
+    network: int = declare_toml_key(
+        kinds.make_integer_value_type(1, 3600, SECONDS),
         "The timeout for addresses, routes and neighbours to appear after a network restart.",
         "the bridge step",
         "60",
         default=60,
     )
-    quorum: int = declare_key(
-        kinds.make_integer_kind(1, 3600, SECONDS),
+    quorum: int = declare_toml_key(
+        kinds.make_integer_value_type(1, 3600, SECONDS),
         "The timeout for the cluster to reach quorum and for `/etc/pve` to become writable.",
         "the create and join steps",
         "120",
         default=120,
     )
-    join: int = declare_key(
-        kinds.make_integer_kind(30, 7200, SECONDS),
+    join: int = declare_toml_key(
+        kinds.make_integer_value_type(30, 7200, SECONDS),
         "The timeout after which `pvecm add` is stopped.",
         "the join step: `timeout`",
         "600",
         default=600,
     )
-    api: int = declare_key(
-        kinds.make_integer_kind(1, 3600, SECONDS),
+    api: int = declare_toml_key(
+        kinds.make_integer_value_type(1, 3600, SECONDS),
         "The timeout for a response from the web interface.",
         "the manager step",
         "90",
         default=90,
     )
-    ssh: int = declare_key(
-        kinds.make_integer_kind(1, 600, SECONDS),
+    ssh: int = declare_toml_key(
+        kinds.make_integer_value_type(1, 600, SECONDS),
         "The timeout for a response from another node's sshd.",
         "the trust, create and join steps: `ConnectTimeout` of ssh, `-T` of ssh-keyscan",
         "10",
         default=10,
     )
-    clock: int = declare_key(
-        kinds.make_integer_kind(1, 3600, SECONDS),
+    clock: int = declare_toml_key(
+        kinds.make_integer_value_type(1, 3600, SECONDS),
         "The maximum clock difference between a joining node and its member.",
         "the join step",
         "30",
         default=30,
     )
-    password: int = declare_key(
-        kinds.make_integer_kind(10, 3600, SECONDS),
+    password: int = declare_toml_key(
+        kinds.make_integer_value_type(10, 3600, SECONDS),
         'The timeout for entering the member\'s root password, with `join = "api"`.',
         "the join step",
         "300",
@@ -191,22 +191,22 @@ class Limits(Table):
 class Link(Table):
     """A corosync link, defined by its network: it uses each node's address in that network."""
 
-    network: Any = declare_key(
+    network: Any = declare_toml_key(
         kinds.NETWORK,
         "Network of the link. Each node must have exactly one address in it.",
         "`--link<number> <address>` of `pvecm create` and `pvecm add`",
         '"10.10.10.0/24"',
     )
-    number: int | None = declare_key(
-        kinds.make_integer_kind(0, 7),
+    number: int | None = declare_toml_key(
+        kinds.make_integer_value_type(0, 7),
         "The link number. 0 replaces the default link over the nodes' main addresses.",
         "`--link<number>`",
         "1",
         default=None,
         derived="the next free number from 1",
     )
-    priority: int | None = declare_key(
-        kinds.make_integer_kind(0, 255),
+    priority: int | None = declare_toml_key(
+        kinds.make_integer_value_type(0, 255),
         "The priority in passive mode. The working link with the highest priority is used.",
         "`priority=<n>` of `pvecm create`",
         "20",
@@ -218,8 +218,11 @@ class Link(Table):
 class Description(Table):
     """An entire description as written in the file, without derived values."""
 
-    format: int = declare_key(
-        kinds.make_integer_kind(1, 1, code="PVE111"), "Version of the description's format.", "the available keys", "1"
+    format: int = declare_toml_key(
+        kinds.make_integer_value_type(1, 1, code="PVE111"),
+        "Version of the description's format.",
+        "the available keys",
+        "1",
     )
     cluster: Cluster = declare_table(Cluster, "Settings that are the same on every node.", required=True)
     network: Network = declare_table(Network, "Network settings that all nodes share.")

@@ -6,13 +6,13 @@ import re
 from typing import Any
 
 from pvegen.describe.model import kinds
-from pvegen.describe.model.declarations import Table, declare_key
+from pvegen.describe.model.declarations import Table, declare_toml_key
 from pvegen.describe.model.kinds import InvalidValue, Kind, ListOf
 from pvegen.pve import disks
 
 # A storage ID (parse_id in PVE::JSONSchema). The limit keeps the device-mapper name of a thin pool valid.
-POOL_NAME = kinds.make_pattern_kind("pool name", "[A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]", "PVE860", 30)
-WHOLE_DISK = kinds.make_pattern_kind(
+POOL_NAME = kinds.make_regex_value_type("pool name", "[A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]", "PVE860", 30)
+WHOLE_DISK = kinds.make_regex_value_type(
     "whole disk in /dev/disk/by-id", "/dev/disk/by-id/(?!.*-part[0-9]+$)[A-Za-z0-9][A-Za-z0-9_.:+@=-]*", "PVE861", 250
 )
 _SIZE = "([1-9][0-9]{0,6}) ?([MGT])(?:iB)?"
@@ -38,16 +38,16 @@ ARC_SIZE = Kind(
 
 
 def _declare_name(doc: str, api_path: str, example: str) -> Any:
-    return declare_key(POOL_NAME, doc, f"`pvesh create /nodes/<node>/disks/{api_path} --name`", example)
+    return declare_toml_key(POOL_NAME, doc, f"`pvesh create /nodes/<node>/disks/{api_path} --name`", example)
 
 
 def _declare_device(example: str) -> Any:
     doc = "The disk, as `ls -l /dev/disk/by-id` shows it. It must be empty, and **formatting is irreversible**."
-    return declare_key(WHOLE_DISK, doc, "`--device`", example)
+    return declare_toml_key(WHOLE_DISK, doc, "`--device`", example)
 
 
 def _declare_add_storage() -> Any:
-    return declare_key(
+    return declare_toml_key(
         kinds.BOOLEAN,
         "Whether the node gets a storage with the pool's name. None is added if a `[[storage]]` already uses the pool.",
         "`/etc/pve/storage.cfg`: the storage, and this node among its `nodes`",
@@ -60,21 +60,21 @@ class Zfs(Table):
     """A ZFS pool on whole disks of one node."""
 
     name: str = _declare_name("Name of the pool and of its storage. The pool is mounted on `/<name>`.", "zfs", '"tank"')
-    raidlevel: str = declare_key(
-        kinds.make_choice_kind(*disks.MINIMUM_DISKS),
+    raidlevel: str = declare_toml_key(
+        kinds.make_enum_value_type(*disks.MINIMUM_DISKS),
         "RAID level. `single` takes one disk, `mirror` at least 2, `raidz` 3, `raidz2` 4 and `raidz3` 5. `raid10` "
         "takes an even number from 4 on, and mirrors the first and second disk, the third and fourth, and so on.",
         "`--raidlevel`",
         '"mirror"',
     )
-    devices: tuple[str, ...] = declare_key(
+    devices: tuple[str, ...] = declare_toml_key(
         ListOf(WHOLE_DISK, 1),
         "The disks, as `ls -l /dev/disk/by-id` shows them. They must be empty, and **formatting is irreversible**.",
         "`--devices`",
         '["/dev/disk/by-id/ata-ST4000NM0035_ZC1AB3EF", "/dev/disk/by-id/ata-ST4000NM0035_ZC1AB4GH"]',
     )
-    ashift: int | None = declare_key(
-        kinds.make_integer_kind(9, 16),
+    ashift: int | None = declare_toml_key(
+        kinds.make_integer_value_type(9, 16),
         "Sector size as a power of two: 12 means 4 KiB. It cannot be changed later.",
         "`--ashift`",
         "12",
@@ -82,8 +82,8 @@ class Zfs(Table):
         derived="12 for a new pool",
         unmanaged=True,
     )
-    compression: str | None = declare_key(
-        kinds.make_choice_kind(*disks.COMPRESSIONS),
+    compression: str | None = declare_toml_key(
+        kinds.make_enum_value_type(*disks.COMPRESSIONS),
         "Compression algorithm. A change applies to data that is written afterwards.",
         "`--compression`; `zfs set compression` for an existing pool",
         '"lz4"',
@@ -109,8 +109,8 @@ class Directory(Table):
         "Name of the storage. The disk is mounted on `/mnt/pve/<name>`.", "directory", '"archive"'
     )
     device: str = _declare_device('"/dev/disk/by-id/ata-ST8000NM000A_WKD1AB5J"')
-    filesystem: str | None = declare_key(
-        kinds.make_choice_kind("ext4", "xfs"),
+    filesystem: str | None = declare_toml_key(
+        kinds.make_enum_value_type("ext4", "xfs"),
         "File system. It cannot be changed later.",
         "`--filesystem`",
         '"xfs"',

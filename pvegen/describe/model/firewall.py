@@ -6,7 +6,7 @@ from typing import Any
 
 from pvegen.describe.model import kinds
 from pvegen.describe.model import kinds_cluster as own
-from pvegen.describe.model.declarations import Table, declare_key
+from pvegen.describe.model.declarations import Table, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
 
 _FILE = "`/etc/pve/firewall/cluster.fw`: "
@@ -15,7 +15,7 @@ _FILE = "`/etc/pve/firewall/cluster.fw`: "
 class Firewall(Table):
     """The host firewall of the nodes. It allows only the listed ports and those that the cluster needs."""
 
-    management: tuple[Any, ...] = declare_key(
+    management: tuple[Any, ...] = declare_toml_key(
         ListOf(kinds.NETWORK),
         "The networks that can use SSH, the web interface and consoles.",
         _FILE + "`[IPSET management]`",
@@ -23,7 +23,7 @@ class Firewall(Table):
         default=(),
         unmanaged=True,
     )
-    allow: tuple[Any, ...] | None = declare_key(
+    allow: tuple[Any, ...] | None = declare_toml_key(
         ListOf(own.PORT),
         "Additional open ports on the nodes, for all sources or for one network.",
         _FILE + "`[group pvegen]`",
@@ -32,7 +32,7 @@ class Firewall(Table):
         unmanaged=True,
         derived="the ports that the cluster needs are always open",
     )
-    enable: bool | None = declare_key(
+    enable: bool | None = declare_toml_key(
         kinds.BOOLEAN,
         "Whether the firewall is enabled.",
         _FILE + "`enable`",

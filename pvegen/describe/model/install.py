@@ -6,7 +6,7 @@ from typing import Any
 
 from pvegen.describe.model import kinds
 from pvegen.describe.model import kinds_install as own
-from pvegen.describe.model.declarations import Table, declare_key
+from pvegen.describe.model.declarations import Table, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
 
 _ANSWER = "the answer file: "
@@ -15,7 +15,7 @@ _ANSWER = "the answer file: "
 class Install(Table):
     """Settings that only the Proxmox VE installer needs. `pvegen answer` takes the rest from the other tables."""
 
-    country: str | None = declare_key(
+    country: str | None = declare_toml_key(
         own.COUNTRY,
         "The two-letter code of the country where the nodes are located.",
         _ANSWER + "`country`",
@@ -23,7 +23,7 @@ class Install(Table):
         default=None,
         derived="required by the installer",
     )
-    keyboard: str | None = declare_key(
+    keyboard: str | None = declare_toml_key(
         own.KEYBOARD,
         "The keyboard layout of the nodes' local console.",
         _ANSWER + "`keyboard`",
@@ -31,7 +31,7 @@ class Install(Table):
         default=None,
         derived='`"en-us"`',
     )
-    mailto: str | None = declare_key(
+    mailto: str | None = declare_toml_key(
         own.MAIL,
         "The address that receives root's mail.",
         _ANSWER + "`mailto`",
@@ -39,23 +39,23 @@ class Install(Table):
         default=None,
         derived="required by the installer",
     )
-    filesystem: str | None = declare_key(
-        kinds.make_choice_kind("ext4", "xfs", "zfs", "btrfs"),
+    filesystem: str | None = declare_toml_key(
+        kinds.make_enum_value_type("ext4", "xfs", "zfs", "btrfs"),
         "The file system of the system disks.",
         _ANSWER + "`disk-setup.filesystem`",
         '"zfs"',
         default=None,
         derived='`"ext4"`',
     )
-    raid: str | None = declare_key(
-        kinds.make_choice_kind("raid0", "raid1", "raid10", "raidz-1", "raidz-2", "raidz-3"),
+    raid: str | None = declare_toml_key(
+        kinds.make_enum_value_type("raid0", "raid1", "raid10", "raidz-1", "raidz-2", "raidz-3"),
         "`zfs`, `btrfs`: the RAID level; `raid1` is a mirror.",
         _ANSWER + "`disk-setup.zfs.raid` or `btrfs.raid`",
         '"raid1"',
         default=None,
         derived="`raid0` for one disk, `raid1` for two",
     )
-    disks: tuple[str, ...] = declare_key(
+    disks: tuple[str, ...] = declare_toml_key(
         ListOf(own.DISK),
         "The system disks, **which the installer erases**. Give either kernel names or, for each disk, a udev "
         "property that is unique on the machine. `lsblk -o NAME,SIZE,MODEL,SERIAL` lists the disks.",
@@ -64,7 +64,7 @@ class Install(Table):
         default=(),
         derived="required by the installer",
     )
-    nic_names: tuple[Any, ...] = declare_key(
+    nic_names: tuple[Any, ...] = declare_toml_key(
         ListOf(own.NIC_NAME),
         "Persistent names for one node's NICs, assigned by MAC address. Every NIC that the description refers to "
         "by name needs an entry.",
@@ -73,8 +73,8 @@ class Install(Table):
         default=(),
         derived="the system's default names",
     )
-    first_boot: str | None = declare_key(
-        kinds.make_choice_kind("before-network", "network-online", "fully-up"),
+    first_boot: str | None = declare_toml_key(
+        kinds.make_enum_value_type("before-network", "network-online", "fully-up"),
         "The stage of the first boot at which to run your program, which `prepare-iso --on-first-boot FILE` puts "
         "on the medium.",
         _ANSWER + "`first-boot`",

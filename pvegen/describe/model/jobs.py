@@ -6,7 +6,7 @@ from typing import Any
 
 from pvegen.describe.model import kinds
 from pvegen.describe.model import kinds_cluster as own
-from pvegen.describe.model.declarations import Table, declare_key, declare_option
+from pvegen.describe.model.declarations import Table, declare_optional_key, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
 from pvegen.pve import datacenter as known
 
@@ -16,75 +16,77 @@ class Datacenter(Table):
 
     FILE = "`/etc/pve/datacenter.cfg`: "
 
-    language: str | None = declare_option(
-        kinds.make_choice_kind(*known.LANGUAGES), "Language of the web interface.", '"ru"'
+    language: str | None = declare_optional_key(
+        kinds.make_enum_value_type(*known.LANGUAGES), "Language of the web interface.", '"ru"'
     )
-    keyboard: str | None = declare_option(
-        kinds.make_choice_kind(*known.KEYBOARDS), "The keyboard layout of the guest consoles.", '"en-us"'
+    keyboard: str | None = declare_optional_key(
+        kinds.make_enum_value_type(*known.KEYBOARDS), "The keyboard layout of the guest consoles.", '"en-us"'
     )
-    console: str | None = declare_option(
-        kinds.make_choice_kind("html5", "xtermjs", "vv"),
+    console: str | None = declare_optional_key(
+        kinds.make_enum_value_type("html5", "xtermjs", "vv"),
         "The default viewer for the guests' consoles.",
         '"html5"',
     )
-    email_from: str | None = declare_option(own.MAIL, "Sender address of the cluster's mail.", '"pve@example.org"')
-    http_proxy: str | None = declare_option(
+    email_from: str | None = declare_optional_key(
+        own.MAIL, "Sender address of the cluster's mail.", '"pve@example.org"'
+    )
+    http_proxy: str | None = declare_optional_key(
         own.PROXY,
         "The HTTP proxy for downloads. If it needs a password, set it in the web interface instead.",
         '"http://10.0.0.3:3128"',
     )
-    mac_prefix: str | None = declare_option(
+    mac_prefix: str | None = declare_optional_key(
         own.MAC_PREFIX, "First bytes of the MAC addresses of new guests.", '"02:AB:CD"'
     )
-    max_workers: int | None = declare_option(
-        kinds.make_integer_kind(1, 64),
+    max_workers: int | None = declare_optional_key(
+        kinds.make_integer_value_type(1, 64),
         "How many guests a node starts, stops or migrates in parallel.",
         "4",
     )
-    migration_network: Any = declare_option(
+    migration_network: Any = declare_optional_key(
         kinds.NETWORK,
         "Network for migrating guests; every node needs one address in it.",
         '"10.10.10.0/24"',
         "`migration`: `network`",
     )
-    migration_type: str | None = declare_option(
-        kinds.make_choice_kind("secure", "insecure"),
+    migration_type: str | None = declare_optional_key(
+        kinds.make_enum_value_type("secure", "insecure"),
         "Whether migration traffic is encrypted with SSH. `insecure` is faster, but safe only on a private network.",
         '"insecure"',
         "`migration`: `type`",
         derived="the Proxmox VE default is secure",
     )
-    ha_shutdown_policy: str | None = declare_option(
-        kinds.make_choice_kind("freeze", "failover", "conditional", "migrate"),
+    ha_shutdown_policy: str | None = declare_optional_key(
+        kinds.make_enum_value_type("freeze", "failover", "conditional", "migrate"),
         "What happens to HA guests when their node shuts down.",
         '"migrate"',
         "`ha`: `shutdown_policy`",
     )
-    crs_ha: str | None = declare_option(
-        kinds.make_choice_kind("basic", "static", "dynamic"),
+    crs_ha: str | None = declare_optional_key(
+        kinds.make_enum_value_type("basic", "static", "dynamic"),
         "How HA selects a node: by the number of guests, by their configured size, or by their current load.",
         '"static"',
         "`crs`: `ha`",
     )
-    crs_ha_rebalance_on_start: bool | None = declare_option(
+    crs_ha_rebalance_on_start: bool | None = declare_optional_key(
         kinds.BOOLEAN, "Whether HA selects the best node when a guest starts.", "true", "`crs`: `ha-rebalance-on-start`"
     )
-    crs_ha_auto_rebalance: bool | None = declare_option(
+    crs_ha_auto_rebalance: bool | None = declare_optional_key(
         kinds.BOOLEAN, "Whether HA migrates guests to balance the nodes.", "true", "`crs`: `ha-auto-rebalance`"
     )
-    next_id_lower: int | None = declare_option(
-        kinds.make_integer_kind(100, 999999999),
+    next_id_lower: int | None = declare_optional_key(
+        kinds.make_integer_value_type(100, 999999999),
         "Lowest ID for new guests.",
         "1000",
         "`next-id`: `lower`",
     )
-    next_id_upper: int | None = declare_option(
-        kinds.make_integer_kind(100, 999999999),
+    next_id_upper: int | None = declare_optional_key(
+        kinds.make_integer_value_type(100, 999999999),
         "The upper limit of the IDs for new guests (exclusive).",
         "2000",
         "`next-id`: `upper`",
     )
-    description: str | None = declare_option(
+    description: str | None = declare_optional_key(
         own.TEXT,
         "Notes on the cluster, one line.",
         '"Questions: ops@example.org"',
@@ -97,76 +99,76 @@ class Backup(Table):
 
     FILE = "`/etc/pve/jobs.cfg`, before PVE 7.1 `vzdump.cron`: "
 
-    id: str = declare_key(
+    id: str = declare_toml_key(
         own.JOB_ID, "The job ID. Before Proxmox VE 7.1, jobs have no ID.", "`vzdump: <id>`", '"nightly"'
     )
-    storage: str = declare_key(own.STORAGE_ID, "The storage for the backups.", "`storage`", '"backup"')
-    time: str | None = declare_option(
+    storage: str = declare_toml_key(own.STORAGE_ID, "The storage for the backups.", "`storage`", '"backup"')
+    time: str | None = declare_optional_key(
         own.TIME,
         "The start time, in the nodes' local time. A job needs either `time` or `schedule`.",
         '"21:00"',
         "`schedule`",
         unmanaged=False,
     )
-    schedule: str | None = declare_option(
+    schedule: str | None = declare_optional_key(
         own.CALENDAR_EVENT,
         "When the job runs, as a Proxmox VE calendar event. It replaces `time` and `days`.",
         '"mon..fri 2,22:30"',
         unmanaged=False,
     )
-    days: tuple[str, ...] | None = declare_option(
-        ListOf(kinds.make_choice_kind(*known.DAYS)),
+    days: tuple[str, ...] | None = declare_optional_key(
+        ListOf(kinds.make_enum_value_type(*known.DAYS)),
         "The days of the week on which the job runs; `[]` means every day.",
         '["sat"]',
         "`schedule`",
         derived="a new job runs every day",
     )
-    guests: tuple[int, ...] = declare_option(
-        ListOf(kinds.make_integer_kind(100, 999999999)),
+    guests: tuple[int, ...] = declare_optional_key(
+        ListOf(kinds.make_integer_value_type(100, 999999999)),
         "The IDs of the guests to back up.",
         "[100, 101]",
         "`vmid`",
         default=(),
         derived="a new job backs up all guests, or those of `pool`",
     )
-    pool: str | None = declare_option(own.GROUP_NAME, "Back up only the guests of this pool.", '"web"')
-    exclude: tuple[int, ...] | None = declare_option(
-        ListOf(kinds.make_integer_kind(100, 999999999)),
+    pool: str | None = declare_optional_key(own.GROUP_NAME, "Back up only the guests of this pool.", '"web"')
+    exclude: tuple[int, ...] | None = declare_optional_key(
+        ListOf(kinds.make_integer_value_type(100, 999999999)),
         "The IDs of guests to exclude from a job for all guests.",
         "[900]",
     )
-    mode: str | None = declare_option(
-        kinds.make_choice_kind("snapshot", "suspend", "stop"),
+    mode: str | None = declare_optional_key(
+        kinds.make_enum_value_type("snapshot", "suspend", "stop"),
         "Whether the guest keeps running, is suspended, or is stopped during the backup.",
         '"stop"',
         derived="a new job uses snapshot",
     )
-    compress: str | None = declare_option(
-        kinds.make_choice_kind("0", "gzip", "lzo", "zstd"),
+    compress: str | None = declare_optional_key(
+        kinds.make_enum_value_type("0", "gzip", "lzo", "zstd"),
         "The compression algorithm. Proxmox Backup Server applies its own compression.",
         '"zstd"',
         derived="a new job uses zstd, or lzo if the target includes versions before 6.2",
     )
-    enabled: bool | None = declare_option(
+    enabled: bool | None = declare_optional_key(
         kinds.BOOLEAN, "Whether the job is enabled.", "false", derived="a new job is enabled"
     )
-    node: str | None = declare_option(
+    node: str | None = declare_optional_key(
         kinds.NODE_NAME,
         "Back up only the guests of this node.",
         '"pve1"',
         derived="a new job runs on every node, each for its own guests",
     )
-    mailto: str | None = declare_option(own.MAIL, "The mail address for notifications.", '"ops@example.org"')
-    comment: str | None = declare_option(own.TEXT, "A comment.", '"Every night"')
-    notes_template: str | None = declare_option(
+    mailto: str | None = declare_optional_key(own.MAIL, "The mail address for notifications.", '"ops@example.org"')
+    comment: str | None = declare_optional_key(own.TEXT, "A comment.", '"Every night"')
+    notes_template: str | None = declare_optional_key(
         own.LINE,
         "The template for the notes of each backup. Variables such as `{{guestname}}` are expanded.",
         '"{{guestname}}, {{node}}"',
         "`notes-template`",
     )
-    keep_last: int | None = own.declare_retention_key("most recent")
-    keep_hourly: int | None = own.declare_retention_key("hourly")
-    keep_daily: int | None = own.declare_retention_key("daily")
-    keep_weekly: int | None = own.declare_retention_key("weekly")
-    keep_monthly: int | None = own.declare_retention_key("monthly")
-    keep_yearly: int | None = own.declare_retention_key("yearly")
+    keep_last: int | None = own.declare_backup_retention_setting("most recent")
+    keep_hourly: int | None = own.declare_backup_retention_setting("hourly")
+    keep_daily: int | None = own.declare_backup_retention_setting("daily")
+    keep_weekly: int | None = own.declare_backup_retention_setting("weekly")
+    keep_monthly: int | None = own.declare_backup_retention_setting("monthly")
+    keep_yearly: int | None = own.declare_backup_retention_setting("yearly")

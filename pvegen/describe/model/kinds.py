@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 
 
 class InvalidValue(Exception):
-    """Raised if a value is not valid for its kind. `code` is the error code, and `facts` has the message values."""
+    """Raised if a setting's value is invalid. `code` is the error code; `facts` fill in the error message."""
 
     def __init__(self, code: str, **facts: object) -> None:
         super().__init__(code)
@@ -22,14 +22,14 @@ class InvalidValue(Exception):
 
 
 class Kind(NamedTuple):
-    """One kind of value.
+    """A value type for settings in a cluster description, such as an IP address or a host name.
 
-    name: its name in the reference.
-    base: its TOML type: "string", "integer", "boolean", or a combination such as "boolean or string".
-    parse: converts a value of the base type, or raises InvalidValue.
-    schema: its JSON Schema.
-    free: whether it is free text in any alphabet, such as a comment.
-    faults: a replacement for the default character check (see `characters`).
+    - `name`: its name in the reference manual.
+    - `base`: its TOML type: "string", "integer", "boolean", or a combination such as "boolean or string".
+    - `parse`: converts a value of that TOML type, or raises InvalidValue.
+    - `schema`: its JSON Schema.
+    - `free`: whether it is free text in any alphabet, such as a comment.
+    - `faults`: a function that replaces the default check for invalid characters (see `characters`).
     """
 
     name: str
@@ -40,8 +40,8 @@ class Kind(NamedTuple):
     faults: Callable[[str], list[Any]] | None = None
 
 
-def is_value_of_kind(kind: Kind, value: Any) -> bool:
-    """Return whether a value of the kind's base type is valid for that kind."""
+def is_valid_for_value_type(kind: Kind, value: Any) -> bool:
+    """Return whether a value type, such as IP address, accepts a value that already has the right TOML type."""
     try:
         kind.parse(value)
     except InvalidValue:
@@ -56,7 +56,7 @@ class ListOf(NamedTuple):
     at_least: int = 0
 
 
-def make_pattern_kind(
+def make_regex_value_type(
     name: str,
     shape: str,
     code: str,
@@ -64,9 +64,10 @@ def make_pattern_kind(
     make: Callable[[re.Match[str]], Any] = lambda found: found[0],
     **facts: object,
 ) -> Kind:
-    """Return a string kind that must match the regular expression `shape`.
+    """Return a value type for strings that match the regular expression `shape`.
 
-    Other values are reported with the error `code` and the given message values. `make` converts a match to the result.
+    Other strings are reported with the error `code` and the given message values. `make` converts a matching string to
+    the parsed value.
     """
 
     def parse(value: str) -> Any:
@@ -81,8 +82,8 @@ def make_pattern_kind(
     return Kind(name, "string", parse, schema)
 
 
-def make_choice_kind(*words: str) -> Kind:
-    """Return a kind that accepts one of the given words."""
+def make_enum_value_type(*words: str) -> Kind:
+    """Return a value type that accepts only the given words."""
 
     def parse(value: str) -> str:
         if value not in words:
@@ -92,8 +93,8 @@ def make_choice_kind(*words: str) -> Kind:
     return Kind("one of " + ", ".join(f'"{w}"' for w in words), "string", parse, {"enum": list(words)})
 
 
-def make_integer_kind(low: int, high: int, unit: str = "", code: str = "PVE113") -> Kind:
-    """Return a kind that accepts integers from `low` to `high`, inclusive."""
+def make_integer_value_type(low: int, high: int, unit: str = "", code: str = "PVE113") -> Kind:
+    """Return a value type that accepts integers from `low` to `high`, inclusive."""
 
     def parse(value: int) -> int:
         if not low <= value <= high:
@@ -110,25 +111,25 @@ BOOLEAN = Kind("boolean", "boolean", lambda value: value, {"type": "boolean"})
 _LABEL = "[A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?"
 
 # The pve-node format in PVE::JSONSchema. A cluster name has at most 15 characters, and a node name at most 63.
-CLUSTER_NAME = make_pattern_kind("cluster name", _LABEL, "PVE201", 15)
-NODE_NAME = make_pattern_kind("node name", _LABEL, "PVE202", 63)
+CLUSTER_NAME = make_regex_value_type("cluster name", _LABEL, "PVE201", 15)
+NODE_NAME = make_regex_value_type("node name", _LABEL, "PVE202", 63)
 # The limit leaves room for a node name and a dot within the 253 characters of a DNS name.
-DOMAIN = make_pattern_kind("DNS domain", rf"{_LABEL}(?:\.{_LABEL})*", "PVE203", 189)
-TARGET = make_pattern_kind("target", "[a-z0-9][a-z0-9-]*", "PVE204", 40)
+DOMAIN = make_regex_value_type("DNS domain", rf"{_LABEL}(?:\.{_LABEL})*", "PVE203", 189)
+TARGET = make_regex_value_type("target", "[a-z0-9][a-z0-9-]*", "PVE204", 40)
 
 # IFNAMSIZ allows 15 characters. Proxmox VE requires a letter followed by letters, digits and underscores, and allows a
 # dot only before a VLAN ID.
 _INTERFACE = "[A-Za-z][A-Za-z0-9_]*(?:[.][0-9]+)?"
-BOND = make_pattern_kind("bond name", "bond[0-9]{1,4}", "PVE222", 8)
+BOND = make_regex_value_type("bond name", "bond[0-9]{1,4}", "PVE222", 8)
 # BridgeName in the web interface since Proxmox VE 8.2. checks/target_support.py applies the older rule.
-BRIDGE = make_pattern_kind("bridge name", "[A-Za-z][A-Za-z0-9_]{1,9}", "PVE223", 10)
-VLAN_NAME = make_pattern_kind("VLAN interface name", _INTERFACE, "PVE221", 15)
-VLAN_ID = make_integer_kind(1, 4094, code="PVE224")
+BRIDGE = make_regex_value_type("bridge name", "[A-Za-z][A-Za-z0-9_]{1,9}", "PVE223", 10)
+VLAN_NAME = make_regex_value_type("VLAN interface name", _INTERFACE, "PVE221", 15)
+VLAN_ID = make_integer_value_type(1, 4094, code="PVE224")
 # The VLANs that a VLAN-aware bridge allows by default in Proxmox VE.
 ALL_VLANS = "2-4094"
 _ID = "(?:0|[1-9][0-9]{0,3})"
-VLAN_RANGES = make_pattern_kind("VLAN ids", f"{_ID}(?:-{_ID})?(?: {_ID}(?:-{_ID})?)*", "PVE225", 200)
-MTU = make_integer_kind(1280, 9216, "bytes", code="PVE226")
+VLAN_RANGES = make_regex_value_type("VLAN ids", f"{_ID}(?:-{_ID})?(?: {_ID}(?:-{_ID})?)*", "PVE225", 200)
+MTU = make_integer_value_type(1280, 9216, "bytes", code="PVE226")
 
 _PAIR = "[0-9A-Fa-f]{2}"
 _MAC = f"{_PAIR}(?:[:-]{_PAIR}){{5}}"
@@ -164,19 +165,21 @@ NIC = Kind(
     _build_string_schema("(?=.{1,15}$)" + _INTERFACE, _MAC),
 )
 # The content of /etc/machine-id (machine-id(5)).
-MACHINE_ID = make_pattern_kind("machine id", "(?!0+$)[0-9A-Fa-f]{32}", "PVE208", make=lambda found: found[0].lower())
+MACHINE_ID = make_regex_value_type(
+    "machine id", "(?!0+$)[0-9A-Fa-f]{32}", "PVE208", make=lambda found: found[0].lower()
+)
 
-SSH_PUBLIC_KEY = make_pattern_kind(
+SSH_PUBLIC_KEY = make_regex_value_type(
     "ssh public key",
     r"(?:ssh-(?:rsa|ed25519)|ecdsa-sha2-nistp(?:256|384|521)) [A-Za-z0-9+/]{40,}={0,3}(?: [A-Za-z0-9._@+-]{1,100})?",
     "PVE241",
 )
 
 # A certificate fingerprint as openssl prints it, converted to upper case because pvecm compares it that way.
-FINGERPRINT = make_pattern_kind(
+FINGERPRINT = make_regex_value_type(
     "SHA-256 fingerprint", f"{_PAIR}(?::{_PAIR}){{31}}", "PVE243", make=lambda found: found[0].upper()
 )
-TIMEZONE = make_pattern_kind("time zone", r"[A-Za-z][A-Za-z0-9_+-]*(?:/[A-Za-z0-9_+-]+){0,2}", "PVE205", 64)
+TIMEZONE = make_regex_value_type("time zone", r"[A-Za-z][A-Za-z0-9_+-]*(?:/[A-Za-z0-9_+-]+){0,2}", "PVE205", 64)
 
 
 def _make_address_parser(version: int, prefix: bool) -> Callable[[str], Any]:
@@ -289,15 +292,15 @@ def _parse_cidr_address(value: str) -> Any:
     return _make_address_parser(6 if ":" in value else 4, prefix=True)(value)
 
 
-def is_numeric_label(label: str) -> bool:
+def is_numeric_dns_label(label: str) -> bool:
     """Return whether inet_aton(3) would read a DNS label as a number, as it does 10 and 0x10."""
     return re.fullmatch("[0-9]+|0[xX][0-9A-Fa-f]*", label) is not None
 
 
-def _parse_server(value: str) -> str:
+def _parse_host_name_or_address(value: str) -> str:
     """Parse a host name or an IP address. A value that ends in a number must be an address."""
     named = re.fullmatch(rf"{_LABEL}(?:\.{_LABEL})*", value) and len(value) <= 253
-    if named and not is_numeric_label(value.split(".")[-1]):
+    if named and not is_numeric_dns_label(value.split(".")[-1]):
         return value
     return str(_parse_ip_value(value, "PVE216"))
 
@@ -309,7 +312,9 @@ ROUTER = Kind("IP address or interface name", "string", _parse_next_hop, _build_
 IP = Kind("IP address", "string", lambda value: _parse_ip_value(value, "PVE215"), _build_string_schema(_V4, _V6))
 # A host name must not end in a number, because it would be read as an address.
 _NO_NUMBER_LAST = rf"(?:{_LABEL}\.)*(?!(?:[0-9]+|0[xX][0-9A-Fa-f]*)$){_LABEL}"
-SERVER = Kind("host name or IP address", "string", _parse_server, _build_string_schema(_NO_NUMBER_LAST, _V4, _V6))
+SERVER = Kind(
+    "host name or IP address", "string", _parse_host_name_or_address, _build_string_schema(_NO_NUMBER_LAST, _V4, _V6)
+)
 
 
 def _parse_address_or_keyword(value: str) -> Any:

@@ -7,16 +7,16 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Any
 
-from pvegen.describe.model.characters import find_free_text_faults, find_latin1_text_faults
-from pvegen.describe.model.declarations import declare_option
+from pvegen.describe.model.characters import find_invalid_free_text_characters, find_invalid_latin1_text_characters
+from pvegen.describe.model.declarations import declare_optional_key
 from pvegen.describe.model.kinds import (
     NETWORK,
     SERVER,
     InvalidValue,
     Kind,
-    make_choice_kind,
-    make_integer_kind,
-    make_pattern_kind,
+    make_enum_value_type,
+    make_integer_value_type,
+    make_regex_value_type,
 )
 from pvegen.pve.access import PATHS, PRIVILEGES
 from pvegen.pve.calendar_event import find_invalid_part
@@ -24,23 +24,23 @@ from pvegen.pve.calendar_event import find_invalid_part
 _ID = "[A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]"
 
 # pve-storage-id in PVE::JSONSchema: at least two characters.
-STORAGE_ID = make_pattern_kind("storage id", _ID, "PVE600", 100)
+STORAGE_ID = make_regex_value_type("storage id", _ID, "PVE600", 100)
 # The paths that PVE::Storage::DirPlugin accepts, without the trailing slashes that it would strip.
-STORAGE_PATH = make_pattern_kind("absolute path", r"(?:/(?!\.{1,2}(?:/|$))[A-Za-z0-9_.@-]+)+", "PVE601", 200)
+STORAGE_PATH = make_regex_value_type("absolute path", r"(?:/(?!\.{1,2}(?:/|$))[A-Za-z0-9_.@-]+)+", "PVE601", 200)
 # Names of pools, accounts and similar: one word without characters that are special to any program.
-WORD = make_pattern_kind("word", "[A-Za-z0-9_/][A-Za-z0-9_./:@!+%=,-]*", "PVE602", 200)
+WORD = make_regex_value_type("word", "[A-Za-z0-9_/][A-Za-z0-9_./:@!+%=,-]*", "PVE602", 200)
 # PVE::Storage::Plugin, parse_lvm_name; pve_verify_configid of PVE::JSONSchema: two characters at least.
-LVM_NAME = make_pattern_kind(
+LVM_NAME = make_regex_value_type(
     "name of a volume group or thin pool", "[A-Za-z0-9][A-Za-z0-9_.-]*[A-Za-z0-9]", "PVE614", 127
 )
-CONFIG_ID = make_pattern_kind("Proxmox VE ID", "[A-Za-z][A-Za-z0-9_-]+", "PVE615", 50)
+CONFIG_ID = make_regex_value_type("Proxmox VE ID", "[A-Za-z][A-Za-z0-9_-]+", "PVE615", 50)
 # The names of hidden Windows shares end with a dollar sign.
-SHARE = make_pattern_kind("share", "[A-Za-z0-9_/][A-Za-z0-9_./:@!+%=,$-]*", "PVE602", 200)._replace(
-    faults=find_free_text_faults
+SHARE = make_regex_value_type("share", "[A-Za-z0-9_/][A-Za-z0-9_./:@!+%=,$-]*", "PVE602", 200)._replace(
+    faults=find_invalid_free_text_characters
 )
-# Jobs have no ID before 7.1, so the stricter rule of later versions is a target check (is_job_id).
-JOB_ID = make_pattern_kind("job ID", "[A-Za-z0-9][A-Za-z0-9_.-]+", "PVE615", 100)
-_OPTIONS = make_pattern_kind("mount options", "[A-Za-z0-9_][A-Za-z0-9_=.,:/+-]*", "PVE602", 400)
+# Jobs have no ID before 7.1, so the stricter rule of later versions is a target check (is_valid_backup_job_id).
+JOB_ID = make_regex_value_type("job ID", "[A-Za-z0-9][A-Za-z0-9_.-]+", "PVE615", 100)
+_OPTIONS = make_regex_value_type("mount options", "[A-Za-z0-9_][A-Za-z0-9_=.,:/+-]*", "PVE602", 400)
 
 
 def _parse_mount_options(value: str) -> str:
@@ -69,7 +69,7 @@ MOUNTPOINT = Kind(
 )
 
 
-def _parse_portal(value: str) -> str:
+def _parse_iscsi_portal(value: str) -> str:
     """Parse a server with an optional port, such as 10.0.0.9:3261 or [fd00::9]:3261."""
     host, port = value, ""
     if value.startswith("["):
@@ -86,7 +86,7 @@ def _parse_portal(value: str) -> str:
 
 
 def split_host_and_port(portal: str, usual: int) -> tuple[str, int]:
-    """Return the host and port of a portal. `usual` is the port to use if it has none."""
+    """Split an iSCSI portal such as 10.0.0.9:3261 into host and port. `usual` is the default port."""
     if portal.startswith("["):
         host, _, port = portal[1:].partition("]:")
         return host.rstrip("]"), int(port or usual)
@@ -95,41 +95,43 @@ def split_host_and_port(portal: str, usual: int) -> tuple[str, int]:
 
 
 _NO_BLANK: dict[str, Any] = {"type": "string", "pattern": "^[^ ]+$"}
-PORTAL = Kind("host name or IP address, with an optional :port", "string", _parse_portal, _NO_BLANK)
+PORTAL = Kind("host name or IP address, with an optional :port", "string", _parse_iscsi_portal, _NO_BLANK)
 
 # ------------------------------------------------------------ users and permissions
 
 _NAME = "[A-Za-z0-9._-]+"
 _REALM = "[A-Za-z][A-Za-z0-9._-]+"
 # pve-realm of PVE::Auth::Plugin, and pve-groupid, pve-roleid of PVE::AccessControl.
-REALM_NAME = make_pattern_kind("realm", _REALM, "PVE620", 32)
-GROUP_NAME = make_pattern_kind("name of a group or a role", _NAME, "PVE621", 100)
+REALM_NAME = make_regex_value_type("realm", _REALM, "PVE620", 32)
+GROUP_NAME = make_regex_value_type("name of a group or a role", _NAME, "PVE621", 100)
 # verify_poolname: up to three levels.
-POOL_NAME = make_pattern_kind("pool name, such as web or web/shop", f"{_NAME}(?:/{_NAME}){{0,2}}", "PVE621", 100)
+POOL_NAME = make_regex_value_type("pool name, such as web or web/shop", f"{_NAME}(?:/{_NAME}){{0,2}}", "PVE621", 100)
 # A user name has at most 64 characters including the realm, and no spaces, ":" or "/". Proxmox VE writes letters
 # outside Latin-1 in one encoding and reads them in another (write_user_config).
 _LOGIN = "[A-Za-z0-9._+À-ÖØ-öø-ÿ-][A-Za-z0-9._+@À-ÖØ-öø-ÿ-]*"
-USER_NAME = make_pattern_kind("user name with realm, such as ivan@corp", f"{_LOGIN}@{_REALM}", "PVE622", 64)._replace(
-    faults=find_latin1_text_faults
-)
+USER_NAME = make_regex_value_type(
+    "user name with realm, such as ivan@corp", f"{_LOGIN}@{_REALM}", "PVE622", 64
+)._replace(faults=find_invalid_latin1_text_characters)
 # pve-tokenid: two characters at least.
-TOKEN_NAME = make_pattern_kind("name of a token", "[A-Za-z][A-Za-z0-9._-]+", "PVE623", 64)
-TOKEN_ID = make_pattern_kind(
+TOKEN_NAME = make_regex_value_type("name of a token", "[A-Za-z][A-Za-z0-9._-]+", "PVE623", 64)
+TOKEN_ID = make_regex_value_type(
     "token with its user, such as monitor@pve!prometheus",
     f"{_LOGIN}@{_REALM}![A-Za-z][A-Za-z0-9._-]+",
     "PVE623",
     129,
-)._replace(faults=find_latin1_text_faults)
-RIGHTS_PATH = make_pattern_kind("permission path", "|".join(PATHS), "PVE624", 200)
-PRIVILEGE = make_choice_kind(*sorted(PRIVILEGES))
-MAIL = make_pattern_kind("mail address", r"[A-Za-z0-9._%+-]+@[A-Za-z0-9.-]+", "PVE602", 254)
+)._replace(faults=find_invalid_latin1_text_characters)
+RIGHTS_PATH = make_regex_value_type("permission path", "|".join(PATHS), "PVE624", 200)
+PRIVILEGE = make_enum_value_type(*sorted(PRIVILEGES))
+MAIL = make_regex_value_type("mail address", r"[A-Za-z0-9._%+-]+@[A-Za-z0-9.-]+", "PVE602", 254)
 # Values for other programs can contain spaces and commas. Human-readable text can use any alphabet.
 _FREE: dict[str, Any] = {"type": "string", "minLength": 1}
-LINE = make_pattern_kind("printable ASCII text", "[ -~]+", "PVE602", 1000)
+LINE = make_regex_value_type("printable ASCII text", "[ -~]+", "PVE602", 1000)
 # LDAP names and filters can use any alphabet and backslashes, as in cn=Doe\\, Jane.
-DIRECTORY = make_pattern_kind("LDAP name or filter", ".+", "PVE602", 1000)._replace(faults=find_free_text_faults)
+DIRECTORY = make_regex_value_type("LDAP name or filter", ".+", "PVE602", 1000)._replace(
+    faults=find_invalid_free_text_characters
+)
 # user_attr of PVE::Auth::LDAP.
-ATTRIBUTE = make_pattern_kind("name of an attribute", "[A-Za-z0-9._;-]{2,}", "PVE602", 256)
+ATTRIBUTE = make_regex_value_type("name of an attribute", "[A-Za-z0-9._;-]{2,}", "PVE602", 256)
 TEXT = Kind("text, in any alphabet", "string", lambda value: value, _FREE, free=True)
 
 
@@ -161,24 +163,24 @@ MOMENT = Kind(
 # ------------------------------------------------------------ guests
 
 
-def _make_formatted_string_kind(name: str, shape: str) -> Kind:
-    """Return a string kind whose error message shows `name` as the expected format."""
-    return make_pattern_kind(name, shape, "PVE670", form=name)
+def _make_formatted_string_type(name: str, shape: str) -> Kind:
+    """Return a value type for strings in a fixed format. Its error message shows `name` as the expected format."""
+    return make_regex_value_type(name, shape, "PVE670", form=name)
 
 
 _NUMBER = "[1-9][0-9]{2,8}"
-GUEST = _make_formatted_string_kind("guest type and ID, such as vm:100", f"(?:vm|ct):{_NUMBER}")
-REPLICATION = _make_formatted_string_kind("guest ID and job number, such as 100-0", f"{_NUMBER}-[0-9]{{1,9}}")
-SHORT = _make_formatted_string_kind(
+GUEST = _make_formatted_string_type("guest type and ID, such as vm:100", f"(?:vm|ct):{_NUMBER}")
+REPLICATION = _make_formatted_string_type("guest ID and job number, such as 100-0", f"{_NUMBER}-[0-9]{{1,9}}")
+SHORT = _make_formatted_string_type(
     "2 to 8 lower-case letters and digits, starting with a letter", "[a-z][a-z0-9]{1,7}"
 )
-NODE_PRIORITY = _make_formatted_string_kind(
+NODE_PRIORITY = _make_formatted_string_type(
     "node name with an optional priority, such as pve1:2", "[A-Za-z0-9-]{1,63}(?::[0-9]{1,4})?"
 )
 
 # ------------------------------------------------------------ options and jobs
 
-TIME = make_pattern_kind("time of day, such as 21:00", "(?:[01][0-9]|2[0-3]):[0-5][0-9]", "PVE660", 5)
+TIME = make_regex_value_type("time of day, such as 21:00", "(?:[01][0-9]|2[0-3]):[0-5][0-9]", "PVE660", 5)
 
 
 def _parse_calendar_event(value: str) -> str:
@@ -189,15 +191,19 @@ def _parse_calendar_event(value: str) -> str:
 
 CALENDAR_EVENT = Kind("calendar event", "string", _parse_calendar_event, {"type": "string", "minLength": 1})
 # pve_verify_mac_prefix in PVE::DataCenterConfig: the first byte must be even (unicast).
-MAC_PREFIX = make_pattern_kind("MAC address prefix", "[0-9A-Fa-f][02468ACEace](?::[0-9A-Fa-f]{2}){0,2}:?", "PVE661", 9)
+MAC_PREFIX = make_regex_value_type(
+    "MAC address prefix", "[0-9A-Fa-f][02468ACEace](?::[0-9A-Fa-f]{2}){0,2}:?", "PVE661", 9
+)
 # Credentials are not allowed, because a description must not contain secrets.
-PROXY = make_pattern_kind("HTTP proxy URL", "http://[A-Za-z0-9.:-]+/?", "PVE662", 200)
+PROXY = make_regex_value_type("HTTP proxy URL", "http://[A-Za-z0-9.:-]+/?", "PVE662", 200)
 
 
-def declare_retention_key(what: str) -> Any:
-    """Declare one of the keep_* keys. `what` is the adjective for its backups, such as "daily"."""
+def declare_backup_retention_setting(what: str) -> Any:
+    """Declare a backup retention setting such as `keep_daily`. `what` is its adjective, such as "daily"."""
     doc = f"The number of {what} backups to keep for each guest. If every count is 0, all backups are kept."
-    return declare_option(make_integer_kind(0, 10000), doc, "7", "`prune-backups`; before PVE 6.3 `maxfiles`")
+    return declare_optional_key(
+        make_integer_value_type(0, 10000), doc, "7", "`prune-backups`; before PVE 6.3 `maxfiles`"
+    )
 
 
 # ------------------------------------------------------------ the firewall
@@ -242,16 +248,16 @@ PORT = Kind(
 # ------------------------------------------------------------ Ceph
 
 # Kernel names such as /dev/sdb can change at every boot.
-CEPH_DISK = make_pattern_kind(
+CEPH_DISK = make_regex_value_type(
     "persistent disk path", "/dev/disk/by-(?:id|path)/(?!\\.{1,2}$)[A-Za-z0-9][A-Za-z0-9_.:+@=-]*", "PVE840", 250
 )
-CEPH_POOL = make_pattern_kind("Ceph pool name", "[A-Za-z0-9][A-Za-z0-9_.-]*", "PVE602", 100)
+CEPH_POOL = make_regex_value_type("Ceph pool name", "[A-Za-z0-9][A-Za-z0-9_.-]*", "PVE602", 100)
 
 # ------------------------------------------------------------ drift detection
 
 _DAY = "(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)"
 # The commonly used subset of the calendar syntax in systemd.time(7).
-CALENDAR = make_pattern_kind(
+CALENDAR = make_regex_value_type(
     'schedule, such as "daily" or "Sun 03:00"',
     f"hourly|daily|weekly|(?:{_DAY} )?(?:[01][0-9]|2[0-3]):[0-5][0-9]",
     "PVE850",
@@ -262,7 +268,7 @@ CALENDAR = make_pattern_kind(
 
 _MIRROR = r"(?:https?://[A-Za-z0-9.-]+(?::[0-9]{1,5})?|file://)(?:/(?!\.{1,2}(?:/|$))[A-Za-z0-9_.:+~-]+)*/?"
 _COMPONENT = "[a-z][a-z0-9-]*"
-CEPH_RELEASE = make_pattern_kind("Ceph release, such as squid", "[a-z]{3,20}", "PVE820", 20)
+CEPH_RELEASE = make_regex_value_type("Ceph release, such as squid", "[a-z]{3,20}", "PVE820", 20)
 
 
 @dataclass(frozen=True)

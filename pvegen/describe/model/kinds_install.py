@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from pvegen.describe.model.kinds import MAC, InvalidValue, Kind, make_pattern_kind
+from pvegen.describe.model.kinds import MAC, InvalidValue, Kind, make_regex_value_type
 
 # /usr/share/iso-codes/json/iso_3166-1.json, which country.pl of pve-installer reads.
 _COUNTRY_CODES = """
@@ -51,8 +51,8 @@ class NicName:
         return f"{self.name}={self.mac}"
 
 
-def _make_installer_choice_kind(name: str, words: tuple[str, ...], code: str, example: str) -> Kind:
-    """Return a kind that accepts one of `words` in any case, and reports other values with the error `code`."""
+def _make_case_insensitive_enum_type(name: str, words: tuple[str, ...], code: str, example: str) -> Kind:
+    """Return a value type that accepts `words` in upper or lower case, and reports other values as error `code`."""
 
     def parse(value: str) -> str:
         if value.lower() not in words:
@@ -62,13 +62,15 @@ def _make_installer_choice_kind(name: str, words: tuple[str, ...], code: str, ex
     return Kind(name, "string", parse, {"type": "string", "pattern": f"^(?:{example})$"})
 
 
-COUNTRY = _make_installer_choice_kind("country code, such as ru", COUNTRIES, "PVE801", "[A-Za-z]{2}")
-KEYBOARD = _make_installer_choice_kind(
+COUNTRY = _make_case_insensitive_enum_type("country code, such as ru", COUNTRIES, "PVE801", "[A-Za-z]{2}")
+KEYBOARD = _make_case_insensitive_enum_type(
     "one of " + ", ".join(f'"{one}"' for one in KEYBOARDS), KEYBOARDS, "PVE802", "[A-Za-z]{2}(?:-[A-Za-z]{2})?"
 )
-MAIL = make_pattern_kind("mail address", rf"(?!{_PLACEHOLDER}$)(?:{_MAIL})", "PVE803")
-DISK = make_pattern_kind("disk, such as sda or ID_SERIAL=QEMU_HARDDISK_1", _DISK, "PVE804", properties=DISK_PROPERTIES)
-NIC_NAME = make_pattern_kind(
+MAIL = make_regex_value_type("mail address", rf"(?!{_PLACEHOLDER}$)(?:{_MAIL})", "PVE803")
+DISK = make_regex_value_type(
+    "disk, such as sda or ID_SERIAL=QEMU_HARDDISK_1", _DISK, "PVE804", properties=DISK_PROPERTIES
+)
+NIC_NAME = make_regex_value_type(
     "name=MAC address, such as lan0=52:54:00:12:34:56",
     _NIC_NAME,
     "PVE805",

@@ -16,7 +16,7 @@ SEVERAL = frozenset(name for name, key in Description.KEYS.items() if key.many)
 
 @cache
 def list_tables() -> tuple[tuple[str, type[Table], str], ...]:
-    """Return the header, class and reference text of every table, each followed by its nested tables."""
+    """Return (header, class, documentation) for every TOML table that a description can have, parents first."""
     found = []
     todo: list[tuple[str, str, type[Table], str]] = [("", "", Description, "Keys above the first table header.")]
     while todo:
@@ -32,7 +32,10 @@ def list_tables() -> tuple[tuple[str, type[Table], str], ...]:
 
 
 def find_tables_with_key(key: str) -> list[tuple[str, Key]]:
-    """Return the header and declaration of each table that has this key. The top level is a GlossaryTerm."""
+    """Return (table header, key declaration) for each description table that has a key with this name.
+
+    The top level has no header, so a GlossaryTerm that names it in messages is returned instead.
+    """
     found = [(header or GlossaryTerm("top"), kind.KEYS[key]) for header, kind, _ in list_tables() if key in kind.KEYS]
     return sorted(found, key=lambda home: home[0].count("."))
 

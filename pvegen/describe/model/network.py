@@ -6,7 +6,7 @@ import ipaddress
 from typing import Any
 
 from pvegen.describe.model import kinds
-from pvegen.describe.model.declarations import Table, declare_key, declare_table_array
+from pvegen.describe.model.declarations import Table, declare_table_array, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
 
 # Reference texts that several tables share: the files and options in which their values end up.
@@ -24,9 +24,9 @@ PORTS = "etcnet: `HOST` in `options` of the bridge; ifupdown2: `bridge-ports`"
 OWN_MTU = "the system default, or 1500 if another interface raises the MTU of its port or parent"
 
 
-def declare_extra_addresses_key(where: str) -> Any:
-    """Declare the key for an interface's additional addresses. `where` names the interface in the reference text."""
-    return declare_key(
+def declare_extra_addresses_setting(where: str) -> Any:
+    """Declare the setting for an interface's additional IP addresses. `where` names the interface in the manual."""
+    return declare_toml_key(
         ListOf(kinds.CIDR),
         f"Additional IPv4 or IPv6 addresses of the node {where}. Corosync links do not use them.",
         ETCNET_MORE,
@@ -39,20 +39,20 @@ def declare_extra_addresses_key(where: str) -> Any:
 class Route(Table):
     """A static route, in addition to the default route of `gateway`."""
 
-    to: Any = declare_key(
+    to: Any = declare_toml_key(
         kinds.NETWORK,
         "The destination network.",
         "etcnet: `ipv4route` or `ipv6route` of the interface; ifupdown2: `post-up ip route replace ...`",
         '"10.8.0.0/16"',
     )
-    via: Any = declare_key(
+    via: Any = declare_toml_key(
         kinds.ROUTER,
         "The router's address, or an interface name if the destination is directly on that link.",
         "`via` or `dev` of `ip route`",
         '"10.0.0.2"',
     )
-    metric: int | None = declare_key(
-        kinds.make_integer_kind(1, 4294967295),
+    metric: int | None = declare_toml_key(
+        kinds.make_integer_value_type(1, 4294967295),
         "The route metric. Among routes to the same network, the one with the lowest metric is used.",
         "`metric` of `ip route`",
         "100",
@@ -64,15 +64,17 @@ class Route(Table):
 class Bond(Table):
     """A bond, which combines several NICs into one interface."""
 
-    name: str = declare_key(kinds.BOND, "Name of the bond.", ETCNET_OPTIONS + "; ifupdown2: `iface <name>`", '"bond0"')
-    nics: tuple[str, ...] = declare_key(
+    name: str = declare_toml_key(
+        kinds.BOND, "Name of the bond.", ETCNET_OPTIONS + "; ifupdown2: `iface <name>`", '"bond0"'
+    )
+    nics: tuple[str, ...] = declare_toml_key(
         ListOf(kinds.NIC, at_least=1),
         "The NICs of the bond.",
         "etcnet: `HOST` in `options`; ifupdown2: `bond-slaves`",
         '["eth0", "eth1"]',
     )
-    mode: str | None = declare_key(
-        kinds.make_choice_kind(
+    mode: str | None = declare_toml_key(
+        kinds.make_enum_value_type(
             "active-backup", "802.3ad", "balance-rr", "balance-xor", "broadcast", "balance-tlb", "balance-alb"
         ),
         'How the NICs share the traffic. "802.3ad" (LACP) needs a switch that is configured for it.',
@@ -81,7 +83,7 @@ class Bond(Table):
         default=None,
         derived='"active-backup" for a new bond',
     )
-    primary: str | None = declare_key(
+    primary: str | None = declare_toml_key(
         kinds.NIC,
         'The preferred NIC in "active-backup" mode, used whenever its link is up.',
         "etcnet: `BONDOPTIONS`; ifupdown2: `bond-primary`",
@@ -89,23 +91,23 @@ class Bond(Table):
         default=None,
         derived="the active NIC stays active until its link goes down",
     )
-    miimon: int | None = declare_key(
-        kinds.make_integer_kind(10, 10000, "milliseconds"),
+    miimon: int | None = declare_toml_key(
+        kinds.make_integer_value_type(10, 10000, "milliseconds"),
         "How often the link of each NIC is checked.",
         "etcnet: `BONDOPTIONS`; ifupdown2: `bond-miimon`",
         "100",
         default=None,
         derived="100 for a new bond",
     )
-    hash_policy: str | None = declare_key(
-        kinds.make_choice_kind("layer2", "layer2+3", "layer3+4"),
+    hash_policy: str | None = declare_toml_key(
+        kinds.make_enum_value_type("layer2", "layer2+3", "layer3+4"),
         'How traffic is distributed, for the modes "802.3ad", "balance-xor" and "balance-tlb".',
         "etcnet: `BONDOPTIONS`; ifupdown2: `bond-xmit-hash-policy`",
         '"layer3+4"',
         default=None,
         derived='"layer2+3" for a new bond whose mode uses it',
     )
-    mtu: int | None = declare_key(
+    mtu: int | None = declare_toml_key(
         kinds.MTU,
         "MTU of the bond.",
         MTU,
@@ -118,14 +120,14 @@ class Bond(Table):
 class Vlan(Table):
     """A tagged VLAN as an interface of the node."""
 
-    parent: str = declare_key(
+    parent: str = declare_toml_key(
         kinds.NIC,
         "The NIC, bond or VLAN-aware bridge that carries the tagged frames.",
         "etcnet: `HOST` in `options`; ifupdown2: `vlan-raw-device`",
         '"bond0"',
     )
-    id: int = declare_key(kinds.VLAN_ID, "The VLAN ID.", "etcnet: `VID` in `options`; ifupdown2: `vlan-id`", "10")
-    name: str | None = declare_key(
+    id: int = declare_toml_key(kinds.VLAN_ID, "The VLAN ID.", "etcnet: `VID` in `options`; ifupdown2: `vlan-id`", "10")
+    name: str | None = declare_toml_key(
         kinds.VLAN_NAME,
         "Name of the interface.",
         ETCNET_OPTIONS + "; ifupdown2: `iface <name>`",
@@ -133,22 +135,22 @@ class Vlan(Table):
         default=None,
         derived="`<parent>.<id>`",
     )
-    address: ipaddress.IPv4Interface | None = declare_key(
+    address: ipaddress.IPv4Interface | None = declare_toml_key(
         kinds.IPV4_CIDR,
         "IPv4 address of the node on this VLAN.",
         ETCNET_ADDRESS,
         '"10.10.10.1/24"',
         default=None,
     )
-    address6: ipaddress.IPv6Interface | None = declare_key(
+    address6: ipaddress.IPv6Interface | None = declare_toml_key(
         kinds.IPV6_CIDR,
         "IPv6 address of the node on this VLAN.",
         ETCNET_ADDRESS6,
         '"fd00:10::1/64"',
         default=None,
     )
-    addresses: tuple[Any, ...] = declare_extra_addresses_key("on this VLAN")
-    mtu: int | None = declare_key(kinds.MTU, "MTU.", MTU, "9000", default=None, derived=OWN_MTU)
+    addresses: tuple[Any, ...] = declare_extra_addresses_setting("on this VLAN")
+    mtu: int | None = declare_toml_key(kinds.MTU, "MTU.", MTU, "9000", default=None, derived=OWN_MTU)
 
 
 class CommonVlan(Table):
@@ -163,13 +165,13 @@ class CommonVlan(Table):
 class Bridge(Table):
     """A bridge in addition to the main bridge."""
 
-    name: str = declare_key(
+    name: str = declare_toml_key(
         kinds.BRIDGE,
         "The bridge name. Before Proxmox VE 8.2, only `vmbr0` to `vmbr4094` are shown as bridges.",
         ETCNET_OPTIONS + "; ifupdown2: `iface <name>`",
         '"vmbr1"',
     )
-    port: str | None = declare_key(
+    port: str | None = declare_toml_key(
         kinds.NIC,
         "The NIC, bond or VLAN that is the port of the bridge. Without a port, guests on the bridge reach only "
         "each other and the node.",
@@ -178,7 +180,7 @@ class Bridge(Table):
         default=None,
         derived="no port",
     )
-    ports: tuple[str, ...] = declare_key(
+    ports: tuple[str, ...] = declare_toml_key(
         ListOf(kinds.NIC),
         "Additional ports of the bridge. Two ports on the same network create a loop.",
         PORTS,
@@ -186,22 +188,22 @@ class Bridge(Table):
         default=(),
         derived="none",
     )
-    address: ipaddress.IPv4Interface | None = declare_key(
+    address: ipaddress.IPv4Interface | None = declare_toml_key(
         kinds.IPV4_CIDR,
         "IPv4 address of the node on the bridge.",
         ETCNET_ADDRESS,
         '"10.1.0.1/24"',
         default=None,
     )
-    address6: ipaddress.IPv6Interface | None = declare_key(
+    address6: ipaddress.IPv6Interface | None = declare_toml_key(
         kinds.IPV6_CIDR,
         "IPv6 address of the node on the bridge.",
         ETCNET_ADDRESS6,
         '"fd00:1::1/64"',
         default=None,
     )
-    addresses: tuple[Any, ...] = declare_extra_addresses_key("on the bridge")
-    masquerade: bool = declare_key(
+    addresses: tuple[Any, ...] = declare_extra_addresses_setting("on the bridge")
+    masquerade: bool = declare_toml_key(
         kinds.BOOLEAN,
         "Whether guests on the bridge reach other networks through NAT with the node's IPv4 address. The bridge "
         "needs an `address`, which is the guests' gateway, and must have no port. IPv6 is routed if `address6` is "
@@ -211,7 +213,7 @@ class Bridge(Table):
         "true",
         default=False,
     )
-    routed: bool = declare_key(
+    routed: bool = declare_toml_key(
         kinds.BOOLEAN,
         "Whether the node routes between the bridge and other networks, for guests whose addresses are "
         "routed to the node or belong to its own network. The bridge needs an `address` or `address6`, and no port.",
@@ -220,10 +222,10 @@ class Bridge(Table):
         "true",
         default=False,
     )
-    mtu: int | None = declare_key(
+    mtu: int | None = declare_toml_key(
         kinds.MTU, "MTU of the bridge and of its port.", MTU, "9000", default=None, derived=OWN_MTU
     )
-    vlan_aware: bool | None = declare_key(
+    vlan_aware: bool | None = declare_toml_key(
         kinds.BOOLEAN,
         "Whether the bridge is VLAN-aware, so that guests can use VLAN tags on it.",
         "ifupdown2: `bridge-vlan-aware yes`",
@@ -231,7 +233,7 @@ class Bridge(Table):
         default=None,
         derived="a new bridge is not VLAN-aware",
     )
-    vlans: str | None = declare_key(
+    vlans: str | None = declare_toml_key(
         kinds.VLAN_RANGES,
         "The VLANs that a VLAN-aware bridge allows: IDs and ranges, separated by spaces.",
         "ifupdown2: `bridge-vids`",
@@ -244,23 +246,25 @@ class Bridge(Table):
 class Interface(Table):
     """A NIC with its own address, for example for a corosync link or a storage network."""
 
-    name: str = declare_key(kinds.NIC, "Name of the NIC.", ETCNET_OPTIONS + "; ifupdown2: `iface <name>`", '"eth2"')
-    address: ipaddress.IPv4Interface | None = declare_key(
+    name: str = declare_toml_key(
+        kinds.NIC, "Name of the NIC.", ETCNET_OPTIONS + "; ifupdown2: `iface <name>`", '"eth2"'
+    )
+    address: ipaddress.IPv4Interface | None = declare_toml_key(
         kinds.IPV4_CIDR,
         "IPv4 address of the node on this NIC.",
         ETCNET_ADDRESS,
         '"10.10.20.1/24"',
         default=None,
     )
-    address6: ipaddress.IPv6Interface | None = declare_key(
+    address6: ipaddress.IPv6Interface | None = declare_toml_key(
         kinds.IPV6_CIDR,
         "IPv6 address of the node on this NIC.",
         ETCNET_ADDRESS6,
         '"fd00:20::1/64"',
         default=None,
     )
-    addresses: tuple[Any, ...] = declare_extra_addresses_key("on this NIC")
-    mtu: int | None = declare_key(
+    addresses: tuple[Any, ...] = declare_extra_addresses_setting("on this NIC")
+    mtu: int | None = declare_toml_key(
         kinds.MTU,
         "MTU of the NIC.",
         MTU,
@@ -273,7 +277,7 @@ class Interface(Table):
 class Network(Table):
     """Network settings that all nodes share. A key of the same name in a [[node]] table takes precedence."""
 
-    gateway: ipaddress.IPv4Address | None = declare_key(
+    gateway: ipaddress.IPv4Address | None = declare_toml_key(
         kinds.IPV4,
         "Default gateway.",
         ETCNET_ROUTE,
@@ -281,7 +285,7 @@ class Network(Table):
         default=None,
         derived="no default route",
     )
-    gateway6: ipaddress.IPv6Address | None = declare_key(
+    gateway6: ipaddress.IPv6Address | None = declare_toml_key(
         kinds.IPV6,
         "Default gateway for IPv6.",
         ETCNET_ROUTE6,
@@ -289,7 +293,7 @@ class Network(Table):
         default=None,
         derived="no IPv6 default route",
     )
-    nic: str | None = declare_key(
+    nic: str | None = declare_toml_key(
         kinds.NIC,
         "The NIC, bond or VLAN that is the port of the main bridge. Here and in every other key, you can give a "
         "NIC by its MAC address; the scripts then find it regardless of its name.",
@@ -299,7 +303,7 @@ class Network(Table):
         derived="unless the node sets its own, pvegen does not manage the main bridge, "
         "and the node must already have its address",
     )
-    ports: tuple[str, ...] = declare_key(
+    ports: tuple[str, ...] = declare_toml_key(
         ListOf(kinds.NIC),
         "Ports of the main bridge in addition to `nic`. Two ports on the same network create a loop.",
         PORTS,
@@ -307,15 +311,15 @@ class Network(Table):
         default=(),
         derived="none",
     )
-    address_on: str = declare_key(
-        kinds.make_choice_kind("bridge", "nic"),
+    address_on: str = declare_toml_key(
+        kinds.make_enum_value_type("bridge", "nic"),
         'The interface that carries each node\'s main address. "bridge" creates the main bridge on top of `nic`. '
         '"nic" uses `nic` itself, without a main bridge; guests then need separate masqueraded or routed bridges.',
         "the interface that gets the address",
         '"nic"',
         default="bridge",
     )
-    address_vlan: int | None = declare_key(
+    address_vlan: int | None = declare_toml_key(
         kinds.VLAN_ID,
         "The VLAN of the nodes' main addresses, on top of the main bridge or, if there is none, on `nic`.",
         "an interface `<main bridge>.<id>` with the address",
@@ -323,17 +327,17 @@ class Network(Table):
         default=None,
         derived="untagged",
     )
-    bridge_name: str = declare_key(
+    bridge_name: str = declare_toml_key(
         kinds.BRIDGE,
         "The name of the main bridge, which carries the node's main address.",
         ETCNET_OPTIONS + "; ifupdown2: `iface <name>`",
         '"vmbr0"',
         default="vmbr0",
     )
-    mtu: int | None = declare_key(
+    mtu: int | None = declare_toml_key(
         kinds.MTU, "MTU of the main bridge and of its port.", MTU, "9000", default=None, derived=OWN_MTU
     )
-    vlan_aware: bool | None = declare_key(
+    vlan_aware: bool | None = declare_toml_key(
         kinds.BOOLEAN,
         "Whether the main bridge is VLAN-aware, so that guests can use VLAN tags on it.",
         "ifupdown2: `bridge-vlan-aware yes`",
@@ -341,7 +345,7 @@ class Network(Table):
         default=None,
         derived="a new bridge is not VLAN-aware",
     )
-    vlans: str | None = declare_key(
+    vlans: str | None = declare_toml_key(
         kinds.VLAN_RANGES,
         "The VLANs that a VLAN-aware main bridge allows.",
         "ifupdown2: `bridge-vids`",
@@ -349,7 +353,7 @@ class Network(Table):
         default=None,
         derived=f"`{kinds.ALL_VLANS}` for a new bridge",
     )
-    nameservers: tuple[Any, ...] = declare_key(
+    nameservers: tuple[Any, ...] = declare_toml_key(
         ListOf(kinds.IP),
         "The DNS servers, in the order in which they are queried.",
         "etcnet: `resolv.conf` of the bridge; ifupdown2: `dns-nameservers`",
@@ -357,7 +361,7 @@ class Network(Table):
         default=(),
         unmanaged=True,
     )
-    search: tuple[str, ...] = declare_key(
+    search: tuple[str, ...] = declare_toml_key(
         ListOf(kinds.DOMAIN),
         "The DNS search domains.",
         "etcnet: `resolv.conf` of the bridge; ifupdown2: `dns-search`",

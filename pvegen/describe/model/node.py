@@ -6,7 +6,7 @@ import ipaddress
 from typing import Any
 
 from pvegen.describe.model import kinds, kinds_cluster
-from pvegen.describe.model.declarations import Table, declare_key, declare_table, declare_table_array
+from pvegen.describe.model.declarations import Table, declare_table, declare_table_array, declare_toml_key
 from pvegen.describe.model.disks import ARC_SIZE, Directory, LvmThin, Zfs
 from pvegen.describe.model.install import Install
 from pvegen.describe.model.kinds import ListOf
@@ -24,7 +24,10 @@ from pvegen.describe.model.network import (
 
 
 def declare_node_override(name: str, doc: str = "") -> Any:
-    """Declare a node key that overrides the key of [network] with the same name. `doc` replaces its text."""
+    """Declare a [[node]] setting that overrides the [network] setting of the same name.
+
+    `doc` replaces the setting's text in the reference manual.
+    """
     known = Network.KEYS[name]
     nothing = () if known.default == () else None
     return known._replace(default=nothing, doc=doc or known.doc, derived=f"`network.{name}`")
@@ -33,13 +36,13 @@ def declare_node_override(name: str, doc: str = "") -> Any:
 class Node(Table):
     """One node. pvegen builds one script for each node."""
 
-    name: str = declare_key(
+    name: str = declare_toml_key(
         kinds.NODE_NAME,
         "Host name, without domain. Never change it after the node is in a cluster.",
         "`/etc/hosts`; the script refuses to run if `uname -n` differs",
         '"pve1"',
     )
-    mac: str | None = declare_key(
+    mac: str | None = declare_toml_key(
         kinds.MAC,
         "The permanent MAC address of the main bridge's NIC, or of any member if that is a bond. "
         "Without `nic`, any NIC matches. `cat "
@@ -49,7 +52,7 @@ class Node(Table):
         default=None,
         derived="not checked",
     )
-    machine_id: str | None = declare_key(
+    machine_id: str | None = declare_toml_key(
         kinds.MACHINE_ID,
         "The machine ID, from `/etc/machine-id`.",
         "the script refuses to run if `/etc/machine-id` differs",
@@ -57,14 +60,14 @@ class Node(Table):
         default=None,
         derived="not checked",
     )
-    address: Any = declare_key(
+    address: Any = declare_toml_key(
         kinds.ADDRESS_OR_KEEP,
         "The node's main IPv4 address. Without `nic`, the node must already have it, on any interface. "
         '"keep" keeps the current address of `nic`.',
         ETCNET_ADDRESS + "; `/etc/hosts`",
         '"10.0.0.251/24"',
     )
-    hosts_address: ipaddress.IPv4Address | None = declare_key(
+    hosts_address: ipaddress.IPv4Address | None = declare_toml_key(
         kinds.IPV4,
         'The node\'s IPv4 address for `/etc/hosts`. Needed if `address` is "keep", because pvegen then does not '
         "know the address.",
@@ -73,14 +76,14 @@ class Node(Table):
         default=None,
         derived="`address` without its prefix",
     )
-    address6: ipaddress.IPv6Interface | None = declare_key(
+    address6: ipaddress.IPv6Interface | None = declare_toml_key(
         kinds.IPV6_CIDR,
         "IPv6 address, in addition to the IPv4 address.",
         ETCNET_ADDRESS6,
         '"fd00::251/64"',
         default=None,
     )
-    addresses: tuple[Any, ...] = declare_key(
+    addresses: tuple[Any, ...] = declare_toml_key(
         ListOf(kinds.CIDR),
         "Additional IPv4 or IPv6 addresses. With `nic`, they are added to the main interface, and corosync links "
         "do not use them. Without `nic`, the node must already have them on any interface, "
@@ -107,7 +110,7 @@ class Node(Table):
     mtu: int | None = declare_node_override("mtu")
     vlan_aware: bool | None = declare_node_override("vlan_aware")
     vlans: str | None = declare_node_override("vlans")
-    joins: str | None = declare_key(
+    joins: str | None = declare_toml_key(
         kinds.NODE_NAME,
         "The member through which this node joins the cluster. All members are equal.",
         "`pvecm add <member>`",
@@ -115,37 +118,37 @@ class Node(Table):
         default=None,
         derived="the first node, which itself creates the cluster",
     )
-    nodeid: int | None = declare_key(
-        kinds.make_integer_kind(1, 65535),
+    nodeid: int | None = declare_toml_key(
+        kinds.make_integer_value_type(1, 65535),
         "The corosync node ID.",
         "`--nodeid`",
         "1",
         default=None,
         derived="pvecm takes the first free number",
     )
-    votes: int | None = declare_key(
-        kinds.make_integer_kind(0, 255),
+    votes: int | None = declare_toml_key(
+        kinds.make_integer_value_type(0, 255),
         "The node's number of quorum votes.",
         "`--votes`",
         "1",
         default=None,
         derived="one vote",
     )
-    ssh_user_key: str | None = declare_key(
+    ssh_user_key: str | None = declare_toml_key(
         kinds.SSH_PUBLIC_KEY,
         'Public key of root on this node; `sh <node>.sh keys` prints it. Needed if `ssh.trust` is "keys".',
         "`/root/.ssh/authorized_keys` of the other nodes",
         '"ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHO3vRnTsGsMdjmhGt1eJl5vZ1KW1syqRUj+LAyV0OLo root@pve1"',
         default=None,
     )
-    ssh_host_keys: tuple[str, ...] = declare_key(
+    ssh_host_keys: tuple[str, ...] = declare_toml_key(
         ListOf(kinds.SSH_PUBLIC_KEY),
         'Public host keys of this node; `sh <node>.sh keys` prints them. Needed if `ssh.trust` is "keys".',
         "`/root/.ssh/known_hosts` of the other nodes",
         '["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHO3vRnTsGsMdjmhGt1eJl5vZ1KW1syqRUj+LAyV0OLo"]',
         default=(),
     )
-    fingerprint: str | None = declare_key(
+    fingerprint: str | None = declare_toml_key(
         kinds.FINGERPRINT,
         "SHA-256 fingerprint of the certificate of this node's web interface, for nodes that join through it "
         'with `cluster.join = "api"`; `sh <node>.sh fingerprint` prints it.',
@@ -154,7 +157,7 @@ class Node(Table):
         default=None,
         derived="pass it with `--fingerprint` when the other node joins",
     )
-    ceph_disks: tuple[str, ...] = declare_key(
+    ceph_disks: tuple[str, ...] = declare_toml_key(
         ListOf(kinds_cluster.CEPH_DISK),
         "The disks to use as Ceph OSDs, by their persistent names (see `ls -l /dev/disk/by-id`). The script "
         "refuses a disk that is not empty.",
@@ -162,7 +165,7 @@ class Node(Table):
         '["/dev/disk/by-id/ata-ST4000NM0035_ZC1AB2CD"]',
         default=(),
     )
-    zfs_arc_max: int | None = declare_key(
+    zfs_arc_max: int | None = declare_toml_key(
         ARC_SIZE,
         "Limit of the memory that ZFS uses as a cache (the ARC).",
         "`/etc/modprobe.d/zfs.conf` and the running kernel; the initramfs if the root file system is ZFS",

@@ -19,7 +19,7 @@ AGAIN = "\ue000"
 
 
 def make_placeholder_value(key: Key, path: Path) -> Any:
-    """Return the key's default, or a harmless value of its kind if it has none."""
+    """Return a substitute for a missing or invalid setting: its default, or else a harmless value of the right type."""
     if isinstance(key.kind, type):
         return () if key.many else make_placeholder_table(key.kind, path)
     if key.default is not REQUIRED:

@@ -5,13 +5,13 @@ from __future__ import annotations
 from typing import Any
 
 from pvegen.describe.model import kinds
-from pvegen.describe.model.declarations import Table, declare_key
+from pvegen.describe.model.declarations import Table, declare_toml_key
 
 
 class Qdevice(Table):
     """An external vote that keeps quorum when half of the nodes are down. Run `qdevice_host.sh` on its host."""
 
-    address: Any = declare_key(
+    address: Any = declare_toml_key(
         kinds.IP,
         "The address of the QDevice host, which must not be a node or a guest of this cluster.",
         "`pvecm qdevice setup <address>`",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pvegen.describe.model import kinds
 from pvegen.describe.model import kinds_cluster as own
-from pvegen.describe.model.declarations import Table, declare_key, declare_option
+from pvegen.describe.model.declarations import Table, declare_optional_key, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
 from pvegen.pve import storage as known
 
@@ -14,116 +14,126 @@ class Storage(Table):
 
     FILE = "`/etc/pve/storage.cfg`: "
 
-    id: str = declare_key(own.STORAGE_ID, "The storage ID. It cannot be changed later.", "`<type>: <id>`", '"backup"')
-    type: str = declare_key(
-        kinds.make_choice_kind(*known.TYPES),
+    id: str = declare_toml_key(
+        own.STORAGE_ID, "The storage ID. It cannot be changed later.", "`<type>: <id>`", '"backup"'
+    )
+    type: str = declare_toml_key(
+        kinds.make_enum_value_type(*known.TYPES),
         "The storage type. `dir`, `btrfs`, `lvm`, `lvmthin` and `zfspool` are local to each node; "
         "the others are network "
         "storage.",
         "`<type>: <id>`",
         '"nfs"',
     )
-    content: tuple[str, ...] = declare_option(
-        ListOf(kinds.make_choice_kind("images", "rootdir", "vztmpl", "iso", "backup", "snippets", "import", "none")),
+    content: tuple[str, ...] = declare_optional_key(
+        ListOf(
+            kinds.make_enum_value_type("images", "rootdir", "vztmpl", "iso", "backup", "snippets", "import", "none")
+        ),
         "The content types: VM disks (`images`), container volumes (`rootdir`), container templates (`vztmpl`), "
         "ISO images (`iso`), backups (`backup`), hook scripts (`snippets`) and images to import (`import`).",
         '["backup", "iso"]',
         default=(),
         derived="a new storage gets the Proxmox VE default for its type",
     )
-    nodes: tuple[str, ...] | None = declare_option(
+    nodes: tuple[str, ...] | None = declare_optional_key(
         ListOf(kinds.NODE_NAME),
         "The nodes on which the storage is available; `[]` means all nodes.",
         '["pve1", "pve2"]',
         derived="a new storage is available on all nodes",
     )
-    disable: bool | None = declare_option(kinds.BOOLEAN, "Whether the storage is disabled.", "true")
-    path: str | None = declare_option(
+    disable: bool | None = declare_optional_key(kinds.BOOLEAN, "Whether the storage is disabled.", "true")
+    path: str | None = declare_optional_key(
         own.STORAGE_PATH, "`dir`, `btrfs`: the directory.", '"/srv/data"', unmanaged=False
     )
-    is_mountpoint: bool | str | None = declare_option(
+    is_mountpoint: bool | str | None = declare_optional_key(
         own.MOUNTPOINT,
         "`dir`, `btrfs`: whether `path` must be a mount point, or the parent directory that must be "
         "one. Without this key, "
         "a node whose disk is not mounted fills up its system disk.",
         "true",
     )
-    shared: bool | None = declare_option(
+    shared: bool | None = declare_optional_key(
         kinds.BOOLEAN,
         "`dir`, `btrfs`, `lvm`: whether every node sees the same data there (a cluster file system, "
         "a SAN disk). Do not set it "
         "for local disks: migrating a guest would then copy nothing.",
         "true",
     )
-    nocow: bool | None = declare_option(
+    nocow: bool | None = declare_optional_key(
         kinds.BOOLEAN,
         "`btrfs`: whether disk images are written without copy-on-write, and so without checksums.",
         "true",
     )
-    vgname: str | None = declare_option(own.LVM_NAME, "`lvm`, `lvmthin`: the volume group.", '"data"', unmanaged=False)
-    thinpool: str | None = declare_option(own.LVM_NAME, "`lvmthin`: the thin pool in it.", '"thin"', unmanaged=False)
-    saferemove: bool | None = declare_option(
+    vgname: str | None = declare_optional_key(
+        own.LVM_NAME, "`lvm`, `lvmthin`: the volume group.", '"data"', unmanaged=False
+    )
+    thinpool: str | None = declare_optional_key(
+        own.LVM_NAME, "`lvmthin`: the thin pool in it.", '"thin"', unmanaged=False
+    )
+    saferemove: bool | None = declare_optional_key(
         kinds.BOOLEAN, "`lvm`: whether removed disks are overwritten with zeros.", "true"
     )
-    pool: str | None = declare_option(
+    pool: str | None = declare_optional_key(
         own.WORD,
         "`zfspool`: the pool or file system; `rbd`: Ceph's pool.",
         '"rpool/data"',
         unmanaged=False,
     )
-    sparse: bool | None = declare_option(kinds.BOOLEAN, "`zfspool`: whether disks are thin-provisioned.", "true")
-    blocksize: str | None = declare_option(own.WORD, "`zfspool`: block size of disks.", '"16k"')
-    server: str | None = declare_option(
+    sparse: bool | None = declare_optional_key(kinds.BOOLEAN, "`zfspool`: whether disks are thin-provisioned.", "true")
+    blocksize: str | None = declare_optional_key(own.WORD, "`zfspool`: block size of disks.", '"16k"')
+    server: str | None = declare_optional_key(
         kinds.SERVER, "`nfs`, `cifs`, `pbs`: the server.", '"10.0.0.9"', unmanaged=False
     )
-    export: str | None = declare_option(
+    export: str | None = declare_optional_key(
         own.STORAGE_PATH, "`nfs`: path of the export on the server.", '"/srv/pve"', unmanaged=False
     )
-    share: str | None = declare_option(own.SHARE, "`cifs`: the share.", '"pve"', unmanaged=False)
-    options: str | None = declare_option(
+    share: str | None = declare_optional_key(own.SHARE, "`cifs`: the share.", '"pve"', unmanaged=False)
+    options: str | None = declare_optional_key(
         own.MOUNT_OPTIONS,
         "`nfs`, `cifs`: mount options. A server with NFS 4 only needs `vers=4.2`, and Proxmox VE 6.4 or later.",
         '"vers=4.2"',
     )
-    portal: str | None = declare_option(own.PORTAL, "`iscsi`: the server.", '"10.0.0.9"', unmanaged=False)
-    target: str | None = declare_option(
+    portal: str | None = declare_optional_key(own.PORTAL, "`iscsi`: the server.", '"10.0.0.9"', unmanaged=False)
+    target: str | None = declare_optional_key(
         own.WORD, "`iscsi`: the target's name.", '"iqn.2004-05.org.example:disks"', unmanaged=False
     )
-    datastore: str | None = declare_option(
+    datastore: str | None = declare_optional_key(
         own.WORD, "`pbs`: the datastore of the Proxmox Backup Server.", '"main"', unmanaged=False
     )
-    port: int | None = declare_option(
-        kinds.make_integer_kind(1, 65535),
+    port: int | None = declare_optional_key(
+        kinds.make_integer_value_type(1, 65535),
         "`pbs`: the server's port.",
         "8007",
         derived="a new storage uses 8007",
     )
-    fingerprint: str | None = declare_option(
+    fingerprint: str | None = declare_optional_key(
         kinds.FINGERPRINT,
         "`pbs`: SHA-256 fingerprint of the server's certificate, if it is self-signed.",
         '"' + ":".join(f"{n:02X}" for n in range(0x40, 0x60)) + '"',
     )
-    username: str | None = declare_option(
+    username: str | None = declare_optional_key(
         own.WORD,
         "`cifs`, `pbs`, `rbd`, `cephfs`: the account on the server. For `pbs`, include the realm and, for an API "
         "token, the token name. The password is not part of the description.",
         '"pve@pbs"',
     )
-    domain: str | None = declare_option(own.WORD, "`cifs`: the account's domain.", '"EXAMPLE"')
-    smbversion: str | None = declare_option(
-        kinds.make_choice_kind("2.0", "2.1", "3", "3.0", "3.11", "default"),
+    domain: str | None = declare_optional_key(own.WORD, "`cifs`: the account's domain.", '"EXAMPLE"')
+    smbversion: str | None = declare_optional_key(
+        kinds.make_enum_value_type("2.0", "2.1", "3", "3.0", "3.11", "default"),
         "`cifs`: version of the protocol.",
         '"3"',
     )
-    subdir: str | None = declare_option(own.STORAGE_PATH, "`cifs`, `cephfs`: the directory that is mounted.", '"/pve"')
-    monhost: tuple[str, ...] = declare_option(
+    subdir: str | None = declare_optional_key(
+        own.STORAGE_PATH, "`cifs`, `cephfs`: the directory that is mounted.", '"/pve"'
+    )
+    monhost: tuple[str, ...] = declare_optional_key(
         ListOf(own.PORTAL),
         "`rbd`, `cephfs`: the monitors of an external Ceph cluster.",
         '["10.0.0.21", "10.0.0.22"]',
         default=(),
         derived="a new storage uses the cluster's own Ceph",
     )
-    keyring: bool | None = declare_option(
+    keyring: bool | None = declare_optional_key(
         kinds.BOOLEAN,
         "`rbd`, `cephfs`: whether the Ceph cluster requires a key; `false` for one without authentication "
         "(`auth_client_required = none`).",
@@ -132,26 +142,26 @@ class Storage(Table):
         derived="true",
         unmanaged=False,
     )
-    krbd: bool | None = declare_option(
+    krbd: bool | None = declare_optional_key(
         kinds.BOOLEAN, "`rbd`: whether the kernel maps the disks; containers need it.", "true"
     )
-    fuse: bool | None = declare_option(kinds.BOOLEAN, "`cephfs`: whether it is mounted through FUSE.", "true")
-    fs_name: str | None = declare_option(
+    fuse: bool | None = declare_optional_key(kinds.BOOLEAN, "`cephfs`: whether it is mounted through FUSE.", "true")
+    fs_name: str | None = declare_optional_key(
         own.CONFIG_ID,
         "`cephfs`: the file system name, if Ceph has several.",
         '"cephfs"',
         "`fs-name`",
     )
-    namespace: str | None = declare_option(own.WORD, "`pbs`, `rbd`: the namespace.", '"mypve"')
-    data_pool: str | None = declare_option(
+    namespace: str | None = declare_optional_key(own.WORD, "`pbs`, `rbd`: the namespace.", '"mypve"')
+    data_pool: str | None = declare_optional_key(
         own.WORD,
         "`rbd`: pool for the data, if `pool` is only for the metadata.",
         '"data"',
         "`data-pool`",
     )
-    keep_last: int | None = own.declare_retention_key("most recent")
-    keep_hourly: int | None = own.declare_retention_key("hourly")
-    keep_daily: int | None = own.declare_retention_key("daily")
-    keep_weekly: int | None = own.declare_retention_key("weekly")
-    keep_monthly: int | None = own.declare_retention_key("monthly")
-    keep_yearly: int | None = own.declare_retention_key("yearly")
+    keep_last: int | None = own.declare_backup_retention_setting("most recent")
+    keep_hourly: int | None = own.declare_backup_retention_setting("hourly")
+    keep_daily: int | None = own.declare_backup_retention_setting("daily")
+    keep_weekly: int | None = own.declare_backup_retention_setting("weekly")
+    keep_monthly: int | None = own.declare_backup_retention_setting("monthly")
+    keep_yearly: int | None = own.declare_backup_retention_setting("yearly")

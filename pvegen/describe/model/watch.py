@@ -6,7 +6,7 @@ from typing import Any, ClassVar
 
 from pvegen.describe.model import kinds
 from pvegen.describe.model import kinds_cluster as own
-from pvegen.describe.model.declarations import Table, declare_key
+from pvegen.describe.model.declarations import Table, declare_toml_key
 
 _HOUR = 3600
 _DAY = 24 * _HOUR
@@ -21,7 +21,7 @@ class Watch(Table):
 
     ALONE: ClassVar[dict[str, Any]] = {"every": "daily"}
 
-    every: str | None = declare_key(
+    every: str | None = declare_toml_key(
         own.CALENDAR,
         'The schedule, in systemd timer syntax: "hourly", "daily", "weekly", or a time such as "03:00" or "Sun 03:00".',
         "`/etc/systemd/system/pvegen-watch.timer`: `OnCalendar`",
@@ -29,15 +29,15 @@ class Watch(Table):
         default=None,
         derived='`"daily"`; without a `[watch]` table there are no scheduled checks',
     )
-    patience: int | None = declare_key(
-        kinds.make_integer_kind(0, 120, "minutes"),
+    patience: int | None = declare_toml_key(
+        kinds.make_integer_value_type(0, 120, "minutes"),
         "How long a problem must persist before it is reported, so that a reboot or an update causes no alert.",
         "the nodes' scripts",
         "30",
         default=None,
         derived=str(_DEFAULT_PATIENCE),
     )
-    textfiles: str | None = declare_key(
+    textfiles: str | None = declare_toml_key(
         own.STORAGE_PATH,
         "The directory that node_exporter's textfile collector reads. A node without this directory writes no metrics.",
         "`pvegen.prom` in this directory",

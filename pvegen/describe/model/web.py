@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from pvegen.describe.model import kinds
-from pvegen.describe.model.declarations import Table, declare_key
+from pvegen.describe.model.declarations import Table, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
 
 _FILE = "`/etc/default/pveproxy`: "
@@ -14,7 +14,7 @@ _FILE = "`/etc/default/pveproxy`: "
 class Web(Table):
     """Access rules for the web interface and the API. Without this table, they are left unchanged."""
 
-    allow: tuple[Any, ...] = declare_key(
+    allow: tuple[Any, ...] = declare_toml_key(
         ListOf(kinds.NETWORK),
         "The networks that are allowed access. The nodes are always included.",
         _FILE + "`ALLOW_FROM`",
@@ -22,7 +22,7 @@ class Web(Table):
         default=(),
         derived="none",
     )
-    deny: tuple[Any, ...] = declare_key(
+    deny: tuple[Any, ...] = declare_toml_key(
         ListOf(kinds.NETWORK),
         "The networks that are denied access.",
         _FILE + "`DENY_FROM`",
@@ -30,8 +30,8 @@ class Web(Table):
         default=(),
         derived="none",
     )
-    policy: str | None = declare_key(
-        kinds.make_choice_kind("allow", "deny"),
+    policy: str | None = declare_toml_key(
+        kinds.make_enum_value_type("allow", "deny"),
         "The policy for addresses that are in neither list or in both.",
         _FILE + "`POLICY`",
         '"deny"',
@@ -41,5 +41,5 @@ class Web(Table):
 
     @property
     def decides(self) -> str:
-        """The effective policy for addresses that are in neither list or in both."""
+        """The web interface's policy for addresses that are on both the allow and deny lists, or on neither."""
         return self.policy or ("deny" if self.allow else "allow")

@@ -13,9 +13,9 @@ from typing import Any, NamedTuple
 from pvegen.describe.diagnostics import suggestions
 from pvegen.describe.diagnostics.examples import parse_bool, suggest_example_value
 from pvegen.describe.diagnostics.foreign_settings import (
+    convert_name_address_pairs_to_nodes,
     correct_foreign_settings,
-    correct_nodes_listed_by_name,
-    is_address_method,
+    is_address_assignment_method,
 )
 from pvegen.describe.diagnostics.unknown_keys import UnknownKeyExplainer
 from pvegen.describe.document.source import Path, Source
@@ -54,7 +54,10 @@ def convert_to_description(source: Source, data: dict[str, Any], targets: Target
 
 
 class _Converter:
-    """The state of one conversion. `misplaced` holds the paths of keys that were found in the wrong table."""
+    """Converts parsed TOML to a `Description` and collects the errors.
+
+    `misplaced` holds the paths of keys that were found in the wrong table.
+    """
 
     def __init__(self, source: Source, data: dict[str, Any], targets: Targets | None = None) -> None:
         self.source = source
@@ -84,7 +87,7 @@ class _Converter:
     def convert_table(self, kind: type[Table], path: Path, data: dict[str, Any]) -> Any:
         """Convert a table to its model class, using placeholders for invalid and missing keys."""
         data = dict(data)
-        if not path and (setting := correct_nodes_listed_by_name(data)):
+        if not path and (setting := convert_name_address_pairs_to_nodes(data)):
             self._report(setting.code, (setting.key,), **setting.facts)
             names = setting.facts["names"]
             for number, name in enumerate(names, len(data["node"]) - len(names)):
@@ -95,13 +98,15 @@ class _Converter:
         for name, key in kind.KEYS.items():
             here = (*path, name)
             if name in data:
-                values[name] = self._convert_key(key, here, data[name])
+                values[name] = self._convert_value_of_key(key, here, data[name])
             else:
-                values[name] = self._resolve_omitted_key(key, here, name in meant or here in self.invalid_paths)
+                values[name] = self._get_default_or_report_missing_key(
+                    key, here, name in meant or here in self.invalid_paths
+                )
         return kind(**values)
 
     def _correct_foreign_settings(self, kind: type[Table], path: Path, data: dict[str, Any]) -> None:
-        """Report settings written in another program's style, and replace them in `data` with their equivalent."""
+        """Report settings in another program's style, such as `netmask`, and translate them in `data`."""
         for setting in correct_foreign_settings(
             kind, format_table_name(path), data, partial(self._collect_bond_names, path)
         ):
@@ -137,20 +142,20 @@ class _Converter:
                     continue
                 self._reject_value(fault.code, (*path, name), "key", fault.inside, **fault.facts)
                 if fault.code in ("PVE102", "PVE139", "PVE140", "PVE154"):
-                    self._suppress_missing_key(name)
+                    self._suppress_missing_key_error(name)
                 if fault.code == "PVE147":
                     self.invalid_paths.add((fault.facts["header"].strip("[]"),))
             if likely is None:
                 continue
             if isinstance(kind.KEYS[likely].kind, type) and isinstance(data[name], dict | list):
-                self._adopt_misspelt_table(kind.KEYS[likely], (*path, likely), name, data)
+                self._treat_misspelled_table_as_intended(kind.KEYS[likely], (*path, likely), name, data)
             elif likely not in data:
                 meant.add(likely)
                 self.invalid_paths.add((*path, likely))
         return meant
 
-    def _suppress_missing_key(self, name: str) -> None:
-        """Avoid reporting a key as missing from its proper table after it was found in the wrong one."""
+    def _suppress_missing_key_error(self, name: str) -> None:
+        """Suppress the "missing key" error for a key that was already reported as being in the wrong table."""
         if name in self._excused:
             return
         self._excused.add(name)
@@ -167,7 +172,10 @@ class _Converter:
             self.invalid_paths |= lacking
 
     def _check_repeated_table(self, key: Key | None, path: Path, data: Any) -> None:
-        """Report the errors in a repeated table, except for missing keys, which its first occurrence may have."""
+        """Report the errors in the second occurrence of a TOML table.
+
+        Missing keys are not reported, because the first occurrence may have them.
+        """
         if key is None or not isinstance(key.kind, type) or key.many or not isinstance(data, dict):
             return
         before = len(self.diagnostics)
@@ -176,8 +184,11 @@ class _Converter:
             diagnostic for diagnostic in self.diagnostics[before:] if diagnostic.code not in _MISSING
         ]
 
-    def _adopt_misspelt_table(self, key: Key, meant: Path, name: str, data: dict[str, Any]) -> None:
-        """Use a table with a misspelled header as the intended table, or append it to that array of tables."""
+    def _treat_misspelled_table_as_intended(self, key: Key, meant: Path, name: str, data: dict[str, Any]) -> None:
+        """Treat a TOML table with a misspelled header as the table that was meant, so that its content is checked too.
+
+        If an array of tables was meant, the table is appended to it.
+        """
         likely = str(meant[-1])
         value = data[name]
         if likely not in data:
@@ -188,8 +199,11 @@ class _Converter:
                 self.source.add_path_alias((*meant, len(data[likely]) + number), meant[:-1], name, number)
             data[likely] = data[likely] + value
 
-    def _resolve_omitted_key(self, key: Key, path: Path, excused: bool) -> Any:
-        """Return the default of an omitted key. Report a required key, unless `excused` says it was misspelled."""
+    def _get_default_or_report_missing_key(self, key: Key, path: Path, excused: bool) -> Any:
+        """Return the default value of an omitted key, or report an error if the key is required.
+
+        If `excused` is true, the key was already reported as misspelled and is not reported again.
+        """
         if key.default is REQUIRED and not excused:
             self._report_missing_key(key, path)
         if key.default is REQUIRED:
@@ -200,7 +214,7 @@ class _Converter:
         code, facts = suggestions.diagnose_missing_key(key, path, self._data, self._targets)
         self._reject_value(code, path, **facts)
 
-    def _convert_key(self, key: Key, path: Path, value: Any) -> Any:
+    def _convert_value_of_key(self, key: Key, path: Path, value: Any) -> Any:
         """Return the converted value of a key, or a placeholder if the value is invalid."""
         if value == BROKEN:
             self.invalid_paths.add(path)
@@ -283,7 +297,9 @@ class _Converter:
             else:
                 self._report_wrong_type(GlossaryTerm(kind.base), path, value)
             return make_placeholder_value(key, path)
-        faults = kind.faults or (characters.find_comment_faults if kind.free else characters.find_character_faults)
+        faults = kind.faults or (
+            characters.find_invalid_comment_characters if kind.free else characters.find_invalid_characters
+        )
         if isinstance(value, str) and (wrong := faults(value)):
             for fault in wrong:
                 self._reject_value(fault.code, path, inside=fault.inside, **fault.facts)
@@ -291,7 +307,7 @@ class _Converter:
         try:
             return kind.parse(value)
         except InvalidValue as rejected:
-            if rejected.code in _NO_ADDRESS and is_address_method(value):
+            if rejected.code in _NO_ADDRESS and is_address_assignment_method(value):
                 self._reject_value(
                     "PVE217", path, value=value, example=VerbatimText(suggest_example_value(key, path, self._data))
                 )

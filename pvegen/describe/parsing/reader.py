@@ -130,13 +130,16 @@ def _make_encoding_error(source: Source, data: bytes, error: UnicodeDecodeError)
     )
 
 
-def _has_overlong_key(line: str) -> bool:
+def _has_overlong_toml_key(line: str) -> bool:
     return line.count(".") > _MAX_DOTS and not line.lstrip().startswith("#")
 
 
 def _parse_toml(source: Source, text: str) -> tuple[Source, dict[str, Any], list[Diagnostic]]:
-    """Parse the text, recovering from syntax errors. Raises UnreadableDescription if that fails or it is empty."""
-    if text.count(".") > _MAX_DOTS and any(_has_overlong_key(line) for line in text.split("\n")):
+    """Parse a description's text as TOML, recovering from syntax errors where possible.
+
+    Raises UnreadableDescription if recovery fails or the description is empty.
+    """
+    if text.count(".") > _MAX_DOTS and any(_has_overlong_toml_key(line) for line in text.split("\n")):
         raise _make_read_error("PVE029", source)
     try:
         data = parse_toml(text)

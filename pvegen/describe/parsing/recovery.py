@@ -50,25 +50,28 @@ class _Line(NamedTuple):
 
 def recover_from_syntax_errors(source: Source) -> RecoveryResult:
     """Repair invalid TOML, and return its data together with all syntax errors."""
-    return _repair_until_parsed(source, [_Line(line, row) for row, line in enumerate(source.lines)], [])
+    return _repair_toml_until_it_parses(source, [_Line(line, row) for row, line in enumerate(source.lines)], [])
 
 
 def recover_missing_headers(source: Source) -> RecoveryResult | None:
     """Parse a text again with missing or misnamed table headers corrected. Return None if there are none."""
     lines = [_Line(line, row) for row, line in enumerate(source.lines)]
     if others := find_plural_headers(source.lines):
-        return _repair_until_parsed(source, lines, _fix_misnamed_headers(source, lines, others, "PVE101"))
+        return _repair_toml_until_it_parses(source, lines, _fix_misnamed_headers(source, lines, others, "PVE101"))
     if others := find_misnamed_headers(source.lines):
-        return _repair_until_parsed(source, lines, _fix_misnamed_headers(source, lines, others))
+        return _repair_toml_until_it_parses(source, lines, _fix_misnamed_headers(source, lines, others))
     if not (missing := find_missing_headers(source.lines)):
         return None
     diagnostics = _report_missing_headers(source, missing)
     _replace_lines(lines, _prepend_headers(source.lines, missing), diagnostics[0].place)
-    return _repair_until_parsed(source, lines, diagnostics)
+    return _repair_toml_until_it_parses(source, lines, diagnostics)
 
 
-def _repair_until_parsed(source: Source, lines: list[_Line], diagnostics: list[Diagnostic]) -> RecoveryResult:
-    """Alternate between parsing `lines` and repairing the first error. `diagnostics` has the errors so far."""
+def _repair_toml_until_it_parses(source: Source, lines: list[_Line], diagnostics: list[Diagnostic]) -> RecoveryResult:
+    """Repair the first TOML syntax error in `lines` and parse them again, until they parse.
+
+    `diagnostics` has the errors found so far.
+    """
     left = min(_MAX_REPAIRS, _MAX_CHARACTERS_PARSED // max(len(source.text or ""), 1))
     headed = bool(diagnostics)
     while True:
@@ -99,7 +102,11 @@ def _repair_until_parsed(source: Source, lines: list[_Line], diagnostics: list[D
             diagnostics += found
             _replace_lines(lines, _prepend_headers(texts, missing), found[0].place)
             continue
-        if diagnostic.code in ("PVE020", "PVE026") and place and (quoted := _quote_key(texts[place.line - 1])):
+        if (
+            diagnostic.code in ("PVE020", "PVE026")
+            and place
+            and (quoted := _quote_non_ascii_key(texts[place.line - 1]))
+        ):
             lines[place.line - 1] = lines[place.line - 1]._replace(text=quoted)
             continue
         if place is not None and lines[place.line - 1].repaired:
@@ -138,7 +145,7 @@ def _fix_single_bracket_headers(source: Source, lines: list[_Line], line: str) -
 def _fix_misnamed_headers(
     source: Source, lines: list[_Line], right: dict[int, str], code: str = "PVE043"
 ) -> list[Diagnostic]:
-    """Replace the headers in the rows of `right` with the given text, and return one error for each."""
+    """Correct misnamed TOML headers, and return one error for each. `right` maps line indexes to the corrected text."""
     diagnostics = []
     for row, text in right.items():
         place = Place(lines[row].row + 1, 1, lines[row].row + 1, len(lines[row].text.rstrip()) + 1)
@@ -149,7 +156,7 @@ def _fix_misnamed_headers(
 
 
 def _prepend_headers(lines: list[str], missing: dict[int, str]) -> dict[int, str]:
-    """Map each row in `missing` to its line with the missing header inserted above it."""
+    """Insert forgotten TOML headers: for `missing` = {line index: header}, return {line index: header plus line}."""
     return {row: f"{header}\n{lines[row]}" for row, header in missing.items()}
 
 
@@ -191,10 +198,10 @@ def _replace_lines(lines: list[_Line], replacements: dict[int, str], place: Plac
         ]
 
 
-def _quote_key(line: str) -> str | None:
-    """Put a non-ASCII key in quotes, keeping the value's column if possible. Return None for other lines.
+def _quote_non_ascii_key(line: str) -> str | None:
+    """Return a TOML line with its non-ASCII key in quotes so that it parses, or None if it has no such key.
 
-    The converter later reports the key's invalid letters, as it does for any other name.
+    The value keeps its column if possible. The key's invalid letters are reported later, by the converter.
     """
     found = _FOREIGN_KEY.match(line)
     if found is None or found[2].isascii():
@@ -203,7 +210,7 @@ def _quote_key(line: str) -> str | None:
 
 
 def _repair_lines(lines: list[str], diagnostic: Diagnostic) -> dict[int, str]:
-    """Return replacement text for the rows affected by an error, or nothing if its extent is unknown."""
+    """Return replacements for the lines that a TOML syntax error affects, or nothing if those lines are unknown."""
     place = diagnostic.place
     assert place is not None
     row = place.line - 1
@@ -220,7 +227,7 @@ def _repair_lines(lines: list[str], diagnostic: Diagnostic) -> dict[int, str]:
     if diagnostic.code in ("PVE052", "PVE148"):
         return {row: ""}
     if diagnostic.code == "PVE047":
-        rows, keys = pasted_text.translate_pasted_interface(lines, row)
+        rows, keys = pasted_text.translate_pasted_interface_config(lines, row)
         placeholders = "\n".join(f"{key} = {BROKEN.isoformat()}" for key in keys)
         return {number: placeholders if number == row else "" for number in rows}
     if diagnostic.code in ("PVE109", "PVE042", "PVE028"):
@@ -236,7 +243,7 @@ def _repair_lines(lines: list[str], diagnostic: Diagnostic) -> dict[int, str]:
 
 
 def _remove_conflict_markers(lines: list[str]) -> dict[int, str]:
-    """Return empty replacements for git conflict markers and for the second version between them."""
+    """Return line replacements that blank out git conflict markers and the second side of the conflict."""
     replacements, second = {}, False
     for row, line in enumerate(lines):
         mark = syntax.CONFLICT.match(line)
@@ -248,13 +255,13 @@ def _remove_conflict_markers(lines: list[str]) -> dict[int, str]:
 
 
 def _close_open_list(lines: list[str], row: int, until: int) -> dict[int, str]:
-    """Add the closing bracket of the list that opens in `row`, after its last item before row `until`."""
+    """Add the missing `]` to the TOML list that opens on line index `row`, after its last item before line `until`."""
     last = max(number for number in range(row, until) if lines[number].split("#")[0].strip())
     return {last: lines[last].split("#")[0] + "]"}
 
 
 def _disambiguate_repeated_tables(lines: list[str], row: int, name: str) -> dict[int, str]:
-    """Resolve a duplicate table header: use double brackets if it is repeatable, or else a unique name."""
+    """Repair a duplicate TOML table header: change it to [[name]] if the table may repeat, or else rename it."""
     headers = [_HEADER.fullmatch(line) for line in lines]
     same = [number for number, header in enumerate(headers) if header and header[2] == name]
     if name in SEVERAL:
@@ -274,7 +281,7 @@ def _repair_line(line: str, diagnostic: Diagnostic) -> str | None:
         return before
     if diagnostic.code in ("PVE022", "PVE026") and diagnostic.facts["right"] != ANY_PAIR:
         return str(diagnostic.facts["right"])
-    if diagnostic.code not in (*_SINGLE_LINE_CODES, "PVE021") or not _is_self_contained(line):
+    if diagnostic.code not in (*_SINGLE_LINE_CODES, "PVE021") or not _is_self_contained_toml_line(line):
         return None
     if diagnostic.code in ("PVE025", "PVE035") and is_toml_statement(right := str(diagnostic.facts["right"])):
         return right
@@ -283,6 +290,6 @@ def _repair_line(line: str, diagnostic: Diagnostic) -> str | None:
     return "" if diagnostic.code == "PVE026" else None
 
 
-def _is_self_contained(line: str) -> bool:
+def _is_self_contained_toml_line(line: str) -> bool:
     """Return whether a line has balanced brackets and braces and no multi-line string delimiter."""
     return not any(line.count(a) != line.count(b) for a, b in ("[]", "{}")) and '"""' not in line and "'''" not in line

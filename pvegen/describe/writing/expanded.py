@@ -20,14 +20,17 @@ from pvegen.targets import Targets, get_builtin_targets
 
 
 class ExpandedDescription:
-    """An expanded description: its keys in output order (`data`) and the comments of each table path (`notes`)."""
+    """A cluster description with all derived values filled in, as `pvegen show` prints it.
+
+    `data` has the keys in output order. `notes` has the comments for each table, by key path.
+    """
 
     def __init__(self) -> None:
         self.data: dict[str, Any] = {}
         self.notes: dict[Path, list[str]] = {}
 
     def add_comment(self, path: Path, name: str, /, **facts: object) -> None:
-        """Add the message `name` from the catalogue's [show] topic as a comment on the table at `path`."""
+        """Add a comment to the TOML table at `path`. `name` selects its text from the [show] messages."""
         self.notes.setdefault(path, []).append(catalogue.format_message("show", name, **facts))
 
 
@@ -42,7 +45,7 @@ def expand_description(view: View, targets: Targets | None = None) -> ExpandedDe
     own: dict[str, Callable[[], Any]] = {
         "cluster": lambda: _expand_cluster(expanded, view, targets or get_builtin_targets()),
         "network": lambda: _expand_network(expanded, view),
-        "time": lambda: _expand_time(expanded, view),
+        "time": lambda: _expand_time_table(expanded, view),
         "link": lambda: [
             _merge_derived_values(link, [("number", n)])
             for link, n in zip(stated.link, assign_link_numbers(stated), strict=True)
@@ -116,7 +119,7 @@ def _expand_cluster(expanded: ExpandedDescription, view: View, targets: Targets)
 
 
 def _expand_network(expanded: ExpandedDescription, view: View) -> dict[str, Any]:
-    """Return the scalar keys of [network]. Its nested tables are shown under each node that uses them."""
+    """Return the plain values of [network] for `pvegen show`. Its nested tables are shown under each node instead."""
     network = _dump_scalar_values(view.description.network)
     if not all(node.manages_main_bridge for node in view.nodes):
         # Even with their default values, these keys would need `nic`.
@@ -127,7 +130,7 @@ def _expand_network(expanded: ExpandedDescription, view: View) -> dict[str, Any]
     return network
 
 
-def _expand_time(expanded: ExpandedDescription, view: View) -> dict[str, Any]:
+def _expand_time_table(expanded: ExpandedDescription, view: View) -> dict[str, Any]:
     """Return [time], which is always included because consumers of the JSON output expect it."""
     if not view.description.time.servers:
         expanded.add_comment(("time",), "servers")
@@ -135,8 +138,8 @@ def _expand_time(expanded: ExpandedDescription, view: View) -> dict[str, Any]:
 
 
 def _expand_node(expanded: ExpandedDescription, view: View, node: NodeView) -> dict[str, Any]:
-    """Return a node's keys and a table for each of its interfaces."""
-    _annotate_cluster_role(expanded, view, node)
+    """Return a [[node]] table with all derived values and a nested table for each network interface."""
+    _add_node_role_comments(expanded, view, node)
     main_keys = _list_main_interface_keys(node) if node.manages_main_bridge else []
     data = _merge_derived_values(node.node, [("hosts_address", node.host_address), ("joins", node.member), *main_keys])
     for kind, name in (("bond", "bond"), ("vlan", "vlan"), ("bridge", "bridge"), ("nic", "interface")):
@@ -146,7 +149,7 @@ def _expand_node(expanded: ExpandedDescription, view: View, node: NodeView) -> d
             tables.sort(key=lambda vlan: (vlan.path[0] == "node", vlan.path[-1]))
         for number, interface in enumerate(tables):
             data.setdefault(name, []).append(_expand_interface(interface))
-            _annotate_upper_interfaces(expanded, (*node.path, name, number), node, interface)
+            _add_interface_usage_comments(expanded, (*node.path, name, number), node, interface)
     if found := [
         _dump_scalar_values(route) for _, route in list_static_routes(view.description, node.index, node.interfaces)
     ]:
@@ -183,8 +186,8 @@ def _list_main_bridge_keys(node: NodeView) -> list[tuple[str, object]]:
     ]
 
 
-def _annotate_cluster_role(expanded: ExpandedDescription, view: View, node: NodeView) -> None:
-    """Add comments on the node's role in the cluster and on the settings that are left unchanged."""
+def _add_node_role_comments(expanded: ExpandedDescription, view: View, node: NodeView) -> None:
+    """Add TOML comments that say whether a node creates or joins the cluster, and which settings stay unchanged."""
     here = node.path
     if not view.is_cluster:
         expanded.add_comment(here, "alone", script=f"{node.name}.sh")
@@ -209,8 +212,10 @@ def _annotate_cluster_role(expanded: ExpandedDescription, view: View, node: Node
         expanded.add_comment(here, "mtu")
 
 
-def _annotate_upper_interfaces(expanded: ExpandedDescription, path: Path, node: NodeView, interface: Interface) -> None:
-    """Add comments that list the interfaces on top of this one and say if its MTU is left unchanged."""
+def _add_interface_usage_comments(
+    expanded: ExpandedDescription, path: Path, node: NodeView, interface: Interface
+) -> None:
+    """Add TOML comments that say which interfaces use a network interface, and whether its MTU stays unchanged."""
     above = [upper.name for upper in node.interfaces if interface.name in upper.lowers]
     if above:
         expanded.add_comment(path, "carries", name=interface.name, uppers=", ".join(above))
@@ -219,7 +224,7 @@ def _annotate_upper_interfaces(expanded: ExpandedDescription, path: Path, node: 
 
 
 def _expand_interface(interface: Interface) -> dict[str, Any]:
-    """Return the table of a bond, a VLAN, an additional bridge or a plain NIC."""
+    """Return the TOML table, with derived values, for a bond, a VLAN, an additional bridge or a plain NIC."""
     first = len(interface.lowers) - interface.further_ports
     lower = interface.lowers[0] if first else None
     own: dict[str, list[tuple[str, object]]] = {
@@ -246,5 +251,8 @@ def _expand_interface(interface: Interface) -> dict[str, Any]:
 
 
 def _filter_explicit_keys(interface: Interface, **values: object) -> list[tuple[str, object]]:
-    """Return only the values that the description sets. The others are left unchanged on an existing interface."""
+    """Return only the interface settings that the user set explicitly.
+
+    The other settings are left unchanged on an existing interface.
+    """
     return [(name, value) for name, value in values.items() if name in interface.stated]

@@ -45,12 +45,18 @@ class InitAnswers:
 
     @property
     def manages_main_bridge(self) -> bool:
-        """Whether the description gets `nic`. Proxmox VE's own installer has already created the bridge."""
+        """Whether the generated description sets `nic`, so that pvegen configures the main bridge.
+
+        This is unnecessary where Proxmox VE's own installer has already created the bridge.
+        """
         is_requested = any(self._given.get(name, "").strip() for name in _NETWORK_ANSWERS)
         return is_requested or not self["target"].startswith("pve-")
 
     def validate_answer(self, name: str) -> str | None:
-        """Return the error message for an answer, or None. The earlier answers must be valid."""
+        """Return the error message for an answer to a `pvegen init` question, or None if the answer is valid.
+
+        The earlier answers must already be valid.
+        """
         texts = catalogue.load_catalogue()
         try:
             loaded = load_description_text(name, render_starter_description(self))
@@ -69,7 +75,7 @@ class InitAnswers:
 
     def list_nodes(self) -> list[tuple[str, str]]:
         """Return the name and CIDR address of each node. Raises UserError for an invalid answer."""
-        stated = self._split_node_answer()
+        stated = self._split_node_name_and_address()
         if len(stated) == 1 and stated[0].isdecimal() and 1 <= int(stated[0][:4]) <= _MAX_NODES:
             stated = [f"pve{number}" for number in range(1, int(stated[0]) + 1)]
         found = [word.partition("=")[::2] for word in stated]
@@ -79,14 +85,14 @@ class InitAnswers:
         free = self._allocate_addresses({address.partition("/")[0] for _, address in found}, len(found))
         return [(name, _add_prefix_length(address or next(free), length)) for name, address in found]
 
-    def _split_node_answer(self) -> list[str]:
+    def _split_node_name_and_address(self) -> list[str]:
         return [word for word in re.split(r"[,;\s]+", self["nodes"]) if word]
 
     def _derive_network(self) -> ipaddress.IPv4Network:
-        """Return the nodes' network, from its own answer or else from the first node address."""
+        """Return the nodes' subnet: the one given to `pvegen init`, or else the subnet of the first node address."""
         stated = self["network"]
         if "network" not in self._given:
-            addresses = (word.partition("=")[2] for word in self._split_node_answer())
+            addresses = (word.partition("=")[2] for word in self._split_node_name_and_address())
             stated = next((_add_prefix_length(address, 24) for address in addresses if address), stated)
         try:
             network = ipaddress.IPv4Network(stated, strict=False)

@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 
 from pvegen import __version__
 from pvegen.describe.derivation.views import View
-from pvegen.plan import plan_scripts
+from pvegen.plan import plan_node_scripts
 from pvegen.runbook.change.parts import list_manual_change_operations
 from pvegen.runbook.change.steps import SCRIPT, build_change_steps, render_change_script
 from pvegen.runbook.renderer import PageRenderer
@@ -36,7 +36,10 @@ def render_change_runbook(
     # Before version 3, corosync reads its links only at startup, so they must be changed manually.
     by_script = [part for part in found if part.kind != "links" or target.pve["corosync"] == 3]
     network_steps = {
-        one.node: step.name for one in plan_scripts(new, target) for step in one.steps if step.name in _NETWORK_STEPS
+        one.node: step.name
+        for one in plan_node_scripts(new, target)
+        for step in one.steps
+        if step.name in _NETWORK_STEPS
     }
     steps_by_part = {
         id(part): one for part, one in zip(by_script, build_change_steps(by_script, network_steps), strict=True)

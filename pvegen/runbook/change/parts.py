@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from pvegen.describe.derivation.views import View
 from pvegen.describe.model.description import Description
-from pvegen.plan.qdevice import plan_qdevice as described_device
+from pvegen.plan.qdevice import plan_qdevice_step as described_device
 from pvegen.plan.update import can_upgrade_directly
 
 
