@@ -14,12 +14,18 @@ from pvegen.shell.runtime import split_functions
 LOCAL = workstation.ROOT / "examples/local.toml"
 SEED = 20261220
 WIDTH = 79
-# Taken up by others of its functions, or made to be copied as it is.
+# Messages that are passed to other functions, written to a plan, or meant to be copied unchanged.
 AS_IT_IS = {
     "api.option",
     "cluster.login_first",
     "cluster.names_first",
+    "disks.formats",
     "lock.holder",
+    "plan.firewall_trial",
+    "plan.join_finish",
+    "plan.join_replaces",
+    "plan.private_file",
+    "plan.qdevice_members",
     "switch.answer",
     "switch.edited",
     "switch.file_not_back",
