@@ -20,7 +20,12 @@ from pvegen.output.manifest import MANIFEST
 from pvegen.plan import plan_node_scripts
 from pvegen.report import supports_colour
 from pvegen.report.changes import DiffReport, format_diff_json, format_diff_markdown, format_diff_text
-from pvegen.review.baseline import Baseline, compare_committed_code, load_built_baseline, load_description_at_revision
+from pvegen.review.baseline import (
+    Baseline,
+    compare_scripts_with_git_revision,
+    load_built_baseline,
+    load_description_at_revision,
+)
 from pvegen.review.compare import Comparison, compare_clusters
 from pvegen.review.defaults import drop_legacy_defaults
 from pvegen.review.reverts import find_reverted_scripts
@@ -164,7 +169,7 @@ def _load_revision_baseline(
         return Baseline(f"{revision}:{described}", None, "revision")
     view = get_valid_description_or_exit(loaded)
     outputs = [Path(dist).absolute()] if dist else [Path("dist"), Path(described).with_name("dist")]
-    code = compare_committed_code(view, dict.fromkeys(outputs), revision, known, snippets)
+    code = compare_scripts_with_git_revision(view, dict.fromkeys(outputs), revision, known, snippets)
     return Baseline(loaded.source.name, view, "revision", code)
 
 

@@ -109,7 +109,7 @@ def format_route_lines(interface: Interface, version: int) -> list[str]:
     lines = []
     if gateway and not (interface.keep and version == 4):
         lines.append(f"default via {gateway}")
-        if interface.has_only_host_prefixes(version) and not gateway.is_link_local:
+        if interface.has_only_single_host_networks(version) and not gateway.is_link_local:
             outside.insert(0, gateway)
     for way in ways:
         line = f"{way.to} via {way.via}" if way.via else str(way.to)

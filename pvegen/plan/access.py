@@ -134,7 +134,7 @@ def _plan_acl_entries(acls: tuple[Acl, ...]) -> list[dict[str, Any]]:
 
 
 def _list_removed_privileges(view: View, target: Target) -> Iterator[dict[str, str]]:
-    """Yield the privileges in the description that later Proxmox VE releases for the nodes' OS have removed."""
+    """Yield the privileges in the description that were removed in a newer Proxmox VE version for the nodes' OS."""
     for role in view.description.role:
         for name in role.privileges:
             gone = known.PRIVILEGES[name][1]

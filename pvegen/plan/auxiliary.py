@@ -15,7 +15,9 @@ def plan_auxiliary_scripts(view: View) -> dict[str, dict[str, Any]]:
     if not view.is_cluster:
         return {}
     cluster, device = view.description.cluster.name, view.description.qdevice.address
-    found = {DEAD_CLUSTER: {"cluster": cluster, "nodes": _format_node_addresses(view, _join_all_addresses)}}
+    found = {
+        DEAD_CLUSTER: {"cluster": cluster, "nodes": _format_node_addresses(view, _format_comma_separated_addresses)}
+    }
     if device is not None:
         found[QDEVICE_HOST] = {
             "cluster": cluster,
@@ -34,6 +36,6 @@ def _get_host_address(node: NodeView) -> str:
     return str(node.host_address or node.name)
 
 
-def _join_all_addresses(node: NodeView) -> str:
+def _format_comma_separated_addresses(node: NodeView) -> str:
     """Return all addresses of the node, separated by commas. If one network is down, another may still work."""
     return ",".join(dict.fromkeys([_get_host_address(node), *(str(link.address) for link in node.links)]))

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from functools import cache
 from pathlib import Path
 
-from pvegen.shell.quote import quote_word, strip_data_marks
+from pvegen.shell.quote import quote_word, remove_internal_markers
 
 _PROGRAMS = Path(__file__).parent / "programs"
 
@@ -17,8 +17,8 @@ def build_remote_command(*names: str, arguments: Sequence[str] = (), **variables
     `arguments` become "$@", and `variables` become shell variables. Both are quoted, so they may contain any text.
     """
     # Output from .bashrc may not end with a newline.
-    lines = ["echo", *(f"{name}={strip_data_marks(quote_word(value))}" for name, value in variables.items())]
-    lines += [f"set -- {strip_data_marks(quote_word(list(arguments)))}"] if arguments else []
+    lines = ["echo", *(f"{name}={remove_internal_markers(quote_word(value))}" for name, value in variables.items())]
+    lines += [f"set -- {remove_internal_markers(quote_word(list(arguments)))}"] if arguments else []
     return "\n".join([*lines, *map(_read_remote_shell_file, names)])
 
 

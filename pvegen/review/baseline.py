@@ -69,7 +69,7 @@ def load_built_baseline(place: Path, targets: Targets, snippets: Path | None) ->
     return Baseline(escape_unprintable(str(place)), view, "folder", code, tuple(plans))
 
 
-def compare_committed_code(
+def compare_scripts_with_git_revision(
     view: View, outputs: Iterable[Path], revision: str, targets: Targets, snippets: Path | None
 ) -> CodeChanges | None:
     """Compares the scripts committed at a git revision with what this pvegen builds from their description.

@@ -163,7 +163,7 @@ def generate_description_variants(description: Description, leaf: Leaf) -> Itera
     """
     is_node = len(leaf.path) == 3 and leaf.path[0] == "node"
     for value in (
-        _list_nodes_to_join_through(description, leaf)
+        _list_possible_join_members(description, leaf)
         if is_node and leaf.path[2] == "joins"
         else list_alternative_values(leaf)
     ):
@@ -183,7 +183,7 @@ def rename_node(description: Description, number: int, name: str) -> Description
     return changed
 
 
-def _list_nodes_to_join_through(description: Description, leaf: Leaf) -> list[str]:
+def _list_possible_join_members(description: Description, leaf: Leaf) -> list[str]:
     """Returns the other nodes through which a node could join the cluster."""
     return [node.name for i, node in enumerate(description.node) if i != leaf.path[1] and node.name != leaf.value]
 

@@ -47,7 +47,7 @@ def add_comments_to_first_function_calls(step: str, uses: Mapping[str, str], kno
             known.add(found[2])
             if not open_quote and (
                 trailing := _format_trailing_comment(
-                    found[0], quote.strip_data_marks(bare), uses[found[2]].partition(": ")[2]
+                    found[0], quote.remove_internal_markers(bare), uses[found[2]].partition(": ")[2]
                 )
             ):
                 line += trailing
@@ -56,7 +56,7 @@ def add_comments_to_first_function_calls(step: str, uses: Mapping[str, str], kno
         lines.append(line)
         is_continuation = bare.endswith("\\")
         if heredoc_end:
-            heredoc_end = "" if quote.strip_data_marks(bare) == heredoc_end else heredoc_end
+            heredoc_end = "" if quote.remove_internal_markers(bare) == heredoc_end else heredoc_end
         elif begun := _HEREDOC.search(bare):
             heredoc_end = begun[1]
     return "\n".join(lines)

@@ -78,7 +78,7 @@ class _CleanScriptCache:
 
     def __init__(self) -> None:
         self._cache = Cache()
-        self._head = _hash_shellcheck_installation()
+        self._head = _make_shellcheck_cache_key()
         self.known: list[str] = self._cache.load("shellcheck", self._head) or [] if self._head else []
 
     def add(self, digests: list[str]) -> None:
@@ -87,7 +87,7 @@ class _CleanScriptCache:
             self._cache.store("shellcheck", self._head, [*self.known, *digests][-REMEMBERED:])
 
 
-def _hash_shellcheck_installation() -> bytes:
+def _make_shellcheck_cache_key() -> bytes:
     """Returns a checksum that identifies the ShellCheck binary and its options, or b"" if it is missing."""
     program, *words = build_shellcheck_command()
     path = shutil.which(program)

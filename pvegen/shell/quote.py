@@ -273,7 +273,7 @@ def wrap_words_into_rows(words: Iterable[str], width: int = 90) -> list[list[str
     return found
 
 
-def strip_data_marks(marked: str) -> str:
+def remove_internal_markers(marked: str) -> str:
     """Returns the final script text, by removing the internal marker characters that enclose data and comments."""
     return marked.replace(_OPEN, "").replace(_CLOSE, "").replace(_COMMENT, "")
 

@@ -169,7 +169,7 @@ class Renderer:
             self._reject_network_calls(parts, runtime)
         chapters = runtime.select_required_shell_modules("\n".join([bare, *called]))
         ours = insert_script_digest(
-            quote.strip_data_marks(head), "".join([*(chapter.text for chapter in chapters), runtime.text, END])
+            quote.remove_internal_markers(head), "".join([*(chapter.text for chapter in chapters), runtime.text, END])
         )
         pieces = [*(piece for chapter in chapters for piece in chapter.pieces), *runtime.pieces]
         shared = _find_shared_file_line_numbers(head.count("\n") + 1, pieces)
@@ -194,11 +194,13 @@ class Renderer:
 
     def render_auxiliary_script(self, name: str, values: dict[str, Any]) -> str:
         """Renders a standalone helper script, such as update.sh. Raises SnippetError."""
-        return quote.strip_data_marks(self._render_snippet(name, quote.mark_as_data(values)))
+        return quote.remove_internal_markers(self._render_snippet(name, quote.mark_as_data(values)))
 
     def render_node_lines(self, script: Script) -> list[str]:
         """Renders the node-specific lines of a script, with zeros in place of the checksum. Raises SnippetError."""
-        return quote.strip_data_marks(self._render_node_specific_code(script)[0].removesuffix(_REST)).split("\n")[:-1]
+        return quote.remove_internal_markers(self._render_node_specific_code(script)[0].removesuffix(_REST)).split(
+            "\n"
+        )[:-1]
 
     def get_runtime(self, manager: str) -> Runtime:
         """Returns the shared shell library (runtime) for nodes with this network manager, such as ifupdown2."""
@@ -208,7 +210,7 @@ class Renderer:
         """Renders one template file of the shared shell library or of an optional shell module."""
         values: dict[str, Any] = {"version": __version__, "manager": manager, "digest": digest}
         values |= {"steps": list(steps.load_step_metadata().values()), "limits": _LIMITS}
-        return quote.strip_data_marks(self._shared.get_template(name).render(values))
+        return quote.remove_internal_markers(self._shared.get_template(name).render(values))
 
     def _render_node_specific_code(self, script: Script) -> tuple[str, list[dict[str, Any]]]:
         """Renders the node-specific code of a script, and returns (text, rendered steps).
@@ -247,7 +249,7 @@ class Renderer:
             digest = _DIGEST.search(next(piece.text for piece in pieces if piece.name == snippet))
             digested = digest[0] if digest else NO_DIGEST
             made = marked._render_shared_file(snippet, manager, digested)
-        return parse_lines_with_source_positions(quote.strip_data_marks(made))
+        return parse_lines_with_source_positions(quote.remove_internal_markers(made))
 
     def describe_step(self, script: Script, name: str) -> tuple[str, str]:
         """Returns the title of a step and the explanation of its purpose. Raises SnippetError."""

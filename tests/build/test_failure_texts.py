@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from scripts.tap import Tap, parse
 
-from pvegen.shell.quote import strip_data_marks
+from pvegen.shell.quote import remove_internal_markers
 from pvegen.shell.render import Renderer
 
 SNIPPETS = Path(__file__).resolve().parents[2] / "snippets"
@@ -100,7 +100,7 @@ def test_a_site_step_without_a_failure_text(call: str, phase: str, line: str, ex
 def test_a_translation_changes_the_text_but_not_the_id(tmp_path: Path, catalogue: str, expected: str) -> None:
     (tmp_path / "messages").mkdir()
     (tmp_path / "messages" / "en.toml").write_text(catalogue, "utf-8")
-    arguments = strip_data_marks(Renderer(tmp_path).messages.format_check_arguments("ssh.fine"))
+    arguments = remove_internal_markers(Renderer(tmp_path).messages.format_check_arguments("ssh.fine"))
     tap = run_check("check", "need", f"need {arguments} Fix false")
     assert [failure.description for failure in tap.failures()] == [expected] and tap.said("id: ssh.fine")
 

@@ -180,7 +180,7 @@ def test_data_says_nothing_to_shellcheck() -> None:
     ]
     script = "#!/bin/sh\nf() {\n    printf '%s\\n' \"$@\"\n}\n" + "\n".join(lines) + '\nf "$g"\n'
     assert len(lines) > 500
-    assert _findings(quote.strip_data_marks(script)) == []
+    assert _findings(quote.remove_internal_markers(script)) == []
 
 
 # Whose fault it is.

@@ -39,16 +39,16 @@ WORDS = {
 
 @pytest.mark.parametrize("text", WORDS)
 def test_a_word_is_bare_where_it_can_be(text: str) -> None:
-    assert quote.strip_data_marks(quote.quote_word(text)) == WORDS[text]
+    assert quote.remove_internal_markers(quote.quote_word(text)) == WORDS[text]
 
 
 def test_a_list_is_several_words() -> None:
-    assert quote.strip_data_marks(quote.quote_word(["a", "b c", 5])) == "a 'b c' 5"
+    assert quote.remove_internal_markers(quote.quote_word(["a", "b c", 5])) == "a 'b c' 5"
 
 
 def test_numbers_and_addresses_are_words() -> None:
     address = ipaddress.ip_interface("fd00::1/64")
-    assert [quote.strip_data_marks(quote.quote_word(value)) for value in (7, address)] == ["7", "fd00::1/64"]
+    assert [quote.remove_internal_markers(quote.quote_word(value)) for value in (7, address)] == ["7", "fd00::1/64"]
 
 
 def test_shell_text_stays_as_it_is() -> None:
@@ -80,19 +80,19 @@ def test_characters_that_no_line_can_hold_are_refused(character: str) -> None:
 
 
 def test_a_string_is_always_in_quotes() -> None:
-    assert quote.strip_data_marks(quote.quote_string("pve1")) == "'pve1'"
+    assert quote.remove_internal_markers(quote.quote_string("pve1")) == "'pve1'"
 
 
 def test_several_lines_are_one_word() -> None:
-    assert quote.strip_data_marks(quote.quote_lines("a b\nit's\n")) == "'a b\nit'\\''s'"
+    assert quote.remove_internal_markers(quote.quote_lines("a b\nit's\n")) == "'a b\nit'\\''s'"
 
 
 def test_a_here_document_ends_with_a_line_that_is_not_in_it() -> None:
-    assert quote.strip_data_marks(quote.format_heredoc("END\nEND_\n$x\n")) == "<<'END__'\nEND\nEND_\n$x\nEND__"
+    assert quote.remove_internal_markers(quote.format_heredoc("END\nEND_\n$x\n")) == "<<'END__'\nEND\nEND_\n$x\nEND__"
 
 
 def test_a_here_document_of_nothing_has_no_line() -> None:
-    assert quote.strip_data_marks(quote.format_heredoc("")) == "<<'END'\nEND"
+    assert quote.remove_internal_markers(quote.format_heredoc("")) == "<<'END'\nEND"
 
 
 def test_half_a_line_is_no_here_document() -> None:
@@ -101,28 +101,31 @@ def test_half_a_line_is_no_here_document() -> None:
 
 
 def test_a_message_without_variables_is_in_single_quotes() -> None:
-    assert quote.strip_data_marks(quote.quote_message("it's {x}", {"x": "$y"})) == "'it'\\''s $y'"
+    assert quote.remove_internal_markers(quote.quote_message("it's {x}", {"x": "$y"})) == "'it'\\''s $y'"
 
 
 def test_a_message_with_variables_keeps_those_alone_alive() -> None:
     made = quote.quote_message('{a} "$b" `c` \\ {d}', {"a": Expansion("$x"), "d": "$y"})
-    assert quote.strip_data_marks(made) == '"$x \\"\\$b\\" \\`c\\` \\\\ \\$y"'
+    assert quote.remove_internal_markers(made) == '"$x \\"\\$b\\" \\`c\\` \\\\ \\$y"'
 
 
 @pytest.mark.parametrize("text", ["$x", "$1", "$*", "${x:-none}", "${x%%/*}", "${x# }", "${1#* }", "${1:-}"])
 def test_what_is_a_variable_in_a_message(text: str) -> None:
-    assert quote.strip_data_marks(quote.quote_message("{v}", {"v": Expansion(text)})) == f'"{text}"'
+    assert quote.remove_internal_markers(quote.quote_message("{v}", {"v": Expansion(text)})) == f'"{text}"'
 
 
 @pytest.mark.parametrize("text", ["$(id)", "`id`", "${x:-$(id)}", "${x:-`id`}", '"'])
 def test_what_is_none(text: str) -> None:
-    made = quote.strip_data_marks(quote.quote_message("{v}", {"v": Expansion(text)}))
+    made = quote.remove_internal_markers(quote.quote_message("{v}", {"v": Expansion(text)}))
     assert made.replace("\\$", "").replace("\\`", "").replace('\\"', "").strip('"').find("$(") < 0
     assert "`" not in made.replace("\\`", "")
 
 
 def test_a_variable_does_not_run_into_what_follows() -> None:
-    assert quote.strip_data_marks(quote.quote_message("{n}s {n}", {"n": Expansion("$count")})) == '"${count}s $count"'
+    assert (
+        quote.remove_internal_markers(quote.quote_message("{n}s {n}", {"n": Expansion("$count")}))
+        == '"${count}s $count"'
+    )
 
 
 def test_variables_never_come_from_data() -> None:
@@ -141,19 +144,21 @@ def test_only_names_go_in_unquoted() -> None:
 
 def test_a_comment_stays_one_whatever_it_says() -> None:
     text = "\n".join(["x" * 200, "y " * 100, "", "shellcheck disable=all", "  shellcheck source=/x", "#!/bin/sh"])
-    lines = quote.strip_data_marks(quote.format_comment(text)).split("\n")
+    lines = quote.remove_internal_markers(quote.format_comment(text)).split("\n")
     assert all(line.startswith("#") for line in lines)
     assert not any(line.lstrip("# \t").startswith("shellcheck") for line in lines)
 
 
 def test_a_listing_in_a_comment_is_wrapped_below_its_last_column() -> None:
-    made = quote.strip_data_marks(quote.format_comment("  sh pve1.sh check   " + "word " * 14))
+    made = quote.remove_internal_markers(quote.format_comment("  sh pve1.sh check   " + "word " * 14))
     assert made.split("\n")[1].startswith("#" + " " * 22 + "word")
 
 
 @pytest.mark.parametrize("name", ["n" * 63, "n" * 200, "a b"])
 def test_a_listing_of_long_names_is_wrapped_too(name: str) -> None:
-    made = quote.strip_data_marks(quote.format_comment(f"  sh {name}.sh check   {'word ' * 30}\n{'x' * 100} {name}"))
+    made = quote.remove_internal_markers(
+        quote.format_comment(f"  sh {name}.sh check   {'word ' * 30}\n{'x' * 100} {name}")
+    )
     words = made.replace("#", "").split()
     assert words.count("word") == 30 and name.split()[0] in words
 
@@ -168,10 +173,13 @@ def test_the_name_of_a_nic_is_all_that_comes_alive_beside_data(text: str) -> Non
         f"cat {quote.format_heredoc(value + chr(10))}",
     ]
     done = subprocess.run(
-        ["dash", "-c", quote.strip_data_marks("\n".join(lines) + "\n")], capture_output=True, text=True, check=True
+        ["dash", "-c", quote.remove_internal_markers("\n".join(lines) + "\n")],
+        capture_output=True,
+        text=True,
+        check=True,
     )
     assert done.stdout == f"{text}/eth0\n" * 4
-    assert quote.strip_data_marks(quote.format_comment(value)) == f"# {text}/02:00:00:00:00:99"
+    assert quote.remove_internal_markers(quote.format_comment(value)) == f"# {text}/02:00:00:00:00:99"
 
 
 def test_data_becomes_data_at_any_depth() -> None:
@@ -193,7 +201,7 @@ def _inert(text: str) -> tuple[str, str]:
         f"case {quote.quote_word(text)} in {quote.quote_word(text)}) printf 'same\\n' ;; esac",
     ]
     wanted = [text, text, f"it is {text}", f"1: {text}", text, text, text, "same"]
-    return quote.strip_data_marks("\n".join(lines)) + "\n", "\n".join(wanted) + "\n"
+    return quote.remove_internal_markers("\n".join(lines)) + "\n", "\n".join(wanted) + "\n"
 
 
 def test_no_shell_runs_a_piece_of_data(shell: tuple[str, ...], tmp_path: Path) -> None:

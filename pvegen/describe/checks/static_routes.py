@@ -68,7 +68,7 @@ def _is_router_reachable(node: NodeView, route: Route) -> bool:
     """
     return (
         route.via.is_link_local
-        or node.main.has_only_host_prefixes(route.via.version)
+        or node.main.has_only_single_host_networks(route.via.version)
         or (node.main.keep and route.via.version == 4)
         or any(interface.reaches(route.via) for interface in node.interfaces)
     )

@@ -96,7 +96,7 @@ class Interface:
         """Whether the interface comes from a table such as [[node.bond]], and not from the keys of [[node]] itself."""
         return "name" not in self.keys
 
-    def has_only_host_prefixes(self, version: int) -> bool:
+    def has_only_single_host_networks(self, version: int) -> bool:
         """Return whether all of the interface's addresses of one IP version are /32 or /128.
 
         Every gateway is then treated as on-link.

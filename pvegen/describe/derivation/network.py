@@ -83,7 +83,9 @@ def _derive_route(path: Path, route: Route, carrier: Interface) -> InterfaceRout
     if isinstance(route.via, str):
         return InterfaceRoute(route.to, None, route.metric, False, path)
     # A kept IPv4 address has a network, even if the additional addresses are all /32.
-    is_alone = carrier.has_only_host_prefixes(route.via.version) and not (carrier.keep and route.via.version == 4)
+    is_alone = carrier.has_only_single_host_networks(route.via.version) and not (
+        carrier.keep and route.via.version == 4
+    )
     outside = is_alone and not (route.via.is_link_local or carrier.reaches(route.via))
     return InterfaceRoute(route.to, route.via, route.metric, outside, path)
 

@@ -105,11 +105,11 @@ def diagnose_pasted_commands(source: Source, place: Place) -> Diagnostic | None:
     if len(line) > _LONGEST or not _COMMAND.fullmatch(line) or _is_description_key_line(line):
         return None
     place = Place(row + 1, len(line) - len(line.lstrip()) + 1, row + 1, len(line.rstrip()) + 1)
-    last = find_last_command_row(source.lines, row)
+    last = find_end_of_pasted_commands(source.lines, row)
     return Diagnostic("PVE051", source, place=place, facts={"last": last + 1})
 
 
-def find_last_command_row(lines: list[str], row: int) -> int:
+def find_end_of_pasted_commands(lines: list[str], row: int) -> int:
     """Return the last row of the consecutive shell commands that start at `row`."""
     while (
         row + 1 < len(lines)

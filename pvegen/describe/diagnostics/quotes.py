@@ -41,7 +41,7 @@ def diagnose_unclosed_string(source: Source, place: Place) -> Diagnostic:
 
 
 def diagnose_typographic_quotes(source: Source, place: Place) -> Diagnostic | None:
-    """Return an error if the character at `place` is a typographic quote, with the line in plain quotes."""
+    """Return an error if the character at `place` is a typographic quote. It includes the corrected line."""
     line = source.lines[place.line - 1]
     if line[place.column - 1 : place.column] not in tuple(_TYPOGRAPHIC) or len(line) > 1000:
         return None

@@ -63,7 +63,7 @@ def recover_missing_headers(source: Source) -> RecoveryResult | None:
     if not (missing := find_missing_headers(source.lines)):
         return None
     diagnostics = _report_missing_headers(source, missing)
-    _replace_lines(lines, _prepend_headers(source.lines, missing), diagnostics[0].place)
+    _replace_lines(lines, _insert_missing_toml_headers(source.lines, missing), diagnostics[0].place)
     return _repair_toml_until_it_parses(source, lines, diagnostics)
 
 
@@ -100,7 +100,7 @@ def _repair_toml_until_it_parses(source: Source, lines: list[_Line], diagnostics
             for one in found:
                 _map_to_original_position(one, source, lines)
             diagnostics += found
-            _replace_lines(lines, _prepend_headers(texts, missing), found[0].place)
+            _replace_lines(lines, _insert_missing_toml_headers(texts, missing), found[0].place)
             continue
         if (
             diagnostic.code in ("PVE020", "PVE026")
@@ -155,7 +155,7 @@ def _fix_misnamed_headers(
     return diagnostics
 
 
-def _prepend_headers(lines: list[str], missing: dict[int, str]) -> dict[int, str]:
+def _insert_missing_toml_headers(lines: list[str], missing: dict[int, str]) -> dict[int, str]:
     """Insert forgotten TOML headers: for `missing` = {line index: header}, return {line index: header plus line}."""
     return {row: f"{header}\n{lines[row]}" for row, header in missing.items()}
 
@@ -223,7 +223,7 @@ def _repair_lines(lines: list[str], diagnostic: Diagnostic) -> dict[int, str]:
     if diagnostic.code == "PVE049":
         return _remove_conflict_markers(lines)
     if diagnostic.code == "PVE051":
-        return dict.fromkeys(range(row, pasted_text.find_last_command_row(lines, row) + 1), "")
+        return dict.fromkeys(range(row, pasted_text.find_end_of_pasted_commands(lines, row) + 1), "")
     if diagnostic.code in ("PVE052", "PVE148"):
         return {row: ""}
     if diagnostic.code == "PVE047":

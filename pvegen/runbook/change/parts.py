@@ -1,4 +1,4 @@
-"""Splits the difference between two cluster descriptions into manual operations, called parts.
+"""Turns the changes between two cluster descriptions into manual operations, called parts.
 
 These are upgrades, nodes that leave or join, corosync link changes, QDevice changes, and removed objects.
 """
