@@ -198,8 +198,8 @@ zone = "nowhere"
     refused = member.apply("pve1").expect(78)
     assert [line.partition(" - ")[0] for line in refused.failures] == refused.failures
     for missing in (
-        "ha: guest/777 exists",
-        "sdn: sdn/zones.cfg/nowhere exists",
+        "ha: guest/777 does not exist",
+        "sdn: sdn/zones.cfg/nowhere does not exist",
         "metrics: 10.0.0.251 does not respond on port 9",
     ):
         assert any(missing in line for line in refused.failures), refused
