@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='06d72269818a0c2d4adee3f5754529033f75c44a5471ea8302e9b243cd1e1313'
+digest='07e71d8cafae3786e65fb4f5d65170f443641a477a1046085e7831824a8552d8'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1010,7 +1010,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.4.0 etcnet 93567a13717bd889f6315b9cad7a43975664c8e55e876eae196ce60bce670c16
+# RUNTIME 0.4.0 etcnet c50b637568b39e1e3b37d84447218e2f4ee569dd6d99049a13045857ea36ce65
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4995,8 +4995,7 @@ print_revert_reason() {
 # kernel setting. $network_state holds the described network in the same format.
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-{
-    awk_state_lines='
+awk_state_lines='
 # --- awk/running/state_lines.awk
 # State lines. The running network, the described network and the difference
 # between the two share one format: each line is the command that creates one
@@ -5096,7 +5095,8 @@ function strip_tag(line) {
     return substr(line, index(line " ", " ") + 1)
 }
 '
-    awk_heirs='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_heirs='
 # --- awk/running/heirs.awk
 # The described network, and which interface takes over the addresses of which.
 # The interface that takes over is called the heir. Typically a new bridge is
@@ -5155,7 +5155,8 @@ function find_topmost(name) {
     return name
 }
 '
-    awk_mentions='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_mentions='
 # --- awk/running/mentions.awk
 # Which addresses and names a set of configuration files mentions. This needs no
 # knowledge of their format, so it serves ifupdown, etcnet and keepalived alike.
@@ -5193,7 +5194,8 @@ function get_identifying_word(item) {
     return item["address"]
 }
 '
-    awk_read_ip_output='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_read_ip_output='
 # --- awk/running/read_ip_output.awk
 # Converts the output of ip(8) into state lines (state_lines.awk). Leaves out
 # whatever the kernel creates by itself. The input is, in this order:
@@ -5269,7 +5271,8 @@ function print_address(entry,    word, count, i, line) {
     print line, "dev", word[2] (word[3] == "inet6" ? " nodad" : "")
 }
 '
-    awk_read_settings='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_read_settings='
 # --- awk/running/read_settings.awk
 # Converts permanent neighbour entries and kernel settings into state lines
 # (state_lines.awk). The input is the output of "ip neighbour show", and that of
@@ -5285,7 +5288,8 @@ $2 == "dev" && $4 == "proxy" { print "ip neighbour replace proxy", $1, "dev", $3
     print "sysctl -q -w net/" $0
 }
 '
-    awk_missing='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_missing='
 # --- awk/running/missing.awk
 # Prints the commands that turn the running state into the wanted state.
 #
@@ -5416,7 +5420,6 @@ function print_duplicate_rules(    i, rule) {
     }
 }
 '
-}
 
 # print_running_state [no-rules]: prints links, addresses, routing rules and the routes of all tables, as state lines.
 print_running_state() {
@@ -5669,8 +5672,7 @@ has_carrier() {
 # --- Finding the users of an interface or address that another one replaces
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-{
-    awk_references='
+awk_references='
 # --- awk/running/references.awk
 # Prints the lines that refer to an interface or address and would stop working once
 # another one takes its place. A line is harmless if the same line exists for the
@@ -5769,7 +5771,8 @@ function count_link_commands_in_script(path,    line, count, total) {
     return total
 }
 '
-    awk_unreachable_routes='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_unreachable_routes='
 # --- awk/running/unreachable_routes.awk
 # Prints the routes whose router can be reached only through an address that is
 # being replaced, unless the description replaces those routes too.
@@ -5822,7 +5825,8 @@ function stays_reachable(router, name,    i) {
     return 0
 }
 '
-    awk_unconfigured='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_unconfigured='
 # --- awk/running/unconfigured.awk
 # Prints the addresses and routes of one interface that no network file mentions,
 # as "address A, route B". Somebody added them manually, or an unknown program did.
@@ -5848,7 +5852,8 @@ function is_unconfigured(item) {
     return !is_mentioned("files", item["address"] == "default" ? item["router"] : item["address"])
 }
 '
-    awk_dependents='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_dependents='
 # --- awk/running/dependents.awk
 # Prints the interfaces and programs that depend on one interface or address.
 #
@@ -5883,7 +5888,6 @@ function check_socket(entry, state, endpoint,    address, program) {
     print "in use:", program, "is bound to", Name, "(" endpoint ")"
 }
 '
-}
 
 # print_broken_references OLD NEW: prints the lines that refer to the old one and have no counterpart for the new one.
 print_broken_references() {
@@ -5983,8 +5987,7 @@ print_dependents() {
 # --- The running state that is carried over a network change
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-{
-    awk_floating='
+awk_floating='
 # --- awk/running/floating.awk
 # Copies the running state lines, except for floating addresses: those that
 # keepalived, ucarp or Pacemaker give to whichever node is up. Another node may
@@ -6006,7 +6009,8 @@ function is_floating(address) {
     return (address in IsUcarpAddress) || (is_mentioned("failover", address) && !is_mentioned("files", address))
 }
 '
-    awk_carry_over='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_carry_over='
 # --- awk/running/carry_over.awk
 # Prints the state lines that must still be in effect after a network change,
 # although nobody has described them. They are rewritten for the interface that
@@ -6260,7 +6264,6 @@ function carry_sysctl(item,    name, part, setting, heir) {
     print "sysctl -q -w net/" part[2] "/conf/" heir "/" part[5] "=" item["value"]
 }
 '
-}
 
 # print_restorable_state: prints the running network and its kernel settings as state lines, without floating addresses.
 print_restorable_state() {
@@ -6303,8 +6306,7 @@ print_original_state() {
 # --- Firewall and routing rules, which network hooks add and may wipe out
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-{
-    awk_firewall_rules='
+awk_firewall_rules='
 # --- awk/firewall/rules.awk
 # Comparing firewall and routing rules. An administrator writes the options of a
 # rule in another order and spelling than the kernel prints them.
@@ -6343,7 +6345,8 @@ function normalize_rule_word(word,    cidr) {
     return cidr != "" ? cidr : word
 }
 '
-    awk_without_duplicates='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_without_duplicates='
 # --- awk/firewall/without_duplicates.awk
 # Copies the output of iptables-save, ip6tables-save and "nft list ruleset", in
 # this order. Where iptables uses the nftables backend, nft lists its chains a
@@ -6358,7 +6361,8 @@ $1 == "table" { Family = $2; Table = $3 }
 /[{]$/ { IsDuplicate = (Family, Table, $2) in IsIptablesChain }
 !IsDuplicate { print }
 '
-    awk_restore_lost='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_restore_lost='
 # --- awk/firewall/restore_lost.awk
 # Prints shell commands that restore the firewall rules that a network change has
 # wiped out, as a hook with "iptables -F" does. They restore whole nftables
@@ -6435,7 +6439,6 @@ function close_block(line) {
     IsBlockOpen = 0
 }
 '
-}
 
 # print_active_rules: prints the routing rules and the firewall rules in the kernel, each once.
 print_active_rules() {
@@ -6613,8 +6616,7 @@ files_of() {
 # --- Only with etcnet: merging the description into its files
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-{
-    awk_etcnet_model='
+awk_etcnet_model='
 # --- awk/etcnet/model.awk
 # The model of etcnet'\''s configuration: one directory for each interface below
 # /etc/net/ifaces, with one file for each kind of setting, and one setting on each line.
@@ -6889,7 +6891,8 @@ function scan_shell_words(text, word,    i, char, quote, at, is_word_start) {
     return quote != ""
 }
 '
-    awk_etcnet_edits='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_etcnet_edits='
 # --- awk/etcnet/edit.awk
 # The edits, in their order. Whatever no edit touches is printed as it was read.
 #
@@ -7401,7 +7404,8 @@ function ensure_name_server(want,    have, lines, count, i) {
     return append_line(Line[want, "interface"], "resolv.conf", Line[want, "text"])
 }
 '
-    awk_etcnet_main='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_etcnet_main='
 # --- awk/etcnet/print.awk
 # From the model to the output.
 
@@ -7530,7 +7534,8 @@ function read_wanted_line(record,    at, path, line) {
     WantedLine[path[1], path[2], Line[line, "key"]] = line
 }
 '
-    awk_etcnet_queries='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_etcnet_queries='
 # --- awk/etcnet/queries.awk
 # Answers a question about etcnet'\''s files.
 #
@@ -7578,7 +7583,6 @@ function print_gateways(name,    lines, count, i) {
         if (Line[lines[i], "value"] == "0.0.0.0/0" && Line[lines[i], "router"] != "") print Line[lines[i], "router"]
 }
 '
-}
 
 # new_network whole|moves|addresses|leases: prints the new files of the described interfaces as lines NAME/FILE:TEXT, or
 # one aspect of the change (see awk/etcnet/print.awk above).

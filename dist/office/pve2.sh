@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8a735e2fc817f91a5b24386c2ffaf79623dbc8aa8fb4343f6e08412375797150'
+digest='ea8de162568d4e79cf08d2fa71df5d054fe30d41f1d84066a17bc60909af26f0'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1198,7 +1198,7 @@ accepts_writes() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.4.0 ifupdown2 fee756356f6cbe8c4236c69cf2b8e3886e889e9be9bb634020333aa9f4fd394e
+# RUNTIME 0.4.0 ifupdown2 10019aa48f0b8ebea4ba839bed4ffaa869c4ab9441e590c4b14735526492fe23
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5184,8 +5184,7 @@ print_revert_reason() {
 # kernel setting. $network_state holds the described network in the same format.
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-{
-    awk_state_lines='
+awk_state_lines='
 # --- awk/running/state_lines.awk
 # State lines. The running network, the described network and the difference
 # between the two share one format: each line is the command that creates one
@@ -5285,7 +5284,8 @@ function strip_tag(line) {
     return substr(line, index(line " ", " ") + 1)
 }
 '
-    awk_heirs='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_heirs='
 # --- awk/running/heirs.awk
 # The described network, and which interface takes over the addresses of which.
 # The interface that takes over is called the heir. Typically a new bridge is
@@ -5344,7 +5344,8 @@ function find_topmost(name) {
     return name
 }
 '
-    awk_mentions='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_mentions='
 # --- awk/running/mentions.awk
 # Which addresses and names a set of configuration files mentions. This needs no
 # knowledge of their format, so it serves ifupdown, etcnet and keepalived alike.
@@ -5382,7 +5383,8 @@ function get_identifying_word(item) {
     return item["address"]
 }
 '
-    awk_read_ip_output='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_read_ip_output='
 # --- awk/running/read_ip_output.awk
 # Converts the output of ip(8) into state lines (state_lines.awk). Leaves out
 # whatever the kernel creates by itself. The input is, in this order:
@@ -5458,7 +5460,8 @@ function print_address(entry,    word, count, i, line) {
     print line, "dev", word[2] (word[3] == "inet6" ? " nodad" : "")
 }
 '
-    awk_read_settings='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_read_settings='
 # --- awk/running/read_settings.awk
 # Converts permanent neighbour entries and kernel settings into state lines
 # (state_lines.awk). The input is the output of "ip neighbour show", and that of
@@ -5474,7 +5477,8 @@ $2 == "dev" && $4 == "proxy" { print "ip neighbour replace proxy", $1, "dev", $3
     print "sysctl -q -w net/" $0
 }
 '
-    awk_missing='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_missing='
 # --- awk/running/missing.awk
 # Prints the commands that turn the running state into the wanted state.
 #
@@ -5605,7 +5609,6 @@ function print_duplicate_rules(    i, rule) {
     }
 }
 '
-}
 
 # print_running_state [no-rules]: prints links, addresses, routing rules and the routes of all tables, as state lines.
 print_running_state() {
@@ -5858,8 +5861,7 @@ has_carrier() {
 # --- Finding the users of an interface or address that another one replaces
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-{
-    awk_references='
+awk_references='
 # --- awk/running/references.awk
 # Prints the lines that refer to an interface or address and would stop working once
 # another one takes its place. A line is harmless if the same line exists for the
@@ -5958,7 +5960,8 @@ function count_link_commands_in_script(path,    line, count, total) {
     return total
 }
 '
-    awk_unreachable_routes='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_unreachable_routes='
 # --- awk/running/unreachable_routes.awk
 # Prints the routes whose router can be reached only through an address that is
 # being replaced, unless the description replaces those routes too.
@@ -6011,7 +6014,8 @@ function stays_reachable(router, name,    i) {
     return 0
 }
 '
-    awk_unconfigured='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_unconfigured='
 # --- awk/running/unconfigured.awk
 # Prints the addresses and routes of one interface that no network file mentions,
 # as "address A, route B". Somebody added them manually, or an unknown program did.
@@ -6037,7 +6041,8 @@ function is_unconfigured(item) {
     return !is_mentioned("files", item["address"] == "default" ? item["router"] : item["address"])
 }
 '
-    awk_dependents='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_dependents='
 # --- awk/running/dependents.awk
 # Prints the interfaces and programs that depend on one interface or address.
 #
@@ -6072,7 +6077,6 @@ function check_socket(entry, state, endpoint,    address, program) {
     print "in use:", program, "is bound to", Name, "(" endpoint ")"
 }
 '
-}
 
 # print_broken_references OLD NEW: prints the lines that refer to the old one and have no counterpart for the new one.
 print_broken_references() {
@@ -6172,8 +6176,7 @@ print_dependents() {
 # --- The running state that is carried over a network change
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-{
-    awk_floating='
+awk_floating='
 # --- awk/running/floating.awk
 # Copies the running state lines, except for floating addresses: those that
 # keepalived, ucarp or Pacemaker give to whichever node is up. Another node may
@@ -6195,7 +6198,8 @@ function is_floating(address) {
     return (address in IsUcarpAddress) || (is_mentioned("failover", address) && !is_mentioned("files", address))
 }
 '
-    awk_carry_over='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_carry_over='
 # --- awk/running/carry_over.awk
 # Prints the state lines that must still be in effect after a network change,
 # although nobody has described them. They are rewritten for the interface that
@@ -6449,7 +6453,6 @@ function carry_sysctl(item,    name, part, setting, heir) {
     print "sysctl -q -w net/" part[2] "/conf/" heir "/" part[5] "=" item["value"]
 }
 '
-}
 
 # print_restorable_state: prints the running network and its kernel settings as state lines, without floating addresses.
 print_restorable_state() {
@@ -6492,8 +6495,7 @@ print_original_state() {
 # --- Firewall and routing rules, which network hooks add and may wipe out
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-{
-    awk_firewall_rules='
+awk_firewall_rules='
 # --- awk/firewall/rules.awk
 # Comparing firewall and routing rules. An administrator writes the options of a
 # rule in another order and spelling than the kernel prints them.
@@ -6532,7 +6534,8 @@ function normalize_rule_word(word,    cidr) {
     return cidr != "" ? cidr : word
 }
 '
-    awk_without_duplicates='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_without_duplicates='
 # --- awk/firewall/without_duplicates.awk
 # Copies the output of iptables-save, ip6tables-save and "nft list ruleset", in
 # this order. Where iptables uses the nftables backend, nft lists its chains a
@@ -6547,7 +6550,8 @@ $1 == "table" { Family = $2; Table = $3 }
 /[{]$/ { IsDuplicate = (Family, Table, $2) in IsIptablesChain }
 !IsDuplicate { print }
 '
-    awk_restore_lost='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_restore_lost='
 # --- awk/firewall/restore_lost.awk
 # Prints shell commands that restore the firewall rules that a network change has
 # wiped out, as a hook with "iptables -F" does. They restore whole nftables
@@ -6624,7 +6628,6 @@ function close_block(line) {
     IsBlockOpen = 0
 }
 '
-}
 
 # print_active_rules: prints the routing rules and the firewall rules in the kernel, each once.
 print_active_rules() {

@@ -238,7 +238,11 @@ def test_a_fault_in_a_snippet_of_ours_is_an_internal_error(tmp_path: Path) -> No
         ("messages/en.toml", "'step.names.title' = 'of {nosuch}'", 'en.toml: "step.names.title": there is no {nosuch}'),
         ("messages/en.toml", "'step.names.title' = '{'", 'en.toml: "step.names.title" cannot be filled in'),
         ("messages/en.toml", "'step.names.title' = 3", 'en.toml: "step.names.title" is not a string'),
-        ("messages/en.toml", '"step.names.title" = "\\u0007"', 'en.toml: "step.names.title" holds a character'),
+        (
+            "messages/en.toml",
+            '"step.names.title" = "\\u0007"',
+            'en.toml: "step.names.title" contains an unprintable character',
+        ),
     ],
     ids=[
         "syntax",

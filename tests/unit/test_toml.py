@@ -35,7 +35,7 @@ def refused(text: str) -> Exception | None:
 @pytest.mark.parametrize("text", NEWER)
 def test_what_is_newer_is_told_as_the_older_parser_tells_it(text: str, monkeypatch: pytest.MonkeyPatch) -> None:
     old = refused(text)
-    monkeypatch.setattr(toml, "_TAKES_NEWER", True)
+    monkeypatch.setattr(toml, "_ACCEPTS_TOML_1_1", True)
     monkeypatch.setattr(toml, "tomllib", SimpleNamespace(loads=lambda _: {}))
     new = refused(text)
     assert old is not None and new is not None

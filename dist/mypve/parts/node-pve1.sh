@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='06d72269818a0c2d4adee3f5754529033f75c44a5471ea8302e9b243cd1e1313'
+digest='07e71d8cafae3786e65fb4f5d65170f443641a477a1046085e7831824a8552d8'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8649643dd7ae6d8e1ee02d909a9247f8631b8a4fa784a5646458441116e89858'
+digest='470ee6f249c7bb0677c73578ec49f1c74dffc50aed0400cb99ad86020c5d0e26'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

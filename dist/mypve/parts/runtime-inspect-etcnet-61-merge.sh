@@ -1,8 +1,7 @@
 # --- Only with etcnet: merging the description into its files
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-{
-    awk_etcnet_model='
+awk_etcnet_model='
 # --- awk/etcnet/model.awk
 # The model of etcnet'\''s configuration: one directory for each interface below
 # /etc/net/ifaces, with one file for each kind of setting, and one setting on each line.
@@ -277,7 +276,8 @@ function scan_shell_words(text, word,    i, char, quote, at, is_word_start) {
     return quote != ""
 }
 '
-    awk_etcnet_edits='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_etcnet_edits='
 # --- awk/etcnet/edit.awk
 # The edits, in their order. Whatever no edit touches is printed as it was read.
 #
@@ -789,7 +789,8 @@ function ensure_name_server(want,    have, lines, count, i) {
     return append_line(Line[want, "interface"], "resolv.conf", Line[want, "text"])
 }
 '
-    awk_etcnet_main='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_etcnet_main='
 # --- awk/etcnet/print.awk
 # From the model to the output.
 
@@ -918,7 +919,8 @@ function read_wanted_line(record,    at, path, line) {
     WantedLine[path[1], path[2], Line[line, "key"]] = line
 }
 '
-    awk_etcnet_queries='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_etcnet_queries='
 # --- awk/etcnet/queries.awk
 # Answers a question about etcnet'\''s files.
 #
@@ -966,7 +968,6 @@ function print_gateways(name,    lines, count, i) {
         if (Line[lines[i], "value"] == "0.0.0.0/0" && Line[lines[i], "router"] != "") print Line[lines[i], "router"]
 }
 '
-}
 
 # new_network whole|moves|addresses|leases: prints the new files of the described interfaces as lines NAME/FILE:TEXT, or
 # one aspect of the change (see awk/etcnet/print.awk above).

@@ -1,8 +1,7 @@
 # --- The running state that is carried over a network change
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-{
-    awk_floating='
+awk_floating='
 # --- awk/running/floating.awk
 # Copies the running state lines, except for floating addresses: those that
 # keepalived, ucarp or Pacemaker give to whichever node is up. Another node may
@@ -24,7 +23,8 @@ function is_floating(address) {
     return (address in IsUcarpAddress) || (is_mentioned("failover", address) && !is_mentioned("files", address))
 }
 '
-    awk_carry_over='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_carry_over='
 # --- awk/running/carry_over.awk
 # Prints the state lines that must still be in effect after a network change,
 # although nobody has described them. They are rewritten for the interface that
@@ -278,7 +278,6 @@ function carry_sysctl(item,    name, part, setting, heir) {
     print "sysctl -q -w net/" part[2] "/conf/" heir "/" part[5] "=" item["value"]
 }
 '
-}
 
 # print_restorable_state: prints the running network and its kernel settings as state lines, without floating addresses.
 print_restorable_state() {

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='1a36e240fa8ebfacdd6f7280b9e47bd33b7d40de58b6ad3e062713e96fcefad0'
+digest='5f427b0a522e6ee11a524391c8afdd0d9a262a5883fc60b9aad936f689652b4d'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8a735e2fc817f91a5b24386c2ffaf79623dbc8aa8fb4343f6e08412375797150'
+digest='ea8de162568d4e79cf08d2fa71df5d054fe30d41f1d84066a17bc60909af26f0'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

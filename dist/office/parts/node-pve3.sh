@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b3efe7d4679116dd89a04469d32da4c51ddc1b6efffdb0e3cb4e7bc85e7ec229'
+digest='70a42f3c284e93ff3fa00073223fc40822bec4891f44f0118acbd00b36ccf36f'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

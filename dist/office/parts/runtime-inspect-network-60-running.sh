@@ -3,8 +3,7 @@
 # kernel setting. $network_state holds the described network in the same format.
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-{
-    awk_state_lines='
+awk_state_lines='
 # --- awk/running/state_lines.awk
 # State lines. The running network, the described network and the difference
 # between the two share one format: each line is the command that creates one
@@ -104,7 +103,8 @@ function strip_tag(line) {
     return substr(line, index(line " ", " ") + 1)
 }
 '
-    awk_heirs='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_heirs='
 # --- awk/running/heirs.awk
 # The described network, and which interface takes over the addresses of which.
 # The interface that takes over is called the heir. Typically a new bridge is
@@ -163,7 +163,8 @@ function find_topmost(name) {
     return name
 }
 '
-    awk_mentions='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_mentions='
 # --- awk/running/mentions.awk
 # Which addresses and names a set of configuration files mentions. This needs no
 # knowledge of their format, so it serves ifupdown, etcnet and keepalived alike.
@@ -201,7 +202,8 @@ function get_identifying_word(item) {
     return item["address"]
 }
 '
-    awk_read_ip_output='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_read_ip_output='
 # --- awk/running/read_ip_output.awk
 # Converts the output of ip(8) into state lines (state_lines.awk). Leaves out
 # whatever the kernel creates by itself. The input is, in this order:
@@ -277,7 +279,8 @@ function print_address(entry,    word, count, i, line) {
     print line, "dev", word[2] (word[3] == "inet6" ? " nodad" : "")
 }
 '
-    awk_read_settings='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_read_settings='
 # --- awk/running/read_settings.awk
 # Converts permanent neighbour entries and kernel settings into state lines
 # (state_lines.awk). The input is the output of "ip neighbour show", and that of
@@ -293,7 +296,8 @@ $2 == "dev" && $4 == "proxy" { print "ip neighbour replace proxy", $1, "dev", $3
     print "sysctl -q -w net/" $0
 }
 '
-    awk_missing='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_missing='
 # --- awk/running/missing.awk
 # Prints the commands that turn the running state into the wanted state.
 #
@@ -424,7 +428,6 @@ function print_duplicate_rules(    i, rule) {
     }
 }
 '
-}
 
 # print_running_state [no-rules]: prints links, addresses, routing rules and the routes of all tables, as state lines.
 print_running_state() {

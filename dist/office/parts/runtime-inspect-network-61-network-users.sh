@@ -1,8 +1,7 @@
 # --- Finding the users of an interface or address that another one replaces
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-{
-    awk_references='
+awk_references='
 # --- awk/running/references.awk
 # Prints the lines that refer to an interface or address and would stop working once
 # another one takes its place. A line is harmless if the same line exists for the
@@ -101,7 +100,8 @@ function count_link_commands_in_script(path,    line, count, total) {
     return total
 }
 '
-    awk_unreachable_routes='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_unreachable_routes='
 # --- awk/running/unreachable_routes.awk
 # Prints the routes whose router can be reached only through an address that is
 # being replaced, unless the description replaces those routes too.
@@ -154,7 +154,8 @@ function stays_reachable(router, name,    i) {
     return 0
 }
 '
-    awk_unconfigured='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_unconfigured='
 # --- awk/running/unconfigured.awk
 # Prints the addresses and routes of one interface that no network file mentions,
 # as "address A, route B". Somebody added them manually, or an unknown program did.
@@ -180,7 +181,8 @@ function is_unconfigured(item) {
     return !is_mentioned("files", item["address"] == "default" ? item["router"] : item["address"])
 }
 '
-    awk_dependents='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_dependents='
 # --- awk/running/dependents.awk
 # Prints the interfaces and programs that depend on one interface or address.
 #
@@ -215,7 +217,6 @@ function check_socket(entry, state, endpoint,    address, program) {
     print "in use:", program, "is bound to", Name, "(" endpoint ")"
 }
 '
-}
 
 # print_broken_references OLD NEW: prints the lines that refer to the old one and have no counterpart for the new one.
 print_broken_references() {

@@ -1,8 +1,7 @@
 # --- Firewall and routing rules, which network hooks add and may wipe out
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-{
-    awk_firewall_rules='
+awk_firewall_rules='
 # --- awk/firewall/rules.awk
 # Comparing firewall and routing rules. An administrator writes the options of a
 # rule in another order and spelling than the kernel prints them.
@@ -41,7 +40,8 @@ function normalize_rule_word(word,    cidr) {
     return cidr != "" ? cidr : word
 }
 '
-    awk_without_duplicates='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_without_duplicates='
 # --- awk/firewall/without_duplicates.awk
 # Copies the output of iptables-save, ip6tables-save and "nft list ruleset", in
 # this order. Where iptables uses the nftables backend, nft lists its chains a
@@ -56,7 +56,8 @@ $1 == "table" { Family = $2; Table = $3 }
 /[{]$/ { IsDuplicate = (Family, Table, $2) in IsIptablesChain }
 !IsDuplicate { print }
 '
-    awk_restore_lost='
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_restore_lost='
 # --- awk/firewall/restore_lost.awk
 # Prints shell commands that restore the firewall rules that a network change has
 # wiped out, as a hook with "iptables -F" does. They restore whole nftables
@@ -133,7 +134,6 @@ function close_block(line) {
     IsBlockOpen = 0
 }
 '
-}
 
 # print_active_rules: prints the routing rules and the firewall rules in the kernel, each once.
 print_active_rules() {

@@ -62,7 +62,7 @@ describe_run_in_cluster() {
     print_change_difference | hide_old_values
 }
 
-# list_described_values: prints "+KEY=VALUE" for each key in $thing_words, with several values joined as in a difference.
+# list_described_values: prints "+KEY=VALUE" for each key in $thing_words. Several values are joined by commas.
 list_described_values() {
     printf '%s\n' "${thing_words:-}" | awk '
         at = index($0, "=") {

@@ -1,12 +1,13 @@
 # --- Only with etcnet: merging the description into its files
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-{
-    awk_etcnet_model={{ awk("etcnet/model", "etcnet/parse") }}
-    awk_etcnet_edits={{ awk("etcnet/edit", "etcnet/edit_moves", "etcnet/edit_addresses", "etcnet/edit_options") }}
-    awk_etcnet_main={{ awk("etcnet/print", "etcnet/main") }}
-    awk_etcnet_queries={{ awk("etcnet/queries") }}
-}
+awk_etcnet_model={{ awk("etcnet/model", "etcnet/parse") }}
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_etcnet_edits={{ awk("etcnet/edit", "etcnet/edit_moves", "etcnet/edit_addresses", "etcnet/edit_options") }}
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_etcnet_main={{ awk("etcnet/print", "etcnet/main") }}
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_etcnet_queries={{ awk("etcnet/queries") }}
 
 # new_network whole|moves|addresses|leases: prints the new files of the described interfaces as lines NAME/FILE:TEXT, or
 # one aspect of the change (see awk/etcnet/print.awk above).

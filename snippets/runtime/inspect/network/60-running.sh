@@ -3,14 +3,17 @@
 # kernel setting. $network_state holds the described network in the same format.
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-{
-    awk_state_lines={{ awk("running/state_lines") }}
-    awk_heirs={{ awk("running/heirs") }}
-    awk_mentions={{ awk("running/mentions") }}
-    awk_read_ip_output={{ awk("running/read_ip_output") }}
-    awk_read_settings={{ awk("running/read_settings") }}
-    awk_missing={{ awk("running/missing") }}
-}
+awk_state_lines={{ awk("running/state_lines") }}
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_heirs={{ awk("running/heirs") }}
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_mentions={{ awk("running/mentions") }}
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_read_ip_output={{ awk("running/read_ip_output") }}
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_read_settings={{ awk("running/read_settings") }}
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_missing={{ awk("running/missing") }}
 
 # print_running_state [no-rules]: prints links, addresses, routing rules and the routes of all tables, as state lines.
 print_running_state() {

@@ -1,12 +1,13 @@
 # --- Finding the users of an interface or address that another one replaces
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-{
-    awk_references={{ awk("running/references") }}
-    awk_unreachable_routes={{ awk("running/unreachable_routes") }}
-    awk_unconfigured={{ awk("running/unconfigured") }}
-    awk_dependents={{ awk("running/dependents") }}
-}
+awk_references={{ awk("running/references") }}
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_unreachable_routes={{ awk("running/unreachable_routes") }}
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_unconfigured={{ awk("running/unconfigured") }}
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_dependents={{ awk("running/dependents") }}
 
 # print_broken_references OLD NEW: prints the lines that refer to the old one and have no counterpart for the new one.
 print_broken_references() {

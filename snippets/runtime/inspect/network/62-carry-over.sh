@@ -1,10 +1,9 @@
 # --- The running state that is carried over a network change
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-{
-    awk_floating={{ awk("running/floating") }}
-    awk_carry_over={{ awk("running/carry_over", "running/carry_routes", "running/carry_links") }}
-}
+awk_floating={{ awk("running/floating") }}
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_carry_over={{ awk("running/carry_over", "running/carry_routes", "running/carry_links") }}
 
 # print_restorable_state: prints the running network and its kernel settings as state lines, without floating addresses.
 print_restorable_state() {

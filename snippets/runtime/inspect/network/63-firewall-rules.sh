@@ -1,11 +1,11 @@
 # --- Firewall and routing rules, which network hooks add and may wipe out
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-{
-    awk_firewall_rules={{ awk("firewall/rules") }}
-    awk_without_duplicates={{ awk("firewall/without_duplicates") }}
-    awk_restore_lost={{ awk("firewall/restore_lost") }}
-}
+awk_firewall_rules={{ awk("firewall/rules") }}
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_without_duplicates={{ awk("firewall/without_duplicates") }}
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_restore_lost={{ awk("firewall/restore_lost") }}
 
 # print_active_rules: prints the routing rules and the firewall rules in the kernel, each once.
 print_active_rules() {
