@@ -129,7 +129,9 @@ class _Trial:
 
     def call(self, *words: str) -> tuple[int, str]:
         """Runs the script; gives its exit status and what it says."""
-        only = [] if self.node.whole else ["--only", "bridge"]
+        # A node that is described without nic may have no bridge step.
+        step = "bridge" if "\nstep_bridge()" in self.box.read(PLACE) else "address"
+        only = [] if self.node.whole else ["--only", step]
         done = self.box.run_file(PLACE, *words, *only, timeout=500)
         self.told.log.append(f"--- {words[0]}: {done.status}\n{done.stdout}{done.stderr}")
         return done.status, done.stdout + done.stderr

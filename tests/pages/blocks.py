@@ -34,7 +34,7 @@ _MASKS = {
     # A service that is still starting on a busy machine is started once more; no change at all is another matter.
     "CHANGES": r"(?<=Done\. Changes: )[1-9]\d*",
     # How long scripts are, and where in them a line is, changes with any snippet.
-    "LINES": r"(?<=the first )\d+(?= lines of )|(?<= The other )\d+(?= are the same)|(?<=\.sh:)\d+|^\d+(?=:\t)",
+    "LINES": r"(?<=the first )\d+(?= lines of )|(?<= The other )\d+(?= are\b)|(?<=\.sh:)\d+|^\d+(?=:\t)",
 }
 _UNTOLD = ("TIME", "BYTES", "CHANGES", "LINES")
 _MASK = re.compile("|".join(f"(?P<{name}>{pattern})" for name, pattern in _MASKS.items()), re.MULTILINE)

@@ -436,7 +436,7 @@ def test_an_old_file_that_cannot_come_back_is_named_and_kept() -> None:
             wait(box, f"[ -s {DIRECTORY}/missing ]", 30)
             box.run(f"mount --bind {path} {path} && systemctl stop pvegen-switch").check()
         assert done[0].status == 1
-        assert f"make {path} from {kept}" in done[0].stdout
+        assert f"restore {path} from {kept}" in done[0].stdout
         assert box.read(kept + path) == old != box.read(path)
 
 

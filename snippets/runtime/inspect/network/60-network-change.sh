@@ -93,7 +93,11 @@ need_ports_stay() {
         port=${pair%:*} upper=${pair#*:}
         if [ -e "/sys/class/net/$upper/lower_$port" ] || is_word "$upper" "$network_interfaces"; then continue; fi
         holder=$(readlink "/sys/class/net/$port/master")
-        is_word "$port" "$network_interfaces" || is_word "${holder##*/}" "$network_interfaces" || continue
+        if ! is_word "$port" "$network_interfaces" && ! is_word "${holder##*/}" "$network_interfaces"; then
+            # A restart can also take the port of an undescribed bridge, which may have the node's address.
+            if [ -z "$holder" ] || [ -z "${network_differs:-}$network_lacks" ]; then continue; fi
+            goes_down "${holder##*/}" || continue
+        fi
         why={{ m("net.dormant", port=v("$port"), upper=v("$upper")) }}
         case $call-${network_differs:-}$network_lacks in check- | apply-) note "also: $why" && continue ;; esac
         need_failed {{ fault("net.dormant", port=v("$port"), upper=v("$upper")) }} {{ m("net.dormant_do", upper=v("$upper")) }}
