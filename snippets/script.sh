@@ -11,8 +11,8 @@ digest={{ digest | string }}
 #
 {{ t("head.made", version=version) | comment }}
 {!# A full disk truncates a file at a block boundary, so everything up to "set -u" must fit into 4096 bytes. That is
-    why most comments in this part are template comments, which the script does not contain. #!}
-# Check the line endings and open descriptors, and restart in /bin/sh with a clean environment.
+    why most comments in this part are template comments, which the script does not contain. "help" prints the
+    comments above. The code below checks the line endings and descriptors, and restarts in a clean /bin/sh. #!}
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LC_ALL=C TMPDIR=/run
 damaged={{ m("head.damaged") }}
 damaged_do={{ m("head.damaged_do") }}

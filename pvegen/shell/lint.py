@@ -123,7 +123,7 @@ def _find_shellcheck() -> str:
 def _run_shellcheck(script: RenderedScript) -> list[Finding]:
     """Runs ShellCheck on the node-specific code of a script.
 
-    A generated stub stands in for the shared code. Findings in the stub are reported at the last node-specific line.
+    A generated stub replaces the shared code. Findings in the stub are reported at the last node-specific line.
     """
     text, last = build_lint_input(script).encode(), script.head.count("\n")
     try:

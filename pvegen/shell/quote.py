@@ -1,7 +1,7 @@
 """Quotes data for shell scripts. The Python type of a string says whether it is data or shell code.
 
 A plain `str` is data. It enters a script only through the quoting functions of this module, which return `Sh`. Until
-rendering ends, quoted data is enclosed in marker characters. `strip_data` uses them to tell whether two scripts differ
+rendering ends, quoted data is enclosed in marker characters. `strip_data` uses them to decide if two scripts differ
 only in their data.
 """
 

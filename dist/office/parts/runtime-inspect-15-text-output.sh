@@ -46,7 +46,7 @@ people() {
 
         form == "tap" && !/^    |^# Subtest/ { if (NR > shown) print; next }
         /^TAP version/ { getline; put("", substr($0, 3)); put("", ""); next }
-        /^# Subtest: / { step = $3; names = ""; is_well = 1; next }
+        /^# Subtest: / { step = $3; names = warned = ""; is_well = 1; next }
         /^    # ([.][.][.]|also:) / { row($2 == "..." ? $2 : "also", substr($0, 8 + length($2))) }
         /^    (not )?ok [0-9]+ - / {
             what = $0
@@ -66,6 +66,8 @@ people() {
             if (form != "tap" && word == "done" || word == "CHANGE" && form == "screen") {
                 sub(/: run .*| -> [^:]*/, "", what)
                 names = names ", " what
+                # A command can end with a warning in parentheses, which must not be cut off.
+                if (call == "check" && what == how && how ~ /[)]$/) warned = names
             } else if (word != "") row(word, what)
             if (word != "") is_well = 0
         }
@@ -78,7 +80,10 @@ people() {
             if (form == "all" || ++lines < 7) put("              ", substr($0, 9)); else is_cut = 1
         }
         /^(not )?ok [0-9]+ - / {
-            if (length(names) > 57 && names ~ /., /) { names = substr(names, 1, 54); sub(/[^ ]*$/, "...", names) }
+            if (length(names) > 57 && names ~ /., /) {
+                if (length(warned) > 52) names = warned (warned == names ? "" : ", ...")
+                else { names = substr(names, 1, 54); sub(/[^ ]*$/, "...", names) }
+            }
             if (is_well && quiet == "") well = well ", " step
             else if (names != "" && call == "check") { row("CHANGE", substr(names, 3)); is_cut = 1 }
             else if (names != "" && rows > 4) done = done ", " step

@@ -145,7 +145,11 @@ need_ports_stay() {
         port=${pair%:*} upper=${pair#*:}
         if [ -e "/sys/class/net/$upper/lower_$port" ] || is_word "$upper" "$network_interfaces"; then continue; fi
         holder=$(readlink "/sys/class/net/$port/master")
-        is_word "$port" "$network_interfaces" || is_word "${holder##*/}" "$network_interfaces" || continue
+        if ! is_word "$port" "$network_interfaces" && ! is_word "${holder##*/}" "$network_interfaces"; then
+            # A restart can also take the port of an undescribed bridge, which may have the node's address.
+            if [ -z "$holder" ] || [ -z "${network_differs:-}$network_lacks" ]; then continue; fi
+            goes_down "${holder##*/}" || continue
+        fi
         why="$upper is configured to take over $port the next time the network starts"
         case $call-${network_differs:-}$network_lacks in check- | apply-) note "also: $why" && continue ;; esac
         need_failed --fault "net.dormant|port=$port|upper=$upper" "$upper is configured to take over $port the next time the network starts" "If the port belongs in $upper, correct the description. Otherwise remove it from /etc/network/interfaces and the files that it sources (with etcnet: from /etc/net/ifaces/$upper)."
