@@ -37,7 +37,7 @@ def test_a_store_that_a_released_script_wrote(target: str, tmp_path: Path) -> No
         box.run("echo '10.0.0.77 nas' >>/etc/hosts").check()
         if target == "alt-p8":
             box.run("echo Asia/Omsk >/etc/timezone").check()
-            assert "changed by hand" in str(support.apply(box).expect(78))
+            assert "edited manually" in str(support.apply(box).expect(78))
             support.apply(box, "--overwrite").expect(0)
         rollback(box).expect(0)
         assert box.read("/etc/hosts").endswith("\n10.0.0.77 nas\n")
