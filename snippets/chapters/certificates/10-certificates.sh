@@ -7,11 +7,19 @@
 find_certificate() {
     certificate=/etc/pve/local/pve-ssl.pem
     # Like pveproxy, prefer a custom certificate if its key also exists.
-    if [ -f /etc/pve/local/pveproxy-ssl.pem ] && [ -f /etc/pve/local/pveproxy-ssl.key ]; then
+    if [ -f /etc/pve/local/pveproxy-ssl.pem ] && [ -f "$(get_web_key_path)" ]; then
         certificate=/etc/pve/local/pveproxy-ssl.pem
     fi
     print=$(print_fingerprint <"$(existing "$certificate")")
     [ -n "$print" ]
+}
+
+# get_web_key_path: prints the path from which pveproxy reads the key of a custom certificate (init in
+# PVE/Service/pveproxy.pm).
+get_web_key_path() {
+    web_key=$(sed -n -E 's/^[[:blank:]]*(export +)?TLS_KEY_FILE=["'\'']?([^"'\'' ]*).*/\2/p' \
+        "$(existing /etc/default/pveproxy)" | tail -n 1)
+    printf '%s\n' "${web_key:-/etc/pve/local/pveproxy-ssl.key}"
 }
 
 # shows_certificate ADDRESS FINGERPRINT: returns whether the web interface at the address presents this certificate.

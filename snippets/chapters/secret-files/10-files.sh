@@ -1,0 +1,27 @@
+# ---------------------------------------------------------------------------
+# Secrets that are given as files. Each is read once, so a pipe works too, and stays in this shell's memory.
+# CHAPTER secret-files {{ digest }}
+
+# read_path_option FILE: sets $option_path to the absolute path of an option's file. Fails if FILE names no file.
+read_path_option() {
+    case $1 in '' | -* | */) false ;; /*) option_path=$1 ;; *) option_path=$PWD/${1#./} ;; esac
+}
+
+# read_secret_file PATH: sets $file_text to the file's text, without carriage returns and byte order marks. If that
+# fails, $wrong is the fault and $wrong_do the fix. A terminal is refused, because it would echo the secret.
+read_secret_file() {
+    # shellcheck disable=SC3045 # all supported shells have it
+    ulimit -c 0 # a core file would contain the secret
+    file_text='' wrong={{ m("secret.unreadable", file=v("$1")) }} wrong_do={{ m("secret.unreadable_do") }}
+    if [ ! -r "$1" ] || { [ ! -f "$1" ] && [ ! -p "$1" ]; }; then return 1; fi
+    # Without its zero bytes, ASCII text that Windows has saved as UTF-16 is plain ASCII.
+    # shellcheck disable=SC2016 # for perl
+    file_text=$(timeout --foreground "$limit_password" perl -e '
+        open(my $file, "<", $ARGV[0]) or exit 1;
+        defined read($file, $_, 1 << 18) && eof $file or exit 1;
+        s/^(\xFF\xFE|\xFE\xFF)//;
+        s/\xEF\xBB\xBF|[\r\0]//g;
+        print' "$1" 2>/dev/null) && [ -n "$file_text" ] && return 0
+    wrong={{ m("secret.no_text", file=v("$1"), seconds=v("$limit_password")) }}
+    return 1
+}
