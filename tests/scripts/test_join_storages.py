@@ -14,6 +14,7 @@ from .nodes import PASSWORD, Nodes, description
 pytestmark = pytest.mark.sandbox
 
 BTRFS = "btrfs: local-btrfs\n\tpath /var/lib/pve/local-btrfs\n\tcontent iso,images\n"
+THICK_LVM = "lvm: local-lvm\n\tvgname pve\n\tcontent images\n"
 
 
 def test_check_prints_the_lines_that_keep_the_storage(make: Make) -> None:
@@ -21,7 +22,7 @@ def test_check_prints_the_lines_that_keep_the_storage(make: Make) -> None:
     box.put("/etc/hosts", "127.0.0.1 localhost\n10.0.0.252 pve2.example.org pve2\n")
     box.run("systemctl reset-failed pve-cluster; systemctl start pve-cluster").check()
     box.put("/usr/sbin/zfs", "#!/bin/sh\n", 0o755)
-    for storage in (LVM, ZFS):
+    for storage in (LVM, BTRFS, ZFS):
         box.put("/etc/pve/storage.cfg", LOCAL + storage)
         box.put("/root/pve2.sh", support.build(description("pve-9", 2))["pve2"])
         warning, *lines = list_notes(support.check(box, path="/root/pve2.sh").expect(2).stdout)
@@ -32,12 +33,10 @@ def test_check_prints_the_lines_that_keep_the_storage(make: Make) -> None:
         "[[storage]]", 'id = "local-zfs"', 'type = "zfspool"', 'pool = "rpool/data"', "sparse = true",
         'content = ["images", "rootdir"]', 'nodes = ["pve2"]',
     ]  # fmt: skip
-    # No description has this type.
-    box.put("/etc/pve/storage.cfg", LOCAL + BTRFS)
+    # The installer does not create this type.
+    box.put("/etc/pve/storage.cfg", LOCAL + THICK_LVM)
     [warning] = list_notes(support.check(box, path="/root/pve2.sh").expect(2).stdout)
-    assert warning.endswith(
-        "pvesm add btrfs local-btrfs --path /var/lib/pve/local-btrfs --content iso,images --nodes pve2"
-    )
+    assert warning.endswith("pvesm add lvm local-lvm --vgname pve --content images --nodes pve2")
 
 
 @pytest.mark.parametrize("join", ["ssh", "api"])

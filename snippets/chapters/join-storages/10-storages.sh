@@ -43,7 +43,7 @@ list_installer_storages() {
 
 # advise_keeping_storage ID WARNING: prints the warning, and how to define the storage in the cluster.
 advise_keeping_storage() {
-    if ! grep -q -E -e "^(lvmthin|zfspool): *$1\$" /etc/pve/storage.cfg; then
+    if ! grep -q -E -e "^(lvmthin|zfspool|btrfs): *$1\$" /etc/pve/storage.cfg; then
         storage_command=$(format_pvesm_add "$1")
         note "also: $2 "{{ m("join.storage_command", command=v("$storage_command")) }}
         return 0
@@ -66,8 +66,8 @@ format_storage_table() {
     printf '[[storage]]\nid = "%s"\n' "$1"
     print_storage_options "$1" | awk '
         $1 == "content" { gsub(/,/, "\", \"", $2); print "content = [\"" $2 "\"]" }
-        $1 ~ /^(sparse|disable)$/ { print $1 " = " ($2 ? "true" : "false") }
-        $1 ~ /^(type|pool|vgname|thinpool|blocksize)$/ { print $1 " = \"" $2 "\"" }'
+        $1 ~ /^(sparse|nocow|disable)$/ { print $1 " = " ($2 ? "true" : "false") }
+        $1 ~ /^(type|path|pool|vgname|thinpool|blocksize)$/ { print $1 " = \"" $2 "\"" }'
     printf 'nodes = ["%s"]\n' "$node"
 }
 
