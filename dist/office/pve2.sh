@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b537c548005ce9c4fa50c73c2d307435d322026c5f158aaef49d31bb78351fb5'
+digest='dce7be533d72d7541bba31e871db78afbb49125b3bf0e8741b60a0e8d5c0403c'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -290,7 +290,7 @@ print_corosync_links() {
 # ---------------------------------------------------------------------------
 # A join replaces this node's storage.cfg with the cluster's. That matters if the nodes were installed on different
 # file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
-# CHAPTER join-storages b850c22aa7ffdd83ba8ce55e5f70a87220a31bcd4bda14a9e33069d1cb48c2fe
+# CHAPTER join-storages f247bbc3350d63397a8cd8571f4ce58eaec3ef69ec2d3856d4badd2892200d73
 
 # warn_of_storages_at_risk: names the installer's storages that a join may remove. It is for check, which does not ask
 # the member.
@@ -332,7 +332,7 @@ list_installer_storages() {
 
 # advise_keeping_storage ID WARNING: prints the warning, and how to define the storage in the cluster.
 advise_keeping_storage() {
-    if ! grep -q -E -e "^(lvmthin|zfspool): *$1\$" /etc/pve/storage.cfg; then
+    if ! grep -q -E -e "^(lvmthin|zfspool|btrfs): *$1\$" /etc/pve/storage.cfg; then
         storage_command=$(format_pvesm_add "$1")
         note "also: $2 ""To keep the storage, run after the join: $storage_command"
         return 0
@@ -355,8 +355,8 @@ format_storage_table() {
     printf '[[storage]]\nid = "%s"\n' "$1"
     print_storage_options "$1" | awk '
         $1 == "content" { gsub(/,/, "\", \"", $2); print "content = [\"" $2 "\"]" }
-        $1 ~ /^(sparse|disable)$/ { print $1 " = " ($2 ? "true" : "false") }
-        $1 ~ /^(type|pool|vgname|thinpool|blocksize)$/ { print $1 " = \"" $2 "\"" }'
+        $1 ~ /^(sparse|nocow|disable)$/ { print $1 " = " ($2 ? "true" : "false") }
+        $1 ~ /^(type|path|pool|vgname|thinpool|blocksize)$/ { print $1 " = \"" $2 "\"" }'
     printf 'nodes = ["%s"]\n' "$node"
 }
 

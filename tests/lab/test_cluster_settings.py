@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import tomllib
+
 import pytest
 from scripts.import_cluster_support import PROBE
 
@@ -17,7 +19,17 @@ from .descriptions import description
 pytestmark = [pytest.mark.lab, pytest.mark.real]
 
 SCHEDULES = ["*/2:00", "2,22:30", "monthly", "mon..fri 7..18:00/15", "sat *-1..7 15:00"]
-TABLES = '[datacenter]\ncrs_ha = "static"\ncrs_ha_rebalance_on_start = true\n' + "".join(
+DATACENTER = """\
+[datacenter]
+crs_ha = "static"
+crs_ha_rebalance_on_start = true
+crs_ha_auto_rebalance = false
+crs_ha_auto_rebalance_threshold = 0
+crs_ha_auto_rebalance_method = "topsis"
+crs_ha_auto_rebalance_hold_duration = 6
+crs_ha_auto_rebalance_margin = 20
+"""
+TABLES = DATACENTER + "".join(
     f'[[backup]]\nid = "job{number}"\nstorage = "local"\nkeep_last = 1\nschedule = "{schedule}"\n'
     for number, schedule in enumerate(SCHEDULES)
 )
@@ -42,7 +54,8 @@ def test_settings_are_applied_once_and_imported_with_nothing_to_do() -> None:
         facts = parse_facts("pve1", node.run(PROBE, timeout=120).check().stdout.encode())
         data, notes = import_cluster([facts], get_builtin_targets())
         assert sorted(job["schedule"] for job in data["backup"]) == sorted(SCHEDULES)
-        assert {"crs_ha", "crs_ha_rebalance_on_start", "migration_network"} <= data["datacenter"].keys()
+        assert tomllib.loads(DATACENTER)["datacenter"].items() <= data["datacenter"].items()
+        assert "migration_network" in data["datacenter"]
         assert [storage["nocow"] for storage in data["storage"] if storage["type"] == "btrfs"] == [True]
 
         nodes.rebuild(commented_toml.dump_commented_toml(data, notes))

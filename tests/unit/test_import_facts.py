@@ -302,7 +302,7 @@ def test_people_rights_and_options_are_described() -> None:
         "account group:admins:anna@corp,root@pam:Run%3A all", "account role:Ops:VM.Audit,VM.Console", "account pool:web:Shop:100,101:data",
         "account acl:0:/vms:@admins,anna@corp,anna@corp!ci:Ops,PVEAuditor", "realm pam: pam", "realm comment x", "realm ldap: corp",
         "realm base_dn dc=x", "realm user_attr uid", "realm server1 10.0.0.5", "realm secure 1", "option migration: secure,network=10.0.0.0/24",
-        "option crs: ha=static,ha-auto-rebalance-margin=5", "option language: de", "job vzdump: nightly", "job schedule sat 05:30", "job mode stop", "job enabled 0",
+        "option crs: ha=static,ha-auto-rebalance=1,ha-auto-rebalance-margin=5,newer=1", "option language: de", "job vzdump: nightly", "job schedule sat 05:30", "job mode stop", "job enabled 0",
         "job storage local", "job vmid 101,100", "job compress zstd", "job prune-backups keep-daily=7", "job realm-sync: corp", "job schedule 6:00",
     ]  # fmt: skip
     made = described(with_lines(*lines))
@@ -340,6 +340,8 @@ def test_people_rights_and_options_are_described() -> None:
         "migration_network": "10.0.0.0/24",
         "language": "de",
         "crs_ha": "static",
+        "crs_ha_auto_rebalance": True,
+        "crs_ha_auto_rebalance_margin": 5,
     }
     assert made["backup"] == [
         {
@@ -348,10 +350,7 @@ def test_people_rights_and_options_are_described() -> None:
         }
     ]  # fmt: skip
     text = text_of(with_lines(*lines))
-    assert (
-        "# Left unchanged: realm-sync: corp 6:00\n" in text
-        and "[datacenter]\n# crs: ha-auto-rebalance-margin=5\n" in text
-    )
+    assert "# Left unchanged: realm-sync: corp 6:00\n" in text and "[datacenter]\n# crs: newer=1\n" in text
 
 
 def test_of_a_directory_only_those_are_described_who_have_something_here() -> None:

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='794052b4d0963af7916ab58a3ab8a8af60a9a9cce429fda48f4593157389485e'
+digest='8bf1047631cf3732c4c5331b8fe0ee86ffcdf19fe2e8b258d24c976e8a3ef7e9'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b537c548005ce9c4fa50c73c2d307435d322026c5f158aaef49d31bb78351fb5'
+digest='dce7be533d72d7541bba31e871db78afbb49125b3bf0e8741b60a0e8d5c0403c'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c1b304a2658abf4724ca96f1c4a4a7b9cde8d145b9018b03d4cf4474fff63fee'
+digest='d8e4295cf0649ac432ce8e5b43cbd07b43ee8016b58f99ec533b23f3dbb6ab32'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -22,6 +22,7 @@ _DEFAULT_MAC_PREFIX = "BC:24:11"
 def check_options_and_backup_jobs(context: CheckContext) -> None:
     """Check the datacenter options and each backup job."""
     _check_datacenter_options(context)
+    _check_rebalancing_options(context)
     jobs = context.description.backup
     check_unique_names(context, "backup", ((("backup", number), job.id) for number, job in enumerate(jobs)), "id")
     for number, job in enumerate(jobs):
@@ -62,6 +63,16 @@ def _check_datacenter_options(context: CheckContext) -> None:
         ):
             context.report("PVE665", path, value=options.migration_network, node=node.name)
             return
+
+
+def _check_rebalancing_options(context: CheckContext) -> None:
+    """Check that the tuning values of automatic rebalancing come with its switch, as Proxmox VE requires."""
+    options, switch = context.description.datacenter, "crs_ha_auto_rebalance"
+    if options.crs_ha_auto_rebalance is not None or not context.is_valid(("datacenter", switch)):
+        return
+    for name in options.list_explicit_keys():
+        if name.startswith(f"{switch}_"):
+            context.report("PVE851", ("datacenter", name), "key", key=name)
 
 
 def _check_backup_schedule(context: CheckContext, here: Path, job: Backup) -> None:

@@ -74,6 +74,30 @@ class Datacenter(Table):
     crs_ha_auto_rebalance: bool | None = declare_optional_key(
         kinds.BOOLEAN, "Whether HA migrates guests to balance the nodes.", "true", "`crs`: `ha-auto-rebalance`"
     )
+    crs_ha_auto_rebalance_threshold: int | None = declare_optional_key(
+        kinds.make_integer_value_type(0, 100, "percent"),
+        "The imbalance between the nodes above which HA migrates guests.",
+        "40",
+        "`crs`: `ha-auto-rebalance-threshold`",
+    )
+    crs_ha_auto_rebalance_method: str | None = declare_optional_key(
+        kinds.make_enum_value_type("bruteforce", "topsis"),
+        "How HA rates the possible balancing migrations.",
+        '"topsis"',
+        "`crs`: `ha-auto-rebalance-method`",
+    )
+    crs_ha_auto_rebalance_hold_duration: int | None = declare_optional_key(
+        kinds.make_integer_value_type(0, 1000000, "rounds"),
+        "How many rounds of the HA manager the imbalance must last before HA migrates a guest.",
+        "6",
+        "`crs`: `ha-auto-rebalance-hold-duration`",
+    )
+    crs_ha_auto_rebalance_margin: int | None = declare_optional_key(
+        kinds.make_integer_value_type(0, 100, "percent"),
+        "How much a migration must reduce the imbalance to be carried out.",
+        "20",
+        "`crs`: `ha-auto-rebalance-margin`",
+    )
     next_id_lower: int | None = declare_optional_key(
         kinds.make_integer_value_type(100, 999999999),
         "Lowest ID for new guests.",
