@@ -36,7 +36,7 @@ POOLS = TANK + THIN + DIRECTORY
 
 
 @pytest.fixture(scope="module")
-def box() -> Iterator[Sandbox]:
+def fresh_box() -> Iterator[Sandbox]:
     with Sandbox("pve-9", hostname="pve1") as node:
         install_mock_disks(node, "abcdefghijklmnopqz")
         node.put("/etc/hosts", "127.0.0.1 localhost\n10.0.0.251 pve1.example.org pve1\n")
@@ -50,8 +50,16 @@ def run_step(box: Sandbox, tables: str, *arguments: str, step: str = "disks") ->
     return support.run(box, *arguments, "--only", step)
 
 
+@pytest.fixture(scope="module")
+def box(fresh_box: Sandbox) -> Sandbox:
+    """The same node with its pools, also if the first test was not selected."""
+    run_step(fresh_box, POOLS, "apply").expect(0)
+    return fresh_box
+
+
 @pytest.mark.ci
-def test_pools_and_their_storages_are_created_once(box: Sandbox) -> None:
+def test_pools_and_their_storages_are_created_once(fresh_box: Sandbox) -> None:
+    box = fresh_box
     checked = run_step(box, POOLS, "plan", "/root/plan").expect(2)
     assert box.calls("pvesh") == []
     plan = box.read("/root/plan")
