@@ -94,7 +94,7 @@ def test_a_login_that_prints_something_is_told_with_what_silences_it(formed: Nod
             "root cannot log in to pve2 by key, or that login drops LC_PVE_TICKET or prints extra text"
         ]
         first = re.search(
-            r"root's [.]bashrc .*[(]first line: (.*)[)]", " ".join(run.tap.failures()[0].yaml["help"].split())
+            r"first line of root's [.]bashrc there: (.*)", " ".join(run.tap.failures()[0].yaml["help"].split())
         )
         assert first is not None, str(run)
         box.put("/root/.bashrc", f"{first[1]}\n{welcome}")

@@ -165,7 +165,7 @@ def test_the_option_and_the_description_have_to_agree(still_a_pair: Nodes) -> No
 def test_options_that_are_none(still_a_pair: Nodes, option: str, values: list[str]) -> None:
     for words in ([option], *([option, value] for value in values)):
         wrong = still_a_pair.apply("pve2", *words, tap=False)
-        assert wrong.status == 64 and f"Unknown, repeated or invalid argument: {option} (" in wrong.stderr, str(wrong)
+        assert wrong.status == 64 and f"Unknown, repeated or invalid argument: {option}\n" in wrong.stderr, str(wrong)
         assert "secret" not in wrong.stderr.partition("\n")[0]
 
 
