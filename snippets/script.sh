@@ -78,6 +78,11 @@ root_by_key={{ root_by_key | string }} # this sshd's spelling of "keys only"
 {% if secrets %}
 secret_names={{ secrets | string }}
 {% endif %}
+{% if certificate_nodes %}
+# These members have a custom certificate. Backups of /etc/pve leave out its key.
+certificate_nodes={{ certificate_nodes | string }}
+database_copier='copy_database_without_keys'
+{% endif %}
 
 {% if stated_limits %}
 {{ t("head.limits") | comment }}

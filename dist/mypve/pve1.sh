@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e546975d9fc6e74795c9356b4a77e22f6a6b7eadb99cacd46b9d956d3dabbe05'
+digest='043ba5a1956d5836404398936279c649a2c90a5b3e52356ce7666115741aac17'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -403,7 +403,7 @@ need_commands() {
 
 # ---------------------------------------------------------------------------
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
-# CHAPTER creating 4936ff44b113d25a6dc20e15c2731999b89b2664902705aa27ee234032edaeb1
+# CHAPTER creating dd437c436a058f24e8cef705ddcd3bf4f25be3b0fba18dd36b31b9d8ae0b8721
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
@@ -423,7 +423,7 @@ ask_others() {
     # Query them in parallel, because a node that is down takes until the timeout.
     others_say=$(
         for other in "$@"; do
-            printf '%s %s\n' "$(get_remote_cluster_state "${other#*=}")" "${other%%=*}" &
+            printf '%s %s\n' "$(get_remote_cluster_state "${other#*=}" "${other%%=*}")" "${other%%=*}" &
         done
         wait
     )
@@ -437,9 +437,9 @@ ask_others() {
     fi
 }
 
-# get_remote_cluster_state ADDRESS: prints the state of that node: "in" the cluster, "out" of it, "down", or "silent"
-# (unknown). If root cannot log in by key, the certificate decides: a CA that is not this node's and has signed several
-# certificates belongs to a cluster.
+# get_remote_cluster_state ADDRESS [NAME]: prints the state of that node: "in" the cluster, "out" of it, "down", or
+# "silent" (unknown). If root cannot log in by key, the certificate decides: a CA that is not this node's and has signed
+# several certificates belongs to a cluster. So does a described custom certificate, which a node gets after its join.
 get_remote_cluster_state() {
     if by_login=$(ssh_to "$1" 'cat /etc/pve/corosync.conf /etc/corosync/corosync.conf; :' 2>&1); then
         case $by_login in *"cluster_name: $cluster$line_break"*) echo in ;; *) echo out ;; esac
@@ -453,6 +453,7 @@ get_remote_cluster_state() {
         # A clone has the same CA, but so does a cluster that this node was removed from.
         *'PVE Cluster Manager CA'*" ${own_authority:-none} "*) echo silent ;;
         *'PVE Cluster Manager CA'*) echo in ;;
+        issuer=*) if is_word "${2:-}" "${certificate_nodes:-}"; then echo in; else echo silent; fi ;;
         *'connect to host'*) echo down ;;
         *) echo silent ;;
     esac
@@ -538,7 +539,7 @@ make_directory() {
 
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership b98c9e8d8b40005f19aeb7ac7b8e6f2c9e610b5187e074968e4bf8bbf1060d54
+# CHAPTER membership 1659098d3824769df206f2c5e6e3d009b85703ed42a598fd8dec22e10d204582
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
 need_earlier_steps() {
@@ -656,7 +657,7 @@ copy_cluster() {
     last_copy=$(list_copies_by_age "$new_copy" | head -n 1)
     umask 077
     { rm -rf "$copies/.new" && mkdir -p "$copies/.new"; } || cannot_write "$copies"
-    run sqlite3 copy_database /var/lib/pve-cluster/config.db "$copies/.new/config.db" ||
+    run sqlite3 "${database_copier:-copy_database}" /var/lib/pve-cluster/config.db "$copies/.new/config.db" ||
         stop 'cannot back up the database of /etc/pve' "Is the disk full? See: df -h. Or is the database damaged? See: sqlite3 $copies/.new/config.db 'PRAGMA quick_check'. Earlier copies stay in $copies."
     if is_member; then cp /etc/corosync/authkey /etc/corosync/corosync.conf "$copies/.new" || cannot_write "$copies"; fi
     flush_all

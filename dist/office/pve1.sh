@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9e456f0b94a7aa6a957ee14126f033de21abe7957c40a45a8e7816007cb4bea1'
+digest='bf8ac5ec916a098309c49daca97b6874605f013d535f22acc91f109b3ecc1d80'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -352,7 +352,7 @@ print_corosync_links() {
 
 # ---------------------------------------------------------------------------
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
-# CHAPTER creating 4936ff44b113d25a6dc20e15c2731999b89b2664902705aa27ee234032edaeb1
+# CHAPTER creating dd437c436a058f24e8cef705ddcd3bf4f25be3b0fba18dd36b31b9d8ae0b8721
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
@@ -372,7 +372,7 @@ ask_others() {
     # Query them in parallel, because a node that is down takes until the timeout.
     others_say=$(
         for other in "$@"; do
-            printf '%s %s\n' "$(get_remote_cluster_state "${other#*=}")" "${other%%=*}" &
+            printf '%s %s\n' "$(get_remote_cluster_state "${other#*=}" "${other%%=*}")" "${other%%=*}" &
         done
         wait
     )
@@ -386,9 +386,9 @@ ask_others() {
     fi
 }
 
-# get_remote_cluster_state ADDRESS: prints the state of that node: "in" the cluster, "out" of it, "down", or "silent"
-# (unknown). If root cannot log in by key, the certificate decides: a CA that is not this node's and has signed several
-# certificates belongs to a cluster.
+# get_remote_cluster_state ADDRESS [NAME]: prints the state of that node: "in" the cluster, "out" of it, "down", or
+# "silent" (unknown). If root cannot log in by key, the certificate decides: a CA that is not this node's and has signed
+# several certificates belongs to a cluster. So does a described custom certificate, which a node gets after its join.
 get_remote_cluster_state() {
     if by_login=$(ssh_to "$1" 'cat /etc/pve/corosync.conf /etc/corosync/corosync.conf; :' 2>&1); then
         case $by_login in *"cluster_name: $cluster$line_break"*) echo in ;; *) echo out ;; esac
@@ -402,6 +402,7 @@ get_remote_cluster_state() {
         # A clone has the same CA, but so does a cluster that this node was removed from.
         *'PVE Cluster Manager CA'*" ${own_authority:-none} "*) echo silent ;;
         *'PVE Cluster Manager CA'*) echo in ;;
+        issuer=*) if is_word "${2:-}" "${certificate_nodes:-}"; then echo in; else echo silent; fi ;;
         *'connect to host'*) echo down ;;
         *) echo silent ;;
     esac
@@ -469,7 +470,7 @@ are_links_up() {
 
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership b98c9e8d8b40005f19aeb7ac7b8e6f2c9e610b5187e074968e4bf8bbf1060d54
+# CHAPTER membership 1659098d3824769df206f2c5e6e3d009b85703ed42a598fd8dec22e10d204582
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
 need_earlier_steps() {
@@ -587,7 +588,7 @@ copy_cluster() {
     last_copy=$(list_copies_by_age "$new_copy" | head -n 1)
     umask 077
     { rm -rf "$copies/.new" && mkdir -p "$copies/.new"; } || cannot_write "$copies"
-    run sqlite3 copy_database /var/lib/pve-cluster/config.db "$copies/.new/config.db" ||
+    run sqlite3 "${database_copier:-copy_database}" /var/lib/pve-cluster/config.db "$copies/.new/config.db" ||
         stop 'cannot back up the database of /etc/pve' "Is the disk full? See: df -h. Or is the database damaged? See: sqlite3 $copies/.new/config.db 'PRAGMA quick_check'. Earlier copies stay in $copies."
     if is_member; then cp /etc/corosync/authkey /etc/corosync/corosync.conf "$copies/.new" || cannot_write "$copies"; fi
     flush_all

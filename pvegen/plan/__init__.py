@@ -7,7 +7,7 @@ dicts), so that it can be shown, compared and tested.
 from __future__ import annotations
 
 from pvegen.describe.derivation.views import NodeView, View
-from pvegen.plan import cluster, membership, network, qdevice
+from pvegen.plan import certificate, cluster, membership, network, qdevice
 from pvegen.plan import node as own
 from pvegen.plan.disks import plan_disks
 from pvegen.plan.membership import needs_ssh_trust
@@ -57,6 +57,10 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
             if node.creates
             else membership.plan_cluster_join(view, target, node)
         )
+    # This follows the join, which replaces /etc/pve. It precedes the manager step, which expects that pveproxy has
+    # loaded the certificate.
+    if custom_certificate := certificate.plan_custom_certificate(node):
+        steps.append(Step(certificate.NAME, "certificate", custom_certificate))
     steps.append(own.plan_pve_manager_step(view, target, node))
     if access := plan_web_access(view):
         steps.append(Step("web", "web", access))
@@ -71,6 +75,7 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
     if watches:
         steps.append(Step("watch", "watch", watches))
     limits = description.limits
+    object_secrets = list(cluster.list_secret_names(view))
     values = {
         "node": node.name,
         "cluster": description.cluster.name,
@@ -85,7 +90,10 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
         "fingerprints": view.is_cluster and joins_through_api(view),
         "by_api": view.is_cluster and joins_through_api(view) and not node.creates,
         "admits": bool(node.joined_by) and description.ssh.trust == "password" and not joins_through_api(view),
-        "secrets": " ".join(cluster.list_secret_names(view)),
+        "secrets": " ".join([*object_secrets, *([certificate.NAME] if custom_certificate else [])]),
+        "has_object_secrets": bool(object_secrets),
+        "has_custom_certificate": bool(custom_certificate),
+        "certificate_nodes": " ".join(certificate.list_certificate_nodes(view)),
         "watches": bool(watches),
         "others": " ".join(f"{other.name}={other.host or other.name}" for other in view.nodes if other is not node),
         "open_minutes": description.ssh.open_minutes,

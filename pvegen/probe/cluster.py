@@ -12,6 +12,7 @@ from pvegen.errors import UserError
 from pvegen.probe import corosync, import_message
 from pvegen.probe.access import find_directory_realms, import_realm_sync_jobs, import_realms, import_user_config
 from pvegen.probe.ceph import import_ceph
+from pvegen.probe.certificate import import_custom_certificate
 from pvegen.probe.collections import import_section_config_objects
 from pvegen.probe.corosync import CorosyncConfig, Member
 from pvegen.probe.disks import import_local_disks
@@ -85,6 +86,7 @@ def _import_cluster(
             made.notes.setdefault((), [])[:0] = running[facts.node][1]
         _import_ssh_keys(facts, made, data)
         made.table |= _import_node_id_and_votes(configuration, facts.node, number + 1)
+        made.notes.update(import_custom_certificate(facts, made.table))
         data["node"].append(made.table)
         notes |= {("node", number, *path): lines for path, lines in made.notes.items()}
     _import_cluster_objects(ordered[0], data, notes, targets)

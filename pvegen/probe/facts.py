@@ -154,7 +154,7 @@ def _decode_line(line: bytes) -> str:
 
 _SINGLE = (
     "user", "node", "pve", "machine-id", "timezone", "domain", "trust", "user-key", "known-as", "described-as", "tells",
-    "name-servers", "on-loopback",
+    "name-servers", "on-loopback", "custom-certificate",
 )  # fmt: skip
 
 

@@ -266,6 +266,24 @@ print_ceph() {
             -e "s/^pool [0-9]* '\([^']*\)' erasure .*/ceph erasure-pool \1/p" -e '/^ceph silent /p'
 }
 
+# print_custom_certificate: prints whether the web interface's custom certificate is usable, unless ACME renews it. Only
+# the public part of the key is compared.
+print_custom_certificate() {
+    certificate=/etc/pve/local/pveproxy-ssl.pem
+    [ -f "$certificate" ] || return 0
+    if grep -q -s -E -e '^(acmedomain[0-9]+:|acme:.*domains=)' /etc/pve/local/config; then return 0; fi
+    key=$(sed -n 's/^TLS_KEY_FILE=//p' /etc/default/pveproxy 2>/dev/null | tail -n 1 | tr -d "\"'")
+    public_key=$(openssl pkey -passin pass: -pubout -in "${key:-${certificate%.pem}.key}" 2>/dev/null)
+    start=$(openssl x509 -noout -startdate -in "$certificate" 2>/dev/null)
+    if [ "${public_key:-none}" = "$(openssl x509 -noout -pubkey -in "$certificate" 2>/dev/null)" ] &&
+        [ "$(date -d "${start#*=}" +%s)" -le "$(date +%s)" ] &&
+        openssl x509 -noout -checkend 0 -in "$certificate" >/dev/null; then
+        fact custom-certificate valid
+    else
+        fact custom-certificate invalid
+    fi
+}
+
 # print_local_disks: prints the pools on this node's own disks, except those of the system, and the ZFS ARC limit.
 print_local_disks() {
     [ ! -c /dev/zfs ] || print_zfs_pools
@@ -346,6 +364,7 @@ main() {
         print_corosync_conf
         print_cluster_objects
         print_ceph
+        print_custom_certificate
         print_local_disks
         # The line count lets the importer notice that a mail program has wrapped long lines.
     } | awk 'NF { print; lines++ } END { print "lines", lines }'

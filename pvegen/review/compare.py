@@ -29,9 +29,9 @@ from pvegen.targets import Target
 
 # The possible effects on a running node, from the lowest to the highest risk. Their texts are in review.toml.
 RISKS = (
-    "none", "harmless", "left", "zfs_tuning", "service", "shared", "ceph_daemon", "guests", "reload", "firewall",
-    "login", "joining", "compared", "ceph_network", "pool_differs", "link", "formats", "erases", "member",
-    "renamed", "remade", "upgraded", "refused",
+    "none", "harmless", "left", "zfs_tuning", "certificate", "service", "shared", "ceph_daemon", "guests",
+    "reload", "firewall", "login", "joining", "compared", "ceph_network", "pool_differs", "link",
+    "formats", "erases", "member", "renamed", "remade", "upgraded", "refused",
 )  # fmt: skip
 # Keys that no script can change on a cluster member.
 _FIXED = {("cluster", "name"), ("cluster", "target")}
@@ -276,7 +276,7 @@ def _find_node_step_changes(old: Script, new: Script) -> Iterator[_ChangedStep]:
             of_tables = risk in ("shared", "guests")
             if of_cluster and was and (now is None or (of_tables and _is_subset_of_old_values(now.values, was.values))):
                 risk = "left"
-            if name in ("bridge", "mirror") and now is None:
+            if name in ("bridge", "mirror", "certificate") and now is None:
                 risk = "left"
             yield _ChangedStep(new.node, name, "harmless" if only_looks else risk)
 

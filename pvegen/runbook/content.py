@@ -8,7 +8,7 @@ from typing import Any
 from pvegen import __version__
 from pvegen.describe.derivation.local_pools import list_local_pools
 from pvegen.describe.derivation.views import NodeView, View, sort_nodes_in_run_order
-from pvegen.plan import Script, qdevice
+from pvegen.plan import Script, certificate, qdevice
 from pvegen.plan.update import has_update_script
 from pvegen.runbook import cluster_objects
 from pvegen.runbook.diagram import draw_cluster_diagram
@@ -67,6 +67,7 @@ def build_runbook_values(
         "checksums": [(name, _split_checksum_into_groups(digest)) for name, digest in digests.items()],
         "ports": list_required_ports(view, target, renderer),
         "cluster_objects": cluster_objects.list_cluster_objects(view),
+        "certificate_nodes": [node.name for node in order if node.node.custom_certificate],
         "storages": bool(view.description.storage),
         "local_pools": {node.name: pools for node in order if (pools := list_local_pools(view, node))},
         "ceph": {script.node: step.values for script in scripts for step in script.steps if step.name == "ceph"},
@@ -154,6 +155,8 @@ def list_node_tasks(script: Script, by_node: dict[str, Script]) -> list[Task]:
     ]
     if member is not None and admits:
         found.append(Task("close", member.node, f"sh {member.node}.sh close", node))
+    if script.values["has_custom_certificate"]:
+        found.append(Task("certificate", node, certificate.format_install_command(node)))
     found.append(Task("verify", node, f"sh {name} verify"))
     return found
 

@@ -79,7 +79,9 @@ def test_chapters_are_one_text_and_in_those_scripts_that_need_them(tmp_path: Pat
     pools = format_pool_table("zfs", "tank", "ab", raidlevel="mirror") + format_pool_table("lvmthin", "fast", "c")
     pools += format_pool_table("directory", "files", "d")
     disks = workstation.view_of(workstation.small(target="pve-9") + 'zfs_arc_max = "8GiB"\n' + pools, tmp_path)
+    certificate = workstation.view_of(workstation.small(target="pve-9") + "custom_certificate = true\n", tmp_path)
     for view in (
+        certificate,
         sdn,
         disks,
         by_api,

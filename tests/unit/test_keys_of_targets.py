@@ -80,6 +80,9 @@ ASKED = {
     "qdevice.address": [
         Asked("format = 1", f'[qdevice]\naddress = "10.0.0.9" {HERE}', "PVE540", lambda one: not target_lacks_feature(one, "5.4"))
     ],
+    "node.custom_certificate": [
+        Asked('joins = "pve1"', f"custom_certificate = true {HERE}", "PVE606", lambda one: not target_lacks_feature(one, "5.2"))
+    ],
     "network.vlan_aware": [Asked("[network]", f"vlan_aware = true {HERE}", "PVE506", aware)],
     "network.vlans": [Asked("[network]", f'vlan_aware = true {HERE}\nvlans = "10 20-29"', "PVE506", aware)],
     "node.vlan_aware": [Asked('address = "10.0.0.2/24"', f"vlan_aware = true {HERE}", "PVE506", aware)],

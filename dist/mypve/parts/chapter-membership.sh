@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership b98c9e8d8b40005f19aeb7ac7b8e6f2c9e610b5187e074968e4bf8bbf1060d54
+# CHAPTER membership 1659098d3824769df206f2c5e6e3d009b85703ed42a598fd8dec22e10d204582
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
 need_earlier_steps() {
@@ -118,7 +118,7 @@ copy_cluster() {
     last_copy=$(list_copies_by_age "$new_copy" | head -n 1)
     umask 077
     { rm -rf "$copies/.new" && mkdir -p "$copies/.new"; } || cannot_write "$copies"
-    run sqlite3 copy_database /var/lib/pve-cluster/config.db "$copies/.new/config.db" ||
+    run sqlite3 "${database_copier:-copy_database}" /var/lib/pve-cluster/config.db "$copies/.new/config.db" ||
         stop 'cannot back up the database of /etc/pve' "Is the disk full? See: df -h. Or is the database damaged? See: sqlite3 $copies/.new/config.db 'PRAGMA quick_check'. Earlier copies stay in $copies."
     if is_member; then cp /etc/corosync/authkey /etc/corosync/corosync.conf "$copies/.new" || cannot_write "$copies"; fi
     flush_all

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e546975d9fc6e74795c9356b4a77e22f6a6b7eadb99cacd46b9d956d3dabbe05'
+digest='043ba5a1956d5836404398936279c649a2c90a5b3e52356ce7666115741aac17'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

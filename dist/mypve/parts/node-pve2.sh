@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='250b57e093db01e6b81f9e7b21ee8db68030bbb48b81bdb1921c8975685b7ece'
+digest='fe0c0e11db821a5a4c8f30647175dec7382f0425efb29b9ad447f0adc7f16ce9'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

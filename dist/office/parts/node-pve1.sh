@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9e456f0b94a7aa6a957ee14126f033de21abe7957c40a45a8e7816007cb4bea1'
+digest='bf8ac5ec916a098309c49daca97b6874605f013d535f22acc91f109b3ecc1d80'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

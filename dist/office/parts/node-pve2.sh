@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d077771a3539e069b10bc32188e77c9cc5d915003e15371b53fa3969072bea86'
+digest='2a9cbb3af8fc6842b9544dea143178eecf629452352e58dee0c04d8eb366f9fb'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

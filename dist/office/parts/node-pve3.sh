@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8ba211f1bf0d7c8d8bc5094b1165622f3cd752a5f9ed396b2016f4a3cbef1ef0'
+digest='77755f60235b681ea63bf294c47e21148fea05598dc49d606915298797c27c4a'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

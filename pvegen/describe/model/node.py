@@ -151,11 +151,19 @@ class Node(Table):
     fingerprint: str | None = declare_toml_key(
         kinds.FINGERPRINT,
         "SHA-256 fingerprint of the certificate of this node's web interface, for nodes that join through it "
-        'with `cluster.join = "api"`; `sh <node>.sh fingerprint` prints it.',
+        'with `cluster.join = "api"`; `sh <node>.sh fingerprint` prints it. It changes with the certificate.',
         "`pvecm add <member> --fingerprint <fingerprint>`",
         '"' + ":".join(f"{n:02X}" for n in range(0x40, 0x60)) + '"',
         default=None,
         derived="pass it with `--fingerprint` when the other node joins",
+    )
+    custom_certificate: bool = declare_toml_key(
+        kinds.BOOLEAN,
+        "Whether the web interface must present a certificate that you supply. `sh <node>.sh secret certificate` "
+        "installs it with its key. If false, an existing certificate is left unchanged.",
+        "`pvenode cert set`, which writes `/etc/pve/local/pveproxy-ssl.pem` and its key",
+        "true",
+        default=False,
     )
     ceph_disks: tuple[str, ...] = declare_toml_key(
         ListOf(kinds_cluster.CEPH_DISK),

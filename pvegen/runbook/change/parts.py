@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 
 from pvegen.describe.derivation.views import View
 from pvegen.describe.model.description import Description
+from pvegen.plan.certificate import format_install_command
 from pvegen.plan.qdevice import plan_qdevice_step as described_device
 from pvegen.plan.update import can_upgrade_directly
 
@@ -74,6 +75,7 @@ def list_manual_change_operations(old: View, new: View, replaced: Sequence[str])
             by = node.member if node.member in members else members[0]
             members.append(node.name)
             facts = {"node": node.name, "by": by, "left": len(members), "others_left": bool(gone or rejoining)}
+            facts["certificate_command"] = format_install_command(node.name) if node.node.custom_certificate else ""
             found.append(
                 Part("comes", {**facts, "rejoins": node.name in rejoining, "address": str(node.host_address or "")})
             )

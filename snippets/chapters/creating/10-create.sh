@@ -20,7 +20,7 @@ ask_others() {
     # Query them in parallel, because a node that is down takes until the timeout.
     others_say=$(
         for other in "$@"; do
-            printf '%s %s\n' "$(get_remote_cluster_state "${other#*=}")" "${other%%=*}" &
+            printf '%s %s\n' "$(get_remote_cluster_state "${other#*=}" "${other%%=*}")" "${other%%=*}" &
         done
         wait
     )
@@ -34,9 +34,9 @@ ask_others() {
     fi
 }
 
-# get_remote_cluster_state ADDRESS: prints the state of that node: "in" the cluster, "out" of it, "down", or "silent"
-# (unknown). If root cannot log in by key, the certificate decides: a CA that is not this node's and has signed several
-# certificates belongs to a cluster.
+# get_remote_cluster_state ADDRESS [NAME]: prints the state of that node: "in" the cluster, "out" of it, "down", or
+# "silent" (unknown). If root cannot log in by key, the certificate decides: a CA that is not this node's and has signed
+# several certificates belongs to a cluster. So does a described custom certificate, which a node gets after its join.
 get_remote_cluster_state() {
     if by_login=$(ssh_to "$1" 'cat /etc/pve/corosync.conf /etc/corosync/corosync.conf; :' 2>&1); then
         case $by_login in *"cluster_name: $cluster$line_break"*) echo in ;; *) echo out ;; esac
@@ -50,6 +50,7 @@ get_remote_cluster_state() {
         # A clone has the same CA, but so does a cluster that this node was removed from.
         *'PVE Cluster Manager CA'*" ${own_authority:-none} "*) echo silent ;;
         *'PVE Cluster Manager CA'*) echo in ;;
+        issuer=*) if is_word "${2:-}" "${certificate_nodes:-}"; then echo in; else echo silent; fi ;;
         *'connect to host'*) echo down ;;
         *) echo silent ;;
     esac

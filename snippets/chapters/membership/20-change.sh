@@ -15,7 +15,7 @@ copy_cluster() {
     last_copy=$(list_copies_by_age "$new_copy" | head -n 1)
     umask 077
     { rm -rf "$copies/.new" && mkdir -p "$copies/.new"; } || cannot_write "$copies"
-    run sqlite3 copy_database /var/lib/pve-cluster/config.db "$copies/.new/config.db" ||
+    run sqlite3 "${database_copier:-copy_database}" /var/lib/pve-cluster/config.db "$copies/.new/config.db" ||
         stop {{ m("cluster.no_copy") }} {{ m("cluster.no_copy_do", copies=v("$copies")) }}
     if is_member; then cp /etc/corosync/authkey /etc/corosync/corosync.conf "$copies/.new" || cannot_write "$copies"; fi
     flush_all

@@ -7,6 +7,7 @@ web_certificate=/etc/pve/local/pveproxy-ssl.pem
 # judge_web_certificate [NAME...]: returns whether the custom certificate exists, matches its key, is valid now and
 # covers these names. If not, $certificate_fault is missing, unreadable, no_key, other_key, expired, early or names,
 # and $wrong describes the fault.
+# shellcheck disable=SC2120 # the names are optional
 judge_web_certificate() {
     web_key=$(get_web_key_path) certificate_fault=''
     certificate_text=$(openssl x509 -in "$web_certificate" 2>/dev/null)
@@ -60,7 +61,13 @@ note_certificate_expiry() {
 # serves_web_certificate ADDRESS: returns whether the web interface presents the custom certificate. Sets $shown_print
 # to the fingerprint that it presents, which is empty if it does not respond.
 serves_web_certificate() {
-    shows_certificate "$1" "$(print_fingerprint <"$(existing "$web_certificate")")" && [ -n "$shown_print" ]
+    shows_certificate "$(get_web_address "$1")" "$(print_fingerprint <"$(existing "$web_certificate")")" &&
+        [ -n "$shown_print" ]
+}
+
+# get_web_address ADDRESS: prints this node's ADDRESS, or the loopback address if pveproxy listens only there.
+get_web_address() {
+    if grep -q -s -e '^LISTEN_IP=.\{0,1\}127[.]' /etc/default/pveproxy; then echo 127.0.0.1; else printf '%s\n' "$1"; fi
 }
 
 # want_web_certificate_served ADDRESS: ensures that pveproxy has loaded the custom certificate. Starting a stopped

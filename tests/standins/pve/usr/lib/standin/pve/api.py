@@ -174,11 +174,15 @@ def start() -> int:
 
     def load() -> bool:
         """Whether key and certificate are there, whole, and belong together."""
+        nonlocal context
+        # A context keeps one certificate for each key type, but a reloaded pveproxy has only the new one.
+        new_context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         try:
             certificates.www_files()
-            context.load_cert_chain("/run/standin/pveproxy/pve-ssl.pem", "/run/standin/pveproxy/pve-ssl.key")
+            new_context.load_cert_chain("/run/standin/pveproxy/pve-ssl.pem", "/run/standin/pveproxy/pve-ssl.key")
         except (OSError, ssl.SSLError):
             return False
+        context = new_context
         return True
 
     def load_again() -> None:
@@ -196,8 +200,13 @@ def start() -> int:
                 ready = None
             time.sleep(0.2)
         server = http.server.ThreadingHTTPServer(("", PORT), Handler)
-        # Each connection's thread shakes hands: one who says nothing keeps no other waiting.
-        server.socket = context.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
+
+        def accept() -> tuple[ssl.SSLSocket, Any]:
+            """Leaves the handshake to the connection's thread, so that a silent client blocks no other."""
+            connection, peer = server.socket.accept()
+            return context.wrap_socket(connection, server_side=True, do_handshake_on_connect=False), peer
+
+        server.get_request = accept  # type: ignore[method-assign]
         if ready is not None:
             ready()
         server.serve_forever()

@@ -1,0 +1,4 @@
+step_certificate() {
+    certificate_names={{ names | string }} described_print={{ fingerprint | string }}
+    want_custom_certificate {{ address }}
+}

@@ -1,0 +1,44 @@
+"""What `custom_certificate` adds to scripts, runbooks and `pvegen diff`."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import workstation
+
+from pvegen import targets
+from pvegen.describe.derivation.views import View
+from pvegen.review.compare import compare_clusters
+from pvegen.runbook.content import list_node_tasks
+
+TARGET = targets.load_builtin_target("pve-9")
+CHAPTERS = {"own-certificate", "web-certificate", "secret-files", "secret-command", "keyless-copies"}
+
+
+def describe(folder: Path, custom: bool) -> View:
+    """Returns a cluster of pve1 and pve2, in which only pve2 can have a custom certificate."""
+    text = workstation.small(target="pve-9", nodes=["pve1", "pve2"])
+    return workstation.view_of(text + "custom_certificate = true\n" * custom, folder)
+
+
+def test_only_the_scripts_that_need_the_code_contain_it(tmp_path: Path) -> None:
+    def list_chapters(custom: bool) -> list[set[str]]:
+        scripts = workstation.rendered(describe(tmp_path, custom))
+        return [{chapter.name for chapter in script.chapters} & {*CHAPTERS, "secrets"} for script in scripts]
+
+    assert list_chapters(False) == [set(), set()]
+    assert list_chapters(True) == [{"keyless-copies"}, CHAPTERS]
+
+
+def test_the_runbook_installs_the_certificate_after_the_join(tmp_path: Path) -> None:
+    scripts = {script.node: script for script in workstation.plan_node_scripts(describe(tmp_path, True), TARGET)}
+    first, second = ([task.kind for task in list_node_tasks(script, scripts)] for script in scripts.values())
+    assert "certificate" not in first
+    assert second[-4:] == ["apply", "close", "certificate", "verify"]
+
+
+def test_diff_names_the_manual_step_and_leaves_a_certificate_that_is_no_longer_described(tmp_path: Path) -> None:
+    without, custom = describe(tmp_path, False), describe(tmp_path, True)
+    for old, new, risk in ((without, custom, "certificate"), (custom, without, "left")):
+        (change,) = compare_clusters(old, TARGET, new, TARGET).changes
+        assert (change.key, change.effects[0]) == ("node[pve2].custom_certificate", ("certificate", risk, ["pve2"]))
