@@ -1261,7 +1261,7 @@ describe_ceph_problem() {
     say "$ceph_status" | awk '
         $1 == "/health/status" { health = $2 }
         $1 == "/mgrmap/available" { has_manager = ($2 == "true") }
-        $1 ~ /^\/health\/checks\/(MON|OSD)_DOWN\/summary\/message$/ { down = substr($0, length($1) + 2) }
+        $1 ~ /^\/health\/checks\/((MON|OSD)_DOWN|FS_DEGRADED)\/summary\/message$/ { down = substr($0, length($1) + 2) }
         $1 ~ /^\/pgmap\/pgs_by_state\/[0-9]+\/state_name$/ && ($2 !~ /active\+clean/ || $2 ~ /stale/) { unclean = $2 }
         END {
             if (health == "HEALTH_ERR") print "Ceph reports HEALTH_ERR"
@@ -1298,6 +1298,17 @@ require_ceph_can_spare_node() {
         ! call_ceph mon ok-to-stop "$here" >/dev/null; then
         refuse "the Ceph monitors would lose their quorum without this node. Add monitors: pveceph mon create"
     fi
+    metadata_servers=$(query_ceph node ls | select_value "/mds/$here/[0-9]*")
+    # The node that was updated before this one needs some seconds to provide its standby again.
+    if [ -n "$metadata_servers" ] && ! wait_for 30 'a standby metadata server' can_stop_metadata_servers; then
+        refuse "CephFS would be unavailable without this node, because no other node has a standby metadata server. Start one, or add one: pveceph mds create"
+    fi
+}
+
+# can_stop_metadata_servers: returns whether other servers can take over from $metadata_servers.
+can_stop_metadata_servers() {
+    # shellcheck disable=SC2086 # one argument for each server
+    call_ceph mds ok-to-stop $metadata_servers >/dev/null 2>&1
 }
 
 has_noout_flag() {

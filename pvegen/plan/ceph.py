@@ -5,6 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 from pvegen.describe.derivation.views import NodeView, View, find_addresses_in_network
+from pvegen.describe.model.ceph import Ceph
+from pvegen.describe.model.storage import Storage
 from pvegen.pve.versions import get_version_range
 from pvegen.targets import Target
 
@@ -12,7 +14,7 @@ from pvegen.targets import Target
 def plan_ceph_step(view: View, target: Target, node: NodeView) -> dict[str, Any]:
     """Return the template values for the script step that sets up Ceph, or nothing if the node has no role in Ceph."""
     stated, disks = view.description.ceph, node.node.ceph_disks
-    has = {"mon": stated.monitors, "mgr": stated.managers or stated.monitors}
+    has = {"mon": stated.monitors, "mgr": stated.managers or stated.monitors, "mds": stated.metadata_servers}
     daemons = [daemon for daemon, nodes in has.items() if node.name in nodes]
     if stated.network is None or not (node.creates or daemons or disks):
         return {}
@@ -20,6 +22,8 @@ def plan_ceph_step(view: View, target: Target, node: NodeView) -> dict[str, Any]
     if disks and stated.cluster_network is not None:
         used.append(stated.cluster_network)
     first = "quincy" if get_version_range(target)[0] >= (8, 0) else "nautilus"
+    # Before Quincy, ceph-volume is part of the ceph-osd package.
+    packages = "ceph ceph-volume" if (view.description.packages.ceph_release or first) >= "quincy" else "ceph"
     return {
         "maker": view.nodes[0].name,
         "network": str(stated.network),
@@ -29,10 +33,33 @@ def plan_ceph_step(view: View, target: Target, node: NodeView) -> dict[str, Any]
         "daemons": daemons,
         "disks": list(disks),
         "pools": list(stated.pools) if node.creates else [],
+        # Every Ceph node has these, because it may have to complete them.
+        "pool_settings": _list_pool_settings(stated),
+        "file_systems": [fs.name for fs in stated.fs],
+        "metadata_servers": list(stated.metadata_servers),
         "by_apt": target.release["package_manager"] == "dpkg",
         # Since Proxmox VE 8, the default is the enterprise repository (PVE/CLI/pveceph.pm, install).
         "install": "pveceph install"
         + (" --repository no-subscription" if get_version_range(target)[0] >= (8, 0) else ""),
-        # Before Quincy, ceph-volume is part of the ceph-osd package.
-        "packages": "ceph ceph-volume" if (view.description.packages.ceph_release or first) >= "quincy" else "ceph",
+        "packages": packages + (" ceph-mds" if "mds" in daemons else ""),
     }
+
+
+def _list_pool_settings(ceph: Ceph) -> list[dict[str, Any]]:
+    """Return the arguments of the shell function `want_ceph_pool_settings` for each [[ceph.pool]]."""
+    of_file_systems = {name for fs in ceph.fs for name in fs.list_pool_names()}
+    return [
+        {
+            "name": pool.name,
+            "application": "cephfs" if pool.name in of_file_systems else "rbd",
+            "words": [f"{key}={value}" for key, value in pool.get_settings().items()],
+        }
+        for pool in ceph.pool
+    ]
+
+
+def find_file_system(ceph: Ceph, storage: Storage) -> str:
+    """Return the described CephFS that an enabled storage uses, or "". Without `fs_name`, that is the first one."""
+    if storage.type != "cephfs" or storage.monhost or storage.disable:
+        return ""
+    return next((fs.name for fs in ceph.fs if storage.fs_name in (None, fs.name)), "")

@@ -66,7 +66,11 @@ def _plan_storage_step(view: View, target: Target, node: NodeView) -> dict[str, 
             if need["kind"] == "version" or not is_provided_by_pool(storage, view, node)
         ],
         "pool_storages": "".join(f"storage/{name} " for name in find_pool_storages(view)),
-        "storages": [_build_storage_arguments(storage, target) for storage in storages],
+        "storages": [
+            _build_storage_arguments(storage, target)
+            | {"cephfs": ceph.find_file_system(view.description.ceph, storage)}
+            for storage in storages
+        ],
         "here": [storage.id for storage in here],
     }
 

@@ -3,11 +3,20 @@
 from __future__ import annotations
 
 import ipaddress
-from collections.abc import Sequence
+import re
+from collections.abc import Iterable, Sequence
 from typing import Any
 
+from pvegen.describe.model.ceph import CephFs
 from pvegen.probe import import_message
 from pvegen.probe.facts import Facts
+from pvegen.pve.storage import CEPH_COPIES, CEPH_MIN_COPIES
+
+_NEW_POOL: dict[str, Any] = {"size": CEPH_COPIES, "min_size": CEPH_MIN_COPIES, "pg_autoscale_mode": "on"}
+# size, min_size, pg_autoscale_mode and the ID of the CRUSH rule.
+_POOL_SETTINGS = re.compile(r"([0-9]{1,2}) ([0-9]{1,2}) (\S+) (\S+)")
+# The steps of a rule that puts each copy on another host, with its device class.
+_STANDARD_RULE = re.compile(r"take default(?:~(\S+))? chooseleaf_firstn 0 host emit")
 
 
 def import_ceph(ordered: Sequence[Facts], data: dict[str, Any]) -> list[str]:
@@ -22,8 +31,10 @@ def import_ceph(ordered: Sequence[Facts], data: dict[str, Any]) -> list[str]:
     managers = [name for name, one in own.items() if "mgr" in one]
     if managers and managers != table["monitors"]:
         table["managers"] = managers
-    if pools := next((one["pool"] for one in own.values() if "pool" in one), None):
-        table["pools"] = pools
+    if metadata_servers := [name for name, one in own.items() if "mds" in one]:
+        table["metadata_servers"] = metadata_servers
+    pool_facts = next((one for one in own.values() if one.keys() & {"pool", "pool-settings"}), {})
+    comments = _import_pools(pool_facts, table)
     data["ceph"] = table
     for node in data["node"]:
         if disks := own[node["name"]].get("disk"):
@@ -31,7 +42,43 @@ def import_ceph(ordered: Sequence[Facts], data: dict[str, Any]) -> list[str]:
     if all("silent" in one for one in own.values() if one):
         return [import_message("ceph_silent")]
     erasure_coded = dict.fromkeys(pool for one in own.values() for pool in one.get("erasure-pool", ()))
-    return [import_message("ceph_erasure_pool", pool=pool) for pool in erasure_coded]
+    return [import_message("ceph_erasure_pool", pool=pool) for pool in erasure_coded] + comments
+
+
+def _import_pools(facts: dict[str, list[str]], table: dict[str, Any]) -> list[str]:
+    """Add the pools and file systems to the [ceph] table, and return comments on what cannot be described.
+
+    A pool gets a [[ceph.pool]] table only if its settings differ from those of a new pool.
+    """
+    settings, rules, file_systems = (
+        _index_by_first_word(facts.get(key, ())) for key in ("pool-settings", "rule", "fs")
+    )
+    guest_pools = facts.get("pool", [])
+    names, comments = list(guest_pools), []
+    for fs, pools in file_systems.items():
+        own_pools = CephFs(name=fs).list_pool_names()
+        names += [pool for pool in pools if pool in own_pools and pool not in names]
+        comments += [import_message("ceph_fs_pool", pool=pool, fs=fs) for pool in pools if pool not in own_pools]
+    for name in names:
+        described = dict(_NEW_POOL)
+        if found := _POOL_SETTINGS.fullmatch(" ".join(settings.get(name, ()))):
+            described = {"size": int(found[1]), "min_size": int(found[2]), "pg_autoscale_mode": found[3]}
+            rule, *steps = rules.get(found[4]) or [found[4]]
+            if not (standard := _STANDARD_RULE.fullmatch(" ".join(steps))):
+                comments.append(import_message("ceph_custom_rule", pool=name, rule=rule))
+            elif standard[1]:
+                described["device_class"] = standard[1]
+        if described != _NEW_POOL:
+            table.setdefault("pool", []).append({"name": name, **described})
+        elif name in guest_pools:
+            table.setdefault("pools", []).append(name)
+    if file_systems:
+        table["fs"] = [{"name": name} for name in file_systems]
+    return comments
+
+
+def _index_by_first_word(lines: Iterable[str]) -> dict[str, list[str]]:
+    return {words[0]: words[1:] for line in lines if (words := line.split())}
 
 
 def _parse_ceph_facts(facts: Facts) -> dict[str, list[str]]:

@@ -245,11 +245,11 @@ print_cluster_objects() {
     done
 }
 
-# print_ceph: prints Ceph's networks and pools, this node's monitors and managers, and its OSD disks by stable names.
+# print_ceph: prints Ceph's networks and pools, this node's Ceph services, and its OSD disks by stable names.
 print_ceph() {
     [ -r /etc/pve/ceph.conf ] || return 0
     sed -n -E 's/^[[:blank:]]*(public|cluster)[ _-]network[[:blank:]]*=[[:blank:]]*/ceph \1 /p' /etc/pve/ceph.conf
-    for path in /var/lib/ceph/mon/* /var/lib/ceph/mgr/*; do
+    for path in /var/lib/ceph/mon/* /var/lib/ceph/mgr/* /var/lib/ceph/mds/*; do
         [ ! -d "$path" ] || fact ceph "$(basename "${path%/*}")" "${path##*/}"
     done
     seen=' '
@@ -260,10 +260,33 @@ print_ceph() {
         fact ceph disk "$path"
         seen="$seen$disk "
     done
-    # Print the pools that guests use. Do not wait long for monitors that do not answer.
-    { timeout 10 ceph -c /etc/pve/ceph.conf --connect-timeout 5 osd pool ls detail 2>/dev/null || fact ceph silent yes; } |
-        sed -n -e "s/^pool [0-9]* '\([^']*\)' replicated .* application [^ ]*rbd.*/ceph pool \1/p" \
-            -e "s/^pool [0-9]* '\([^']*\)' erasure .*/ceph erasure-pool \1/p" -e '/^ceph silent /p'
+    # Do not wait long for monitors that do not answer.
+    if pools=$(ask_ceph osd pool ls detail); then print_ceph_pools "$pools"; else fact ceph silent yes; fi
+}
+
+# ask_ceph WORD...: prints Ceph's answer.
+ask_ceph() {
+    timeout 10 ceph -c /etc/pve/ceph.conf --connect-timeout 5 "$@" 2>/dev/null
+}
+
+# print_ceph_pools LIST: prints the pools that guests use, the settings of all replicated pools, the steps of the CRUSH
+# rules, and each file system with its pools.
+print_ceph_pools() {
+    printf '%s\n' "$1" | tr -d "'" | awk '
+        $1 != "pool" { next }
+        $4 == "erasure" { print "ceph erasure-pool", $3; next }
+        {
+            value["application"] = ""
+            value["autoscale_mode"] = "off"
+            for (i = 5; i < NF; i++) value[$i] = $(i + 1)
+            if (value["application"] ~ /rbd/) print "ceph pool", $3
+            print "ceph pool-settings", $3, value["size"], value["min_size"], value["autoscale_mode"], value["crush_rule"]
+        }'
+    ask_ceph osd crush rule dump | tr -d '",' | awk '
+        $1 == "rule_id:" { printf "%sceph rule %s", (count++ ? "\n" : ""), $2 }
+        $1 ~ /^(rule_name|op|item_name|num):$/ || $1 == "type:" && $2 !~ /^[0-9]+$/ { printf " %s", $2 }
+        END { print "" }'
+    ask_ceph fs ls | tr -d '[],' | awk '$1 == "name:" { $1 = "ceph fs"; $3 = $4 = $6 = $7 = ""; print }' | tr -s ' '
 }
 
 # print_custom_certificate: prints whether the web interface's custom certificate is usable, unless ACME renews it. Only

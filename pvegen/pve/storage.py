@@ -128,6 +128,9 @@ OWN_CEPH_SINCE = "5.1"
 CEPH_MADE_SINCE = "6.0"
 # The size of a new pool (PVE/API2/Ceph.pm, init). Ceph's default CRUSH rule puts each copy on another host.
 CEPH_COPIES = 3
+CEPH_MIN_COPIES = 2
+# The first minor version in which pveceph creates a second file system (pve-manager 7.0-15).
+SEVERAL_CEPHFS_SINCE = "7.1"
 
 # The keys that locate a storage's data. Two storages that agree in all of them use the same location.
 PLACE = ("server", "export", "share", "path", "vgname", "thinpool", "portal", "target", "monhost", "pool",

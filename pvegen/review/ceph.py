@@ -6,7 +6,9 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from pvegen.describe.document.source import Path
+from pvegen.describe.model.ceph import Ceph
 from pvegen.plan import Script
+from pvegen.pve.storage import CEPH_COPIES, CEPH_MIN_COPIES
 
 STEP = "ceph"
 
@@ -16,10 +18,21 @@ def is_ceph_key(path: Path) -> bool:
     return path[0] == "ceph" or path[-1] == "ceph_disks"
 
 
-def list_ceph_change_risks(key: str, old: Script | None, new: Script) -> Iterator[str]:
-    """Yields the risks that changing a Ceph setting has for one node, by comparing its old and new script steps."""
+def list_ceph_change_risks(path: Path, name: str, old: Script | None, new: Script) -> Iterator[str]:
+    """Yields the risks that changing a Ceph setting has for one node, by comparing its old and new script steps.
+
+    `name` is the pool or file system that `path` belongs to, if any.
+    """
     was, now = _get_ceph_step_values(old), _get_ceph_step_values(new)
-    if key in ("network", "cluster_network"):
+    key = str(path[-1])
+    if name and now:
+        # Another node makes such a change only together with a new service of its own.
+        may_apply = new.values["creates"] or any(
+            set(now.get(k, ())) - set(was.get(k, ())) for k in ("daemons", "disks")
+        )
+        risks = _list_pool_risks(path, name, was, now) if path[1] == "pool" else _list_fs_risks(name, now)
+        yield from dict.fromkeys(risk if may_apply or risk == "left" else "harmless" for risk in risks)
+    elif key in ("network", "cluster_network"):
         if now.get(key) and now[key] != was.get(key):
             if was:
                 yield "ceph_network"
@@ -27,11 +40,66 @@ def list_ceph_change_risks(key: str, old: Script | None, new: Script) -> Iterato
                 yield "shared"
         elif was.get(key) and not now.get(key):
             yield "left"
+    elif not name:
+        yield from _list_risks_of_list(key, was, now)
+
+
+def find_table_name(path: Path, new_value: Any, old: Ceph) -> str:
+    """Returns the name of the [[ceph.pool]] or [[ceph.fs]] at a path, or "". `new_value` names an added table."""
+    if path[:2] not in (("ceph", "pool"), ("ceph", "fs")):
+        return ""
+    tables, number = getattr(old, str(path[1])), int(path[2])
+    return str(tables[number].name if number < len(tables) else new_value)
+
+
+def _list_fs_risks(name: str, now: Mapping[str, Any]) -> Iterator[str]:
+    yield "shared" if name in now["file_systems"] else "left"
+
+
+def _list_pool_risks(path: Path, name: str, was: Mapping[str, Any], now: Mapping[str, Any]) -> Iterator[str]:
+    """Yields the risks of an added or removed [[ceph.pool]], or of one of its keys.
+
+    A pool that was not described may exist already, so its settings are compared with those of a new pool.
+    """
+    before, after = _get_pool_settings(was, name), _get_pool_settings(now, name)
+    if after is None:
+        yield "left"
         return
+    if before is None:
+        yield "shared"
+    for key in after if before is None else [str(path[-1])]:
+        old, new = (before or {}).get(key), after.get(key)
+        if new is None:
+            yield "left"
+        elif key == "size":
+            yield "ceph_copies" if int(new) < int(old or CEPH_COPIES) else "ceph_moves"
+        elif key == "min_size":
+            change = int(new) - int(old or CEPH_MIN_COPIES)
+            yield "ceph_copies" if change < 0 else "ceph_minimum" if change else "shared"
+        else:
+            yield "ceph_moves" if key == "device_class" or new == "on" else "shared"
+
+
+def _get_pool_settings(values: Mapping[str, Any], name: str) -> dict[str, str] | None:
+    """Returns the described settings of a [[ceph.pool]], or None if the step has no such pool."""
+    for pool in values.get("pool_settings", ()):
+        if pool["name"] == name:
+            return dict(word.split("=") for word in pool["words"])
+    return None
+
+
+def _list_risks_of_list(key: str, was: Mapping[str, Any], now: Mapping[str, Any]) -> Iterator[str]:
+    """Yields the risks of a changed list of disks, pool names or nodes."""
     name, risk = {"ceph_disks": ("disks", "erases"), "pools": ("pools", "shared")}.get(key, ("daemons", "ceph_daemon"))
     before, after = set(was.get(name, ())), set(now.get(name, ()))
     changed = before ^ after
-    if key == "managers":
+    if key == "pools":
+        changed -= {pool["name"] for pool in now.get("pool_settings", ())}
+    elif key == "metadata_servers":
+        changed, risk = changed & {"mds"}, "ceph_mds"
+        if now and not changed:
+            yield "harmless"  # Its verify tests the servers of the other nodes.
+    elif key == "managers":
         changed &= {"mgr"}
     elif key == "monitors" and "mon" not in changed:
         return

@@ -29,9 +29,9 @@ from pvegen.targets import Target
 
 # The possible effects on a running node, from the lowest to the highest risk. Their texts are in review.toml.
 RISKS = (
-    "none", "harmless", "left", "zfs_tuning", "certificate", "service", "shared", "ceph_daemon", "guests",
-    "reload", "firewall", "login", "joining", "compared", "ceph_network", "pool_differs", "link",
-    "formats", "erases", "member", "renamed", "remade", "upgraded", "refused",
+    "none", "harmless", "left", "zfs_tuning", "certificate", "service", "shared", "ceph_mds", "ceph_daemon", "guests",
+    "reload", "firewall", "login", "joining", "compared", "ceph_minimum", "ceph_moves", "ceph_copies", "ceph_network",
+    "pool_differs", "link", "formats", "erases", "member", "renamed", "remade", "upgraded", "refused",
 )  # fmt: skip
 # Keys that no script can change on a cluster member.
 _FIXED = {("cluster", "name"), ("cluster", "target")}
@@ -145,9 +145,9 @@ def compare_clusters(
         elif ceph.is_ceph_key(path):
             nodes = both if path[0] == "ceph" else [origin.node[int(path[1])].name]
             steps = [step for step in steps if step.step != ceph.STEP]
-            steps += _list_ceph_steps(str(path[-1]), nodes, before, after)
+            steps += _list_ceph_steps(path, ceph.find_table_name(path, now, origin.ceph), nodes, before, after)
         elif kind == "added" and path[:-1] == ("node",):
-            steps += _list_ceph_steps("ceph_disks", [now], before, after)
+            steps += _list_ceph_steps(("ceph_disks",), "", [now], before, after)
             if disks.has_local_pools(after[now]):
                 steps.append(_ChangedStep(now, disks.STEP, "formats"))
         elif path == ("cluster", "token_coefficient") and now is not None:
@@ -201,7 +201,9 @@ def _correct_steps_for_added_or_removed_nic(
     return [*(one for one in steps if one.node not in nodes), *network]
 
 
-def _list_ceph_steps(key: str, nodes: list[str], old: dict[str, Script], new: dict[str, Script]) -> list[_ChangedStep]:
+def _list_ceph_steps(
+    path: Path, name: str, nodes: list[str], old: dict[str, Script], new: dict[str, Script]
+) -> list[_ChangedStep]:
     """Returns the script steps that a changed Ceph setting affects on these nodes.
 
     It compares the complete old and new scripts, because one Ceph setting on its own may produce no step.
@@ -209,7 +211,7 @@ def _list_ceph_steps(key: str, nodes: list[str], old: dict[str, Script], new: di
     return [
         _ChangedStep(node, ceph.STEP, risk)
         for node in nodes
-        for risk in ceph.list_ceph_change_risks(key, old.get(node), new[node])
+        for risk in ceph.list_ceph_change_risks(path, name, old.get(node), new[node])
     ]
 
 

@@ -1,5 +1,8 @@
 step_ceph() {
     need {{ check("ceph.installed") }} {{ m("ceph.installed_deb", install=install, packages=packages) if by_apt else m("ceph.installed_rpm") }} works command -v {{ "ceph-volume" if disks else "ceph-mon" }}
+{% if "mds" in daemons %}
+    need {{ check("ceph.mds_installed") }} {{ m("ceph.mds_installed_do") }} works command -v ceph-mds
+{% endif %}
 {% for network in address_in %}
     need {{ check("ceph.address", network=network) }} {{ m("ceph.address_do") }} has_address_in {{ network }}
 {% endfor %}
@@ -9,14 +12,36 @@ step_ceph() {
     # Each node creates its own daemons and OSDs.
     made_by {{ node }}
 {% endif %}
-{% for daemon in daemons %}
+{% if (pool_settings or file_systems) and node != maker %}
+    begin_ceph_services
+{% endif %}
+{% for daemon in daemons if daemon != "mds" %}
     want_ceph_daemon {{ daemon }}
 {% endfor %}
 {% for disk in disks %}
     want_ceph_disk {{ disk }}
 {% endfor %}
+{% if "mds" in daemons %}
+    want_ceph_mds
+{% endif %}
 {% for pool in pools %}
     want_ceph_pool {{ pool }}
+{% endfor %}
+{% if (pool_settings or file_systems) and node != maker %}
+    # If this run has added a service, it completes what had to wait for it.
+    made_by_or_completed {{ maker }}
+{% endif %}
+{% for name in file_systems %}
+    want_cephfs {{ name }}
+{% endfor %}
+{% for pool in pool_settings %}
+    want_ceph_pool_settings {{ pool.name }} {{ pool.application }}{{ " " | sh if pool.words }}{{ pool.words }}
+{% endfor %}
+{% if metadata_servers %}
+    expect_ceph_mds {{ metadata_servers }}
+{% endif %}
+{% for name in file_systems %}
+    expect_cephfs {{ name }}
 {% endfor %}
     expect_ceph
 }

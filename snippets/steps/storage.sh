@@ -25,7 +25,11 @@ step_storage() {
     fi
 {% endfor %}
 {% for storage in storages %}
+{% if storage.cephfs %}
+    want_cephfs_storage {{ storage.cephfs }} {{ storage.id }} \
+{% else %}
     {{ ("want_secret_storage" if storage.secret else "want_storage") | sh }} {{ storage.type }} {{ storage.id }}{{ " " | sh if storage.fixed }}{{ storage.fixed }} \
+{% endif %}
         --{{ " " | sh if storage.words }}{{ storage.words }}
 {% endfor %}
 {% if pool_storages %}

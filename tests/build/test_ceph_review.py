@@ -15,6 +15,9 @@ from pvegen.describe.load import load_description_text
 NODES = ("pve1", "pve2", "pve3", "pve4")
 ONE_EACH = {"pve1": ["A"], "pve2": ["B"], "pve3": ["C"]}
 RBD = '[[storage]]\nid = "vms"\ntype = "rbd"\npool = "{pool}"\n'
+SERVERS = 'metadata_servers = ["pve1", "pve2"]\n'
+FS = '[[ceph.fs]]\nname = "files"\n'
+CEPHFS = '[[storage]]\nid = "shared"\ntype = "cephfs"\n'
 
 
 def describe(
@@ -120,3 +123,74 @@ def test_the_runbook_covers_installation_disks_and_ports(tmp_path: Path) -> None
 
 def test_a_runbook_without_ceph_does_not_mention_it(tmp_path: Path) -> None:
     assert "Ceph" not in markdown(made(workstation.view_of(workstation.small(target="pve-9"), tmp_path)))
+
+
+def describe_pool(settings: str, disks: Mapping[str, Sequence[str]] = ONE_EACH) -> str:
+    return describe(disks, pools=(), more=f'[[ceph.pool]]\nname = "guests"\n{settings}\n')
+
+
+@pytest.mark.parametrize(
+    ("text", "codes"),
+    [
+        (describe_pool('size = 3\nmin_size = 2\ndevice_class = "ssd"\n' + RBD.format(pool="guests")), []),
+        (describe_pool("min_size = 1"), ["PVE933"]),
+        (describe_pool("size = 2", {"pve1": ["A"], "pve2": ["B"]}), ["PVE934"]),
+        (describe_pool("min_size = 3"), ["PVE935"]),
+        (describe_pool("size = 4"), ["PVE931"]),
+        (describe_pool("size = 4", ONE_EACH | {"pve4": ["D"]}), []),
+        (describe({"pve1": ["A"]}, pools=(), more=SERVERS + FS), ["PVE931"]),
+        (describe(more=SERVERS + FS + CEPHFS), []),
+        (describe(more=SERVERS + FS + CEPHFS + 'fs_name = "other"\n'), ["PVE937"]),
+        (describe(more=CEPHFS + 'fs_name = "made-manually"\n'), []),
+        (describe(more=SERVERS + FS + FS.replace("files", "more")), ["PVE936"]),
+    ],
+)
+def test_warnings_about_pool_settings_and_file_systems(text: str, codes: list[str]) -> None:
+    assert [mistake.code for mistake in load_description_text("cluster.toml", text).mistakes] == codes
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "risk"),
+    [
+        (describe_pool("size = 3"), describe_pool("size = 2"), "ceph_copies"),
+        (describe_pool("size = 4"), describe_pool("size = 3"), "ceph_copies"),
+        (describe_pool(""), describe_pool("size = 2"), "ceph_copies"),
+        (describe_pool("size = 2"), describe_pool("size = 3"), "ceph_moves"),
+        (describe_pool(""), describe_pool("min_size = 1"), "ceph_copies"),
+        (describe_pool("min_size = 1"), describe_pool("min_size = 2"), "ceph_minimum"),
+        (describe_pool('device_class = "hdd"'), describe_pool('device_class = "ssd"'), "ceph_moves"),
+        (describe_pool('device_class = "hdd"'), describe_pool(""), "left"),
+        (describe_pool(""), describe_pool('pg_autoscale_mode = "on"'), "ceph_moves"),
+        (describe_pool(""), describe_pool('pg_autoscale_mode = "off"'), "shared"),
+        (describe(), describe_pool("size = 2"), "ceph_copies"),
+        (describe_pool("size = 2"), describe(pools=()), "left"),
+        (describe(), describe(more=SERVERS), "ceph_mds"),
+        (describe(more=SERVERS), describe(more=SERVERS + FS), "shared"),
+        (describe(more=SERVERS + FS), describe(more=SERVERS), "left"),
+    ],
+)
+def test_diff_gives_pool_settings_and_file_systems_their_risk(tmp_path: Path, old: str, new: str, risk: str) -> None:
+    comparison = compared(workstation.view_of(old, tmp_path), workstation.view_of(new, tmp_path))
+    assert [change.risk for change in comparison.changes if change.effects] == [risk]
+    assert comparison.run == ([] if risk == "left" else ["pve1", "pve2", "pve3"])
+
+
+def test_the_runbook_lists_pool_settings_with_their_risk(tmp_path: Path) -> None:
+    text = describe(more=SERVERS + FS + '[[ceph.pool]]\nname = "fast"\nsize = 2\ndevice_class = "ssd"\n')
+    ceph = section(markdown(made(workstation.view_of(text, tmp_path))), "Ceph")
+    assert "| `fast` | `size=2`, `device_class=ssd` |" in ceph and "reduces redundancy" in ceph and "moves data" in ceph
+    assert "metadata server | guests, fast |" in ceph and "CephFS: `files`" in ceph
+
+
+@pytest.mark.parametrize(
+    ("more", "chapters"),
+    [
+        (CEPHFS, set()),
+        ('[[ceph.pool]]\nname = "fast"\n', {"ceph-crush", "ceph-pools"}),
+        (SERVERS + FS, {"ceph-crush", "cephfs"}),
+        (SERVERS + FS + CEPHFS, {"ceph-crush", "cephfs", "cephfs-storages"}),
+    ],
+)
+def test_a_script_has_only_the_ceph_code_that_it_uses(tmp_path: Path, more: str, chapters: set[str]) -> None:
+    script = workstation.rendered(workstation.view_of(describe(more=more, nodes=NODES[:3]), tmp_path))[0]
+    assert {chapter.name for chapter in script.chapters if chapter.name.startswith("ceph")} == {"ceph", *chapters}

@@ -82,3 +82,44 @@ def test_the_dead_monitor_of_a_replaced_node_goes_before_the_new_one_comes(tmp_p
     assert ceph.run("osd ls-tree pve2").status == 2 and "pve2" not in ceph.run("mon dump").stdout
     wanted = CEPH_CONF.replace("[mon.pve2]\n\tpublic_addr = 10.0.0.12\n", "").replace(" 10.0.0.12 ", " ")
     assert (pve.pve / "ceph.conf").read_text() == wanted and pve.due() == "7 pve2"
+
+
+def test_only_hosts_with_the_device_class_of_a_pool_can_take_its_data(tmp_path: Path) -> None:
+    pve = cluster(tmp_path, described(1, 2, 3), described(1, 3))
+    ceph = add_ceph(pve)
+    for command in (
+        "mock add osd.4 pve4",
+        "osd crush rule create-replicated slow default host hdd",
+        "osd pool set guests crush_rule slow",
+    ):
+        ceph.run(command).check()
+    assert list_leaving(pve)[0].startswith("Ceph, one after the other")
+    ceph.run("mock class pve4 ssd").check()
+    assert list_leaving(pve)[0].endswith("These pools need more: guests (class hdd, on 2 other hosts)")
+    ceph.run("mock class pve2 ssd").check()  # The pool has no data on the node that leaves.
+    assert list_leaving(pve)[0].startswith("Ceph, one after the other")
+
+
+def test_the_last_metadata_server_needs_a_successor_first(tmp_path: Path) -> None:
+    pve = cluster(tmp_path, described(1, 2, 3), described(1, 3))
+    ceph = add_ceph(pve)
+    for command in ("mock add mds.pve2", "osd pool create meta 8", "osd pool create data 8", "fs new files meta data"):
+        ceph.run(command).check()
+    warning = "Ceph: CephFS would be unavailable without pve2. First, on another node: pveceph mds create"
+    lines = list_leaving(pve)
+    assert lines.index(warning) < lines.index("Ceph: pveceph mds destroy pve2")
+    ceph.run("mock add mds.pve3").check()
+    assert list_leaving(pve) == [line for line in lines if line != warning]
+
+
+def test_the_metadata_server_of_a_dead_node_is_removed_from_ceph_conf(tmp_path: Path) -> None:
+    pve = cluster(tmp_path, described(1, 2, 3), described(1, 2, 3), "pve2")
+    ceph = add_ceph(pve)
+    kept = "[mds.pve2-old]\n\thost = pve3\n"
+    (pve.pve / "ceph.conf").write_text(f"{CEPH_CONF}[mds.files-a]\n\thost = pve2\n{kept}")
+    pve.off("pve2")
+    for daemon in ("mon.pve2", "osd.1", "osd.3"):
+        ceph.run(f"mock stop {daemon}").check()
+    results = [pve.call("pve1", number) for number in ("4", "5", "6")]
+    assert [status for status, _ in results] == [0, 0, 0] and "ceph auth del mds.files-a" in results[-1][1]
+    assert (pve.pve / "ceph.conf").read_text().endswith(f"10.0.0.13\n{kept}")

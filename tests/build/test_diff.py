@@ -35,6 +35,10 @@ WITH_POOLS = (
     + format_pool_table("lvmthin", "fast", "c", add_storage=False)
     + format_pool_table("directory", "files", "d", add_storage=False)
 )
+WITH_CEPH = workstation.small(target="pve-9") + (
+    '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1", "pve2"]\nmetadata_servers = ["pve1"]\n[[ceph.fs]]\nname = "files"\n'
+    '[[ceph.pool]]\nname = "fast"\nsize = 3\nmin_size = 2\npg_autoscale_mode = "warn"\ndevice_class = "ssd"\n'
+)
 LOCAL = (workstation.ROOT / "examples" / "mypve.toml").read_text("utf-8")
 
 
@@ -106,6 +110,7 @@ def keys_told(rich: View, own: bool = False, once: bool = False, only: Sequence[
 def test_every_key_of_the_format_is_told_with_its_risk(rich: View, tmp_path: Path) -> None:
     seen = keys_told(rich, once=True) | keys_told(workstation.view_of(OF_CLUSTER, tmp_path), own=True, once=True)
     seen |= keys_told(workstation.view_of(WITH_POOLS, tmp_path), only=("Zfs", "LvmThin", "Directory"))
+    seen |= keys_told(workstation.view_of(WITH_CEPH, tmp_path), only=("CephPool", "CephFs"))
     # Proxmox VE 9 has no groups for high availability.
     gone = {key for key in model_keys() if key[0] == "HaGroup" or key == ("HaResource", "group")}
     one_value = {("SdnDns", "type"), ("SdnZone", "dhcp")}

@@ -72,6 +72,8 @@ def test_chapters_are_one_text_and_in_those_scripts_that_need_them(tmp_path: Pat
     by_keys = workstation.view(workstation.ROOT / "tests/fixtures/descriptions/trust_by_keys.toml")
     things = '[[sdn.dns]]\ndns = "names"\ntype = "powerdns"\nurl = "http://10.0.0.7"\n[[ha.resource]]\nsid = "vm:100"\n'
     things += '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
+    things += 'metadata_servers = ["pve1"]\n[[ceph.pool]]\nname = "fast"\n[[ceph.fs]]\nname = "files"\n'
+    things += '[[storage]]\nid = "files"\ntype = "cephfs"\n'
     things += '[[realm]]\nname = "corp"\ntype = "ad"\ndomain = "corp.example.org"\nserver1 = "10.0.0.5"\nsync_time = "04:00"\n'
     things += '[[storage]]\nid = "disk"\ntype = "zfspool"\npool = "tank"\n[[pool]]\nname = "web"\nstorages = ["disk"]\n'
     things += '[[storage]]\nid = "subvolumes"\ntype = "btrfs"\npath = "/srv/btrfs"\n'

@@ -37,6 +37,7 @@ def mock_ceph(
             'osd dump'*) echo '{json.dumps({"flags": flags})}' ;;
             'osd ls-tree pve1'*) {f"echo '{json.dumps(osds)}'" if osds else "exit 2"} ;;
             'mon dump'*) echo '{json.dumps({"mons": [{"name": "pve1" if osds else "pve2"}]})}' ;;
+            'node ls'*) echo '{json.dumps({"mds": {"pve1" if osds else "pve10": ["files-a"]}})}' ;;
             '{unsafe} ok-to-stop '*) exit 16 ;;
         esac""",
     )
@@ -55,6 +56,9 @@ def mock_ceph(
         ({"health": "HEALTH_WARN", "state": "active+undersized+degraded"}, "active+undersized+degraded"),
         ({"health": "HEALTH_ERR"}, "HEALTH_ERR"),
         ({"has_manager": False}, "no active manager"),
+        ({"osds": (), "unsafe": "mds"}, ""),
+        ({"unsafe": "mds"}, "no other node has a standby metadata server"),
+        ({"health": "HEALTH_WARN", "check": "FS_DEGRADED"}, "summary of FS_DEGRADED"),
         ({"unsafe": "osd"}, "min_size"),
         ({"unsafe": "mon"}, "monitors would lose their quorum"),
     ],

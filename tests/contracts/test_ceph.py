@@ -20,7 +20,7 @@ from sandbox.waiting import until
 from scripts.ceph_support import MockCeph
 
 pytestmark = pytest.mark.xdist_group("ceph-contracts")
-EBUSY = 16
+EBUSY, EINVAL = 16, 22
 
 
 class Cluster:
@@ -123,6 +123,36 @@ def test_the_maps_as_text(ceph: Cluster) -> None:
     assert re.search(r'(?ms)^ +"rule_id": 0,$.*^ +"type": "host"$', ceph.run("osd crush rule dump").check().stdout)
     assert "\n1: [v2:10.0.0.12:3300/0,v1:10.0.0.12:6789/0] mon.pve2\n" in ceph.run("mon dump").check().stdout
     assert ceph.run("osd ls-tree pve2").check().stdout == "1\n"
+
+
+def test_a_new_size_resets_min_size(ceph: Cluster) -> None:
+    ceph.change("osd pool set guests min_size 3", "osd pool set guests min_size 2")
+    ceph.change("osd pool set guests size 4", "osd pool set guests size 3")
+    assert re.search(
+        r"'guests' replicated size 4 min_size 2 .* autoscale_mode on ", ceph.run("osd dump").check().stdout
+    )
+
+
+def test_a_rule_for_a_device_class(ceph: Cluster) -> None:
+    def read_steps(name: str) -> list[Any]:
+        (rule,) = (rule for rule in ceph.read("osd crush rule dump") if rule["rule_name"] == name)
+        return [value for step in rule["steps"] for key, value in step.items() if key != "item"]
+
+    assert ceph.run("osd crush rule create-replicated flash default host absent").status == EINVAL
+    (device_class,) = {node["device_class"] for node in ceph.read("osd tree")["nodes"] if node["type"] == "osd"}
+    for name, root in (("by_class", f"default~{device_class}"), ("replicated_rule", "default")):
+        ceph.run(f"osd crush rule create-replicated {name} default host {device_class}").check()
+        assert read_steps(name) == ["take", root, "chooseleaf_firstn", 0, "host", "emit"]
+
+
+def test_the_space_in_use(ceph: Cluster) -> None:
+    osds = [node for node in ceph.read("osd df tree")["nodes"] if node["type"] == "osd"]
+    assert len(osds) == 3 and all(
+        osd["kb"] > osd["kb_used"] and osd["crush_weight"] * osd["reweight"] > 0 for osd in osds
+    )
+    (stats,) = (pool["stats"] for pool in ceph.read("df")["pools"] if pool["name"] == "guests")
+    assert (stats["stored"], stats["objects"]) == (0, 0)
+    assert ceph.read("osd pool application get guests") == {"rbd": {}}
 
 
 def test_flags(ceph: Cluster) -> None:

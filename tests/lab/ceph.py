@@ -5,6 +5,8 @@ On a real Proxmox VE root the real pveceph sets Ceph up; otherwise a mock of pve
 
 import json
 import re
+import subprocess
+import sys
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
@@ -87,7 +89,7 @@ class CephLab(Lab):
         until(is_healthy, "Ceph is healthy", 300)
 
     def stop_daemon(self, kind: str, name: str) -> None:
-        """Stops the monitor ("mon"), manager ("mgr") or OSD ("osd") of a node."""
+        """Stops the monitor ("mon"), manager ("mgr"), metadata server ("mds") or OSD ("osd") of a node."""
         self.node[name].run(["systemctl", "stop", f"ceph-{kind}@*"], timeout=120).check()
         if kind == "mgr":
             self.ceph("mgr", "fail", name)  # The monitors would take 30 s to notice.
@@ -129,6 +131,11 @@ def start_ceph_cluster(text: str) -> Iterator[CephLab]:
             if "step_ceph()" in lab.scripts[name]:
                 lab.apply(name, "--only", "ceph").expect(0)
         yield lab
+
+
+def run_pvegen(*words: str | Path) -> str:
+    """Runs a pvegen command that must succeed, and returns its output."""
+    return subprocess.run([sys.executable, "-m", "pvegen", *words], check=True, capture_output=True, text=True).stdout
 
 
 def _install_ceph(root: Path) -> list[Path]:

@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import re
-import subprocess
-import sys
 import tomllib
 from collections.abc import Iterator
 from pathlib import Path
@@ -14,7 +12,7 @@ from scripts.support import Run
 
 from pvegen.probe.script import build_probe_script
 
-from .ceph import NODES, CephLab, describe_ceph, disk_of, start_ceph_cluster
+from .ceph import NODES, CephLab, describe_ceph, disk_of, run_pvegen, start_ceph_cluster
 
 pytestmark = [pytest.mark.lab, pytest.mark.xdist_group("ceph")]
 PROJECT = Path(__file__).parents[2]
@@ -42,10 +40,6 @@ def run_step(nodes: CephLab, call: str, name: str) -> Run:
 def run_advice(nodes: CephLab, name: str, text: str, before: str) -> None:
     """Runs the rest of the line that follows BEFORE in a script's output."""
     nodes[name].run(["sh", "-ec", re.findall(f"{re.escape(before)}(.*)", text)[0]], timeout=600).check()
-
-
-def run_pvegen(*words: str | Path) -> str:
-    return subprocess.run([sys.executable, "-m", "pvegen", *words], check=True, capture_output=True, text=True).stdout
 
 
 def test_a_new_cluster_passes_verify_and_needs_no_change(nodes: CephLab) -> None:

@@ -21,7 +21,8 @@ _DISK_PROGRAMS = ("sbin/ceph-volume", "sbin/lvs", "sbin/pvs", "bin/ceph-bluestor
 def install_ceph(box: Machine, *disks: str) -> None:
     """Installs the mocks of Ceph's programs on a node, and gives it these empty disks."""
     box.put("/usr/bin/ceph", _PROGRAM.format(imports="cephmon", call="cephmon.main(sys.argv[1:])"), 0o755)
-    box.put("/usr/bin/ceph-mon", "#!/bin/sh\n", 0o755)
+    for program in ("ceph-mon", "ceph-mds", "mount.ceph"):
+        box.put(f"/usr/bin/{program}", "#!/bin/sh\n", 0o755)
     for path in _DISK_PROGRAMS:
         name = Path(path).name
         call = f"command.run({name!r}, cephdisks.{name.replace('-', '_')})"

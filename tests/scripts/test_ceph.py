@@ -1,6 +1,6 @@
 """Ceph on two nodes, on mocks: it is created once, on empty disks only, and its faults are reported truthfully.
 
-The tests run in order on one cluster. tests/lab/test_ceph.py has the same faults on real Ceph.
+The tests share one cluster; those of its creation come first. tests/lab/test_ceph.py has the same faults on real Ceph.
 """
 
 from __future__ import annotations
@@ -35,12 +35,29 @@ OSDS_DOWN = "Ceph has OSDs that are down"
 
 
 @pytest.fixture(scope="module")
-def pair() -> Iterator[Nodes]:
+def nodes() -> Iterator[Nodes]:
     own = [f'ceph_disks = ["{A}"]', f'ceph_disks = ["{B}"]']
-    with Nodes(description("pve-9", own, tables=CEPH)) as nodes:
-        install_ceph(nodes["pve1"], A)
-        install_ceph(nodes["pve2"], B)
-        yield nodes
+    with Nodes(description("pve-9", own, tables=CEPH)) as fresh:
+        install_ceph(fresh["pve1"], A)
+        install_ceph(fresh["pve2"], B)
+        yield fresh
+
+
+@pytest.fixture(scope="module")
+def pair(nodes: Nodes) -> Nodes:
+    """The same nodes with Ceph set up, whichever of the first tests have run."""
+    complete_cluster(nodes)
+    return nodes
+
+
+def complete_cluster(nodes: Nodes) -> None:
+    """Applies the scripts that have not run yet, and lets the pools fit on two nodes."""
+    if not nodes["pve1"].exists("/etc/pve/ceph.conf"):
+        nodes.apply("pve1").expect(0)
+    if not nodes["pve2"].exists("/etc/pve/ceph.conf"):
+        nodes.prepare("pve2")
+        nodes.join("pve2")
+    ceph(nodes, "osd pool set guests size 2", "osd pool set archive size 2")
 
 
 def made(box: Sandbox) -> list[list[str]]:
@@ -57,8 +74,8 @@ def ceph(pair: Nodes, *commands: str) -> None:
 
 
 @pytest.mark.ci
-def test_it_is_made_once(pair: Nodes) -> None:
-    first = pair.apply("pve1").expect(0)
+def test_it_is_made_once(nodes: Nodes) -> None:
+    first = nodes.apply("pve1").expect(0)
     wanted = [
         ["pveceph", "init", "--network", "10.0.0.0/24"],
         ["pveceph", "mon", "create"],
@@ -66,35 +83,33 @@ def test_it_is_made_once(pair: Nodes) -> None:
         ["pveceph", "pool", "create", "guests", "--pg_autoscale_mode", "on", "--pg_num", "32"],
         ["pveceph", "pool", "create", "archive", "--pg_autoscale_mode", "on", "--pg_num", "32"],
     ]
-    assert made(pair["pve1"]) == wanted, str(first)
-    # What one reads as the network is an address in it.
-    pair["pve1"].run("sed -i 's|public_network = 10.0.0.0|public_network = 10.0.0.251|' /etc/pve/ceph.conf").check()
-    assert pair.apply("pve1").expect(0).changes == 0
-    assert made(pair["pve1"]) == wanted
-    seen = pair.verify("pve1").expect(0)
+    assert made(nodes["pve1"]) == wanted, str(first)
+    # The web interface stores an address in place of the network.
+    nodes["pve1"].run("sed -i 's|public_network = 10.0.0.0|public_network = 10.0.0.251|' /etc/pve/ceph.conf").check()
+    assert nodes.apply("pve1").expect(0).changes == 0
+    assert made(nodes["pve1"]) == wanted
+    seen = nodes.verify("pve1").expect(0)
     assert "OSD count 1 < osd_pool_default_size 3" in seen.stdout
     assert "(64 undersized+peered). This is expected until all described nodes have joined." in seen.stdout
 
 
 @pytest.mark.ci
-def test_an_old_osd_is_refused_before_the_node_joins(pair: Nodes) -> None:
-    write_disk(pair["pve2"], B, OLD_OSD)
+def test_an_old_osd_is_refused_before_the_node_joins(nodes: Nodes) -> None:
+    write_disk(nodes["pve2"], B, OLD_OSD)
     for call in ("check", "apply"):
-        done = pair.call("pve2", call).expect(78)
+        done = nodes.call("pve2", call).expect(78)
         assert done.failures == [f"ceph: {B} holds an old OSD (osd.7 of the Ceph cluster {OTHER})"]
         assert "leave the disk out of ceph_disks until the node has joined" in done.stdout
-    write_disk(pair["pve2"], B, {"other": "gpt", "partlabel": "ceph data"})
-    assert run_step(pair, "check", "pve2").expect(78).failures[0].startswith(f"ceph: {B} is not empty; found: ")
-    write_disk(pair["pve2"], B, {})
+    write_disk(nodes["pve2"], B, {"other": "gpt", "partlabel": "ceph data"})
+    assert run_step(nodes, "check", "pve2").expect(78).failures[0].startswith(f"ceph: {B} is not empty; found: ")
+    write_disk(nodes["pve2"], B, {})
 
 
 @pytest.mark.ci
-def test_the_other_node_makes_its_own(pair: Nodes) -> None:
-    pair.prepare("pve2")
-    pair.join("pve2")
-    assert made(pair["pve2"]) == [["pveceph", "mgr", "create"], ["pveceph", "osd", "create", B]]
-    ceph(pair, "osd pool set guests size 2", "osd pool set archive size 2")
-    run_step(pair, "verify", "pve2").expect(0)
+def test_the_other_node_makes_its_own(nodes: Nodes) -> None:
+    complete_cluster(nodes)
+    assert made(nodes["pve2"]) == [["pveceph", "mgr", "create"], ["pveceph", "osd", "create", B]]
+    run_step(nodes, "verify", "pve2").expect(0)
 
 
 @pytest.mark.ci

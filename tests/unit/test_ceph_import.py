@@ -17,7 +17,9 @@ from pvegen.shell.call_graph import split_functions
 def import_ceph(ceph: MockCeph) -> str:
     ceph.conf.write_text("[global]\n\tpublic_network = 10.0.0.0/24\n")
     probe = dict(split_functions(build_probe_script()))
-    script = f"{probe['fact']}{probe['print_ceph']}print_ceph".replace("/etc/pve/ceph.conf", str(ceph.conf))
+    script = f"{probe['fact']}{probe['ask_ceph']}{probe['print_ceph_pools']}{probe['print_ceph']}print_ceph".replace(
+        "/etc/pve/ceph.conf", str(ceph.conf)
+    )
     script = script.replace("/dev/disk/by-id", str(ceph.conf.parent / "no-disks")).replace(
         "/var/lib/ceph", str(ceph.conf.parent)
     )
@@ -45,3 +47,46 @@ def test_import_says_that_ceph_does_not_answer(tmp_path: Path) -> None:
     ceph.run("mock stop mon.pve2").check()
     ceph.run("mock stop mon.pve3").check()
     assert "# Ceph did not answer, so its pools are missing here." in import_ceph(ceph)
+
+
+def test_pool_settings_file_systems_and_metadata_servers_are_described(tmp_path: Path) -> None:
+    ceph = MockCeph(tmp_path / "ceph")
+    (tmp_path / "mds/ceph-files-a").mkdir(parents=True)
+    for pool in ("fast", "spread", "files_data", "files_metadata", "other.meta", "other.data"):
+        ceph.run(f"osd pool create {pool} 8").check()
+    for command in (
+        "osd crush rule create-replicated any_name default host hdd",
+        "osd pool application enable fast rbd",
+        "osd pool application enable spread rbd",
+        "osd pool set fast crush_rule any_name",
+        "osd pool set fast pg_autoscale_mode warn",
+        "osd pool set spread crush_rule by_osd",
+        "osd pool set files_metadata size 4",
+        "osd pool set other.data size 4",
+        "fs new files files_metadata files_data",
+        "fs new other other.meta other.data",
+    ):
+        ceph.run(command).check()
+    text = import_ceph(ceph)
+    table = tomllib.loads(text)["ceph"]
+    assert (table["pools"], table["metadata_servers"]) == (["guests", "spread"], ["pve1"])
+    assert table["pool"] == [
+        {"name": "fast", "size": 3, "min_size": 2, "pg_autoscale_mode": "warn", "device_class": "hdd"},
+        {"name": "files_metadata", "size": 4, "min_size": 2, "pg_autoscale_mode": "on"},
+    ]
+    assert table["fs"] == [{"name": "files"}, {"name": "other"}]
+    assert "# The pool spread keeps its custom CRUSH rule by_osd." in text
+    assert "# The pool other.data of CephFS other is left unchanged." in text
+
+
+def test_a_pool_with_one_copy_is_imported_without_its_size(tmp_path: Path) -> None:
+    ceph = MockCeph(tmp_path / "ceph")
+    ceph.run("osd pool set guests size 1").check()
+    text = import_ceph(ceph)
+    assert tomllib.loads(text)["ceph"]["pool"] == [{"name": "guests", "min_size": 1, "pg_autoscale_mode": "on"}]
+    assert "size must be from 2 to 7" in text
+
+
+def test_the_facts_of_an_earlier_probe_still_give_the_pool_names() -> None:
+    text = text_of(with_lines("ceph public 10.0.0.0/24", "ceph mon pve1", "ceph pool guests"))
+    assert tomllib.loads(text)["ceph"]["pools"] == ["guests"]

@@ -16,7 +16,7 @@ import pytest
 
 from pvegen import targets
 from pvegen.describe.load import load_description
-from pvegen.describe.model.ceph import Ceph
+from pvegen.describe.model.ceph import Ceph, CephFs, CephPool
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.disks import Directory, LvmThin, Zfs
@@ -58,6 +58,8 @@ def aware(system: Target) -> bool:
 CEPH = "\n".join([
     f"ceph_disks = {Node.KEYS['ceph_disks'].example}", f"[ceph] {HERE}", 'network = "10.0.0.0/24"',
     'cluster_network = "10.8.0.0/24"', 'monitors = ["pve1"]', 'managers = ["pve1", "pve2"]', 'pools = ["guests"]',
+    'metadata_servers = ["pve1"]', "[[ceph.fs]]", 'name = "cephfs"',
+    "[[ceph.pool]]", *(f"{name} = {key.example}" for name, key in CephPool.KEYS.items()),
 ])  # fmt: skip
 
 
@@ -98,7 +100,7 @@ ASKED = {
     },
     **{
         key: [Asked('joins = "pve1"', CEPH, "PVE841", lambda one: not target_lacks_feature(one, CEPH_MADE_SINCE))]
-        for key in ("node.ceph_disks", *(f"ceph.{name}" for name in Ceph.KEYS))
+        for key in ("node.ceph_disks", *(f"{kind.__name__.lower()}.{name}" for kind in (Ceph, CephPool, CephFs) for name, key in kind.KEYS.items() if not key.many))
     },
     **{
         f"{kind.__name__.lower()}.{name}": [

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.checks.storage import check_node_is_described
 from pvegen.describe.document.source import Path
-from pvegen.pve.storage import CEPH_COPIES
+from pvegen.pve.storage import CEPH_COPIES, SEVERAL_CEPHFS_SINCE
 from pvegen.pve.storage import CEPH_MADE_SINCE as SINCE
 
 
@@ -23,28 +23,98 @@ def check_ceph(context: CheckContext) -> None:
         return
     if missing := [key for key in ("network", "monitors") if key not in stated and context.is_valid((*here, key))]:
         context.report("PVE842", place, "key", keys=missing)
-    for key in ("monitors", "managers"):
+    for key in ("monitors", "managers", "metadata_servers"):
         for number, name in enumerate(getattr(ceph, key)):
             check_node_is_described(context, (*here, key, number), name)
     first = next((node.name for node in context.view.nodes), None)
-    if ceph.pools and ceph.monitors and first not in (None, *ceph.monitors) and context.is_valid((*here, "monitors")):
+    has_pools = ceph.pools or ceph.pool or ceph.fs
+    if has_pools and ceph.monitors and first not in (None, *ceph.monitors) and context.is_valid((*here, "monitors")):
         context.report("PVE843", (*here, "monitors"), node=first)
     if len(ceph.monitors) == 2:
         context.report("PVE930", (*here, "monitors"), first=ceph.monitors[0], second=ceph.monitors[1])
+    _check_pool_names(context)
+    _check_pool_sizes(context)
+    _check_file_systems(context)
     if not missing:
-        _check_ceph_pools(context)
+        _check_nodes_with_disks(context)
+        _check_storages(context)
 
 
-def _check_ceph_pools(context: CheckContext) -> None:
-    """Warn about Ceph pools that cannot place all their replicas, and storages whose pool will not be created."""
-    pools = context.description.ceph.pools
-    if not context.is_valid(("ceph", "pools")):
+def _check_pool_names(context: CheckContext) -> None:
+    """Report a pool or a file system that is described twice."""
+    ceph = context.description.ceph
+    names: dict[str, Path] = {}
+    for number, fs in enumerate(ceph.fs):
+        if context.is_valid(path := ("ceph", "fs", number, "name")):
+            context.check_unique(names, fs.name, path, "PVE873")
+    listed: dict[str, Path] = {name: ("ceph", "pools", number) for number, name in enumerate(ceph.pools)}
+    for fs in ceph.fs:
+        for name in listed.keys() & set(fs.list_pool_names()):
+            context.report("PVE874", listed[name], pool=name, fs=fs.name)
+    for number, pool in enumerate(ceph.pool):
+        if context.is_valid(path := ("ceph", "pool", number, "name")):
+            context.check_unique(listed, pool.name, path, "PVE873")
+
+
+def _check_pool_sizes(context: CheckContext) -> None:
+    """Report a min_size above size, and warn about sizes that risk data or availability."""
+    for number, pool in enumerate(context.description.ceph.pool):
+        size_path, min_size_path = ("ceph", "pool", number, "size"), ("ceph", "pool", number, "min_size")
+        if not context.is_valid(size_path, min_size_path):
+            continue
+        size = pool.size or CEPH_COPIES
+        if pool.min_size and pool.min_size > size:
+            context.report("PVE875", min_size_path, min_size=pool.min_size, size=size)
+        elif pool.min_size == 1:
+            context.report("PVE933", min_size_path, pool=pool.name)
+        elif size == 2:
+            context.report("PVE934", size_path, pool=pool.name)
+        elif pool.min_size == size:
+            context.report("PVE935", min_size_path, pool=pool.name, size=size)
+
+
+def _check_nodes_with_disks(context: CheckContext) -> None:
+    """Warn about pools that have more copies than there are nodes with disks."""
+    ceph, nodes = context.description.ceph, context.view.nodes
+    if not nodes or not all(context.is_valid((*node.path, "ceph_disks")) for node in nodes):
         return
-    hosts = [node.name for node in context.view.nodes if node.node.ceph_disks]
-    are_disks_valid = all(context.is_valid((*node.path, "ceph_disks")) for node in context.view.nodes)
-    if pools and context.view.nodes and len(hosts) < CEPH_COPIES and are_disks_valid:
-        context.report("PVE931", ("ceph", "pools"), copies=CEPH_COPIES, count=len(hosts))
+    copies: dict[Path, int] = {("ceph", "pools"): CEPH_COPIES} if ceph.pools else {}
+    for number, pool in enumerate(ceph.pool):
+        if context.is_valid(("ceph", "pool", number, "size")):
+            copies["ceph", "pool", number, "size" if pool.size else "name"] = pool.size or CEPH_COPIES
+    for number, fs in enumerate(ceph.fs):
+        if not set(fs.list_pool_names()) <= {pool.name for pool in ceph.pool}:
+            copies["ceph", "fs", number, "name"] = CEPH_COPIES
+    count = sum(bool(node.node.ceph_disks) for node in nodes)
+    for path, needed in copies.items():
+        if count < needed and context.is_valid(path):
+            context.report("PVE931", path, copies=needed, count=count)
+
+
+def _check_file_systems(context: CheckContext) -> None:
+    """Check that the target supports the file systems, and that they have metadata servers."""
+    ceph = context.description.ceph
+    if len(ceph.fs) > 1 and context.target_lacks_feature(SEVERAL_CEPHFS_SINCE):
+        context.report("PVE877", ("ceph", "fs", 1, "name"), since=SEVERAL_CEPHFS_SINCE)
+    if not ceph.fs or not context.is_valid(servers := ("ceph", "metadata_servers")):
+        return
+    if not ceph.metadata_servers:
+        context.report("PVE876", ("ceph", "fs", 0, "name"))
+    elif len(ceph.metadata_servers) <= len(ceph.fs):
+        context.report("PVE936", servers, count=len(ceph.metadata_servers), needed=len(ceph.fs) + 1)
+
+
+def _check_storages(context: CheckContext) -> None:
+    """Warn about storages whose pool or file system will not be created."""
+    ceph = context.description.ceph
+    names = [("ceph", key, number, "name") for key in ("pool", "fs") for number in range(len(getattr(ceph, key)))]
+    if not context.is_valid(("ceph", "pools"), ("ceph", "pool"), ("ceph", "fs"), *names):
+        return
+    pools, file_systems = {*ceph.pools, *(pool.name for pool in ceph.pool)}, [fs.name for fs in ceph.fs]
     for number, storage in enumerate(context.description.storage):
-        is_on_own_ceph = storage.type == "rbd" and not storage.monhost and not storage.disable
-        if is_on_own_ceph and storage.pool and storage.pool not in pools:
+        if storage.monhost or storage.disable:
+            continue
+        if storage.type == "rbd" and storage.pool and storage.pool not in pools:
             context.report("PVE932", ("storage", number, "pool"), id=storage.id, pool=storage.pool)
+        elif storage.type == "cephfs" and file_systems and storage.fs_name not in (None, *file_systems):
+            context.report("PVE937", ("storage", number, "fs_name"), id=storage.id, fs=storage.fs_name)

@@ -1,23 +1,37 @@
 # A node without a monitor or OSD has no /etc/ceph/ceph.conf.
 export CEPH_CONF=/etc/pve/ceph.conf
 
-# count_other_osd_hosts NODE: prints how many other hosts have an OSD that may store data.
-count_other_osd_hosts() {
-    timeout 20 ceph osd tree 2>/dev/null | awk -v node="$1" '
+# list_osd_hosts: prints "HOST CLASS" for each OSD that may store data, and "HOST CLASS out" for the others. CLASS is
+# "-" for an OSD without one.
+list_osd_hosts() {
+    timeout 20 ceph osd tree 2>/dev/null | awk '
         $3 == "host" { host = $4 }
-        NF > 5 && $(NF - 3) ~ /^osd[.]/ && $(NF - 4) > 0 && $(NF - 1) > 0 && host != node && !seen[host]++ { count++ }
-        END { print count + 0 }'
+        NF > 5 && $(NF - 3) ~ /^osd[.]/ { print host, (NF > 6 ? $2 : "-") ($(NF - 4) > 0 && $(NF - 1) > 0 ? "" : " out") }'
 }
 
-# list_pools_over HOSTS size|min_size: prints the pools that put each copy on another host, and need more hosts than that.
+# count_other_osd_hosts NODE: prints how many other hosts have an OSD that may store data.
+count_other_osd_hosts() {
+    list_osd_hosts | awk -v node="$1" 'NF == 2 && $1 != node && !seen[$1]++ { count++ } END { print count + 0 }'
+}
+
+# list_pools_over NODE size|min_size: prints the pools that put each copy on another host, and need more hosts than are
+# left without the node. For a pool with a device class, only the OSDs of that class count.
 list_pools_over() {
-    { timeout 20 ceph osd crush rule dump && timeout 20 ceph osd pool ls detail; } 2>/dev/null | tr -d "\",'" |
-        awk -v hosts="$1" -v key="$2" '
+    { list_osd_hosts | sed 's/^/osd /' && timeout 20 ceph osd crush rule dump && timeout 20 ceph osd pool ls detail; } 2>/dev/null |
+        tr -d "\",'" | awk -v node="$1" -v key="$2" '
+            $1 == "osd" && $2 == node { is_on_node[$3]; is_on_node[""] }
+            $1 == "osd" && $2 != node && NF == 3 {
+                if (!seen[$2, $3]++) hosts[$3]++
+                if (!seen[$2]++) hosts[""]++
+            }
             $1 == "rule_id:" { rule = $2 }
+            $1 == "item_name:" && split($2, part, "~") > 1 { class_of[rule] = part[2] }
             $1 == "type:" && $2 == "host" { by_host[rule] }
             $1 == "pool" {
                 for (i = 4; i < NF; i++) value[$i] = $(i + 1)
-                if (value["crush_rule"] in by_host && value[key] > hosts + 0) pools = pools " " $3
+                class = class_of[value["crush_rule"]]
+                if (value["crush_rule"] in by_host && class in is_on_node && value[key] > hosts[class] + 0)
+                    pools = pools " " $3 (class == "" ? "" : " (class " class ", on " hosts[class] + 0 " other hosts)")
             }
             END { print substr(pools, 2) }'
 }
@@ -29,8 +43,8 @@ find_ceph_shortage() {
     osds=$(timeout 20 ceph osd ls-tree "$1" 2>/dev/null | tr '\n' ' ') && osds=${osds% }
     [ -n "$osds" ] || return 1
     other_hosts=$(count_other_osd_hosts "$1")
-    short_pools=$(list_pools_over "$other_hosts" size)
-    blocked_pools=$(list_pools_over "$other_hosts" min_size)
+    short_pools=$(list_pools_over "$1" size)
+    blocked_pools=$(list_pools_over "$1" min_size)
     [ -n "$short_pools" ]
 }
 
@@ -63,6 +77,11 @@ list_ceph_removals() {
         echo "Ceph, with fewer copies: ceph osd out $osds; until ceph osd ok-to-stop $osds; do sleep 60; done;" \
             "for id in $osds; do systemctl stop ceph-osd@\$id; ceph osd down \$id; pveceph osd destroy \$id; done"
     fi
+    metadata_servers=$(list_ceph_services mds "$1")
+    # shellcheck disable=SC2086 # one argument for each server
+    if [ -n "$metadata_servers" ] && ! timeout 20 ceph mds ok-to-stop $metadata_servers >/dev/null 2>&1; then
+        echo "Ceph: CephFS would be unavailable without $1. First, on another node: pveceph mds create"
+    fi
     for service in mon mds mgr; do
         for id in $(list_ceph_services "$service" "$1"); do echo "Ceph: pveceph $service destroy $id"; done
     done
@@ -74,13 +93,17 @@ list_ceph_services() {
 }
 
 # list_ceph_leftovers NODE: prints Ceph's entries for a removed node, one per line: "mon ADDRESS", "osd NUMBER", "host
-# NODE".
+# NODE", "mds NAME".
 list_ceph_leftovers() {
     timeout 20 ceph mon dump 2>/dev/null | sed -n "s/^[0-9]*: \[\{0,1\}\(v[12]:\)\{0,1\}\(.*\):[0-9]*\/0.* mon[.]$1\$/mon \2/p" | sed 's/:[0-9]*\/.*//'
     if timeout 20 ceph osd ls-tree "$1" >/dev/null 2>&1; then
         timeout 20 ceph osd ls-tree "$1" | sed 's/^/osd /'
         echo "host $1"
     fi
+    awk -v node="$1" '
+        { gsub(/[ \t]/, "") }
+        /^\[/ { name = /^\[mds[.]/ ? substr($0, 6, length($0) - 6) : "" }
+        name != "" && $0 == "host=" node { print "mds", name }' /etc/pve/ceph.conf
 }
 
 # is_done_no_ceph NODE: succeeds if Ceph has no entries for the node. A dead monitor still counts towards the monitor
@@ -104,6 +127,7 @@ do_no_ceph() {
         case $kind in
             osd) run ceph osd purge "$what" --yes-i-really-mean-it ;;
             host) run ceph osd crush remove "$what" ;;
+            mds) run ceph auth del "mds.$what" && remove_mds_from_config "$what" ;;
             *) run ceph mon remove "$1" && remove_monitor_from_config "$1" "$what" ;;
         esac </dev/null
     done
@@ -121,4 +145,11 @@ remove_monitor_from_config() {
             for (i = 1; i <= count; i++) if (host[i] != "" && host[i] != address) $0 = $0 " " host[i]
         }
         { print }' /etc/pve/ceph.conf >/etc/pve/ceph.conf.new && run mv /etc/pve/ceph.conf.new /etc/pve/ceph.conf
+}
+
+# remove_mds_from_config NAME: its section would keep pveceph from creating a metadata server of that name again
+# (PVE/API2/Ceph/MDS.pm, createmds).
+remove_mds_from_config() {
+    awk -v section="[mds.$1]" '/^[ \t]*\[/ { inside = $1 == section } !inside' /etc/pve/ceph.conf >/etc/pve/ceph.conf.new &&
+        run mv /etc/pve/ceph.conf.new /etc/pve/ceph.conf
 }

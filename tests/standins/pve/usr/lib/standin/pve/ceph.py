@@ -1,6 +1,6 @@
 """pveceph. Its settings are in /etc/pve; `cephmon` is the Ceph behind it, and `cephdisks` has the disks.
 
-PVE/API2/Ceph.pm, Ceph/MON.pm, Ceph/MGR.pm, Ceph/OSD.pm, Ceph/Pool.pm of pve-manager.
+PVE/API2/Ceph.pm, Ceph/MON.pm, Ceph/MGR.pm, Ceph/MDS.pm, Ceph/FS.pm, Ceph/OSD.pm, Ceph/Pool.pm of pve-manager.
 """
 
 import re
@@ -20,13 +20,13 @@ def main(words: list[str]) -> None:
     """One call of pveceph."""
     if words[:1] == ["init"]:
         return _init(words[1:])
-    if words[1:2] != ["create"] or words[0] not in ("mon", "mgr", "osd", "pool"):
+    if words[1:2] != ["create"] or words[0] not in ("mon", "mgr", "mds", "osd", "pool", "fs"):
         die(f"ERROR: unknown command\n{USAGE}\n")
     if not SETTINGS.exists():
         die(f"pveceph configuration not initialized - missing '{SETTINGS}'\n")
     if (words[0] != "mon" or _monitors()) and not Ceph().has_quorum():
         die("Could not connect to ceph cluster despite configured monitors\n")
-    calls = {"mon": _monitor, "mgr": _manager, "osd": _disk, "pool": _pool}
+    calls = {"mon": _monitor, "mgr": _manager, "mds": _metadata_server, "osd": _disk, "pool": _pool, "fs": _file_system}
     return calls[words[0]](words[2:])
 
 
@@ -34,12 +34,14 @@ def _init(words: list[str]) -> None:
     _, found = command.options(words, {"network", "cluster-network"}, USAGE)
     text = SETTINGS.read_text() if SETTINGS.exists() else f"[global]\n\tfsid = {uuid.uuid4()}\n"
     if "network" in found:
-        # Each call with it writes both anew.
+        # Each call with this option writes both networks again.
         lines = [line for line in text.splitlines() if "_network" not in line]
         lines.append(f"\tcluster_network = {found.get('cluster-network', found['network'])}")
         lines.append(f"\tpublic_network = {found['network']}")
         text = "\n".join(lines) + "\n"
     command.store("ceph.conf", text)
+    # PVE::Ceph::Tools, get_or_create_admin_keyring.
+    command.store("priv/ceph.client.admin.keyring", "[client.admin]\n\tkey = mock\n")
     (command.PVE / "ceph").mkdir(exist_ok=True)
 
 
@@ -63,6 +65,27 @@ def _manager(words: list[str]) -> None:
     _make("mgr")
 
 
+def _metadata_server(words: list[str]) -> None:
+    if f"[mds.{nodename()}]" in SETTINGS.read_text():
+        die(f"MDS '{nodename()}' already referenced in ceph config, abort!\n")
+    command.store("ceph.conf", SETTINGS.read_text() + f"[mds.{nodename()}]\n\thost = {nodename()}\n")
+    _make("mds")
+    (DATA / f"mds/ceph-{nodename()}/keyring").write_text(f"[mds.{nodename()}]\n")
+
+
+def _file_system(words: list[str]) -> None:
+    _, found = command.options(words, {"name", "pg_num"}, USAGE)
+    ceph, name = Ceph(), found["name"]
+    if any(pool["pool_name"] in (f"{name}_data", f"{name}_metadata") for pool in ceph.pools):
+        die(f"ceph pools '{name}_data' and/or '{name}_metadata' already exist\n")
+    if not any(state == "up:standby" for _, state, _ in ceph.assign_mds()):
+        die("no standby Metadata Server (MDS) found!\n")
+    ceph.create_pool(f"{name}_data", int(found["pg_num"]))
+    ceph.create_pool(f"{name}_metadata", int(found["pg_num"]) // 4)
+    ceph.create_file_system(name, f"{name}_metadata", f"{name}_data")
+    ceph.save()
+
+
 def _make(kind: str) -> None:
     (DATA / f"{kind}/ceph-{nodename()}").mkdir(parents=True)
     unit = f"ceph-{kind}@{nodename()}"
@@ -84,7 +107,8 @@ def _pool(words: list[str]) -> None:
     Unsaid it has 128 placement groups (PVE/API2/Ceph/Pool.pm); three copies of each, and 250 for each of at least three
     disks is the most (Ceph, OSDMonitor::check_pg_num).
     """
-    (name,), found = command.options(words, {"pg_num", "pg_autoscale_mode"}, USAGE)
+    settings = ("size", "min_size", "crush_rule", "pg_autoscale_mode")
+    (name,), found = command.options(words, {"pg_num", "application", *settings}, USAGE)
     ceph, pg_num = Ceph(), int(found.get("pg_num", 128))
     ceph.pools[:] = [pool for pool in ceph.pools if pool["pool_name"] != name]
     ceph.create_pool(name, pg_num)
@@ -92,5 +116,8 @@ def _pool(words: list[str]) -> None:
         die(
             f"error with 'osd pool create': mon_command failed - pg_num {pg_num} size 3 would mean too many total pgs\n"
         )
-    ceph.find_pool(name)["application"] = "rbd"
+    ceph.find_pool(name)["application"] = found.get("application", "rbd")
+    for key in settings:
+        if value := ({"pg_autoscale_mode": "warn"} | found).get(key):
+            ceph.set_pool(name, key, value)
     ceph.save()

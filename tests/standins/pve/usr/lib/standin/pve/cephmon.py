@@ -2,7 +2,8 @@
 
 The model is a JSON file: $CEPH_MOCK, or a file in /etc/pve, where every node sees it. The module imports nothing of the
 other mocks, so tests without a sandbox can run it as a program. `ceph mock add|start|stop DAEMON` replaces the daemons.
-Every pool has one copy on each host, and data moves at once.
+Every pool has one copy on each host, and data moves at once. Each OSD holds 1 GiB, and has the class hdd unless
+`ceph mock class HOST CLASS` has given its host another.
 """
 
 import json
@@ -15,6 +16,8 @@ from typing import Any, NoReturn
 STATE = Path(os.environ.get("CEPH_MOCK", "/etc/pve/ceph/mock.json"))
 ENOENT, EBUSY, EINVAL, ENOTEMPTY = 2, 16, 22, 39
 PERMANENT_FLAGS = ["sortbitwise", "recovery_deletes", "purged_snapdirs", "pglog_hardlimit"]
+OSD_KIB = 1 << 20
+RULES = [{"name": "replicated_rule", "domain": "host", "class": ""}, {"name": "by_osd", "domain": "osd", "class": ""}]
 Item = dict[str, Any]
 
 
@@ -27,12 +30,14 @@ def fail(status: int, message: str) -> NoReturn:
 
 
 class Ceph:
-    """The cluster. mons, mgrs: {host: whether it runs}; hosts: the CRUSH buckets."""
+    """The cluster. mons, mgrs, mdss: {host: whether it runs}; hosts: the CRUSH buckets; classes: {host: device class}."""
 
     def __init__(self) -> None:
         empty = {"mons": {}, "mgrs": {}, "osds": [], "hosts": [], "pools": [], "flags": [], "nearfull": 0.85}
         self.loaded = STATE.read_text() if STATE.exists() else json.dumps(empty)
-        self.state = json.loads(self.loaded)
+        self.state = {"mdss": {}, "file_systems": [], "rules": list(RULES), "classes": {}} | json.loads(self.loaded)
+        self.mdss, self.file_systems, self.rules = self.state["mdss"], self.state["file_systems"], self.state["rules"]
+        self.loaded = json.dumps(self.state)
         self.mons, self.mgrs, self.osds = self.state["mons"], self.state["mgrs"], self.state["osds"]
         self.hosts, self.pools, self.flags = self.state["hosts"], self.state["pools"], self.state["flags"]
 
@@ -67,6 +72,24 @@ class Ceph:
     def create_pool(self, name: str, pg_num: int = 32, *, erasure: bool = False) -> None:
         pool = {"pool_name": name, "type": 3 if erasure else 1, "size": 3, "min_size": 2, "pg_num": pg_num}
         self.pools.append(pool | {"pool": len(self.pools) + 1, "crush_rule": 0, "application": "", "full": False})
+        self.pools[-1].update(autoscale_mode="on", stored=0, tags={})
+
+    def get_class(self, osd: Item) -> str:
+        return str(self.state["classes"].get(osd["host"], "hdd"))
+
+    def list_unusable_osds(self, pool: Item) -> tuple[Item, ...]:
+        """Returns the OSDs that the pool's CRUSH rule does not select."""
+        wanted = self.rules[pool["crush_rule"]]["class"]
+        return tuple(osd for osd in self.osds if wanted and self.get_class(osd) != wanted)
+
+    def assign_mds(self) -> list[tuple[str, str, str]]:
+        """Returns (name, state, file system) for each running metadata server. The first ones serve the file systems."""
+        running = [name for name, up in self.mdss.items() if up]
+        found = [(name, "up:standby", "") for name in running[len(self.file_systems) :]]
+        for name, fs in zip(running, self.file_systems, strict=False):
+            is_active = "active" in self.get_pg_state(self.find_pool(fs["metadata"]))
+            found.append((name, "up:active" if is_active else "up:creating", fs["name"]))
+        return found
 
     def count_hosts(self, *conditions: str, without: tuple[Item, ...] = ()) -> int:
         return len(
@@ -79,7 +102,7 @@ class Ceph:
 
     def get_pg_state(self, pool: Item) -> str:
         """An OSD that is out keeps its copies while no other host can take them."""
-        hosts = self.count_hosts("up")
+        hosts = self.count_hosts("up", without=self.list_unusable_osds(pool))
         if hosts < pool["min_size"]:
             return "undersized+peered" if hosts else "stale+undersized+peered" if self.hosts else "unknown"
         if hosts < pool["size"] or any(osd["host"] and osd["in"] and not osd["up"] for osd in self.osds):
@@ -139,7 +162,7 @@ class Ceph:
         return "\n".join(
             f"pool {pool['pool']} '{pool['pool_name']}' {'erasure profile default' if pool['type'] == 3 else 'replicated'}"
             f" size {pool['size']} min_size {pool['min_size']} crush_rule {pool['crush_rule']} object_hash rjenkins"
-            f" pg_num {pool['pg_num']} flags hashpspool stripe_width 0{pool['application'] and ' application ' + pool['application']}"
+            f" pg_num {pool['pg_num']} autoscale_mode {pool['autoscale_mode']} flags hashpspool stripe_width 0{pool['application'] and ' application ' + pool['application']}"
             for pool in self.pools
         ), self.pools
 
@@ -176,12 +199,55 @@ class Ceph:
             for osd in osds:
                 name, status = f"osd.{osd['id']}", "up" if osd["up"] else "down"
                 lines.append(
-                    f" {osd['id']}  {'hdd  0.00589' if host else '0'}  {name}  {status}  {'1.00000' if osd['in'] else 0}  1.00000"
+                    f" {osd['id']}  {self.get_class(osd) + '  0.00589' if host else '0'}  {name}  {status}  {'1.00000' if osd['in'] else 0}  1.00000"
                 )
                 (nodes if host else stray).append(
                     {"id": osd["id"], "name": name, "type": "osd", "status": status, "reweight": int(osd["in"])}
+                    | {"device_class": self.get_class(osd), "crush_weight": 0.00589}
                 )
         return "\n".join(lines), {"nodes": nodes, "stray": stray}
+
+    def show_osd_usage(self) -> tuple[str, Any]:
+        tree = self.show_osd_tree()[1]
+        for node in tree["nodes"]:
+            if node["type"] == "osd":
+                osd = self.find_osd(node["name"])
+                shares = (
+                    pool["stored"] * pool["size"] // 1024 // (len(self.osds) - len(unusable))
+                    for pool in self.pools
+                    if osd not in (unusable := self.list_unusable_osds(pool))
+                )
+                node.update(kb=OSD_KIB, kb_used=sum(shares))
+        return "", tree
+
+    def show_pool_usage(self) -> tuple[str, Any]:
+        pools = [(pool["pool_name"], pool["stored"]) for pool in self.pools]
+        return "", {
+            "pools": [{"name": name, "stats": {"stored": size, "objects": -(-size >> 22)}} for name, size in pools]
+        }
+
+    def show_applications(self, name: str) -> tuple[str, Any]:
+        pool = self.find_pool(name)
+        return "", {pool["application"]: pool["tags"]} if pool["application"] else {}
+
+    def show_file_systems(self) -> tuple[str, Any]:
+        lines = [
+            "name: {name}, metadata pool: {metadata}, data pools: [{data} ]".format(**fs) for fs in self.file_systems
+        ]
+        found = [
+            {"name": fs["name"], "metadata_pool_id": self.find_pool(fs["metadata"])["pool"]} for fs in self.file_systems
+        ]
+        return "\n".join(lines) or "No filesystems enabled", found
+
+    def show_fs_map(self) -> tuple[str, Any]:
+        def list_servers(fs: str) -> list[Item]:
+            return [{"name": name, "state": state} for name, state, owner in self.assign_mds() if owner == fs]
+
+        maps = [
+            {"info": {f"gid_{mds['name']}": mds for mds in list_servers(fs["name"])}, "fs_name": fs["name"]}
+            for fs in self.file_systems
+        ]
+        return "", {"standbys": list_servers(""), "filesystems": [{"mdsmap": one} for one in maps]}
 
     def show_osds_of(self, host: str) -> tuple[str, Any]:
         if host not in self.hosts:
@@ -190,15 +256,15 @@ class Ceph:
         return "\n".join(map(str, numbers)), numbers
 
     def show_rules(self) -> tuple[str, Any]:
-        def make_rule(number: int, domain: str) -> Item:
+        def make_rule(number: int, rule: Item) -> Item:
             steps = [
-                {"op": "take", "item_name": "default"},
-                {"op": "chooseleaf_firstn", "num": 0, "type": domain},
+                {"op": "take", "item": -1, "item_name": f"default~{rule['class']}".rstrip("~")},
+                {"op": "chooseleaf_firstn", "num": 0, "type": rule["domain"]},
                 {"op": "emit"},
             ]
-            return {"rule_id": number, "rule_name": f"by_{domain}", "type": 1, "steps": steps}
+            return {"rule_id": number, "rule_name": rule["name"], "type": 1, "steps": steps}
 
-        rules = [make_rule(0, "host"), make_rule(1, "osd")]
+        rules = [make_rule(number, rule) for number, rule in enumerate(self.rules)]
         return json.dumps(rules, indent=4), rules
 
     def show_monitors(self) -> tuple[str, Any]:
@@ -210,6 +276,8 @@ class Ceph:
     def show_nodes(self) -> tuple[str, Any]:
         osds = {host: numbers for host in self.hosts if (numbers := self.show_osds_of(host)[1])}
         nodes = {"mon": {name: [name] for name in self.mons}, "osd": osds, "mgr": {name: [name] for name in self.mgrs}}
+        if servers := self.assign_mds():
+            nodes["mds"] = {name: [name] for name, _, _ in servers}
         return json.dumps(nodes, indent=4), nodes
 
     def check_osds_may_stop(self, words: str) -> None:
@@ -222,6 +290,11 @@ class Ceph:
         if not self.has_quorum(without=name):
             fail(EBUSY, f"Error EBUSY: not enough monitors would be available after stopping mons [{name}]")
 
+    def check_mds_may_stop(self, words: str) -> None:
+        """MDSMonitor::preprocess_command."""
+        if sum(up for name, up in self.mdss.items() if name not in words.split()) < len(self.file_systems):
+            fail(EBUSY, "Error EBUSY: insufficent standby MDS daemons to stop active gids")
+
     def check_osd_is_empty(self, word: str) -> None:
         osd = self.find_osd(word)
         if any(osd["in"] or self.count_hosts("in") < pool["size"] for pool in self.pools):
@@ -232,6 +305,36 @@ class Ceph:
     def set_flag(self, verb: str, flag: str) -> None:
         names = ["pauserd", "pausewr"] if flag == "pause" else [flag]
         self.flags[:] = [name for name in self.flags if name not in names] + (names if verb == "set" else [])
+
+    def create_rule(self, name: str, domain: str, device_class: str | None) -> None:
+        """An existing rule of that name counts as success, whatever it selects."""
+        if any(rule["name"] == name for rule in self.rules):
+            return
+        if device_class and device_class not in map(self.get_class, self.osds):
+            fail(EINVAL, f"Error EINVAL: device class {device_class} does not exist")
+        self.rules.append({"name": name, "domain": domain, "class": device_class or ""})
+
+    def set_pool(self, name: str, key: str, value: str) -> None:
+        """OSDMonitor::prepare_command_pool_set, with the osd_pool_default_min_size of pveceph."""
+        pool = self.find_pool(name)
+        if key == "size":
+            pool.update(size=int(value), min_size=min(2, int(value)))
+        elif key == "min_size" and int(value) > pool["size"]:
+            fail(EINVAL, f"Error EINVAL: pool min_size must be between 1 and size, which is set to {pool['size']}")
+        elif key == "min_size":
+            pool[key] = int(value)
+        elif key == "crush_rule":
+            pool[key] = [rule["name"] for rule in self.rules].index(value)
+        else:
+            pool["autoscale_mode"] = value
+
+    def create_file_system(self, name: str, metadata: str, data: str) -> None:
+        for role, pool in (("metadata", metadata), ("data", data)):
+            self.find_pool(pool).update(application="cephfs", tags={role: name})
+        self.file_systems.append({"name": name, "metadata": metadata, "data": data})
+
+    def remove_file_system(self, name: str) -> None:
+        self.file_systems[:] = [fs for fs in self.file_systems if fs["name"] != name]
 
     def mark_osds(self, mark: str, words: str) -> None:
         for osd in map(self.find_osd, words.split()):
@@ -279,10 +382,22 @@ class Ceph:
             r"osd set-nearfull-ratio (\S+)": lambda ratio: self.state.update(nearfull=float(ratio)),
             r"osd pool create (\S+) (\d+)(?: \d+ (erasure))?": lambda name, pgs, kind: self.create_pool(name, int(pgs), erasure=bool(kind)),
             r"osd pool rm (\S+) \1 --yes-i-really-really-mean-it": lambda name: self.pools.remove(self.find_pool(name)),
-            r"osd pool set (\S+) (size|min_size) (\d+)": lambda name, key, value: self.find_pool(name).update({key: int(value)}),
+            r"osd pool set (\S+) (size|min_size|crush_rule|pg_autoscale_mode) (\S+)": self.set_pool,
+            r"osd crush rule create-replicated (\S+) default (\S+)(?: (\S+))?": self.create_rule,
+            r"osd pool application get (\S+)": self.show_applications,
+            "osd df tree": self.show_osd_usage,
+            "df": self.show_pool_usage,
+            "fs ls": self.show_file_systems,
+            "fs dump": self.show_fs_map,
+            r"fs new (\S+) (\S+) (\S+)": self.create_file_system,
+            r"fs fail \S+|auth del \S+": lambda: None,
+            r"fs rm (\S+) --yes-i-really-mean-it": self.remove_file_system,
+            "mds metadata": lambda: ("", [{"name": name, "hostname": name} for name, _, _ in self.assign_mds()]),
+            "mds ok-to-stop (.+)": self.check_mds_may_stop,
+            r"mock class (\S+) (\S+)": self.state["classes"].__setitem__,
             r"osd pool application enable (\S+) (\S+)": lambda name, kind: self.find_pool(name).update(application=kind),
-            r"mock (add|start|stop) (mon|mgr|osd)\.(\S+)(?: (\S+))?": self.control_daemon,
-            r"mock pool (\S+) (full|crush_rule) (\d)": lambda name, key, value: self.find_pool(name).update({key: int(value)}),
+            r"mock (add|start|stop) (mon|mgr|mds|osd)\.(\S+)(?: (\S+))?": self.control_daemon,
+            r"mock pool (\S+) (full|crush_rule|stored) (\d+)": lambda name, key, value: self.find_pool(name).update({key: int(value)}),
         }  # fmt: skip
         if not command.startswith("mock ") and not self.has_quorum():
             fail(1, "timed out")

@@ -1,0 +1,187 @@
+# ---------------------------------------------------------------------------
+# Ceph pools with described settings. Settings that are not described are left unchanged.
+# CHAPTER ceph-pools {{ digest }}
+
+# want_ceph_pool_settings NAME rbd|cephfs KEY=VALUE...: ensures that the pool has these settings. The keys are
+# size, min_size, pg_autoscale_mode and device_class. A missing rbd pool is created; want_cephfs creates the others.
+want_ceph_pool_settings() {
+    if [ "$phase" = need ]; then return 0; fi
+    ceph_pool=$1 pool_application=$2 thing={{ m("ceph.pool", pool=v("$1")) }}
+    shift 2
+    read_described_pool "$@"
+    if ! in_its_cluster "$thing"; then
+        conditionally plan_unknown_pool "$@"
+        return 0
+    fi
+    can_use_ceph || return 0
+    if ! has_ceph_pool; then
+        conditionally plan_unknown_pool "$@"
+        want_new_pool "$@" || return 0
+    fi
+    want_existing_pool
+}
+
+# read_described_pool KEY=VALUE...: sets $new_size, $new_min_size, $new_autoscale and $new_class; empty if not described.
+read_described_pool() {
+    new_size='' new_min_size='' new_autoscale='' new_class=''
+    for pool_word in "$@"; do
+        case $pool_word in
+            size=*) new_size=${pool_word#*=} ;;
+            min_size=*) new_min_size=${pool_word#*=} ;;
+            pg_autoscale_mode=*) new_autoscale=${pool_word#*=} ;;
+            device_class=*) new_class=${pool_word#*=} ;;
+        esac
+    done
+}
+
+# plan_unknown_pool KEY=VALUE...: plans the described values for a pool that another node or change has yet to create.
+plan_unknown_pool() {
+    pool_commands='' has_unknown_values=yes
+    differs "$thing" {{ m("ceph.pool_later") }} "$(printf '+%s\n' "application=$pool_application" "$@")" change_ceph_pool
+}
+
+# want_new_pool KEY=VALUE...: handles a missing pool, and succeeds only if it has created it.
+want_new_pool() {
+    if [ "$pool_application" = cephfs ]; then
+        # Otherwise want_cephfs has reported that the file system is missing.
+        if is_word "${ceph_pool%_*}" "${existing_file_systems:-}"; then
+            report_manual_task {{ fault("ceph.other_pools", pool=v("$ceph_pool")) }} {{ m("ceph.other_pools_do") }}
+        fi
+        return 1
+    fi
+    pool_commands='' pool_rule=''
+    if [ -n "$new_class" ]; then
+        # Ceph refuses a rule for a class without OSDs. With too few of them the pool would be inactive, which is
+        # acceptable only while the cluster is being built.
+        pool_hosts=1
+        if have_all_nodes_joined; then pool_hosts=${new_size:-3}; fi
+        if ! has_enough_hosts "$new_class" "$pool_hosts"; then
+            report_waiting {{ fault("ceph.pool_waits", pool=v("$ceph_pool")) }} "$pool_obstacle"
+            return 1
+        fi
+        choose_class_rule || return 1
+    fi
+    pool_options="${new_size:+ --size $new_size}${new_min_size:+ --min_size $new_min_size}${pool_rule:+ --crush_rule $pool_rule}"
+    if ! package_older pve-manager 6.2-13; then pool_options="$pool_options --pg_autoscale_mode ${new_autoscale:-on}"; fi
+    # For the number of placement groups, see want_ceph_pool.
+    add_pool_command "pveceph pool create $ceph_pool$pool_options --pg_num 32"
+    is_made_here || return 1
+    differs {{ fault("ceph.pool_missing", pool=v("$ceph_pool")) }} "$thing" {{ m("ceph.pool_create") }} \
+        "$(printf '+%s\n' application=rbd "$@")" change_ceph_pool
+    [ "$call" = apply ] || return 1
+    # pveceph reports no failure of its worker.
+    report_outcome has_ceph_pool
+    has_ceph_pool
+}
+
+# want_existing_pool: changes the settings that differ, if Ceph is ready for that.
+want_existing_pool() {
+    if [ "$(get_pool_setting "'$ceph_pool'" type)" != replicated ]; then
+        report_manual_task {{ fault("ceph.erasure", pool=v("$ceph_pool")) }} {{ m("ceph.erasure_do") }}
+    elif ! read_pool_rule "'$ceph_pool'"; then
+        failed {{ fault("ceph.silent") }} help {{ m("ceph.silent_do") }}
+    elif [ "$rule_kind" = custom ] && [ "${new_class:-$rule_class}" != "$rule_class" ]; then
+        report_manual_task {{ fault("ceph.custom_rule", pool=v("$ceph_pool"), rule=v("$rule_name"), class=v("$new_class")) }} \
+            {{ m("ceph.custom_rule_do", pool=v("$ceph_pool")) }}
+    elif is_pool_as_described; then
+        same "$thing"
+    elif [ "${new_class:-$rule_class}" = "$rule_class" ] || choose_class_rule; then
+        list_pool_commands
+        if ! can_change_pool; then
+            conditionally report_pool_difference
+            report_waiting {{ fault("ceph.pool_kept", pool=v("$ceph_pool")) }} "$pool_obstacle"
+        elif is_made_here; then
+            report_pool_difference
+            if [ "$call" = apply ]; then
+                read_pool_rule "'$ceph_pool'"
+                report_outcome is_pool_as_described
+            fi
+        fi
+    fi
+}
+
+# report_pool_difference: handles $pool_difference, and names its risks.
+report_pool_difference() {
+    differs {{ fault("ceph.pool_differs", pool=v("$ceph_pool")) }} "$thing" {{ m("ceph.pool_change") }}"$pool_risks" \
+        "$pool_difference" change_ceph_pool
+}
+
+# is_pool_as_described: returns whether no setting differs. Sets $pool_difference, $pool_risks and the $old_ values.
+is_pool_as_described() {
+    old_size=$(get_pool_setting "'$ceph_pool'" size) old_min_size=$(get_pool_setting "'$ceph_pool'" min_size)
+    old_autoscale=$(get_pool_setting "'$ceph_pool'" autoscale_mode)
+    old_autoscale=${old_autoscale:-off} # Ceph 14 omits this value
+    pool_difference='' pool_risks='' pool_commands=''
+    # A pool without an application is left by an interrupted "pveceph pool create".
+    old_application=$(get_pool_setting "'$ceph_pool'" application)
+    if [ -z "$old_application" ]; then compare_pool_setting application '' "$pool_application" ''; fi
+    if [ "${new_size:-$old_size}" -lt "$old_size" ]; then
+        compare_pool_setting size "$old_size" "$new_size" {{ m("ceph.risk_fewer_copies", old=v("$old_size"), new=v("$new_size")) }}
+    else
+        compare_pool_setting size "$old_size" "$new_size" {{ m("ceph.risk_more_copies") }}
+    fi
+    # Ceph resets min_size with each new size (OSDMonitor::prepare_command_pool_set), so the old value is set again.
+    final_size=${new_size:-$old_size} final_min_size=${new_min_size:-$old_min_size}
+    if [ -z "$new_min_size" ] && [ "$final_min_size" -gt "$final_size" ]; then final_min_size=$final_size; fi
+    if [ "$final_min_size" -lt "$old_min_size" ]; then
+        compare_pool_setting min_size "$old_min_size" "$final_min_size" {{ m("ceph.risk_lower_minimum") }}
+    else
+        compare_pool_setting min_size "$old_min_size" "$final_min_size" {{ m("ceph.risk_higher_minimum") }}
+    fi
+    pool_risk=''
+    if [ "$new_autoscale" = on ]; then pool_risk={{ m("ceph.risk_autoscale") }}; fi
+    compare_pool_setting pg_autoscale_mode "$old_autoscale" "$new_autoscale" "$pool_risk"
+    compare_pool_setting device_class "${rule_class#-}" "$new_class" {{ m("ceph.risk_class", class=v("$new_class")) }}
+    thing_lacks=$pool_difference
+    [ -z "$pool_difference" ]
+}
+
+# compare_pool_setting KEY OLD NEW RISK: records the difference and its risk, unless NEW is empty or equal to OLD.
+compare_pool_setting() {
+    if [ "${3:-$2}" = "$2" ]; then return 0; fi
+    pool_difference="${pool_difference:+$pool_difference$line_break}-$1=$2$line_break+$1=$3"
+    pool_risks=$pool_risks${4:+; $4}
+}
+
+# list_pool_commands: adds the commands for $pool_difference to $pool_commands. "pveceph pool set" is not used: after a
+# new size it skips a min_size that it takes for unchanged (PVE::Ceph::Tools, set_pool).
+list_pool_commands() {
+    set -- 'ceph -c /etc/pve/ceph.conf osd pool'
+    if [ -z "$old_application" ]; then add_pool_command "$1 application enable $ceph_pool $pool_application"; fi
+    if [ "$final_size" != "$old_size" ]; then add_pool_command "$1 set $ceph_pool size $final_size"; fi
+    if [ "$final_size $final_min_size" != "$old_size $old_min_size" ]; then add_pool_command "$1 set $ceph_pool min_size $final_min_size"; fi
+    if [ "${new_class:-$rule_class}" != "$rule_class" ]; then add_pool_command "$1 set $ceph_pool crush_rule $pool_rule"; fi
+    if [ "${new_autoscale:-$old_autoscale}" != "$old_autoscale" ]; then add_pool_command "$1 set $ceph_pool pg_autoscale_mode $new_autoscale"; fi
+}
+
+# add_pool_command COMMAND: appends a line to $pool_commands. No word in it has a blank or a pattern character.
+add_pool_command() {
+    pool_commands=${pool_commands:+$pool_commands$line_break}$1
+}
+
+# choose_class_rule: sets $pool_rule to a standard rule for $new_class, and adds the command that creates it if there is
+# none. Fails if another rule has its name, because Ceph would report success and keep that rule.
+choose_class_rule() {
+    crush_rules=$(list_crush_rules)
+    if [ -z "$crush_rules" ]; then
+        failed {{ fault("ceph.silent") }} help {{ m("ceph.silent_do") }}
+        return 1
+    fi
+    pool_rule=$(printf '%s\n' "$crush_rules" | awk -v class="$new_class" '$3 == "standard" && $4 == class { print $2; exit }')
+    if [ -n "$pool_rule" ]; then return 0; fi
+    pool_rule=replicated_$new_class
+    if is_word "$pool_rule" "$(printf '%s\n' "$crush_rules" | awk '{ printf "%s ", $2 }')"; then
+        report_manual_task {{ fault("ceph.rule_taken", rule=v("$pool_rule"), class=v("$new_class")) }} \
+            {{ m("ceph.rule_taken_do", class=v("$new_class")) }}
+        return 1
+    fi
+    add_pool_command "ceph -c /etc/pve/ceph.conf osd crush rule create-replicated $pool_rule default host $new_class"
+}
+
+# describe_change_ceph_pool: describes the change of a pool by its values and commands, for a plan.
+describe_change_ceph_pool() {
+    printf 'object ceph-pool/%s\n' "$ceph_pool"
+    if [ -n "${has_unknown_values:-}" ]; then printf 'mark unknown\n'; fi
+    printf '%s\n' "$pool_commands" | sed -n 's/^./run &/p'
+    print_change_difference
+}
