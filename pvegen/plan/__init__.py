@@ -7,7 +7,7 @@ dicts), so that it can be shown, compared and tested.
 from __future__ import annotations
 
 from pvegen.describe.derivation.views import NodeView, View
-from pvegen.plan import certificate, cluster, membership, network, qdevice
+from pvegen.plan import acme, certificate, cluster, membership, network, qdevice
 from pvegen.plan import node as own
 from pvegen.plan.disks import plan_disks
 from pvegen.plan.membership import needs_ssh_trust
@@ -71,6 +71,8 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
     ]
     if qdevice_values := qdevice.plan_qdevice_step(view):
         steps.append(Step("qdevice", "qdevice", qdevice_values))
+    steps += acme.plan_acme_steps(view, target, node)
+    plugin_secrets = acme.list_plugin_secrets(view)
     watches = plan_drift_detection(view, node)
     if watches:
         steps.append(Step("watch", "watch", watches))
@@ -90,7 +92,8 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
         "fingerprints": view.is_cluster and joins_through_api(view),
         "by_api": view.is_cluster and joins_through_api(view) and not node.creates,
         "admits": bool(node.joined_by) and description.ssh.trust == "password" and not joins_through_api(view),
-        "secrets": " ".join([*object_secrets, *([certificate.NAME] if custom_certificate else [])]),
+        "secrets": " ".join([*object_secrets, *plugin_secrets, *([certificate.NAME] if custom_certificate else [])]),
+        "has_acme_plugins": bool(plugin_secrets),
         "has_object_secrets": bool(object_secrets),
         "has_custom_certificate": bool(custom_certificate),
         "certificate_nodes": " ".join(certificate.list_certificate_nodes(view)),

@@ -29,38 +29,31 @@ def plan_cluster_object_steps(view: View, target: Target) -> Iterator[tuple[str,
 
     A step's shell template has the same name as the step.
     """
-    groups: dict[str, list[Collection]] = {}
-    for one in load_cluster_object_kinds().values():
-        groups.setdefault(one.group, []).append(one)
-    for name, group in groups.items():
-        found = [(one, table) for one in group for table in list_described_objects(view.description, one.name)]
-        if found:
-            yield (
-                name,
-                {
-                    "maker": view.nodes[0].name,
-                    "needs": [
-                        {"what": f"{one.name} {getattr(table, one.id)}", "since": since}
-                        for one, table in found
-                        if (since := get_min_version_to_check_on_node(target, one.get_min_version(table)))
-                    ],
-                    "there": sorted(
-                        {what for one, table in found for what in _list_external_prerequisites(one, table, view)}
-                    ),
-                    "servers": [
-                        server
-                        for one, table in found
-                        for server in _list_required_servers(one, table, view.description)
-                    ],
-                    "things": [_build_cluster_object_arguments(one, table, view, target) for one, table in found],
-                    "packages": _list_required_packages(name, view, target),
-                    "files": sorted(
-                        {one.file for one in group if not target_lacks_feature(target, one.since, one.until[0])}
-                    ),
-                },
-            )
-        if found and name == "sdn":
-            yield "sdn-running", {"maker": view.nodes[0].name}
+    for name in dict.fromkeys(one.group for one in load_cluster_object_kinds().values()):
+        # The ACME plugins share their step with the accounts; see plan/acme.py.
+        if name != "acme" and (values := plan_object_group(name, view, target))["things"]:
+            yield name, values
+            if name == "sdn":
+                yield "sdn-running", {"maker": view.nodes[0].name}
+
+
+def plan_object_group(name: str, view: View, target: Target) -> dict[str, Any]:
+    """Return the values of `steps/collection/things.sh` for one group of collections, such as "ha"."""
+    group = list_object_kinds_with_prefix(name)
+    found = [(one, table) for one in group for table in list_described_objects(view.description, one.name)]
+    return {
+        "maker": view.nodes[0].name,
+        "needs": [
+            {"what": f"{one.name} {getattr(table, one.id)}", "since": since}
+            for one, table in found
+            if (since := get_min_version_to_check_on_node(target, one.get_min_version(table)))
+        ],
+        "there": sorted({what for one, table in found for what in _list_external_prerequisites(one, table, view)}),
+        "servers": [server for one, table in found for server in _list_required_servers(one, table, view.description)],
+        "things": [_build_cluster_object_arguments(one, table, view, target) for one, table in found],
+        "packages": _list_required_packages(name, view, target) if found else [],
+        "files": sorted({one.file for one in group if not target_lacks_feature(target, one.since, one.until[0])}),
+    }
 
 
 def list_objects_with_secrets(view: View) -> Iterator[str]:

@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
+from pvegen.describe.derivation.acme import uses_http_challenge
 from pvegen.describe.derivation.views import View, assign_link_numbers, find_addresses_in_network
 from pvegen.describe.model.firewall import Firewall
+from pvegen.pve.acme import HTTP_PORT
 from pvegen.pve.collections import list_described_objects
 
 # By default, Proxmox VE accepts only the "management" IP set (ssh, 8006, consoles, migration), and ports 5404:5405 for
@@ -35,7 +37,9 @@ def plan_firewall_step(view: View) -> dict[str, Any]:
     stated = view.description.firewall
     inside = [node for node in _list_node_addresses(view) if not any(node in network for network in stated.management)]
     members = dict.fromkeys(map(_format_ipset_member, [*stated.management, *inside] if stated.management else ()))
-    rules = dict.fromkeys([*_list_corosync_rules(view), *_list_ceph_rules(view), *_list_sdn_rules(view)])
+    rules = dict.fromkeys(
+        [*_list_corosync_rules(view), *_list_ceph_rules(view), *_list_sdn_rules(view), *_list_acme_rules(view)]
+    )
     for port in stated.allow or ():
         ports = f"{port.first}:{port.last}" if port.last != port.first else str(port.first)
         rules[_format_firewall_rule(port.source, port.protocol, ports)] = None
@@ -109,6 +113,14 @@ def _list_sdn_rules(view: View) -> Iterator[str]:
         yield from (_format_firewall_rule(peer, "udp", str(getattr(zone, "vxlan-port") or 4789)) for peer in peers)
         if zone.dhcp:
             yield _format_firewall_rule(None, "udp", "67")
+
+
+def _list_acme_rules(view: View) -> Iterator[str]:
+    """Yield the rule for the http-01 challenge, unless `allow` has one. Public ACME servers have no fixed addresses."""
+    allowed = view.description.firewall.allow or ()
+    is_open = any(port.protocol == "tcp" and port.first <= HTTP_PORT <= port.last for port in allowed)
+    if uses_http_challenge(view.description) and not is_open:
+        yield _format_firewall_rule(None, "tcp", str(HTTP_PORT))
 
 
 def _list_ceph_rules(view: View) -> Iterator[str]:

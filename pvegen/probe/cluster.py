@@ -11,6 +11,7 @@ from pvegen.describe.document.source import Path
 from pvegen.errors import UserError
 from pvegen.probe import corosync, import_message
 from pvegen.probe.access import find_directory_realms, import_realm_sync_jobs, import_realms, import_user_config
+from pvegen.probe.acme import import_acme
 from pvegen.probe.ceph import import_ceph
 from pvegen.probe.certificate import import_custom_certificate
 from pvegen.probe.collections import import_section_config_objects
@@ -89,6 +90,8 @@ def _import_cluster(
         made.notes.update(import_custom_certificate(facts, made.table))
         data["node"].append(made.table)
         notes |= {("node", number, *path): lines for path, lines in made.notes.items()}
+    # The firewall's rules depend on the ACME domains.
+    notes |= import_acme(ordered, data)
     _import_cluster_objects(ordered[0], data, notes, targets)
     for number, facts in enumerate(ordered):
         disk_notes = import_local_disks(facts, data["node"][number], data.get("storage", []))

@@ -23,7 +23,7 @@ _MOST = 1000
 _ONCE = ("time-server", "host-key")
 LINES = (
     *_ONCE, "corosync", "storage", "realm", "job", "cron", "firewall", "option", "account", "object", "ceph", "disk",
-    "other",
+    "acme", "other",
 )  # fmt: skip
 """The facts that repeat, mostly once for each line of a configuration file. The value of `object` is "FILE LINE", that
 of `other` is a file with the names of its sections, and that of `ceph` is "KEY VALUE"."""

@@ -233,16 +233,38 @@ print_cluster_objects() {
     done
     # For all other files, print only the names of their sections, or of the node's options.
     for file in /etc/pve/*.cfg /etc/pve/ha/*.cfg /etc/pve/sdn/*.cfg /etc/pve/mapping/*.cfg /etc/pve/virtual-guest/*.conf \
-        /etc/pve/priv/acme/plugins.cfg /etc/pve/local/config; do
+        /etc/pve/local/config; do
         case ${file#/etc/pve/} in
             storage.cfg | domains.cfg | jobs.cfg | datacenter.cfg | user.cfg | status.cfg | notifications.cfg | replication.cfg | \
                 ha/* | mapping/* | sdn/[cidvz]*.cfg | sdn/subnets.cfg) continue ;;
             *) ;;
         esac
         [ ! -r "$file" ] || awk -v file="$file" '
+            /^acme(domain[0-5])?:/ { next }
             /^[a-z][a-z0-9_-]*: *[^ ]/ { names = names " " (file ~ /config$/ ? substr($1, 1, length($1) - 1) : $2) }
             END { if (names != "") print "other", file names }' "$file"
     done
+}
+
+# print_acme: prints the ACME accounts without their keys, the DNS plugins without their data, the CAs that a node script
+# has installed, this node's ACME settings, and the names in its custom certificate.
+print_acme() {
+    for file in /etc/pve/priv/acme/*; do
+        name=${file##*/}
+        case $name in _deactivated_* | *[!A-Za-z0-9_-]*) continue ;; *) fact acme account "$name" ;; esac
+        # A URL with "@" may contain a password.
+        grep -o -E -e '"(directory|tos)" *: *"[^"@]*"' -e '"mailto:[^"]*"' "$file" | tr -d '"' | sed "s/ *: */ /; s/^/acme account $name /"
+        for folder in /usr/local/share/ca-certificates /etc/pki/ca-trust/source/anchors; do
+            sed -n "/BEGIN CERTIFICATE/,/END CERTIFICATE/s/^/acme ca $name /p" "$folder/pvegen-acme-$name.crt" 2>/dev/null
+        done
+    done
+    [ ! -r /etc/pve/priv/acme/plugins.cfg ] || awk '
+        /^[a-z]+:/ && $2 != "standalone" || /^[ \t]+(api|validation-delay|nodes|disable)( |$)/ {
+            $1 = $1
+            print "object priv/acme/plugins.cfg", $0
+        }' /etc/pve/priv/acme/plugins.cfg
+    grep -s -E -e '^acme(domain[0-5])?:' /etc/pve/local/config | sed 's/^/acme config /'
+    openssl x509 -noout -text -in /etc/pve/local/pveproxy-ssl.pem 2>/dev/null | grep -o -e 'DNS:[^, ]*' | sed 's/^DNS:/acme name /'
 }
 
 # print_ceph: prints Ceph's networks and pools, this node's Ceph services, and its OSD disks by stable names.
@@ -386,6 +408,7 @@ main() {
         print_managed_blocks
         print_corosync_conf
         print_cluster_objects
+        print_acme
         print_ceph
         print_custom_certificate
         print_local_disks

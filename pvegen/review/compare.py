@@ -19,7 +19,7 @@ from pvegen.describe.model.description import Description
 from pvegen.output.manifest import hash_description
 from pvegen.plan import Script, plan_node_scripts
 from pvegen.pve.immutable import is_immutable_setting
-from pvegen.review import ceph, disks
+from pvegen.review import acme, ceph, disks
 from pvegen.review import variants as vary
 from pvegen.review.renames import find_renamed_nodes
 from pvegen.review.trace import format_key_path
@@ -29,9 +29,10 @@ from pvegen.targets import Target
 
 # The possible effects on a running node, from the lowest to the highest risk. Their texts are in review.toml.
 RISKS = (
-    "none", "harmless", "left", "zfs_tuning", "certificate", "service", "shared", "ceph_mds", "ceph_daemon", "guests",
-    "reload", "firewall", "login", "joining", "compared", "ceph_minimum", "ceph_moves", "ceph_copies", "ceph_network",
-    "pool_differs", "link", "formats", "erases", "member", "renamed", "remade", "upgraded", "refused",
+    "none", "harmless", "left", "zfs_tuning", "certificate", "acme_order", "service", "shared", "ceph_mds",
+    "ceph_daemon", "guests", "reload", "firewall", "trusted_ca", "login", "joining", "compared", "ceph_minimum",
+    "ceph_moves", "ceph_copies", "acme_directory", "ceph_network", "pool_differs", "link", "formats", "erases",
+    "member", "renamed", "remade", "upgraded", "refused",
 )  # fmt: skip
 # Keys that no script can change on a cluster member.
 _FIXED = {("cluster", "name"), ("cluster", "target")}
@@ -142,6 +143,11 @@ def compare_clusters(
         elif disks.is_local_disk_key(path):
             risk = disks.assess_disk_change_risk(path, now)
             steps = [step._replace(risk=risk) if step.step == disks.STEP else step for step in steps]
+        elif acme.is_acme_key(path):
+            steps = [
+                step._replace(risk=acme.assess_acme_change_risk(path, was, now, new.description, step.node, step.risk))
+                for step in steps
+            ]
         elif ceph.is_ceph_key(path):
             nodes = both if path[0] == "ceph" else [origin.node[int(path[1])].name]
             steps = [step for step in steps if step.step != ceph.STEP]
@@ -408,7 +414,7 @@ def _get_toml_table_identifier(item: Any, number: int) -> str:
     for key in ("name", "id"):
         if isinstance(name := getattr(item, key, None), str):
             return name
-    for keys in (("parent", "id"), ("network",), ("to",)):
+    for keys in (("parent", "id"), ("network",), ("to",), ("domain",)):
         if all(hasattr(item, key) for key in keys):
             return ".".join(str(getattr(item, key)) for key in keys)
     return str(number + 1)

@@ -77,6 +77,9 @@ _SAMPLES = (
     "178-0",
     "/dev/disk/by-id/other",
     "/dev/disk/by-id/another",
+    "https://one.example.org/",
+    "https://two.example.org/",
+    *(f"-----BEGIN CERTIFICATE-----\n{text}\n-----END CERTIFICATE-----" for text in ("MAcwADAAAwEA", "MAcwADAAAwEB")),
     "77GiB",
     "78GiB",
 )

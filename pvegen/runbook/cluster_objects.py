@@ -36,6 +36,11 @@ def list_follow_up_commands(script: Script) -> Iterator[tuple[str, str, str]]:
     for token in access["tokens"]:
         name = f"token/{token['user']}!{token['name']}"
         yield "token", f"sh {script.node}.sh secret {shlex.quote(name)}", name
+    plugins = steps.get("acme", {}).get("plugins", ())
+    for plugin in plugins:
+        yield "acme_credentials", f"sh {script.node}.sh secret acme/{plugin} --data-file {plugin}.env", plugin
+    if plugins and steps.get("acme-certificate", {}).get("order"):
+        yield "acme_order", f"sh {script.node}.sh apply --only acme-certificate", ""
 
 
 def list_cluster_objects(view: View) -> list[tuple[str, str, str]]:
@@ -64,6 +69,7 @@ def list_cluster_objects(view: View) -> list[tuple[str, str, str]]:
         ("backup", one.id, _join_nonempty(*one.days or (), one.time, one.schedule, one.storage))
         for one in described.backup
     ]
+    found += [("ACME account", one.name, _join_nonempty(one.directory, *one.contact)) for one in described.acme.account]
     for kind, table in (("datacenter", described.datacenter), ("firewall", described.firewall)):
         found += [(kind, name, _format_value(getattr(table, name))) for name in table.list_explicit_keys()]
     return [*found, *_list_ha_sdn_and_similar_objects(view)]
@@ -81,7 +87,11 @@ def _list_ha_sdn_and_similar_objects(view: View) -> Iterator[tuple[str, str, str
                 for key in table.list_explicit_keys()
                 if key not in (one.id, "comment")
             ]
-            yield name.replace(".", " ").replace("ha ", "HA "), str(getattr(table, one.id)), _join_nonempty(*values)
+            yield (
+                name.replace(".", " ").replace("ha ", "HA ").replace("acme ", "ACME "),
+                str(getattr(table, one.id)),
+                _join_nonempty(*values),
+            )
 
 
 def _format_value(value: Any) -> str:

@@ -6,6 +6,7 @@ import re
 from typing import Any
 
 from pvegen import __version__
+from pvegen.describe.derivation.acme import list_acme_domains
 from pvegen.describe.derivation.local_pools import list_local_pools
 from pvegen.describe.derivation.views import NodeView, View, sort_nodes_in_run_order
 from pvegen.plan import Script, certificate, qdevice
@@ -68,6 +69,7 @@ def build_runbook_values(
         "ports": list_required_ports(view, target, renderer),
         "cluster_objects": cluster_objects.list_cluster_objects(view),
         "certificate_nodes": [node.name for node in order if node.node.custom_certificate],
+        "acme_domains": {node.name: domains for node in order if (domains := list_acme_domains(node.node))},
         "storages": bool(view.description.storage),
         "local_pools": {node.name: pools for node in order if (pools := list_local_pools(view, node))},
         "ceph": {script.node: step.values for script in scripts for step in script.steps if step.name == "ceph"},

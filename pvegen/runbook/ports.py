@@ -7,8 +7,11 @@ scripts' message catalogue, which also names them when a node has no quorum.
 from __future__ import annotations
 
 from typing import NamedTuple
+from urllib.parse import urlsplit
 
+from pvegen.describe.derivation.acme import uses_http_challenge
 from pvegen.describe.derivation.views import View
+from pvegen.pve.acme import HTTP_PORT
 from pvegen.runbook.cluster_objects import list_storage_servers
 from pvegen.shell.render import Renderer
 from pvegen.targets import Target
@@ -24,7 +27,7 @@ NTP, DNS = "udp 123", "udp and tcp 53"
 class Port(NamedTuple):
     """One row in the runbook's table of network ports that must be open.
 
-    - `direction`: "nodes", "workstations" or "out".
+    - `direction`: "nodes", "workstations", "acme" or "out".
     - `purpose`: selects a label in the template.
     """
 
@@ -50,8 +53,18 @@ def list_required_ports(view: View, target: Target, renderer: Renderer) -> list[
     if view.is_cluster and view.description.qdevice.address:
         device = str(view.description.qdevice.address)
         found += [Port("out", purpose, number, device) for purpose, number in _QDEVICE.items()]
+    found += _list_acme_ports(view)
     gateways = dict.fromkeys(g for node in view.nodes for g in (node.main.gateway, node.main.gateway6) if g)
     found += [Port("out", "gateway", BETWEEN_NODES["ping"], str(gateway)) for gateway in gateways]
+    return found
+
+
+def _list_acme_ports(view: View) -> list[Port]:
+    """Return the ports of the ACME servers, and the port on which they validate the http-01 challenge."""
+    servers = [urlsplit(one.directory) for one in view.description.acme.account if one.directory]
+    found = list(dict.fromkeys(Port("out", "acme", f"tcp {url.port or 443}", url.hostname or "") for url in servers))
+    if uses_http_challenge(view.description):
+        found.append(Port("acme", "acme_challenge", f"tcp {HTTP_PORT}"))
     return found
 
 

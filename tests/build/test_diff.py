@@ -13,6 +13,7 @@ from typing import Any
 import pytest
 import workstation
 from diff_support import compared, told
+from scripts.acme_support import ACCOUNT, BY_DNS, BY_HTTP, PLUGIN
 from scripts.disks_support import format_pool_table
 
 from pvegen import __version__, catalogue, targets
@@ -38,6 +39,9 @@ WITH_POOLS = (
 WITH_CEPH = workstation.small(target="pve-9") + (
     '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1", "pve2"]\nmetadata_servers = ["pve1"]\n[[ceph.fs]]\nname = "files"\n'
     '[[ceph.pool]]\nname = "fast"\nsize = 3\nmin_size = 2\npg_autoscale_mode = "warn"\ndevice_class = "ssd"\n'
+)
+WITH_ACME = (
+    workstation.small(target="pve-9", nodes=["pve1"]) + BY_HTTP + "acme.order = false\n" + BY_DNS + ACCOUNT + PLUGIN
 )
 LOCAL = (workstation.ROOT / "examples" / "mypve.toml").read_text("utf-8")
 
@@ -87,7 +91,7 @@ def keys_told(rich: View, own: bool = False, once: bool = False, only: Sequence[
             comparison = compared(rich, view)
             said = told(comparison, rich)
             key = [one for one in comparison.changes if one.key.split(".")[-1] == leaf.path[-1]]
-            if leaf.path[-1] in ("name", "parent", "id", "network", "to") and table not in ("Cluster",):
+            if leaf.path[-1] in ("name", "parent", "id", "network", "to", "domain") and table not in ("Cluster",):
                 # What names a table makes another of it.
                 kinds = {one.kind for one in comparison.changes}
                 # A node keeps its address, and so is the same one.
@@ -111,6 +115,7 @@ def test_every_key_of_the_format_is_told_with_its_risk(rich: View, tmp_path: Pat
     seen = keys_told(rich, once=True) | keys_told(workstation.view_of(OF_CLUSTER, tmp_path), own=True, once=True)
     seen |= keys_told(workstation.view_of(WITH_POOLS, tmp_path), only=("Zfs", "LvmThin", "Directory"))
     seen |= keys_told(workstation.view_of(WITH_CEPH, tmp_path), only=("CephPool", "CephFs"))
+    seen |= keys_told(workstation.view_of(WITH_ACME, tmp_path), only=("AcmeAccount", "NodeAcme", "AcmeDomain"))
     # Proxmox VE 9 has no groups for high availability.
     gone = {key for key in model_keys() if key[0] == "HaGroup" or key == ("HaResource", "group")}
     one_value = {("SdnDns", "type"), ("SdnZone", "dhcp")}

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 import workstation
+from scripts.acme_support import ACCOUNT, BY_DNS, BY_HTTP, EXAMPLE_CA, PLUGIN
 from scripts.disks_support import format_pool_table
 
 from pvegen.shell import lint
@@ -26,6 +27,7 @@ DISKS = (
     + format_pool_table("directory", "files", "d")
 )
 ROLES = {
+    "acme-pve-9": workstation.small(target="pve-9", nodes=["pve1"]) + BY_HTTP + BY_DNS + ACCOUNT + EXAMPLE_CA + PLUGIN,
     "disks-pve-9": workstation.small(target="pve-9", nodes=["pve1"]) + DISKS,
     "single-alt-p8": workstation.small(target="alt-p8", nodes=["pve1"]),
     "single-pve-9": workstation.small(target="pve-9", nodes=["pve1"]),

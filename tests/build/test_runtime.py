@@ -9,6 +9,7 @@ from collections import Counter
 from pathlib import Path
 
 import workstation
+from scripts.acme_support import ACCOUNT, BY_DNS, EXAMPLE_CA, PLUGIN
 from scripts.disks_support import format_pool_table
 
 from pvegen import __version__
@@ -82,7 +83,9 @@ def test_chapters_are_one_text_and_in_those_scripts_that_need_them(tmp_path: Pat
     pools += format_pool_table("directory", "files", "d")
     disks = workstation.view_of(workstation.small(target="pve-9") + 'zfs_arc_max = "8GiB"\n' + pools, tmp_path)
     certificate = workstation.view_of(workstation.small(target="pve-9") + "custom_certificate = true\n", tmp_path)
+    acme = workstation.view_of(workstation.small(target="pve-9") + BY_DNS + ACCOUNT + EXAMPLE_CA + PLUGIN, tmp_path)
     for view in (
+        acme,
         certificate,
         sdn,
         disks,

@@ -124,6 +124,7 @@ def test_all_of_them(member: Nodes) -> None:
             member.call("pve1", "secret", thing, "--password-fd", "0", stdin="s3cret\n").expect(0)
             given = "s3cret" if "chat" not in thing else "secret name=key,value=czNjcmV0\n"
             assert given in box.read(f"/etc/pve/{file}")
+    member.call("pve1", "secret", "acme/zone", "--data-file", "/dev/stdin", stdin="TOKEN=s3cret\n").expect(0)
     assert box.run("grep -rl -e s3cret -e czNjcmV0 /var/log /var/lib/pvegen /var/lib/standin").stdout == ""
     assert member.apply("pve1").expect(0).changes == later + 1
     box.forget_calls()
@@ -133,12 +134,10 @@ def test_all_of_them(member: Nodes) -> None:
 
     # What no table describes is named.
     box.put("/etc/pve/sdn/fabrics.cfg", "openfabric_fabric: core\n\tip_prefix 10.1.0.0/24\n")
-    box.put("/etc/pve/priv/acme/plugins.cfg", "dns: cloud\n\tapi cf\n\tdata c2VjcmV0\n")
     box.put("/etc/pve/nodes/pve1/config", "wakeonlan: 02:ab:cd:00:00:09\n")
     others = parse_facts("pve1", box.run(PROBE).check().stdout.encode()).lines["other"]
     assert others == [
         "/etc/pve/sdn/fabrics.cfg core",
-        "/etc/pve/priv/acme/plugins.cfg cloud",
         "/etc/pve/local/config wakeonlan",
     ]
 

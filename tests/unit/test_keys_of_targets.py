@@ -16,6 +16,7 @@ import pytest
 
 from pvegen import targets
 from pvegen.describe.load import load_description
+from pvegen.describe.model.acme import AcmeDomain, NodeAcme
 from pvegen.describe.model.ceph import Ceph, CephFs, CephPool
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
@@ -24,7 +25,7 @@ from pvegen.describe.model.install import Install
 from pvegen.describe.model.lookup import list_tables
 from pvegen.describe.model.node import Node
 from pvegen.describe.model.packages import Packages
-from pvegen.pve import disks
+from pvegen.pve import acme, disks
 from pvegen.pve.storage import CEPH_MADE_SINCE
 from pvegen.pve.versions import target_lacks_feature
 from pvegen.targets import Target
@@ -61,6 +62,7 @@ CEPH = "\n".join([
     'metadata_servers = ["pve1"]', "[[ceph.fs]]", 'name = "cephfs"',
     "[[ceph.pool]]", *(f"{name} = {key.example}" for name, key in CephPool.KEYS.items()),
 ])  # fmt: skip
+ACME = "\n".join(f"{name} = {key.example}" for name, key in NodeAcme.KEYS.items())
 
 
 def format_example_table(kind: type[Table]) -> str:
@@ -109,6 +111,18 @@ ASKED = {
         for kind in (Zfs, LvmThin, Directory)
         for name in kind.KEYS
     },
+    **{
+        f"nodeacme.{name}": [
+            Asked('joins = "pve1"', f"[node.acme] {HERE}\n{ACME}", "PVE606", lambda one: not target_lacks_feature(one, acme.SINCE))
+        ]
+        for name in NodeAcme.KEYS
+    },
+    **{
+        f"acmedomain.{name}": [
+            Asked('joins = "pve1"', format_example_table(AcmeDomain), "PVE606", lambda one: not target_lacks_feature(one, acme.PLUGINS_SINCE))
+        ]
+        for name in AcmeDomain.KEYS
+    },
     # Answers of Proxmox VE's installer.
     **{
         f"install.{name}": [
@@ -154,7 +168,7 @@ def errors(folder: Path, text: str) -> list[tuple[str, str]]:
 # What belongs to the whole cluster depends on types and versions of its own: test_storages.py and its like.
 OF_CLUSTER = {
     "storage", "realm", "role", "group", "user", "token", "pool", "acl", "datacenter", "backup", "firewall",
-    "mapping", "metrics", "notifications", "ha", "replication", "sdn",
+    "mapping", "metrics", "notifications", "ha", "replication", "sdn", "acme",
 }  # fmt: skip
 
 

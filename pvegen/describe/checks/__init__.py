@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pvegen.describe.checks import (
     access,
+    acme,
     addresses,
     ceph,
     certificate,
@@ -59,6 +60,7 @@ _CHECKS = (
     ceph.check_ceph,
     collections.check_cluster_objects,
     sdn.check_sdn,
+    acme.check_acme,
 )
 
 

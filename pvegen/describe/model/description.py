@@ -10,6 +10,7 @@ from typing import Any
 
 from pvegen.describe.model import kinds
 from pvegen.describe.model.access import Acl, Group, Pool, Realm, Role, Token, User
+from pvegen.describe.model.acme import Acme
 from pvegen.describe.model.ceph import Ceph
 from pvegen.describe.model.collections import declare_cluster_object_tables as collection
 from pvegen.describe.model.declarations import Table, declare_table, declare_table_array, declare_toml_key
@@ -266,3 +267,4 @@ class Description(Table):
     ha: Any = collection("ha", "High availability: guests that the cluster keeps running.")
     replication: Any = collection("replication")
     sdn: Any = collection("sdn", "Software-defined networks, for guests.")
+    acme: Acme = declare_table(Acme, "ACME accounts and DNS plugins, for the certificates of the web interface.")

@@ -6,6 +6,7 @@ import ipaddress
 from typing import Any
 
 from pvegen.describe.model import kinds, kinds_cluster
+from pvegen.describe.model.acme import AcmeDomain, NodeAcme
 from pvegen.describe.model.declarations import Table, declare_table, declare_table_array, declare_toml_key
 from pvegen.describe.model.disks import ARC_SIZE, Directory, LvmThin, Zfs
 from pvegen.describe.model.install import Install
@@ -189,4 +190,8 @@ class Node(Table):
     zfs: tuple[Zfs, ...] = declare_table_array(Zfs, "ZFS pools on this node's own disks.")
     lvmthin: tuple[LvmThin, ...] = declare_table_array(LvmThin, "LVM thin pools on this node's own disks.")
     directory: tuple[Directory, ...] = declare_table_array(Directory, "Directory storages on this node's own disks.")
+    acme: NodeAcme = declare_table(NodeAcme, "This node's ACME account, and its domains for the http-01 challenge.")
+    acmedomain: tuple[AcmeDomain, ...] = declare_table_array(
+        AcmeDomain, "Further domains of this node's ACME certificate, each with its own plugin; at most six."
+    )
     install: Install = declare_table(Install, "Installer settings for this node, which override those in `[install]`.")

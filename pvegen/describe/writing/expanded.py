@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from pvegen import catalogue
+from pvegen.describe.derivation.acme import list_acme_domains
 from pvegen.describe.derivation.interface_view import Interface
 from pvegen.describe.derivation.local_pools import POOL_KINDS
 from pvegen.describe.derivation.network import MAIN_BRIDGE_KEYS, list_static_routes
@@ -155,6 +156,10 @@ def _expand_node(expanded: ExpandedDescription, view: View, node: NodeView) -> d
     ]:
         data["route"] = found
     data |= {kind: _dump_explicit_values(pools) for kind in POOL_KINDS if (pools := getattr(node.node, kind))}
+    if list_acme_domains(node.node):
+        data["acme"] = _dump_scalar_values(node.node.acme)
+    if node.node.acmedomain:
+        data["acmedomain"] = _dump_explicit_values(node.node.acmedomain)
     if node.node.install and (install := _dump_scalar_values(node.node.install)):
         data["install"] = install
     return data

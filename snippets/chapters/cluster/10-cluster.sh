@@ -13,7 +13,7 @@ stop_without_quorum() {
 made_by() {
     maker=$1 makes=''
     described=' storage/local realm/pam realm/pve user/root@pam notifications.cfg/mail-to-root '
-    described=$described'notifications.cfg/default-matcher ' # built into Proxmox VE
+    described=$described'notifications.cfg/default-matcher priv/acme/plugins.cfg/standalone ' # built into Proxmox VE
     if [ "$node" = "$maker" ] || [ "$only" = "$step" ]; then makes=yes; fi
 }
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 
-from . import command, datacenter, firewall, localdisks, objects, sections
+from . import acme, command, datacenter, firewall, localdisks, objects, sections
 from .settings import die
 from .usercfg import Users
 
@@ -110,6 +110,8 @@ CALLS: dict[tuple[str, str], Callable[[str, list[str]], None]] = {
     ("set", "/cluster/options"): datacenter.set_options,
     ("create", "/cluster/backup"): datacenter.new_job,
     ("set", "/cluster/backup/"): datacenter.set_job,
+    ("get", "/cluster/acme/meta"): acme.print_meta,
+    ("create", "/cluster/acme/account"): acme.register_account,
     ("set", "/cluster/sdn"): objects.reload,
     ("create", "/nodes/"): localdisks.create_pool,
     ("set", "/nodes/"): objects.reload_node,

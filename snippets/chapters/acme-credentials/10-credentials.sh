@@ -1,0 +1,49 @@
+# ---------------------------------------------------------------------------
+# The credentials of ACME DNS plugins. They are read from a file, and reach Proxmox VE on standard input.
+# CHAPTER acme-credentials {{ digest }}
+
+data_file=''
+
+# option_data_file FILE: parses --data-file, the file with the credentials of a DNS plugin.
+option_data_file() {
+    read_path_option "$1" && data_file=$option_path
+}
+
+# want_acme_credentials ID: ensures that the DNS plugin has credentials. Only "secret acme/ID" sets them.
+want_acme_credentials() {
+    thing=acme/$1
+    secret_do="sh $again secret $thing --data-file FILE"
+    if [ "$phase ${secret:-}" = "need $thing" ]; then need_acme_credentials "$1"; fi
+    if [ "$phase" = need ] || ! in_its_cluster "$thing"; then return 0; fi
+    actual=''
+    if [ "${secret:-}" = "$thing" ] && ! has_acme_credentials "$1"; then
+        stop_without_quorum
+        differs {{ m("acme.credentials", id=v("$1")) }} {{ m("secret.set") }} '' set_acme_credentials "$1"
+    elif has_acme_plugin_option "$1" data; then
+        same {{ m("acme.credentials", id=v("$1")) }}
+    elif is_made_here; then
+        leave_to_people {{ fault("acme.no_credentials", id=v("$1")) }} \
+            "$thing" {{ m("unit.to_run", command=v("$secret_do")) }} {{ m("acme.credentials_do", command=v("$secret_do")) }} false
+    fi
+}
+
+# need_acme_credentials ID: reads --data-file into $file_text. Requires that it has only lines that the plugin can use
+# (_load_plugin_config in proxmox-acme), and that the plugin exists.
+need_acme_credentials() {
+    if [ -z "$data_file" ]; then
+        need_failed {{ fault("acme.no_file") }} {{ m("acme.credentials_do", command=v("$secret_do")) }}
+    elif ! read_secret_file "$data_file"; then
+        need_failed "$wrong" "$wrong_do"
+    elif data_line=$(printf '%s\n' "$file_text" | grep -a -n -v -E -e '^([A-Za-z_][A-Za-z0-9_]*=.*)?$' | cut -d : -f 1 | grep -m 1 .); then
+        need_failed {{ fault("acme.bad_line", file=v("$data_file"), line=v("$data_line")) }} \
+            {{ m("acme.credentials_do", command=v("$secret_do")) }}
+    fi
+    need {{ check("acme.plugin", id=v("$1")) }} {{ m("acme.objects_do", maker=v("$maker")) }} has_acme_plugin_option "$1" type
+}
+
+# has_acme_credentials ID: returns whether the plugin's credentials are $file_text. They are stored in base64url
+# (encode_value in PVE::ACME::Challenge).
+has_acme_credentials() {
+    [ "$(cluster_values "priv/acme/plugins.cfg/$1" data | tr -d '=\n' | sha256sum)" = \
+        "$(printf '%s\n' "$file_text" | base64 | tr -d '=\n' | tr '+/' '\055_' | sha256sum)" ]
+}

@@ -1,0 +1,11 @@
+# --- Changing a node's ACME settings
+
+# set_acme_domains: writes $acme_lines to the node's configuration. It first records the present certificate as an
+# ordered one, because that will no longer name the stored domains.
+set_acme_domains() {
+    stop_without_quorum
+    if [ -e "$web_certificate" ]; then save "$state_dir/acme-certificate" "$(print_fingerprint <"$web_certificate")"; fi
+    with_acme_options run "$thing" pvenode config set
+    stored_settings=$(normalize_acme_settings <"$(existing /etc/pve/local/config)")
+    [ "$stored_settings" = "$acme_settings" ]
+}

@@ -1,0 +1,207 @@
+"""What the workstation does with ACME: errors, the script's contents, `show`, `diff`, the runbook and `import`."""
+
+from __future__ import annotations
+
+import random
+import re
+import subprocess
+import tomllib
+from pathlib import Path
+from typing import Any
+
+import pytest
+import workstation
+from diff_support import compared
+from runbook_support import made, markdown, section
+from scripts.acme_support import ACCOUNT, BY_DNS, BY_HTTP, DIRECTORY, EXAMPLE_CA, PLUGIN, format_ca, make_certificate
+from scripts.support import build
+
+from pvegen.describe.load import load_description_text
+from pvegen.describe.model.acme import CERTIFICATE
+from pvegen.describe.model.kinds import is_valid_for_value_type
+from pvegen.describe.writing.expanded import expand_description
+from pvegen.probe.acme import import_acme, parse_node_settings
+from pvegen.probe.facts import Facts
+from pvegen.shell.call_graph import split_functions
+
+FIREWALL = '[firewall]\nmanagement = ["10.0.0.0/24"]\n'
+
+
+def describe(second: str = "", tables: str = ACCOUNT + PLUGIN, target: str = "pve-9") -> str:
+    """Returns a description of two nodes, with these lines for the second one and these cluster-wide tables."""
+    return workstation.small(target=target, nodes=("pve1", "pve2")) + second + tables
+
+
+def format_entries(count: int) -> str:
+    return "".join(BY_DNS.replace("web.", f"web{number}.") for number in range(count))
+
+
+@pytest.mark.parametrize(
+    ("text", "codes"),
+    [
+        (describe(BY_HTTP + format_entries(6), ACCOUNT + EXAMPLE_CA + PLUGIN), []),
+        (describe(format_entries(7)), ["PVE896"]),
+        (describe("custom_certificate = true\n" + BY_DNS), ["PVE888"]),
+        (describe(BY_HTTP.replace("pve1.", "*.")), ["PVE889"]),
+        (describe(BY_HTTP.replace(".example.org", "")), ["PVE889"]),
+        (describe(tables=ACCOUNT.replace("https:", "http:")), ["PVE890"]),
+        (describe(tables=ACCOUNT.replace("//", "//user:word@")), ["PVE890"]),
+        (describe(tables=ACCOUNT.replace("8443", "84430")), ["PVE890"]),
+        (describe(tables=ACCOUNT + 'tos_url = "yes"\n'), ["PVE891"]),
+        (describe(tables=ACCOUNT + 'ca = "/root/ca.pem"\n'), ["PVE892"]),
+        (describe(tables=ACCOUNT + EXAMPLE_CA.replace("CERTIFICATE", "PRIVATE KEY")), ["PVE131"]),
+        (describe(tables=PLUGIN.replace("zone", "standalone")), ["PVE893"]),
+        (describe(tables=PLUGIN + 'data = "CF_Token=x"\n'), ["PVE134"]),
+        (describe(tables=ACCOUNT + 'eab-hmac-key = "x"\n'), ["PVE134"]),
+        (describe('acme.account = "other"\n'), ["PVE894"]),
+        (describe(BY_HTTP.replace("pve1", "WEB") + BY_DNS), ["PVE895"]),
+        (describe(BY_DNS.replace('plugin = "zone"', 'alias = "a.example.net"')), ["PVE897"]),
+        (describe(tables=ACCOUNT + ACCOUNT), ["PVE626"]),
+        (describe(tables='[[acme.account]]\nname = "default"\n'), ["PVE988"]),
+        (describe(BY_DNS, ""), ["PVE951", "PVE951"]),
+        (describe(BY_HTTP, ACCOUNT, "alt-p8"), ["PVE606", "PVE606"]),
+    ],
+    ids=lambda value: "-".join(value) or "valid" if isinstance(value, list) else "",
+)
+def test_errors_at_build_time(text: str, codes: list[str]) -> None:
+    assert [one.code for one in load_description_text("cluster.toml", text).mistakes if one.code != "PVE901"] == codes
+
+
+def test_a_ca_may_be_indented_but_not_incomplete(tmp_path: Path) -> None:
+    pem, _ = make_certificate(tmp_path)
+    lines = pem.splitlines()
+    assert CERTIFICATE.parse("".join(f"  {line}\r\n" for line in lines)) == pem
+    for number in range(len(lines)):
+        assert not is_valid_for_value_type(CERTIFICATE, "\n".join(lines[:number] + lines[number + 1 :])), number
+    assert not is_valid_for_value_type(CERTIFICATE, pem + pem)
+    chance = random.Random(1)
+    for _ in range(500):
+        at = chance.randrange(len(pem))
+        damaged = pem[:at] + "".join(chance.choices("A/+=\n\x00я'$", k=chance.randrange(5))) + pem[at + 4 :]
+        if is_valid_for_value_type(CERTIFICATE, damaged):
+            assert re.fullmatch(r"[A-Za-z0-9+/=\n -]+", CERTIFICATE.parse(damaged))
+
+
+@pytest.mark.parametrize(
+    ("second", "tables", "shared", "own"),
+    [
+        ("", "", set(), set()),
+        ("", ACCOUNT + EXAMPLE_CA, {"acme", "acme-accounts", "acme-ca"}, set()),
+        ("", PLUGIN, {"acme", "acme-credentials"}, set()),
+        (BY_HTTP, ACCOUNT, {"acme", "acme-accounts"}, {"acme-domains", "acme-orders"}),
+        (BY_HTTP + "acme.order = false\n", ACCOUNT, {"acme", "acme-accounts"}, {"acme-domains"}),
+    ],
+    ids=["none", "account", "plugin", "order", "domains"],
+)
+def test_a_script_has_only_the_code_that_it_uses(second: str, tables: str, shared: set[str], own: set[str]) -> None:
+    scripts = build(describe(second, tables))
+    found = {node: set(re.findall(r"(?m)^# CHAPTER (acme\S*)", text)) for node, text in scripts.items()}
+    assert found == {"pve1": shared, "pve2": shared | own}
+    assert ("--data-file" in scripts["pve1"]) == (tables == PLUGIN)
+
+
+@pytest.mark.parametrize(
+    ("second", "allow", "rules"),
+    [
+        (BY_DNS, "[]", []),
+        (BY_HTTP, "[]", ["-p tcp -dport 80"]),
+        (BY_DNS.replace('plugin = "zone"', ""), '["80/udp"]', ["-p tcp -dport 80", "-p udp -dport 80"]),
+        (BY_HTTP, '["80/tcp from 10.0.0.5/32"]', ["-source 10.0.0.5 -p tcp -dport 80"]),
+    ],
+)
+def test_the_firewall_lets_the_http_challenge_in(second: str, allow: str, rules: list[str]) -> None:
+    script = build(describe(second, f"{ACCOUNT}{PLUGIN}{FIREWALL}allow = {allow}\n"))["pve1"]
+    assert re.findall(r"'IN ACCEPT ([^']* 80)'", script) == rules
+
+
+def test_show_has_all_acme_tables(tmp_path: Path) -> None:
+    shown = expand_description(workstation.view_of(describe(BY_HTTP + BY_DNS), tmp_path)).data
+    assert shown["acme"] == tomllib.loads(ACCOUNT + PLUGIN)["acme"]
+    assert shown["node"][1]["acme"] == {"account": "default", "domains": ["pve1.example.org"], "order": True}
+    assert shown["node"][1]["acmedomain"] == [{"domain": "web.example.org", "plugin": "zone"}]
+    assert "acme" not in shown["node"][0]
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "risk", "run"),
+    [
+        (describe(), describe(BY_HTTP), "acme_order", ["pve2"]),
+        (describe(BY_HTTP + BY_DNS), describe(BY_HTTP), "acme_order", ["pve2"]),
+        (describe(BY_DNS), describe(), "left", []),
+        (describe(BY_HTTP), describe(BY_HTTP + "acme.order = false\n"), "left", []),
+        (describe(), describe(tables=ACCOUNT + EXAMPLE_CA + PLUGIN), "trusted_ca", ["pve1", "pve2"]),
+        (describe(tables=ACCOUNT + EXAMPLE_CA), describe(tables=ACCOUNT), "left", []),
+        (describe(), describe().replace("ops@", "it@"), "shared", ["pve1", "pve2"]),
+        (describe(), describe().replace("/directory", "/other"), "acme_directory", ["pve1", "pve2"]),
+    ],
+    ids=lambda value: value if isinstance(value, str) and "\n" not in value else "",
+)
+def test_diff_gives_each_change_its_risk(tmp_path: Path, old: str, new: str, risk: str, run: list[str]) -> None:
+    comparison = compared(workstation.view_of(old, tmp_path), workstation.view_of(new, tmp_path))
+    assert ([change.risk for change in comparison.changes], comparison.run) == ([risk], run)
+
+
+def test_the_runbook_sets_the_credentials_before_the_first_order(tmp_path: Path) -> None:
+    text = workstation.small(target="pve-9", nodes=["pve1"]) + BY_HTTP + BY_DNS + ACCOUNT + PLUGIN
+    runbook = markdown(made(workstation.view_of(text, tmp_path)))
+    commands = re.findall(r"sh pve1.sh ((?:apply|secret|verify)[^`]*)`", section(runbook, "Procedure"))
+    assert commands == ["apply", "secret acme/zone --data-file zone.env", "apply --only acme-certificate", "verify"]
+    assert all(word in section(runbook, "Ports to open") for word in ("`tcp 80`", "`tcp 8443`", "`ca.example.org`"))
+    assert "ca.example.org:8443/directory, ops@example.org" in section(runbook, "Cluster-wide settings")
+
+
+def run_import(*lines: str) -> tuple[dict[str, Any], str]:
+    facts = Facts("pve1")
+    facts.lines["acme"] = list(lines)
+    data: dict[str, Any] = {"node": [{}]}
+    return data, str(import_acme([facts], data))
+
+
+@pytest.mark.parametrize(
+    ("name", "is_ordered"), [("*.example.org", True), ("A.example.org", True), ("example.org", False)]
+)
+def test_import_orders_only_for_a_node_that_has_its_certificate(name: str, is_ordered: bool) -> None:
+    data, _ = run_import("config acme: domains=a.example.org", f"name {name}")
+    assert data["node"][0]["acme"].get("order", True) == is_ordered
+
+
+@pytest.mark.parametrize("line", ["acme: account=other", "acme: domains=a.example.org;*.example.org"])
+def test_import_leaves_settings_that_it_cannot_describe_completely(line: str) -> None:
+    data, notes = run_import(f"config {line}")
+    assert data == {"node": [{}]} and line in notes
+
+
+def test_import_reads_an_account(tmp_path: Path) -> None:
+    pem, _ = make_certificate(tmp_path)
+    account = ["account default", "account default mailto ops@example.org", f"account default directory {DIRECTORY}"]
+    assert "must trust" in run_import(*account)[1]
+    data, _ = run_import(*account, *(f"ca default {line}" for line in pem.splitlines()))
+    assert data["acme"] == tomllib.loads(ACCOUNT + format_ca(pem.strip()))["acme"]
+
+
+def generate_node_config(chance: random.Random) -> list[str]:
+    """Returns ACME options in any of the spellings that Proxmox VE reads."""
+    names = [chance.choice([str.lower, str.upper])(f"n{number}.example.org") for number in range(9)]
+    main = [
+        chance.choice(["", "account=default", "account=other"]),
+        f"domains={';'.join(names[6 : chance.randint(7, 9)])}",
+    ]
+    options = {"acme": main} if chance.random() < 0.7 else {}
+    for number in chance.sample(range(6), chance.randint(1, 6)):
+        plugin = chance.choice(["", "plugin=standalone", "plugin=zone"])
+        alias = chance.choice(["", "alias=_A.example.net"])
+        options[f"acmedomain{number}"] = [chance.choice(["", "domain="]) + names[number], plugin, alias]
+    return [f"{key}: {','.join(filter(None, chance.sample(parts, len(parts))))}" for key, parts in options.items()]
+
+
+def test_the_script_and_the_import_read_a_node_config_alike() -> None:
+    function = dict(split_functions(build(describe(BY_HTTP))["pve2"]))["normalize_acme_settings"]
+    for seed in range(40):
+        lines = generate_node_config(random.Random(seed))
+        tables = parse_node_settings(lines) or {}
+        main = tables.get("acme", {})
+        entries = [*({"domain": domain} for domain in main.get("domains", ())), *tables["acmedomain"]]
+        wanted = [",".join(f"{key}={value}" for key, value in entry.items()) for entry in entries]
+        words = ["sh", "-c", f"{function}\nnormalize_acme_settings"]
+        found = subprocess.run(words, input="\n".join(lines), capture_output=True, text=True, check=True).stdout
+        assert sorted(found.split()) == sorted([f"account={main.get('account', 'default')}", *wanted]), seed
