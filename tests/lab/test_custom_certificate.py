@@ -10,7 +10,7 @@ from scripts import support
 from scripts.certificate_support import CUSTOM, PEM, RSA, Authority, Pair, find_leaks, install, list_served_certificates
 from scripts.import_cluster_support import PROBE
 from scripts.join_api_support import BY_API, fingerprint, join
-from scripts.nodes import PASSWORD, bail
+from scripts.nodes import PASSWORD
 from scripts.workstation import Desk
 
 from pvegen.describe.writing.commented_toml import dump_commented_toml
@@ -24,7 +24,6 @@ from .descriptions import PVE, description
 
 pytestmark = [pytest.mark.lab, pytest.mark.real]
 
-WEAK_RSA = ("-algorithm", "RSA", "-pkeyopt", "rsa_keygen_bits:1024")
 # Makes the next reload of pveproxy fail.
 BROKEN_RELOAD = """
 mkdir -p /run/systemd/system/pveproxy.service.d
@@ -38,7 +37,7 @@ def install_on(nodes: Lab, name: str, pair: Pair) -> support.Run:
 
 
 def check_installation_and_renewal(nodes: Lab, authority: Authority) -> list[Pair]:
-    """Installs two certificates on pve1, one after the other, and returns them. Two failures lie between them."""
+    """Installs two certificates on pve1, one after the other, and returns them. A failed reload lies between them."""
     node = nodes["pve1"]
     assert "secret certificate --cert-file" in nodes.apply("pve1").expect(0).stdout
     assert nodes.verify("pve1").expect(1).failures == ["pve1 is waiting for its custom certificate"]
@@ -47,8 +46,6 @@ def check_installation_and_renewal(nodes: Lab, authority: Authority) -> list[Pai
     assert install_on(nodes, "pve1", first).expect(0).changes == 0
     assert list_served_certificates(node) == first.pem
 
-    weak = install_on(nodes, "pve1", authority.issue(kind=WEAK_RSA)).expect(1)
-    assert "Proxmox VE did not install" in bail(weak) and "The previous certificate is in use again" in weak.stdout
     node.run(BROKEN_RELOAD).check()
     assert "The previous certificate is in use again" in install_on(nodes, "pve1", second).expect(1).stdout
     assert list_served_certificates(node) == node.read(PEM) == first.pem
@@ -59,6 +56,22 @@ def check_installation_and_renewal(nodes: Lab, authority: Authority) -> list[Pai
     assert {list_served_certificates(node) for _ in range(10)} == {second.pem}, "old workers still answer"
     assert fingerprint(nodes) == second.fingerprint
     return [first, second]
+
+
+def test_files_that_do_not_match_are_named_and_repaired(lab: MakeLab, tmp_path: Path) -> None:
+    """A power cut between the two writes of pvenode leaves the new certificate with the old key."""
+    authority = Authority(tmp_path)
+    nodes = lab(description(PVE, [CUSTOM]))
+    node, old, new = nodes["pve1"], authority.issue(), authority.issue()
+    nodes.apply("pve1").expect(0)
+    install_on(nodes, "pve1", old).expect(0)
+    node.run(f"cat >{PEM}", stdin=new.pem).check()
+    node.reboot()
+    assert "pve1 needs a new custom certificate: the key in" in nodes.apply("pve1").expect(1).stdout
+    install_on(nodes, "pve1", new).expect(0)
+    nodes.verify("pve1").expect(0)
+    node.run("pvenode cert delete 1").check()
+    assert nodes.verify("pve1").expect(1).failures == ["pve1 is waiting for its custom certificate"]
 
 
 def test_nodes_join_through_members_with_custom_certificates(lab: MakeLab, tmp_path: Path) -> None:

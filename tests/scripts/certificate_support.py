@@ -25,7 +25,6 @@ database = index
 new_certs_dir = .
 rand_serial = yes
 unique_subject = no
-default_md = sha256
 policy = any
 [any]
 commonName = supplied
@@ -68,16 +67,16 @@ class Authority:
         return self._sign("intermediate", self.root, "basicConstraints=CA:true", EC, days)
 
     def issue(
-        self, name: str = "pve1.example.org", days: tuple[int, int] = (-1, 90), kind: tuple[str, ...] = EC
+        self, name: str = "pve1.example.org", days: tuple[int, int] = (-1, 90), kind: tuple[str, ...] = EC, digest: str = "sha256"
     ) -> Pair:
         """Returns a server certificate from the intermediate CA. DAYS is its validity, relative to now."""
-        return self._sign(name, self.intermediate, f"subjectAltName=DNS:{name}", kind, days)
+        return self._sign(name, self.intermediate, f"subjectAltName=DNS:{name}", kind, days, digest)
 
     def add_chain(self, pair: Pair) -> Pair:
         return Pair(pair.pem + self.intermediate.pem, pair.key)
 
     def _sign(
-        self, name: str, issuer: Pair | None, extension: str, kind: tuple[str, ...], days: tuple[int, int]
+        self, name: str, issuer: Pair | None, extension: str, kind: tuple[str, ...], days: tuple[int, int], digest: str = "sha256"
     ) -> Pair:
         key = run_openssl("genpkey", *kind)
         files = {"key": key, "extensions": extension, "issuer.key": issuer.key if issuer else key}
@@ -88,7 +87,7 @@ class Authority:
         pem = run_openssl(
             *("ca", "-batch", "-notext", "-config", "ca.conf", "-in", "request", "-extfile", "extensions"),
             *("-keyfile", "issuer.key", *(("-cert", "issuer.pem") if issuer else ("-selfsign",))),
-            *("-startdate", start, "-enddate", end),
+            *("-md", digest, "-startdate", start, "-enddate", end),
             folder=self._folder,
         )
         return Pair(pem, key)

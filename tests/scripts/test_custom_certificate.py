@@ -112,6 +112,8 @@ REFUSED: dict[str, tuple[Files, str]] = {
     "expired": (lambda ca, pair: ca.issue(days=(-9, -1)), "expired on"),
     "early": (lambda ca, pair: ca.issue(days=(1, 9)), "is not valid before"),
     "expired-issuer": (lambda ca, pair: (pair.pem + ca.issue_intermediate((-9, -1)).pem, pair.key), "position 2 of"),
+    "short-key": (lambda ca, pair: ca.issue(kind=(*RSA[:-1], "rsa_keygen_bits:1024")), "has a short key"),
+    "sha1": (lambda ca, pair: ca.issue(digest="sha1"), "SHA-1"),
     "encrypted": (lambda ca, pair: (pair.pem, encrypt(pair.key)), "is encrypted"),
     "encrypted-traditional": (lambda ca, pair: (pair.pem, encrypt(pair.key, "-traditional")), "is encrypted"),
     "reversed": (lambda ca, pair: (ca.intermediate.pem + pair.pem, pair.key), "is not the first"),
@@ -257,3 +259,18 @@ def test_a_reinstalled_first_node_recognizes_a_member_by_its_custom_certificate(
         place(nodes["pve2"], authority.issue("pve2.example.org"))
         nodes["pve2"].run("systemctl restart pvedaemon pveproxy").check()
         assert "already in a cluster: pve2" in bail(nodes.apply("pve1").expect(1))
+
+
+def test_backups_of_every_member_leave_out_the_described_keys(authority: Authority) -> None:
+    """pve1 backs up a /etc/pve in which pve2 has a described certificate, and pve1 one that is not described."""
+    described, other = authority.issue("pve2.example.org"), authority.issue()
+    with Nodes(description("alt-p11", ["", CUSTOM])) as nodes:
+        nodes.apply("pve1").expect(0)
+        node = nodes["pve1"]
+        node.run(f"mkdir -p /etc/pve/nodes/pve2 && cat >/etc/pve/nodes/pve2/{KEY.rpartition('/')[2]}", stdin=described.key).check()
+        place(node, other)
+        node.run("systemctl restart pve-cluster pveproxy").check()
+        nodes.apply("pve1").expect(0)
+        node.run(["grep", "-r", "-q", "-F", "-e", described.key_line, "/var/lib/pve-cluster"]).check()
+        assert find_leaks(node, described) == []
+        assert [path.rpartition("/")[2] for path in find_leaks(node, other)] == ["config.db"]

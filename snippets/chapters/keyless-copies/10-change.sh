@@ -17,6 +17,8 @@ copy_database_without_keys() {
             AND parent IN (SELECT inode FROM tree WHERE name IN (${quoted_nodes%,}));
         VACUUM" && cp "$full_copy" "$2"
     set -- "$?"
+    # No copy remains to be examined, so log whether the database is damaged.
+    if [ "$1" != 0 ] && [ -s "$full_copy" ]; then sqlite3 "$full_copy" 'PRAGMA quick_check'; fi
     rm -f "$full_copy" "$full_copy"-*
     return "$1"
 }

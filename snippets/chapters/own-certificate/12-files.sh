@@ -29,7 +29,7 @@ read_certificate_files() {
 }
 
 # judge_given_chain: returns whether $new_chain starts with the certificate of $new_key, continues with the issuer of
-# each certificate, and is valid now. If not, $wrong is the fault and $wrong_do the fix.
+# each certificate, is valid now and is not weak. If not, $wrong is the fault and $wrong_do the fix.
 judge_given_chain() {
     chain_length=$(printf '%s\n' "$new_chain" | grep -c -e '^-----BEGIN ')
     case $(find_key_in_chain) in
@@ -54,7 +54,22 @@ judge_given_chain() {
         fi
         judge_validity "$chain_part" "$chain_source" || return 1
         chain_issuer=$(query_certificate "$chain_part" -issuer_hash)
+        if is_weak_certificate "$chain_part"; then
+            wrong={{ m("certificate.weak", file=v("$chain_source")) }} wrong_do={{ m("certificate.weak_do") }}
+            return 1
+        fi
     done
+}
+
+# is_weak_certificate CERTIFICATE: returns whether OpenSSL's security level 2, which Debian uses, rejects its key or
+# its signature. Proxmox VE 8 would install it, and pveproxy would then fail. A root's own signature does not count.
+is_weak_certificate() {
+    query_certificate "$1" -text | awk '
+        $1 == "Issuer:" || $1 == "Subject:" { field = $1; $1 = ""; name[field] = $0 }
+        /Public Key Algorithm:/ { least = /rsa/ ? 2048 : 224 }
+        /Public-Key: [(]/ && substr($(NF - 1), 2) + 0 < least { is_short = 1 }
+        /Signature Algorithm: .*(md5|sha1|SHA1)/ { is_old = 1 }
+        END { exit !(is_short || is_old && name["Issuer:"] != name["Subject:"]) }'
 }
 
 # find_key_in_chain: prints the position in $new_chain of the first certificate that matches $new_key, if any.
