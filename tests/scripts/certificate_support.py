@@ -67,7 +67,11 @@ class Authority:
         return self._sign("intermediate", self.root, "basicConstraints=CA:true", EC, days)
 
     def issue(
-        self, name: str = "pve1.example.org", days: tuple[int, int] = (-1, 90), kind: tuple[str, ...] = EC, digest: str = "sha256"
+        self,
+        name: str = "pve1.example.org",
+        days: tuple[int, int] = (-1, 90),
+        kind: tuple[str, ...] = EC,
+        digest: str = "sha256",
     ) -> Pair:
         """Returns a server certificate from the intermediate CA. DAYS is its validity, relative to now."""
         return self._sign(name, self.intermediate, f"subjectAltName=DNS:{name}", kind, days, digest)
@@ -76,7 +80,13 @@ class Authority:
         return Pair(pair.pem + self.intermediate.pem, pair.key)
 
     def _sign(
-        self, name: str, issuer: Pair | None, extension: str, kind: tuple[str, ...], days: tuple[int, int], digest: str = "sha256"
+        self,
+        name: str,
+        issuer: Pair | None,
+        extension: str,
+        kind: tuple[str, ...],
+        days: tuple[int, int],
+        digest: str = "sha256",
     ) -> Pair:
         key = run_openssl("genpkey", *kind)
         files = {"key": key, "extensions": extension, "issuer.key": issuer.key if issuer else key}

@@ -267,7 +267,9 @@ def test_backups_of_every_member_leave_out_the_described_keys(authority: Authori
     with Nodes(description("alt-p11", ["", CUSTOM])) as nodes:
         nodes.apply("pve1").expect(0)
         node = nodes["pve1"]
-        node.run(f"mkdir -p /etc/pve/nodes/pve2 && cat >/etc/pve/nodes/pve2/{KEY.rpartition('/')[2]}", stdin=described.key).check()
+        node.run(
+            f"mkdir -p /etc/pve/nodes/pve2 && cat >/etc/pve/nodes/pve2/{KEY.rpartition('/')[2]}", stdin=described.key
+        ).check()
         place(node, other)
         node.run("systemctl restart pve-cluster pveproxy").check()
         nodes.apply("pve1").expect(0)
