@@ -26,6 +26,7 @@ from pvegen.review.baseline import (
     load_built_baseline,
     load_description_at_revision,
 )
+from pvegen.review.ceph import DATA_RISKS
 from pvegen.review.compare import Comparison, compare_clusters
 from pvegen.review.defaults import drop_legacy_defaults
 from pvegen.review.reverts import find_reverted_scripts
@@ -140,7 +141,12 @@ def _write_runbook(
             raise catalogue.make_user_error("review", "no_such_node", node=name)
     target, renderer = known.load(now.description.cluster.target), Renderer(snippets)
     digests = {one.node: read_script_digest(renderer.render_script(one).text) for one in plan_node_scripts(now, target)}
-    files = render_change_runbook(old, now, target, report.compared.run, replaced, digests)
+    pool_risks = [
+        (change.key, catalogue.format_message("review", f"risk_{change.risk}"))
+        for change in report.compared.changes
+        if change.risk in DATA_RISKS
+    ]
+    files = render_change_runbook(old, now, target, report.compared.run, replaced, digests, pool_risks)
     for name, text in files.items():
         file.write_atomically(folder / name, text.encode())
     if SCRIPT not in files:

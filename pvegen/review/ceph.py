@@ -11,6 +11,8 @@ from pvegen.plan import Script
 from pvegen.pve.storage import CEPH_COPIES, CEPH_MIN_COPIES
 
 STEP = "ceph"
+DATA_RISKS = ("ceph_minimum", "ceph_moves", "ceph_copies")
+"""The risks of pool changes that affect stored data. A change runbook repeats them."""
 
 
 def is_ceph_key(path: Path) -> bool:

@@ -275,11 +275,16 @@ def find_differing_lines(old: list[str], new: list[str]) -> dict[int, bool]:
 
 
 def format_key_path(path: Path, description: Description) -> str:
-    """Formats a key path for users, such as node[pve2].vlan[1].id. Tables other than nodes are numbered from 1."""
+    """Formats a key path for users, such as node[pve2].vlan[1].id.
+
+    Tables other than nodes and Ceph pools are numbered from 1.
+    """
     words: list[str] = []
     for i, part in enumerate(path):
         if isinstance(part, int):
             name = description.node[part].name if path[0] == "node" and i == 1 else str(part + 1)
+            if path[:i] == ("ceph", "pool"):
+                name = description.ceph.pool[part].name
             words[-1] += f"[{name}]"
         else:
             words.append(part)

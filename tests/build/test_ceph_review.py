@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import subprocess
+import sys
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
@@ -173,6 +175,15 @@ def test_diff_gives_pool_settings_and_file_systems_their_risk(tmp_path: Path, ol
     comparison = compared(workstation.view_of(old, tmp_path), workstation.view_of(new, tmp_path))
     assert [change.risk for change in comparison.changes if change.effects] == [risk]
     assert comparison.run == ([] if risk == "left" else ["pve1", "pve2", "pve3"])
+
+
+def test_the_change_runbook_repeats_the_risks_of_pool_changes(tmp_path: Path) -> None:
+    (tmp_path / "old.toml").write_text(describe_pool(""))
+    (tmp_path / "new.toml").write_text(describe_pool('size = 2\ndevice_class = "ssd"\npg_autoscale_mode = "off"'))
+    command = [sys.executable, "-m", "pvegen", "diff", "new.toml", "--against", "old.toml", "--runbook", "change"]
+    subprocess.run(command, cwd=tmp_path, capture_output=True, check=True)
+    size, device_class = (line for line in (tmp_path / "change/CHANGE.md").read_text().splitlines() if "risk" in line)
+    assert "`ceph.pool[guests].size`: reduces redundancy" in size and "Ceph moves or copies its data" in device_class
 
 
 def test_the_runbook_lists_pool_settings_with_their_risk(tmp_path: Path) -> None:

@@ -26,7 +26,12 @@ DISKS = (
     + format_pool_table("lvmthin", "fast", "c")
     + format_pool_table("directory", "files", "d")
 )
+CEPH = (
+    '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\nmetadata_servers = ["pve1"]\n[[ceph.pool]]\nname = "fast"\n'
+    'size = 3\n[[ceph.fs]]\nname = "files"\n[[storage]]\nid = "files"\ntype = "cephfs"\n'
+)
 ROLES = {
+    "ceph-pve-9": workstation.small(target="pve-9", nodes=["pve1"]) + CEPH,
     "acme-pve-9": workstation.small(target="pve-9", nodes=["pve1"]) + BY_HTTP + BY_DNS + ACCOUNT + EXAMPLE_CA + PLUGIN,
     "disks-pve-9": workstation.small(target="pve-9", nodes=["pve1"]) + DISKS,
     "single-alt-p8": workstation.small(target="alt-p8", nodes=["pve1"]),

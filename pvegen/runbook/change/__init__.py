@@ -23,7 +23,13 @@ _NETWORK_STEPS = ("bridge", "address")
 
 
 def render_change_runbook(
-    old: View, new: View, target: Target, run: list[str], replaced: Sequence[str], digests: Mapping[str, str]
+    old: View,
+    new: View,
+    target: Target,
+    run: list[str],
+    replaced: Sequence[str],
+    digests: Mapping[str, str],
+    pool_risks: Sequence[tuple[str, str]] = (),
 ) -> dict[str, str]:
     """Render the instructions for changing a running cluster, and return {file name: content}.
 
@@ -31,6 +37,7 @@ def render_change_runbook(
     - `run`: the nodes whose scripts are applied at the end.
     - `replaced`: the nodes that get a new machine.
     - `digests`: the checksum of each node's new script.
+    - `pool_risks`: each change of a Ceph pool that affects its data, as (key, risk text).
     """
     found = list_manual_change_operations(old, new, replaced)
     # Before version 3, corosync reads its links only at startup, so they must be changed manually.
@@ -51,6 +58,7 @@ def render_change_runbook(
         "version": __version__,
         "parts": [(part, steps_by_part.get(id(part), [])) for part in found],
         "run": run,
+        "pool_risks": pool_risks,
         "first": new.nodes[0].name,
         "network_steps": network_steps,
     }
