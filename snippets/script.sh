@@ -78,6 +78,9 @@ root_by_key={{ root_by_key | string }} # this sshd's spelling of "keys only"
 {% if secrets %}
 secret_names={{ secrets | string }}
 {% endif %}
+{% if certified_joiners %}
+certified_joiners={{ certified_joiners | string }} # these get a custom or ACME certificate once they have joined
+{% endif %}
 {% if certificate_nodes %}
 # These members have a custom certificate. Backups of /etc/pve leave out its key.
 certificate_nodes={{ certificate_nodes | string }}

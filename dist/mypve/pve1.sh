@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='043ba5a1956d5836404398936279c649a2c90a5b3e52356ce7666115741aac17'
+digest='0e48a969cc31c80c3c6f96ec0c00b23bf99d13db406a8d61d6b0eaeb74ae3cea'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -403,7 +403,7 @@ need_commands() {
 
 # ---------------------------------------------------------------------------
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
-# CHAPTER creating dd437c436a058f24e8cef705ddcd3bf4f25be3b0fba18dd36b31b9d8ae0b8721
+# CHAPTER creating b328fdc3668f12f18e1c3524cf3151e527cddb61e3ef77ce54735e67fc0a1e34
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
@@ -439,7 +439,7 @@ ask_others() {
 
 # get_remote_cluster_state ADDRESS [NAME]: prints the state of that node: "in" the cluster, "out" of it, "down", or
 # "silent" (unknown). If root cannot log in by key, the certificate decides: a CA that is not this node's and has signed
-# several certificates belongs to a cluster. So does a described custom certificate, which a node gets after its join.
+# several certificates belongs to a cluster. So does a described custom or ACME certificate, which follows the join.
 get_remote_cluster_state() {
     if by_login=$(ssh_to "$1" 'cat /etc/pve/corosync.conf /etc/corosync/corosync.conf; :' 2>&1); then
         case $by_login in *"cluster_name: $cluster$line_break"*) echo in ;; *) echo out ;; esac
@@ -453,7 +453,7 @@ get_remote_cluster_state() {
         # A clone has the same CA, but so does a cluster that this node was removed from.
         *'PVE Cluster Manager CA'*" ${own_authority:-none} "*) echo silent ;;
         *'PVE Cluster Manager CA'*) echo in ;;
-        issuer=*) if is_word "${2:-}" "${certificate_nodes:-}"; then echo in; else echo silent; fi ;;
+        issuer=*) if is_word "${2:-}" "${certified_joiners:-}"; then echo in; else echo silent; fi ;;
         *'connect to host'*) echo down ;;
         *) echo silent ;;
     esac

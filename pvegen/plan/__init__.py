@@ -96,6 +96,7 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
         "has_acme_plugins": bool(plugin_secrets),
         "has_object_secrets": bool(object_secrets),
         "has_custom_certificate": bool(custom_certificate),
+        "certified_joiners": " ".join(certificate.list_joiners_with_certificates(view)) if node.creates else "",
         "certificate_nodes": " ".join(certificate.list_certificate_nodes(view)),
         "watches": bool(watches),
         "others": " ".join(f"{other.name}={other.host or other.name}" for other in view.nodes if other is not node),

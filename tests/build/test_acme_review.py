@@ -125,9 +125,10 @@ def test_show_has_all_acme_tables(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("old", "new", "risk", "run"),
     [
-        (describe(), describe(BY_HTTP), "acme_order", ["pve2"]),
+        # The first node's script lists the joining nodes that have ACME domains, to recognize an existing cluster.
+        (describe(), describe(BY_HTTP), "acme_order", ["pve1", "pve2"]),
         (describe(BY_HTTP + BY_DNS), describe(BY_HTTP), "acme_order", ["pve2"]),
-        (describe(BY_DNS), describe(), "left", []),
+        (describe(BY_DNS), describe(), "left", ["pve1"]),
         (describe(BY_HTTP), describe(BY_HTTP + "acme.order = false\n"), "left", []),
         (describe(), describe(tables=ACCOUNT + EXAMPLE_CA + PLUGIN), "trusted_ca", ["pve1", "pve2"]),
         (describe(tables=ACCOUNT + EXAMPLE_CA), describe(tables=ACCOUNT), "left", []),

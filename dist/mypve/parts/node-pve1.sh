@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='043ba5a1956d5836404398936279c649a2c90a5b3e52356ce7666115741aac17'
+digest='0e48a969cc31c80c3c6f96ec0c00b23bf99d13db406a8d61d6b0eaeb74ae3cea'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

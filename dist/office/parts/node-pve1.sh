@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='bf8ac5ec916a098309c49daca97b6874605f013d535f22acc91f109b3ecc1d80'
+digest='4d2c20d5ab8966b12806505b6069306dbfa1f3f2ea0217f690e6edb2c698978f'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

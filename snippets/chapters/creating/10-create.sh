@@ -36,7 +36,7 @@ ask_others() {
 
 # get_remote_cluster_state ADDRESS [NAME]: prints the state of that node: "in" the cluster, "out" of it, "down", or
 # "silent" (unknown). If root cannot log in by key, the certificate decides: a CA that is not this node's and has signed
-# several certificates belongs to a cluster. So does a described custom certificate, which a node gets after its join.
+# several certificates belongs to a cluster. So does a described custom or ACME certificate, which follows the join.
 get_remote_cluster_state() {
     if by_login=$(ssh_to "$1" 'cat /etc/pve/corosync.conf /etc/corosync/corosync.conf; :' 2>&1); then
         case $by_login in *"cluster_name: $cluster$line_break"*) echo in ;; *) echo out ;; esac
@@ -50,7 +50,7 @@ get_remote_cluster_state() {
         # A clone has the same CA, but so does a cluster that this node was removed from.
         *'PVE Cluster Manager CA'*" ${own_authority:-none} "*) echo silent ;;
         *'PVE Cluster Manager CA'*) echo in ;;
-        issuer=*) if is_word "${2:-}" "${certificate_nodes:-}"; then echo in; else echo silent; fi ;;
+        issuer=*) if is_word "${2:-}" "${certified_joiners:-}"; then echo in; else echo silent; fi ;;
         *'connect to host'*) echo down ;;
         *) echo silent ;;
     esac

@@ -41,20 +41,20 @@ wait_for_certificate() {
 need_certificate_files() {
     if [ "$secret" != certificate ] && [ -z "$cert_file$key_file" ]; then return 0; fi
     if [ "$secret" != certificate ] || [ -z "$cert_file" ] || [ -z "$key_file" ]; then
-        need_failed {{ m("certificate.usage") }} {{ m("certificate.usage_do", command=v("$install_command")) }}
+        need_failed {{ fault("certificate.usage") }} {{ m("certificate.usage_do", command=v("$install_command")) }}
         return 0
     fi
     call_typed="secret certificate $(as_typed --cert-file "$cert_file" --key-file "$key_file")"
     need_commands pvenode
     if is_word join "$step_names" && ! is_member; then
-        need_failed {{ m("certificate.not_joined", node=v("$node")) }} {{ m("certificate.not_joined_do", again=v("$again")) }}
+        need_failed {{ fault("certificate.not_joined", node=v("$node")) }} {{ m("certificate.not_joined_do", again=v("$again")) }}
     else
         stop_without_quorum
     fi
     web_key=$(get_web_key_path)
     case $web_key in
         /etc/pve/local/pveproxy-ssl.key | "/etc/pve/nodes/$node/pveproxy-ssl.key") ;;
-        *) need_failed {{ m("certificate.key_elsewhere", file=v("$web_key")) }} {{ m("certificate.key_elsewhere_do") }} ;;
+        *) need_failed {{ fault("certificate.key_elsewhere", file=v("$web_key")) }} {{ m("certificate.key_elsewhere_do") }} ;;
     esac
     if read_certificate_files && judge_given_chain; then
         point ok "$step: "{{ m("certificate.usable", file=v("$cert_file")) }}
