@@ -63,7 +63,7 @@ require_ceph_can_spare_node() {
     metadata_servers=$(query_ceph node ls | select_value "/mds/$here/[0-9]*")
     # The node that was updated before this one needs some seconds to provide its standby again.
     if [ -n "$metadata_servers" ] && ! wait_for 30 'a standby metadata server' can_stop_metadata_servers; then
-        refuse "CephFS would be unavailable without this node, because no other node has a standby metadata server. Start one, or add one: pveceph mds create"
+        refuse "CephFS needs this node: no other node has a standby metadata server. Start one, or: pveceph mds create"
     fi
 }
 
