@@ -23,6 +23,7 @@ pytestmark = pytest.mark.sandbox
 
 ALONE = {system: support.ONE.format(target=system) for system in support.TEXTS}
 SECRET = "kept-secret-5417"
+KEY_MARK = "PRIVATE KEY-----\n"  # A whole PEM line: scripts contain patterns that look for one.
 
 # Odd contents -----------------------------------------------------------------------------------------------------
 
@@ -256,7 +257,7 @@ class Watch:
             for name in ("cmdline", "environ"):
                 with open(f"/proc/{process}/{name}", "rb") as file:
                     text = file.read()
-                if SECRET.encode() in text or b"PRIVATE KEY" in text:
+                if SECRET.encode() in text or KEY_MARK.encode() in text:
                     self.seen.add(f"{name}: {text!r}")
         except OSError:
             return
@@ -271,7 +272,7 @@ class Watch:
                 continue
             if SECRET in entry.text:
                 self.seen.add(f"{path} holds the password")
-            if "PRIVATE KEY" in entry.text and (entry.mode & 0o077 or not path.startswith("/root/.ssh/")):
+            if KEY_MARK in entry.text and (entry.mode & 0o077 or not path.startswith("/root/.ssh/")):
                 self.seen.add(f"{path} is a private key of mode {entry.mode:o}")
 
 
@@ -300,6 +301,6 @@ def test_a_join_by_password_lets_nothing_out() -> None:
                     and isinstance(entry.content, bytes)
                 ):
                     assert SECRET.encode() not in entry.content, path
-                    if b"PRIVATE KEY" in entry.content:
+                    if KEY_MARK.encode() in entry.content:
                         assert entry.mode & 0o007 == 0, (path, oct(entry.mode))
-        assert all(SECRET not in text and "PRIVATE KEY" not in text for text in nodes.scripts.values())
+        assert all(SECRET not in text and KEY_MARK not in text for text in nodes.scripts.values())

@@ -615,7 +615,7 @@ def test_the_lock_of_another_joiner_is_kept_and_a_stale_one_is_not() -> None:
         assert nodes["pve2"].calls("pvecm") == []
         assert member.read("/etc/pve/priv/pvegen-join/node") == "pve3\n"
         # Where the other run was broken off, the message says how to let it go.
-        member.run(help_of(stopped, "pve3 is joining").rpartition("or on pve1: ")[2]).check()
+        member.run(help_of(stopped, "pve3 is joining").rpartition("the lock on pve1: ")[2]).check()
         assert not member.exists("/etc/pve/priv/pvegen-join")
         # Its own, from a run that was broken off, holds nobody; and is as old as the new run from then on.
         made = "stat -c %Y /etc/pve/priv/pvegen-join"
