@@ -161,7 +161,8 @@ def disguise(text: str, chance: random.Random) -> bytes:
         lambda text: text.replace("-----\n-----", "----------"),
         lambda text: text.replace("-----BEGIN", "Bag Attributes\n    friendlyName: M\u00fcller\n-----BEGIN", 1),
         lambda text: text.replace("\n", " \n  "),
-        lambda text: text.replace("\n", "\r\n"),
+        lambda text: text.replace("\n", "\n\n"),
+        lambda text: text.replace("\n", chance.choice(["\r\n", "\r"])),
         str.rstrip,
     ]
     for change in changes:

@@ -88,9 +88,9 @@ get_chain_part() {
     printf '%s\n' "$new_chain" | awk -v number="$1" '/^-----BEGIN / { count++ } count == number'
 }
 
-# tidy_pem <TEXT: removes indentation and trailing spaces, and separates blocks that were joined without a line break.
+# tidy_pem <TEXT: removes indentation, trailing spaces and empty lines, and puts each block on lines of its own.
 tidy_pem() {
-    perl -0777 -pe 's/(?<=[^\n])(-----BEGIN )/\n$1/g; s/^[ \t]+|[ \t\r]+$//mg'
+    perl -0777 -pe 's/(?<=[^\n])(-----BEGIN )/\n$1/g; s/^[ \t]+|[ \t\r]+$//mg; s/\n+/\n/g'
 }
 
 # print_chain <PEM: prints the certificates and nothing else, as openssl writes them. Fails if one is damaged.

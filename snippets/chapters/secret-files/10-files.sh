@@ -7,7 +7,7 @@ read_path_option() {
     case $1 in '' | -* | */) false ;; /*) option_path=$1 ;; *) option_path=$PWD/${1#./} ;; esac
 }
 
-# read_secret_file PATH: sets $file_text to the file's text, without carriage returns and byte order marks. If that
+# read_secret_file PATH: sets $file_text to the file's text, with Unix line ends and no byte order marks. If that
 # fails, $wrong is the fault and $wrong_do the fix. A terminal is refused, because it would echo the secret.
 read_secret_file() {
     # shellcheck disable=SC3045 # all supported shells have it
@@ -20,7 +20,8 @@ read_secret_file() {
         open(my $file, "<", $ARGV[0]) or exit 1;
         defined read($file, $_, 1 << 18) && eof $file or exit 1;
         s/^(\xFF\xFE|\xFE\xFF)//;
-        s/\xEF\xBB\xBF|[\r\0]//g;
+        s/\xEF\xBB\xBF|\0//g;
+        s/\r+\n?/\n/g;
         print' "$1" 2>/dev/null) && [ -n "$file_text" ] && return 0
     wrong={{ m("secret.no_text", file=v("$1"), seconds=v("$limit_password")) }}
     return 1
