@@ -9,6 +9,7 @@ import workstation
 from pvegen import targets
 from pvegen.describe.derivation.views import View
 from pvegen.review.compare import compare_clusters
+from pvegen.runbook.change import MARKDOWN, render_change_runbook
 from pvegen.runbook.content import list_node_tasks
 
 TARGET = targets.load_builtin_target("pve-9")
@@ -35,6 +36,13 @@ def test_the_runbook_installs_the_certificate_after_the_join(tmp_path: Path) -> 
     first, second = ([task.kind for task in list_node_tasks(script, scripts)] for script in scripts.values())
     assert "certificate" not in first
     assert second[-4:] == ["apply", "close", "certificate", "verify"]
+
+
+def test_the_change_runbook_installs_a_new_certificate_once_before_verify(tmp_path: Path) -> None:
+    without, custom = describe(tmp_path, False), describe(tmp_path, True)
+    for old, replaced, count in ((without, [], 1), (without, ["pve2"], 1), (custom, ["pve2"], 1), (custom, [], 0)):
+        text = render_change_runbook(old, custom, TARGET, ["pve2"], replaced, {})[MARKDOWN]
+        assert text.rpartition("sh pve2.sh verify")[0].count("sh pve2.sh secret certificate") == count, text
 
 
 def test_diff_names_the_manual_step_and_leaves_a_certificate_that_is_no_longer_described(tmp_path: Path) -> None:

@@ -10,15 +10,20 @@ copy_database_without_keys() {
     # shellcheck disable=SC2086 # one word for each node
     quoted_nodes=$(printf "'%s'," $certificate_nodes)
     rm -f "$full_copy" "$full_copy"-*
-    # A certificate without its key would make the other nodes expect the wrong fingerprint (get_node_fingerprint in
-    # PVE/Cluster.pm). VACUUM drops the free pages, which may hold earlier keys.
-    copy_database "$1" "$full_copy" && sqlite3 "$full_copy" "
-        DELETE FROM tree WHERE name LIKE 'pveproxy-ssl.%'
-            AND parent IN (SELECT inode FROM tree WHERE name IN (${quoted_nodes%,}));
-        VACUUM" && cp "$full_copy" "$2"
-    set -- "$?"
-    # No copy remains to be examined, so log whether the database is damaged.
-    if [ "$1" != 0 ] && [ -s "$full_copy" ]; then sqlite3 "$full_copy" 'PRAGMA quick_check'; fi
-    rm -f "$full_copy" "$full_copy"-*
-    return "$1"
+    (
+        trap 'rm -f "$full_copy" "$full_copy"-*' EXIT
+        trap 'exit 1' HUP INT TERM
+        if ! copy_database "$1" "$full_copy"; then
+            # No copy remains to be examined, so log whether the database is damaged.
+            sqlite3 "$full_copy" 'PRAGMA quick_check'
+            exit 1
+        fi
+        # A certificate without its key would make the other nodes expect the wrong fingerprint (get_node_fingerprint
+        # in PVE/Cluster.pm). VACUUM drops the free pages, which may hold earlier keys.
+        sqlite3 "$full_copy" "
+            DELETE FROM tree WHERE name LIKE 'pveproxy-ssl.%'
+                AND parent IN (SELECT inode FROM tree WHERE name IN (${quoted_nodes%,}));
+            VACUUM" || exit 1
+        cp "$full_copy" "$2" || exit 1
+    )
 }

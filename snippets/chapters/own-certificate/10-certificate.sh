@@ -17,12 +17,12 @@ want_custom_certificate() {
         note_certificate_expiry 30 {{ m("certificate.renew_do", command=v("$install_command")) }}
         if [ "$call" = verify ]; then warn_of_acme_domains; fi
     else
-        wait_for_certificate
+        request_certificate
     fi
 }
 
-# wait_for_certificate: reports the fault that judge_web_certificate has found, and the command that fixes it.
-wait_for_certificate() {
+# request_certificate: reports the fault that judge_web_certificate has found, and the command that fixes it.
+request_certificate() {
     # Each node needs its own command, so the text names the node: "pvegen receipts" merges identical tasks.
     case ${certificate_fault:-missing} in
         missing) wrong={{ m("certificate.waits", node=v("$node")) }} ;;
