@@ -37,6 +37,11 @@ def list_plugin_secrets(view: View) -> list[str]:
     return [f"acme/{plugin.id}" for plugin in view.description.acme.plugin]
 
 
+def format_credentials_command(node: str, plugin: str) -> str:
+    """Returns the command that sets a plugin's credentials, with an example file name, for the runbooks."""
+    return f"sh {node}.sh secret acme/{plugin} --data-file {plugin}.env"
+
+
 def _plan_trusted_cas(view: View, target: Target) -> dict[str, Any]:
     folder, bundle, command = _TRUST_STORES[target.release["package_manager"]]
     accounts = [account for account in view.description.acme.account if account.ca]

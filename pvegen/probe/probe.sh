@@ -247,7 +247,7 @@ print_cluster_objects() {
 }
 
 # print_acme: prints the ACME accounts without their keys, the DNS plugins without their data, the CAs that a node script
-# has installed, this node's ACME settings, and the names in its custom certificate.
+# has installed, this node's ACME settings, and the names in its custom certificate unless that has expired.
 print_acme() {
     for file in /etc/pve/priv/acme/*; do
         name=${file##*/}
@@ -264,7 +264,8 @@ print_acme() {
             print "object priv/acme/plugins.cfg", $0
         }' /etc/pve/priv/acme/plugins.cfg
     grep -s -E -e '^acme(domain[0-5])?:' /etc/pve/local/config | sed 's/^/acme config /'
-    openssl x509 -noout -text -in /etc/pve/local/pveproxy-ssl.pem 2>/dev/null | grep -o -e 'DNS:[^, ]*' | sed 's/^DNS:/acme name /'
+    openssl x509 -noout -checkend 0 -in /etc/pve/local/pveproxy-ssl.pem >/dev/null 2>&1 || return 0
+    openssl x509 -noout -text -in /etc/pve/local/pveproxy-ssl.pem | grep -o -e 'DNS:[^, ]*' | sed 's/^DNS:/acme name /'
 }
 
 # print_ceph: prints Ceph's networks and pools, this node's Ceph services, and its OSD disks by stable names.

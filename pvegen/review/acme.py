@@ -10,8 +10,8 @@ from pvegen.describe.model.description import Description
 
 
 def is_acme_key(path: Path) -> bool:
-    """Returns whether a path of the description is in an ACME account, or in a node's ACME tables."""
-    return path[:2] == ("acme", "account") or (path[0] == "node" and path[2:3] in (("acme",), ("acmedomain",)))
+    """Returns whether a path of the description is in [acme], or in a node's ACME tables."""
+    return path[0] == "acme" or (path[0] == "node" and path[2:3] in (("acme",), ("acmedomain",)))
 
 
 def assess_acme_change_risk(path: Path, old_value: Any, new_value: Any, new: Description, node: str, risk: str) -> str:
@@ -19,8 +19,12 @@ def assess_acme_change_risk(path: Path, old_value: Any, new_value: Any, new: Des
     if risk in ("harmless", "firewall"):
         return risk
     if path[0] == "node":
-        is_managed = any(one.name == node and list_acme_domains(one) for one in new.node)
-        return risk if is_managed and new_value is not False else "left"
+        table = next(one for one in new.node if one.name == node)
+        if table.custom_certificate:
+            return "acme_remains"
+        return risk if list_acme_domains(table) and new_value is not False else "left"
     if not new_value:
         return "left"
-    return "acme_directory" if path[-1] == "directory" and old_value else risk
+    if path[-1] == "tos_url":
+        return "harmless"
+    return {"directory": "acme_directory", "api": "acme_api"}.get(str(path[-1]), risk) if old_value else risk

@@ -31,8 +31,8 @@ from pvegen.targets import Target
 RISKS = (
     "none", "harmless", "left", "zfs_tuning", "certificate", "acme_order", "service", "shared", "ceph_mds",
     "ceph_daemon", "guests", "reload", "firewall", "trusted_ca", "login", "joining", "compared", "ceph_minimum",
-    "ceph_moves", "ceph_copies", "acme_directory", "ceph_network", "pool_differs", "link", "formats", "erases",
-    "member", "renamed", "remade", "upgraded", "refused",
+    "ceph_moves", "ceph_copies", "acme_remains", "acme_api", "acme_directory", "ceph_network", "pool_differs", "link",
+    "formats", "erases", "member", "renamed", "remade", "upgraded", "refused",
 )  # fmt: skip
 # Keys that no script can change on a cluster member.
 _FIXED = {("cluster", "name"), ("cluster", "target")}

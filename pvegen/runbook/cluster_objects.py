@@ -9,6 +9,7 @@ from typing import Any
 
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.plan import Script
+from pvegen.plan.acme import format_credentials_command
 from pvegen.plan.cluster import get_storage_server
 from pvegen.pve.collections import load_cluster_object_kinds
 from pvegen.pve.storage import get_content_types
@@ -38,8 +39,9 @@ def list_follow_up_commands(script: Script) -> Iterator[tuple[str, str, str]]:
         yield "token", f"sh {script.node}.sh secret {shlex.quote(name)}", name
     plugins = steps.get("acme", {}).get("plugins", ())
     for plugin in plugins:
-        yield "acme_credentials", f"sh {script.node}.sh secret acme/{plugin} --data-file {plugin}.env", plugin
-    if plugins and steps.get("acme-certificate", {}).get("order"):
+        yield "acme_credentials", format_credentials_command(script.node, plugin), plugin
+    own = steps.get("acme-certificate")
+    if plugins and own and own["order"] and ",plugin=" in own["settings"]:
         yield "acme_order", f"sh {script.node}.sh apply --only acme-certificate", ""
 
 

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 import workstation
-from diff_support import compared
+from diff_support import compared, told
 from runbook_support import made, markdown, section
 from scripts.acme_support import ACCOUNT, BY_DNS, BY_HTTP, DIRECTORY, EXAMPLE_CA, PLUGIN, format_ca, make_certificate
 from scripts.support import build
@@ -19,11 +19,16 @@ from scripts.support import build
 from pvegen.describe.load import load_description_text
 from pvegen.describe.model.acme import CERTIFICATE
 from pvegen.describe.model.kinds import is_valid_for_value_type
+from pvegen.describe.model.node import Node
 from pvegen.describe.writing.expanded import expand_description
 from pvegen.probe.acme import import_acme, parse_node_settings
 from pvegen.probe.facts import Facts
+from pvegen.runbook.change import render_change_runbook
 from pvegen.shell.call_graph import split_functions
+from pvegen.targets import load_builtin_target
 
+FINGERPRINT = f"fingerprint = {Node.KEYS['fingerprint'].example}\n"
+BY_API = ("[cluster]", '[cluster]\njoin = "api"')
 FIREWALL = '[firewall]\nmanagement = ["10.0.0.0/24"]\n'
 
 
@@ -56,6 +61,9 @@ def format_entries(count: int) -> str:
         (describe('acme.account = "other"\n'), ["PVE894"]),
         (describe(BY_HTTP.replace("pve1", "WEB") + BY_DNS), ["PVE895"]),
         (describe(BY_DNS.replace('plugin = "zone"', 'alias = "a.example.net"')), ["PVE897"]),
+        (describe(tables=PLUGIN.replace('"cf"', '"dns_cf"')), ["PVE898"]),
+        (describe(FINGERPRINT + BY_HTTP).replace(*BY_API), ["PVE989"]),
+        (describe(FINGERPRINT + BY_HTTP + "acme.order = false\n").replace(*BY_API), []),
         (describe(tables=ACCOUNT + ACCOUNT), ["PVE626"]),
         (describe(tables='[[acme.account]]\nname = "default"\n'), ["PVE988"]),
         (describe(BY_DNS, ""), ["PVE951", "PVE951"]),
@@ -132,6 +140,8 @@ def test_show_has_all_acme_tables(tmp_path: Path) -> None:
         (describe(BY_HTTP), describe(BY_HTTP + "acme.order = false\n"), "left", []),
         (describe(), describe(tables=ACCOUNT + EXAMPLE_CA + PLUGIN), "trusted_ca", ["pve1", "pve2"]),
         (describe(tables=ACCOUNT + EXAMPLE_CA), describe(tables=ACCOUNT), "left", []),
+        (describe(), describe().replace('"cf"', '"ovh"'), "acme_api", ["pve1", "pve2"]),
+        (describe(), describe(tables=ACCOUNT + 'tos_url = "https://a.org/"\n' + PLUGIN), "harmless", ["pve1", "pve2"]),
         (describe(), describe().replace("ops@", "it@"), "shared", ["pve1", "pve2"]),
         (describe(), describe().replace("/directory", "/other"), "acme_directory", ["pve1", "pve2"]),
     ],
@@ -140,6 +150,30 @@ def test_show_has_all_acme_tables(tmp_path: Path) -> None:
 def test_diff_gives_each_change_its_risk(tmp_path: Path, old: str, new: str, risk: str, run: list[str]) -> None:
     comparison = compared(workstation.view_of(old, tmp_path), workstation.view_of(new, tmp_path))
     assert ([change.risk for change in comparison.changes], comparison.run) == ([risk], run)
+
+
+def test_diff_warns_when_a_node_changes_between_acme_and_a_custom_certificate(tmp_path: Path) -> None:
+    by_acme, custom = (workstation.view_of(describe(own), tmp_path) for own in (BY_HTTP, "custom_certificate = true\n"))
+    assert "would replace the custom certificate" in told(compared(by_acme, custom), custom)
+    assert "pvenode cert delete 1" in told(compared(custom, by_acme), by_acme)
+
+
+def test_the_change_runbook_has_the_commands_that_verify_depends_on(tmp_path: Path) -> None:
+    old, new = (
+        workstation.view_of(text, tmp_path) for text in (describe("custom_certificate = true\n", ""), describe(BY_DNS))
+    )
+    text = render_change_runbook(old, new, load_builtin_target("pve-9"), ["pve1", "pve2"], [], {})["CHANGE.md"]
+    assert re.findall(r"(?:pvenode|sh pve\d.sh) [^`]*", text.partition("sh pve2.sh apply")[2])[:4] == [
+        "sh pve1.sh secret acme/zone --data-file zone.env",
+        "pvenode cert delete 1",
+        "sh pve2.sh apply --only acme-certificate",
+        "sh pve1.sh verify",
+    ]
+
+
+def test_the_runbook_has_no_second_apply_for_a_node_without_a_plugin(tmp_path: Path) -> None:
+    text = workstation.small(target="pve-9", nodes=["pve1"]) + BY_HTTP + ACCOUNT + PLUGIN
+    assert "--only acme-certificate" not in markdown(made(workstation.view_of(text, tmp_path)))
 
 
 def test_the_runbook_sets_the_credentials_before_the_first_order(tmp_path: Path) -> None:

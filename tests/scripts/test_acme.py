@@ -34,7 +34,7 @@ def shared_box() -> Iterator[Sandbox]:
 @pytest.fixture
 def box(shared_box: Sandbox) -> Sandbox:
     """A standalone node without ACME settings or a custom certificate."""
-    shared_box.run(f"rm -rf /etc/pve/priv/acme {CONFIG} {PEM} {KEY} /var/lib/pvegen").check()
+    shared_box.run(f"rm -rf /etc/pve/priv/acme {CONFIG} {PEM} {KEY} /var/lib/pvegen /etc/default/pveproxy").check()
     shared_box.setting("acme-meta", None)
     for failure in FAILURES:
         shared_box.fail(failure, on=False)
@@ -94,6 +94,8 @@ def test_credentials_reach_only_proxmox_ve(box: Sandbox) -> None:
     assert "--data-file is missing" in support.run(box, "secret", "acme/zone").expect(78).failures[0]
     refused = set_credentials(box, f"A=b\nexport CF_Token={TOKEN}\n").expect(78)
     assert "line 2" in refused.failures[0] and TOKEN not in refused.stdout
+    for line in ('B="quoted"', "B=two words"):
+        assert "Warning: line 2 " in set_credentials(box, f"A=b\n{line}\n").expect(0).stdout
     assert [set_credentials(box).expect(0).changes for _ in range(2)] == [1, 0]
     box.fail("acme-challenge")
     assert "CF_Token=(hidden)" in run_steps(box, "apply").expect(1).stdout
@@ -162,6 +164,7 @@ def test_only_an_expired_certificate_or_an_added_domain_causes_an_order(box: San
     install_certificate(box, make_certificate(tmp_path, "pve1.example.org", days=-1))
     box.put(CONFIG, "acmedomain3: domain=PVE1.example.org\n")
     describe(box, BY_HTTP + ACCOUNT)
+    assert "order = false" in import_description(box.run)
     assert "expired" in run_steps(box, "verify").expect(1).failures[-1]
     assert run_steps(box, "apply").expect(0).changes == 2
     describe(box, BY_HTTP.replace('"]', '", "web.example.org"]') + ACCOUNT)
@@ -172,6 +175,21 @@ def test_only_an_expired_certificate_or_an_added_domain_causes_an_order(box: San
     describe(box, BY_HTTP.replace("pve1", "web") + ACCOUNT)
     assert run_steps(box, "apply").expect(0).changes == 1
     assert count_orders(box) == 3
+
+
+def test_domains_that_were_changed_manually_are_repaired(box: Sandbox, tmp_path: Path) -> None:
+    install_certificate(box, make_certificate(tmp_path, "pve1.example.org"))
+    box.put(CONFIG, "acme: domains=pve1.example.org;added.example.org\n")
+    describe(box, BY_HTTP + ACCOUNT)
+    run_steps(box, "apply").expect(0)
+    assert "added" not in box.read(CONFIG) and count_orders(box) == 0
+
+
+def test_nothing_is_ordered_if_pveproxy_would_use_another_key(box: Sandbox) -> None:
+    box.put("/etc/default/pveproxy", "TLS_KEY_FILE=/root/other.key\n")
+    describe(box, BY_HTTP + ACCOUNT)
+    assert "Remove TLS_KEY_FILE" in run_steps(box, "apply").expect(0).stdout
+    assert count_orders(box) == 0
 
 
 def test_a_ca_is_trusted_even_after_an_interruption(box: Sandbox, tmp_path: Path) -> None:

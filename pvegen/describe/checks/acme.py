@@ -17,6 +17,9 @@ def check_acme(context: CheckContext) -> None:
     for number, plugin in enumerate(context.description.acme.plugin):
         if plugin.id == acme.STANDALONE:
             context.report("PVE893", ("acme", "plugin", number, "id"))
+        if plugin.api.startswith("dns_"):
+            path = ("acme", "plugin", number, "api")
+            context.report("PVE898", path, value=plugin.api, right=plugin.api.removeprefix("dns_"))
     for node in context.view.nodes:
         if _check_node_support(context, node):
             _check_node_domains(context, node)
@@ -67,6 +70,8 @@ def _check_node_domains(context: CheckContext, node: NodeView) -> None:
     if len(node.node.acmedomain) > acme.MAX_DOMAIN_ENTRIES:
         path = (*node.path, "acmedomain", acme.MAX_DOMAIN_ENTRIES)
         context.report("PVE896", path, "key", node=node.name, limit=acme.MAX_DOMAIN_ENTRIES)
+    if node.node.fingerprint and node.node.acme.order and context.is_valid((*node.path, "fingerprint")):
+        context.report("PVE989", (*node.path, "fingerprint"), "key", node=node.name)
     if node.node.custom_certificate:
         context.report("PVE888", (*node.path, "custom_certificate"), node=node.name, first=LineReference(paths[0]))
 

@@ -11,6 +11,7 @@ from collections.abc import Mapping, Sequence
 from pvegen import __version__
 from pvegen.describe.derivation.views import View
 from pvegen.plan import plan_node_scripts
+from pvegen.runbook.change.acme import list_acme_commands
 from pvegen.runbook.change.certificates import list_new_certificates
 from pvegen.runbook.change.parts import list_manual_change_operations
 from pvegen.runbook.change.steps import SCRIPT, build_change_steps, render_change_script
@@ -60,6 +61,7 @@ def render_change_runbook(
         "parts": [(part, steps_by_part.get(id(part), [])) for part in found],
         "run": run,
         "pool_risks": pool_risks,
+        "acme_commands": list(list_acme_commands(old, new)),
         "new_certificates": list_new_certificates(old, new, [p.facts["node"] for p in found if p.kind == "comes"]),
         "first": new.nodes[0].name,
         "network_steps": network_steps,

@@ -34,11 +34,18 @@ need_acme_credentials() {
         need_failed {{ fault("acme.no_file") }} {{ m("acme.credentials_do", command=v("$secret_do")) }}
     elif ! read_secret_file "$data_file"; then
         need_failed "$wrong" "$wrong_do"
-    elif data_line=$(printf '%s\n' "$file_text" | grep -a -n -v -E -e '^([A-Za-z_][A-Za-z0-9_]*=.*)?$' | cut -d : -f 1 | grep -m 1 .); then
+    elif data_line=$(find_data_line -v -e '^([A-Za-z_][A-Za-z0-9_]*=.*)?$'); then
         need_failed {{ fault("acme.bad_line", file=v("$data_file"), line=v("$data_line")) }} \
             {{ m("acme.credentials_do", command=v("$secret_do")) }}
+    elif data_line=$(find_data_line -e "^[^=]*=[\"']" -e '[[:blank:]]'); then
+        announce {{ m("acme.quoted_line", file=v("$data_file"), line=v("$data_line")) }}
     fi
     need {{ check("acme.plugin", id=v("$1")) }} {{ m("acme.objects_do", maker=v("$maker")) }} has_acme_plugin_option "$1" type
+}
+
+# find_data_line OPTION...: prints the number of the first line of $file_text that grep selects; fails if there is none.
+find_data_line() {
+    printf '%s\n' "$file_text" | grep -a -n -E "$@" | cut -d : -f 1 | grep -m 1 .
 }
 
 # has_acme_credentials ID: returns whether the plugin's credentials are $file_text. They are stored in base64url

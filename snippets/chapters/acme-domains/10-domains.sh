@@ -76,14 +76,16 @@ find_acme_plugin_without() {
 }
 
 # has_own_certificate: returns whether the node has a custom certificate that was not ordered through ACME. An ordered
-# one names exactly the stored domains, or did so when set_acme_domains changed them.
+# one names exactly the stored or the described domains of a node that uses ACME, or its fingerprint has been recorded.
 has_own_certificate() {
     if [ ! -e "$web_certificate" ]; then return 1; fi
     certificate_names=$(openssl x509 -noout -text -in "$web_certificate" 2>/dev/null |
         sed -n '/Subject Alternative Name:/ { n; s/DNS://g; s/ //g; p; }' | tr ',[:upper:]' '\n[:lower:]' | sort)
     if [ -z "$certificate_names" ]; then return 0; fi
-    [ "$certificate_names" != "$(list_acme_values domain "$stored_settings" | sort)" ] &&
-        [ "$(print_fingerprint <"$web_certificate")" != "$(cat "$(existing "$state_dir/acme-certificate")")" ]
+    for known_settings in "$stored_settings" "${stored_settings:+$acme_settings}"; do
+        if [ "$certificate_names" = "$(list_acme_values domain "$known_settings" | sort)" ]; then return 1; fi
+    done
+    [ "$(print_fingerprint <"$web_certificate")" != "$(cat "$(existing "$state_dir/acme-certificate")")" ]
 }
 
 # report_own_certificate: reports that the administrator's own certificate keeps the node from using ACME.

@@ -23,6 +23,9 @@ want_acme_certificate() {
         leave_to_people --fault certificate.early "$wrong" "$thing" {{ m("acme.early_todo") }} {{ m("acme.early_do") }} false
     elif has_own_certificate; then
         report_own_certificate
+    elif ! uses_default_web_key; then
+        leave_to_people {{ fault("certificate.key_elsewhere", file=v("$web_key")) }} \
+            "$thing" {{ m("acme.key_elsewhere_todo") }} {{ m("certificate.key_elsewhere_do") }} false
     elif [ "$call" = verify ]; then
         fail_web_certificate {{ m("acme.order_do", again=v("$again")) }}
     elif [ "$call" = check ] || can_order_certificate "${2:-}"; then

@@ -6,9 +6,11 @@ order_acme_certificate() {
     stop_without_quorum
     query_acme_server "$account_directory" || return 0
     within 30 has_loaded_firewall
+    find_old_workers
     run "$thing" with_credentials_hidden timeout --foreground "$(get_order_timeout)" pvenode acme cert order --force 1
     if covers_acme_domains; then
-        wait_for {{ m("certificate.served", file=v("$web_certificate")) }} "$limit_api" serves_web_certificate "$1"
+        record_acme_certificate
+        wait_for {{ m("certificate.served", file=v("$web_certificate")) }} "$limit_api" is_reload_complete "$1"
     else
         fail_acme_change {{ fault("acme.not_issued", domains=v("$acme_domains")) }} {{ m("acme.not_issued_do") }} "$run_output"
     fi

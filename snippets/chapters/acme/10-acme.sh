@@ -17,14 +17,6 @@ has_acme_plugin_option() {
     cluster_values "priv/acme/plugins.cfg/$1" "$2" | grep -q .
 }
 
-# has_all_members: returns whether all described nodes have joined the cluster.
-has_all_members() {
-    look_member
-    for other in $other_nodes; do
-        is_word "${other%%=*}" "$member_nodes" || return 1
-    done
-}
-
 # postpone_acme_change FAULT ADVICE [FOUND]: reports a change that apply could not make as a manual task.
 postpone_acme_change() {
     point 'not ok' "$1" {{ m("acme.postponed", again=v("$again")) }}
@@ -34,7 +26,7 @@ postpone_acme_change() {
 # fail_acme_change --fault ID FAULT ADVICE [FOUND]: reports that the ACME server has not done what a change asked for.
 # While nodes have yet to join, this is only a manual task, because a failed apply would keep them from joining.
 fail_acme_change() {
-    if has_all_members; then failed "$1" "$2" "$3" found "${5:-}" help "$4"; else postpone_acme_change "$3" "$4" "${5:-}"; fi
+    if have_all_nodes_joined; then failed "$1" "$2" "$3" found "${5:-}" help "$4"; else postpone_acme_change "$3" "$4" "${5:-}"; fi
     differs_how='' differs_shown=''
 }
 

@@ -65,11 +65,3 @@ list_pgs() {
         kind ~ kinds { found = found ", " $0 " " name }
         END { if (found != "") print substr(found, 3) }'
 }
-
-# have_all_nodes_joined: returns whether every described node is a member. Until then Ceph lacks their disks.
-have_all_nodes_joined() {
-    look_member
-    for other in $other_nodes; do
-        is_word "${other%%=*}" "$member_nodes" || return 1
-    done
-}

@@ -26,6 +26,14 @@ in_its_cluster() {
     return 1
 }
 
+# have_all_nodes_joined: returns whether every described node is a member.
+have_all_nodes_joined() {
+    look_member
+    for other in $other_nodes; do
+        is_word "${other%%=*}" "$member_nodes" || return 1
+    done
+}
+
 # is_made_here: returns whether this run handles a difference in $thing. verify reports it on every node.
 is_made_here() {
     if [ "$call" != verify ] && [ -z "$makes" ]; then

@@ -51,11 +51,9 @@ need_certificate_files() {
     else
         stop_without_quorum
     fi
-    web_key=$(get_web_key_path)
-    case $web_key in
-        /etc/pve/local/pveproxy-ssl.key | "/etc/pve/nodes/$node/pveproxy-ssl.key") ;;
-        *) need_failed {{ fault("certificate.key_elsewhere", file=v("$web_key")) }} {{ m("certificate.key_elsewhere_do") }} ;;
-    esac
+    if ! uses_default_web_key; then
+        need_failed {{ fault("certificate.key_elsewhere", file=v("$web_key")) }} {{ m("certificate.key_elsewhere_do") }}
+    fi
     if read_certificate_files && judge_given_chain; then
         point ok "$step: "{{ m("certificate.usable", file=v("$cert_file")) }}
     else

@@ -45,6 +45,12 @@ judge_validity() {
     return 1
 }
 
+# uses_default_web_key: returns whether pveproxy reads the key from the file to which pvenode writes it. Sets $web_key.
+uses_default_web_key() {
+    web_key=$(get_web_key_path)
+    [ "$web_key" = /etc/pve/local/pveproxy-ssl.key ] || [ "$web_key" = "/etc/pve/nodes/$node/pveproxy-ssl.key" ]
+}
+
 # fail_web_certificate ADVICE: reports the fault that judge_web_certificate has found as a failure.
 fail_web_certificate() {
     failed --fault "certificate.$certificate_fault" "$wrong" help "$1"
