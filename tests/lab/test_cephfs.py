@@ -18,9 +18,10 @@ from scripts.support import Run
 
 from pvegen.probe.script import build_probe_script
 
+from . import packages
 from .ceph import NODES, CephLab, describe_ceph, run_pvegen
 from .descriptions import PVE
-from .updating import carry, update
+from .updating import carry, offer_packages, update
 
 pytestmark = [pytest.mark.lab, pytest.mark.real, pytest.mark.target(PVE), pytest.mark.xdist_group("cephfs")]
 
@@ -179,6 +180,11 @@ def test_a_node_that_cephfs_needs_is_not_updated_and_is_warned_before_it_leaves(
     run_pvegen("diff", tmp_path / "new.toml", "--against", tmp_path / "old.toml", "--runbook", tmp_path / "change")
     nodes["pve1"].put("/root/change.sh", (tmp_path / "change/change.sh").read_text())
     carry(nodes)
+    # update.sh reads the APT repositories first, so the node gets a local one with an update.
+    old, new = (packages.build(tmp_path, "proxmox-kernel-lab", version, {}, {}) for version in "12")
+    nodes["pve1"].put("/root/old.deb", old.read_bytes())
+    nodes["pve1"].run("dpkg -i /root/old.deb", timeout=300).check()
+    offer_packages(nodes["pve1"], new)
 
     def list_leaving(name: str) -> str:
         return nodes["pve1"].run(f"sh /root/change.sh leaving {name}", timeout=300).check().stdout
