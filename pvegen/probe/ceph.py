@@ -7,7 +7,8 @@ import re
 from collections.abc import Iterable, Sequence
 from typing import Any
 
-from pvegen.describe.model.ceph import CephFs
+from pvegen.describe.model.ceph import FS_NAME, CephFs
+from pvegen.describe.model.kinds import is_valid_for_value_type
 from pvegen.probe import import_message
 from pvegen.probe.facts import Facts
 from pvegen.pve.storage import CEPH_COPIES, CEPH_MIN_COPIES
@@ -53,11 +54,14 @@ def _import_pools(facts: dict[str, list[str]], table: dict[str, Any]) -> list[st
     settings, rules, file_systems = (
         _index_by_first_word(facts.get(key, ())) for key in ("pool-settings", "rule", "fs")
     )
-    guest_pools = facts.get("pool", [])
+    fs_pools = {pool for fs in file_systems for pool in CephFs(name=fs).list_pool_names()}
+    guest_pools = [pool for pool in facts.get("pool", ()) if pool not in fs_pools]
     names, comments = list(guest_pools), []
     for fs, pools in file_systems.items():
         own_pools = CephFs(name=fs).list_pool_names()
-        names += [pool for pool in pools if pool in own_pools and pool not in names]
+        # Without its file system, such a table would describe a pool for guest disks.
+        if "metadata_servers" in table and is_valid_for_value_type(FS_NAME, fs):
+            names += [pool for pool in pools if pool in own_pools]
         comments += [import_message("ceph_fs_pool", pool=pool, fs=fs) for pool in pools if pool not in own_pools]
     for name in names:
         described = dict(_NEW_POOL)

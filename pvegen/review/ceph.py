@@ -28,10 +28,8 @@ def list_ceph_change_risks(path: Path, name: str, old: Script | None, new: Scrip
     was, now = _get_ceph_step_values(old), _get_ceph_step_values(new)
     key = str(path[-1])
     if name and now:
-        # Another node makes such a change only together with a new service of its own.
-        may_apply = new.values["creates"] or any(
-            set(now.get(k, ())) - set(was.get(k, ())) for k in ("daemons", "disks")
-        )
+        # The other nodes change no pool that has data.
+        may_apply = new.values["creates"]
         risks = _list_pool_risks(path, name, was, now) if path[1] == "pool" else _list_fs_risks(name, now)
         yield from dict.fromkeys(risk if may_apply or risk == "left" else "harmless" for risk in risks)
     elif key in ("network", "cluster_network"):
@@ -76,8 +74,7 @@ def _list_pool_risks(path: Path, name: str, was: Mapping[str, Any], now: Mapping
         elif key == "size":
             yield "ceph_copies" if int(new) < int(old or CEPH_COPIES) else "ceph_moves"
         elif key == "min_size":
-            change = int(new) - int(old or CEPH_MIN_COPIES)
-            yield "ceph_copies" if change < 0 else "ceph_minimum" if change else "shared"
+            yield "ceph_copies" if int(new) < int(old or CEPH_MIN_COPIES) else "ceph_minimum"
         else:
             yield "ceph_moves" if key == "device_class" or new == "on" else "shared"
 

@@ -28,7 +28,6 @@ step_ceph() {
     want_ceph_pool {{ pool }}
 {% endfor %}
 {% if (pool_settings or file_systems) and node != maker %}
-    # If this run has added a service, it completes what had to wait for it.
     made_by_or_completed {{ maker }}
 {% endif %}
 {% for name in file_systems %}

@@ -142,6 +142,10 @@ def describe_pool(settings: str, disks: Mapping[str, Sequence[str]] = ONE_EACH) 
         (describe_pool("size = 4", ONE_EACH | {"pve4": ["D"]}), []),
         (describe({"pve1": ["A"]}, pools=(), more=SERVERS + FS), ["PVE931"]),
         (describe(more=SERVERS + FS + CEPHFS), []),
+        (
+            describe(more=SERVERS + FS + '[[ceph.pool]]\nname = "files_data"\n' + RBD.format(pool="files_data")),
+            ["PVE932"],
+        ),
         (describe(more=SERVERS + FS + CEPHFS + 'fs_name = "other"\n'), ["PVE937"]),
         (describe(more=CEPHFS + 'fs_name = "made-manually"\n'), []),
         (describe(more=SERVERS + FS + FS.replace("files", "more")), ["PVE936"]),
@@ -160,6 +164,7 @@ def test_warnings_about_pool_settings_and_file_systems(text: str, codes: list[st
         (describe_pool("size = 2"), describe_pool("size = 3"), "ceph_moves"),
         (describe_pool(""), describe_pool("min_size = 1"), "ceph_copies"),
         (describe_pool("min_size = 1"), describe_pool("min_size = 2"), "ceph_minimum"),
+        (describe_pool(""), describe_pool("min_size = 2"), "ceph_minimum"),
         (describe_pool('device_class = "hdd"'), describe_pool('device_class = "ssd"'), "ceph_moves"),
         (describe_pool('device_class = "hdd"'), describe_pool(""), "left"),
         (describe_pool(""), describe_pool('pg_autoscale_mode = "on"'), "ceph_moves"),

@@ -192,3 +192,29 @@ def test_a_storage_that_was_left_disabled_is_named(nodes: Nodes) -> None:
     done = nodes.call("pve1", "verify", "--only", "storage")
     nodes["pve1"].run("pvesm set shared --disable 0").check()
     assert done.expect(1).failures == ["storage shared is disabled"] and "pvesm set shared --disable 0" in done.stdout
+
+
+def test_min_size_rises_only_after_the_copies_exist(nodes: Nodes) -> None:
+    ceph(nodes, "osd pool set fast size 1", "mock pool fast stored 4096")
+    assert "gets min_size 2 only after its new copies exist" in run_step(nodes, "apply").expect(0).stdout
+    assert read_pool(nodes, "fast")[:2] == (2, 1)
+    ceph(nodes, "osd pool create undersized 8", "osd pool set undersized size 4")
+    assert "would block data that lacks copies" in run_step(nodes, "apply").expect(0).stdout
+    ceph(nodes, "osd pool set undersized size 3", "mock stop osd.1")
+    assert "while an OSD is down" in run_step(nodes, "apply").expect(0).stdout
+    assert read_pool(nodes, "fast")[:2] == (2, 1)
+    ceph(nodes, "mock start osd.1")
+    run_step(nodes, "apply").expect(0)
+    assert read_pool(nodes, "fast")[:2] == (2, 2)
+
+
+def test_copies_under_a_custom_rule_are_kept_while_an_osd_is_down(nodes: Nodes) -> None:
+    ceph(nodes, "mock pool guests crush_rule 1", "osd pool set guests size 3", "mock stop osd.1")
+    assert "while an OSD is down" in run_step(nodes, "apply").expect(0).stdout and read_pool(nodes, "guests")[0] == 3
+
+
+def test_a_later_node_that_starts_an_osd_changes_only_empty_pools(nodes: Nodes) -> None:
+    ceph(nodes, "osd pool set guests size 3", "mock pool guests stored 4096", "osd pool set files_data size 3")
+    nodes["pve2"].run("systemctl stop ceph-osd@2").check()
+    nodes.apply("pve2").expect(0)
+    assert (read_pool(nodes, "guests")[0], read_pool(nodes, "files_data")[0]) == (3, 2)

@@ -90,3 +90,19 @@ def test_a_pool_with_one_copy_is_imported_without_its_size(tmp_path: Path) -> No
 def test_the_facts_of_an_earlier_probe_still_give_the_pool_names() -> None:
     text = text_of(with_lines("ceph public 10.0.0.0/24", "ceph mon pve1", "ceph pool guests"))
     assert tomllib.loads(text)["ceph"]["pools"] == ["guests"]
+
+
+def test_the_pools_of_a_file_system_never_become_pools_for_guests(tmp_path: Path) -> None:
+    ceph = MockCeph(tmp_path / "ceph")
+    (tmp_path / "mds/ceph-pve1").mkdir(parents=True)
+    for fs in ("my.fs", "files"):
+        for command in (
+            f"osd pool create {fs}_data 8",
+            f"osd pool create {fs}_metadata 8",
+            f"fs new {fs} {fs}_metadata {fs}_data",
+        ):
+            ceph.run(command).check()
+    ceph.run("osd pool set my.fs_data size 4").check()
+    ceph.run("osd pool application enable files_data rbd").check()
+    table = tomllib.loads(import_ceph(ceph))["ceph"]
+    assert (table["pools"], table["fs"], table.get("pool")) == (["guests"], [{"name": "files"}], None)

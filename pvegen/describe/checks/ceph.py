@@ -111,6 +111,7 @@ def _check_storages(context: CheckContext) -> None:
     if not context.is_valid(("ceph", "pools"), ("ceph", "pool"), ("ceph", "fs"), *names):
         return
     pools, file_systems = {*ceph.pools, *(pool.name for pool in ceph.pool)}, [fs.name for fs in ceph.fs]
+    pools -= {name for fs in ceph.fs for name in fs.list_pool_names()}
     for number, storage in enumerate(context.description.storage):
         if storage.monhost or storage.disable:
             continue

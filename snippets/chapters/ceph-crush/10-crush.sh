@@ -7,11 +7,12 @@ begin_ceph_services() {
     changes_before_services=$changes
 }
 
-# made_by_or_completed NODE: names the node whose script applies this step. A run that has added or started a Ceph
-# service also applies the rest of the step, because NODE may have had to wait for that service.
+# made_by_or_completed NODE: lets this run finish what NODE had to leave out. That is so if it has added or started a
+# Ceph service. It then sets $only_completes, and changes no pool that has data: its script may be older than NODE's.
 made_by_or_completed() {
     made_by "$1"
-    if [ "$changes" -gt "$changes_before_services" ]; then makes=yes; fi
+    only_completes=''
+    if [ -z "$makes" ] && [ "$changes" -gt "$changes_before_services" ]; then makes=yes only_completes=yes; fi
 }
 
 # report_manual_task --fault ID TEXT ADVICE: reports a difference in $thing that the script leaves to the administrator.

@@ -85,17 +85,37 @@ want_existing_pool() {
             {{ m("ceph.custom_rule_do", pool=v("$ceph_pool")) }}
     elif is_pool_as_described; then
         same "$thing"
-    elif [ "${new_class:-$rule_class}" = "$rule_class" ] || choose_class_rule; then
-        list_pool_commands
-        if ! can_change_pool; then
-            conditionally report_pool_difference
-            report_waiting {{ fault("ceph.pool_kept", pool=v("$ceph_pool")) }} "$pool_obstacle"
-        elif is_made_here; then
-            report_pool_difference
-            if [ "$call" = apply ]; then
-                read_pool_rule "'$ceph_pool'"
-                report_outcome is_pool_as_described
-            fi
+    elif ! is_pool_unused && [ -n "${only_completes:-}" ]; then
+        makes=''
+        want_pool_values
+        makes=yes
+    else
+        want_pool_values
+    fi
+}
+
+# want_pool_values: handles the differing settings of a pool that may be changed.
+want_pool_values() {
+    # Ceph blocks data that has fewer than min_size copies, so the new copies must exist before min_size rises.
+    later_min_size=''
+    if [ -z "$pool_is_unused" ] && [ "$final_min_size" -gt "$old_size" ] && [ "$final_size" -gt "$old_size" ]; then
+        later_min_size=$new_min_size new_min_size=''
+        is_pool_as_described
+    fi
+    [ "${new_class:-$rule_class}" = "$rule_class" ] || choose_class_rule || return 0
+    list_pool_commands
+    if ! can_change_pool; then
+        conditionally report_pool_difference
+        report_waiting {{ fault("ceph.pool_kept", pool=v("$ceph_pool")) }} "$pool_obstacle"
+    elif is_made_here; then
+        report_pool_difference
+        if [ "$call" = apply ]; then
+            read_pool_rule "'$ceph_pool'"
+            report_outcome is_pool_as_described
+        fi
+        if [ -n "$later_min_size" ]; then
+            report_manual_task {{ fault("ceph.min_size_later", pool=v("$ceph_pool"), min_size=v("$later_min_size")) }} \
+                {{ m("ceph.copies_must_exist", maker=v("$maker")) }}
         fi
     fi
 }
