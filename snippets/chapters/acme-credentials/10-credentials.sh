@@ -32,7 +32,7 @@ want_acme_credentials() {
 need_acme_credentials() {
     if [ -z "$data_file" ]; then
         need_failed {{ fault("acme.no_file") }} {{ m("acme.credentials_do", command=v("$secret_do")) }}
-    elif ! read_secret_file "$data_file"; then
+    elif ! read_data_file; then
         need_failed "$wrong" "$wrong_do"
     elif data_line=$(find_data_line -v -e '^([A-Za-z_][A-Za-z0-9_]*=.*)?$'); then
         need_failed {{ fault("acme.bad_line", file=v("$data_file"), line=v("$data_line")) }} \
@@ -41,6 +41,14 @@ need_acme_credentials() {
         announce {{ m("acme.quoted_line", file=v("$data_file"), line=v("$data_line")) }}
     fi
     need {{ check("acme.plugin", id=v("$1")) }} {{ m("acme.objects_do", maker=v("$maker")) }} has_acme_plugin_option "$1" type
+}
+
+# read_data_file: works like read_secret_file for --data-file, but empties comment lines and removes trailing spaces.
+read_data_file() {
+    read_secret_file "$data_file" || return 1
+    file_text=$(printf '%s\n' "$file_text" | sed 's/^[[:blank:]]*#.*//; s/[[:blank:]]*$//')
+    wrong={{ m("acme.no_variables", file=v("$data_file")) }} wrong_do={{ m("acme.credentials_do", command=v("$secret_do")) }}
+    [ -n "$file_text" ]
 }
 
 # find_data_line OPTION...: prints the number of the first line of $file_text that grep selects; fails if there is none.
