@@ -37,7 +37,7 @@ RESET = "echo b >/proc/sysrq-trigger"
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[PveNode]:
     require_vm()
-    with PveNode(tmp_path_factory.mktemp("disks"), "abcdefghijklmnopqrstuvwxyzABC") as booted:
+    with PveNode(tmp_path_factory.mktemp("disks"), "abcdefghijklmnopqrstuvwxyzABCD") as booted:
         yield booted
 
 
@@ -100,7 +100,7 @@ def test_all_is_verified_after_a_reboot(node: PveNode) -> None:
 
 
 def test_the_imported_description_has_nothing_to_do(node: PveNode) -> None:
-    node.run("ifup -a").check()
+    node.start_network()
     imported = import_description(lambda probe: node.run("sh -s", probe))
     found, described = (tomllib.loads(text)["node"][0] for text in (imported, describe_node(ARC + POOLS)))
     assert found["zfs_arc_max"] == "80MiB"
@@ -111,6 +111,24 @@ def test_the_imported_description_has_nothing_to_do(node: PveNode) -> None:
         assert all(pool.items() <= pools[pool["name"]].items() for pool in described[kind]), imported
     for step in ("disks", "storage"):
         run_script(node, imported, "check", step).expect(0)
+
+
+def test_a_btrfs_storage_is_created_once_and_imported(node: PveNode) -> None:
+    disk = get_disk_path("D")
+    storage = '[[storage]]\nid = "butter"\ntype = "btrfs"\npath = "/mnt/butter/guests"\nnocow = true\n'
+    description = describe_node(storage)
+    (failure,) = run_script(node, description, "apply", "storage").expect(78).failures
+    assert "btrfs" in failure and "/mnt/butter/guests" in failure
+    node.run(f"mkfs.btrfs -q {disk} && mkdir /mnt/butter && mount {disk} /mnt/butter").check()
+    assert run_script(node, description, "apply", "storage").expect(0).changes == 1
+    assert run_script(node, description, "apply", "storage").expect(0).changes == 0
+    run_script(node, description, "verify", "storage").expect(0)
+    node.start_network()
+    imported = import_description(lambda probe: node.run("sh -s", probe))
+    (found,) = (one for one in tomllib.loads(imported)["storage"] if one["id"] == "butter")
+    assert tomllib.loads(storage)["storage"][0].items() <= found.items()
+    run_script(node, imported, "check", "storage").expect(0)
+    node.run("pvesm remove butter && umount /mnt/butter").check()
 
 
 def test_manually_created_pools_are_compared_and_left(node: PveNode) -> None:

@@ -2,7 +2,7 @@
 
 It boots the root file system of PVEGEN_ROOT, which must also have a kernel with ZFS (docs/lab-vm.md). Of Proxmox VE's
 services only pmxcfs runs, which is enough for `pvesh` and `pvesm`. The disks are sparse files in the test's folder.
-The network is configured, but down until a test runs `ifup -a`.
+The network is configured, but down until a test starts it.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from lab import real
 from .machine import FASTER, Ended, QemuProcess, build_qemu_command
 
 DISK_SIZE = 4 << 30  # A thin pool needs 2 GiB for its metadata and their spare copy.
-PROGRAMS = ("zpool", "zfs", "zdb", "lvm", "mkfs.ext4", "mkfs.xfs", "sgdisk", "modprobe")
+PROGRAMS = ("zpool", "zfs", "zdb", "lvm", "mkfs.ext4", "mkfs.xfs", "mkfs.btrfs", "sgdisk", "modprobe")
 _SLOW_UNITS = ("networking.service", "pvebanner.service", "getty.target")
 _AGENT_UNIT = """\
 [Unit]
@@ -89,6 +89,10 @@ class PveNode:
         self.run("systemctl is-system-running --wait; udevadm settle && test -L /etc/pve/local").check()
         # pveproxy would create these when it starts.
         self.run("mkdir -p /etc/pve/nodes/pve1 /etc/pve/priv").check()
+
+    def start_network(self) -> None:
+        # networking.service would create the directory of ifupdown2's lock file.
+        self.run("mkdir -p /run/network && ifup -a").check()
 
     def cut_power(self) -> None:
         if self._process:
