@@ -121,7 +121,7 @@ def test_a_gateway_with_a_link_local_address_is_asked_on_the_bridge() -> None:
         bridge(nodes, "verify").expect(0)
         nodes.switch.ip("address del fe80::1/64 dev sw0")
         nodes["pve1"].run("ip neigh flush all; ip -6 neigh flush all")
-        assert "gateway fe80::1 answers" in bridge(nodes, "verify").expect(1).failures
+        assert "gateway fe80::1 does not respond" in bridge(nodes, "verify").expect(1).failures
 
 
 def test_a_bridge_that_was_taken_down_by_hand_is_brought_up_again() -> None:

@@ -41,7 +41,9 @@ def directive(done: Run, what: str = WHAT) -> str:
 
 def test_the_last_node_sets_it_up_or_shows_the_command(formed: Nodes) -> None:
     first, last = formed["pve1"], formed["pve2"]
-    assert "script of pve2 sets up the QDevice" in directive(formed.call("pve1", "check").expect(0))
+    assert "script of pve2 sets up the QDevice" in directive(
+        formed.call("pve1", "check").expect(0), "is configured in this cluster"
+    )
     assert directive(formed.apply("pve2").expect(0)).startswith(
         "TODO run pvecm qdevice setup 10.0.0.9, while all nodes"
     )

@@ -112,7 +112,7 @@ def test_a_nic_in_a_bond_has_its_own_address_still(make: Make) -> None:
     box.put("/etc/machine-id", ID)
     assert support.check(box).tap.find(f"the MAC address of eth0 eth1 is {MAC}").ok
     box.put("/run/net/eth1/bonding_slave/perm_hwaddr", "52:54:00:00:00:02\n")
-    refused(box, f"is {MAC}; found: 52:54:00:00:00:01 52:54:00:00:00:02")
+    refused(box, f"is 52:54:00:00:00:01 52:54:00:00:00:02, but the description says {MAC}")
 
 
 @pytest.mark.trap("B1")
@@ -138,7 +138,7 @@ def test_a_machine_without_an_id(make: Make) -> None:
 def test_the_nic_of_the_described_machine_is_missing(make: Make) -> None:
     box = make(MACHINE, nics={"enp1s0": []}, held=HELD)
     be_machine(box, nic="enp1s0")
-    refused(box, "the MAC address of eth0 is 52:54:00:12:34:56; found: -", "interface eth0 does not exist")
+    refused(box, "the MAC address of eth0 is -, but the description says 52:54:00:12:34:56", "interface eth0 does not exist")
 
 
 def test_another_user(make: Make) -> None:
