@@ -41,6 +41,8 @@ _DENIED = re.compile(r"(= -1 |error=-)(EROFS|EPERM)\b|(Start|Stop|[Rr]estart|Rel
 _QUERY = re.compile(r"^\d+ +(<\.\.\. )?(access|faccessat2?|setsockopt)\b")
 # "ip link" starts with an empty request, to detect what the kernel supports (iplink_have_newlink in iproute2).
 _EMPTY_REQUEST = "msg=[{nlmsg_len=32, nlmsg_type=RTM_NEWLINK,"
+# The kernel shows the firewall's rules only to a process that may also change them.
+_RULE_READER = re.compile(r'^(\d+) +execve\("[^"]*", \[("ip6?tables-save"|"nft", "list", "ruleset")\]')
 _SIGNAL = re.compile(r"^\d+ +(?:kill|tgkill)\(-?([1-9]\d*), (?:\d+, )?SIG")
 
 
@@ -63,7 +65,8 @@ def run_confined(node: Machine, *command: str, writable: Sequence[str] = ()) -> 
     calls = node.read(TRACE).splitlines()
     own_processes = {line.split()[0] for line in calls}
     denied = [line for line in calls if _DENIED.search(line) and not _QUERY.match(line)]
-    denied = [line for line in denied if _EMPTY_REQUEST not in line]
+    rule_readers = {started[1] for started in map(_RULE_READER.match, calls) if started}
+    denied = [line for line in denied if _EMPTY_REQUEST not in line and line.split()[0] not in rule_readers]
     denied += [line for line in calls if (signal := _SIGNAL.match(line)) and signal[1] not in own_processes]
     return ConfinedRun(done.status, done.stdout + done.stderr, denied)
 
