@@ -65,7 +65,7 @@ def test_the_last_node_sets_it_up_or_shows_the_command(formed: Nodes) -> None:
     formed.apply("pve1").expect(0)
     tells(first, UP)
     formed.rebuild(formed.text.replace("10.0.0.9", "10.0.0.8"))
-    moved = directive(formed.call("pve1", "check").expect(2), "10.0.0.8 votes")
+    moved = directive(formed.call("pve1", "check").expect(2), "10.0.0.8 is not configured")
     assert moved.startswith("TODO by hand: run pvecm qdevice remove while all nodes are up")
 
 
