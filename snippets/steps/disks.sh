@@ -6,9 +6,6 @@ step_disks() {
 {% endfor %}
         {{ distinct[-1] }}
 {% endif %}
-{% if arc_max %}
-    want_zfs_arc_max {{ arc_max }}
-{% endif %}
 {% if storages %}
     made_by {{ maker }}
 {% endif %}
@@ -28,6 +25,10 @@ step_disks() {
     want_pool_storage {{ pool.storage.type }} {{ pool.storage.location }} -- {{ pool.storage.options }}
 {% endif %}
 {% endfor %}
+{% if arc_max %}
+    # This comes after any ZFS pools, because their zpool calls load the kernel module on demand.
+    want_zfs_arc_max {{ arc_max }}
+{% endif %}
 {% if storages %}
     expect_storages {{ storages }}
 {% endif %}
