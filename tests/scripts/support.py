@@ -133,7 +133,9 @@ class Run:
     @property
     def changes(self) -> int:
         """The count of changes that an apply or a check says; 0 where it says that there is nothing to do."""
-        found = re.search(r"^# (?:Done\. )?(?:Changes|Pending changes): (\d+)", self.stdout, re.MULTILINE)
+        found = re.search(
+            r"^# (?:Done\. )?(?:Changes|Pending changes|Changes to make): (\d+)", self.stdout, re.MULTILINE
+        )
         assert found or self.status != 0 or "Nothing to do" in self.stdout, str(self)
         return int(found.group(1)) if found else 0
 
