@@ -7,6 +7,7 @@ from typing import Any
 from pvegen.describe.derivation.views import NodeView, View, find_addresses_in_network
 from pvegen.describe.model.ceph import Ceph
 from pvegen.describe.model.storage import Storage
+from pvegen.pve.storage import CEPH_MANAGER_POOL
 from pvegen.pve.versions import get_version_range
 from pvegen.targets import Target
 
@@ -47,11 +48,11 @@ def plan_ceph_step(view: View, target: Target, node: NodeView) -> dict[str, Any]
 
 def _list_pool_settings(ceph: Ceph) -> list[dict[str, Any]]:
     """Return the arguments of the shell function `want_ceph_pool_settings` for each [[ceph.pool]]."""
-    of_file_systems = {name for fs in ceph.fs for name in fs.list_pool_names()}
+    applications = {name: "cephfs" for fs in ceph.fs for name in fs.list_pool_names()} | {CEPH_MANAGER_POOL: "mgr"}
     return [
         {
             "name": pool.name,
-            "application": "cephfs" if pool.name in of_file_systems else "rbd",
+            "application": applications.get(pool.name, "rbd"),
             "words": [f"{key}={value}" for key, value in pool.get_settings().items()],
         }
         for pool in ceph.pool

@@ -11,7 +11,7 @@ from pvegen.describe.model.ceph import FS_NAME, CephFs
 from pvegen.describe.model.kinds import is_valid_for_value_type
 from pvegen.probe import import_message
 from pvegen.probe.facts import Facts
-from pvegen.pve.storage import CEPH_COPIES, CEPH_MIN_COPIES
+from pvegen.pve.storage import CEPH_COPIES, CEPH_MANAGER_POOL, CEPH_MIN_COPIES
 
 _NEW_POOL: dict[str, Any] = {"size": CEPH_COPIES, "min_size": CEPH_MIN_COPIES, "pg_autoscale_mode": "on"}
 # size, min_size, pg_autoscale_mode and the ID of the CRUSH rule.
@@ -63,6 +63,8 @@ def _import_pools(facts: dict[str, list[str]], table: dict[str, Any]) -> list[st
         if "metadata_servers" in table and is_valid_for_value_type(FS_NAME, fs):
             names += [pool for pool in pools if pool in own_pools]
         comments += [import_message("ceph_fs_pool", pool=pool, fs=fs) for pool in pools if pool not in own_pools]
+    if CEPH_MANAGER_POOL in settings:
+        names.append(CEPH_MANAGER_POOL)
     for name in names:
         described = dict(_NEW_POOL)
         if found := _POOL_SETTINGS.fullmatch(" ".join(settings.get(name, ()))):
@@ -72,7 +74,10 @@ def _import_pools(facts: dict[str, list[str]], table: dict[str, Any]) -> list[st
                 comments.append(import_message("ceph_custom_rule", pool=name, rule=rule))
             elif standard[1]:
                 described["device_class"] = standard[1]
-        if described != _NEW_POOL:
+        if name == CEPH_MANAGER_POOL:
+            # Ceph chooses its other settings.
+            described = {key: value for key, value in described.items() if key == "device_class"}
+        if described and described != _NEW_POOL:
             table.setdefault("pool", []).append({"name": name, **described})
         elif name in guest_pools:
             table.setdefault("pools", []).append(name)

@@ -126,6 +126,8 @@ MOUNTED_ABOVE_SINCE = "5.1"
 OWN_CEPH_SINCE = "5.1"
 # The version that introduced `pveceph mon create` and OSDs prepared by ceph-volume.
 CEPH_MADE_SINCE = "6.0"
+# The pool that Ceph 17 and later create for the managers.
+CEPH_MANAGER_POOL = ".mgr"
 # The size of a new pool (PVE/API2/Ceph.pm, init). Ceph's default CRUSH rule puts each copy on another host.
 CEPH_COPIES = 3
 CEPH_MIN_COPIES = 2

@@ -259,7 +259,9 @@ def test_a_finding_of_shellcheck_names_the_key(place: Path) -> None:
     )
     done = workstation.pvegen("build", "--snippets", "mine", cwd=place)
     assert done.returncode == 1
-    assert re.search(r"\[SC2086\] \(from snippets/steps/time\.sh\) \(set by cluster\.timezone\)", done.stderr), done.stderr
+    assert re.search(r"\[SC2086\] \(from snippets/steps/time\.sh\) \(set by cluster\.timezone\)", done.stderr), (
+        done.stderr
+    )
 
 
 def test_a_description_is_found_however_it_is_saved(tmp_path: Path) -> None:

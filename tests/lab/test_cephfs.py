@@ -151,6 +151,20 @@ def test_a_pool_with_data_moves_only_to_a_class_that_can_hold_it(nodes: CephLab)
     nodes.ceph("osd", "pool", "set", "fast", "min_size", "2")
 
 
+def test_the_pool_of_the_managers_gets_a_device_class(nodes: CephLab) -> None:
+    nodes.wait_until_healthy()
+    nodes.rebuild(DESCRIPTION + '[[ceph.pool]]\nname = ".mgr"\nsize = 2\ndevice_class = "ssd"\n')
+    try:
+        assert [run_step(nodes, "apply").expect(0).changes for _ in range(2)] == [1, 0]
+        assert read_pool(nodes, ".mgr")[::3] == ("2", "replicated_ssd")
+        assert (
+            "ceph pool-settings .mgr 2 " in nodes["pve1"].run("sh -s", stdin=build_probe_script(), timeout=300).stdout
+        )
+    finally:
+        nodes.rebuild(DESCRIPTION)
+        nodes.call("pve1", "apply", "--only", "ceph", "--take-back", timeout=600).expect(0)
+
+
 def test_a_custom_rule_and_an_erasure_coded_pool_stay(nodes: CephLab) -> None:
     nodes.ceph("osd", "crush", "rule", "create-replicated", "by_osd", "default", "osd")
     nodes.ceph("osd", "pool", "set", "fast", "crush_rule", "by_osd")

@@ -218,3 +218,13 @@ def test_a_later_node_that_starts_an_osd_changes_only_empty_pools(nodes: Nodes) 
     nodes["pve2"].run("systemctl stop ceph-osd@2").check()
     nodes.apply("pve2").expect(0)
     assert (read_pool(nodes, "guests")[0], read_pool(nodes, "files_data")[0]) == (3, 2)
+
+
+def test_the_pool_of_the_managers_is_left_for_ceph_to_create(nodes: Nodes) -> None:
+    text = nodes.text
+    nodes.rebuild(text + '[[ceph.pool]]\nname = ".mgr"\ndevice_class = "ssd"\n')
+    try:
+        assert run_step(nodes, "apply").expect(0).changes == 0
+        assert run_step(nodes, "verify").expect(1).failures == ["Ceph pool .mgr does not exist"]
+    finally:
+        nodes.rebuild(text)

@@ -138,7 +138,9 @@ def test_a_machine_without_an_id(make: Make) -> None:
 def test_the_nic_of_the_described_machine_is_missing(make: Make) -> None:
     box = make(MACHINE, nics={"enp1s0": []}, held=HELD)
     be_machine(box, nic="enp1s0")
-    refused(box, "the MAC address of eth0 is -, but the description says 52:54:00:12:34:56", "interface eth0 does not exist")
+    refused(
+        box, "the MAC address of eth0 is -, but the description says 52:54:00:12:34:56", "interface eth0 does not exist"
+    )
 
 
 def test_another_user(make: Make) -> None:

@@ -79,6 +79,19 @@ def test_pool_settings_file_systems_and_metadata_servers_are_described(tmp_path:
     assert "# The pool other.data of CephFS other is left unchanged." in text
 
 
+def test_the_pool_of_the_managers_is_imported_only_for_its_device_class() -> None:
+    def import_pools(rule: int) -> object:
+        lines = (
+            "ceph public 10.0.0.0/24", "ceph mon pve1", f"ceph pool-settings .mgr 3 1 on {rule}",
+            "ceph rule 0 usual take default chooseleaf_firstn 0 host emit",
+            "ceph rule 1 fast take default~ssd chooseleaf_firstn 0 host emit",
+        )  # fmt: skip
+        return tomllib.loads(text_of(with_lines(*lines)))["ceph"].get("pool")
+
+    assert import_pools(0) is None
+    assert import_pools(1) == [{"name": ".mgr", "device_class": "ssd"}]
+
+
 def test_a_pool_with_one_copy_is_imported_without_its_size(tmp_path: Path) -> None:
     ceph = MockCeph(tmp_path / "ceph")
     ceph.run("osd pool set guests size 1").check()

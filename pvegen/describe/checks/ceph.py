@@ -5,7 +5,7 @@ from __future__ import annotations
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.checks.storage import check_node_is_described
 from pvegen.describe.document.source import Path
-from pvegen.pve.storage import CEPH_COPIES, SEVERAL_CEPHFS_SINCE
+from pvegen.pve.storage import CEPH_COPIES, CEPH_MANAGER_POOL, SEVERAL_CEPHFS_SINCE
 from pvegen.pve.storage import CEPH_MADE_SINCE as SINCE
 
 
@@ -111,7 +111,7 @@ def _check_storages(context: CheckContext) -> None:
     if not context.is_valid(("ceph", "pools"), ("ceph", "pool"), ("ceph", "fs"), *names):
         return
     pools, file_systems = {*ceph.pools, *(pool.name for pool in ceph.pool)}, [fs.name for fs in ceph.fs]
-    pools -= {name for fs in ceph.fs for name in fs.list_pool_names()}
+    pools -= {CEPH_MANAGER_POOL, *(name for fs in ceph.fs for name in fs.list_pool_names())}
     for number, storage in enumerate(context.description.storage):
         if storage.monhost or storage.disable:
             continue

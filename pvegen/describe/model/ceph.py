@@ -14,6 +14,7 @@ _FILE = "`/etc/pve/ceph.conf`: "
 
 # Ceph accepts these characters (MonCommands.h, "osd crush set-device-class"). "-" alone means no class in the scripts.
 DEVICE_CLASS = kinds.make_regex_value_type("device class", "[A-Za-z0-9][A-Za-z0-9_.-]*", "PVE871", 40)
+POOL_NAME = kinds.make_regex_value_type("Ceph pool name", "[.]mgr|[A-Za-z0-9][A-Za-z0-9_.-]*", "PVE602", 100)
 # The fs-name option of a storage must be able to name it (pve-configid in PVE::JSONSchema).
 FS_NAME = kinds.make_regex_value_type("CephFS name", "[A-Za-z][A-Za-z0-9_-]+", "PVE872", 80)
 
@@ -26,9 +27,9 @@ class CephPool(Table):
     """A replicated pool. Its keys, except for `device_class`, are the parameters of `pveceph pool create`."""
 
     name: str = declare_toml_key(
-        own.CEPH_POOL,
-        "Name of the pool. `NAME_data` and `NAME_metadata` are the pools of the file system `NAME`; any other pool is "
-        "for guest disks.",
+        POOL_NAME,
+        "Name of the pool. `NAME_data` and `NAME_metadata` are the pools of the file system `NAME`, and `.mgr` is the "
+        "pool that Ceph 17 and later create for the managers. Any other pool is for guest disks.",
         "`pveceph pool create`",
         '"fast"',
     )

@@ -2,8 +2,8 @@
 # Ceph pools with described settings. Settings that are not described are left unchanged.
 # CHAPTER ceph-pools {{ digest }}
 
-# want_ceph_pool_settings NAME rbd|cephfs KEY=VALUE...: ensures that the pool has these settings. The keys are
-# size, min_size, pg_autoscale_mode and device_class. A missing rbd pool is created; want_cephfs creates the others.
+# want_ceph_pool_settings NAME rbd|cephfs|mgr KEY=VALUE...: ensures that the pool has these settings. The keys are
+# size, min_size, pg_autoscale_mode and device_class. A missing rbd pool is created; want_cephfs and Ceph create the others.
 want_ceph_pool_settings() {
     if [ "$phase" = need ]; then return 0; fi
     ceph_pool=$1 pool_application=$2 thing={{ m("ceph.pool", pool=v("$1")) }}
@@ -47,6 +47,9 @@ want_new_pool() {
         if is_word "${ceph_pool%_*}" "${existing_file_systems:-}"; then
             report_manual_task {{ fault("ceph.other_pools", pool=v("$ceph_pool")) }} {{ m("ceph.other_pools_do") }}
         fi
+        return 1
+    elif [ "$pool_application" = mgr ]; then
+        report_waiting {{ fault("ceph.pool_missing", pool=v("$ceph_pool")) }} {{ m("ceph.manager_pool_do", maker=v("$maker")) }}
         return 1
     fi
     pool_commands='' pool_rule=''
