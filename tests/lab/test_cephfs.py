@@ -44,6 +44,11 @@ name = "files_metadata"
 size = 2
 device_class = "ssd"
 
+[[ceph.pool]]
+name = ".mgr"
+size = 2
+device_class = "ssd"
+
 [[ceph.fs]]
 name = "files"
 
@@ -99,6 +104,7 @@ def run_advice(nodes: CephLab, name: str, done: Run) -> None:
 
 def test_one_run_on_each_node_completes_the_cluster(nodes: CephLab) -> None:
     assert read_pool(nodes, "fast") == read_pool(nodes, "files_metadata") == ("2", "2", "on", "replicated_ssd")
+    assert read_pool(nodes, ".mgr") == ("2", "2", "on", "replicated_ssd")
     assert read_pool(nodes, "bulk") == ("3", "2", "warn", "replicated_rule")
     for name in NODES:
         assert nodes.call(name, "apply", timeout=600).expect(0).changes == 0
@@ -120,7 +126,7 @@ def test_import_describes_it_with_nothing_to_do(nodes: CephLab, tmp_path: Path) 
     ceph = tomllib.loads(text)["ceph"]
     assert (ceph["metadata_servers"], ceph["fs"]) == (["pve1", "pve2"], [{"name": "files"}])
     assert {pool["name"]: pool.get("device_class") for pool in ceph["pool"]} == {
-        "bulk": None, "fast": "ssd", "files_metadata": "ssd",
+        "bulk": None, "fast": "ssd", "files_metadata": "ssd", ".mgr": "ssd",
     }  # fmt: skip
     nodes.rebuild(text)
     try:
@@ -149,20 +155,6 @@ def test_a_pool_with_data_moves_only_to_a_class_that_can_hold_it(nodes: CephLab)
     assert read_pool(nodes, "fast") == ("2", "1", "on", "replicated_ssd")
     assert nodes["pve1"].run("rados -p fast get kept -", timeout=120).check().stdout == "pve1\n"
     nodes.ceph("osd", "pool", "set", "fast", "min_size", "2")
-
-
-def test_the_pool_of_the_managers_gets_a_device_class(nodes: CephLab) -> None:
-    nodes.wait_until_healthy()
-    nodes.rebuild(DESCRIPTION + '[[ceph.pool]]\nname = ".mgr"\nsize = 2\ndevice_class = "ssd"\n')
-    try:
-        assert [run_step(nodes, "apply").expect(0).changes for _ in range(2)] == [1, 0]
-        assert read_pool(nodes, ".mgr")[::3] == ("2", "replicated_ssd")
-        assert (
-            "ceph pool-settings .mgr 2 " in nodes["pve1"].run("sh -s", stdin=build_probe_script(), timeout=300).stdout
-        )
-    finally:
-        nodes.rebuild(DESCRIPTION)
-        nodes.call("pve1", "apply", "--only", "ceph", "--take-back", timeout=600).expect(0)
 
 
 def test_a_custom_rule_and_an_erasure_coded_pool_stay(nodes: CephLab) -> None:

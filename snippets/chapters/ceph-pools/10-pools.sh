@@ -14,11 +14,24 @@ want_ceph_pool_settings() {
         return 0
     fi
     can_use_ceph || return 0
+    if [ "$pool_application" = mgr ]; then wait_for_manager_pool; fi
     if ! has_ceph_pool; then
         conditionally plan_unknown_pool "$@"
         want_new_pool "$@" || return 0
     fi
     want_existing_pool
+}
+
+# wait_for_manager_pool: waits for the pool .mgr if this run may have added what it needs. A manager creates it within
+# seconds once there are three OSDs (open_db and have_enough_osds in Ceph's mgr_module.py).
+wait_for_manager_pool() {
+    if [ "$call" != apply ] || [ "$changes" = 0 ] || [ "$(list_usable_osds | wc -l)" -lt 3 ]; then return 0; fi
+    wait_for "$thing" "$limit_unit" has_pool_appeared
+}
+
+# has_pool_appeared: reads $osd_map again, and returns whether $ceph_pool exists.
+has_pool_appeared() {
+    read_osd_map && has_ceph_pool
 }
 
 # read_described_pool KEY=VALUE...: sets $new_size, $new_min_size, $new_autoscale and $new_class; empty if not described.

@@ -43,12 +43,12 @@ get_pool_bytes() {
 }
 
 # is_pool_unused: returns whether $ceph_pool is known to hold no data, and sets $pool_is_unused if so. The metadata pool
-# of a new file system has some objects, so its data pool decides.
+# of a new file system has some objects, so its data pool decides. The managers' pool has only their statistics.
 is_pool_unused() {
     set -- "$ceph_pool"
     if [ "$pool_application" = cephfs ]; then set -- "${ceph_pool%_*}_data"; fi
     pool_is_unused=''
-    [ "$(get_pool_bytes "$1")" = 0 ] && pool_is_unused=yes
+    { [ "$pool_application" = mgr ] || [ "$(get_pool_bytes "$1")" = 0 ]; } && pool_is_unused=yes
 }
 
 # has_enough_hosts CLASS COUNT: returns whether that many hosts have a running OSD of the class, or of any for "-".
