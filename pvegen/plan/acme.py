@@ -45,7 +45,7 @@ def format_credentials_command(node: str, plugin: str) -> str:
 def _plan_trusted_cas(view: View, target: Target) -> dict[str, Any]:
     folder, bundle, command = _TRUST_STORES[target.release["package_manager"]]
     accounts = [account for account in view.description.acme.account if account.ca]
-    authorities = [{"file": f"{folder}/pvegen-acme-{account.name}.crt", "text": account.ca} for account in accounts]
+    authorities = [{"file": f"{folder}/pvegen-acme-{account.name}.crt", "pem": account.ca} for account in accounts]
     return {"authorities": authorities, "bundle": bundle, "command": command}
 
 
@@ -73,15 +73,15 @@ def _plan_certificate(view: View, target: Target, node: NodeView) -> dict[str, A
         "maker": view.nodes[0].name,
         "since": get_min_version_to_check_on_node(target, acme.PLUGINS_SINCE if node.node.acmedomain else acme.SINCE),
         "settings": "".join(f"{line}\n" for line in _format_node_settings(node.node)),
-        "order": stated.order,
+        "order": stated.should_order,
         "address": node.host_address or node.name,
-        "directory": [one.directory for one in accounts if one.name == stated.account and one.directory],
+        "directory": [one.directory for one in accounts if one.name == stated.account_name and one.directory],
     }
 
 
 def _format_node_settings(node: Node) -> Iterator[str]:
     """Yields the ACME lines of a node's configuration file (write_node_config in PVE::NodeConfig)."""
-    yield f"acme: account={node.acme.account}" + (
+    yield f"acme: account={node.acme.account_name}" + (
         f",domains={';'.join(node.acme.domains)}" if node.acme.domains else ""
     )
     for number, entry in enumerate(node.acmedomain):

@@ -31,8 +31,9 @@ def plan_cluster_object_steps(view: View, target: Target) -> Iterator[tuple[str,
     """
     for name in dict.fromkeys(one.group for one in load_cluster_object_kinds().values()):
         # The ACME plugins share their step with the accounts; see plan/acme.py.
-        if name != "acme" and (values := plan_object_group(name, view, target))["things"]:
-            yield name, values
+        kinds = list_object_kinds_with_prefix(name)
+        if name != "acme" and any(list_described_objects(view.description, one.name) for one in kinds):
+            yield name, plan_object_group(name, view, target)
             if name == "sdn":
                 yield "sdn-running", {"maker": view.nodes[0].name}
 

@@ -1,5 +1,5 @@
 step_acme_ca() {
 {% for ca in authorities %}
-    want_trusted_ca {{ ca.file }} {{ bundle }} {{ command }} {{ ca.text | heredoc }}
+    want_trusted_ca {{ ca.file }} {{ bundle }} {{ command }} {{ ca.pem | heredoc }}
 {% endfor %}
 }

@@ -16,6 +16,8 @@ SEED = 20261220
 WIDTH = 79
 # Messages that are passed to other functions, written to a plan, or meant to be copied unchanged.
 AS_IT_IS = {
+    "acme.order_info",
+    "acme.remains",
     "api.option",
     "cluster.login_first",
     "cluster.names_first",

@@ -42,8 +42,10 @@ def disk_of(node: str) -> str:
 class CephLab(Lab):
     """A lab in which every node has Ceph installed and one empty disk."""
 
-    def __init__(self, text: str, **options: Any) -> None:
+    def __init__(self, text: str, manager_modules: bool = False, **options: Any) -> None:
+        """With MANAGER_MODULES, the managers also run the autoscaler and create the pool .mgr."""
         super().__init__(text, **options)
+        self._manager_modules = manager_modules
         self._disks: dict[str, disks.Disk] = {}
 
     def install(self, name: str, **more: Any) -> Node:
@@ -55,6 +57,9 @@ class CephLab(Lab):
         layers = [*_install_ceph(root), root]
         files = _adapt_to_loop_devices(layers, name, self._disks[name])
         files["/etc/default/ceph"] = (DAEMON_OPTIONS.encode(), 0o644)
+        if self._manager_modules:
+            # Debian's bcrypt cannot be loaded in a subinterpreter, which disables every module. Only logins need it.
+            files["/usr/share/ceph/mgr/bcrypt.py"] = (b"", 0o644)
         if not self.is_real:
             files |= _read_standins("pveceph")
         adapted = node.folder / "ceph"

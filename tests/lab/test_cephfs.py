@@ -6,6 +6,7 @@ those of pve2 and pve3 have the class ssd. CephFS is mounted through FUSE, which
 
 from __future__ import annotations
 
+import json
 import re
 import tomllib
 from collections.abc import Iterator
@@ -71,7 +72,7 @@ REMOVE = "--yes-i-really-really-mean-it"
 @pytest.fixture(scope="module")
 def nodes() -> Iterator[CephLab]:
     """Plans all fresh nodes, then applies each plan once, in the usual order."""
-    with CephLab(DESCRIPTION) as lab:
+    with CephLab(DESCRIPTION, manager_modules=True) as lab:
         for name, node in lab.node.items():
             if name != "pve1":
                 wrapper = node.read("/usr/sbin/ceph-volume")
@@ -106,6 +107,8 @@ def test_one_run_on_each_node_completes_the_cluster(nodes: CephLab) -> None:
     assert read_pool(nodes, "fast") == read_pool(nodes, "files_metadata") == ("2", "2", "on", "replicated_ssd")
     assert read_pool(nodes, ".mgr") == ("2", "2", "on", "replicated_ssd")
     assert read_pool(nodes, "bulk") == ("3", "2", "warn", "replicated_rule")
+    autoscaled = json.loads(nodes.ceph("osd", "pool", "autoscale-status", "--format", "json"))
+    print(autoscaled)
     for name in NODES:
         assert nodes.call(name, "apply", timeout=600).expect(0).changes == 0
         nodes.call(name, "verify", timeout=600).expect(0)

@@ -70,7 +70,7 @@ def _check_node_domains(context: CheckContext, node: NodeView) -> None:
     if len(node.node.acmedomain) > acme.MAX_DOMAIN_ENTRIES:
         path = (*node.path, "acmedomain", acme.MAX_DOMAIN_ENTRIES)
         context.report("PVE896", path, "key", node=node.name, limit=acme.MAX_DOMAIN_ENTRIES)
-    if node.node.fingerprint and node.node.acme.order and context.is_valid((*node.path, "fingerprint")):
+    if node.node.fingerprint and node.node.acme.should_order and context.is_valid((*node.path, "fingerprint")):
         context.report("PVE989", (*node.path, "fingerprint"), "key", node=node.name)
     if node.node.custom_certificate:
         context.report("PVE888", (*node.path, "custom_certificate"), node=node.name, first=LineReference(paths[0]))
@@ -79,7 +79,7 @@ def _check_node_domains(context: CheckContext, node: NodeView) -> None:
 def _check_node_references(context: CheckContext, node: NodeView) -> None:
     """Warns about an account or plugin that is not described, and reports an alias without a DNS plugin."""
     described = context.description.acme
-    account, path = node.node.acme.account, (*node.path, "acme", "account")
+    account, path = node.node.acme.account_name, (*node.path, "acme", "account")
     if context.is_valid(path) and account not in {one.name for one in described.account}:
         place = path if context.is_written(path) else _list_domain_paths(node)[0]
         context.report("PVE951", place, value=f"The ACME account {account}", table="acme.account")

@@ -134,7 +134,7 @@ class AcmeAccount(Table):
     ca: str | None = declare_toml_key(
         CERTIFICATE,
         "The root certificate of a private server's HTTPS port, best written as a multi-line string. "
-        "**All programs on all nodes then trust this CA.**",
+        "**All programs on all nodes then trust this CA**.",
         "`/usr/local/share/ca-certificates/pvegen-acme-<name>.crt`; on ALT in `/etc/pki/ca-trust/source/anchors`",
         rf'"{_BEGIN}\nMAcwADAAAwEA\n{_END}"',
         default=None,
@@ -153,12 +153,13 @@ class Acme(Table):
 class NodeAcme(Table):
     """A node's ACME account, and the domains that are validated over HTTP."""
 
-    account: str = declare_toml_key(
+    account: str | None = declare_toml_key(
         CONFIG_ID,
         "The account that orders this node's certificate.",
         _NODE_CONFIG + "`acme: account=`",
         '"internal"',
-        default=acme.DEFAULT_ACCOUNT,
+        default=None,
+        derived=f'"{acme.DEFAULT_ACCOUNT}"',
     )
     domains: tuple[str, ...] = declare_toml_key(
         ListOf(DOMAIN),
@@ -169,13 +170,22 @@ class NodeAcme(Table):
         default=(),
         derived="only the domains of `[[node.acmedomain]]`",
     )
-    order: bool = declare_toml_key(
+    order: bool | None = declare_toml_key(
         kinds.BOOLEAN,
         "Whether the script orders a certificate if the node has no valid one for its domains, and verifies it.",
         "`pvenode acme cert order`",
         "false",
-        default=True,
+        default=None,
+        derived="true",
     )
+
+    @property
+    def account_name(self) -> str:
+        return self.account or acme.DEFAULT_ACCOUNT
+
+    @property
+    def should_order(self) -> bool:
+        return self.order is not False
 
 
 class AcmeDomain(Table):

@@ -42,7 +42,7 @@ class CephPool(Table):
     )
     min_size: int | None = _declare_setting(
         kinds.make_integer_value_type(1, 7),
-        "Number of copies that must be available for reads and writes. **1 can lose data.**",
+        "Number of copies that must be available for reads and writes. **1 can lose data**.",
         "`--min_size`; `ceph osd pool set` for an existing pool",
         "2",
         "2 for a new pool",

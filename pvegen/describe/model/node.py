@@ -158,13 +158,14 @@ class Node(Table):
         default=None,
         derived="pass it with `--fingerprint` when the other node joins",
     )
-    custom_certificate: bool = declare_toml_key(
+    custom_certificate: bool | None = declare_toml_key(
         kinds.BOOLEAN,
         "Whether the web interface must present a certificate that you supply. `sh <node>.sh secret certificate` "
         "installs it with its key. If false, an existing certificate is left unchanged.",
         "`pvenode cert set`, which writes `/etc/pve/local/pveproxy-ssl.pem` and its key",
         "true",
-        default=False,
+        default=None,
+        derived="false",
     )
     ceph_disks: tuple[str, ...] = declare_toml_key(
         ListOf(kinds_cluster.CEPH_DISK),

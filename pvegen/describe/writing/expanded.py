@@ -157,7 +157,8 @@ def _expand_node(expanded: ExpandedDescription, view: View, node: NodeView) -> d
         data["route"] = found
     data |= {kind: _dump_explicit_values(pools) for kind in POOL_KINDS if (pools := getattr(node.node, kind))}
     if list_acme_domains(node.node):
-        data["acme"] = _dump_scalar_values(node.node.acme)
+        acme = node.node.acme
+        data["acme"] = _merge_derived_values(acme, [("account", acme.account_name), ("order", acme.should_order)])
     if node.node.acmedomain:
         data["acmedomain"] = _dump_explicit_values(node.node.acmedomain)
     if node.node.install and (install := _dump_scalar_values(node.node.install)):

@@ -35,8 +35,12 @@ want_acme_certificate() {
 
 # covers_acme_domains: returns whether the custom certificate is valid for $acme_domains; see judge_web_certificate.
 covers_acme_domains() {
-    # shellcheck disable=SC2086 # split into words on purpose
-    judge_web_certificate $acme_domains
+    judge_web_certificate || return 1
+    for certificate_name in $acme_domains; do
+        if covers_name "$certificate_text" "$certificate_name"; then continue; fi
+        certificate_fault=names wrong={{ m("certificate.names", file=v("$web_certificate"), name=v("$certificate_name")) }}
+        return 1
+    done
 }
 
 # change_acme_certificate ADDRESS: handles a certificate that has to be ordered.

@@ -4,10 +4,8 @@
 
 web_certificate=/etc/pve/local/pveproxy-ssl.pem
 
-# judge_web_certificate [NAME...]: returns whether the custom certificate exists, matches its key, is valid now and
-# covers these names. If not, $certificate_fault is missing, unreadable, no_key, other_key, expired, early or names,
-# and $wrong describes the fault.
-# shellcheck disable=SC2120 # the names are optional
+# judge_web_certificate: returns whether the custom certificate exists, matches its key and is valid now. If not,
+# $certificate_fault is missing, unreadable, no_key, other_key, expired or early, and $wrong describes the fault.
 judge_web_certificate() {
     web_key=$(get_web_key_path) certificate_fault=''
     certificate_text=$(openssl x509 -in "$web_certificate" 2>/dev/null)
@@ -19,12 +17,8 @@ judge_web_certificate() {
         certificate_fault=no_key wrong={{ m("certificate.missing", file=v("$web_key")) }}
     elif [ "$(print_public_key <"$web_key")" != "$(query_certificate "$certificate_text" -pubkey)" ]; then
         certificate_fault=other_key wrong={{ m("certificate.other_key", key=v("$web_key"), file=v("$web_certificate")) }}
-    elif judge_validity "$certificate_text" "$web_certificate"; then
-        for certificate_name in "$@"; do
-            if covers_name "$certificate_text" "$certificate_name"; then continue; fi
-            certificate_fault=names wrong={{ m("certificate.names", file=v("$web_certificate"), name=v("$certificate_name")) }}
-            break
-        done
+    else
+        judge_validity "$certificate_text" "$web_certificate"
     fi
     [ -z "$certificate_fault" ]
 }
