@@ -530,7 +530,8 @@ def test_what_a_released_script_has_begun_comes_to_its_end(tmp_path: Path) -> No
         )
         support.until_free(box)
         nodes.rebuild(support.changed(nodes.text, SILENT[::-1]))
-        assert "tried to change the network" in bridge(nodes, tap=False).expect(0).stdout
+        # The released script has recorded this text.
+        assert "tried to switch the network" in bridge(nodes, tap=False).expect(0).stdout
         assert is_new(box, "reload") and not box.exists(f"{support.STATE}/mypve/network")
         clean(box)
 
