@@ -107,8 +107,8 @@ def test_one_run_on_each_node_completes_the_cluster(nodes: CephLab) -> None:
     assert read_pool(nodes, "fast") == read_pool(nodes, "files_metadata") == ("2", "2", "on", "replicated_ssd")
     assert read_pool(nodes, ".mgr") == ("2", "2", "on", "replicated_ssd")
     assert read_pool(nodes, "bulk") == ("3", "2", "warn", "replicated_rule")
-    autoscaled = json.loads(nodes.ceph("osd", "pool", "autoscale-status", "--format", "json"))
-    print(autoscaled)
+    # As the manual warns, the autoscaler skips all pools while only some have a device class.
+    assert json.loads(nodes.ceph("osd", "pool", "autoscale-status", "--format", "json")) == []
     for name in NODES:
         assert nodes.call(name, "apply", timeout=600).expect(0).changes == 0
         nodes.call(name, "verify", timeout=600).expect(0)
