@@ -17,7 +17,7 @@ _COMMAND = 28
 
 
 def render_start_here(manifest: Manifest) -> str:
-    """Returns the text of START-HERE.txt. Commands are never wrapped, so long node names may exceed the width."""
+    """Returns the text of START-HERE.txt. Commands break only before an option, so long names may exceed the width."""
     title = _format("start_title", cluster=manifest.cluster)
     alone = len(manifest.order) == 1
     lines = [title, "=" * len(title), "", *_wrap_paragraph(_format("start_what")), "", _format("start_whole"), ""]
@@ -72,9 +72,16 @@ def _format_node_instructions(manifest: Manifest, script: Script, number: int, a
         if len(command) <= width:
             explanation[0] = f"       {command:<{width}}  {explanation[0].lstrip()}"
         else:
-            lines.append(f"       {command}")
+            lines += _format_long_command(command)
         lines += explanation
     return [*lines, ""]
+
+
+def _format_long_command(command: str) -> list[str]:
+    """Indents a command. If it is too wide, its last option continues on a second line."""
+    line = f"       {command}"
+    head, separator, option = line.rpartition(" --")
+    return [f"{head} \\", f"           --{option}"] if separator and len(line) > _WIDTH else [line]
 
 
 def _choose_command_help_message(act: Task, member: str) -> str:
