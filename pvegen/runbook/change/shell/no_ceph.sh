@@ -123,8 +123,11 @@ do_no_ceph() {
     if find_ceph_shortage "$1"; then
         echo "These Ceph pools lack copies, and verify fails, until another node has OSDs: $short_pools"
     fi
-    list_ceph_leftovers "$1" | while read -r kind what; do
+    # Complete the list first, because the removals change what it is read from.
+    leftovers=$(list_ceph_leftovers "$1")
+    printf '%s\n' "$leftovers" | while read -r kind what; do
         case $kind in
+            '') ;;
             osd) run ceph osd purge "$what" --yes-i-really-mean-it ;;
             host) run ceph osd crush remove "$what" ;;
             mds) run ceph auth del "mds.$what" && remove_mds_from_config "$what" ;;
