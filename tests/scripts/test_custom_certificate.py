@@ -69,7 +69,8 @@ def shared_box() -> Iterator[Sandbox]:
 def box(shared_box: Sandbox) -> Sandbox:
     """A standalone node without a custom certificate."""
     shared_box.run(f"""rm -f /root/after-pvenode /etc/default/pveproxy /etc/pve/local/config
-        if [ -e {PEM} ]; then rm -f {PEM} {KEY} && systemctl restart pveproxy; fi""").check()
+        if [ -e {PEM} ]; then rm -f {PEM} {KEY}; systemctl reset-failed pveproxy; systemctl restart pveproxy; fi
+        systemctl reset-failed pveproxy""").check()
     return shared_box
 
 
