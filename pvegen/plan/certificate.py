@@ -19,7 +19,7 @@ def plan_custom_certificate(node: NodeView) -> dict[str, Any]:
     return {
         "custom": True,
         "address": address,
-        "names": " ".join(dict.fromkeys(name for name in (node.fqdn, node.name, address) if name)),
+        "node_names": " ".join(dict.fromkeys(name for name in (node.fqdn, node.name, address) if name)),
         "fingerprint": node.node.fingerprint or "",
     }
 

@@ -1,4 +1,4 @@
 step_certificate() {
-    certificate_names={{ names | string }} described_print={{ fingerprint | string }}
+    certificate_names={{ node_names | string }} described_print={{ fingerprint | string }}
     want_custom_certificate {{ address }}
 }
