@@ -2,7 +2,7 @@
 
 The JSON object:
 
-    {"format": 1, "pvegen": "0.4.0", "old": "dist/mypve", "new": "cluster.toml", "risk": "link",
+    {"format": 1, "pvegen": "0.5.0", "old": "dist/mypve", "new": "cluster.toml", "risk": "link",
      "changes": [{"kind": "changed", "key": "node[pve2].address", "old": "10.0.0.252/24",
                   "new": "10.0.0.62/24", "risk": "link",
                   "effects": [{"step": "bridge", "risk": "link", "nodes": ["pve2"]}]}],

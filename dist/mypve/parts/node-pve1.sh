@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0e48a969cc31c80c3c6f96ec0c00b23bf99d13db406a8d61d6b0eaeb74ae3cea'
+digest='305ff95ffd263ad9a8627ddfab5044867df149fb0bacb4d6bb3515cc805ec211'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fe0c0e11db821a5a4c8f30647175dec7382f0425efb29b9ad447f0adc7f16ce9'
+digest='44c352ec721002aeb97f747454512f01fe08e984464de3f59b136e99c8abd11b'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4d2c20d5ab8966b12806505b6069306dbfa1f3f2ea0217f690e6edb2c698978f'
+digest='1f207f57cb0ecca76954d79876de00725a4b8dbb9664c63131cf1931bcca8fde'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

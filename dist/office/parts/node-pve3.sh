@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='77755f60235b681ea63bf294c47e21148fea05598dc49d606915298797c27c4a'
+digest='532a0dfd46354a571bc3fdd3fc01c2fc478778b18646d68d799f7ac5d82454fd'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
