@@ -8,13 +8,14 @@ from pathlib import Path
 from typing import Any
 
 import click
+from sandbox import workdir
 
 from pvegen.describe.load import load_description
 
-from . import leftovers, place, real, requirements, rootfs, service
+from . import leftovers, real, requirements, rootfs, service
 from .adapt import adapt_description
 
-EXAMPLE = place.PROJECT / "examples" / "depot.toml"
+EXAMPLE = workdir.PROJECT / "examples" / "depot.toml"
 
 
 class Commands(click.Group):
@@ -55,7 +56,7 @@ def up(file: Path, formed: bool) -> None:
     service.start(file, formed=formed)
     show_nodes()
     name = service.tell("list")["nodes"][0]["name"]
-    make = "make" if Path.cwd() == place.PROJECT else f"make -sC {shlex.quote(str(place.PROJECT))}"
+    make = "make" if Path.cwd() == workdir.PROJECT else f"make -sC {shlex.quote(str(workdir.PROJECT))}"
     click.echo(f"""
 Enter a node:        {make} lab-enter NODE={name}
                      (or: ssh from one to the other; root's password is "secret")

@@ -5,7 +5,7 @@ import subprocess
 from collections.abc import Sequence
 from pathlib import Path
 
-from . import place, rootfs
+from sandbox import debian_root, workdir
 
 # $1: the layer's folder, $2: the root file system, then the packages. /proc is read-only, so that no package can
 # change a kernel setting of the machine, and policy-rc.d keeps packages from starting their services.
@@ -39,8 +39,8 @@ rm -rf usr/sbin/policy-rc.d etc/resolv.conf etc/hosts var/lib/apt/lists
 
 def install_packages(root: Path, packages: Sequence[str]) -> Path:
     """Returns a layer that adds these packages to a root file system, from its own APT repositories. It is made once."""
-    path = place.folder("addons") / f"{packages[0]}-{place.digest([str(root), _INSTALL, *packages])}"
-    with place.alone(path.name):
+    path = workdir.get_folder("addons") / f"{packages[0]}-{workdir.compute_digest([str(root), _INSTALL, *packages])}"
+    with workdir.hold_lock(path.name):
         if not path.exists():
             _make_layer(path, root, packages)
     return path
@@ -52,10 +52,12 @@ def _make_layer(path: Path, root: Path, packages: Sequence[str]) -> None:
     for part in ("upper", "work", "root"):
         (new / part).mkdir(mode=0o755, parents=True)
     try:
-        words = [*rootfs.ALONE, "dash", "-ec", _INSTALL, "install", str(new), str(root), *packages]
+        words = [*debian_root.ISOLATED, "dash", "-ec", _INSTALL, "install", str(new), str(root), *packages]
         done = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
         if done.returncode != 0:
-            raise rootfs.NoRoot(f"Cannot install {', '.join(packages)}:\n{done.stdout[-2000:]}{done.stderr[-2000:]}")
+            raise debian_root.RootBuildError(
+                f"Cannot install {', '.join(packages)}:\n{done.stdout[-2000:]}{done.stderr[-2000:]}"
+            )
         (new / "upper").rename(path)
     finally:
         shutil.rmtree(new, ignore_errors=True)

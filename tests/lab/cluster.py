@@ -9,7 +9,7 @@ from contextlib import ExitStack
 from pathlib import Path
 from typing import Any, ClassVar
 
-from sandbox import Switch, keys
+from sandbox import Switch, keys, workdir
 from sandbox import network as installer
 from sandbox.harness import encrypted
 from sandbox.systems import System, load_system
@@ -17,7 +17,7 @@ from sandbox.waiting import until
 from scripts import support
 from scripts.nodes import PASSWORD, Nodes, in_quorum, members, root_key
 
-from . import container, place, real, rootfs, system
+from . import container, real, rootfs, system
 from .node import Node
 
 # As the Proxmox VE installer writes it. pmxcfs does not start unless the host name resolves to an address of the node.
@@ -106,7 +106,7 @@ class Lab(Nodes):
     def __enter__(self) -> "Lab":
         with ExitStack() as stack:
             self._stack = stack
-            self.folder = Path(tempfile.mkdtemp(prefix=f"{os.getpid()}-", dir=place.folder("nodes")))
+            self.folder = Path(tempfile.mkdtemp(prefix=f"{os.getpid()}-", dir=workdir.get_folder("nodes")))
             stack.callback(shutil.rmtree, self.folder, ignore_errors=True)
             self.living.append(self)
             stack.callback(self.living.remove, self)

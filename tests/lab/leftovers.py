@@ -9,7 +9,9 @@ import re
 import shutil
 from pathlib import Path
 
-from . import groups, place
+from sandbox import workdir
+
+from . import groups
 
 
 def _owner(path: Path) -> int:
@@ -27,7 +29,7 @@ def _lives(pid: int) -> bool:
 
 def find() -> list[Path]:
     """The folders and control groups whose process is no more."""
-    found = [*place.folder("nodes").iterdir(), *groups.leftovers()]
+    found = [*workdir.get_folder("nodes").iterdir(), *groups.leftovers()]
     return [path for path in found if not _lives(_owner(path))]
 
 
@@ -35,7 +37,7 @@ def clean() -> list[Path]:
     """Removes them; gives what was there."""
     found = find()
     for path in found:
-        if path.parent == place.folder("nodes"):
+        if path.parent == workdir.get_folder("nodes"):
             shutil.rmtree(path, ignore_errors=True)
         else:
             groups.remove_tree(path)

@@ -7,8 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
-
-from . import place
+from sandbox import workdir
 
 VARIABLE = "PVEGEN_ROOT"
 TARGETS = ("pve-7", "pve-8", "pve-9")
@@ -40,7 +39,7 @@ class RealRoot:
         for top in ("etc", "usr"):
             for folder, _, names in os.walk(self.path / top):
                 parts += [f"{folder}/{name} {os.lstat(f'{folder}/{name}').st_mtime_ns}" for name in names]
-        return place.digest(sorted(parts))
+        return workdir.compute_digest(sorted(parts))
 
 
 def is_real() -> bool:

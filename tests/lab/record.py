@@ -9,8 +9,9 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from sandbox import workdir
 
-from . import place, real
+from . import real
 
 if TYPE_CHECKING:
     from .cluster import Lab
@@ -58,7 +59,7 @@ def name_of(docstring: str) -> str:
 
 def keep_logs(name: str, labs: "Sequence[Lab]") -> Path:
     """Writes down what the nodes of LABS say of themselves; gives the folder."""
-    folder = place.folder("logs") / re.sub(r"[^\w.-]+", "_", name)
+    folder = workdir.get_folder("logs") / re.sub(r"[^\w.-]+", "_", name)
     shutil.rmtree(folder, ignore_errors=True)
     for lab in labs:
         for node in lab.node.values():
@@ -89,7 +90,7 @@ class Collector:
         if not self.rows:
             return
         self.rows.sort(key=lambda row: (row["scenario"], row["target"], row["case"]))
-        folder = place.folder("record")
+        folder = workdir.get_folder("record")
         (folder / "lab.json").write_text(json.dumps(self.rows, indent=1, ensure_ascii=False) + "\n")
         (folder / "lab.md").write_text(drawn(self.rows))
 
@@ -97,7 +98,7 @@ class Collector:
         if self.rows:
             terminalreporter.section("lab")
             terminalreporter.write_line(drawn(self.rows))
-            terminalreporter.write_line(f"also in {place.folder('record')}")
+            terminalreporter.write_line(f"also in {workdir.get_folder('record')}")
 
 
 def drawn(rows: Sequence[dict[str, Any]]) -> str:

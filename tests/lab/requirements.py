@@ -7,9 +7,10 @@ import subprocess
 import tempfile
 from pathlib import Path
 
+from sandbox import debian_root, workdir
 from sandbox.requirements import require
 
-from . import groups, place, real, rootfs
+from . import groups, real, rootfs
 
 PROGRAMS = {
     "unshare": "util-linux",
@@ -50,7 +51,7 @@ def missing_requirement() -> str | None:
     reason = missing_programs()
     if reason is not None:
         return reason
-    folder = Path(tempfile.mkdtemp(prefix="try-", dir=place.folder()))  # several workers try at the same time
+    folder = Path(tempfile.mkdtemp(prefix="try-", dir=workdir.get_folder()))  # several workers try at the same time
     try:
         for name in ("lower", "upper", "work", "root"):
             (folder / name).mkdir(exist_ok=True)
@@ -63,7 +64,7 @@ def missing_requirement() -> str | None:
     try:
         if real.find_root() is None:
             rootfs.root()
-    except (rootfs.NoRoot, real.BadRoot) as error:
+    except (debian_root.RootBuildError, real.BadRoot) as error:
         return str(error)
     return None
 

@@ -1,26 +1,15 @@
 """The root file system that all nodes share as their lowest layer: Debian with what nodes need, made once."""
 
-import os
-import shutil
-import subprocess
-from collections.abc import Sequence
 from pathlib import Path
 
-from . import place
+from sandbox import workdir
+from sandbox.debian_root import SUITE, build_root_once, remove_files
 
-SUITE = "bookworm"
 PACKAGES = (
     "systemd", "systemd-sysv", "dbus", "udev", "kmod", "openssh-server", "openssh-client", "rrdcached", "rpcbind", "cron",
     "corosync", "iproute2", "iputils-ping", "bridge-utils", "ifupdown2", "python3", "rsync", "sqlite3", "openssl",
     "procps", "psmisc", "attr", "acl", "e2fsprogs", "dash", "bash", "busybox", "fuse3", "curl", "less", "nano", "tzdata",
     "diffutils", "strace", "libfaketime",
-)  # fmt: skip
-SOURCES = ("/etc/apt/sources.list.d/debian.sources", "/etc/apt/sources.list")
-NEEDED_MB = 1500
-# Whoever is interrupted leaves no mount and no process behind.
-ALONE = (
-    "setpriv", "--pdeathsig", "KILL",
-    "unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc", "--propagation", "private",
 )  # fmt: skip
 # What Debian starts by itself; which units a node has is said by its system.
 MASKED = (
@@ -40,59 +29,23 @@ EMPTIED = (
 )
 
 
-class NoRoot(Exception):
-    """The root file system cannot be made; the text says why and what to do."""
-
-
 def root() -> Path:
-    """The folder of the root file system; made where there is none of these packages yet (some minutes)."""
-    path = _path()
-    with place.alone("root"):
-        if not path.exists():
-            _make(path)
-    return path
+    """Returns the folder of the root file system. Building it takes some minutes, once for each list of packages."""
+    return build_root_once(_get_path(), PACKAGES, _remove_defaults)
 
 
 def is_made() -> bool:
-    """Whether there is one of these packages already."""
-    return _path().exists()
+    """Returns whether the root file system has been built already."""
+    return _get_path().exists()
 
 
-def _path() -> Path:
-    return place.folder() / f"root-{place.digest([SUITE, *PACKAGES, *MASKED, *EMPTIED])}"
+def _get_path() -> Path:
+    return workdir.get_folder() / f"root-{workdir.compute_digest([SUITE, *PACKAGES, *MASKED, *EMPTIED])}"
 
 
-def bootstrap(directory: Path, packages: Sequence[str], *options: str) -> None:
-    """Makes a root file system of PACKAGES in DIRECTORY by mmdebstrap and its OPTIONS, from the machine's own sources.
-
-    Raises NoRoot with what went wrong, nothing half made left.
-    """
-    words = [*ALONE, "mmdebstrap", "--quiet", "--mode=root", "--variant=minbase", f"--include={','.join(packages)}"]
-    words += [*options, SUITE, str(directory)]
-    words += [source for source in SOURCES if os.path.exists(source) and os.path.getsize(source)]
-    done = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
-    if done.returncode != 0:
-        shutil.rmtree(directory, ignore_errors=True)
-        raise NoRoot(f"mmdebstrap could not make the root file system:\n{done.stderr.strip()}")
-
-
-def _make(path: Path) -> None:
-    free = shutil.disk_usage(path.parent).free >> 20
-    if free < NEEDED_MB:
-        raise NoRoot(f"{path.parent} has room for {free} MB, the lab needs {NEEDED_MB}: make room, or set PVEGEN_LAB")
-    new = path.with_suffix(".new")
-    shutil.rmtree(new, ignore_errors=True)
-    bootstrap(new, PACKAGES)
-    _settle(new)
-    new.rename(path)
-
-
-def _settle(new: Path) -> None:
-    """Takes away what would make all nodes one and the same, and what Debian starts of its own accord."""
-    for pattern in EMPTIED:
-        for found in new.glob(pattern):
-            if found.is_file() or found.is_symlink():
-                found.unlink()
+def _remove_defaults(new: Path) -> None:
+    """Removes the identity that all nodes would share, and masks the units that Debian starts by default."""
+    remove_files(new, EMPTIED)
     (new / "etc/machine-id").write_text("")
     (new / "var/log/journal").mkdir(exist_ok=True)  # kept over a reboot
     for unit in MASKED:

@@ -12,7 +12,9 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from . import leftovers, place, states
+from sandbox import workdir
+
+from . import leftovers, states
 from .adapt import adapt_description
 from .cluster import Lab
 from .node import Node
@@ -25,11 +27,11 @@ class NoLab(Exception):
 
 
 def _socket() -> Path:
-    return place.folder("run") / "socket"
+    return workdir.get_folder("run") / "socket"
 
 
 def _log() -> Path:
-    return place.folder("run") / "log"
+    return workdir.get_folder("run") / "log"
 
 
 # The process that keeps the nodes ---------------------------------------------------------------------------------
@@ -118,7 +120,7 @@ def start(file: Path, *, formed: bool) -> None:
     if runs():
         raise NoLab("a lab is up already; `down` ends it")
     words = [sys.executable, "-m", "lab", "serve", str(file.absolute()), *(["--formed"] if formed else [])]
-    folders = [str(place.PROJECT / "tests"), str(place.PROJECT)]
+    folders = [str(workdir.PROJECT / "tests"), str(workdir.PROJECT)]
     with open(_log(), "wb") as log:
         process = subprocess.Popen(
             words,

@@ -14,9 +14,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from types import ModuleType
 
+from sandbox import workdir
 from scripts.nodes import PASSWORD, bail
 
-from . import place, real
+from . import real
 from .cluster import Lab, make_base_layers
 
 Form = Callable[[Lab], None]
@@ -99,8 +100,11 @@ def state(text: str, form: Form = formed, names: Sequence[str] = ()) -> dict[str
     parts += sorted({folder.parent.name for folder in base.values()})
     parts += lab.scripts.values() if needs.scripts else []
     parts += [Path(__file__).read_bytes(), *(Path(inspect.getfile(one)).read_bytes() for one in _modules(form))]
-    path = place.folder("states") / f"{form.__name__}-{len(names) or len(lab.scripts)}-{place.digest(parts)}"
-    with place.alone(path.name):
+    path = (
+        workdir.get_folder("states")
+        / f"{form.__name__}-{len(names) or len(lab.scripts)}-{workdir.compute_digest(parts)}"
+    )
+    with workdir.hold_lock(path.name):
         if not path.exists():
             _make(path, lab, form, base)
     return {folder.name: folder for folder in path.iterdir() if folder.is_dir()}

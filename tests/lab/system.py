@@ -12,15 +12,14 @@ import tomllib
 from collections.abc import Mapping
 from pathlib import Path
 
+from sandbox import workdir
 from sandbox.systems import STANDINS, Layer, System, compiled, load_system, standin_data, write_units
-
-from . import place
 
 HERE = Path(__file__).parent
 # Stand-ins of the sandbox for what is real here.
 REAL = (
     "/usr/bin/systemctl", "/usr/bin/systemd-run", "/usr/bin/journalctl", "/usr/lib/standin/boot",
-    "/usr/lib/standin/shutdown",
+    "/usr/lib/standin/shutdown", "/usr/bin/udevadm",
 )  # fmt: skip
 # Debian's own units of what a system has under names or with settings of its own.
 FOREIGN = (
@@ -45,14 +44,14 @@ def layer(name: str) -> Path:
     files = sorted(
         path for top in tops for path in top.rglob("*") if path.is_file() and "__pycache__" not in path.parts
     )
-    recipe = place.digest(
+    recipe = workdir.compute_digest(
         [
             Path(__file__).read_bytes(),
             *(part for f in files for part in (str(f.relative_to(HERE.parent)), f.read_bytes())),
         ]
     )
-    path = place.folder("systems") / f"{name.replace(':', '-')}-{recipe}"
-    with place.alone(f"system-{name}"):
+    path = workdir.get_folder("systems") / f"{name.replace(':', '-')}-{recipe}"
+    with workdir.hold_lock(f"system-{name}"):
         if not path.exists():
             new = path.with_suffix(".new")
             shutil.rmtree(new, ignore_errors=True)

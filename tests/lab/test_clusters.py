@@ -3,13 +3,13 @@
 import re
 
 import pytest
+from sandbox import workdir
 from scripts.nodes import known_to_pve
 
 from pvegen.receipts import text_report
 from pvegen.receipts.parser import parse_receipt
 from pvegen.receipts.summary import Build, summarize_receipts
 
-from . import place
 from .adapt import adapt_description
 from .cluster import Lab
 from .conftest import MakeLab
@@ -109,7 +109,7 @@ def test_scripts_take_over_a_cluster_that_pvecm_formed(lab: MakeLab) -> None:
 @pytest.mark.target(PVE)
 def test_the_office_example_survives_the_loss_of_a_link(lab: MakeLab) -> None:
     """Two nodes of examples/office.toml: the cluster keeps its quorum without the preferred link, and verify fails."""
-    text = (place.PROJECT / "examples" / "office.toml").read_text().rpartition("[[node]]")[0]
+    text = (workdir.PROJECT / "examples" / "office.toml").read_text().rpartition("[[node]]")[0]
     nodes = lab(adapt_description(text)[0], formed)
     is_whole_and_described(nodes)
     link_is_down = "corosync-cmapctl -m stats | grep -q 'node2.link1.connected.* 0'"

@@ -8,13 +8,14 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from sandbox import debian_root, workdir
 from sandbox.waiting import until
 
-from . import place, record, requirements, rootfs
+from . import record, requirements, rootfs
 
 HERE = Path(__file__).parent
 WORDS = [sys.executable, "-m", "lab"]
-FOLDERS = os.pathsep.join([str(place.PROJECT / "tests"), str(place.PROJECT)])
+FOLDERS = os.pathsep.join([str(workdir.PROJECT / "tests"), str(workdir.PROJECT)])
 
 # What a killed lab leaves behind is looked for on the whole machine: not while another test kills one.
 looks_for_leftovers = pytest.mark.xdist_group("leftovers of a lab")
@@ -55,9 +56,10 @@ def test_it_names_the_packages_that_are_missing(monkeypatch: pytest.MonkeyPatch)
 
 def test_it_says_that_the_disk_is_short(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     monkeypatch.setenv("PVEGEN_LAB", str(tmp_path))
-    monkeypatch.setattr(rootfs, "NEEDED_MB", 10**9)
+    monkeypatch.setattr(debian_root, "NEEDED_MB", 10**9)
     with pytest.raises(
-        rootfs.NoRoot, match=r"has room for \d+ MB, the lab needs 1000000000: make room, or set PVEGEN_LAB"
+        debian_root.RootBuildError,
+        match=r"has \d+ MB free, and 1000000000 are needed: free some space, or set PVEGEN_LAB",
     ):
         rootfs.root()
     assert not list(tmp_path.glob("root-*"))
@@ -70,10 +72,10 @@ def test_what_mmdebstrap_says_is_passed_on_and_nothing_half_made_is_left(
         "#!/bin/sh\nfor last; do case $last in */root-*) mkdir \"$last\" ;; esac; done\necho 'E: no such mirror' >&2\nexit 25\n"
     )
     (tmp_path / "mmdebstrap").chmod(0o755)
-    monkeypatch.setattr(rootfs, "ALONE", ())  # which needs root
+    monkeypatch.setattr(debian_root, "ISOLATED", ())  # which needs root
     monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
     monkeypatch.setenv("PVEGEN_LAB", str(tmp_path / "lab"))
-    with pytest.raises(rootfs.NoRoot, match="E: no such mirror"):
+    with pytest.raises(debian_root.RootBuildError, match="E: no such mirror"):
         rootfs.root()
     assert not list((tmp_path / "lab").glob("root-*"))
 
@@ -99,7 +101,7 @@ def test_the_command_says_what_it_cannot_do(tmp_path: Path) -> None:
 @pytest.mark.target("alt-p11")
 def test_by_hand(own: Path) -> None:
     """By hand: up, files there and back, enter, cable, power, list, down."""
-    description = shutil.copy(place.PROJECT / "examples" / "depot.toml", own / "cluster.toml")
+    description = shutil.copy(workdir.PROJECT / "examples" / "depot.toml", own / "cluster.toml")
     up = call("up", description, lab=own)
     assert up.returncode == 0, up.stderr
     assert "make lab-enter NODE=pve1" in up.stdout

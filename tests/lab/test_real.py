@@ -7,8 +7,9 @@ from collections.abc import Mapping
 from pathlib import Path
 
 import pytest
+from sandbox import workdir
 
-from . import adapt, place, real, states
+from . import adapt, real, states
 from .cluster import Lab
 from .conftest import MakeLab
 from .descriptions import PVE, description
@@ -41,8 +42,8 @@ def make_root(path: Path, version: str = "8.4.1", status: Mapping[str, str] | No
 
 
 def run_with_root(root: str | Path, *words: str) -> subprocess.CompletedProcess[str]:
-    env = {**os.environ, real.VARIABLE: str(root), "PYTHONPATH": f"{place.PROJECT / 'tests'}:{place.PROJECT}"}
-    return subprocess.run(words, env=env, cwd=place.PROJECT, capture_output=True, text=True, check=False)
+    env = {**os.environ, real.VARIABLE: str(root), "PYTHONPATH": f"{workdir.PROJECT / 'tests'}:{workdir.PROJECT}"}
+    return subprocess.run(words, env=env, cwd=workdir.PROJECT, capture_output=True, text=True, check=False)
 
 
 def test_the_target_follows_from_the_root(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
@@ -56,7 +57,7 @@ def test_the_target_follows_from_the_root(monkeypatch: pytest.MonkeyPatch, tmp_p
 def test_vlan_aware_is_dropped_only_if_the_kernel_lacks_it(monkeypatch: pytest.MonkeyPatch, supported: bool) -> None:
     monkeypatch.delenv(real.VARIABLE, raising=False)
     monkeypatch.setattr(adapt, "has_vlan_filtering", lambda: supported)
-    text, notes = adapt.adapt_description((place.PROJECT / "examples" / "office.toml").read_text())
+    text, notes = adapt.adapt_description((workdir.PROJECT / "examples" / "office.toml").read_text())
     assert ("\nvlan_aware = true" in text, len(notes)) == (supported, 0 if supported else 1)
 
 

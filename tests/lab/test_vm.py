@@ -10,9 +10,9 @@ import time
 from pathlib import Path
 
 import pytest
+from sandbox import workdir
 from sandbox.patience import LONGEST
 
-from . import place
 from .vm import requirements
 from .vm.image import Image, image
 from .vm.machine import BOOT, Ended, VirtualMachine, qemu
@@ -51,7 +51,7 @@ def test_machine_is_gone_when_its_starter_is_killed(empty: Path) -> None:
     """The virtual machine ends with the process that started it, killed or not."""
     image()
     words = [sys.executable, "-c", _START, str(empty)]
-    environment = {**os.environ, "PYTHONPATH": str(place.PROJECT / "tests"), "TMPDIR": str(empty.parent)}
+    environment = {**os.environ, "PYTHONPATH": str(workdir.PROJECT / "tests"), "TMPDIR": str(empty.parent)}
     with subprocess.Popen(words, stdout=subprocess.PIPE, text=True, env=environment) as starter:
         assert starter.stdout is not None
         pid = int(starter.stdout.readline())

@@ -12,6 +12,7 @@ from types import TracebackType
 
 from sandbox import failure_summary, keys, network
 
+from .base import get_base_root
 from .holder import Holder
 from .inroot import Root
 from .machine import Machine
@@ -24,10 +25,16 @@ from .systems import HERE, hidden, load_system, standin_data, unit_file, write_l
 from .trees import Entry, Tree, read_tree
 
 _DISK = """
-mount -t tmpfs -o mode=755,size="$2" node-disk "$1" &&
+mount -t tmpfs -o nodev,mode=755,size="$2" node-disk "$1" &&
 mkdir "$1/layer" "$1/upper" "$1/work" "$1/root" "$1/standin" && chmod 755 "$1"/* && echo ready && exec cat >/dev/null
 """
 _BOOT = (HERE / "boot.sh").read_text()
+_CAPABILITIES = (
+    "chown", "dac_override", "dac_read_search", "fowner", "fsetid", "kill", "setgid", "setuid", "setpcap",
+    "linux_immutable", "net_bind_service", "net_broadcast", "net_admin", "net_raw", "sys_chroot", "sys_ptrace",
+    "sys_admin", "sys_resource", "mknod", "audit_write", "setfcap",
+)  # fmt: skip
+"""What root may do in a sandbox. It cannot set the clock, load modules, reboot, or access hardware."""
 
 
 class Sandbox(Machine):
@@ -104,6 +111,10 @@ class Sandbox(Machine):
     def __exit__(self, _t: type[BaseException] | None, _v: BaseException | None, _b: TracebackType | None) -> None:
         self.close(failed=_v is not None)
 
+    def _enter(self) -> list[str]:
+        allowed = "".join(f",+{name}" for name in _CAPABILITIES)
+        return [*super()._enter(), "setpriv", f"--bounding-set=-all{allowed}"]
+
     # Life -------------------------------------------------------------------------------------------------------
 
     def open(self) -> None:
@@ -145,7 +156,7 @@ class Sandbox(Machine):
         assert self._disk is not None and self._node is None
         words = ["nsenter", "-t", str(self._disk.pid), "-m", "--", "unshare", "-m", "-p", "-n", "-u", "-i", "--fork"]
         words += ["--kill-child", "--propagation", "private", "dash", "-c", _BOOT, "boot", self._box, self.hostname]
-        self._node = Holder(words)
+        self._node = Holder([*words, str(get_base_root())])
         self.pid = self._node.child()
         self.root = Root(f"/proc/{self.pid}/root")
         self.switch.plug(self.hostname, self.pid, list(self.nics))
@@ -210,8 +221,8 @@ class Sandbox(Machine):
         if entry.kind != "directory":
             return False
         before = self._disk_root.lstat(f"/layer{path}")
-        if before is None and not hidden(path, self.system) and os.path.isdir(path):
-            before = os.lstat(path)
+        if before is None and not hidden(path, self.system) and os.path.isdir(f"{get_base_root()}{path}"):
+            before = os.lstat(f"{get_base_root()}{path}")
         return before is not None and (stat.S_IMODE(before.st_mode), before.st_uid, before.st_gid) == (
             entry.mode,
             entry.uid,
@@ -339,17 +350,17 @@ def shell_path(name: str) -> str:
 
 
 def box_directory() -> str:
-    """An existing directory to mount a disk on, in a namespace of its own; not one that the tests lie below."""
+    """An existing directory to mount a disk on, in a namespace of its own; not one that has the tests or the base root."""
     for directory in ("/mnt", "/media", "/srv", "/opt"):
-        if os.path.isdir(directory) and not str(HERE).startswith(directory + "/"):
+        if os.path.isdir(directory) and not any(path.is_relative_to(directory) for path in (HERE, get_base_root())):
             return directory
     raise RuntimeError("no directory to mount a sandbox on: /mnt, /media, /srv, /opt are all missing")
 
 
 def _shadow(password: str | None) -> bytes:
-    """The machine's /etc/shadow with root's entry made anew."""
+    """Returns /etc/shadow of the base root with this password for root."""
     secret = "*" if password is None else encrypted(password)
-    with open("/etc/shadow") as file:
+    with open(get_base_root() / "etc/shadow") as file:
         rest = [line for line in file if not line.startswith("root:")]
     return "".join([f"root:{secret}:17000:0:99999:7:::\n", *rest]).encode()
 

@@ -1,9 +1,11 @@
-"""How long things may take: the same everywhere, for any machine may be busy."""
+"""Factors for time limits. They are the same on every machine, because any machine may be busy."""
 
 import os
 
-PATIENCE = 8 if "PVEGEN_IN_VM" in os.environ else 1
-"""How much longer all may take in an emulated machine, on a host that is busy."""
+IN_VIRTUAL_MACHINE = "PVEGEN_IN_VM" in os.environ
+
+PATIENCE = 8 if IN_VIRTUAL_MACHINE else 1
+"""How much longer everything may take in an emulated machine on a busy host."""
 
 LONGEST = 4 * PATIENCE
-"""How much longer a limit is that only what hangs would reach: more runs at once than there are processors."""
+"""The factor for limits that only a hanging command should reach, with more tests running than there are processors."""

@@ -16,6 +16,7 @@ from collections.abc import Callable, Container, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from .base import get_base_root
 from .described import SYSTEMS, described
 from .once import made_once
 
@@ -24,14 +25,14 @@ STANDINS = HERE.parent / "standins"
 UNPACKED = HERE.parents[1] / ".debian"
 """Debian packages that are unpacked, not installed, each in a folder of its name (.ci/install does it)."""
 
-# Directories of the testing machine that no node sees: its own data, its users', its units, and the authorities of
-# the internet, all of which openssl reads at each start.
+# Directories of the base root that are empty in every node: data, units, and the certificate authorities, all of which
+# openssl would read at each start.
 OPAQUE = (
     "/boot", "/home", "/media", "/mnt", "/opt", "/root", "/srv", "/tmp", "/var/tmp", "/var/log", "/var/spool/cron",
     "/usr/local", "/usr/lib/systemd/system", "/etc/systemd/system", "/etc/init.d", "/etc/network/interfaces.d",
     "/etc/ssl/certs", "/etc/ssl/private", "/var/lib/standin",
 )  # fmt: skip
-# What is not a part of a root file system, whatever the testing machine keeps there, is hidden as well.
+# Other top-level entries are hidden: in the virtual machine, the base root also has the tests.
 TOP_LEVEL = re.compile(r"bin|boot|dev|etc|home|lib\w*|media|mnt|opt|proc|root|run|sbin|srv|sys|tmp|usr|var")
 # Keys of a unit file that stand below [Service].
 SERVICE = re.compile(
@@ -190,7 +191,7 @@ class Layer:
 
 
 def hidden(path: str, system: System) -> bool:
-    """Whether what the testing machine has at PATH is not seen in a sandbox."""
+    """Returns whether a sandbox hides what the base root has at PATH."""
     return any((path + "/").startswith(top + "/") for top in (*OPAQUE, *system.opaque, *system.absent))
 
 
@@ -199,12 +200,12 @@ def write_layer(directory: str, system: System, extra: Mapping[str, tuple[bytes,
     layer = Layer(directory)
     for path in (*OPAQUE, *system.opaque):
         layer.opaque(path)
-    for name in os.listdir("/"):
+    for name in os.listdir(get_base_root()):
         if not TOP_LEVEL.fullmatch(name):
             layer.hide(f"/{name}")
     files = {**system.files, **extra}
     for path in system.absent:
-        if path not in files and path not in system.links and os.path.lexists(path):
+        if path not in files and path not in system.links and os.path.lexists(f"{get_base_root()}{path}"):
             layer.hide(path)
     for path, (data, mode) in files.items():
         layer.write(path, data, mode)

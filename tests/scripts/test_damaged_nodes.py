@@ -34,7 +34,7 @@ def test_a_host_name_that_changes_meanwhile_does_not_stop_what_puts_the_network_
         box = nodes["pve1"]
         before = network(box)
         with under_way(nodes, *within(4)):
-            box.run(f"pkill -KILL -f {RUN}; echo leased >/proc/sys/kernel/hostname")
+            box.run(f"pkill -KILL -f {RUN}; hostname leased")
         wait(box, f"[ -e {DIRECTORY}/is-restored ]", 20)
         assert network(box) == before
 

@@ -3,9 +3,8 @@
 import shutil
 from pathlib import Path
 
+from sandbox import workdir
 from sandbox.systems import Layer
-
-from .. import place
 
 UNITS = "/etc/systemd/system"
 # These act on the machine's disks or kernel, need a kernel module or the internet, or compete for the network.
@@ -79,8 +78,10 @@ ExecStart=!/usr/sbin/chronyd -x $DAEMON_OPTS
 
 def make_layer() -> Path:
     """Returns the layer's folder, and creates it if its content has changed."""
-    path = place.folder("systems") / f"container-{place.digest([repr((MASKED, EMPTIED, HIDDEN, FILES))])}"
-    with place.alone("system-container"):
+    path = (
+        workdir.get_folder("systems") / f"container-{workdir.compute_digest([repr((MASKED, EMPTIED, HIDDEN, FILES))])}"
+    )
+    with workdir.hold_lock("system-container"):
         if not path.exists():
             new = path.with_suffix(".new")
             shutil.rmtree(new, ignore_errors=True)

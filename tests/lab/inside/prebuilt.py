@@ -4,16 +4,15 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from sandbox import workdir
 from scripts import support
-
-from lab import place
 
 BUILT = Path("/run/lab/built")
 
 
 def prebuilt(text: str) -> dict[str, str]:
     """{node: script} of a description that networks.py has, sorted by name: the first one creates the cluster."""
-    folder = BUILT / place.digest([text])
+    folder = BUILT / workdir.compute_digest([text])
     return {path.stem: path.read_text() for path in sorted(folder.iterdir())}
 
 

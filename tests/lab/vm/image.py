@@ -8,8 +8,8 @@ import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
-from lab import place
-from lab.rootfs import SUITE, bootstrap
+from sandbox import workdir
+from sandbox.debian_root import SUITE, bootstrap
 
 HERE = Path(__file__).parent
 # What a sandbox needs (tests/sandbox/requirements.py), but busybox as one file, and pytest.
@@ -40,11 +40,11 @@ class Image:
 def image() -> Image:
     """The image in the lab's folder, made where there is none of these inputs yet, which takes a minute.
 
-    Raises NoRoot or RuntimeError with what went wrong. Images of other inputs are removed.
+    Raises RootBuildError or RuntimeError with what went wrong. Images of other inputs are removed.
     """
     scripts = [(HERE / name).read_text() for name in ("kernel.sh", "init.sh")]
-    found = Image(place.folder() / f"vm-{place.digest([SUITE, *PACKAGES, SIZE, INIT, *scripts])}")
-    with place.alone("vm"):
+    found = Image(workdir.get_folder() / f"vm-{workdir.compute_digest([SUITE, *PACKAGES, SIZE, INIT, *scripts])}")
+    with workdir.hold_lock("vm"):
         if not found.directory.exists():
             for old in found.directory.parent.glob("vm-*/"):
                 shutil.rmtree(old)

@@ -5,9 +5,8 @@ from __future__ import annotations
 import os
 import shutil
 
+from sandbox import workdir
 from sandbox.requirements import require
-
-from lab import place
 
 PROGRAMS = {
     "qemu-system-x86_64": "qemu-system-x86",
@@ -26,7 +25,7 @@ def missing_requirement() -> str | None:
     lacking = {package for program, package in PROGRAMS.items() if shutil.which(program, path=path) is None}
     if lacking:
         return f"the virtual machine needs the Debian packages: {', '.join(sorted(lacking))}"
-    lab = place.folder()
+    lab = workdir.get_folder()
     free = shutil.disk_usage(lab).free >> 20
     if free < ROOM and not any(lab.glob("vm-*/root.ext4")):
         return f"{lab} has room for {free} MB, the virtual machine's image needs {ROOM}: make room, or set PVEGEN_LAB"

@@ -7,13 +7,11 @@ import pickle
 import tarfile
 from pathlib import Path
 
-from sandbox import Saved
+from sandbox import Saved, workdir
 from sandbox.systems import SYSTEMS, load_system
 
-from lab import place
-
 PARTS = (
-    "tests/lab/__init__.py", "tests/lab/place.py", "tests/lab/inside", "tests/sandbox", "tests/standins",
+    "tests/lab/__init__.py", "tests/lab/inside", "tests/sandbox", "tests/standins",
     "tests/scripts", "tests/faults", "tests/nodes", "examples/mypve.toml",
 )  # fmt: skip
 
@@ -30,13 +28,13 @@ def write_share(path: Path, *, formed: bool = False) -> None:
 
     with tarfile.open(path, "w") as archive:
         for part in PARTS:
-            archive.add(place.PROJECT / part, part, filter=_wanted)
+            archive.add(workdir.PROJECT / part, part, filter=_wanted)
         for file in borrowed():
-            archive.add(file, str(file.relative_to(place.PROJECT)), filter=_wanted)
+            archive.add(file, str(file.relative_to(workdir.PROJECT)), filter=_wanted)
         for text in descriptions():
             for name, script in _build(text).items():
                 _add(archive, f"built/{digest(text)}/{name}.sh", script.encode())
-        carried = create_bundle_from_folder(place.PROJECT / "dist/mypve")
+        carried = create_bundle_from_folder(workdir.PROJECT / "dist/mypve")
         _add(archive, "carried/mypve.tar", tar.pack_tar(carried))
         _add(archive, "carried/mypve.iso", iso.pack_iso(carried))
         _add(archive, "carried/update-alt-p11.sh", _build_update_script("alt-p11").encode())
@@ -62,7 +60,7 @@ def borrowed() -> list[Path]:
 
 def digest(text: str) -> str:
     """By what the scripts of a description are found."""
-    return place.digest([text])
+    return workdir.compute_digest([text])
 
 
 def _build(text: str) -> dict[str, str]:
