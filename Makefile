@@ -22,7 +22,7 @@ check-all:
 bench:
 	$(dir $(PYTEST))python tests/bench/run.py
 properties:
-	PVEGEN_PROPERTIES=long $(PYTEST) -q -n auto tests/build/test_properties.py
+	PVEGEN_PROPERTIES=long $(PYTEST) -q -n auto tests/shell/test_properties.py
 
 # Seeded nodes, whose configuration must survive the scripts. make nodes COUNT=500 SEED=1; or NODE=... for one.
 # With PLAN=yes, each node is planned first and applied with --plan.

@@ -10,9 +10,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import workstation
-from diff_support import compared, told
-from runbook_support import made, markdown, section
+from helpers import workstation
+from helpers.diff_support import compared, told
+from helpers.runbook_support import made, markdown, section
 from scripts.acme_support import ACCOUNT, BY_DNS, BY_HTTP, DIRECTORY, EXAMPLE_CA, PLUGIN, format_ca, make_certificate
 from scripts.support import build
 

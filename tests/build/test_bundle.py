@@ -15,7 +15,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-import workstation
+from helpers import workstation
 
 from pvegen import build, errors
 from pvegen.bundle import archive, file, iso

@@ -8,9 +8,9 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 import pytest
-import workstation
-from diff_support import compared, told
-from runbook_support import made, markdown, section
+from helpers import workstation
+from helpers.diff_support import compared, told
+from helpers.runbook_support import made, markdown, section
 
 from pvegen.describe.load import load_description_text
 

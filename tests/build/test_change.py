@@ -5,8 +5,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-import workstation
-from change_support import DEVICE, SECOND, TABLES, change, described
+from helpers import workstation
+from helpers.change_support import DEVICE, SECOND, TABLES, change, described
 
 from pvegen.plan.update import UPDATE, plan_update_script
 from pvegen.runbook.change import HTML, MARKDOWN, SCRIPT

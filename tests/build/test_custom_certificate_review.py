@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import workstation
+from helpers import workstation
 
 from pvegen import targets
 from pvegen.describe.derivation.views import View

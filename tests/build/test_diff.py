@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import workstation
-from diff_support import compared, told
+from helpers import workstation
+from helpers.diff_support import compared, told
 from scripts.acme_support import ACCOUNT, BY_DNS, BY_HTTP, PLUGIN
 from scripts.disks_support import format_pool_table
 

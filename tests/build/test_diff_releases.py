@@ -6,7 +6,7 @@ import re
 from pathlib import Path
 
 import pytest
-import workstation
+from helpers import workstation
 from history import RELEASES, build_with_release
 
 from pvegen.review.parts import compare_script_parts

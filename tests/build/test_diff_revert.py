@@ -7,7 +7,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
-import workstation
+from helpers import workstation
 
 ORIGINAL = workstation.small(target="pve-9")
 CHANGED = ORIGINAL.replace('name = "pve2"\n', 'name = "pve2"\nnic = "eth1"\n')

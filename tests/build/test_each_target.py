@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import workstation
+from helpers import workstation
 
 from pvegen import catalogue, targets
 from pvegen.commands.targets import find_differing_os_properties

@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import hashlib
-import subprocess
 import tomllib
 from pathlib import Path
 
 import pytest
-import workstation
+from helpers import workstation
 
 from pvegen import __version__
 from pvegen.build import build_clusters
@@ -77,16 +76,3 @@ def test_scripts_are_plain_text() -> None:
         assert b"\r" not in content.replace(b"'\r'", b"").replace(b"eol='\r'", b"") and content.isascii()
         assert b"\n\n\n" not in content, f"{path} has two empty lines in a row"
         assert not [line for line in content.split(b"\n") if line.rstrip() != line], f"{path} has blanks at line ends"
-
-
-def test_every_script_parses(shell: tuple[str, ...], tmp_path: Path) -> None:
-    shapes = {
-        s.own: s
-        for p in (*workstation.EXAMPLES, *workstation.FIXTURES)
-        for s in workstation.rendered(workstation.view(p))
-    }
-    for number, script in enumerate(shapes.values()):
-        path = tmp_path / f"{number}.sh"
-        path.write_text(script.text)
-        done = subprocess.run([*shell, "-n", path], capture_output=True, text=True, check=False)
-        assert (done.returncode, done.stderr) == (0, ""), script.node

@@ -7,11 +7,11 @@ from typing import Any
 
 import pytest
 import tomli_w
-import workstation
+from helpers import workstation
+from helpers.properties import examples
+from helpers.strategies import descriptions
 from hypothesis import given
 from hypothesis import strategies as st
-from properties import examples
-from strategies import descriptions
 
 from pvegen.describe.derivation.interface_view import Interface
 from pvegen.describe.derivation.views import NodeView, View

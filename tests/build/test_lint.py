@@ -10,7 +10,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-import workstation
+from helpers import workstation
 
 from pvegen.describe.model.description import Limits
 from pvegen.errors import EXIT_BUG, EXIT_FAILURE

@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 import pytest
-import workstation
+from helpers import workstation
 from scripts.acme_support import ACCOUNT, BY_DNS, BY_HTTP, EXAMPLE_CA, PLUGIN
 from scripts.disks_support import format_pool_table
 

@@ -8,10 +8,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import workstation
-from awk_support import AWKS, run_awk
-from diff_support import compared
-from runbook_support import made, markdown, section
+from helpers import workstation
+from helpers.awk_support import AWKS, run_awk
+from helpers.diff_support import compared
+from helpers.runbook_support import made, markdown, section
 from scripts.disks_support import format_pool_table, get_disk_path
 from scripts.support import build
 

@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import workstation
+from helpers import workstation
 
 from pvegen import build, output
 from pvegen.errors import EXIT_CHANGES, EXIT_FAILURE, UserError

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-import workstation
+from helpers import workstation
 
 KEPT = "tap|shown|top|bad|points|points_bad|points_todo|subtest"
 SNIPPETS = workstation.ROOT / "snippets"

@@ -8,8 +8,8 @@ from collections import Counter
 from pathlib import Path
 
 import pytest
-import workstation
-from repository_support import Repository, read_documented_command
+from helpers import workstation
+from helpers.repository_support import Repository, read_documented_command
 
 from pvegen.errors import EXIT_CHANGES, EXIT_FAILURE
 from pvegen.output.parts import assemble_script, is_script_part_file, split_scripts_into_part_files

@@ -10,9 +10,9 @@ import shutil
 from pathlib import Path
 
 import pytest
-import workstation
+from helpers import workstation
+from helpers.repository_support import Repository, read_documented_command
 from history import LAST_RELEASE, export_release
-from repository_support import Repository, read_documented_command
 
 from pvegen.errors import EXIT_CHANGES
 

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import pytest
-import workstation
-from read_only_code_support import (
+from helpers import workstation
+from helpers.read_only_code_support import (
     changes,
 )
 

@@ -8,7 +8,7 @@ import sys
 from pathlib import Path
 
 import pytest
-import workstation
+from helpers import workstation
 
 INVENTORY = workstation.ROOT / "examples" / "ansible" / "inventory.py"
 BY_API = workstation.small("api").replace('domain = "example.org"', 'domain = "example.org"\njoin = "api"')

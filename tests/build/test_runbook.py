@@ -14,12 +14,12 @@ from typing import Any
 
 import pytest
 import tomli_w
-import workstation
+from helpers import workstation
+from helpers.quote_support import HOSTILE
+from helpers.runbook_support import Made, digests, made, markdown, section
+from helpers.strategies import descriptions
 from hypothesis import given, settings
 from hypothesis import strategies as st
-from quote_support import HOSTILE
-from runbook_support import Made, digests, made, markdown, section
-from strategies import descriptions
 
 from pvegen import targets
 from pvegen.describe.derivation.views import View, sort_nodes_in_run_order

@@ -6,8 +6,8 @@ import re
 from itertools import pairwise
 
 import pytest
-import workstation
-from read_only_code_support import EXPANSION, PARSER, text, walk, words
+from helpers import workstation
+from helpers.read_only_code_support import EXPANSION, PARSER, text, walk, words
 
 from pvegen.shell.call_graph import split_functions
 from pvegen.shell.lint_input import scan_identifiers

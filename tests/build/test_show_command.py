@@ -6,7 +6,7 @@ import tomllib
 from pathlib import Path
 
 import pytest
-import workstation
+from helpers import workstation
 
 from pvegen.describe import load as description
 from pvegen.describe.derivation.views import View

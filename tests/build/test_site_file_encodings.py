@@ -6,7 +6,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-import workstation
+from helpers import workstation
 
 
 @pytest.mark.parametrize(

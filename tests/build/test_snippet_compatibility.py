@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 import pytest
-import workstation
+from helpers import workstation
 from history import LAST_RELEASE, export_release
 
 from pvegen.build import build_clusters

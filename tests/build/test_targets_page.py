@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-import workstation
+from helpers import workstation
 
 from pvegen import targets
 from pvegen.targets.facts import parse_facts

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import jinja2
 import pytest
-import workstation
+from helpers import workstation
 
 from pvegen import targets
 from pvegen.cache import Cache

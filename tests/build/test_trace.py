@@ -8,7 +8,7 @@ from functools import cache
 from pathlib import Path
 
 import pytest
-import workstation
+from helpers import workstation
 
 from pvegen import __version__, targets
 from pvegen.commands.trace import split_file_and_position

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 
-import workstation
-from read_only_code_support import EXPANSION, PARSER, walk, words
+from helpers import workstation
+from helpers.read_only_code_support import EXPANSION, PARSER, walk, words
 
 from pvegen.shell.call_graph import split_functions
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-import workstation
+from helpers import workstation
 from history import LAST_RELEASE, build_with_release
 
 from pvegen import __version__

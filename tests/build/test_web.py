@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-import workstation
+from helpers import workstation
 
 from pvegen.plan.web import plan_web_access
 

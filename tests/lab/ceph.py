@@ -1,6 +1,6 @@
 """Lab nodes with real Ceph and real LVM from Debian's packages, on loop devices.
 
-On a real Proxmox VE root the real pveceph sets Ceph up; otherwise a mock of pveceph does (standins/pveceph).
+On a real Proxmox VE root the real pveceph sets Ceph up; otherwise a mock of pveceph does (mocks/pveceph).
 """
 
 import json
@@ -19,7 +19,7 @@ from .cluster import Lab
 from .descriptions import description
 from .node import Node
 
-STANDINS = Path(__file__).with_name("standins")
+MOCKS = Path(__file__).with_name("mocks")
 NODES = ("pve1", "pve2", "pve3")
 # A command that connects just before the monitors lose their quorum hangs despite --connect-timeout.
 CEPH = ("timeout", "60", "ceph", "-c", "/etc/pve/ceph.conf", "--connect-timeout", "10")
@@ -61,7 +61,7 @@ class CephLab(Lab):
             # Debian's bcrypt cannot be loaded in a subinterpreter, which disables every module. Only logins need it.
             files["/usr/share/ceph/mgr/bcrypt.py"] = (b"", 0o644)
         if not self.is_real:
-            files |= _read_standins("pveceph")
+            files |= _read_mocks("pveceph")
         adapted = node.folder / "ceph"
         system.write_files(adapted, files)
         _link_units(adapted / "etc/systemd/system")
@@ -159,7 +159,7 @@ def _install_ceph(root: Path) -> list[Path]:
 def _adapt_to_loop_devices(layers: Sequence[Path], name: str, disk: disks.Disk) -> Files:
     """Returns the files that make LVM, ceph-volume and Proxmox VE accept this loop device, and no other, as a disk."""
     real = next(path for layer in layers if (path := layer / "usr/sbin/ceph-volume").exists())
-    files = _read_standins("loop-disks") | {
+    files = _read_mocks("loop-disks") | {
         "/usr/sbin/ceph-volume.real": (real.read_bytes(), 0o755),
         "/etc/lab-disk": (f"{Path(disk_of(name)).name} {disk.whole} {disk.volume}\n".encode(), 0o644),
         "/etc/lvm/lvmlocal.conf": (LVM_CONFIG.format(device=disk.whole).encode(), 0o644),
@@ -178,8 +178,8 @@ def _replace_all(text: str, changes: Mapping[str, str]) -> str:
     return text
 
 
-def _read_standins(name: str) -> Files:
-    top = STANDINS / name
+def _read_mocks(name: str) -> Files:
+    top = MOCKS / name
     paths = (path for path in top.rglob("*") if path.is_file())
     return {f"/{path.relative_to(top)}": (path.read_bytes(), path.stat().st_mode & 0o755) for path in paths}
 

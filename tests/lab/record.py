@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from .cluster import Lab
 
 # What stands behind the nodes of a target; see docs/lab.md.
-STANDINS = {
+MOCKS = {
     "alt-p8": "etcnet, pmxcfs, pvecm, pveproxy; placeholders for the other daemons",
     "alt-p11": "pmxcfs, pvecm, pveproxy; placeholders for the other daemons",
     "pve-9": "pmxcfs, pvecm, pveproxy; placeholders for the other daemons",
@@ -45,7 +45,7 @@ def properties(item: pytest.Item) -> list[tuple[str, object]]:
         "case": ", ".join(more),
         "target": target,
         "real": REAL.get(target, ""),
-        "standins": "; ".join([*([STANDINS[target]] if target in STANDINS else []), *own]),
+        "standins": "; ".join([*([MOCKS[target]] if target in MOCKS else []), *own]),
     }
     if root := real.find_root():
         row |= {"target": root.target, "real": f"Proxmox VE {root.version}", "standins": "; ".join(["watchdog", *own])}

@@ -1,7 +1,7 @@
 """The layer that makes Debian's root file system one of ALT Linux with Proxmox VE, for as far as scripts can see.
 
-It is what a sandbox of that system has (tests/sandbox/systems, tests/standins), with the lab's own stand-ins over it
-(tests/lab/standins) and without those of systemd: real systemd runs the units. ``systems/NAME/units.toml`` has what
+It is what a sandbox of that system has (tests/sandbox/systems, tests/mocks), with the lab's own stand-ins over it
+(tests/lab/mocks) and without those of systemd: real systemd runs the units. ``systems/NAME/units.toml`` has what
 is otherwise in the lab of a system's units: further keys, or keys of another value.
 """
 
@@ -13,7 +13,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from sandbox import workdir
-from sandbox.systems import STANDINS, Layer, System, compiled, load_system, standin_data, write_units
+from sandbox.systems import MOCKS, Layer, System, compiled, load_system, standin_data, write_units
 
 HERE = Path(__file__).parent
 # Stand-ins of the sandbox for what is real here.
@@ -40,7 +40,7 @@ HIDDEN = ("/etc/systemd/system/sshd.service",)  # Debian's alias, which would wi
 def layer(name: str) -> Path:
     """The folder of the layer of the system NAME; made where the files that it comes from are others than before."""
     system = load_system(name)
-    tops = [HERE / "standins", HERE / "systems" / name, HERE.parent / "standins", system.folder]
+    tops = [HERE / "mocks", HERE / "systems" / name, HERE.parent / "mocks", system.folder]
     files = sorted(
         path for top in tops for path in top.rglob("*") if path.is_file() and "__pycache__" not in path.parts
     )
@@ -149,14 +149,14 @@ def _write(directory: Path, system: System) -> None:
 
 def _files(system: System) -> dict[str, tuple[bytes, int]]:
     """{path: (content, mode)}: the sandbox's files of the system, the lab's stand-ins over them."""
-    fake = {"/" + str(path.relative_to(STANDINS / "corosync")) for path in (STANDINS / "corosync").rglob("*")}
+    fake = {"/" + str(path.relative_to(MOCKS / "corosync")) for path in (MOCKS / "corosync").rglob("*")}
     found = {
         path: file
         for path, file in system.files.items()
         if path not in REAL and path not in fake and not path.endswith(".pyc")
     }
-    for name in system.standins:
-        top = HERE / "standins" / name
+    for name in system.mocks:
+        top = HERE / "mocks" / name
         for path in sorted(p for p in top.rglob("*") if p.is_file() and "__pycache__" not in p.parts):
             mode = 0o755 if os.access(path, os.X_OK) else 0o644
             found["/" + str(path.relative_to(top))] = (path.read_bytes(), mode)

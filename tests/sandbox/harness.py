@@ -46,7 +46,7 @@ class Sandbox(Machine):
     switch: what the NICs are plugged into; without one the node gets a switch of its own, which answers on GATEWAY.
     gateway: the default route of the configuration; None writes none.
     root_password: what root's password is; None locks it. sh: what /bin/sh is, by a name of SHELLS or a path.
-    settings: {name: text} for the stand-ins, see tests/standins/README.md. files: {path: text, or (content, mode)} laid over the system's.
+    settings: {name: text} for the stand-ins, see tests/mocks/README.md. files: {path: text, or (content, mode)} laid over the system's.
     disk: the size of the file system, as tmpfs has it. held: enabled units that the first boot leaves stopped, for
         tests that have no use for them (alt-p11's pve-cluster and pveproxy take 0.3 s).
     start: whether to boot at once with the enabled units. real_network: whether ifupdown2 itself sets up the network
@@ -244,7 +244,7 @@ class Sandbox(Machine):
         self._disk_root.remove("/standin/calls")
 
     def setting(self, name: str, text: str | None) -> None:
-        """Tells the stand-ins something (tests/standins/README.md lists the names); None takes it back."""
+        """Tells the stand-ins something (tests/mocks/README.md lists the names); None takes it back."""
         if text is None:
             self._disk_root.remove(f"/standin/settings/{name}")
         else:
@@ -257,7 +257,7 @@ class Sandbox(Machine):
         self.put(f"/usr/lib/systemd/system/{name}.service", unit_file(name, {**own, **keys}))
 
     def fail(self, name: str, *, on: bool = True) -> None:
-        """Switches an injected failure on or off (tests/standins/README.md lists the names)."""
+        """Switches an injected failure on or off (tests/mocks/README.md lists the names)."""
         if on:
             self._disk_root.write(f"/standin/fail/{name}", b"")
         else:
@@ -303,7 +303,7 @@ class Sandbox(Machine):
         self.run(network.booted_script(self)).check()
         self.root.write("/run/network/ifstatelock", b"")
         self.root.write("/run/standin/network-is-up", b"")
-        if self.gateway and "resolvconf" in self.system.standins:
+        if self.gateway and "resolvconf" in self.system.mocks:
             servers = f"search localdomain\nnameserver {self.gateway}\n"
             self.root.write("/run/resolvconf/interfaces/vmbr0.inet", servers.encode())
 

@@ -55,7 +55,7 @@ def _interfaces(node: "Sandbox") -> dict[str, str]:
             lines += [f"\tgateway {route}"]
         mark = "_" if classic else "-"
         lines += [f"\tbridge{mark}ports {nic}", f"\tbridge{mark}stp off", f"\tbridge{mark}fd 0"]
-        if route and "resolvconf" in node.system.standins:
+        if route and "resolvconf" in node.system.mocks:
             lines += [f"\tdns-nameservers {route}", "\tdns-search localdomain"]
         route = None
         lines += [""]

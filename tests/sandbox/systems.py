@@ -21,7 +21,7 @@ from .described import SYSTEMS, described
 from .once import made_once
 
 HERE = Path(__file__).parent
-STANDINS = HERE.parent / "standins"
+MOCKS = HERE.parent / "mocks"
 UNPACKED = HERE.parents[1] / ".debian"
 """Debian packages that are unpacked, not installed, each in a folder of its name (.ci/install does it)."""
 
@@ -52,7 +52,7 @@ class System:
     name: str
     folder: Path
     sh: str
-    standins: tuple[str, ...]
+    mocks: tuple[str, ...]
     settings: Mapping[str, str]
     opaque: tuple[str, ...]
     absent: tuple[str, ...]
@@ -70,7 +70,7 @@ class System:
     def files(self) -> dict[str, tuple[bytes, int]]:
         """{path: (content, mode)} of the stand-ins, their modules compiled too, and of root/, the latter winning."""
         found: dict[str, tuple[bytes, int]] = {}
-        for top in (STANDINS / name for name in self.standins):
+        for top in (MOCKS / name for name in self.mocks):
             for file in sorted(p for p in top.rglob("*") if p.is_file() and "__pycache__" not in p.parts):
                 found["/" + str(file.relative_to(top))] = self._file(file)
         for path, file in {**self.own_files, **self.borrowed}.items():
@@ -107,7 +107,7 @@ def load_system(name: str) -> System:
         name=name,
         folder=SYSTEMS / base,
         sh=data["sh"],
-        standins=tuple(data["standins"]),
+        mocks=tuple(data["mocks"]),
         settings={**data.get("settings", {}), **changes.get("settings", {})},
         opaque=tuple(data.get("opaque", ())),
         absent=tuple(data.get("absent", ())),

@@ -10,9 +10,9 @@ from pathlib import Path
 from typing import Any
 
 from sandbox.machine import Machine, Result
-from sandbox.systems import STANDINS
+from sandbox.systems import MOCKS
 
-CEPH_MOCK = STANDINS / "pve/usr/lib/standin/pve/cephmon.py"
+CEPH_MOCK = MOCKS / "pve/usr/lib/standin/pve/cephmon.py"
 INTERRUPT = "/var/lib/standin/interrupt-osd-create"
 _PROGRAM = "#!/usr/bin/python3 -ISB\nimport sys\nsys.path.insert(0, '/usr/lib/standin')\nfrom pve import {imports}\nsys.exit({call})\n"
 _DISK_PROGRAMS = ("sbin/ceph-volume", "sbin/lvs", "sbin/pvs", "bin/ceph-bluestore-tool")

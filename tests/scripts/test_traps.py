@@ -67,7 +67,7 @@ HOSTS: dict[str, tuple[str, str]] = {
         f"{LOOPBACK}{BLOCK}10.0.0.251 old.name old\n",
     ),
 }
-"""tests/build/test_hosts_text.py has more."""
+"""tests/shell/test_hosts_text.py has more."""
 
 
 @pytest.mark.ci("own name on 127.0.1.1")
@@ -471,7 +471,7 @@ CASES: dict[str, tuple[str, str]] = {
 @pytest.mark.trap("I1")
 @pytest.mark.parametrize("name", CASES)
 def test_interfaces(make: Make, name: str) -> None:
-    """The described lines get into the stanzas that are there; tests/build/test_interfaces_text.py has more."""
+    """The described lines get into the stanzas that are there; tests/shell/test_interfaces_text.py has more."""
     before, after = CASES[name]
     box = make(ALONE["alt-p11"], held=HELD)
     box.put(INTERFACES, before)

@@ -17,7 +17,7 @@ from pvegen.plan import plan_node_scripts
 from pvegen.shell.render import Renderer
 
 TESTS = Path(__file__).resolve().parents[1]
-sys.path.append(str(TESTS / "standins" / "pve" / "usr" / "lib" / "standin"))
+sys.path.append(str(TESTS / "mocks" / "pve" / "usr" / "lib" / "standin"))
 
 FUNCTIONS = (
     "list_cron_jobs", "cluster_values", "value_of", "thing_is", "has_assigned_role", "list_assigned_roles", "is_word", "has_job_line",

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pve_values
-from properties import WAY
+from helpers.properties import WAY
 from pve import sections
 from pve.usercfg import Users
 from storages_support import HEAD

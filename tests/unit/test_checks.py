@@ -1,4 +1,4 @@
-"""What checks do beyond the texts that tests/mistakes shows: targets that do not exist yet, cascades, odd shapes."""
+"""What checks do beyond the texts that tests/errors shows: targets that do not exist yet, cascades, odd shapes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The exact texts of mistakes that no file in tests/mistakes can show: bytes that git would change, files
+"""The exact texts of mistakes that no file in tests/errors can show: bytes that git would change, files
 that cannot be read, targets that do not exist yet."""
 
 from __future__ import annotations

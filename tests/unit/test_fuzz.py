@@ -7,9 +7,9 @@ import tempfile
 from pathlib import Path
 
 import tomli_w
+from helpers.properties import examples
 from hypothesis import given
 from hypothesis import strategies as st
-from properties import examples
 
 from pvegen import errors
 from pvegen.describe.model.declarations import Table
@@ -19,7 +19,7 @@ from pvegen.main import run
 ROOT = Path(__file__).parent.parent.parent
 GOOD = [
     path.read_text("utf-8")
-    for path in [*(ROOT / "examples").glob("*.toml"), *(ROOT / "tests" / "mistakes").glob("*.toml")]
+    for path in [*(ROOT / "examples").glob("*.toml"), *(ROOT / "tests" / "errors").glob("*.toml")]
 ]
 COMMANDS = [["check"], ["check", "--format", "json"], ["check", "--format", "sarif"], ["show"]]
 

@@ -10,10 +10,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from helpers.properties import examples
 from hypothesis import given
 from hypothesis import strategies as st
 from import_facts_support import FACTS, text_of, with_lines
-from properties import examples
 
 from pvegen.commands.import_ import import_description
 from pvegen.commands.probe import write_probe_script

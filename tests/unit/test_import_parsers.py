@@ -7,9 +7,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from helpers.properties import examples
 from hypothesis import given
 from hypothesis import strategies as st
-from properties import examples
 
 from pvegen.probe.corosync import CorosyncConfig, Member, parse_corosync_conf
 from pvegen.probe.script import build_probe_script

@@ -6,9 +6,9 @@ import re
 from typing import Any
 
 import pytest
+from helpers.properties import examples
 from hypothesis import example, given
 from hypothesis import strategies as st
-from properties import examples
 
 from pvegen.describe.model import kinds, kinds_cluster
 from pvegen.describe.model.kinds import InvalidValue, Kind

@@ -6,9 +6,9 @@ import codecs
 from collections.abc import Callable
 
 import pytest
+from helpers.saved_plan_support import HOSTS, JOIN, build_plan, sign_plan
 from hypothesis import given, settings
 from hypothesis import strategies as st
-from saved_plan_support import HOSTS, JOIN, build_plan, sign_plan
 
 from pvegen.errors import UserError
 from pvegen.saved_plans.parser import MAX_SIZE, Change, parse_plan

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from saved_plan_support import HOSTS, JOIN, build_plan
+from helpers.saved_plan_support import HOSTS, JOIN, build_plan
 
 from pvegen.errors import run_with_error_handling
 from pvegen.main import run

@@ -14,7 +14,7 @@ from pvegen.describe.model import kinds
 from pvegen.describe.writing.json_schema import build_json_schema
 
 ROOT = Path(__file__).parent.parent.parent
-MISTAKES = ROOT / "tests" / "mistakes"
+MISTAKES = ROOT / "tests" / "errors"
 SHAPE = (
     "type_",
     "unknown_key",

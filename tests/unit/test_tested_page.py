@@ -8,9 +8,11 @@ import pytest
 ROOT = Path(__file__).parents[2]
 
 
-@pytest.mark.parametrize(("heading", "folder"), [("Scenarios", "lab"), ("Contracts", "contracts")])
-def test_the_table_names_each_test_file(heading: str, folder: str) -> None:
+@pytest.mark.parametrize(
+    ("heading", "pattern"), [("Scenarios", "lab/test_*.py"), ("Contracts", "contracts/*/test_*.py")]
+)
+def test_the_table_names_each_test_file(heading: str, pattern: str) -> None:
     page = (ROOT / "docs" / "tested.md").read_text("utf-8")
     section = page.split(f"\n## {heading}\n")[1].partition("\n## ")[0]
     listed = re.findall(r"(?m)^\| `(test_\w+\.py)` \|", section)
-    assert sorted(listed) == sorted(path.name for path in (ROOT / "tests" / folder).glob("test_*.py"))
+    assert sorted(listed) == sorted(path.name for path in (ROOT / "tests").glob(pattern))

@@ -25,7 +25,7 @@ REAL = {
     "ifupdown2": f"{KERNEL}; ifupdown2",
     "ifupdown": f"{KERNEL}; ifupdown, ifenslave, vlan, bridge-utils",
 }
-STANDINS = {
+MOCKS = {
     "etcnet": "virtual machine: etcnet, systemd",
     "ifupdown2": "virtual machine: systemd",
     "ifupdown": "virtual machine: systemd",
@@ -157,5 +157,5 @@ def _row(item: pytest.Item) -> dict[str, str]:
         "case": case,
         "target": target,
         "real": REAL.get(manager, "Debian's kernel"),
-        "standins": STANDINS.get(manager, ""),
+        "standins": MOCKS.get(manager, ""),
     }

@@ -11,7 +11,7 @@ from sandbox import Saved, workdir
 from sandbox.systems import SYSTEMS, load_system
 
 PARTS = (
-    "tests/lab/__init__.py", "tests/lab/inside", "tests/sandbox", "tests/standins",
+    "tests/lab/__init__.py", "tests/lab/inside", "tests/sandbox", "tests/mocks",
     "tests/scripts", "tests/faults", "tests/nodes", "examples/mypve.toml",
 )  # fmt: skip
 

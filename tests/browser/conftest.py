@@ -1,0 +1,19 @@
+"""The browser that the tests of a module share."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import pytest
+from helpers import workstation
+from helpers.browser import Browser, found
+
+
+@pytest.fixture(scope="module")
+def browser(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Browser]:
+    program = found()
+    if program is None:
+        workstation.absent("there is no chromium here: apt-get install chromium")
+    one = Browser(program, tmp_path_factory.mktemp("browser"))
+    yield one
+    one.close()

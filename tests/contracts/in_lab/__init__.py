@@ -1,0 +1,1 @@
+"""Contract tests that need booted lab nodes."""

@@ -1,0 +1,1 @@
+"""Contract tests whose mock needs only a sandbox."""

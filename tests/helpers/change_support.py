@@ -1,0 +1,35 @@
+"""Helpers that test_change.py shares with other tests."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from helpers import workstation
+from pvegen.runbook.change import render_change_runbook
+from pvegen.runbook.change.parts import list_manual_change_operations
+from pvegen.targets import Targets
+
+TABLES = '[[storage]]\nid = "tank"\ntype = "dir"\npath = "/srv/tank"\n[[user]]\nname = "petr@pve"\n'
+DEVICE = '[qdevice]\naddress = "10.0.0.9"\n'
+SECOND = '[[link]]\nnetwork = "10.1.0.0/24"\n'
+
+
+def described(*nodes: int, target: str = "pve-9", more: str = "", own: str = "10.0.0", second: str = "10.1.0") -> str:
+    head = f'format = 1\n[cluster]\nname = "mypve"\ntarget = "{target}"\ndomain = "example.org"\n[network]\n'
+    tables = "".join(
+        f'[[node]]\nname = "pve{number}"\naddress = "{own}.{number}/24"\n'
+        f'[[node.interface]]\nname = "eth1"\naddress = "{second}.{number}/24"\n'
+        for number in nodes
+    )
+    return f'{head}gateway = "{own}.254"\nnic = "eth0"\n{more}{tables}'
+
+
+def change(tmp_path: Path, old: str, new: str, *replaced: str) -> tuple[list[str], dict[str, str]]:
+    """The parts by their kinds, and the files."""
+    before, after = workstation.view_of(old, tmp_path), workstation.view_of(new, tmp_path)
+    target = Targets(None).load(after.description.cluster.target)
+    kinds = [
+        f"{part.kind} {part.facts.get('node', '')}".strip()
+        for part in list_manual_change_operations(before, after, replaced)
+    ]
+    return kinds, render_change_runbook(before, after, target, [], replaced, {})

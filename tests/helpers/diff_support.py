@@ -1,0 +1,24 @@
+"""Helpers that test_diff.py shares with other tests."""
+
+from __future__ import annotations
+
+from helpers import workstation
+from pvegen import targets
+from pvegen.describe.derivation.views import View
+from pvegen.report.changes import DiffReport, format_diff_text
+from pvegen.review.baseline import Baseline
+from pvegen.review.compare import Comparison, compare_clusters
+
+
+def compared(old: View, new: View) -> Comparison:
+    return compare_clusters(
+        old,
+        targets.load_builtin_target(old.description.cluster.target),
+        new,
+        targets.load_builtin_target(new.description.cluster.target),
+        workstation.renderer(),
+    )
+
+
+def told(comparison: Comparison, view: View) -> str:
+    return format_diff_text(DiffReport(Baseline("old", view), "new", comparison), colour=False)

@@ -1,0 +1,157 @@
+"""Helpers that test_run.py shares with other tests."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import tomli_w
+from sandbox.patience import LONGEST
+
+from helpers import preloaded_cli
+from helpers.workstation import ROOT, Done
+from pvegen.receipts import digest
+
+# What ssh does with a connection, in a folder for each node. "cut" there breaks one off after a line.
+SSH = """#!/bin/sh
+here=${0%/*}/..
+while :; do
+    case $1 in
+        -o) shift 2 ;;
+        -T) shift ;;
+        *) break ;;
+    esac
+done
+printf '%s\\n' "$1" "$2" >>"$here/log"
+box=$here/${1#*@}
+if [ ! -d "$box" ]; then
+    echo "ssh: connect to host ${1#*@} port 22: Connection refused" >&2
+    exit 255
+elif [ -e "$box/shut" ]; then
+    echo "$1: Permission denied (publickey,password)." >&2
+    exit 255
+fi
+text=$(printf '%s\\n' "$2" | sed "s#/root/#$box/root/#g; s#/run/pvegen#$box/run#g; s#/etc/#$box/etc/#g; s#/var/log/#$box/var/log/#g")
+if [ -e "$box/greets" ]; then printf 'Welcome.'; else :; fi
+[ -e "$box/greets" ] || echo 'Welcome to this node.'
+[ ! -e "$box/hangs" ] || exec sleep 3600
+if [ -e "$box/changed" ]; then
+    echo '@    WARNING: REMOTE HOST IDENTIFICATION HAS CHANGED!     @' >&2
+    printf 'The fingerprint for the RSA key sent by the remote host is\\r\\nSHA256:abc+/d.\\r\\n' >&2
+    echo 'Host key verification failed.' >&2
+    exit 255
+fi
+case $2 in
+    *pvegen-lines*)
+        [ -e "$box/cut" ] || exec LOGIN -c "$text"
+        rm "$box/cut"
+        LOGIN -c "$text" | head -n 4
+        exit 255
+        ;;
+    *pvegen-open*)
+        [ -e "$box/breaks" ] || exec LOGIN -c "$text"
+        rm "$box/breaks"
+        head -n 1 | LOGIN -c "$text"
+        exit 255
+        ;;
+    *) exec LOGIN -c "$text" ;;
+esac
+"""
+# A node's script, as far as the desk sees it.
+SCRIPT = """#!/bin/sh
+digest={digest}
+call=$1 status=0
+box=${{0%/root/*}}
+printf '%s\\n' "$*" >>"$box/calls"
+for word do last=$word; done
+echo 'TAP version 14'
+echo "# $call"
+[ ! -r "$box/behave" ] || . "$box/behave"
+echo 'ok 1 - all'
+cp "$box/$call.receipt" "$last"
+exit $status
+"""
+NODES = ("pve1", "pve2", "pve3")
+
+
+def receipt(node: str, call: str, sum_of_script: str) -> bytes:
+    members = '{"cluster":{"name":"mypve","quorate":1},"nodelist":{%s}}'
+    listed = ",".join(f'"{name}":{{"online":1}}' for name in NODES)
+    lines = ["pvegen-receipt 1", "cluster mypve", f"node {node}", f"call {call}", "status 0", f"script {sum_of_script}"]
+    lines += ["steps all", "began 1797538215 x", f"ended {1797538215 + (call == 'verify')} x"]
+    lines += ["step requirements ok", "step all ok", f"members {members % listed}"]
+    body = "".join(f"{line}\n" for line in lines).encode()
+    return body + f"digest {digest.compute_short_digest(body)}\n".encode()
+
+
+class Desk:
+    """A folder with what is built, and a folder for each node behind the ssh that is first on PATH."""
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder
+        built = folder / "dist" / "mypve"
+        for place in (built, folder / "bin"):
+            place.mkdir(parents=True)
+        scripts = []
+        for number, name in enumerate(NODES, 1):
+            own = hashlib.sha256(name.encode()).hexdigest()
+            text = SCRIPT.format(digest=f"'{own}'").encode()
+            (built / f"{name}.sh").write_bytes(text)
+            joins = {"joins": "pve1"} if number > 1 else {}
+            scripts.append({"file": f"{name}.sh", "node": name, "sha256": hashlib.sha256(text).hexdigest(), **joins})
+            box = self.box(name)
+            for place in ("root/.ssh", "run", "etc/ssh", "etc/pve/priv"):
+                (box / place).mkdir(parents=True)
+            (box / "etc/ssh/ssh_host_rsa_key.pub").write_text(f"ssh-rsa HOST{number} root@{name}\n")
+            (box / "root/.ssh/id_rsa.pub").write_text(f"ssh-rsa KEY{number} root@{name}\n")
+            (box / "root/.ssh/authorized_keys").write_text("ssh-rsa DESK me@desk")
+            for call in ("check", "apply", "verify"):
+                (box / f"{call}.receipt").write_bytes(receipt(name, call, own))
+        stated = [{"name": name, "address": f"10.0.0.{number}/24"} for number, name in enumerate(NODES, 1)]
+        manifest = {
+            "format": 1, "cluster": "mypve", "join": "ssh", "trust": "password", "order": [f"{name}.sh" for name in NODES],
+            "script": scripts, "runbook": [], "stated": {"node": stated, "limits": {"join": 600, "quorum": 120}},
+        }  # fmt: skip
+        (built / "manifest.toml").write_text(tomli_w.dumps(manifest), "utf-8")
+        self.login("sh")
+        self.program("id", "#!/bin/sh\necho 0\n")
+
+    def login(self, shell: str) -> None:
+        """Root's own shell on every node is this one from now on."""
+        self.program("ssh", SSH.replace("LOGIN", shell))
+
+    def program(self, name: str, text: str) -> None:
+        (self.folder / "bin" / name).write_text(text)
+        (self.folder / "bin" / name).chmod(0o755)
+
+    def box(self, name: str) -> Path:
+        return self.folder / f"10.0.0.{name.removeprefix('pve')}"
+
+    @property
+    def env(self) -> dict[str, str]:
+        return {**os.environ, "PYTHONPATH": str(ROOT), "PATH": f"{self.folder}/bin:{os.environ['PATH']}"}
+
+    def begin(self, *arguments: str) -> subprocess.Popen[str]:
+        return subprocess.Popen(
+            [sys.executable, "-m", "pvegen", "run", *arguments], cwd=self.folder, env=self.env, text=True,
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+        )  # fmt: skip
+
+    def run(self, *arguments: str, given: str = "") -> Done:
+        if preloaded_cli.can(self.env, {}):
+            return preloaded_cli.call(["run", *arguments], self.env, self.folder, given)
+        process = self.begin(*arguments)
+        out, err = process.communicate(given, timeout=120 * LONGEST)
+        return Done(process.args, process.returncode, out, err)
+
+    def calls(self) -> dict[str, list[str]]:
+        """{node: what its script was called with}, without the words that are always there."""
+        found = {}
+        for name in NODES:
+            path = self.box(name) / "calls"
+            lines = path.read_text().splitlines() if path.exists() else []
+            found[name] = [line.partition(" --receipt /")[0] for line in lines]
+        return found

@@ -1,0 +1,26 @@
+"""Runs functions of the node runtime on text, without a node."""
+
+from __future__ import annotations
+
+import shlex
+import subprocess
+
+from helpers import workstation
+from helpers.awk_support import AWKS, get_awk_command
+
+
+def run_runtime(commands: str, manager: str = "etcnet", awk: str = AWKS[0], *, ifaces: str = "") -> str:
+    """Run shell commands after the runtime's definitions and return the output. `ifaces` replaces /etc/net/ifaces."""
+    runtime = workstation.renderer().get_runtime(manager).text
+    if ifaces:
+        runtime = runtime.replace("/etc/net/ifaces", ifaces)
+    wrapper = f'awk() {{ command {shlex.join(get_awk_command(awk))} "$@"; }}'
+    script = f"export LC_ALL=C\n{runtime}\n{wrapper}\n{commands}\n"
+    done = subprocess.run(["sh", "-s"], input=script, capture_output=True, text=True, check=False, timeout=120)
+    assert done.stderr == ""
+    return done.stdout
+
+
+def mock_output(function: str, text: str) -> str:
+    """Return the definition of a shell function that prints the text."""
+    return f"{function}() {{ printf %s {shlex.quote(text)}; }}\n"

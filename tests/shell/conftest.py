@@ -1,0 +1,39 @@
+"""Fixtures for the tests that run shell code: shells, and a scripted node."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from helpers import workstation
+from helpers.update_support import ScriptedNode
+from sandbox.shells import SHELLS
+
+SH = ("/bin/sh",)
+"""What everybody has; the six shells are asked for where they are installed."""
+
+
+@pytest.fixture(params=["sh", *(pytest.param(name, marks=pytest.mark.shells) for name in SHELLS)])
+def shell(request: pytest.FixtureRequest) -> tuple[str, ...]:
+    """The words that start a shell: this machine's own, and each of those that node scripts have to run in."""
+    words = SHELLS.get(request.param, SH)
+    if not Path(words[0]).exists():
+        workstation.absent(f"there is no {words[0]} here")
+    return words
+
+
+@pytest.fixture(scope="session", params=["sh", pytest.param("all shells", marks=pytest.mark.shells)])
+def shells(request: pytest.FixtureRequest) -> dict[str, tuple[str, ...]]:
+    """Shells by name: this machine's own, or all that node scripts have to run in."""
+    if request.param == "sh":
+        return {"sh": SH}
+    missing = [words[0] for words in SHELLS.values() if not Path(words[0]).exists()]
+    if missing:
+        workstation.absent(f"missing here: {', '.join(missing)}")
+    return SHELLS
+
+
+@pytest.fixture
+def node(tmp_path: Path) -> ScriptedNode:
+    """A node for the tests of update.sh."""
+    return ScriptedNode(tmp_path)

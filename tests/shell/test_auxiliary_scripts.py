@@ -1,0 +1,31 @@
+"""Scripts that are no node's: as clean as those."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+from pathlib import Path
+
+from helpers import workstation
+
+from pvegen.plan.auxiliary import plan_auxiliary_scripts
+from pvegen.shell import lint
+
+DESCRIBED = workstation.small(target="pve-9", nodes=("pve1", "pve2")) + '[qdevice]\naddress = "10.0.0.9"\n'
+
+
+def test_they_are_clean(tmp_path: Path) -> None:
+    found = plan_auxiliary_scripts(workstation.view_of(DESCRIBED, tmp_path))
+    assert len(found) == 2
+    for name, values in found.items():
+        script = workstation.renderer().render_auxiliary_script(name, values)
+        done = subprocess.run(
+            lint.build_shellcheck_command(), input=script, capture_output=True, text=True, check=False
+        )
+        assert json.loads(done.stdout)["comments"] == [], name
+        assert script.isascii()
+        assert script.endswith('\nmain "$@"\n'), "a copy that is cut short would do something"
+
+
+def test_a_node_alone_has_none(tmp_path: Path) -> None:
+    assert plan_auxiliary_scripts(workstation.view_of(workstation.small(nodes=("pve1",)), tmp_path)) == {}

@@ -1,0 +1,152 @@
+"""Static checks of snippets/awk, for the errors that awk itself reports late or never."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+from collections import Counter
+from collections.abc import Iterator
+
+import pytest
+from helpers import workstation
+from helpers.awk_support import AWKS, COMMON, get_awk_command
+
+from pvegen.shell.awk import list_awk_files, quote_awk_program, read_awk_program
+
+MODEL = ("interfaces/model", "interfaces/options", "interfaces/parse", "interfaces/ports")
+EDITS = ("edit", "edit_lines", "edit_moves", "edit_addresses", "edit_routes", "edit_ports", "edit_mtu")
+STATE = (*COMMON, "running/state_lines")
+HEIRS, MENTIONS = "running/heirs", "running/mentions"
+ETCNET_MODEL = ("etcnet/model", "etcnet/parse")
+ETCNET_EDITS = ("edit", "edit_moves", "edit_addresses", "edit_options", "print", "main")
+# The files that form one program.
+PROGRAMS = {
+    "zpool-vdevs": ("disks/vdevs",),
+    "etcnet-merge": (*STATE, HEIRS, *ETCNET_MODEL, *(f"etcnet/{name}" for name in ETCNET_EDITS)),
+    "etcnet-queries": (*COMMON, *ETCNET_MODEL, "etcnet/queries"),
+    "probe-interfaces": (*COMMON, *MODEL, "probe/routes", "probe/guest_routing", "probe/interfaces"),
+    "probe-etcnet": (*COMMON, *ETCNET_MODEL, "probe/routes", "probe/guest_routing", "probe/etcnet"),
+    "read-ip-output": ("running/read_ip_output",),
+    "read-settings": ("running/read_settings",),
+    "missing": (*STATE, "running/missing"),
+    "floating": (*STATE, MENTIONS, "running/floating"),
+    "carry-over": (*STATE, HEIRS, MENTIONS, "running/carry_over", "running/carry_routes", "running/carry_links"),
+    "conflicts": (*STATE, HEIRS, "running/conflicts"),
+    "joined-networks": (*STATE, HEIRS, "running/joined_networks"),
+    "unreachable-routes": (*STATE, "running/unreachable_routes"),
+    "unconfigured": (*STATE, MENTIONS, "running/unconfigured"),
+    "dependents": (*COMMON, "running/dependents"),
+    "references": (*COMMON, "firewall/rules", "running/references"),
+    "without-duplicates": ("firewall/without_duplicates",),
+    "restore-lost": (*STATE, "firewall/rules", "firewall/restore_lost"),
+    "interfaces-queries": (*COMMON, *MODEL, "interfaces/queries"),
+    "interfaces-compare": (*COMMON, *MODEL, "interfaces/compare"),
+    "interfaces-merge": (*COMMON, *MODEL, *(f"interfaces/{name}" for name in EDITS), "interfaces/merge"),
+}
+
+FILES = [path.removeprefix("awk/").removesuffix(".awk") for path in list_awk_files()]
+# Linux limits one argument of a command to 128 KiB (MAX_ARG_STRLEN), and a program is passed as one.
+LONGEST_ARGUMENT = 128 * 1024
+KEYWORDS = set(
+    "function if else while for in do return continue break delete print printf next exit getline "  # noqa: SIM905
+    "length substr index split sub gsub match sprintf tolower toupper int close system".split()
+)
+# A slash after one of these characters or words starts a regular expression; elsewhere it divides.
+_NOT_CODE = re.compile(
+    r'"(?:\\.|[^"\\\n])*"|#.*|(?P<before>(?:^|[(,~!&|{;=?:]|\breturn)[ \t]*)/(?:\\.|\[\^?\]?(?:\\.|[^]\n])*\]|[^/\\\n])+/',
+    re.MULTILINE,
+)
+_FUNCTION = re.compile(r"^function (\w+)\(([^)]*)\) \{(.*?)^\}", re.MULTILINE | re.DOTALL)
+_FIELD = re.compile(r'\b([A-Z]\w*)\[(?:[^][]|\[(?:[^][]|\[[^]]*\])*\])*?, "(\w+)"\]')
+
+
+def strip_literals(program: str) -> str:
+    """Remove strings, regular expressions and comments."""
+    return _NOT_CODE.sub(lambda found: found["before"] or "", program)
+
+
+def find_faults(program: str) -> Iterator[str]:
+    """Yield undeclared and unused locals. Globals start with a capital letter; all other variables must be parameters."""
+    code = strip_literals(program)
+    functions = {found[1]: found for found in _FUNCTION.finditer(code)}
+    bodies = [(name, set(re.findall(r"\w+", found[2])), found[3]) for name, found in functions.items()]
+    for name, declared, body in [*bodies, ("the rules", set(), _FUNCTION.sub("", code))]:
+        used = set(re.findall(r"\b[A-Za-z_]\w*", body))
+        free = used - declared - KEYWORDS - functions.keys()
+        yield from (f"{name}: {word} is not declared" for word in sorted(free) if not word[0].isupper())
+        yield from (f"{name}: {word} is not used" for word in sorted(declared - used))
+        yield from (f"{name}: {word} is also a function" for word in sorted(declared & functions.keys()))
+
+
+@pytest.mark.parametrize(
+    ("program", "faults"),
+    [
+        ("function f(a,    i) {\n    for (i = 1; i < a / 2; i++) Sum += a ~ /b[/]c/  # d\n}\n", []),
+        ("function f(a) {\n    for (i = 1; i < a; i++) print \"x\"\n}\n", ["f: i is not declared"]),
+        ("function f(a,    b) {\n    return g(a)\n}\n", ["f: g is not declared", "f: b is not used"]),
+        ("/x/ { count++ }\n", ["the rules: count is not declared"]),
+    ],
+)  # fmt: skip
+def test_lint_finds_undeclared_and_unused_variables(program: str, faults: list[str]) -> None:
+    assert list(find_faults(program)) == faults
+
+
+def test_every_file_belongs_to_a_program() -> None:
+    assert set(FILES) == {name for files in PROGRAMS.values() for name in files}
+
+
+@pytest.mark.parametrize("name", PROGRAMS)
+def test_variables_are_declared(name: str) -> None:
+    assert list(find_faults(read_awk_program(*PROGRAMS[name]))) == []
+
+
+@pytest.mark.parametrize("name", PROGRAMS)
+def test_fields_are_documented(name: str) -> None:
+    """A misspelt field, as in Line[line, "txet"], would silently read as empty."""
+    program = read_awk_program(*PROGRAMS[name])
+    comments = set(re.findall(r"\w+", "\n".join(re.findall(r"^#.*", program, re.MULTILINE))))
+    assert sorted({found for found in _FIELD.findall(program) if found[1] not in comments}) == []
+
+
+def test_every_function_is_called() -> None:
+    snippets = "".join(path.read_text("utf-8") for path in (workstation.ROOT / "snippets").rglob("*.sh"))
+    code = strip_literals(read_awk_program(*FILES))
+    definitions = Counter(found[1] for found in _FUNCTION.finditer(code))
+    mentions = Counter(re.findall(r"\b(\w+)\(", code + snippets))
+    assert [name for name, count in definitions.items() if mentions[name] == count] == []
+
+
+@pytest.mark.parametrize("name", FILES)
+def test_lines_fit(name: str) -> None:
+    assert [line for line in read_awk_program(name).splitlines() if len(line.replace("'", "'\\''")) > 120] == []
+
+
+@pytest.mark.parametrize("name", PROGRAMS)
+def test_program_fits_into_one_argument(name: str) -> None:
+    assert len(read_awk_program(*PROGRAMS[name]).encode()) < LONGEST_ARGUMENT
+
+
+@pytest.mark.parametrize("awk", AWKS)
+@pytest.mark.parametrize("name", PROGRAMS)
+def test_program_compiles(name: str, awk: str) -> None:
+    # An exit in BEGIN runs the END rules, so the first of those exits as well.
+    program = "BEGIN { exit }\nEND { exit }\n" + read_awk_program(*PROGRAMS[name])
+    done = subprocess.run([*get_awk_command(awk), program], capture_output=True, text=True, check=False)
+    assert (done.returncode, done.stderr) == (0, "")
+
+
+@pytest.mark.needs("gawk")
+@pytest.mark.ci
+@pytest.mark.parametrize("name", PROGRAMS)
+def test_gawk_lint_is_silent(name: str) -> None:
+    program = "BEGIN { exit }\nEND { exit }\n" + read_awk_program(*PROGRAMS[name])
+    done = subprocess.run(["gawk", "--lint", "--posix", program], capture_output=True, text=True, check=False)
+    # No program uses all of the shared functions; test_every_function_is_called covers that.
+    assert [line for line in done.stderr.splitlines() if "never called" not in line] == []
+
+
+def test_quoted_program_reaches_awk_unchanged() -> None:
+    done = subprocess.run(
+        ["sh", "-s"], input=f"printf %s {quote_awk_program(*FILES)}", capture_output=True, text=True, check=True
+    )
+    assert done.stdout == "\n" + read_awk_program(*FILES)

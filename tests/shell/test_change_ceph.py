@@ -1,0 +1,125 @@
+"""`change.sh` when a node with Ceph leaves, on the mock of `ceph`."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from helpers.change_steps_support import Cluster, cluster
+from helpers.change_support import described
+from scripts.ceph_support import MockCeph
+
+CEPH_CONF = """[global]
+\tfsid = 1-2
+\tmon_host = 10.0.0.11 10.0.0.12 10.0.0.13
+[mon.pve2]
+\tpublic_addr = 10.0.0.12
+[mon.pve3]
+\tpublic_addr = 10.0.0.13
+"""
+NEVER_SAFE = "Ceph cannot move its data off pve2, so 'ceph osd safe-to-destroy' would never succeed."
+
+
+def add_ceph(pve: Cluster) -> MockCeph:
+    """Gives the cluster a healthy Ceph with two OSDs on pve2. No node has /etc/ceph/ceph.conf."""
+    (pve.pve / "ceph.conf").write_text(CEPH_CONF)
+    ceph = MockCeph(pve.folder / "bin" / "ceph")
+    ceph.run("mock add osd.3 pve2").check()
+    return ceph
+
+
+def list_leaving(pve: Cluster) -> list[str]:
+    return pve.call("pve1", "leaving", "pve2")[1].splitlines()
+
+
+def test_osds_leave_one_after_the_other_if_the_data_can_move(tmp_path: Path) -> None:
+    pve = cluster(tmp_path, described(1, 2, 3), described(1, 3))
+    ceph = add_ceph(pve)
+    safe = "ceph osd out {0}; until ceph osd safe-to-destroy osd.{0}; do sleep 60; done; systemctl stop ceph-osd@{0}; pveceph osd destroy {0}"
+    wanted = [
+        *(f"Ceph, one after the other: {safe.format(number)}" for number in (1, 3)),
+        "Ceph: pveceph mon destroy pve2",
+    ]
+    ceph.run("mock pool guests crush_rule 1").check()  # Copies may share a host.
+    assert list_leaving(pve) == wanted
+    ceph.run("mock pool guests crush_rule 0").check()
+    ceph.run("mock add osd.4 pve4").check()
+    assert list_leaving(pve) == wanted
+    ceph.run("osd out 4").check()
+    assert list_leaving(pve)[0].startswith(NEVER_SAFE)
+
+
+def test_one_of_three_osd_hosts_is_told_first_that_its_data_cannot_move(tmp_path: Path) -> None:
+    pve = cluster(tmp_path, described(1, 2, 3), described(1, 3))
+    ceph = add_ceph(pve)
+    (pve.pve / "nodes/pve2/qemu-server/100.conf").touch()
+    first, *rest = list_leaving(pve)
+    assert first == f"{NEVER_SAFE} Other hosts with OSDs: 2. These pools need more: guests"
+    assert not any("safe-to-destroy" in line for line in rest)
+    assert any(
+        line.startswith("Ceph, with fewer copies: ceph osd out 1 3; until ceph osd ok-to-stop 1 3;") for line in rest
+    )
+    assert NEVER_SAFE in pve.call("pve1")[1]
+    ceph.run("osd pool set guests min_size 3").check()
+    text = "\n".join(list_leaving(pve))
+    assert "guests could no longer use these pools (min_size): guests" in text and "osd destroy" not in text
+
+
+def test_the_dead_monitor_of_a_replaced_node_goes_before_the_new_one_comes(tmp_path: Path) -> None:
+    pve = cluster(tmp_path, described(1, 2, 3), described(1, 2, 3), "pve2")
+    ceph = add_ceph(pve)
+    pve.off("pve2")
+    for daemon in ("mon.pve2", "osd.1", "osd.3", "osd.2"):
+        ceph.run(f"mock stop {daemon}").check()
+    assert [pve.call("pve1", number)[0] for number in ("4", "5")] == [0, 0]
+    status, out = pve.call("pve1", "6")
+    assert (
+        status == 78
+        and "Some Ceph data is unavailable, and may exist only on pve2" in out
+        and ceph.run("osd ls-tree pve2").stdout == "1\n3\n"
+    )
+    status, out = pve.call("pve1", "6", "anyway")
+    assert status == 0 and "These Ceph pools lack copies, and verify fails, until another node has OSDs: guests" in out
+    assert ceph.run("osd ls-tree pve2").status == 2 and "pve2" not in ceph.run("mon dump").stdout
+    wanted = CEPH_CONF.replace("[mon.pve2]\n\tpublic_addr = 10.0.0.12\n", "").replace(" 10.0.0.12 ", " ")
+    assert (pve.pve / "ceph.conf").read_text() == wanted and pve.due() == "7 pve2"
+
+
+def test_only_hosts_with_the_device_class_of_a_pool_can_take_its_data(tmp_path: Path) -> None:
+    pve = cluster(tmp_path, described(1, 2, 3), described(1, 3))
+    ceph = add_ceph(pve)
+    for command in (
+        "mock add osd.4 pve4",
+        "osd crush rule create-replicated slow default host hdd",
+        "osd pool set guests crush_rule slow",
+    ):
+        ceph.run(command).check()
+    assert list_leaving(pve)[0].startswith("Ceph, one after the other")
+    ceph.run("mock class pve4 ssd").check()
+    assert list_leaving(pve)[0].endswith("These pools need more: guests (class hdd, on 2 other hosts)")
+    ceph.run("mock class pve2 ssd").check()  # The pool has no data on the node that leaves.
+    assert list_leaving(pve)[0].startswith("Ceph, one after the other")
+
+
+def test_the_last_metadata_server_needs_a_successor_first(tmp_path: Path) -> None:
+    pve = cluster(tmp_path, described(1, 2, 3), described(1, 3))
+    ceph = add_ceph(pve)
+    for command in ("mock add mds.pve2", "osd pool create meta 8", "osd pool create data 8", "fs new files meta data"):
+        ceph.run(command).check()
+    warning = "Ceph: CephFS would be unavailable without pve2. First, on another node: pveceph mds create"
+    lines = list_leaving(pve)
+    assert lines.index(warning) < lines.index("Ceph: pveceph mds destroy pve2")
+    ceph.run("mock add mds.pve3").check()
+    assert list_leaving(pve) == [line for line in lines if line != warning]
+
+
+def test_the_metadata_server_of_a_dead_node_is_removed_from_ceph_conf(tmp_path: Path) -> None:
+    pve = cluster(tmp_path, described(1, 2, 3), described(1, 2, 3), "pve2")
+    ceph = add_ceph(pve)
+    kept = "[mds.pve2-old]\n\thost = pve3\n"
+    (pve.pve / "ceph.conf").write_text(f"{CEPH_CONF}[mds.files-a]\n\thost = pve2\n{kept}")
+    pve.off("pve2")
+    for daemon in ("mon.pve2", "osd.1", "osd.3"):
+        ceph.run(f"mock stop {daemon}").check()
+    results = [pve.call("pve1", number) for number in ("4", "5", "6")]
+    assert [status for status, _ in results] == [0, 0, 0] and "ceph auth del mds.files-a" in results[-1][1]
+    assert (pve.pve / "ceph.conf").read_text().endswith(f"10.0.0.13\n{kept}")

@@ -1,0 +1,20 @@
+"""Commands are shown as one would type them: pasted into a shell, they have the same words."""
+
+from __future__ import annotations
+
+import subprocess
+
+import pytest
+from helpers import workstation
+
+WORDS = ["plain", "", "two words", "Ivan's", "'", "a'b'c", '"$HOME" `id` \\', "#", "*", "a;b", "--comment=it's so"]
+
+
+@pytest.mark.parametrize("shell", ["dash", "bash"])
+def test_what_is_shown_can_be_pasted(shell: str) -> None:
+    program = 'shown=$(as_typed "$@") && eval "set -- $shown" && printf "%s\\n" "$@"'
+    runtime = workstation.renderer().get_runtime("etcnet").text
+    done = subprocess.run(
+        [shell, "-s", *WORDS], input=f"{runtime}\n{program}\n", capture_output=True, text=True, check=False
+    )
+    assert (done.stdout.split("\n")[:-1], done.stderr) == (WORDS, "")

@@ -1,0 +1,80 @@
+"""What scripts say on a terminal fits into 79 columns, whatever they say."""
+
+from __future__ import annotations
+
+import random
+import re
+import shlex
+import subprocess
+
+from helpers import workstation
+
+from pvegen.shell.runtime import split_functions
+
+LOCAL = workstation.ROOT / "examples/local.toml"
+SEED = 20261220
+WIDTH = 79
+# Messages that are passed to other functions, written to a plan, or meant to be copied unchanged.
+AS_IT_IS = {
+    "acme.order_info",
+    "acme.remains",
+    "api.option",
+    "cluster.login_first",
+    "cluster.names_first",
+    "disks.formats",
+    "lock.holder",
+    "plan.firewall_trial",
+    "plan.join_finish",
+    "plan.join_replaces",
+    "plan.private_file",
+    "plan.qdevice_members",
+    "switch.answer",
+    "switch.edited",
+    "switch.file_not_back",
+    "switch.nothing_seen",
+    "switch.seen",
+    "unit.skip_missing",
+    "watch.gone",
+}
+
+
+def test_a_script_says_nothing_past_what_folds_it() -> None:
+    said = [
+        (path.name, message)
+        for folder in ("runtime", "chapters")
+        for path in sorted((workstation.ROOT / "snippets" / folder).rglob("*.sh"))
+        for message in re.findall(
+            r"""\b(?:printf '(?!TAP|# )[^']*\\n'|echo) \{\{ m\("([\w.]+)""", path.read_text("utf-8")
+        )
+    ]
+    assert [(name, message) for name, message in said if message not in AS_IT_IS] == []
+
+
+def test_whatever_is_said_is_folded_and_none_of_it_is_lost() -> None:
+    """Long words and commands, other people's alphabets, orders to the terminal; behind margins of any width."""
+    runtime = "".join(piece.text for piece in workstation.rendered(workstation.view(LOCAL))[0].runtime.pieces)
+    ours = next(text for name, text in split_functions(runtime) if name == "people")
+    dice = random.Random(SEED)
+    letters = ["a", "b", "/", "-", ".", ":", "é", "Ж", "\x1b", "'", "\\", "%"]
+    cases = []
+    for _ in range(150):
+        words = [
+            "".join(dice.choices(letters, k=dice.choice([1, 3, 8, 30, 120]))) for _ in range(dice.randrange(1, 25))
+        ]
+        if dice.random() < 0.3:
+            words.insert(dice.randrange(len(words)), "again: sh /root/pve1.sh apply")
+        cases.append((dice.choice([("# ", ""), ("    # ... ", "  ...     create        ")]), " ".join(words)))
+    calls = "".join(
+        f"printf '%s\\n' '# Subtest: create' {shlex.quote(how + text)} | people\necho =\n" for (how, _), text in cases
+    )
+    begin = f"LC_ALL=C again=x.sh call=apply quiet='' text=all\n{ours}\n"
+    done = subprocess.run(["sh"], input=(begin + calls).encode(), capture_output=True, check=True)
+    assert done.stderr == b""
+    for ((_, first), text), shown in zip(cases, done.stdout.decode().split("=\n"), strict=False):
+        assert shown.startswith(first), (SEED, text, shown)
+        margin = " " * len(first)
+        lines = (margin + shown[len(first) :]).splitlines()
+        assert max(map(len, lines)) <= WIDTH, (SEED, text, shown)
+        assert all(line.startswith(margin) and line == line.rstrip() and line.isprintable() for line in lines), shown
+        wanted = text.replace("\x1b", "?")
+        assert "".join("".join(lines).split()) == wanted.replace(" ", ""), (SEED, text, shown)

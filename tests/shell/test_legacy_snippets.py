@@ -1,0 +1,114 @@
+"""A site's own functions in the runtime, and what else fits pvegen 0.2.0 alone, go on building: by that version itself."""
+
+from __future__ import annotations
+
+import hashlib
+import subprocess
+import zipfile
+from pathlib import Path
+
+import pytest
+from helpers import workstation
+
+from pvegen.errors import EXIT_FAILURE
+from pvegen.shell import legacy
+from pvegen.shell.legacy import RELEASED, find_legacy_snippets
+
+LOCAL = workstation.ROOT / "examples/local.toml"
+OWN = "own_helper() {\n    :\n}\n"
+# Packed as it was released. It is not developed.
+SHA256 = "b205b58fc533347f9b63129a19e26ad446e0c3472ce17b0ab78e8b4fd93526b3"
+
+
+@pytest.fixture
+def site(tmp_path: Path) -> Path:
+    """A folder with a function of its own in the runtime."""
+    (tmp_path / "site" / "runtime").mkdir(parents=True)
+    (tmp_path / "site" / "runtime" / "97-more.sh").write_text(OWN, "utf-8")
+    return tmp_path / "site"
+
+
+def test_nobody_develops_the_released_version() -> None:
+    assert hashlib.sha256(Path(RELEASED).read_bytes()).hexdigest() == SHA256
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "needs"),
+    [
+        ("runtime/97-more.sh", OWN, True),
+        ("runtime/etcnet/97-more.sh", OWN, True),
+        ("script.sh", "#!/bin/sh\n", True),
+        ("steps/stub.sh", "step_stub() {\n    want_file /etc/x <<'END'\nx\nEND\n}\n", False),
+        ("steps/stub.sh", "step_stub() {\n    want_user anna@pve\n}\n", False),
+        ("steps/stub.sh", "step_stub() {\n    # gone_now\n    expect 'gone_now' 5 \"$gone_now\" true\n}\n", False),
+        ("steps/stub.sh", "step_stub() {\n    expect 'it is' 5 '' gone_now\n}\n", True),
+        ("steps/stub.sh", "step_stub() {\n    gone_now\n}\ngone_now() {\n    :\n}\n", False),
+        ("steps/stub.sh", 'step_stub() {\n    say {{ m("gone.now") }}\n}\n', True),
+        ("steps/stub.sh", "step_stub() {\n    need_commands {{ gone_value }}\n}\n", True),
+        ("steps/stub.sh", "step_stub() {\n    need_commands {{ node }} gone_value\n}\n", False),
+        ("steps/gone.sh", "step_gone() {\n    :\n}\n", True),
+        ("messages/en.toml", '"gone.now" = "x"\n', True),
+        ("messages/en.toml", '"need.root" = "x"\n', False),
+        ("messages/en.toml", '"need.root" = "{user} {other}"\n', False),
+        ("messages/en.toml", '"need.root" = "{gone_gap}"\n', True),
+    ],
+)
+def test_what_needs_it(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, name: str, text: str, needs: bool) -> None:
+    """Functions and the frame do, and whatever names what has gone since."""
+    gone = legacy.find_names_removed_since_legacy_version() | {
+        "gone_now",
+        "gone.now",
+        "need.root {gone_gap}",
+        "{gone_value}",
+        "steps/gone.sh",
+    }
+    monkeypatch.setattr(legacy, "find_names_removed_since_legacy_version", lambda: gone)
+    path = tmp_path / name
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(text, "utf-8")
+    assert find_legacy_snippets(str(tmp_path)) == ([name] if needs else [])
+
+
+def test_a_copied_step_needs_it_unless_it_is_the_same_today(tmp_path: Path) -> None:
+    """The functions and values that it names may all be there, and be others."""
+    copied = []
+    with zipfile.ZipFile(RELEASED) as archive:
+        for name in archive.namelist():
+            step, today = name.removeprefix("snippets/"), workstation.ROOT / name
+            if not (step.startswith("steps/") and step.endswith(".sh")):
+                continue
+            # A check without a failure text still works.
+            if archive.read(name) != today.read_bytes().replace(b"{{ check(", b"{{ m("):
+                (tmp_path / step).parent.mkdir(parents=True, exist_ok=True)
+                (tmp_path / step).write_bytes(archive.read(name))
+                copied.append(step)
+    assert "steps/access.sh" in copied and find_legacy_snippets(str(tmp_path)) == sorted(copied)
+
+
+def test_nothing_of_the_folder_of_the_call_is_loaded(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "click.py").write_text("raise SystemExit('loaded')", "utf-8")
+    monkeypatch.chdir(tmp_path)
+    assert legacy.run_legacy_version(["--version"]) == 0
+
+
+def test_todays_own_snippets_do_not_need_it() -> None:
+    """So a site can start again from them."""
+    needing = find_legacy_snippets(str(workstation.ROOT / "snippets"))
+    assert [name for name in needing if name.startswith(("steps/", "files/", "messages/"))] == []
+
+
+def test_a_build_by_it_says_how_to_move_on(tmp_path: Path, site: Path) -> None:
+    done = workstation.pvegen("build", "--no-lint", LOCAL, "-o", tmp_path / "dist", "--snippets", site, cwd=tmp_path)
+    assert done.returncode == 0 and "work only with pvegen 0.2.0: runtime/97-more.sh." in done.stderr, done.stderr
+    assert "To migrate" in done.stderr
+    script = (tmp_path / "dist/attic/pve.sh").read_text("utf-8")
+    assert "\n# RUNTIME 0.2.0 " in script and OWN in script
+    assert subprocess.run(["/bin/sh", "-n"], input=script, capture_output=True, text=True, check=False).stderr == ""
+    done = workstation.pvegen("trace", "dist/attic/pve.sh:names", "-d", LOCAL, "--snippets", site, cwd=tmp_path)
+    assert (done.returncode, "snippets/steps/names.sh" in done.stdout) == (0, True), done.stderr
+
+
+def test_a_table_that_it_does_not_know_is_refused(tmp_path: Path, site: Path) -> None:
+    (tmp_path / "cluster.toml").write_text(LOCAL.read_text("utf-8") + '\n[packages]\nproxmox = "no-subscription"\n')
+    done = workstation.pvegen("build", "--no-lint", "--snippets", site, cwd=tmp_path)
+    assert done.returncode == EXIT_FAILURE and "packages" in done.stderr and not (tmp_path / "dist").exists()

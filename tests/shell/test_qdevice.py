@@ -1,0 +1,78 @@
+"""The quorum device's host: its script names what is missing there, and whether the device votes afterwards."""
+
+from __future__ import annotations
+
+import subprocess
+from pathlib import Path
+
+import pytest
+from helpers import workstation
+
+from pvegen.plan.auxiliary import QDEVICE_HOST, plan_auxiliary_scripts
+
+DESCRIBED = workstation.small(target="pve-9", nodes=("pve1", "pve2")) + '[qdevice]\naddress = "10.0.0.9"\n'
+# As corosync-qnetd-tool 3.0.3 prints it.
+NODE = """\
+    Node ID {0}:
+        Client address:\t\t::ffff:10.0.0.{0}:56590
+        Vote:\t\t\tNo change ({1})
+"""
+# What the host says where all is well, by the command.
+WELL = {
+    "id": "0",
+    "ip": "2: eth0    inet 10.0.0.9/24 brd 10.0.0.255 scope global eth0",
+    "corosync-qnetd": "",
+    "corosync-qnetd-certutil": "",
+    "systemctl": "active",
+    "ss": "LISTEN 0      10                 *:5403            *:*",
+    "sshd": "permitrootlogin yes\npasswordauthentication yes",
+    "corosync-qnetd-tool": NODE.format(1, "ACK") + NODE.format(2, "ACK"),
+}
+
+
+def run(folder: Path, call: str, **said: str | None) -> tuple[int, list[str]]:
+    """Its exit status and what fails, on a host that says this; None for a command that is not there."""
+    script = workstation.renderer().render_auxiliary_script(
+        QDEVICE_HOST, plan_auxiliary_scripts(workstation.view_of(DESCRIBED, folder))[QDEVICE_HOST]
+    )
+    there = folder / "bin"
+    there.mkdir()
+    for name, text in (WELL | {key.replace("_", "-"): value for key, value in said.items()}).items():
+        if text is not None:
+            (there / name).write_text(f"#!/bin/sh\ncat <<'END'\n{text}\nEND\n", "utf-8")
+            (there / name).chmod(0o755)
+    text = script.replace("PATH=/usr/sbin:/usr/bin:/sbin:/bin", f"PATH={there}:/usr/bin:/bin")
+    done = subprocess.run(["sh", "-c", text, "sh", call], capture_output=True, text=True, check=False)
+    assert done.stderr == ""
+    lines = done.stdout.splitlines()
+    assert (lines[0], lines[-1]) == ("TAP version 14", f"1..{sum(' - ' in line for line in lines)}")
+    return done.returncode, [line.partition(" - ")[2] for line in lines if line.startswith("not ok")]
+
+
+@pytest.mark.parametrize("call", ["check", "verify"])
+def test_a_host_where_all_is_well(tmp_path: Path, call: str) -> None:
+    assert run(tmp_path, call) == (0, [])
+
+
+@pytest.mark.parametrize(
+    ("said", "fails"),
+    [
+        ({"ip": "2: eth0    inet 10.0.0.99/24 scope global eth0"}, "this host does not have the address 10.0.0.9"),
+        ({"corosync_qnetd": None}, "corosync-qnetd is not installed"),
+        ({"ss": "LISTEN 0 128 *:54030 *:*"}, "nothing listens on TCP port 5403"),
+        (
+            {"sshd": "permitrootlogin prohibit-password\npasswordauthentication yes"},
+            "root cannot log in over SSH from any node",
+        ),
+    ],
+)
+def test_what_is_missing_is_named(tmp_path: Path, said: dict[str, str | None], fails: str) -> None:
+    assert run(tmp_path, "check", **said) == (78, [fails])
+
+
+def test_a_device_that_gives_no_vote_or_lacks_a_node_is_not_healthy(tmp_path: Path) -> None:
+    status, fails = run(tmp_path, "verify", corosync_qnetd_tool=NODE.format(1, "NACK"))
+    assert status == 1 and [fail.split(" of ")[0].split(" for ")[0] for fail in fails] == [
+        "some nodes",
+        "the QDevice does not vote",
+    ]

@@ -1,0 +1,159 @@
+"""`pvegen run plan` and `pvegen run apply --plan`, with a mock ssh and mock node scripts."""
+
+from __future__ import annotations
+
+import codecs
+import hashlib
+import re
+import subprocess
+from pathlib import Path
+
+import pytest
+from helpers import workstation
+from helpers.run_support import NODES, SSH, Desk
+from helpers.saved_plan_support import HOSTS, JOIN, build_plan
+
+# `plan` saves the node's file "pending". With --plan, the script refuses unless the given plan equals that file.
+PLANNING = """
+[ "$call" != plan ] || { cp "$box/pending" "$2"; exit 2; }
+case $* in *--plan*)
+    cmp -s "$box/pending" "$box"/root/*.plan || { echo 'not ok 1 - /etc/hosts was modified'; exit 78; }
+    [ "$call" = check ] || echo 'ssh-rsa NEW root@node' >"$box/root/.ssh/id_rsa.pub"
+    case $* in *--receipt*) ;; *) exit 0 ;; esac
+esac
+"""
+FOLDER = "plans/mypve"
+
+
+def make_plan(node: str) -> bytes:
+    return build_plan(node, HOSTS.format(before=node) + "+# caf\udce9", *([] if node == "pve1" else [JOIN]))
+
+
+@pytest.fixture
+def desk(tmp_path: Path) -> Desk:
+    """A cluster whose scripts support plans."""
+    desk = Desk(tmp_path)
+    manifest = tmp_path / "dist/mypve/manifest.toml"
+    for node in NODES:
+        script = manifest.with_name(f"{node}.sh")
+        old = script.read_bytes()
+        script.write_bytes(old + b"# pvegen-plan 1\n")
+        checksums = (hashlib.sha256(text).hexdigest() for text in (old, script.read_bytes()))
+        manifest.write_text(manifest.read_text().replace(*checksums))
+        (desk.box(node) / "behave").write_text(PLANNING)
+        (desk.box(node) / "pending").write_bytes(make_plan(node))
+    return desk
+
+
+@pytest.fixture
+def planned(desk: Desk) -> Desk:
+    """The same with saved plans."""
+    (desk.folder / FOLDER).mkdir(parents=True)
+    for node in NODES:
+        (desk.folder / FOLDER / f"{node}.plan").write_bytes(make_plan(node))
+    return desk
+
+
+def list_calls(desk: Desk, node: str) -> list[str]:
+    return [re.sub(r"\S+/root/", "/root/", call) for call in desk.calls()[node]]
+
+
+def test_plans_are_collected_and_summarized(desk: Desk) -> None:
+    result = desk.run("plan", "--jobs", "3", "--take-back", "--", "--overwrite")
+    assert (result.returncode, result.stderr) == (4, ""), result
+    assert workstation.tree(desk.folder / FOLDER) == {f"{node}.plan": make_plan(node) for node in NODES}
+    assert list_calls(desk, "pve2") == ["plan /root/pve2.plan --quiet --overwrite --take-back"]
+    assert "\n  pve1, pve2, pve3: [names] /etc/hosts: change\n" in result.stdout
+    assert result.stdout.endswith(f": pvegen run apply --plan {FOLDER} -- --overwrite --take-back\n")
+    assert not (desk.folder / "receipts").exists() and list((desk.box("pve1") / "run/desk").iterdir()) == []
+    assert (desk.box("pve1") / "root/.ssh/authorized_keys").read_text() == "ssh-rsa DESK me@desk"
+
+
+def test_an_older_plan_on_a_failed_node_is_not_collected(planned: Desk) -> None:
+    (planned.box("pve2") / "root/pve2.plan").write_bytes(build_plan("pve2"))
+    (planned.box("pve2") / "behave").write_text("exit 78\n")
+    (planned.box("pve3") / "pending").write_bytes(make_plan("pve3")[:-40])
+    result = planned.run("plan")
+    assert result.returncode == 1 and "pvegen run apply" not in result.stdout
+    assert "pve2: plan failed with exit status 78" in result.stdout and "it is truncated" in result.stdout
+    assert f"were not updated: {FOLDER}/pve2.plan, {FOLDER}/pve3.plan\n" in result.stdout
+    assert (planned.folder / FOLDER / "pve2.plan").read_bytes() == make_plan("pve2")
+
+
+def test_every_run_of_a_script_is_bound_to_its_plan(planned: Desk) -> None:
+    """This includes the run that creates root's key. The plan may come from a checkout on Windows."""
+    (planned.box("pve2") / "root/.ssh/id_rsa.pub").unlink()
+    (planned.folder / FOLDER / "pve2.plan").write_bytes(codecs.BOM_UTF8 + make_plan("pve2").replace(b"\n", b"\r\n"))
+    result = planned.run("apply", "--plan", FOLDER)
+    assert (result.returncode, result.stderr) == (0, ""), result
+    assert list_calls(planned, "pve2") == [
+        f"{call} --quiet --plan /root/pve2.plan" for call in ("check", "apply --only trust", "apply")
+    ]
+
+
+def test_one_stale_plan_stops_the_run_before_any_node_is_changed(planned: Desk) -> None:
+    (planned.box("pve3") / "pending").write_bytes(build_plan("pve3"))
+    result = planned.run("apply", "--plan", FOLDER)
+    assert result.returncode == 1 and "The plan check failed on: pve3. Nothing was changed" in result.stderr
+    assert "\npve3  not ok 1 - /etc/hosts was modified\n" in result.stdout
+    assert [call.split()[0] for calls in planned.calls().values() for call in calls] == ["check"] * 3
+    assert planned.run("check", "--plan", FOLDER, "--node", "pve3").returncode == 1
+
+
+def test_unusable_plans_are_refused_without_a_connection(planned: Desk) -> None:
+    folder = planned.folder / FOLDER
+    (folder / "pve1.plan").unlink()
+    (folder / "pve2.plan").write_bytes(make_plan("pve3"))
+    (folder / "pve3.plan").write_bytes(build_plan("pve3", script="0" * 64))
+    result = planned.run("apply", "--plan", FOLDER)
+    assert result.returncode == 1 and not (planned.folder / "log").exists()
+    for problem in ("cannot read plans/mypve/pve1.plan", "is the plan of mypve/pve3", "the current dist/mypve/pve3.sh"):
+        assert problem in result.stderr
+    assert "cannot read pve1.plan" in planned.run("apply", "--plan", "").stderr, "an unset variable must not unbind it"
+    assert workstation.pvegen("plan", folder / "pve3.plan", cwd=planned.folder).returncode == 1
+
+
+def test_only_the_selected_nodes_need_a_plan(desk: Desk) -> None:
+    result = desk.run("plan", "--node", "pve2", "--plan", "my plans")
+    assert (
+        result.stdout.endswith(': pvegen run apply --node pve2 --plan "my plans"\n') and "Warning" not in result.stdout
+    )
+    assert desk.run("apply", "--node", "pve2", "--plan", "my plans").returncode == 0
+
+
+def test_the_commands_of_a_dry_run_collect_and_apply_plans(desk: Desk) -> None:
+    desk.program("ssh", SSH.replace("LOGIN", "sh").replace("echo 'Welcome to this node.'", ""))
+    for arguments in (["plan"], ["apply", "--plan", FOLDER]):
+        calls = desk.calls()
+        verbose, plain = desk.run(*arguments, "--dry-run", "--verbose"), desk.run(*arguments, "--dry-run")
+        assert (verbose.returncode, plain.returncode, desk.calls()) == (0, 0, calls)
+        assert "/root/pve2.plan" in verbose.stdout
+        subprocess.run(["sh", "-c", plain.stdout], cwd=desk.folder, env=desk.env, capture_output=True, check=True)
+    assert (desk.folder / FOLDER / "pve2.plan").read_bytes() == make_plan("pve2")
+    assert list_calls(desk, "pve2") == [
+        "plan /root/pve2.plan --quiet",
+        *(f"{call} --quiet --plan /root/pve2.plan" for call in ("check", "apply --only trust", "apply")),
+    ]
+
+
+def test_scripts_of_older_versions_are_recognized(tmp_path: Path) -> None:
+    result = Desk(tmp_path).run("plan")
+    assert result.returncode == 1 and "a version of pvegen without plans" in result.stderr
+
+
+def test_take_back_is_passed_to_the_scripts(desk: Desk) -> None:
+    assert desk.run("apply", "--node", "pve1", "--take-back").returncode == 0
+    assert desk.calls()["pve1"] == ["apply --quiet --take-back"]
+
+
+@pytest.mark.parametrize(
+    ("arguments", "message"),
+    [
+        (["verify", "--plan", FOLDER], "--plan is only for check, plan and apply"),
+        (["update", "--take-back"], "--take-back is only for check, plan and apply"),
+        (["apply", "--", "--plan", FOLDER], "--plan must come before --"),
+    ],
+)
+def test_usage_errors(desk: Desk, arguments: list[str], message: str) -> None:
+    result = desk.run(*arguments)
+    assert result.returncode == 2 and message in result.stderr

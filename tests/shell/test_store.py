@@ -1,0 +1,178 @@
+"""What scripts keep of the paths that they change, and how rollback puts them back: their own functions, on files of a scratch folder."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+import subprocess
+from pathlib import Path
+
+import pytest
+from helpers import workstation
+
+# Each line of output is one point: "ok PATH", with what was done.
+AROUND = """
+state_dir=$T/state cluster=office only='' overwrite='' call=apply phase=want stage='' log='' touched=''
+on_change='' blocked='' script_file=/dev/null sshd_config=/none sshd_unit=none
+line_break='
+'
+point() { printf '%s %s\\n' "$1" "${2#"$T/"}"; }
+note() { :; }
+differs() { shift 3; "$@"; }
+changed() { point done "$1: $2"; }
+stop() { echo "STOP $1"; exit 1; }
+detail() { [ "$#" -lt 8 ] || [ -z "$8" ] || printf 'missing %s\\n' "$8"; }
+lines() { printf '%s\\n' "$@" >"$T/$file"; }
+block() { step=$1; want_block "$T/$file" "$1" "$2" <<END
+from $1
+END
+}
+back() { only=$*; for step in ${*:-three two one}; do for path in $(sed -n "s/^$step .* //p" "$state_dir/paths" | sort -r -u); do put_back "$path"; done; done; }
+"""
+
+
+@pytest.fixture(scope="module")
+def functions() -> str:
+    script = workstation.rendered(workstation.view(workstation.ROOT / "examples/mypve.toml"))[0]
+    return script.text.replace('\nmain "$@"\n', "\ntrap - EXIT\n")
+
+
+def run(functions: str, folder: Path, shell: str) -> str:
+    (folder / "file").write_text("a\nb\nc\n")
+    # The script itself has let go of what its caller had set.
+    text = functions + f"\nT={folder}\n" + AROUND + "file=file\n" + shell
+    done = subprocess.run(["/bin/sh"], input=text, capture_output=True, text=True, check=False)
+    assert done.stderr == "", done.stderr
+    return done.stdout
+
+
+@pytest.mark.parametrize(
+    ("shell", "left", "said"),
+    [
+        # Nobody else has changed it.
+        ("block one first; block two last; back", "a\nb\nc\n", "restored"),
+        # Somebody has: his lines stay, also where a script has written the file since.
+        ("block one first; echo mine >>$T/file; back", "a\nb\nc\nmine\n", "pvegen's lines removed"),
+        ("block one first; lines a b c mine; block one first; back", "a\nb\nc\nmine\n", "restored"),
+        # A store of released scripts has only the SHA-256 of such a file; somebody has taken our lines out of it.
+        ("block one first; rm $T/state/written$T/file; sed -i 's/ - [^ ]*/ - -/' $T/state/paths; lines a b c mine; block one first; back", "a\nb\nc\nmine\n", "restored"),
+        ("block one first; echo mine >>$T/file; back two; back", "a\nb\nc\nmine\n", "pvegen's lines removed"),
+        # One step alone leaves what others have changed, too.
+        ("block one first; block two first; back two; cp $T/state/written$T/file $T/file", "# BEGIN pvegen office: two\nfrom two\n# END pvegen office: two\n# BEGIN pvegen office: one\nfrom one\n# END pvegen office: one\na\nb\nc\n", "ok file"),
+        ("block one first; lines a c; back", "a\nc\n", "ok file"),
+        # Without marks of ours: what we changed in it goes, what others did stays, or all where both are the same lines.
+        ('step=one; want_content $T/file "a\nX\nc\nx" "" edited; echo mine >>$T/file; back', "a\nb\nc\nmine\n", "pvegen's lines removed"),
+        ('step=one; want_content $T/file "a\nX\nc\nx" "" edited; lines a Y c; back', "a\nY\nc\n", "edited after this script wrote it"),
+        ("step=one; want_absent $T/file; back", "a\nb\nc\n", "restored"),
+    ],
+)  # fmt: skip
+def test_what_rollback_leaves_of_a_file(functions: str, tmp_path: Path, shell: str, left: str, said: str) -> None:
+    found = run(functions, tmp_path, f"open_store; {shell}")
+    assert said in found, found
+    assert (tmp_path / "file").read_text() == left, found
+
+
+def test_a_list_has_whole_lines(functions: str, tmp_path: Path) -> None:
+    """What a disk that is full takes half of is not there at all; and half a line of before spoils no other."""
+    full = "(trap '' XFSZ; ulimit -f 1; cannot_write() { echo full; exit; }; add_line paths \"one - $(printf %0500d 1) /x\" 2>/dev/null); "
+    found = run(
+        functions,
+        tmp_path,
+        f"open_store; {full} cat $state_dir/paths; printf one >>$state_dir/paths; block one first; back",
+    )
+    assert found == "full\n# STEP SERVICE SHA-256 PATH\ndone file: restored\n"
+    assert (tmp_path / "file").read_text() == "a\nb\nc\n"
+
+
+def test_a_secret_is_never_there_for_all_to_read(functions: str, tmp_path: Path) -> None:
+    look = 'chmod() { cat "$2"; command chmod "$@"; }; '
+    found = run(functions, tmp_path, f"{look} open_store; step=one; want_content $T/new yx 600; stat -c %a $T/new")
+    assert found == "600\n"
+
+
+def test_what_was_not_there_goes(functions: str, tmp_path: Path) -> None:
+    shell = "step=one; file=new; want_content $T/new yx 600; path_differs d create '' make_directory $T/d/e; want_link $T/link /nowhere; back"
+    assert "STOP" not in run(functions, tmp_path, f"open_store; {shell}")
+    assert sorted(path.name for path in tmp_path.iterdir()) == ["file", "state"]
+
+
+def test_a_store_of_released_scripts_is_taken_over(functions: str, tmp_path: Path) -> None:
+    """As pvegen 0.1.0 and 0.2.0 have written it: an index with digests, whole files in written/."""
+    first, written = tmp_path / "state/first", tmp_path / "state/written"
+    for folder in (first, written):
+        (folder / str(tmp_path)[1:]).mkdir(parents=True)
+    (first / str(tmp_path / "whole")[1:]).write_text("old\n")
+    (written / str(tmp_path / "whole")[1:]).write_text("new\n")
+    (tmp_path / "whole").write_text("new\n")
+    (tmp_path / "made").write_text("made\n")
+    digest, new = (hashlib.sha256(text).hexdigest() for text in (b"made\n", b"new\n"))
+    index = ["# steps told kind mode owner first ours since path", f"one - file 644 0:0 1 {new} - {tmp_path}/whole"]
+    index += [
+        f"one:x,two chrony absent - - absent 3,{digest} - {tmp_path}/made",
+        f"two - file 644 0:0 4 absent - {tmp_path}/gone",
+    ]
+    (first / str(tmp_path / "gone")[1:]).write_text("gone\n")
+    (tmp_path / "state/index").write_text("\n".join([*index, ""]))
+    look = "is_ours $T/whole && echo ours; "
+    found = run(
+        functions, tmp_path, f"{look} open_store; {look} cat $state_dir/paths $state_dir/index; back; ls $state_dir"
+    )
+    assert found.startswith("ours\nours\n") and {
+        f"{step} chrony 3,{digest} {tmp_path}/made" for step in ("one", "two")
+    } <= {*found.splitlines()}, found
+    # What such a script finds there makes it stop.
+    assert "\nsee paths\n" in found and not (tmp_path / "made").exists(), found
+    assert ((tmp_path / "whole").read_text(), (tmp_path / "gone").read_text()) == ("old\n", "gone\n")
+
+
+ONE, TWO = (f"# BEGIN pvegen office: {tag}\nfrom {tag}\n# END pvegen office: {tag}\n" for tag in ("one", "two"))
+
+
+@pytest.mark.parametrize(
+    ("before", "after"),
+    [
+        # What sshd reads first counts: a line of somebody else's may not stand before ours, a comment may.
+        (f"PermitRootLogin yes\n{ONE}a\n", f"{ONE}PermitRootLogin yes\na\n"),
+        (f"Match User x\n{TWO}{ONE}a\n", f"{TWO}{ONE}Match User x\na\n"),
+        (f"# by hand\n\n{ONE}a\n", f"# by hand\n\n{ONE}a\n"),
+        (f"{TWO}{ONE}a\n", f"{TWO}{ONE}a\n"),
+        (f"{ONE}{TWO}a\n", f"{ONE}{TWO}a\n"),
+        ("a\n", f"{ONE}a\n"),
+    ],
+)
+def test_a_block_that_comes_first(functions: str, tmp_path: Path, before: str, after: str) -> None:
+    """It is moved up again, and two of them in a file do not take turns."""
+    blocks = "block one first; block two first; " if TWO in before else "block one first; "
+    found = run(functions, tmp_path, f"printf '%s' '{before}' >$T/file; open_store; {blocks * 2}")
+    assert "STOP" not in found and (tmp_path / "file").read_text() == after, found
+
+
+def test_what_edits_files_of_etcnet_has_all_that_it_calls(tmp_path: Path) -> None:
+    text = (workstation.ROOT / "examples/local.toml").read_text("utf-8")
+    (tmp_path / "cluster.toml").write_text(re.sub(r"(?m)^target = .*", 'target = "alt-p9"', text), "utf-8")
+    script = workstation.rendered(workstation.view(tmp_path / "cluster.toml"))[0].text
+    assert "/etc/net/ifaces/$made" in script
+    assert {"want_absent", "remove_file", "make_directory"} <= {*re.findall(r"(?m)^(\w+)\(\)", script)}
+
+
+def test_check_compares_a_file_once_for_each_content(functions: str, tmp_path: Path) -> None:
+    """Two steps may want something of one file: that it has all lines says nothing of a text with fewer."""
+    both = 'for text in "a\nb\nc\nx" "a\nb\nx"; do want_content $T/file "$text" "" edited; done; '
+    found = run(
+        functions,
+        tmp_path,
+        f'call=check; need_safe() {{ :; }}; differs() {{ echo "differs"; }}; phase=need; {both} phase=want; {both}',
+    )
+    assert found == "ok file\ndiffers\n"
+
+
+def test_the_new_copy_of_the_cluster_stays_whatever_dates_others_have(functions: str, tmp_path: Path) -> None:
+    """The clock may have been wrong when those were made."""
+    copies = tmp_path / "state/copies"
+    for day in range(1, 6):
+        (copies / f"2099-01-0{day}T000000Z").mkdir(parents=True)
+    around = 'run() { shift; "$@"; }; is_member() { false; }; flush_all() { :; }; copy_database() { echo $turn >"$2"; }; date() { echo 2026-01-0${turn}T000000Z; }'
+    for turn in (1, 2):
+        run(functions, tmp_path, f"{around}; turn={turn}; copy_cluster")
+    made = sorted((copy / "config.db").read_text() for copy in copies.iterdir() if not copy.name.startswith("2099"))
+    assert (len([*copies.iterdir()]), made) == (5, ["1\n", "2\n"])

@@ -1,0 +1,26 @@
+"""Every shell accepts the syntax of every built script."""
+
+from __future__ import annotations
+
+import subprocess
+from pathlib import Path
+
+from helpers import workstation
+
+RENEW = "dist/ is not what the examples compile to now; read what changed, and renew it with:  pvegen build examples/mypve.toml examples/office.toml"
+
+# Warnings that are an example's point: the wiki's own two nodes, without a domain.
+POINT = {"mypve": ["PVE903", "PVE901"]}
+
+
+def test_every_script_parses(shell: tuple[str, ...], tmp_path: Path) -> None:
+    shapes = {
+        s.own: s
+        for p in (*workstation.EXAMPLES, *workstation.FIXTURES)
+        for s in workstation.rendered(workstation.view(p))
+    }
+    for number, script in enumerate(shapes.values()):
+        path = tmp_path / f"{number}.sh"
+        path.write_text(script.text)
+        done = subprocess.run([*shell, "-n", path], capture_output=True, text=True, check=False)
+        assert (done.returncode, done.stderr) == (0, ""), script.node

@@ -1,0 +1,70 @@
+"""The parts of update.sh that are specific to ALT Linux."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from helpers.update_support import ScriptedNode
+
+
+@pytest.mark.parametrize(
+    ("target", "series", "runs", "installed", "newer"),
+    [
+        ("alt-p10", 7, "5.10.82-std-def-alt1", "5.10.82-std-def-alt1", "std-def 5.10.102-alt1"),
+        ("alt-p10", 7, "5.10.82-std-def-alt1", "5.10.102-std-def-alt1", ""),
+        ("alt-p10", 7, "6.1.20-un-def-alt1", "6.1.20-un-def-alt1", "un-def 6.1.32-alt1"),
+        # This branch has no std-def, though an old one is still installed.
+        ("alt-p11", 8, "5.10.82-std-def-alt1", "5.10.102-std-def-alt1", "6.12 6.12.41-alt1"),
+        ("alt-p11", 7, "5.10.82-std-def-alt1", "5.10.82-std-def-alt1", "std-def 5.10.102-alt1"),
+    ],
+)
+def test_kernels_of_alt_linux(tmp_path: Path, target: str, series: int, runs: str, installed: str, newer: str) -> None:
+    """apt-cache says it as on published nodes of p10."""
+    node = ScriptedNode(tmp_path, target)
+    node.write(f"boot/vmlinuz-{installed}")
+    node.mock("uname", f"echo {runs}")
+    node.mock("rpm", f"echo {series}.4.1")
+    offered = [
+        "std-def#2:5.10.82-alt1:p10+290646.100.3.1@1638544255",
+        "std-def#2:5.10.102-alt1:p10+295939.100.1.1@1645810219",
+    ]
+    offered += [
+        "un-def#1:6.1.32-alt1:p10+1.1.1.1@1",
+        "6.12#1:6.12.41-alt1:p11+1.1.1.1@1",
+        "rt#1:5.10.199-alt1:p10+1.1.1.1@1",
+    ]
+    node.mock("apt-cache", "\n".join(f"echo 'kernel-image-{one}'" for one in offered))
+    assert node.call("find_newer_kernel").stdout.strip() == newer
+
+
+def test_what_was_left_of_p9_is_in_the_way_of_p11(tmp_path: Path) -> None:
+    node = ScriptedNode(tmp_path, "alt-p11")
+    node.mock("systemctl", "[ $3 = networking ]")  # the node already uses ifupdown2
+    node.mock("rpm", "exit 0")
+    assert node.call("check_upgrade").returncode == 0
+    node.mock("rpm", "[ \"$*\" != '-qa libcrypto10 libssl10' ] || echo libcrypto10-1.0.2u-alt1.p9.2.x86_64")
+    assert "apt-get remove libcrypto10 libssl10" in node.call("check_upgrade").stderr
+
+
+@pytest.mark.parametrize(
+    ("hold", "advice"),
+    [
+        ("^PVE-", "to release the hold: remove pve-qemu from RPM::Hold in {file}"),
+        ("^kernel", "for the reason: apt-get -s install pve-qemu zfs"),
+    ],
+)
+def test_held_packages_are_named_with_the_file_that_holds_them(tmp_path: Path, hold: str, advice: str) -> None:
+    node = ScriptedNode(tmp_path, "alt-p10")
+    file = node.write("etc/apt/apt.conf.d/hold.conf", f'RPM::Hold {{ "{hold}"; }};\n')
+    node.write("etc/apt/apt.conf", 'APT::Ignore "x";\n')
+    node.mock("apt-config", f"""printf '%s\\n' 'RPM::Hold "";' 'RPM::Hold:: "^alsa-source";' 'RPM::Hold:: "{hold}";'""")
+    node.mock("apt-cache", ":")
+    node.mock("rpm", "[ $2 != --qf ] || echo 7.4.1")
+    node.set_updates(
+        "The following packages have been kept back\n  pve-qemu zfs\n0 upgraded, 0 newly installed, 0 removed and 2 not upgraded."
+    )
+    assert (
+        node.call("describe_packages").stdout
+        == f"- has no installable updates; kept back: pve-qemu zfs ({advice.format(file=file)})\n"
+    )

@@ -1,0 +1,102 @@
+"""What update.sh asks of Ceph before a node leaves, and the noout flag."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from helpers.update_support import LOCK, ScriptedNode
+
+
+def mock_ceph(
+    node: ScriptedNode,
+    *,
+    health: str = "HEALTH_OK",
+    check: str = "",
+    has_manager: bool = True,
+    state: str = "active+clean",
+    flags: str = "sortbitwise",
+    osds: tuple[int, ...] = (0, 3),
+    unsafe: str = "none",
+) -> None:
+    """A node without /etc/ceph/ceph.conf. unsafe: the kind of daemon for which ok-to-stop fails."""
+    node.write("etc/pve/ceph.conf", "[global]\n\tmon_host = 10.0.0.1\n")
+    status = {
+        "health": {"status": health, "checks": {check: {"summary": {"message": f"summary of {check}"}}}},
+        "mgrmap": {"available": has_manager},
+        "pgmap": {
+            "pgs_by_state": [{"state_name": name, "count": 1} for name in ("active+clean", state)] if state else []
+        },
+    }
+    node.mock(
+        "ceph",
+        f"""
+        [ "$1" = -c ] && shift 2 || exit 1
+        case $* in
+            status*) echo '{json.dumps(status)}' ;;
+            'osd dump'*) echo '{json.dumps({"flags": flags})}' ;;
+            'osd ls-tree pve1'*) {f"echo '{json.dumps(osds)}'" if osds else "exit 2"} ;;
+            'mon dump'*) echo '{json.dumps({"mons": [{"name": "pve1" if osds else "pve2"}]})}' ;;
+            'node ls'*) echo '{json.dumps({"mds": {"pve1" if osds else "pve10": ["files-a"]}})}' ;;
+            '{unsafe} ok-to-stop '*) exit 16 ;;
+        esac""",
+    )
+
+
+@pytest.mark.parametrize(
+    ("ceph", "refusal"),
+    [
+        ({}, ""),
+        ({"state": ""}, ""),
+        ({"health": "HEALTH_WARN", "check": "OSDMAP_FLAGS", "state": "active+clean+scrubbing"}, ""),
+        ({"osds": (), "unsafe": "osd"}, ""),
+        ({"osds": (), "unsafe": "mon"}, ""),
+        ({"health": "HEALTH_WARN", "check": "MON_DOWN"}, "summary of MON_DOWN"),
+        ({"health": "HEALTH_WARN", "check": "OSD_DOWN"}, "summary of OSD_DOWN"),
+        ({"health": "HEALTH_WARN", "state": "active+undersized+degraded"}, "active+undersized+degraded"),
+        ({"health": "HEALTH_ERR"}, "HEALTH_ERR"),
+        ({"has_manager": False}, "no active manager"),
+        ({"osds": (), "unsafe": "mds"}, ""),
+        ({"unsafe": "mds"}, "no other node has a standby metadata server"),
+        ({"health": "HEALTH_WARN", "check": "FS_DEGRADED"}, "summary of FS_DEGRADED"),
+        ({"unsafe": "osd"}, "min_size"),
+        ({"unsafe": "mon"}, "monitors would lose their quorum"),
+    ],
+)
+def test_a_node_reboots_only_if_ceph_can_spare_it(node: ScriptedNode, ceph: dict[str, object], refusal: str) -> None:
+    node.write(LOCK, "format 2\n")
+    mock_ceph(node, **ceph)  # type: ignore[arg-type]
+    done = node.call("run_reboot")
+    assert done.returncode == (78 if refusal else 0) and refusal in done.stderr
+    assert bool(node.list_calls("systemctl reboot")) != bool(refusal)
+
+
+def test_placement_groups_that_peer_for_a_moment_are_no_refusal(node: ScriptedNode) -> None:
+    mock_ceph(node, state="peering")
+    with (node.bin / "sleep").open("a") as sleep:
+        sleep.write(f"sed -i s/peering/active+clean/ {node.bin}/ceph\n")
+    assert node.call("require_ceph_can_spare_node").returncode == 0
+
+
+def test_ceph_that_does_not_answer_is_a_refusal_unless_it_has_no_monitor_yet(node: ScriptedNode) -> None:
+    mock_ceph(node)
+    node.mock("ceph", "exit 124")
+    assert "Ceph does not answer" in node.call("require_ceph_can_spare_node").stderr
+    node.write("etc/pve/ceph.conf", "[global]\n\tfsid = 1\n")
+    assert node.call("require_ceph_can_spare_node").returncode == 0
+
+
+@pytest.mark.parametrize(
+    ("flags", "calls"), [("sortbitwise", ["osd set noout", "osd unset noout"]), ("noout,sortbitwise", [])]
+)
+def test_the_noout_flag_of_an_administrator_stays(node: ScriptedNode, flags: str, calls: list[str]) -> None:
+    node.write(LOCK, "format 2\nevacuated\n")
+    mock_ceph(node, flags=flags)
+    assert node.call("run_reboot").returncode == node.call("run_back").returncode == 0
+    assert node.list_calls("osd (un)?set noout") == calls
+
+
+def test_the_noout_flag_of_the_previous_release_is_unset(node: ScriptedNode) -> None:
+    node.write(LOCK)
+    mock_ceph(node, flags="noout")
+    assert node.call("run_back").returncode == 0 and node.list_calls("osd unset noout")

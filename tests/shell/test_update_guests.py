@@ -1,0 +1,232 @@
+"""How update.sh plans the evacuation of a node, before any guest moves."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from helpers.update_support import LOCK, ScriptedNode
+
+BLOCKED = {"blocking-ha-resources": [{"sid": "vm:200", "cause": "resource-affinity"}]}
+
+
+def plan(node: ScriptedNode, before: str = "") -> list[str]:
+    done = node.run(f"{before}\nplan_guests")
+    assert done.stderr == ""
+    return done.stdout.splitlines()
+
+
+def test_guests_are_placed_by_free_memory(node: ScriptedNode) -> None:
+    node.set_memory(pve2=10, pve3=8)
+    for number, memory in ((100, 6000), (101, 6000), (102, 6000), (103, 1000)):
+        node.add_guest(number, memory=memory)
+    node.add_guest(104, status="stopped")
+    assert [line.split()[1:4] for line in plan(node)] == [
+        ["100", "migrate", "pve2,pve3"],
+        ["101", "migrate", "pve3"],
+        ["102", "shutdown", "-"],
+        ["103", "migrate", "pve2,pve3"],
+    ]
+    assert "pve2 has less than 6000 MB of free memory" in plan(node)[2]
+
+
+@pytest.mark.parametrize(
+    ("disk", "reason"),
+    [
+        (
+            {"volid": "local:iso/a b.iso", "cdrom": 1, "drivename": "ide2"},
+            "local:iso/a b.iso is inserted (to migrate instead: qm set 100 --ide2 none,media=cdrom)",
+        ),
+        (
+            {"volid": "/dev/sdb", "cdrom": 0, "drivename": "scsi1"},
+            "local device /dev/sdb (if all nodes have it, add shared=1 to scsi1)",
+        ),
+        ({"volid": "zfs:vm-100-disk-0", "referenced_in_snapshot": {"before": 1}}, "qm delsnapshot 100"),
+        ({"volid": "zfs:base-900-disk-0/vm-100-disk-0"}, "is a local linked clone"),
+        ({"volid": "zfs:vm-100-disk-0", "cdrom": 0}, ""),
+        ({"volid": "zfs:vm-100-cloudinit", "cdrom": 1}, ""),
+        ({"volid": "zfs:vm-100-state-before", "is_vmstate": 1, "referenced_in_snapshot": {"before": 1}}, ""),
+    ],
+)
+def test_a_local_volume_that_prevents_the_migration_is_named_with_its_fix(
+    node: ScriptedNode, disk: object, reason: str
+) -> None:
+    node.add_guest(100, local_disks=[{"volid": "zfs:vm-100-disk-9"}, disk])
+    (line,) = plan(node)
+    assert line.split()[2] == ("shutdown" if reason else "migrate") and reason in line
+
+
+def test_a_replicated_vm_goes_to_its_replica_with_its_snapshots(node: ScriptedNode) -> None:
+    node.add_guest(100, local_disks=[{"volid": "zfs:vm-100-disk-0", "referenced_in_snapshot": {"before": 1}}])
+    node.write("etc/pve/replication.cfg", "local: 1000-0\n\ttarget pve2\n\nlocal: 100-0\n\ttarget pve3\n")
+    assert plan(node) == ["qm 100 migrate pve3 live migration to pve3"]
+
+
+def test_nodes_that_proxmox_rules_out_are_no_targets(node: ScriptedNode) -> None:
+    node.add_guest(100, not_allowed_nodes={"pve2": {"unavailable_storages": ["san"]}, "pve3": {}})
+    node.add_guest(101, local_resources=["usb0"])
+    assert plan(node) == [
+        "qm 100 migrate pve3 live migration to pve3",
+        "qm 101 shutdown - shutdown: it uses the local resource usb0",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("tool", "config"), [("qm", "scsi0: san:vm-100-disk-0\n"), ("pct", "rootfs: san:vm-100-disk-0,size=8G\n")]
+)
+def test_a_missing_storage_is_found_where_the_api_does_not_report_it(
+    node: ScriptedNode, tool: str, config: str
+) -> None:
+    node.write("etc/pve/storage.cfg", "lvm: san\n\tnodes pve1,pve3\n\tshared 1\n\ndir: sa\n\tnodes pve1\n")
+    node.add_guest(100, tool=tool, config=config)
+    assert plan(node)[0].split()[2:4] == ["migrate", "pve3"]
+
+
+@pytest.mark.parametrize(
+    "device",
+    ["dev0: /dev/dri/card0,gid=44", "dev0: path=/dev/dri/card0", "lxc.mount.entry: /dev/dri/card0 dev none bind"],
+)
+def test_a_container_with_a_local_path_is_shut_down(node: ScriptedNode, device: str) -> None:
+    node.add_guest(100, tool="pct", config="mp0: /srv,mp=/srv,shared=1\n[before]\nmp1: /old,mp=/old\n")
+    node.add_guest(101, tool="pct", config=f"{device}\n")
+    assert plan(node) == [
+        "pct 100 migrate pve2,pve3 restart migration to pve2",
+        "pct 101 shutdown - shutdown: it uses the local path /dev/dri/card0",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("state", "has_maintenance", "method"),
+    [("started", True, "ha-migrate"), ("started", False, "migrate"), ("ignored", True, "migrate")],
+)
+def test_ha_moves_its_guests_only_with_a_maintenance_mode(
+    node: ScriptedNode, state: str, has_maintenance: bool, method: str
+) -> None:
+    node.add_guest(100)
+    node.set_ha(f"vm: 99\n\tstate ignored\n\nvm: 100\n\tstate {state}\n\nct: 101\n\tstate ignored\n")
+    if not has_maintenance:
+        node.mock("ha-manager", "echo 'ha-manager crm-command migrate <sid> <node>'")
+    assert plan(node)[0].split()[2] == method
+
+
+@pytest.mark.parametrize(
+    ("precondition", "file", "text", "reason"),
+    [
+        (
+            {"not_allowed_nodes": {"pve2": BLOCKED, "pve3": BLOCKED}},
+            "rules",
+            "",
+            "pve2 is excluded by an HA rule for vm:200",
+        ),
+        ({"local_resources": ["hostpci0"]}, "rules", "", "hostpci0"),
+        (
+            {},
+            "rules",
+            "node-affinity: a\n\tnodes pve1:2\n\tresources ct:7,vm:100\n\tstrict 1\n",
+            "pve3 is outside its strict HA rule",
+        ),
+        ({}, "groups", "group: g\n\tnodes pve1\n\trestricted 1\n", "pve3 is outside its strict HA rule or group"),
+        ({}, "rules", "node-affinity: a\n\tdisable\n\tnodes pve1\n\tresources vm:100\n\tstrict 1\n", ""),
+        ({}, "groups", "group: g\n\tnodes pve1\n\trestricted 0\n", ""),
+    ],
+)
+def test_an_ha_guest_that_cannot_leave_is_shut_down_alone(
+    node: ScriptedNode, precondition: dict[str, object], file: str, text: str, reason: str
+) -> None:
+    node.add_guest(100, **precondition)  # type: ignore[arg-type]
+    node.add_guest(1000)
+    node.set_ha("vm: 100\n\tgroup g\n\nvm: 1000\n")
+    node.write(f"etc/pve/ha/{file}.cfg", text)
+    lines = plan(node)
+    assert [line.split()[2] for line in lines] == [
+        "ha-shutdown" if reason else "ha-migrate",
+        "ha-migrate",
+    ] and reason in lines[0]
+
+
+@pytest.mark.parametrize(
+    ("line", "asks"),
+    [
+        ("qm 1 migrate", False),
+        ("qm 1 shutdown", True),
+        ("pct 1 migrate", True),
+        ("pct 1 ha-migrate", False),
+        ("pct 1 ha-shutdown", True),
+    ],
+)
+def test_the_plan_is_confirmed_if_the_script_stops_a_guest(node: ScriptedNode, line: str, asks: bool) -> None:
+    assert node.call("confirm_plan", f"{line} - text", "").returncode == (78 if asks else 0)
+
+
+def test_a_node_in_maintenance_is_no_target(node: ScriptedNode) -> None:
+    node.add_guest(100)
+    node.set_ha("vm: 7\n", node_status={"pve1": "online", "pve2": "maintenance"})
+    assert plan(node)[0].split()[3] == "pve3"
+
+
+def test_disarmed_ha_is_noticed_before_anything_moves(node: ScriptedNode) -> None:
+    node.add_guest(100)
+    node.set_ha("vm: 100\n", disarm={"mode": "freeze", "state": "disarmed"})
+    done = node.call("require_working_ha")
+    assert done.returncode == 78 and "VM 100" in done.stderr and "ha-manager crm-command arm-ha" in done.stderr
+    node.set_ha("vm: 100\n", disarm={"mode": "ignore", "state": "disarmed"})
+    assert node.call("require_working_ha").returncode == 0 and plan(node)[0].split()[2] == "migrate"
+
+
+def test_a_migration_that_ha_repeats_forever_ends_the_wait(node: ScriptedNode) -> None:
+    node.set_ha(
+        "vm: 100\n", service_status={"vm:100": {"node": "pve1", "state": "migrate", "target": "pve2", "uid": "1"}}
+    )
+    stuck = node.call("wait_for_ha")
+    assert stuck.returncode == 1 and "vm:100 (migrate)" in stuck.stderr
+    with (node.bin / "sleep").open("a") as sleep:
+        sleep.write(f"""sed -i 's/"uid": "[0-9]*"/"uid": "'$now'"/' {node.root}/etc/pve/ha/manager_status\n""")
+    assert node.call("wait_for_ha").returncode == 0
+
+
+def test_a_paused_vm_counts_as_running_and_is_resumed_for_its_shutdown(node: ScriptedNode) -> None:
+    node.add_guest(100, status="paused")
+    node.write(LOCK, "qm 100\n")
+    assert node.call("list_stopped_guests").stdout == ""
+    assert plan(node, "off=yes") == ["qm 100 shutdown - resume and shutdown: as requested"]
+    assert node.call("shut_down_guest", "qm", "100").returncode == 0
+
+
+@pytest.mark.parametrize("program", ["qm", "pvesh"])
+def test_guests_that_cannot_be_checked_are_refused(node: ScriptedNode, program: str) -> None:
+    node.add_guest(100)
+    node.mock(
+        program,
+        f"case $* in list | */migrate*) exit 1 ;; esac; echo '{json.dumps([{'type': 'node', 'node': 'pve2', 'status': 'online'}])}'",
+    )
+    done = node.run("plan=$(plan_guests); confirm_plan \"$plan\" ''", "yes\n")
+    assert done.returncode == 78 and "cannot be checked" in done.stdout
+
+
+@pytest.mark.parametrize("supported", [True, False])
+def test_connection_tracking_is_migrated_where_both_nodes_support_it(node: ScriptedNode, supported: bool) -> None:
+    node.mock("qm", "echo '--with-conntrack-state <boolean>'")
+    node.mock("ssh", f"echo '{'--with-conntrack-state' if supported else '--online'} <boolean>'")
+    node.call("migrate_guest", "pve1", "qm", "100", "pve2")
+    assert node.list_calls("^qm migrate.*") == [
+        "qm migrate 100 pve2 --online --with-local-disks" + " --with-conntrack-state" * supported
+    ]
+
+
+def test_a_failed_shutdown_does_not_keep_the_other_guests_running(node: ScriptedNode) -> None:
+    node.mock("qm", "exit 1")
+    assert node.call("carry_out_plan", "qm 100 shutdown\nqm 101 shutdown", "shutdown").returncode == 0
+    assert len(node.list_calls("qm shutdown")) == 2
+
+
+def test_a_container_that_moved_but_did_not_start_is_not_migrated_again(node: ScriptedNode) -> None:
+    old, new = (
+        node.write("etc/pve/nodes/pve1/lxc/101.conf"),
+        node.write("etc/pve/nodes/pve2/lxc/7.conf").with_name("101.conf"),
+    )
+    node.mock("pct", f"mv {old} {new}; exit 1")
+    assert (
+        "CT 101 has moved to pve2, but did not start"
+        in node.call("migrate_to_first_target", "pct", "101", "pve2,pve3").stdout
+    )
+    assert len(node.list_calls("^pct migrate")) == 1

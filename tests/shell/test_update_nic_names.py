@@ -1,0 +1,98 @@
+"""update.sh pins the names of NICs before a new kernel or systemd can change them."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+from helpers.update_support import ScriptedNode
+
+LINKS = "usr/local/lib/systemd/network"
+# The names that Proxmox's pinning tool and its helper for virtual functions take for their own pins.
+PROXMOX_PIN = re.compile(r"50-(pve|pmx)-.+\.link")
+ALTERNATIVE_NAMES = "AlternativeNamesPolicy=database onboard slot path\n"
+FIRST, SECOND = "02:00:00:00:00:01", "02:00:00:00:00:02"
+
+
+def format_pin(name: str, match: str, rest: str = ALTERNATIVE_NAMES) -> str:
+    return f"[Match]\n{match}\nType=ether\n\n[Link]\nName={name}\n{rest}"
+
+
+PINS = {
+    "90-pvegen-eno1.link": format_pin("eno1", f"MACAddress={FIRST}"),
+    "90-pvegen-eno2.link": format_pin("eno2", f"MACAddress={SECOND}"),
+    "90-pvegen-ens2v0.link": format_pin("ens2v0", "Path=pci-0000:01:10.0"),
+}
+
+
+@pytest.fixture
+def node(tmp_path: Path) -> ScriptedNode:
+    """Two bonded NICs, a virtual function that is up and one that is not, a NIC with a kernel name, and a bridge."""
+    made = ScriptedNode(tmp_path)
+    for name, files in {
+        "eno1": {"address": "02:00:00:00:00:aa", "bonding_slave/perm_hwaddr": FIRST, "device/vendor": ""},
+        "eno2": {"address": "02:00:00:00:00:aa", "bonding_slave/perm_hwaddr": SECOND, "device/vendor": ""},
+        "ens2v0": {"address": "02:00:00:00:00:03", "device/physfn/vendor": "", "flags": "0x1003"},
+        "ens2v1": {"address": "02:00:00:00:00:04", "device/physfn/vendor": "", "flags": "0x1002"},
+        "eth0": {"address": "02:00:00:00:00:05", "device/vendor": ""},
+        "vmbr0": {"address": "02:00:00:00:00:aa"},
+    }.items():
+        for path, text in files.items():
+            made.write(f"sys/class/net/{name}/{path}", f"{text}\n")
+    made.mock("ip", ":")
+    made.mock("sync", ":")
+    made.mock("udevadm", "printf '%s\\n' ID_PATH=pci-0000:01:10.0 ID_PATH_TAG=pci-0000_01_10_0")
+    return made
+
+
+def read_links(node: ScriptedNode) -> dict[str, str]:
+    return {path.name: path.read_text() for path in (node.root / LINKS).iterdir()}
+
+
+def test_nics_and_used_virtual_functions_are_pinned_apart_from_proxmox(node: ScriptedNode) -> None:
+    for _ in range(2):
+        assert node.run("require_stable_nic_names; pin_nic_names").returncode == 0
+        assert not any(map(PROXMOX_PIN.fullmatch, read_links(node)))
+        assert read_links(node) == PINS
+
+
+def test_a_changed_mac_address_is_not_the_one_that_udev_sees(node: ScriptedNode) -> None:
+    node.mock(
+        "ip",
+        r"case $* in *eno1) echo '2: eno1: <UP> \ link/ether 02:00:00:00:00:aa permaddr 02:00:00:00:00:09\ altname x' ;; esac",
+    )
+    node.run("require_stable_nic_names; pin_nic_names")
+    assert "MACAddress=02:00:00:00:00:09\n" in read_links(node)["90-pvegen-eno1.link"]
+
+
+@pytest.mark.parametrize("function", ["pin_nic_names", "rename_old_link_files"])
+def test_files_of_earlier_versions_are_renamed(node: ScriptedNode, function: str) -> None:
+    """A file of Proxmox VE 8 or 9.0 has the same prefix, and must stay."""
+    proxmox = format_pin("nic7", "MACAddress=02:00:00:00:00:07", "")
+    node.write(f"{LINKS}/50-pve-nic7.link", proxmox)
+    for name in ("eno1", "eno2"):
+        node.write(f"{LINKS}/50-pve-{name}.link", PINS[f"90-pvegen-{name}.link"])
+    assert node.call(function).returncode == 0
+    assert read_links(node) == {**PINS, "50-pve-nic7.link": proxmox}
+
+
+def test_a_pin_of_proxmox_replaces_that_of_the_script(node: ScriptedNode) -> None:
+    node.run("require_stable_nic_names; pin_nic_names")
+    proxmox = node.write(f"{LINKS}/50-pmx-nic0.link", format_pin("nic0", f"MACAddress={FIRST}", ""))
+    refused = node.run("require_stable_nic_names; pin_nic_names")
+    assert (
+        refused.returncode == 78
+        and f"eno1 may get another name at the next boot, because of {proxmox}" in refused.stderr
+    )
+    (node.root / "sys/class/net/eno1").rename(node.root / "sys/class/net/nic0")
+    assert node.run("require_stable_nic_names; pin_nic_names").returncode == 0
+    assert {*read_links(node)} == {*PINS, proxmox.name} - {"90-pvegen-eno1.link"}
+
+
+def test_a_file_of_the_administrator_is_respected(node: ScriptedNode) -> None:
+    node.write(
+        "etc/systemd/network/10-lan.link", f"[Match]\nPermanentMACAddress={FIRST}\n[Link]\nName=eno1\nWakeOnLan=magic\n"
+    )
+    assert node.run("require_stable_nic_names; pin_nic_names").returncode == 0
+    assert {*read_links(node)} == {*PINS} - {"90-pvegen-eno1.link"}
