@@ -7,11 +7,6 @@ from pathlib import Path
 
 from helpers import workstation
 
-RENEW = "dist/ is not what the examples compile to now; read what changed, and renew it with:  pvegen build examples/mypve.toml examples/office.toml"
-
-# Warnings that are an example's point: the wiki's own two nodes, without a domain.
-POINT = {"mypve": ["PVE903", "PVE901"]}
-
 
 def test_every_script_parses(shell: tuple[str, ...], tmp_path: Path) -> None:
     shapes = {
