@@ -1,4 +1,4 @@
-"""The browser that the tests of a module share."""
+"""Provides one browser per test module."""
 
 from __future__ import annotations
 
@@ -6,12 +6,12 @@ from collections.abc import Iterator
 
 import pytest
 from helpers import workstation
-from helpers.browser import Browser, found
+from helpers.browser import Browser, find_browser
 
 
 @pytest.fixture(scope="module")
 def browser(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Browser]:
-    program = found()
+    program = find_browser()
     if program is None:
         workstation.absent("there is no chromium here: apt-get install chromium")
     one = Browser(program, tmp_path_factory.mktemp("browser"))

@@ -1,4 +1,7 @@
-"""The page of `pvegen receipts` in a real browser: nothing beyond the window but tables that scroll, nothing pale, no request."""
+"""Tests the HTML report of `pvegen receipts` in a real browser.
+
+Only scrollable tables may be wider than the window, all text has enough contrast, and the page makes no requests.
+"""
 
 from __future__ import annotations
 
@@ -8,7 +11,7 @@ from pathlib import Path
 
 import pytest
 from helpers.browser import Browser
-from helpers.runbook_browser_support import BEYOND, PALE, WIDTHS
+from helpers.runbook_browser_support import FIND_LOW_CONTRAST, FIND_OVERFLOW, WIDTHS
 
 from pvegen.receipts.html_report import format_summary_html
 from pvegen.receipts.parser import Receipt
@@ -20,8 +23,8 @@ STEPS = ["host", "time", "bridge", "names", "ssh", "trust", "services", "root-lo
 NOW = 1_800_000_000
 
 
-def picture(names: Sequence[str], *, well: bool) -> str:
-    """The page of nodes of these names: all well, or with all that can be wrong."""
+def render_report(names: Sequence[str], *, healthy: bool) -> str:
+    """Returns the report for these nodes, either all healthy or with every possible problem."""
     members = dict.fromkeys(names, True)
     receipts = [
         Receipt(
@@ -32,7 +35,7 @@ def picture(names: Sequence[str], *, well: bool) -> str:
         for name in names
     ]  # fmt: skip
     left_out = []
-    if not well:
+    if not healthy:
         for receipt, state in zip(receipts, ("failed", "waits") * len(names), strict=False):
             receipt.steps["names"], receipt.status, receipt.quorate = state, 1, False
             receipt.bail, receipt.script = "expected " + "/etc/pve/local/x" * 20, "b" * 64
@@ -42,14 +45,14 @@ def picture(names: Sequence[str], *, well: bool) -> str:
 
 
 CASES = {
-    "well": picture(["pve1", "pve2", "pve3"], well=True),
-    "bad": picture(["pve1", "pve2", "pve3"], well=False),
-    "many": picture([f"node-number-{number}" for number in range(16)], well=False),
-    "long": picture(["n" * 63, "m" * 63], well=False),
+    "well": render_report(["pve1", "pve2", "pve3"], healthy=True),
+    "bad": render_report(["pve1", "pve2", "pve3"], healthy=False),
+    "many": render_report([f"node-number-{number}" for number in range(16)], healthy=False),
+    "long": render_report(["n" * 63, "m" * 63], healthy=False),
 }
-# Whether the page itself scrolls sideways; what stands beyond the window and cannot be scrolled to.
-LOST = f"""(() => {{
-  const seen = {BEYOND};
+# Reports whether the page scrolls horizontally, and which elements overflow the window and cannot be scrolled to.
+FIND_UNREACHABLE = f"""(() => {{
+  const seen = {FIND_OVERFLOW};
   const lost = [...document.querySelectorAll('body *')].filter(e => !e.closest('.wide'))
     .filter(e => e.getBoundingClientRect().right > seen.width + 0.5).map(e => e.textContent.slice(0, 40));
   const cells = [...document.querySelectorAll('.wide')].map(e => [e.scrollWidth > e.clientWidth, getComputedStyle(e).overflowX]);
@@ -58,40 +61,40 @@ LOST = f"""(() => {{
 
 
 @pytest.fixture(params=CASES)
-def shown(request: pytest.FixtureRequest, browser: Browser, tmp_path: Path) -> tuple[str, Browser]:
+def report_page(request: pytest.FixtureRequest, browser: Browser, tmp_path: Path) -> tuple[str, Browser]:
     path = tmp_path / f"{request.param}.html"
     path.write_text(CASES[request.param], "utf-8")
-    browser.look(1280)
+    browser.emulate(1280)
     browser.open(path)
-    assert browser.complaints == [] and browser.requests == [path.as_uri()]
+    assert browser.errors == [] and browser.requests == [path.as_uri()]
     return request.param, browser
 
 
-def test_nothing_is_out_of_reach(shown: tuple[str, Browser]) -> None:
-    name, browser = shown
+def test_all_content_is_visible_or_in_a_scrollable_table(report_page: tuple[str, Browser]) -> None:
+    name, browser = report_page
     wide = {}
     for kind, (width, media) in WIDTHS.items():
-        browser.look(width, media=media)
-        seen = browser.tell(LOST)
+        browser.emulate(width, media=media)
+        seen = browser.evaluate(FIND_UNREACHABLE)
         assert (seen["scrolls"], seen["lost"], seen["stuck"]) == (False, [], 0), (kind, json.dumps(seen))
         wide[kind] = seen["wide"]
     # On paper nothing can be scrolled.
-    assert wide["paper"] == 0 and (name == "long" or wide["desk"] == 0) and wide["phone"] > 0
+    assert wide["paper"] == 0 and (name == "long" or wide["desktop"] == 0) and wide["phone"] > 0
 
 
-def test_the_names_of_rows_stay_in_sight(shown: tuple[str, Browser]) -> None:
-    _, browser = shown
-    browser.look(360)
-    left = browser.tell("""(() => { const e = document.querySelector('.wide'); e.scrollLeft = 200;
+def test_row_headings_stay_visible_when_a_table_scrolls(report_page: tuple[str, Browser]) -> None:
+    _, browser = report_page
+    browser.emulate(360)
+    left = browser.evaluate("""(() => { const e = document.querySelector('.wide'); e.scrollLeft = 200;
       return [e.scrollLeft > 0, e.querySelector('td').parentElement.firstElementChild.getBoundingClientRect().left - e.getBoundingClientRect().left]; })()""")
     assert left[0] and abs(left[1]) < 1.5
 
 
 @pytest.mark.parametrize("scheme", ["light", "dark"])
-def test_every_text_has_the_contrast_of_wcag_aa(shown: tuple[str, Browser], scheme: str) -> None:
-    _, browser = shown
+def test_every_text_has_the_contrast_of_wcag_aa(report_page: tuple[str, Browser], scheme: str) -> None:
+    _, browser = report_page
     for width, media in WIDTHS.values():
-        browser.look(width, scheme=scheme, media=media)
-        seen = browser.tell(PALE)
+        browser.emulate(width, scheme=scheme, media=media)
+        seen = browser.evaluate(FIND_LOW_CONTRAST)
         assert seen["found"] == [] and seen["looked"] > 50, (width, media)
         assert (seen["paper"] > 0.5) == (scheme == "light" or media == "print")

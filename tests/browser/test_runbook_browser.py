@@ -1,6 +1,6 @@
-"""runbook.html in a real browser: nothing overflows, overlaps, is pale, leads nowhere or asks the network.
+"""Tests runbook.html in a real browser for overflow, overlaps, low contrast, broken links and network requests.
 
-Debian's chromium (`apt-get install chromium`), without a window; see browser.py.
+The tests use Debian's chromium (`apt-get install chromium`) in headless mode; see helpers/browser.py.
 """
 
 from __future__ import annotations
@@ -13,11 +13,11 @@ import pytest
 from helpers import workstation
 from helpers.browser import Browser
 from helpers.runbook_browser_support import (
-    BEYOND,
-    PALE,
+    FIND_LOW_CONTRAST,
+    FIND_OVERFLOW,
     WIDTHS,
 )
-from helpers.runbook_support import made
+from helpers.runbook_support import build_runbook
 
 from pvegen.describe.derivation.views import View
 from pvegen.runbook import HTML
@@ -25,8 +25,8 @@ from pvegen.runbook import HTML
 pytestmark = pytest.mark.browser
 
 FIXTURES = workstation.ROOT / "tests" / "fixtures" / "descriptions"
-# Words of letters alone that stand in two lines.
-BROKEN = r"""(() => { const found = [], all = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+# Lists the purely alphabetic words that are split across two lines.
+FIND_BROKEN_WORDS = r"""(() => { const found = [], all = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
 for (let node; node = all.nextNode();) {
   if (node.parentElement.closest('svg')) continue;
   for (const word of node.data.matchAll(/(?<![\p{L}\d])\p{L}{4,24}(?![\p{L}\d])/gu)) {
@@ -35,7 +35,7 @@ for (let node; node = all.nextNode();) {
     const rows = [...range.getClientRects()].filter(box => box.width > 0).map(box => Math.round(box.top));
     if (new Set(rows).size > 1) found.push(word[0] + ': ' + node.data.trim().slice(0, 80));
   } } return found; })()"""
-LONG = """\
+LONG_CLUSTER = """\
 format = 1
 [cluster]
 name = "long"
@@ -82,17 +82,17 @@ CASES = {
 }
 
 
-# Links within the page whose end is not there, and ids that two elements have.
-ANCHORS = """(() => {
+# Lists the internal links without a target, and duplicate IDs.
+CHECK_ANCHORS = """(() => {
   const ids = [...document.querySelectorAll('[id]')].map(e => e.id);
   const ends = [...document.querySelectorAll('a')].map(e => e.getAttribute('href'));
   return {ends: ends.length, lost: ends.filter(h => !h.startsWith('#') || !document.getElementById(h.slice(1))),
           twice: ids.filter((id, at) => ids.indexOf(id) !== at)};
 })()"""
 
-# Texts of the picture that lie on one another, beyond their drawing, or beyond the box that they begin in; the
-# smallest height of a line of text as it is shown.
-OVERLAPS = """(() => {
+# Lists the diagram's texts that overlap each other, or overflow their drawing or the box that they start in.
+# Also returns the smallest rendered height of a text line.
+FIND_OVERLAPS = """(() => {
   const found = [];
   let small = 1e9, texts = 0;
   for (const svg of document.querySelectorAll('svg')) {
@@ -133,7 +133,7 @@ OVERLAPS = """(() => {
 
 @pytest.fixture(scope="module")
 def views(tmp_path_factory: pytest.TempPathFactory) -> dict[str, View]:
-    long = LONG + "".join(LONG_NODE.format(name="x" * 61, i=i) for i in (1, 2))
+    long = LONG_CLUSTER + "".join(LONG_NODE.format(name="x" * 61, i=i) for i in (1, 2))
     folder = tmp_path_factory.mktemp("views")
     return {name: workstation.view(path) if path else workstation.view_of(long, folder) for name, path in CASES.items()}
 
@@ -143,65 +143,67 @@ def files(views: dict[str, View], tmp_path_factory: pytest.TempPathFactory) -> d
     folder = tmp_path_factory.mktemp("pages")
     found = {name: folder / f"{name}.html" for name in views}
     for name, path in found.items():
-        path.write_text(made(views[name]).pages[HTML], "utf-8")
+        path.write_text(build_runbook(views[name]).pages[HTML], "utf-8")
     return found
 
 
 @pytest.fixture(scope="module", params=CASES)
 def page(request: pytest.FixtureRequest, browser: Browser, files: dict[str, Path]) -> tuple[str, Browser]:
-    browser.look(1280)
+    browser.emulate(1280)
     browser.open(files[request.param])
     return request.param, browser
 
 
-def test_it_complains_of_nothing_and_asks_for_nothing(page: tuple[str, Browser], files: dict[str, Path]) -> None:
+def test_the_page_logs_no_errors_and_makes_no_network_requests(
+    page: tuple[str, Browser], files: dict[str, Path]
+) -> None:
     name, browser = page
     for width, media in WIDTHS.values():
-        browser.look(width, media=media)
-        browser.tell("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))")
+        browser.emulate(width, media=media)
+        browser.evaluate("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))")
     asked = [url for url in browser.requests if not url.startswith("data:")]
-    assert (browser.complaints, asked) == ([], [files[name].as_uri()])
+    assert (browser.errors, asked) == ([], [files[name].as_uri()])
 
 
 def test_nothing_is_wider_than_the_window(page: tuple[str, Browser]) -> None:
     _, browser = page
     for width, media in WIDTHS.values():
-        browser.look(width, media=media)
-        seen: dict[str, Any] = browser.tell(BEYOND)
+        browser.emulate(width, media=media)
+        seen: dict[str, Any] = browser.evaluate(FIND_OVERFLOW)
         assert (seen["scrolls"], seen["out"], seen["width"]) == (False, [], width), (width, media)
 
 
 def test_every_anchor_resolves(page: tuple[str, Browser], views: dict[str, View]) -> None:
     name, browser = page
-    seen = browser.tell(ANCHORS)
+    seen = browser.evaluate(CHECK_ANCHORS)
     assert (seen["lost"], seen["twice"]) == ([], [])
     assert seen["ends"] > 8 + len(views[name].nodes)
 
 
-def test_every_node_interface_and_address_is_in_the_picture(page: tuple[str, Browser], views: dict[str, View]) -> None:
+def test_every_node_interface_and_address_is_in_the_diagram(page: tuple[str, Browser], views: dict[str, View]) -> None:
     name, browser = page
-    tiles = browser.tell("[...document.querySelectorAll('.picture svg')].map(e => [e.getAttribute('aria-label'),"
+    tiles = browser.evaluate("[...document.querySelectorAll('.picture svg')].map(e => [e.getAttribute('aria-label'),"
                          "[...e.querySelectorAll('text')].map(t => t.textContent)])")  # fmt: skip
     drawn = {label: texts for label, texts in tiles}
     assert len(tiles) == len(views[name].nodes) and set(drawn) == {node.name for node in views[name].nodes}
     for node in views[name].nodes:
         texts = drawn[node.name]
-        whole = "".join(texts).replace(" ", "")
-        assert node.name in whole
+        all_text = "".join(texts).replace(" ", "")
+        assert node.name in all_text
         names = {text.split(" ")[0] for text in texts}
         for interface in node.interfaces:
             assert interface.name in names
             for address in (interface.address, interface.address6):
-                assert address is None or str(address) in whole
+                assert address is None or str(address) in all_text
         for link in node.links:
-            assert f"clusterlink{link.number}" in whole
+            assert f"clusterlink{link.number}" in all_text
 
 
-def test_no_text_of_the_picture_lies_on_another_and_all_can_be_read(page: tuple[str, Browser]) -> None:
+def test_diagram_texts_do_not_overlap_and_are_large_enough(page: tuple[str, Browser]) -> None:
     _, browser = page
     for width, media in WIDTHS.values():
-        browser.look(width, media=media)
-        seen = browser.tell(OVERLAPS)
+        browser.emulate(width, media=media)
+        seen = browser.evaluate(FIND_OVERLAPS)
         assert seen["found"] == [], (width, media)
         assert seen["texts"] > 4 and seen["small"] >= 11, (width, media, seen["small"])
 
@@ -210,67 +212,71 @@ def test_no_text_of_the_picture_lies_on_another_and_all_can_be_read(page: tuple[
 def test_every_text_has_the_contrast_of_wcag_aa(page: tuple[str, Browser], scheme: str) -> None:
     _, browser = page
     for width, media in WIDTHS.values():
-        browser.look(width, scheme=scheme, media=media)
-        seen = browser.tell(PALE)
+        browser.emulate(width, scheme=scheme, media=media)
+        seen = browser.evaluate(FIND_LOW_CONTRAST)
         assert seen["found"] == [], (width, media)
         assert seen["looked"] > 100
-        # On paper it is dark on white, whatever the screen is.
+        # Printed pages are dark on white in either colour scheme.
         assert (seen["paper"] > 0.5) == (scheme == "light" or media == "print")
 
 
-def test_what_is_to_be_ticked_can_be_ticked_without_a_script(page: tuple[str, Browser]) -> None:
+def test_checkboxes_work_without_javascript(page: tuple[str, Browser]) -> None:
     _, browser = page
-    assert browser.tell("document.scripts.length") == 0
-    seen = browser.tell("(() => { const all = [...document.querySelectorAll('input[type=checkbox]')];"
+    assert browser.evaluate("document.scripts.length") == 0
+    seen = browser.evaluate("(() => { const all = [...document.querySelectorAll('input[type=checkbox]')];"
                         "all[0].click(); return [all.length, all[0].checked, getComputedStyle(all[0], '::before').content,"
                         "all.every(e => e.getBoundingClientRect().width >= 10 && parseFloat(getComputedStyle(e).borderWidth) >= 1)] })()")  # fmt: skip
     assert seen[0] > 10 and seen[1] is True and "\u2713" in seen[2] and seen[3] is True
 
 
-def test_what_is_ticked_off_is_on_two_pages(browser: Browser, tmp_path: Path) -> None:
-    """All else stands on pages of its own."""
+def test_the_checklist_fits_on_two_printed_pages(browser: Browser, tmp_path: Path) -> None:
+    """The remaining sections are printed on separate pages."""
     path = tmp_path / "company.html"
-    path.write_text(made(workstation.view(workstation.ROOT / "examples" / "company.toml")).pages[HTML], "utf-8")
+    path.write_text(
+        build_runbook(workstation.view(workstation.ROOT / "examples" / "company.toml")).pages[HTML], "utf-8"
+    )
     browser.open(path)
-    whole = _pages(browser.printed())
-    browser.tell("(() => { const apart = document.querySelector('h2.apart');"
+    total_pages = _count_pages(browser.print_to_pdf())
+    browser.evaluate("(() => { const apart = document.querySelector('h2.apart');"
                  "while (apart.nextElementSibling) apart.nextElementSibling.remove(); apart.remove(); })()")  # fmt: skip
-    assert _pages(browser.printed()) <= 2 < whole
+    assert _count_pages(browser.print_to_pdf()) <= 2 < total_pages
 
 
-def _pages(pdf: bytes) -> int:
+def _count_pages(pdf: bytes) -> int:
     return pdf.count(b"/Type /Page\n") + pdf.count(b"/Type /Page ")
 
 
 def test_no_word_is_broken_in_the_middle(browser: Browser, files: dict[str, Path], tmp_path: Path) -> None:
     company = tmp_path / "company.html"
-    company.write_text(made(workstation.view(workstation.ROOT / "examples" / "company.toml")).pages[HTML], "utf-8")
+    company.write_text(
+        build_runbook(workstation.view(workstation.ROOT / "examples" / "company.toml")).pages[HTML], "utf-8"
+    )
     for path in (company, files["3"], files["long"]):
-        browser.look(1280)
+        browser.emulate(1280)
         browser.open(path)
         for width, media in WIDTHS.values():
-            browser.look(width, media=media)
-            assert browser.tell(BROKEN) == [], (path.name, width, media)
+            browser.emulate(width, media=media)
+            assert browser.evaluate(FIND_BROKEN_WORDS) == [], (path.name, width, media)
 
 
-def test_it_prints(page: tuple[str, Browser]) -> None:
+def test_the_runbook_prints_as_a_pdf_of_at_least_three_pages(page: tuple[str, Browser]) -> None:
     _, browser = page
-    pdf = browser.printed()
-    assert pdf.startswith(b"%PDF-") and _pages(pdf) >= 3
+    pdf = browser.print_to_pdf()
+    assert pdf.startswith(b"%PDF-") and _count_pages(pdf) >= 3
 
 
-def test_the_looks_find_what_they_look_for(browser: Browser, tmp_path: Path) -> None:
-    """A page with each of the faults: what finds nothing above is able to find something."""
+def test_the_layout_checks_detect_each_fault(browser: Browser, tmp_path: Path) -> None:
+    """Uses a page with every fault, to show that the checks above can fail."""
     faults = tmp_path / "faults.html"
     faults.write_text(
         "<body><p style='width:2000px'>wide</p><p style='color:#999;background:#fff'>pale</p><a href='#nowhere'>x</a>"
         "<i id=a></i><i id=a></i><svg viewBox='0 0 100 40' width=300><text y=20>one</text><text y=22>two</text>"
         "<text x=90 y=38>beyond the edge</text></svg><script>console.error('bad')</script><img src='http://192.0.2.1/x'>"
     )
-    browser.look(360)
+    browser.emulate(360)
     browser.open(faults)
-    assert browser.complaints and "http://192.0.2.1/x" in browser.requests
-    assert browser.tell(BEYOND)["out"] and browser.tell(PALE)["found"]
-    assert browser.tell(ANCHORS)["lost"] == ["#nowhere"] and browser.tell(ANCHORS)["twice"] == ["a"]
-    assert len(browser.tell(OVERLAPS)["found"]) >= 2
-    assert json.dumps(browser.tell(BEYOND))
+    assert browser.errors and "http://192.0.2.1/x" in browser.requests
+    assert browser.evaluate(FIND_OVERFLOW)["out"] and browser.evaluate(FIND_LOW_CONTRAST)["found"]
+    assert browser.evaluate(CHECK_ANCHORS)["lost"] == ["#nowhere"] and browser.evaluate(CHECK_ANCHORS)["twice"] == ["a"]
+    assert len(browser.evaluate(FIND_OVERLAPS)["found"]) >= 2
+    assert json.dumps(browser.evaluate(FIND_OVERFLOW))

@@ -1,4 +1,4 @@
-"""What the workstation does with ACME: errors, the script's contents, `show`, `diff`, the runbook and `import`."""
+"""Tests ACME on the workstation: errors, the script's contents, `show`, `diff`, the runbook and `import`."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ from typing import Any
 
 import pytest
 from helpers import workstation
-from helpers.diff_support import compared, told
-from helpers.runbook_support import made, markdown, section
+from helpers.diff_support import compare_views, format_comparison
+from helpers.runbook_support import build_runbook, extract_section, get_markdown
 from scripts.acme_support import ACCOUNT, BY_DNS, BY_HTTP, DIRECTORY, EXAMPLE_CA, PLUGIN, format_ca, make_certificate
 from scripts.support import build
 
@@ -71,7 +71,7 @@ def format_entries(count: int) -> str:
     ],
     ids=lambda value: "-".join(value) or "valid" if isinstance(value, list) else "",
 )
-def test_errors_at_build_time(text: str, codes: list[str]) -> None:
+def test_invalid_acme_settings_are_reported_at_build_time(text: str, codes: list[str]) -> None:
     assert [one.code for one in load_description_text("cluster.toml", text).mistakes if one.code != "PVE901"] == codes
 
 
@@ -148,14 +148,14 @@ def test_show_has_all_acme_tables(tmp_path: Path) -> None:
     ids=lambda value: value if isinstance(value, str) and "\n" not in value else "",
 )
 def test_diff_gives_each_change_its_risk(tmp_path: Path, old: str, new: str, risk: str, run: list[str]) -> None:
-    comparison = compared(workstation.view_of(old, tmp_path), workstation.view_of(new, tmp_path))
+    comparison = compare_views(workstation.view_of(old, tmp_path), workstation.view_of(new, tmp_path))
     assert ([change.risk for change in comparison.changes], comparison.run) == ([risk], run)
 
 
 def test_diff_warns_when_a_node_changes_between_acme_and_a_custom_certificate(tmp_path: Path) -> None:
     by_acme, custom = (workstation.view_of(describe(own), tmp_path) for own in (BY_HTTP, "custom_certificate = true\n"))
-    assert "would replace the custom certificate" in told(compared(by_acme, custom), custom)
-    assert "pvenode cert delete 1" in told(compared(custom, by_acme), by_acme)
+    assert "would replace the custom certificate" in format_comparison(compare_views(by_acme, custom), custom)
+    assert "pvenode cert delete 1" in format_comparison(compare_views(custom, by_acme), by_acme)
 
 
 def test_the_change_runbook_has_the_commands_that_verify_depends_on(tmp_path: Path) -> None:
@@ -173,16 +173,18 @@ def test_the_change_runbook_has_the_commands_that_verify_depends_on(tmp_path: Pa
 
 def test_the_runbook_has_no_second_apply_for_a_node_without_a_plugin(tmp_path: Path) -> None:
     text = workstation.small(target="pve-9", nodes=["pve1"]) + BY_HTTP + ACCOUNT + PLUGIN
-    assert "--only acme-certificate" not in markdown(made(workstation.view_of(text, tmp_path)))
+    assert "--only acme-certificate" not in get_markdown(build_runbook(workstation.view_of(text, tmp_path)))
 
 
 def test_the_runbook_sets_the_credentials_before_the_first_order(tmp_path: Path) -> None:
     text = workstation.small(target="pve-9", nodes=["pve1"]) + BY_HTTP + BY_DNS + ACCOUNT + PLUGIN
-    runbook = markdown(made(workstation.view_of(text, tmp_path)))
-    commands = re.findall(r"sh pve1.sh ((?:apply|secret|verify)[^`]*)`", section(runbook, "Procedure"))
+    runbook = get_markdown(build_runbook(workstation.view_of(text, tmp_path)))
+    commands = re.findall(r"sh pve1.sh ((?:apply|secret|verify)[^`]*)`", extract_section(runbook, "Procedure"))
     assert commands == ["apply", "secret acme/zone --data-file zone.env", "apply --only acme-certificate", "verify"]
-    assert all(word in section(runbook, "Ports to open") for word in ("`tcp 80`", "`tcp 8443`", "`ca.example.org`"))
-    assert "ca.example.org:8443/directory, ops@example.org" in section(runbook, "Cluster-wide settings")
+    assert all(
+        word in extract_section(runbook, "Ports to open") for word in ("`tcp 80`", "`tcp 8443`", "`ca.example.org`")
+    )
+    assert "ca.example.org:8443/directory, ops@example.org" in extract_section(runbook, "Cluster-wide settings")
 
 
 def run_import(*lines: str) -> tuple[dict[str, Any], str]:
@@ -201,7 +203,7 @@ def test_import_orders_only_for_a_node_that_has_its_certificate(name: str, is_or
 
 
 @pytest.mark.parametrize("line", ["acme: account=other", "acme: domains=a.example.org;*.example.org"])
-def test_import_leaves_settings_that_it_cannot_describe_completely(line: str) -> None:
+def test_import_skips_and_reports_settings_that_it_cannot_describe_completely(line: str) -> None:
     data, notes = run_import(f"config {line}")
     assert data == {"node": [{}]} and line in notes
 

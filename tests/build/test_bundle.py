@@ -1,4 +1,4 @@
-"""Bundles: the same bytes everywhere, whole or refused, by tar and by ISO image."""
+"""Tests tar and ISO bundles: they are reproducible, and are rejected unless they are intact."""
 
 from __future__ import annotations
 
@@ -25,8 +25,8 @@ from pvegen.output.manifest import compute_sha256sums
 
 
 @pytest.fixture(scope="module")
-def built(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A folder that a build made."""
+def build_folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Returns the output folder of a build."""
     place = tmp_path_factory.mktemp("built")
     view = workstation.view_of(workstation.small(), place)
     build.build_clusters([view], place / "dist", check=False, lint=False, snippets=None, stream=io.StringIO())
@@ -34,26 +34,26 @@ def built(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 @pytest.fixture(scope="module")
-def tar(built: Path) -> bytes:
-    return archive.pack_tar(create_bundle_from_folder(built))
+def tar(build_folder: Path) -> bytes:
+    return archive.pack_tar(create_bundle_from_folder(build_folder))
 
 
 @pytest.fixture(scope="module")
-def image(built: Path) -> bytes:
-    return iso.pack_iso(create_bundle_from_folder(built))
+def image(build_folder: Path) -> bytes:
+    return iso.pack_iso(create_bundle_from_folder(build_folder))
 
 
-def _opened(data: bytes, name: str = "small.tar") -> Bundle:
+def _unpack(data: bytes, name: str = "small.tar") -> Bundle:
     return file.unpack_and_verify(Path(name), data)
 
 
-def _refusal(call: Callable[[], object]) -> str:
+def _expect_user_error(call: Callable[[], object]) -> str:
     with pytest.raises(errors.UserError) as caught:
         call()
     return str(caught.value)
 
 
-def test_a_bundle_holds_all_and_says_what_to_read_first(built: Path, tar: bytes) -> None:
+def test_a_bundle_contains_the_built_files_with_the_start_page_first(build_folder: Path, tar: bytes) -> None:
     with tarfile.open(fileobj=io.BytesIO(tar)) as opened:
         names = opened.getnames()
     assert names == [
@@ -71,17 +71,17 @@ def test_a_bundle_holds_all_and_says_what_to_read_first(built: Path, tar: bytes)
             "update.sh",
         )
     ]
-    bundle = _opened(tar)
-    for path in built.iterdir():
+    bundle = _unpack(tar)
+    for path in build_folder.iterdir():
         assert path.name in ("SHA256SUMS", "parts", ".gitattributes") or bundle.files[path.name] == path.read_bytes()
 
 
 @pytest.mark.parametrize("kind", ["tar", "iso"])
-def test_it_is_the_same_wherever_and_whenever_it_is_made(built: Path, tmp_path: Path, kind: str) -> None:
+def test_a_bundle_does_not_depend_on_time_zone_or_hash_seed(build_folder: Path, tmp_path: Path, kind: str) -> None:
     made = []
     for number, zone in enumerate(("UTC", "Asia/Tokyo", "America/Caracas")):
         env = {"TZ": zone, "PYTHONHASHSEED": str(number), "LC_ALL": "C", "HOME": str(tmp_path)}
-        done = workstation.pvegen("bundle", built, "--iso", "-o", tmp_path / zone, env=env)
+        done = workstation.pvegen("bundle", build_folder, "--iso", "-o", tmp_path / zone, env=env)
         assert done.returncode == 0, done.stderr
         data = (tmp_path / zone / f"small.{kind}").read_bytes()
         assert hashlib.sha256(data).hexdigest() in done.stdout
@@ -101,23 +101,23 @@ def test_it_is_the_same_wherever_and_whenever_it_is_made(built: Path, tmp_path: 
         ("x.v2", "", ["x.v2/small.tar"]),
     ],
 )
-def test_it_goes_into_a_folder_or_gets_a_name(
-    built: Path, tmp_path: Path, output: str, there: str, made: list[str], monkeypatch: pytest.MonkeyPatch
+def test_the_output_option_accepts_a_folder_or_a_file_name(
+    build_folder: Path, tmp_path: Path, output: str, there: str, made: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """there: a folder that is there already."""
+    """`there` is a folder that already exists."""
     monkeypatch.chdir(tmp_path)
     Path(there).mkdir(exist_ok=True)
-    assert run(["bundle", str(built), "-o", output]) == 0
+    assert run(["bundle", str(build_folder), "-o", output]) == 0
     assert [path.as_posix() for path in Path().rglob("*") if path.is_file()] == made
     assert run(["verify-bundle", made[0], "--no-signature"]) == 0
 
 
 def test_an_image_gets_the_same_name_as_its_bundle(
-    built: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    build_folder: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)
     for name in ("a.tar", "b.iso"):
-        assert run(["bundle", str(built), "--iso", "-o", name]) == 0
+        assert run(["bundle", str(build_folder), "--iso", "-o", name]) == 0
     assert sorted(path.name for path in tmp_path.iterdir()) == ["a.iso", "a.tar", "b.iso", "b.tar"]
     assert iso.is_iso_image((tmp_path / "b.iso").read_bytes()) and not iso.is_iso_image(
         (tmp_path / "b.tar").read_bytes()
@@ -125,25 +125,29 @@ def test_an_image_gets_the_same_name_as_its_bundle(
 
 
 @pytest.mark.parametrize(
-    ("arguments", "said"), [(["-o", "x.iso"], "Add --iso"), (["again", "-o", "x.tar"], "2 clusters")]
+    ("arguments", "message"), [(["-o", "x.iso"], "Add --iso"), (["again", "-o", "x.tar"], "2 clusters")]
 )
-def test_a_name_that_does_not_fit_is_refused(
-    built: Path, tmp_path: Path, arguments: list[str], said: str, monkeypatch: pytest.MonkeyPatch
+def test_an_unsuitable_output_file_name_is_refused(
+    build_folder: Path, tmp_path: Path, arguments: list[str], message: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)
-    again = [str(built) if word == "again" else word for word in arguments]
-    assert said in _refusal(lambda: run(["bundle", str(built), *again])) and not list(tmp_path.iterdir())
+    again = [str(build_folder) if word == "again" else word for word in arguments]
+    assert message in _expect_user_error(lambda: run(["bundle", str(build_folder), *again])) and not list(
+        tmp_path.iterdir()
+    )
 
 
-def test_it_is_the_same_another_day(built: Path, monkeypatch: pytest.MonkeyPatch, tar: bytes, image: bytes) -> None:
+def test_a_bundle_does_not_depend_on_the_current_time(
+    build_folder: Path, monkeypatch: pytest.MonkeyPatch, tar: bytes, image: bytes
+) -> None:
     import time
 
     monkeypatch.setattr(time, "time", lambda: 4_000_000_000.0)
-    assert archive.pack_tar(create_bundle_from_folder(built)) == tar
-    assert iso.pack_iso(create_bundle_from_folder(built)) == image
+    assert archive.pack_tar(create_bundle_from_folder(build_folder)) == tar
+    assert iso.pack_iso(create_bundle_from_folder(build_folder)) == image
 
 
-def test_tools_of_a_node_unpack_and_check_it(tar: bytes, tmp_path: Path) -> None:
+def test_tar_and_sha256sum_unpack_and_verify_a_bundle(tar: bytes, tmp_path: Path) -> None:
     (tmp_path / "small.tar").write_bytes(tar)
     line = "tar -xf small.tar && cd small && sha256sum -c SHA256SUMS && sh pve1.sh steps"
     done = subprocess.run(["sh", "-c", line], cwd=tmp_path, capture_output=True, text=True, check=False)
@@ -151,13 +155,13 @@ def test_tools_of_a_node_unpack_and_check_it(tar: bytes, tmp_path: Path) -> None
     assert done.stdout.count(": OK") == 9
 
 
-def test_the_runbook_is_told_of_first(tar: bytes) -> None:
-    bundle = _opened(tar)
+def test_the_start_page_mentions_both_runbooks(tar: bytes) -> None:
+    bundle = _unpack(tar)
     assert b"RUNBOOK.md" in bundle.files[START] and b"runbook.html" in bundle.files[START]
 
 
 @pytest.mark.parametrize(
-    ("change", "said"),
+    ("change", "message"),
     [
         (lambda d: (d / "pve1.sh").write_text("echo\n"), "pve1.sh was changed after it was built"),
         (
@@ -175,50 +179,50 @@ def test_the_runbook_is_told_of_first(tar: bytes) -> None:
         (lambda d: (d / "SHA256SUMS").unlink(), "SHA256SUMS was changed after it was built"),
     ],
 )
-def test_only_what_was_built_is_bundled(
-    built: Path, tmp_path: Path, change: Callable[[Path], object], said: str
+def test_a_modified_build_folder_is_not_bundled(
+    build_folder: Path, tmp_path: Path, change: Callable[[Path], object], message: str
 ) -> None:
     folder = tmp_path / "small"
-    shutil.copytree(built, folder)
+    shutil.copytree(build_folder, folder)
     change(folder)
-    assert said in _refusal(lambda: create_bundle_from_folder(folder))
+    assert message in _expect_user_error(lambda: create_bundle_from_folder(folder))
 
 
 @pytest.mark.ci
 @pytest.mark.slow
-def test_every_flipped_byte_is_found(tar: bytes) -> None:
-    """Without any signature: one wrong bit, in a header, a script, the padding or the end."""
+def test_a_flipped_bit_in_a_tar_bundle_is_detected(tar: bytes) -> None:
+    """Even without a signature, one wrong bit is detected in a header, a script, the padding or the trailer."""
     chosen = random.Random(1)
     positions = {*range(0, 1024, 7), *range(len(tar) - 2048, len(tar), 97), *chosen.sample(range(len(tar)), 250)}
     for position in sorted(positions):
         wrong = bytearray(tar)
         wrong[position] ^= 1 << chosen.randrange(8)
-        _refusal(lambda wrong=bytes(wrong): _opened(wrong))
+        _expect_user_error(lambda wrong=bytes(wrong): _unpack(wrong))
 
 
-def test_every_flipped_byte_of_an_image_is_found(image: bytes) -> None:
+def test_a_flipped_bit_in_an_iso_image_is_detected(image: bytes) -> None:
     chosen = random.Random(2)
     for position in {*range(0x8000, 0x9800, 131), *chosen.sample(range(len(image)), 60), len(image) - 1}:
         wrong = bytearray(image)
         wrong[position] ^= 1 << chosen.randrange(8)
-        _refusal(lambda wrong=bytes(wrong): _opened(wrong))
+        _expect_user_error(lambda wrong=bytes(wrong): _unpack(wrong))
 
 
 @pytest.mark.parametrize("length", [0, 1, 511, 512, 1024, 5000, -1, -512, -10240])
-def test_a_cut_bundle_is_refused(tar: bytes, length: int) -> None:
-    _refusal(lambda: _opened(tar[:length]))
+def test_a_truncated_bundle_is_refused(tar: bytes, length: int) -> None:
+    _expect_user_error(lambda: _unpack(tar[:length]))
 
 
-def test_what_stands_behind_a_bundle_is_refused(tar: bytes, image: bytes) -> None:
+def test_a_bundle_with_trailing_data_is_refused(tar: bytes, image: bytes) -> None:
     for data in (tar, image):
-        _refusal(lambda data=data: _opened(data + bytes(512)))
-        _refusal(lambda data=data: _opened(data + b"x"))
+        _expect_user_error(lambda data=data: _unpack(data + bytes(512)))
+        _expect_user_error(lambda data=data: _unpack(data + b"x"))
 
 
-def _with(tar: bytes, *members: tarfile.TarInfo, order: int = 1) -> bytes:
-    """The bundle once more with other members behind, or its own in reverse."""
+def _repack(tar: bytes, *members: tarfile.TarInfo, order: int = 1) -> bytes:
+    """Returns the bundle with extra members appended, or with its members in reverse order."""
     stream = io.BytesIO()
-    bundle = _opened(tar)
+    bundle = _unpack(tar)
     with tarfile.open(fileobj=stream, mode="w", format=tarfile.USTAR_FORMAT) as made:
         for name, content in list(bundle.files.items())[::order]:
             member = tarfile.TarInfo(f"small/{name}")
@@ -229,68 +233,70 @@ def _with(tar: bytes, *members: tarfile.TarInfo, order: int = 1) -> bytes:
     return stream.getvalue()
 
 
-def _member(name: str, kind: bytes = tarfile.REGTYPE, target: str = "") -> tarfile.TarInfo:
+def _make_member(name: str, kind: bytes = tarfile.REGTYPE, target: str = "") -> tarfile.TarInfo:
     member = tarfile.TarInfo(name)
     member.type, member.linkname, member.mtime = kind, target, archive.MADE
     return member
 
 
-def test_the_helper_makes_a_bundle_where_it_adds_nothing(tar: bytes) -> None:
-    assert _with(tar) == tar
+def test_the_repack_helper_reproduces_an_unmodified_bundle(tar: bytes) -> None:
+    assert _repack(tar) == tar
 
 
 @pytest.mark.parametrize(
-    ("member", "said"),
+    ("member", "message"),
     [
-        (_member("small/../../etc/cron.d/x"), "not directly inside the cluster's folder"),
-        (_member("/etc/cron.d/x"), "not directly inside the cluster's folder"),
-        (_member("../x"), "not directly inside the cluster's folder"),
-        (_member("small/deep/x"), "not directly inside the cluster's folder"),
-        (_member("x"), "not directly inside the cluster's folder"),
-        (_member("small/x", tarfile.SYMTYPE, "/etc/passwd"), "not a regular file"),
-        (_member("small/x", tarfile.LNKTYPE, "small/pve1.sh"), "not a regular file"),
-        (_member("small/x", tarfile.DIRTYPE), "not a regular file"),
-        (_member("small/x", tarfile.CHRTYPE), "not a regular file"),
-        (_member("small/x", tarfile.FIFOTYPE), "not a regular file"),
-        (_member("small/pve1.sh"), "twice"),
-        (_member("other/x"), "one folder"),
-        (_member("small/zzz.sh"), "did not create: zzz.sh"),
+        (_make_member("small/../../etc/cron.d/x"), "not directly inside the cluster's folder"),
+        (_make_member("/etc/cron.d/x"), "not directly inside the cluster's folder"),
+        (_make_member("../x"), "not directly inside the cluster's folder"),
+        (_make_member("small/deep/x"), "not directly inside the cluster's folder"),
+        (_make_member("x"), "not directly inside the cluster's folder"),
+        (_make_member("small/x", tarfile.SYMTYPE, "/etc/passwd"), "not a regular file"),
+        (_make_member("small/x", tarfile.LNKTYPE, "small/pve1.sh"), "not a regular file"),
+        (_make_member("small/x", tarfile.DIRTYPE), "not a regular file"),
+        (_make_member("small/x", tarfile.CHRTYPE), "not a regular file"),
+        (_make_member("small/x", tarfile.FIFOTYPE), "not a regular file"),
+        (_make_member("small/pve1.sh"), "twice"),
+        (_make_member("other/x"), "one folder"),
+        (_make_member("small/zzz.sh"), "did not create: zzz.sh"),
     ],
     ids=lambda value: f"{value.name}-{value.type.decode()}" if isinstance(value, tarfile.TarInfo) else "",
 )
-def test_members_that_do_not_belong_are_refused(tar: bytes, member: tarfile.TarInfo, said: str) -> None:
-    assert said in _refusal(lambda: _opened(_with(tar, member)))
+def test_unexpected_or_unsafe_tar_members_are_refused(tar: bytes, member: tarfile.TarInfo, message: str) -> None:
+    assert message in _expect_user_error(lambda: _unpack(_repack(tar, member)))
 
 
 def test_members_in_another_order_are_refused(tar: bytes) -> None:
-    assert "byte for byte" in _refusal(lambda: _opened(_with(tar, order=-1)))
+    assert "byte for byte" in _expect_user_error(lambda: _unpack(_repack(tar, order=-1)))
 
 
-def test_a_changed_script_with_a_changed_sum_is_refused(tar: bytes) -> None:
-    bundle = _opened(tar)
+def test_a_modified_script_with_an_updated_checksum_is_refused(tar: bytes) -> None:
+    bundle = _unpack(tar)
     files = {name: content for name, content in bundle.files.items() if name != "SHA256SUMS"}
     files["pve1.sh"] += b"# more\n"
     wrong = Bundle(bundle.cluster, archive.sort_bundle_files({**files, "SHA256SUMS": compute_sha256sums(files)}))
-    assert "pve1.sh was changed after it was built" in _refusal(lambda: _opened(archive.pack_tar(wrong)))
+    assert "pve1.sh was changed after it was built" in _expect_user_error(lambda: _unpack(archive.pack_tar(wrong)))
 
 
-def test_an_image_has_every_file_under_its_name_by_every_way(image: bytes, built: Path) -> None:
+def test_an_image_has_every_file_under_its_rock_ridge_and_joliet_name(image: bytes, build_folder: Path) -> None:
     import pycdlib
 
-    bundle = _opened(image, "small.iso")
+    bundle = _unpack(image, "small.iso")
     opened = pycdlib.PyCdlib()
     opened.open_fp(io.BytesIO(image))
-    for name, content in create_bundle_from_folder(built).files.items():
+    for name, content in create_bundle_from_folder(build_folder).files.items():
         assert bundle.files[name] == content
-        for way in ("rr_path", "joliet_path"):
+        for path_kind in ("rr_path", "joliet_path"):
             stream = io.BytesIO()
-            opened.get_file_from_iso_fp(stream, **{way: f"/{name}"})
+            opened.get_file_from_iso_fp(stream, **{path_kind: f"/{name}"})
             assert stream.getvalue() == content
     opened.close()
 
 
-def test_an_image_has_room_for_the_longest_names_of_nodes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """63 letters each, alike but for the last: Joliet has room for fewer, Linux reads them whole."""
+def test_an_image_supports_the_longest_node_names(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The names have 63 letters and differ only in the last. Joliet must shorten them, while Linux reads them in
+    full.
+    """
     import pycdlib
 
     monkeypatch.chdir(tmp_path)
@@ -298,7 +304,7 @@ def test_an_image_has_room_for_the_longest_names_of_nodes(tmp_path: Path, monkey
     Path("cluster.toml").write_text(workstation.small(nodes=nodes))
     assert run(["build", "--no-lint"]) == 0 and run(["bundle", "--iso"]) == 0
     data = Path("small.iso").read_bytes()
-    assert {f"{node}.sh" for node in nodes} <= set(_opened(data, "small.iso").files)
+    assert {f"{node}.sh" for node in nodes} <= set(_unpack(data, "small.iso").files)
     image = pycdlib.PyCdlib()
     image.open_fp(io.BytesIO(data))
     found = {
@@ -311,14 +317,18 @@ def test_an_image_has_room_for_the_longest_names_of_nodes(tmp_path: Path, monkey
     assert {line.split("  ")[1] for line in stream.getvalue().decode().splitlines()} == found - {"SHA256SUMS"}
 
 
-def test_without_pycdlib_it_says_what_to_install(built: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_missing_pycdlib_is_reported_with_the_install_command(
+    build_folder: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setitem(sys.modules, "pycdlib", None)
-    assert "pip install 'pvegen[iso]'" in _refusal(lambda: run(["bundle", str(built), "--iso", "-o", str(tmp_path)]))
+    assert "pip install 'pvegen[iso]'" in _expect_user_error(
+        lambda: run(["bundle", str(build_folder), "--iso", "-o", str(tmp_path)])
+    )
     assert list(tmp_path.iterdir()) == []
 
 
-def test_what_to_do_first_has_the_commands_of_the_runbook(tmp_path: Path) -> None:
-    """All of them, in its order: also those for the firewall and for what stands in no description."""
+def test_the_start_page_has_the_commands_of_the_runbook(tmp_path: Path) -> None:
+    """It lists all of them in the same order, including those for the firewall and for secrets."""
     company = workstation.view(workstation.ROOT / "examples" / "company.toml")
     build.build_clusters([company], tmp_path, check=False, lint=False, snippets=None, stream=io.StringIO())
     files = create_bundle_from_folder(tmp_path / "company").files
@@ -335,7 +345,7 @@ def test_what_to_do_first_has_the_commands_of_the_runbook(tmp_path: Path) -> Non
 
 @pytest.mark.ci
 @pytest.mark.slow
-def test_what_to_do_first_fits_a_console_and_is_in_order(tmp_path: Path) -> None:
+def test_the_start_page_fits_a_console_and_lists_nodes_in_run_order(tmp_path: Path) -> None:
     for path in [*workstation.EXAMPLES, *workstation.FIXTURES]:
         view = workstation.view(path)
         build.build_clusters([view], tmp_path, check=False, lint=False, snippets=None, stream=io.StringIO())
@@ -350,14 +360,14 @@ def test_what_to_do_first_fits_a_console_and_is_in_order(tmp_path: Path) -> None
             assert (f"sh {node.name}.sh admit" in text) == (opens and bool(node.joined_by)), path.name
 
 
-def test_of_several_clusters_one_has_to_be_named(
-    built: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+def test_the_cluster_must_be_named_if_several_are_built(
+    build_folder: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.chdir(tmp_path)
-    assert "Run `pvegen build` first" in _refusal(lambda: run(["bundle"]))
+    assert "Run `pvegen build` first" in _expect_user_error(lambda: run(["bundle"]))
     (tmp_path / "dist").mkdir()
-    (tmp_path / "dist" / "small").symlink_to(built)
+    (tmp_path / "dist" / "small").symlink_to(build_folder)
     assert run(["bundle"]) == 0
     assert (tmp_path / "small.tar").exists()
-    (tmp_path / "dist" / "other").symlink_to(built)
-    assert "several clusters: other, small" in _refusal(lambda: run(["bundle"]))
+    (tmp_path / "dist" / "other").symlink_to(build_folder)
+    assert "several clusters: other, small" in _expect_user_error(lambda: run(["bundle"]))

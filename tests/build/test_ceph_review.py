@@ -1,4 +1,4 @@
-"""What the workstation says about Ceph before anything runs: warnings, `diff` and the runbook."""
+"""Tests what the workstation reports about Ceph before anything runs: warnings, `diff` and the runbook."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 from helpers import workstation
-from helpers.diff_support import compared, told
-from helpers.runbook_support import made, markdown, section
+from helpers.diff_support import compare_views, format_comparison
+from helpers.runbook_support import build_runbook, extract_section, get_markdown
 
 from pvegen.describe.load import load_description_text
 
@@ -58,8 +58,8 @@ def describe(
         "ceph-not-described",
     ],
 )
-def test_warnings_about_pools(text: str, codes: list[str]) -> None:
-    assert [mistake.code for mistake in load_description_text("cluster.toml", text).mistakes] == codes
+def test_check_warns_about_too_few_disk_hosts_and_unknown_pools(text: str, codes: list[str]) -> None:
+    assert [diagnostic.code for diagnostic in load_description_text("cluster.toml", text).mistakes] == codes
 
 
 @pytest.mark.parametrize(
@@ -93,38 +93,42 @@ def test_warnings_about_pools(text: str, codes: list[str]) -> None:
 def test_diff_gives_each_change_its_risk(
     tmp_path: Path, old: str, new: str, effects: dict[str, list[str]], run: list[str]
 ) -> None:
-    comparison = compared(workstation.view_of(old, tmp_path), workstation.view_of(new, tmp_path))
+    comparison = compare_views(workstation.view_of(old, tmp_path), workstation.view_of(new, tmp_path))
     (change,) = comparison.changes
     assert ({effect.risk: effect.nodes for effect in change.effects}, comparison.run) == (effects, run)
 
 
 def test_diff_says_that_disks_are_erased_when_ceph_or_a_node_is_new(tmp_path: Path) -> None:
     before = workstation.view_of(workstation.small(target="pve-9", nodes=NODES), tmp_path)
-    text = told(compared(before, workstation.view_of(describe(), tmp_path)), before)
+    text = format_comparison(compare_views(before, workstation.view_of(describe(), tmp_path)), before)
     assert all(f"  {node}: ceph (Ceph): each added disk is erased" in text for node in ONE_EACH), text
     assert "order of nodes" not in text
     before = workstation.view_of(describe(nodes=NODES[:3]), tmp_path)
-    text = told(compared(before, workstation.view_of(describe(ONE_EACH | {"pve4": ["D"]}), tmp_path)), before)
+    text = format_comparison(
+        compare_views(before, workstation.view_of(describe(ONE_EACH | {"pve4": ["D"]}), tmp_path)), before
+    )
     assert "  pve4: ceph (Ceph): each added disk is erased" in text, text
 
 
 def test_the_runbook_covers_installation_disks_and_ports(tmp_path: Path) -> None:
-    text = markdown(made(workstation.view_of(describe(more='cluster_network = "10.9.0.0/24"\n'), tmp_path)))
-    before = section(text, "Prerequisites")
+    text = get_markdown(
+        build_runbook(workstation.view_of(describe(more='cluster_network = "10.9.0.0/24"\n'), tmp_path))
+    )
+    before = extract_section(text, "Prerequisites")
     assert "`pveceph install --repository no-subscription`" in before and "erased" in before
-    rows = [line for line in section(text, "Ceph").splitlines() if line.startswith("|")]
+    rows = [line for line in extract_section(text, "Ceph").splitlines() if line.startswith("|")]
     assert "erased" in rows[0] and len(rows) == 2 + len(ONE_EACH)
     for row, (node, (disk,)) in zip(rows[2:], ONE_EACH.items(), strict=True):
         assert node in row and f"`/dev/disk/by-id/ata-{disk}`" in row
-    assert "erases `/dev/disk/by-id/ata-B`" in section(text, "Procedure")
-    ports = [line for line in section(text, "Ports to open").splitlines() if "Ceph" in line]
+    assert "erases `/dev/disk/by-id/ata-B`" in extract_section(text, "Procedure")
+    ports = [line for line in extract_section(text, "Ports to open").splitlines() if "Ceph" in line]
     assert [("3300, 6789" in line, "6800-7300" in line, "10.9.0.0/24" in line) for line in ports] == [
         (True, False, False), (False, True, False), (False, True, True),
     ]  # fmt: skip
 
 
 def test_a_runbook_without_ceph_does_not_mention_it(tmp_path: Path) -> None:
-    assert "Ceph" not in markdown(made(workstation.view_of(workstation.small(target="pve-9"), tmp_path)))
+    assert "Ceph" not in get_markdown(build_runbook(workstation.view_of(workstation.small(target="pve-9"), tmp_path)))
 
 
 def describe_pool(settings: str, disks: Mapping[str, Sequence[str]] = ONE_EACH) -> str:
@@ -151,8 +155,8 @@ def describe_pool(settings: str, disks: Mapping[str, Sequence[str]] = ONE_EACH) 
         (describe(more=SERVERS + FS + FS.replace("files", "more")), ["PVE936"]),
     ],
 )
-def test_warnings_about_pool_settings_and_file_systems(text: str, codes: list[str]) -> None:
-    assert [mistake.code for mistake in load_description_text("cluster.toml", text).mistakes] == codes
+def test_check_warns_about_unsafe_pool_settings_and_file_systems(text: str, codes: list[str]) -> None:
+    assert [diagnostic.code for diagnostic in load_description_text("cluster.toml", text).mistakes] == codes
 
 
 @pytest.mark.parametrize(
@@ -177,7 +181,7 @@ def test_warnings_about_pool_settings_and_file_systems(text: str, codes: list[st
     ],
 )
 def test_diff_gives_pool_settings_and_file_systems_their_risk(tmp_path: Path, old: str, new: str, risk: str) -> None:
-    comparison = compared(workstation.view_of(old, tmp_path), workstation.view_of(new, tmp_path))
+    comparison = compare_views(workstation.view_of(old, tmp_path), workstation.view_of(new, tmp_path))
     assert [change.risk for change in comparison.changes if change.effects] == [risk]
     assert comparison.run == ([] if risk == "left" else ["pve1", "pve2", "pve3"])
 
@@ -193,7 +197,7 @@ def test_the_change_runbook_repeats_the_risks_of_pool_changes(tmp_path: Path) ->
 
 def test_the_runbook_lists_pool_settings_with_their_risk(tmp_path: Path) -> None:
     text = describe(more=SERVERS + FS + '[[ceph.pool]]\nname = "fast"\nsize = 2\ndevice_class = "ssd"\n')
-    ceph = section(markdown(made(workstation.view_of(text, tmp_path))), "Ceph")
+    ceph = extract_section(get_markdown(build_runbook(workstation.view_of(text, tmp_path))), "Ceph")
     assert "| `fast` | `size=2`, `device_class=ssd` |" in ceph and "reduces redundancy" in ceph and "moves data" in ceph
     assert "metadata server | guests, fast |" in ceph and "CephFS: `files`" in ceph
 

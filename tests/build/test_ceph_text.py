@@ -1,4 +1,4 @@
-"""How Ceph is installed, as its script says it: each release of Proxmox VE has other sources and packages (PVE/CLI/pveceph.pm)."""
+"""Tests the Ceph installation command and packages, which differ between Proxmox VE releases (PVE/CLI/pveceph.pm)."""
 
 from __future__ import annotations
 
@@ -26,7 +26,9 @@ CEPH = '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
         ("pve-9", "", "pveceph install --repository no-subscription", "ceph ceph-volume"),
     ],
 )
-def test_how_it_is_installed(tmp_path: Path, target: str, more: str, install: str, packages: str) -> None:
+def test_the_install_command_and_packages_match_the_release(
+    tmp_path: Path, target: str, more: str, install: str, packages: str
+) -> None:
     view = workstation.view_of(workstation.small(target=target) + CEPH + more, tmp_path)
     values = plan_ceph_step(view, targets.load_builtin_target(target), view.nodes[0])
     assert (values["install"], values["packages"]) == (install, packages)

@@ -1,4 +1,4 @@
-"""`pvegen diff --runbook`: what people type to bring a running cluster to another description."""
+"""Tests `pvegen diff --runbook`, which lists the manual commands that move a running cluster to a new description."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ from pvegen.targets import Targets
         (described(1, 2), described(1, 2).replace("eth0", "eth3"), []),
     ],
 )  # fmt: skip
-def test_a_change_has_its_parts(tmp_path: Path, old: str, new: str, wanted: list[str]) -> None:
+def test_each_change_produces_its_manual_operations(tmp_path: Path, old: str, new: str, wanted: list[str]) -> None:
     kinds, files = change(tmp_path, old, new)
     assert kinds == wanted
     assert "None" not in files[MARKDOWN] and "<h1>Change runbook for <code>mypve</code></h1>" in files[HTML]
@@ -50,7 +50,7 @@ def test_a_change_has_its_parts(tmp_path: Path, old: str, new: str, wanted: list
         ("alt-p9", "alt-p11", False),
     ],
 )
-def test_to_the_next_release_leads_the_script_that_knows_the_way(
+def test_update_sh_is_used_only_for_an_upgrade_to_the_next_release(
     tmp_path: Path, old: str, new: str, by_update: bool
 ) -> None:
     _, files = change(tmp_path, described(1, 2, target=old), described(1, 2, target=new))
@@ -61,7 +61,7 @@ def test_to_the_next_release_leads_the_script_that_knows_the_way(
     assert UPDATE in built or not by_update
 
 
-def test_the_command_writes_the_files_and_says_when_there_is_something_to_type(tmp_path: Path) -> None:
+def test_diff_suggests_and_writes_the_change_runbook(tmp_path: Path) -> None:
     (tmp_path / "old.toml").write_text(described(1, 2, 3))
     (tmp_path / "new.toml").write_text(described(1, 2))
     plain = workstation.pvegen("diff", "new.toml", "--against", "old.toml", cwd=tmp_path)
@@ -78,8 +78,8 @@ def test_the_command_writes_the_files_and_says_when_there_is_something_to_type(t
     )
 
 
-def test_a_runbook_outlives_the_build_of_its_change(tmp_path: Path) -> None:
-    """Whoever asks for it once more after the build is told how, and keeps the one that there is."""
+def test_a_change_runbook_is_kept_after_the_change_is_built(tmp_path: Path) -> None:
+    """Requesting it again after the build explains how to regenerate it, and leaves the existing files unchanged."""
     (tmp_path / "cluster.toml").write_text(described(1, 2), "utf-8")
     workstation.pvegen("build", cwd=tmp_path)
     (tmp_path / "old.toml").write_text(described(1, 2), "utf-8")
@@ -93,28 +93,28 @@ def test_a_runbook_outlives_the_build_of_its_change(tmp_path: Path) -> None:
     assert again.returncode == 0 and "--against FILE" in again.stdout
     assert {path.name: path.read_bytes() for path in (tmp_path / "change").iterdir()} == written
     assert "pve3: new" in workstation.pvegen(*call, "--against", "old.toml", cwd=tmp_path).stdout
-    # A change without steps leaves no script of another change beside its pages.
+    # A change without manual steps removes the script of the previous change.
     (tmp_path / "cluster.toml").write_text(described(1, 2, 3).replace("eth0", "eth3"), "utf-8")
     workstation.pvegen(*call, cwd=tmp_path)
     assert sorted(path.name for path in (tmp_path / "change").iterdir()) == [MARKDOWN, HTML]
 
 
-def test_a_cluster_that_gets_another_name_has_one_answer(tmp_path: Path) -> None:
+def test_renaming_the_cluster_is_refused_with_one_explanation(tmp_path: Path) -> None:
     (tmp_path / "old.toml").write_text(described(1, 2, 3, more=TABLES))
     (tmp_path / "new.toml").write_text(described(1, 2).replace("mypve", "other"))
     answer = 'Proxmox VE cannot rename a cluster, so its nodes will refuse these scripts. Keep cluster.name = "mypve"'
-    told = workstation.pvegen("diff", "new.toml", "--against", "old.toml", cwd=tmp_path)
-    assert answer in told.stdout and "Scripts to run" not in told.stdout and "--runbook" not in told.stdout
+    report = workstation.pvegen("diff", "new.toml", "--against", "old.toml", cwd=tmp_path)
+    assert answer in report.stdout and "Scripts to run" not in report.stdout and "--runbook" not in report.stdout
     refused = workstation.pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "change", cwd=tmp_path)
     assert refused.returncode == 1 and answer in refused.stderr and not (tmp_path / "change").exists()
 
 
-def test_all_that_is_carried_stands_before_the_first_line(tmp_path: Path) -> None:
+def test_the_runbook_lists_all_scripts_to_copy_before_the_first_command(tmp_path: Path) -> None:
     (tmp_path / "old.toml").write_text(described(1, 2, 3))
     (tmp_path / "new.toml").write_text(described(1, 2, 3, more=SECOND).replace("10.0.0.3/24", "10.0.0.33/24"))
     workstation.pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "change", cwd=tmp_path)
     before, _, rest = (tmp_path / "change/CHANGE.md").read_text().partition("sh pve")
     assert "with `pvegen build`, and copied each to its node: `pve1.sh`, `pve2.sh`, `pve3.sh`" in before
     assert "Build the new scripts" not in rest
-    # What only people can do is a line to tick, too.
+    # A manual task without a command also gets a checkbox.
     assert "- [ ] **pve3**: reinstall the system with this host name and the address `10.0.0.33`" in rest

@@ -1,4 +1,4 @@
-"""What `custom_certificate` adds to scripts, runbooks and `pvegen diff`."""
+"""Tests the effect of `custom_certificate` on scripts, runbooks and `pvegen diff`."""
 
 from __future__ import annotations
 

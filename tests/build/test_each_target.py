@@ -1,9 +1,9 @@
-"""One description on every target: golden output, how neighbours differ, and that no key is passed over.
+"""Builds the same descriptions for every target, and tests golden output, differences and the effect of each fact.
 
-pytest tests/build/test_each_target.py --renew     writes tests/golden anew
+`pytest tests/build/test_each_target.py --renew` regenerates tests/golden.
 
-Of each cluster's first node tests/golden has its own part of the script, without the frame and the runtime,
-which are the same in all; of a further node the lines in which it differs from the one before.
+For the first node of each cluster, tests/golden has the node-specific part of the script, without the shared frame
+and runtime. For each further node, it has the lines that differ from the previous node.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ from pvegen.targets.facts import parse_facts
 from pvegen.targets.validation import SHAPE
 
 GOLDEN = workstation.ROOT / "tests" / "golden"
-NAMES = targets.list_builtin_target_names()
+TARGET_NAMES = targets.list_builtin_target_names()
 CLUSTERS = {path.stem: path.read_text("utf-8") for path in sorted(GOLDEN.glob("*.toml"))}
 LINK = re.compile(r"^\[\[link\]\]\n(?:.+\n)+\n", re.MULTILINE)
 WORD = re.compile(r"[a-z_]+")
@@ -40,57 +40,66 @@ FUNCTIONS = {
     for path in Path(find_snippets_folder(), folder).rglob("*.sh")
     for name in re.findall(r"^([a-z_]+)\(\) \{$", path.read_text("utf-8"), re.MULTILINE)
 }
-AWARE = re.compile(r"^vlan_aware = .*\n", re.MULTILINE)
-DEBIANS = re.compile(r"^(?:proxmox|ceph|security) = .*\n", re.MULTILINE)
+VLAN_AWARE = re.compile(r"^vlan_aware = .*\n", re.MULTILINE)
+DEBIAN_ONLY_KEYS = re.compile(r"^(?:proxmox|ceph|security) = .*\n", re.MULTILINE)
 COEFFICIENT = re.compile(r"^token_coefficient = .*\n", re.MULTILINE)
 
 
-def text_for(cluster: str, name: str) -> str:
-    """A cluster's description for a target, without what this target has not."""
+def describe_for_target(cluster: str, name: str) -> str:
+    """Returns a cluster's description for a target, without the features that the target lacks."""
     text = CLUSTERS[cluster].replace('target = "alt-p11"', f'target = "{name}"')
     known = targets.load_builtin_target(name)
     if known.corosync["links"] == 1:
         text = LINK.sub("", text)
     if not known.network["vlan_aware"]:
-        text = AWARE.sub("", text)
+        text = VLAN_AWARE.sub("", text)
     if known.packages["form"] == "rpm":
-        text = DEBIANS.sub("", text)
+        text = DEBIAN_ONLY_KEYS.sub("", text)
     return text if known.corosync["token_coefficient_from"] else COEFFICIENT.sub("", text)
 
 
 @pytest.fixture(scope="session")
 def views(tmp_path_factory: pytest.TempPathFactory) -> dict[tuple[str, str], View]:
     folder = tmp_path_factory.mktemp("golden")
-    return {(c, name): workstation.view_of(text_for(c, name), folder) for c in CLUSTERS for name in NAMES}
+    return {
+        (c, name): workstation.view_of(describe_for_target(c, name), folder) for c in CLUSTERS for name in TARGET_NAMES
+    }
 
 
-def scripts(view: View, system: Target | None = None) -> list[RenderedScript]:
+def render_target_scripts(view: View, system: Target | None = None) -> list[RenderedScript]:
     system = system or targets.load_builtin_target(view.description.cluster.target)
     return [workstation.renderer().render_script(script) for script in plan_node_scripts(view, system)]
 
 
-def own(script: RenderedScript) -> str:
-    """What of a script is about its node: from its name to the last step."""
+def extract_node_part(script: RenderedScript) -> str:
+    """Returns the node-specific part of a script, from the node name to the last step."""
     return script.head[script.head.index("\nnode=") + 1 :]
 
 
-def golden(view: View) -> dict[str, str]:
-    """A cluster's golden files: the first node's own part, and how each further one differs from that before it."""
-    made = scripts(view)
-    found = {f"{made[0].node}.sh": own(made[0])}
+def build_golden_files(view: View) -> dict[str, str]:
+    """Returns the first node's node-specific part, and a diff of each further node against the previous one."""
+    made = render_target_scripts(view)
+    found = {f"{made[0].node}.sh": extract_node_part(made[0])}
     for before, script in pairwise(made):
         lines = difflib.unified_diff(
-            own(before).splitlines(), own(script).splitlines(), before.node, script.node, n=1, lineterm=""
+            extract_node_part(before).splitlines(),
+            extract_node_part(script).splitlines(),
+            before.node,
+            script.node,
+            n=1,
+            lineterm="",
         )
         found[f"{script.node}.diff"] = "".join(f"{'@@' if line.startswith('@@') else line}\n" for line in lines)
     return found
 
 
 @pytest.mark.parametrize("cluster", CLUSTERS)
-@pytest.mark.parametrize("name", NAMES)
-def test_output_is_golden(name: str, cluster: str, views: dict[tuple[str, str], View], renew: bool) -> None:
+@pytest.mark.parametrize("name", TARGET_NAMES)
+def test_output_matches_the_golden_files(
+    name: str, cluster: str, views: dict[tuple[str, str], View], renew: bool
+) -> None:
     folder = GOLDEN / name / cluster
-    files = golden(views[cluster, name])
+    files = build_golden_files(views[cluster, name])
     if renew:
         folder.mkdir(parents=True, exist_ok=True)
         for stale in {path.name for path in folder.iterdir()} - files.keys():
@@ -102,59 +111,66 @@ def test_output_is_golden(name: str, cluster: str, views: dict[tuple[str, str], 
     )
 
 
-def test_every_golden_folder_is_a_targets() -> None:
-    assert sorted(path.name for path in GOLDEN.iterdir() if path.is_dir()) == sorted(NAMES)
+def test_there_is_exactly_one_golden_folder_per_target() -> None:
+    assert sorted(path.name for path in GOLDEN.iterdir() if path.is_dir()) == sorted(TARGET_NAMES)
 
 
-# ------------------------------------------------------------ all and each
+# ------------------------------------------------------------ all targets
 
 
 @pytest.mark.ci("alt-p8")
 @pytest.mark.ci("pve-6")
 @pytest.mark.ci("pve-9")
 @pytest.mark.slow
-@pytest.mark.parametrize("name", NAMES)
-def test_scripts_of_every_target_are_clean(name: str, views: dict[tuple[str, str], View]) -> None:
-    assert [str(finding) for finding in lint.lint_scripts(scripts(views["rich", name]))] == []
+@pytest.mark.parametrize("name", TARGET_NAMES)
+def test_scripts_of_every_target_pass_shellcheck(name: str, views: dict[tuple[str, str], View]) -> None:
+    assert [str(finding) for finding in lint.lint_scripts(render_target_scripts(views["rich", name]))] == []
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", [pytest.param("alt-p9", marks=pytest.mark.ci), "pve-9"])
-def test_scripts_of_nodes_that_join_through_the_api_are_clean_too(name: str, tmp_path: Path) -> None:
-    text = text_for("small", name).replace("[cluster]\n", '[cluster]\njoin = "api"\n', 1)
-    found = scripts(workstation.view_of(text, tmp_path))
+def test_scripts_of_nodes_that_join_through_the_api_pass_shellcheck(name: str, tmp_path: Path) -> None:
+    text = describe_for_target("small", name).replace("[cluster]\n", '[cluster]\njoin = "api"\n', 1)
+    found = render_target_scripts(workstation.view_of(text, tmp_path))
     assert any("\njoin_by_api() {" in script.text for script in found)
     assert [str(finding) for finding in lint.lint_scripts(found)] == []
 
 
-@pytest.mark.parametrize(("old", "new"), list(pairwise(NAMES)))
-def test_neighbours_differ_by_the_facts_that_targets_diff_names(
+@pytest.mark.parametrize(("old", "new"), list(pairwise(TARGET_NAMES)))
+def test_adjacent_targets_differ_only_by_the_facts_that_targets_diff_lists(
     old: str, new: str, views: dict[tuple[str, str], View]
 ) -> None:
-    """Nothing but facts makes a script: with the neighbour's, where they differ, it is the neighbour's script."""
+    """Scripts depend only on facts: with the next target's differing facts, a target produces that target's scripts."""
     both = [
         parse_facts(targets.get_builtin_targets().read_text(name), targets.load_builtin_target(name).data)
         for name in (old, new)
     ]
-    told = find_differing_os_properties(*both)
-    assert told
+    differences = find_differing_os_properties(*both)
+    assert differences
     for cluster in CLUSTERS:
         view = views[cluster, min(old, new, key=lambda name: targets.load_builtin_target(name).corosync["links"])]
         data = targets.load_builtin_target(old).data
         mixed = {section: dict(table) if isinstance(table, dict) else table for section, table in data.items()}
-        for _, fact in told:
+        for _, fact in differences:
             mixed[fact.section][fact.key] = fact.value
-        made = scripts(view, Target(new, targets.load_builtin_target(new).title, mixed))
+        made = render_target_scripts(view, Target(new, targets.load_builtin_target(new).title, mixed))
         assert [script.text for script in made] == [
-            script.text for script in scripts(view, targets.load_builtin_target(new))
+            script.text for script in render_target_scripts(view, targets.load_builtin_target(new))
         ]
 
 
-@pytest.mark.parametrize("name", NAMES)
-def test_every_inferred_fact_names_what_looks_at_it(name: str, views: dict[tuple[str, str], View]) -> None:
-    """The source of a guess begins with the function that looks on the node, or with the mistake on the desk."""
-    called = {word for cluster in CLUSTERS for one in scripts(views[cluster, name]) for word in WORD.findall(own(one))}
-    looks = called & FUNCTIONS | {code for code in catalogue.load_catalogue("en").codes if code.startswith("PVE5")}
+@pytest.mark.parametrize("name", TARGET_NAMES)
+def test_every_inferred_fact_names_the_check_that_verifies_it(name: str, views: dict[tuple[str, str], View]) -> None:
+    """The source of an inferred fact starts with the function that checks it on the node, or with a build error
+    code.
+    """
+    called = {
+        word
+        for cluster in CLUSTERS
+        for one in render_target_scripts(views[cluster, name])
+        for word in WORD.findall(extract_node_part(one))
+    }
+    checks = called & FUNCTIONS | {code for code in catalogue.load_catalogue("en").codes if code.startswith("PVE5")}
     guesses = [
         (fact.name, mark.source.split())
         for fact in parse_facts(targets.get_builtin_targets().read_text(name), targets.load_builtin_target(name).data)
@@ -162,19 +178,19 @@ def test_every_inferred_fact_names_what_looks_at_it(name: str, views: dict[tuple
         if mark.confidence == "inferred"
     ]
     assert guesses
-    assert [(fact, source) for fact, source in guesses if source[:1] == [] or source[0] not in looks] == []
+    assert [(fact, source) for fact, source in guesses if source[:1] == [] or source[0] not in checks] == []
 
 
-# Facts that only say whether a description can be built, what it is warned of, or what the installer is told.
-CHECKED = {
+# These facts affect only validation errors, warnings and the installer's answer file.
+FACTS_WITHOUT_SCRIPT_EFFECT = {
     "corosync.links", "network.vlan_aware", "network.bond", "network.any_nic", "pve.newest", "pvecm.priority", "pvecm.api",
-    # Of these only ifreload counts; snippets of 0.2.0 ask for all.
+    # Only ifreload matters among these commands; the snippets of 0.2.0 require all of them.
     "release.commands",
     "packages.ceph", "release.answers_from", "release.answer_keys", "release.pins_nics_from",
 }  # fmt: skip
 
 
-CHOICES = {
+ALTERNATIVE_VALUES = {
     "rpm": "dpkg",
     "dpkg": "rpm",
     "etcnet": "ifupdown2",
@@ -184,8 +200,8 @@ CHOICES = {
 }
 
 
-def other(value: Any) -> Any:
-    """Another value of the same kind."""
+def make_different_value(value: Any) -> Any:
+    """Returns a different value of the same type."""
     if isinstance(value, bool):
         return not value
     if isinstance(value, list):
@@ -196,31 +212,37 @@ def other(value: Any) -> Any:
         return value + timedelta(days=1)
     if isinstance(value, int):
         return value + 1
-    return CHOICES.get(value, f"{value}x" if value else "1.2.3")
+    return ALTERNATIVE_VALUES.get(value, f"{value}x" if value else "1.2.3")
 
 
-def test_no_fact_is_without_effect(views: dict[tuple[str, str], View]) -> None:
-    """Each fact, changed, changes some script of some target; what none depends on has no place in the files."""
-    left = {f"{section}.{key}" for section, keys in SHAPE.items() for key in keys} - CHECKED
-    for name in NAMES:
+def test_every_fact_affects_a_script(views: dict[tuple[str, str], View]) -> None:
+    """Changing any fact must change a script of some target. An unused fact does not belong in the target files."""
+    left = {f"{section}.{key}" for section, keys in SHAPE.items() for key in keys} - FACTS_WITHOUT_SCRIPT_EFFECT
+    for name in TARGET_NAMES:
         view = views["rich", name]
-        right = [script.text for script in scripts(view)]
+        right = [script.text for script in render_target_scripts(view)]
         for fact in sorted(left):
             section, key = fact.split(".")
             data = targets.load_builtin_target(name).data
             value = data[section][key]
             # corosync is 2 or 3.
-            changed = {**data, section: {**data[section], key: 5 - value if key == "corosync" else other(value)}}
+            changed = {
+                **data,
+                section: {**data[section], key: 5 - value if key == "corosync" else make_different_value(value)},
+            }
             if [
-                script.text for script in scripts(view, Target(name, targets.load_builtin_target(name).title, changed))
+                script.text
+                for script in render_target_scripts(
+                    view, Target(name, targets.load_builtin_target(name).title, changed)
+                )
             ] != right:
                 left.discard(fact)
     assert left == set()
 
 
-# ------------------------------------------------------------ further ones
+# ------------------------------------------------------------ custom targets
 
-INVENTED = {
+FUTURE_TARGETS = {
     "alt-p12": (
         "alt-p11",
         {
@@ -250,23 +272,25 @@ INVENTED = {
 
 @pytest.mark.ci("alt-p12")
 @pytest.mark.slow
-@pytest.mark.parametrize("name", INVENTED)
-def test_a_new_target_is_one_new_file(name: str, tmp_path: Path) -> None:
-    """As docs/targets.md has it: a neighbour's file with other facts, a description, and the command."""
-    neighbour, changes, shown, gone = INVENTED[name]
+@pytest.mark.parametrize("name", FUTURE_TARGETS)
+def test_a_new_target_needs_only_one_new_file(name: str, tmp_path: Path) -> None:
+    """Follows docs/targets.md: copy a similar target's file, change its facts, write a description and run pvegen."""
+    neighbour, changes, shown, gone = FUTURE_TARGETS[name]
     text = targets.get_builtin_targets().read_text(neighbour)
     for old, new in changes.items():
         assert text.count(old) == 1, old
         text = text.replace(old, new)
     (tmp_path / "mine").mkdir()
     (tmp_path / "mine" / f"{name}.toml").write_text(text, "utf-8")
-    (tmp_path / "cluster.toml").write_text(text_for("rich", neighbour).replace(f'"{neighbour}"', f'"{name}"'), "utf-8")
+    (tmp_path / "cluster.toml").write_text(
+        describe_for_target("rich", neighbour).replace(f'"{neighbour}"', f'"{name}"'), "utf-8"
+    )
 
     without = workstation.pvegen("build", cwd=tmp_path)
     assert without.returncode == 1 and f'error PVE502: Unknown target "{name}"' in without.stderr
     assert workstation.pvegen("check", "--targets", "mine", cwd=tmp_path).returncode == 0
-    told = workstation.pvegen("targets", "diff", neighbour, name, "--targets", "mine", cwd=tmp_path)
-    assert f"\n{len(changes) - 1} of " in told.stdout, told.stdout
+    difference = workstation.pvegen("targets", "diff", neighbour, name, "--targets", "mine", cwd=tmp_path)
+    assert f"\n{len(changes) - 1} of " in difference.stdout, difference.stdout
     built = workstation.pvegen("build", "--targets", "mine", cwd=tmp_path)
     # The rich cluster has an address in a VLAN of a bridge's port, on purpose.
     assert built.returncode == 0 and set(re.findall(r"PVE\d+", built.stderr)) <= {"PVE927"}, built.stderr
@@ -279,8 +303,8 @@ def test_a_new_target_is_one_new_file(name: str, tmp_path: Path) -> None:
     assert again.returncode == 0 and name in again.stdout
 
 
-def test_a_target_that_changes_is_built_anew(tmp_path: Path) -> None:
-    """Nothing of what is kept from the last build stands in for it."""
+def test_a_changed_target_file_is_rebuilt(tmp_path: Path) -> None:
+    """No cached result of the previous build is used instead."""
     (tmp_path / "cluster.toml").write_text(workstation.small(target="pve-10"), "utf-8")
     (tmp_path / "mine").mkdir()
     text = targets.get_builtin_targets().read_text("pve-9")

@@ -1,4 +1,7 @@
-"""What the firewall lets in beside people: all that the described cluster needs of its nodes (enable_host_firewall of PVE::Firewall)."""
+"""Tests the firewall rules that the described cluster needs besides management access.
+
+See enable_host_firewall in PVE::Firewall.
+"""
 
 from __future__ import annotations
 
@@ -28,6 +31,6 @@ EVPN = '[[sdn.controller]]\ncontroller = "evpn"\ntype = "evpn"\nasn = 65000\npee
         ('[[sdn.zone]]\nzone = "one"\ntype = "simple"\ndhcp = "dnsmasq"\n', ["-p udp -dport 67"]),
     ],
 )
-def test_described_networks_open_what_they_need(tmp_path: Path, tables: str, wanted: list[str]) -> None:
+def test_sdn_zones_open_the_ports_that_they_need(tmp_path: Path, tables: str, wanted: list[str]) -> None:
     view = workstation.view_of(workstation.small(target="pve-9") + FIREWALL + tables, tmp_path)
     assert plan_firewall_step(view)["lines"] == [f"IN ACCEPT {rule}" for rule in wanted]

@@ -13,47 +13,47 @@ from pvegen import __version__
 from pvegen.build import build_clusters
 from pvegen.output.parts import REVIEW_NAMES
 
-RENEW = "dist/ is not what the examples compile to now; read what changed, and renew it with:  pvegen build examples/mypve.toml examples/office.toml"
+RENEW_HINT = "dist/ is not what the examples compile to now; read what changed, and renew it with:  pvegen build examples/mypve.toml examples/office.toml"
 
-# Warnings that are an example's point: the wiki's own two nodes, without a domain.
-POINT = {"mypve": ["PVE903", "PVE901"]}
+# These warnings are intentional: the example reproduces the wiki's two nodes, which have no domain.
+EXPECTED_WARNINGS = {"mypve": ["PVE903", "PVE901"]}
 
 
-def _cluster(path: Path) -> str:
+def _read_cluster_name(path: Path) -> str:
     return str(tomllib.loads(path.read_text("utf-8"))["cluster"]["name"])
 
 
 @pytest.mark.parametrize("path", workstation.EXAMPLES, ids=lambda path: path.stem)
-def test_an_example_has_no_mistakes_but_those_that_are_its_point(path: Path) -> None:
+def test_an_example_has_only_its_expected_warnings(path: Path) -> None:
     from pvegen.describe import load as description
 
     loaded = description.load_description(path)
     assert loaded.view is not None
-    assert [mistake.code for mistake in loaded.mistakes] == POINT.get(path.stem, [])
+    assert [diagnostic.code for diagnostic in loaded.mistakes] == EXPECTED_WARNINGS.get(path.stem, [])
 
 
 @pytest.mark.parametrize("path", workstation.EXAMPLES, ids=lambda path: path.stem)
-def test_an_example_explains_itself(path: Path) -> None:
+def test_an_example_has_comments_and_its_build_command(path: Path) -> None:
     text = path.read_text("utf-8")
     assert text.startswith("# ") and f"pvegen build examples/{path.name}" in text
     assert sum("#" in line for line in text.splitlines()) >= 10
 
 
-def test_dist_is_what_the_examples_compile_to(capsys: pytest.CaptureFixture[str]) -> None:
+def test_dist_matches_a_fresh_build_of_the_examples(capsys: pytest.CaptureFixture[str]) -> None:
     views = [workstation.view(path) for path in workstation.COMMITTED_EXAMPLES]
     status = build_clusters(views, workstation.DIST, check=True, lint=False, snippets=None)
-    assert status == 0, f"{RENEW}\n\n{capsys.readouterr().out[:5000]}"
+    assert status == 0, f"{RENEW_HINT}\n\n{capsys.readouterr().out[:5000]}"
 
 
 def test_every_folder_in_dist_has_an_example() -> None:
     assert sorted(path.name for path in workstation.DIST.iterdir()) == sorted(
-        map(_cluster, workstation.COMMITTED_EXAMPLES)
-    ), RENEW
+        map(_read_cluster_name, workstation.COMMITTED_EXAMPLES)
+    ), RENEW_HINT
 
 
 @pytest.mark.parametrize("path", workstation.EXAMPLES, ids=lambda path: path.stem)
-def test_the_sums_and_the_manifest_say_what_is_there(path: Path) -> None:
-    folder = workstation.build_examples() / _cluster(path)
+def test_the_checksums_and_the_manifest_match_the_built_files(path: Path) -> None:
+    folder = workstation.build_examples() / _read_cluster_name(path)
     made = [file for file in folder.iterdir() if file.name not in ("SHA256SUMS", "manifest.toml", *REVIEW_NAMES)]
     files = {file.name: hashlib.sha256(file.read_bytes()).hexdigest() for file in made}
     assert (folder / "SHA256SUMS").read_text() == "".join(f"{files[name]}  {name}\n" for name in sorted(files))

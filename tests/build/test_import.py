@@ -1,4 +1,4 @@
-"""`pvegen import` on the desk: facts of nodes that were never there come to the description that they were made of."""
+"""Tests `pvegen import` without nodes: facts generated from a description must import as an equivalent one."""
 
 from __future__ import annotations
 
@@ -26,8 +26,8 @@ from pvegen.targets import get_builtin_targets, load_builtin_target
 PVE = {"alt-p8": ("4.4-1", "ALT Linux Server V 8.0 (p8)"), "alt-p11": ("8.4.1", "ALT Virtualization 11.0 (p11)")}
 
 
-def facts_of(view: View, node: NodeView) -> str:
-    """What the probe prints on a node that is as described."""
+def format_probe_output(view: View, node: NodeView) -> str:
+    """Returns what the probe prints on a node that is as described."""
     cluster = view.description.cluster
     version, release = PVE[cluster.target]
     lines = [
@@ -40,18 +40,18 @@ def facts_of(view: View, node: NodeView) -> str:
     lines += [f"pve {version}", f"timezone {cluster.timezone}", f"domain {cluster.domain}"]
     above = {lower: one for one in node.interfaces for lower in one.lowers if one.kind in ("bridge", "bond")}
     for one in sorted(node.interfaces, key=lambda one: one.name):
-        lines += [f"link {one.name} {fact}" for fact in _link(one, above.get(one.name))]
-        found = [_address(node, one), one.address6, *one.addresses]
+        lines += [f"link {one.name} {fact}" for fact in _list_link_facts(one, above.get(one.name))]
+        found = [_format_address(node, one), one.address6, *one.addresses]
         lines += [f"address {one.name} {address} static" for address in found if address]
-        for way in one.ways:
-            to = str(way.to).removesuffix("/32").removesuffix("/128")
-            lines.append(f"route {to} {way.via or '-'} {one.name} {way.metric or (1024 if ':' in to else 0)}")
+        for route in one.ways:
+            to = str(route.to).removesuffix("/32").removesuffix("/128")
+            lines.append(f"route {to} {route.via or '-'} {one.name} {route.metric or (1024 if ':' in to else 0)}")
     lines += [f"route default {via} {node.main.name} 0" for via in (node.main.gateway, node.main.gateway6) if via]
     own = "net-" if load_builtin_target(cluster.target).network["manager"] == "etcnet" else ""
     for one in node.interfaces:
         lines.append(f"configured {one.name} method {'dhcp' if one.keep else 'static'}")
         lines += [f"configured {one.name} {own}has {address}" for address in one.all_addresses]
-        lines += [f"configured {one.name} {own}way {way.to}@{way.via or '-'}" for way in one.ways]
+        lines += [f"configured {one.name} {own}way {route.to}@{route.via or '-'}" for route in one.ways]
         lines += [f"configured {one.name} {own}way default@{via}" for via in (one.gateway, one.gateway6) if via]
         lines += [f"configured {one.name} mtu {one.mtu}"] if one.mtu else []
         lines += [f"configured {one.name} below {' '.join(one.lowers)}"] if one.kind in ("bond", "bridge") else []
@@ -59,18 +59,18 @@ def facts_of(view: View, node: NodeView) -> str:
         lines += [f"configured {one.name} bridge-vids {one.vlans}"] if one.vlan_aware else []
     stated = format_resolv_conf(view)
     lines += [f"configured {node.main.name} dns-{line.replace('nameserver ', 'nameservers ')}" for line in stated]
-    lines.append(f"known-as {_address(node, node.main).partition('/')[0]}")
+    lines.append(f"known-as {_format_address(node, node.main).partition('/')[0]}")
     if cluster.names == "hosts":
         lines += [f"host {other.host_address} {other.fqdn} {other.name}" for other in view.nodes]
     lines += [f"time-server {server}" for server in view.description.time.servers]
     if view.description.ssh.trust == "keys":
         keys = [node.node.ssh_user_key, *node.node.ssh_host_keys]
         lines += ["trust keys", f"user-key {keys[0]}", *(f"host-key {key}" for key in keys[1:])]
-    return "\n".join([*lines, *(f"corosync {line}" for line in _corosync(view)), "end", ""])
+    return "\n".join([*lines, *(f"corosync {line}" for line in _format_corosync_conf(view)), "end", ""])
 
 
-def only_runs(node: NodeView) -> list[str]:
-    """What programs and people have made on a node until its next boot."""
+def list_transient_facts(node: NodeView) -> list[str]:
+    """Returns facts about network state that programs or users have created, and that is lost at the next boot."""
     lines = ["link docker0 kind bridge", "link docker0 mtu 1500", "address docker0 172.17.0.1/16 static"]
     lines += [
         "link wan.9 kind vlan",
@@ -82,11 +82,11 @@ def only_runs(node: NodeView) -> list[str]:
     return [*lines, "route 10.78.0.0/16 172.17.0.9 docker0 0", f"route 10.79.0.0/16 - {node.main.name} 0"]
 
 
-def _address(node: NodeView, one: Interface) -> str:
+def _format_address(node: NodeView, one: Interface) -> str:
     return f"{node.host_address or f'10.0.{100 + node.index}.1'}/16" if one.keep else str(one.address or "")
 
 
-def _link(one: Interface, above: Interface | None) -> list[str]:
+def _list_link_facts(one: Interface, above: Interface | None) -> list[str]:
     facts = [f"kind {one.kind}", f"mtu {one.mtu or 1500}"]
     facts += [f"master {above.name}"] if above else []
     if one.kind == "bridge":
@@ -101,7 +101,7 @@ def _link(one: Interface, above: Interface | None) -> list[str]:
     return facts
 
 
-def _corosync(view: View) -> list[str]:
+def _format_corosync_conf(view: View) -> list[str]:
     if not view.is_cluster:
         return []
     lines = ["nodelist {"]
@@ -111,18 +111,18 @@ def _corosync(view: View) -> list[str]:
         lines += [*(f"ring{ring}_addr: {address}" for ring, address in rings.items()), "}"]
     lines += ["}", "totem {", f"cluster_name: {view.description.cluster.name}"]
     for link in view.nodes[0].links:
-        said = [f"knet_link_priority: {link.priority}"] if link.priority is not None else []
-        lines += ["interface {", f"linknumber: {link.number}", *said, "}"]
+        options = [f"knet_link_priority: {link.priority}"] if link.priority is not None else []
+        lines += ["interface {", f"linknumber: {link.number}", *options, "}"]
     return [*lines, "}"]
 
 
-def imported(texts: list[str]) -> str:
+def import_description(texts: list[str]) -> str:
     found = [parse_facts(f"{number}.facts", text.encode()) for number, text in enumerate(texts)]
     return commented_toml.dump_commented_toml(*import_cluster(found, get_builtin_targets()))
 
 
-def said(view: View) -> list[dict[str, Any]]:
-    """What a cluster's scripts are to bring about, as far as running nodes can tell."""
+def summarize_desired_state(view: View) -> list[dict[str, Any]]:
+    """Returns the state that a cluster's scripts configure, as far as it is visible on running nodes."""
     system = load_builtin_target(view.description.cluster.target)
     found = []
     for node in view.nodes:
@@ -133,8 +133,8 @@ def said(view: View) -> list[dict[str, Any]]:
             if is_etcnet
             else render_interfaces_file(view, node)
         )
-        # Whether something is stated, or what a new file gets, is the same on a node that has it. So it is with options of
-        # a bond, of which those that are stated have a line of their own.
+        # A running node does not show whether a value was specified or is the default for a new file. The same holds for
+        # bond options, where each specified option has its own line.
         files = [line.replace("?", ":", 1).partition(" # ")[0] for line in files if ":BONDOPTIONS=" not in line]
         links = [(link.number, str(link.address), link.priority) for link in node.links]
         hosts = node.host_address if view.description.cluster.names == "hosts" else None
@@ -144,8 +144,10 @@ def said(view: View) -> list[dict[str, Any]]:
 
 
 @st.composite
-def wired(draw: st.DrawFn) -> dict[str, Any]:
-    """A description with what few have: addresses on a NIC or a VLAN, several ports, routes, guests behind the node."""
+def draw_unusual_network(draw: st.DrawFn) -> dict[str, Any]:
+    """Generates a description with rare settings: addresses on a NIC or VLAN, several ports, routes, and NAT or
+    routed guests.
+    """
     data = draw(descriptions())
     on_nic, vlan = draw(st.booleans()), draw(st.booleans())
     network = data["network"]
@@ -179,18 +181,18 @@ def wired(draw: st.DrawFn) -> dict[str, Any]:
 
 
 @examples(40, 300)
-@given(data=st.one_of(descriptions(), wired()), has_more=st.booleans())
-def test_what_is_imported_builds_what_is_there(
+@given(data=st.one_of(descriptions(), draw_unusual_network()), has_more=st.booleans())
+def test_an_imported_description_builds_the_same_configuration(
     data: dict[str, Any], has_more: bool, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     folder = tmp_path_factory.getbasetemp()
     view = workstation.view_of(tomli_w.dumps(data), folder)
-    texts = [facts_of(view, node) for node in view.nodes]
+    texts = [format_probe_output(view, node) for node in view.nodes]
     if has_more:
         texts = [
-            text.replace("\nend\n", "\n".join(["", *only_runs(node), "end", ""]))
+            text.replace("\nend\n", "\n".join(["", *list_transient_facts(node), "end", ""]))
             for text, node in zip(texts, view.nodes, strict=True)
         ]
     random.Random(len(texts[0])).shuffle(texts)
-    text = imported(texts)
-    assert said(workstation.view_of(text, folder)) == said(view), text
+    text = import_description(texts)
+    assert summarize_desired_state(workstation.view_of(text, folder)) == summarize_desired_state(view), text

@@ -1,4 +1,4 @@
-"""ShellCheck on whole node scripts, where a missing chapter can leave a variable unused or unassigned."""
+"""Runs ShellCheck on complete node scripts, where a missing chapter can leave a variable unused or unassigned."""
 
 from __future__ import annotations
 
@@ -62,15 +62,15 @@ def check_scripts(scripts: Iterable[RenderedScript]) -> list[str]:
 
 
 @pytest.mark.ci
-def test_the_script_of_a_node_that_only_joins(tmp_path: Path) -> None:
+def test_the_script_of_a_node_that_only_joins_passes_shellcheck(tmp_path: Path) -> None:
     assert check_scripts(workstation.rendered(workstation.view_of(ROLES["chain-alt-p8"], tmp_path))[2:]) == []
 
 
 @pytest.mark.parametrize("roles", ROLES)
-def test_scripts_of_every_role(roles: str, tmp_path: Path) -> None:
+def test_scripts_of_every_role_pass_shellcheck(roles: str, tmp_path: Path) -> None:
     assert check_scripts(workstation.rendered(workstation.view_of(ROLES[roles], tmp_path))) == []
 
 
 @pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)
-def test_scripts_of_the_examples(path: Path) -> None:
+def test_scripts_of_the_examples_pass_shellcheck(path: Path) -> None:
     assert check_scripts(workstation.rendered(workstation.view(path))) == []

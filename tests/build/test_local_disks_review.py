@@ -1,4 +1,4 @@
-"""What the workstation does with local disks: errors, the script's contents, `show`, `diff`, the runbook and `import`."""
+"""Tests local disks on the workstation: errors, the script's contents, `show`, `diff`, the runbook and `import`."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from typing import Any
 import pytest
 from helpers import workstation
 from helpers.awk_support import AWKS, run_awk
-from helpers.diff_support import compared
-from helpers.runbook_support import made, markdown, section
+from helpers.diff_support import compare_views
+from helpers.runbook_support import build_runbook, extract_section, get_markdown
 from scripts.disks_support import format_pool_table, get_disk_path
 from scripts.support import build
 
@@ -42,7 +42,7 @@ def list_codes(text: str) -> list[str]:
     ("level", "valid"),
     [("single", {1}), ("mirror", {2, 3, 4, 5, 6}), ("raid10", {4, 6}), ("raidz", {3, 4, 5, 6}), ("raidz3", {5, 6})],
 )
-def test_each_raid_level_takes_the_numbers_of_disks_that_the_api_takes(level: str, valid: set[int]) -> None:
+def test_each_raid_level_accepts_the_same_disk_counts_as_the_api(level: str, valid: set[int]) -> None:
     for count in range(1, 7):
         codes = list_codes(describe(format_pool_table("zfs", "tank", "abcdef"[:count], raidlevel=level)))
         assert codes == ([] if count in valid else ["PVE867"]), count
@@ -71,7 +71,7 @@ def test_each_raid_level_takes_the_numbers_of_disks_that_the_api_takes(level: st
     ],
     ids=lambda value: "-".join(value) or "valid" if isinstance(value, list) else "",
 )
-def test_errors_at_build_time(text: str, codes: list[str]) -> None:
+def test_invalid_disk_settings_are_reported_at_build_time(text: str, codes: list[str]) -> None:
     assert list_codes(text) == codes
 
 
@@ -87,7 +87,7 @@ def test_errors_at_build_time(text: str, codes: list[str]) -> None:
         ("sda", "ata-sda", False),
     ],
 )
-def test_a_disk_of_the_installer_is_refused(selector: str, disk: str, is_same: bool) -> None:
+def test_a_pool_on_the_installation_disk_is_refused(selector: str, disk: str, is_same: bool) -> None:
     pool = f'[[node.lvmthin]]\nname = "thin"\ndevice = "/dev/disk/by-id/{disk}"\n'
     assert ("PVE869" in list_codes(describe(pool, more=f'[install]\ndisks = ["{selector}"]\n'))) == is_same
 
@@ -144,7 +144,7 @@ def test_show_has_the_pools(tmp_path: Path) -> None:
     ids=lambda value: value if re.fullmatch(r"\w+", value) else "",
 )
 def test_diff_gives_each_change_its_risk(tmp_path: Path, old: str, new: str, risk: str) -> None:
-    comparison = compared(*(workstation.view_of(describe(second=tables), tmp_path) for tables in (old, new)))
+    comparison = compare_views(*(workstation.view_of(describe(second=tables), tmp_path) for tables in (old, new)))
     (change,) = comparison.changes
     assert [(effect.risk, effect.nodes) for effect in change.effects] == [(risk, ["pve2"])]
     assert comparison.run == ([] if risk == "left" else ["pve2"])
@@ -153,18 +153,18 @@ def test_diff_gives_each_change_its_risk(tmp_path: Path, old: str, new: str, ris
 def test_diff_says_that_the_disks_of_a_new_node_are_formatted(tmp_path: Path) -> None:
     node = '[[node]]\nname = "pve3"\naddress = "10.0.0.3/24"\n'
     views = (workstation.view_of(describe(more=more), tmp_path) for more in ("", node + TANK))
-    (change,) = compared(*views).changes
+    (change,) = compare_views(*views).changes
     assert ("formats", ["pve3"]) in [(effect.risk, effect.nodes) for effect in change.effects]
 
 
 def test_the_runbook_lists_each_disk_as_irreversible(tmp_path: Path) -> None:
-    text = markdown(made(workstation.view_of(describe(TANK, THIN), tmp_path)))
-    heading, _, *rows = (line for line in section(text, "Local disks").splitlines() if line.startswith("|"))
+    text = get_markdown(build_runbook(workstation.view_of(describe(TANK, THIN), tmp_path)))
+    heading, _, *rows = (line for line in extract_section(text, "Local disks").splitlines() if line.startswith("|"))
     assert "irreversible" in heading
     for row, (node, serial) in zip(rows, [("pve1", "a"), ("pve1", "b"), ("pve2", "c")], strict=True):
         assert node in row and f"`{get_disk_path(serial)}`" in row
     assert f"irreversibly formats `{get_disk_path('c')}` for `thin`." in text
-    assert "Local disks" not in markdown(made(workstation.view_of(describe(ARC), tmp_path)))
+    assert "Local disks" not in get_markdown(build_runbook(workstation.view_of(describe(ARC), tmp_path)))
 
 
 @pytest.mark.parametrize("awk", AWKS)
@@ -205,6 +205,6 @@ def test_import_adds_no_storage_that_the_node_does_not_have() -> None:
     ],
     ids=["stripe", "draid", "three-way-mirrors", "damaged-facts", "other-name", "two-disks"],
 )
-def test_import_names_pools_that_the_api_cannot_create(lines: tuple[str, ...]) -> None:
+def test_import_reports_pools_that_the_api_cannot_create(lines: tuple[str, ...]) -> None:
     node, (note,) = import_lines(*lines)
     assert node == {} and "tank" in note

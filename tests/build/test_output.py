@@ -1,4 +1,4 @@
-"""Built folders on disk: whole or not at all, whatever stands in the way or goes wrong."""
+"""Tests that output folders are written completely or not at all, despite foreign files and failures."""
 
 from __future__ import annotations
 
@@ -26,45 +26,45 @@ from pvegen.output.manifest import MANIFEST, SUMS
 from pvegen.output.parts import REVIEW_NAMES
 
 
-def _folder(name: str, *files: str, text: str = "new") -> Folder:
+def _make_folder(name: str, *files: str, text: str = "new") -> Folder:
     manifest = "".join(f'[[script]]\nfile = "{file}"\n' for file in files)
     content = {file: f"{text} {file}\n".encode() for file in files}
     return Folder(name, content | {SUMS: text.encode(), MANIFEST: manifest.encode()})
 
 
-OLD = [_folder("one", "a.sh", "b.sh", text="old"), _folder("two", "c.sh", text="old")]
-NEW = [_folder("one", "a.sh", "b.sh"), _folder("two", "c.sh")]
+OLD = [_make_folder("one", "a.sh", "b.sh", text="old"), _make_folder("two", "c.sh", text="old")]
+NEW = [_make_folder("one", "a.sh", "b.sh"), _make_folder("two", "c.sh")]
 
 
-def _is(place: Path, folders: list[Folder]) -> bool:
+def _contains_exactly(place: Path, folders: list[Folder]) -> bool:
     wanted = {f"{folder.name}/{name}": content for folder in folders for name, content in folder.files.items()}
     return workstation.tree(place) == wanted and not [p for p in place.iterdir() if p.name.startswith(".")]
 
 
 @pytest.fixture
 def dist(tmp_path: Path) -> Path:
-    """A folder that holds OLD."""
+    """Returns an output folder that contains the OLD build."""
     output.write_folders(tmp_path / "dist", OLD)
     return tmp_path / "dist"
 
 
-def test_folders_are_made_where_there_were_none(tmp_path: Path) -> None:
+def test_missing_output_folders_are_created(tmp_path: Path) -> None:
     output.write_folders(tmp_path / "a" / "b", NEW)
-    assert _is(tmp_path / "a" / "b", NEW)
+    assert _contains_exactly(tmp_path / "a" / "b", NEW)
 
 
 def test_old_folders_are_replaced(dist: Path) -> None:
     output.write_folders(dist, NEW)
-    assert _is(dist, NEW)
+    assert _contains_exactly(dist, NEW)
 
 
-def test_so_they_are_where_names_cannot_be_exchanged(dist: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_old_folders_are_replaced_without_atomic_exchange(dist: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(output, "_swap_atomically", lambda one, other: False)
     output.write_folders(dist, NEW)
-    assert _is(dist, NEW)
+    assert _contains_exactly(dist, NEW)
 
 
-def test_what_is_the_same_is_not_touched(dist: Path) -> None:
+def test_an_unchanged_folder_is_not_rewritten(dist: Path) -> None:
     before = {path: path.stat() for path in dist.rglob("*")}
     output.write_folders(dist, [OLD[0], NEW[1]])
     after = {path: path.stat() for path in dist.rglob("*")}
@@ -77,27 +77,27 @@ def test_what_is_the_same_is_not_touched(dist: Path) -> None:
     assert {p.relative_to(dist).parts[0] for p in after if after[p].st_ino != before[p].st_ino} == {"two"}
 
 
-def test_a_node_that_left_the_description_leaves_the_folder(dist: Path) -> None:
-    smaller = _folder("one", "a.sh")
+def test_the_script_of_a_removed_node_is_deleted(dist: Path) -> None:
+    smaller = _make_folder("one", "a.sh")
     assert output.find_files_not_from_build(dist, [smaller]) == []
     output.write_folders(dist, [smaller])
     assert sorted(os.listdir(dist / "one")) == ["SHA256SUMS", "a.sh", "manifest.toml"]
 
 
-def test_a_script_that_was_changed_by_hand_is_built_anew(dist: Path) -> None:
+def test_a_manually_edited_script_is_rebuilt(dist: Path) -> None:
     (dist / "one" / "a.sh").write_text("edited")
     assert output.find_files_not_from_build(dist, OLD) == []
     output.write_folders(dist, OLD)
-    assert _is(dist, OLD)
+    assert _contains_exactly(dist, OLD)
 
 
-def test_other_clusters_stay(dist: Path) -> None:
+def test_folders_of_other_clusters_are_left_unchanged(dist: Path) -> None:
     assert output.find_files_not_from_build(dist, [NEW[0]]) == []
     output.write_folders(dist, [NEW[0]])
-    assert _is(dist, [NEW[0], OLD[1]])
+    assert _contains_exactly(dist, [NEW[0], OLD[1]])
 
 
-def test_files_can_be_read_by_whoever_the_umask_lets(tmp_path: Path) -> None:
+def test_file_permissions_follow_the_umask(tmp_path: Path) -> None:
     old = os.umask(0o022)
     try:
         output.write_folders(tmp_path / "dist", NEW)
@@ -107,7 +107,7 @@ def test_files_can_be_read_by_whoever_the_umask_lets(tmp_path: Path) -> None:
     assert modes == {0o755, 0o644}
 
 
-# What stands in the way.
+# Foreign files.
 
 
 @pytest.mark.parametrize(
@@ -130,14 +130,14 @@ def test_files_can_be_read_by_whoever_the_umask_lets(tmp_path: Path) -> None:
         "other capitals", "broken manifest", "hidden file", "what a killed build left",
     ],
 )  # fmt: skip
-def test_what_no_build_made_is_a_stray(dist: Path, make: object, found: str | None) -> None:
+def test_files_that_no_build_created_are_detected(dist: Path, make: object, found: str | None) -> None:
     make(dist)  # type: ignore[operator]
     assert output.find_files_not_from_build(dist, NEW) == (
         [str(dist / found) + "/" * found.endswith("/")] if found else []
     )
 
 
-def test_a_stray_stops_a_build_and_a_check(tmp_path: Path) -> None:
+def test_a_foreign_file_stops_a_build_and_a_check(tmp_path: Path) -> None:
     (tmp_path / "cluster.toml").write_text(workstation.small())
     assert workstation.pvegen("build", "--no-lint", cwd=tmp_path).returncode == 0
     (tmp_path / "dist" / "small" / "notes.txt").write_text("mine")
@@ -149,7 +149,7 @@ def test_a_stray_stops_a_build_and_a_check(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("where", ["dist", "dist/small", "."], ids=["output", "cluster", "above"])
-def test_a_file_in_the_way_is_one_clear_message(tmp_path: Path, where: str) -> None:
+def test_a_file_in_place_of_an_output_folder_is_reported_and_kept(tmp_path: Path, where: str) -> None:
     (tmp_path / "cluster.toml").write_text(workstation.small())
     place = "dist"
     if where == ".":
@@ -164,18 +164,18 @@ def test_a_file_in_the_way_is_one_clear_message(tmp_path: Path, where: str) -> N
     assert workstation.tree(tmp_path) == before
 
 
-def test_an_unwritable_folder_is_one_clear_message(tmp_path: Path) -> None:
+def test_an_unwritable_output_folder_is_reported(tmp_path: Path) -> None:
     (tmp_path / "cluster.toml").write_text(workstation.small())
     done = workstation.pvegen("build", "--no-lint", "-o", "/proc/nowhere/dist", cwd=tmp_path)
     assert done.returncode == EXIT_FAILURE
     assert "cannot write /proc/nowhere/dist" in done.stderr and "Nothing was changed" in done.stderr
 
 
-# What goes wrong.
+# Write failures.
 
 
-class _Fails:
-    """A function that raises from its nth call on."""
+class _FailingFunction:
+    """Wraps a function and raises "No space left on device" at its nth call."""
 
     def __init__(self, function: object, nth: int) -> None:
         self.function, self.left = function, nth
@@ -189,44 +189,42 @@ class _Fails:
 
 @pytest.mark.parametrize("nth", range(1, 4))
 @pytest.mark.parametrize("swap", [True, False], ids=["exchange", "two renames"])
-def test_a_rename_that_fails_leaves_all_as_it_was(
+def test_a_failed_rename_leaves_the_old_build_intact(
     dist: Path, monkeypatch: pytest.MonkeyPatch, nth: int, swap: bool
 ) -> None:
     if swap:
-        monkeypatch.setattr(output, "_swap_atomically", _Fails(output._swap_atomically, min(nth, 2)))
+        monkeypatch.setattr(output, "_swap_atomically", _FailingFunction(output._swap_atomically, min(nth, 2)))
     else:
         monkeypatch.setattr(output, "_swap_atomically", lambda one, other: False)
-        monkeypatch.setattr(os, "rename", _Fails(os.rename, nth))
+        monkeypatch.setattr(os, "rename", _FailingFunction(os.rename, nth))
     with pytest.raises(UserError, match="No space left"):
         output.write_folders(dist, NEW)
-    assert _is(dist, OLD)
+    assert _contains_exactly(dist, OLD)
 
 
 @pytest.mark.parametrize("nth", range(1, 8))
-def test_a_file_that_cannot_be_written_leaves_all_as_it_was(
-    dist: Path, monkeypatch: pytest.MonkeyPatch, nth: int
-) -> None:
-    monkeypatch.setattr(Path, "open", _method(nth))
+def test_a_failed_write_leaves_the_old_build_intact(dist: Path, monkeypatch: pytest.MonkeyPatch, nth: int) -> None:
+    monkeypatch.setattr(Path, "open", _make_failing_open(nth))
     with pytest.raises(UserError, match="No space left"):
         output.write_folders(dist, NEW)
-    assert _is(dist, OLD)
+    assert _contains_exactly(dist, OLD)
 
 
-def _method(nth: int) -> object:
-    """Path.open that fails at the n-th new file."""
+def _make_failing_open(nth: int) -> object:
+    """Returns a replacement for Path.open that fails at the nth new file."""
     opened = Path.open
-    fails = _Fails(opened, nth)
+    fails = _FailingFunction(opened, nth)
     return lambda self, mode="r", *rest, **named: (fails if mode == "xb" else opened)(self, mode, *rest, **named)
 
 
-def test_folders_made_for_nothing_are_removed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(Path, "open", _method(2))
+def test_a_failed_build_removes_the_folders_that_it_created(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(Path, "open", _make_failing_open(2))
     with pytest.raises(UserError):
         output.write_folders(tmp_path / "a" / "b", NEW)
     assert list(tmp_path.iterdir()) == []
 
 
-def test_an_interrupted_build_leaves_all_as_it_was(dist: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_interrupted_build_leaves_the_old_build_intact(dist: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     def interrupt(*_: object) -> bool:
         if _is_new(dist / "one"):
             raise KeyboardInterrupt
@@ -236,7 +234,7 @@ def test_an_interrupted_build_leaves_all_as_it_was(dist: Path, monkeypatch: pyte
     monkeypatch.setattr(output, "_swap_atomically", interrupt)
     with pytest.raises(KeyboardInterrupt):
         output.write_folders(dist, NEW)
-    assert _is(dist, OLD)
+    assert _contains_exactly(dist, OLD)
 
 
 def _is_new(place: Path) -> bool:
@@ -245,7 +243,7 @@ def _is_new(place: Path) -> bool:
 
 @pytest.fixture
 def small_disk(tmp_path: Path) -> Iterator[Path]:
-    """A disk of 128 KiB, too small for two builds."""
+    """Mounts a 128 KiB file system, which is too small for two builds."""
     place = tmp_path / "disk"
     place.mkdir()
     subprocess.run(["mount", "-t", "tmpfs", "-o", "size=128k", "small", str(place)], check=True)
@@ -255,17 +253,17 @@ def small_disk(tmp_path: Path) -> Iterator[Path]:
 
 @pytest.mark.ci
 @pytest.mark.needs("root")
-def test_a_full_disk_leaves_all_as_it_was(small_disk: Path) -> None:
+def test_a_full_disk_leaves_the_old_build_intact(small_disk: Path) -> None:
     fits = [Folder("one", {"a.sh": b"x" * 70_000, MANIFEST: b"", SUMS: b""})]
     output.write_folders(small_disk, fits)
     with pytest.raises(UserError, match="No space left"):
         output.write_folders(small_disk, [fits[0]._replace(files=fits[0].files | {"a.sh": b"y" * 70_000})])
-    assert _is(small_disk, fits)
+    assert _contains_exactly(small_disk, fits)
 
 
 @pytest.mark.ci
 @pytest.mark.needs("root")
-def test_a_read_only_disk_is_enough_where_nothing_changes(small_disk: Path) -> None:
+def test_an_unchanged_build_succeeds_on_a_read_only_disk(small_disk: Path) -> None:
     folders = [Folder("one", {"a.sh": b"x", MANIFEST: b"", SUMS: b""})]
     output.write_folders(small_disk, folders)
     subprocess.run(["mount", "-o", "remount,ro", str(small_disk)], check=True)
@@ -275,22 +273,22 @@ def test_a_read_only_disk_is_enough_where_nothing_changes(small_disk: Path) -> N
         output.write_folders(small_disk, NEW)
 
 
-# A build that is killed, and builds at the same time.
+# Killed builds and concurrent builds.
 
 
-def _killed(dist: Path, nth: int, swap: bool) -> int:
-    """Writes NEW in a process of its own that is killed right before or after its nth change; how that has ended."""
+def _run_killed_build(dist: Path, nth: int, swap: bool) -> int:
+    """Writes NEW in a child process that is killed just before or after its nth change. Returns the exit status."""
     child = os.fork()
     if child == 0:
         try:
-            _write_until(dist, nth, swap)
+            _write_until_killed(dist, nth, swap)
             os._exit(0)
         finally:
             os._exit(1)
     return os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
 
 
-def _write_until(dist: Path, left: int, swap: bool) -> None:
+def _write_until_killed(dist: Path, left: int, swap: bool) -> None:
     after = left % 2 == 0
 
     def killing(function: Callable[..., Any]) -> Callable[..., Any]:
@@ -325,37 +323,37 @@ def _write_until(dist: Path, left: int, swap: bool) -> None:
 
 
 @pytest.mark.parametrize("swap", [True, False], ids=["exchange", "two renames"])
-def test_a_killed_build_leaves_old_or_new_and_the_next_one_clears_up(tmp_path: Path, swap: bool) -> None:
+def test_a_killed_build_leaves_the_old_or_new_folder_and_the_next_build_cleans_up(tmp_path: Path, swap: bool) -> None:
     killed = 0
     for nth in range(1, 30):
         dist = tmp_path / str(nth)
         output.write_folders(dist, OLD)
-        status = _killed(dist, nth, swap)
+        status = _run_killed_build(dist, nth, swap)
         if status == 0:
-            assert _is(dist, NEW), nth
+            assert _contains_exactly(dist, NEW), nth
             break
         assert status == -signal.SIGKILL
         killed += 1
         for old, new in zip(OLD, NEW, strict=True):
             place = dist / old.name
             here_now = {path.name: path.read_bytes() for path in place.iterdir()} if place.exists() else None
-            # Two renames leave a moment without either; the old one is beside it then, and comes back.
+            # Between the two renames neither folder exists. The old one then has a temporary name, and is restored.
             assert here_now in ((old.files, new.files) if swap else (old.files, new.files, None)), nth
         output._clean_up_killed_builds(dist)
         assert sorted(os.listdir(dist)) == ["one", "two"], nth
         output.write_folders(dist, NEW)
-        assert _is(dist, NEW), nth
+        assert _contains_exactly(dist, NEW), nth
     assert killed >= 12 and status == 0
 
 
-def test_builds_of_one_folder_at_the_same_time_wait_for_one_another(tmp_path: Path) -> None:
+def test_concurrent_builds_of_one_folder_wait_for_each_other(tmp_path: Path) -> None:
     (tmp_path / "a.toml").write_text(workstation.small())
     (tmp_path / "b.toml").write_text(workstation.small(nodes=["pve4", "pve5"]))
     env = {**os.environ, "PYTHONPATH": str(workstation.ROOT)}
     words = [sys.executable, "-m", "pvegen", "build", "--no-lint"]
     builds = [
         subprocess.Popen([*words, name], cwd=tmp_path, env=env, stdout=subprocess.DEVNULL)
-        for name in ("a.toml", "b.toml") * 2  # each may take some seconds of a busy machine
+        for name in ("a.toml", "b.toml") * 2  # each may take several seconds on a busy machine
     ]
     assert [build.wait(300) for build in builds] == [0] * 4
     made = sorted(set(os.listdir(tmp_path / "dist" / "small")) - REVIEW_NAMES)
@@ -385,10 +383,8 @@ def test_builds_of_one_folder_at_the_same_time_wait_for_one_another(tmp_path: Pa
     assert os.listdir(tmp_path / "dist") == ["small"]
 
 
-def test_what_is_in_the_way_is_looked_for_when_the_build_before_is_done(
-    dist: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """A build that waits decides by what it finds then: a file that came meanwhile stops it."""
+def test_foreign_files_are_checked_after_the_lock_is_acquired(dist: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A file that appears while a build waits for the lock stops that build."""
     with ThreadPoolExecutor() as pool:
         with lock.lock_folder(dist):
             waits = threading.Event()
@@ -401,20 +397,20 @@ def test_what_is_in_the_way_is_looked_for_when_the_build_before_is_done(
     assert (dist / "one" / "notes.txt").read_text() == "mine"
 
 
-def test_a_build_that_keeps_the_folder_too_long_is_named(dist: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_waiting_for_another_build_times_out_with_an_error(dist: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(lock, "LIMIT", 0.1)
     with lock.lock_folder(dist):
         began = time.monotonic()
         with pytest.raises(UserError, match="another build is writing there"):
             output.write_folders(dist, NEW)
     assert time.monotonic() - began < 5
-    assert _is(dist, OLD)
+    assert _contains_exactly(dist, OLD)
 
 
-# What --check says.
+# The output of --check.
 
 
-def test_a_check_shows_what_is_stale_and_writes_nothing(tmp_path: Path) -> None:
+def test_check_reports_stale_files_and_writes_nothing(tmp_path: Path) -> None:
     (tmp_path / "cluster.toml").write_text(workstation.small())
     check = ["build", "--no-lint", "--check"]
     none = workstation.pvegen(*check, cwd=tmp_path)
@@ -446,14 +442,14 @@ def test_a_check_shows_what_is_stale_and_writes_nothing(tmp_path: Path) -> None:
     [(b"new a.sh\r\n", "-new a.sh\\r"), (b"new a.sh", "-new a.sh\\ (no line break)"), (b"\x1b[2J\xff", "-\\x1b[2J")],
     ids=["CRLF", "no line break", "escapes"],
 )
-def test_a_difference_in_what_is_not_seen_is_shown(dist: Path, old: bytes, shown: str) -> None:
+def test_differences_in_invisible_characters_are_shown(dist: Path, old: bytes, shown: str) -> None:
     (dist / "one" / "a.sh").write_bytes(old)
     assert any(
         line.startswith(shown) for one in output.find_stale_files(dist, [NEW[0]]) for line in one.format_unified_diff()
     )
 
 
-def test_that_it_is_stale_stands_last_where_both_streams_go_to_one_file(tmp_path: Path) -> None:
+def test_the_stale_message_comes_last_when_stdout_and_stderr_are_merged(tmp_path: Path) -> None:
     words = [sys.executable, "-m", "pvegen", "build", "--no-lint", "--check", workstation.EXAMPLES[0], "-o", tmp_path]
     env = {name: value for name, value in os.environ.items() if name != "PYTHONUNBUFFERED"}
     both = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "text": True}
@@ -461,16 +457,16 @@ def test_that_it_is_stale_stands_last_where_both_streams_go_to_one_file(tmp_path
     assert done.returncode == EXIT_CHANGES and "is stale" in done.stdout.splitlines()[-1]
 
 
-def test_a_script_that_is_no_more_described_is_stale(dist: Path) -> None:
+def test_a_script_that_is_no_longer_described_is_stale(dist: Path) -> None:
     lines = [
         line
-        for one in output.find_stale_files(dist, [_folder("one", "a.sh", text="old")])
+        for one in output.find_stale_files(dist, [_make_folder("one", "a.sh", text="old")])
         for line in one.format_unified_diff()
     ]
     assert f"--- {dist}/one/b.sh" in lines and "+++ /dev/null" in lines
 
 
-def test_a_check_of_several_descriptions_sees_a_cluster_that_none_of_them_describes(tmp_path: Path) -> None:
+def test_check_of_several_descriptions_reports_a_folder_that_none_of_them_builds(tmp_path: Path) -> None:
     dist = tmp_path / "dist"
     files = [tmp_path / "a.toml", tmp_path / "b.toml"]
     for file in files:
@@ -485,28 +481,26 @@ def test_a_check_of_several_descriptions_sees_a_cluster_that_none_of_them_descri
     assert one.returncode == 0 and f"not checked, built from other descriptions: {dist}/b/, {dist}/old/" in one.stderr
 
 
-def _refuse(monkeypatch: pytest.MonkeyPatch, folder: Path) -> None:
-    """Let nobody look into a folder, root neither."""
+def _deny_access(monkeypatch: pytest.MonkeyPatch, folder: Path) -> None:
+    """Makes a folder unreadable, even for root."""
     real = Path.iterdir, Path.exists
 
-    def denied(path: Path) -> None:
+    def raise_if_denied(path: Path) -> None:
         if path == folder or folder in path.parents:
             raise PermissionError(errno.EACCES, "Permission denied", str(path))
 
-    monkeypatch.setattr(Path, "iterdir", lambda path: (denied(path), real[0](path))[1])
-    monkeypatch.setattr(Path, "exists", lambda path: (path != folder and denied(path), real[1](path))[1])
+    monkeypatch.setattr(Path, "iterdir", lambda path: (raise_if_denied(path), real[0](path))[1])
+    monkeypatch.setattr(Path, "exists", lambda path: (path != folder and raise_if_denied(path), real[1](path))[1])
 
 
-def test_an_output_folder_that_cannot_be_read_is_told_with_what_to_do(
-    dist: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    _refuse(monkeypatch, dist)
+def test_an_unreadable_output_folder_is_reported_with_a_fix(dist: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    _deny_access(monkeypatch, dist)
     with pytest.raises(UserError, match=r"cannot read .*dist: Permission denied\. Nothing was changed\. .* -o\."):
         output.write_folders(dist, NEW)
     with pytest.raises(UserError, match="cannot read"):
         build._report_stale_files(dist, NEW, None, diff=False)
 
 
-def test_another_clusters_folder_that_cannot_be_read_is_left_alone(dist: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    _refuse(monkeypatch, dist / "two")
+def test_an_unreadable_folder_of_another_cluster_is_ignored(dist: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    _deny_access(monkeypatch, dist / "two")
     assert output.find_files_not_from_build(dist, NEW[:1]) == []

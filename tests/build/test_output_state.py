@@ -1,4 +1,4 @@
-"""What a run has said, and how much of it people have seen, is known to what says it, and changed by nothing else."""
+"""Only the output functions may assign the variables that track what a run has recorded and displayed."""
 
 from __future__ import annotations
 
@@ -6,12 +6,12 @@ import re
 
 from helpers import workstation
 
-KEPT = "tap|shown|top|bad|points|points_bad|points_todo|subtest"
+OUTPUT_VARIABLES = "tap|shown|top|bad|points|points_bad|points_todo|subtest"
 SNIPPETS = workstation.ROOT / "snippets"
 
 
-def test_no_other_function_has_its_variables() -> None:
-    """A certificate in $shown once had people read the whole run again."""
+def test_only_the_output_functions_assign_the_output_variables() -> None:
+    """A function once stored a certificate in $shown, which made the script print all of its output again."""
     found = []
     for path in sorted(SNIPPETS.rglob("*.sh")):
         name = path.relative_to(SNIPPETS).as_posix()
@@ -19,6 +19,8 @@ def test_no_other_function_has_its_variables() -> None:
             continue
         text = re.sub(r"\{\{.*?\}\}", "", path.read_text("utf-8"), flags=re.DOTALL)
         found += [
-            f"{name}: {line.strip()}" for line in text.splitlines() if re.search(rf"(?:^|[\s;])(?:{KEPT})=", line)
+            f"{name}: {line.strip()}"
+            for line in text.splitlines()
+            if re.search(rf"(?:^|[\s;])(?:{OUTPUT_VARIABLES})=", line)
         ]
     assert found == []

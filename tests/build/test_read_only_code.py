@@ -1,4 +1,4 @@
-"""Only the hands can write: in the syntax tree of all other shared code nothing changes the node."""
+"""Checks the syntax tree of the shared shell code: only the state-changing functions may modify the node."""
 
 from __future__ import annotations
 
@@ -29,13 +29,15 @@ from pvegen.shell.runtime import CHANGE_FOLDER, INSPECT_FOLDER
         ("# rm x\nf() { cat <<END\nrm x >y\nEND\n}", False),
     ],
 )
-def test_a_change_is_seen(shell: str, is_change: bool) -> None:
+def test_modifying_commands_are_detected(shell: str, is_change: bool) -> None:
     assert bool(changes(shell)) == is_change
 
 
 @pytest.mark.parametrize("example", ["local", "office"])
-def test_only_hands_write(example: str) -> None:
-    """Whatever changes a node is in snippets/runtime/change/, or in the hands of a chapter. All else says what it wants done."""
+def test_only_state_changing_functions_modify_the_node(example: str) -> None:
+    """Code that modifies a node is in snippets/runtime/change/ or a chapter's *-change.sh. Other code only requests
+    changes.
+    """
     script = workstation.rendered(workstation.view(workstation.ROOT / f"examples/{example}.toml"))[0]
     runtime = script.runtime
     texts = {"steps": "\n".join(text for name, text in split_functions(script.head) if name.startswith("step_"))}

@@ -1,4 +1,4 @@
-"""Ansible's inventory of what is built, which needs nothing but Python."""
+"""Tests the Ansible inventory script for a build, which needs only Python."""
 
 from __future__ import annotations
 
@@ -12,12 +12,14 @@ from helpers import workstation
 
 INVENTORY = workstation.ROOT / "examples" / "ansible" / "inventory.py"
 BY_API = workstation.small("api").replace('domain = "example.org"', 'domain = "example.org"\njoin = "api"')
-KEPT = workstation.small("kept").replace('address = "10.0.0.2/24"', 'address = "keep"\nhosts_address = "10.0.0.9"')
+WITH_KEPT_ADDRESS = workstation.small("kept").replace(
+    'address = "10.0.0.2/24"', 'address = "keep"\nhosts_address = "10.0.0.9"'
+)
 
 
 @pytest.mark.parametrize("dist", ["dist", "elsewhere"])
-def test_clusters_know_their_nodes_and_nodes_their_members(tmp_path: Path, dist: str) -> None:
-    for number, text in enumerate((BY_API, KEPT)):
+def test_the_inventory_lists_each_clusters_nodes_and_the_member_that_each_joins(tmp_path: Path, dist: str) -> None:
+    for number, text in enumerate((BY_API, WITH_KEPT_ADDRESS)):
         (tmp_path / f"{number}.toml").write_text(text, "utf-8")
     built = workstation.pvegen("build", "--no-lint", "-o", dist, "0.toml", "1.toml", cwd=tmp_path)
     assert built.returncode == 0, built.stderr
@@ -30,7 +32,7 @@ def test_clusters_know_their_nodes_and_nodes_their_members(tmp_path: Path, dist:
     assert [hosts[f"pve{number}.kept"]["member"] for number in (1, 2, 3)] == ["", "pve1.kept", "pve1.kept"]
     assert [hosts[f"pve{number}.kept"]["ansible_host"] for number in (1, 2, 3)] == ["10.0.0.1", "10.0.0.9", "10.0.0.3"]
     assert Path(hosts["pve2.kept"]["script"]).read_bytes() == (tmp_path / dist / "kept" / "pve2.sh").read_bytes()
-    # There root's password is asked for, and no key can help.
+    # A join through the API prompts for root's password, so an SSH key does not help.
     assert hosts["pve2.api"]["member"] == ""
     by_password = [name for name in hosts if hosts[name].get("joins_by_password")]
     assert by_password == ["pve2.api", "pve3.api"]

@@ -1,4 +1,4 @@
-"""The runbook: it says what the plan and the scripts say, in both forms, whatever the description holds."""
+"""Tests that the Markdown and HTML runbooks match the plan and the scripts for any description."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ import pytest
 import tomli_w
 from helpers import workstation
 from helpers.quote_support import HOSTILE
-from helpers.runbook_support import Made, digests, made, markdown, section
+from helpers.runbook_support import BuiltRunbook, build_runbook, compute_checksums, extract_section, get_markdown
 from helpers.strategies import descriptions
 from hypothesis import given, settings
 from hypothesis import strategies as st
@@ -37,32 +37,32 @@ BY_API = workstation.small(nodes=["pve1", "pve2", "pve3"]).replace("domain =", '
 
 
 @cache
-def of(path: Path) -> Made:
-    return made(workstation.view(path))
+def load_runbook(path: Path) -> BuiltRunbook:
+    return build_runbook(workstation.view(path))
 
 
-class Read(HTMLParser):
-    """What a page is made of: every tag with the names of its attributes, and the text in it."""
+class ParsedPage(HTMLParser):
+    """The tags of an HTML page with their attribute names, and its text."""
 
     def __init__(self, text: str) -> None:
         super().__init__()
         self.tags: list[tuple[str, ...]] = []
         self.commands: list[str] = []
-        self.sums: list[str] = []
+        self.checksums: list[str] = []
         self.texts: list[str] = []
-        self.left: list[str] = []
+        self.external_urls: list[str] = []
         self._into: list[str] | None = None
         self.feed(text)
         self.close()
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        # What has a long word may break within it.
+        # The class "long" only allows line breaks inside long words, so it is ignored.
         self.tags.append((tag, *sorted(name for name, value in attrs if (name, value) != ("class", "long"))))
         if tag == "code":
-            self._into = {"type": self.commands, "sum": self.sums}.get(dict(attrs).get("class") or "")
+            self._into = {"type": self.commands, "sum": self.checksums}.get(dict(attrs).get("class") or "")
             if self._into is not None:
                 self._into.append("")
-        self.left += [value for name, value in attrs if name in ("href", "src") and value and value[0] != "#"]
+        self.external_urls += [value for name, value in attrs if name in ("href", "src") and value and value[0] != "#"]
 
     def handle_data(self, data: str) -> None:
         self.texts.append(data)
@@ -75,21 +75,21 @@ class Read(HTMLParser):
 
 
 @cache
-def page(path: Path) -> Read:
-    return Read(of(path).pages[HTML])
+def load_page(path: Path) -> ParsedPage:
+    return ParsedPage(load_runbook(path).pages[HTML])
 
 
-def commands(text: str) -> list[str]:
-    """All that is to be typed: a line of the checklist has one command, a block may have several."""
+def list_commands(text: str) -> list[str]:
+    """Returns all commands to type. A checklist line has one command, and a code block may have several."""
     found = re.findall(r"^- \[ \] \*\*.+?\*\*: `([^`]+)`|^```sh\n(.*?)^```$", text, re.MULTILINE | re.DOTALL)
     return [line for ticked, block in found for line in (ticked or block).splitlines()]
 
 
 @pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)
-def test_every_node_interface_address_and_link_is_in_the_text(path: Path) -> None:
-    one = of(path)
-    picture = section(markdown(one), "Diagram")
-    blocks = dict(re.findall(r"^`([^`]+)`\n\n```text\n(.*?)^```$", picture, re.MULTILINE | re.DOTALL))
+def test_every_node_interface_address_and_link_is_in_the_text_diagram(path: Path) -> None:
+    one = load_runbook(path)
+    diagram = extract_section(get_markdown(one), "Diagram")
+    blocks = dict(re.findall(r"^`([^`]+)`\n\n```text\n(.*?)^```$", diagram, re.MULTILINE | re.DOTALL))
     assert set(blocks) == {node.name for node in one.view.nodes}
     for node in one.view.nodes:
         lines = {line.strip().partition(": ")[0]: line for line in reversed(blocks[node.name].splitlines())}
@@ -107,8 +107,10 @@ def test_every_node_interface_address_and_link_is_in_the_text(path: Path) -> Non
             assert any(f"{link.address}" in line and f"cluster link {link.number}" in line for line in lines.values())
 
 
-def test_what_an_interface_is_made_of_stands_below_it() -> None:
-    lines = section(markdown(of(workstation.ROOT / "examples" / "trio.toml")), "Diagram").splitlines()
+def test_lower_interfaces_are_indented_below_their_parent() -> None:
+    lines = extract_section(
+        get_markdown(load_runbook(workstation.ROOT / "examples" / "trio.toml")), "Diagram"
+    ).splitlines()
     at = next(number for number, line in enumerate(lines) if line.startswith("vmbr0:"))
     assert [line.partition(":")[0] for line in lines[at : at + 5]] == [
         "vmbr0",
@@ -119,31 +121,35 @@ def test_what_an_interface_is_made_of_stands_below_it() -> None:
     ]
 
 
-def test_storages_are_in_the_picture_of_the_nodes_that_have_them(tmp_path: Path) -> None:
-    """Connected to the network in which their servers are."""
+def test_storages_are_in_the_diagram_of_the_nodes_that_have_them(tmp_path: Path) -> None:
+    """Each storage is connected to the network of its server."""
     text = (workstation.ROOT / "examples/company.toml").read_text("utf-8")
     one = '[[storage]]\nid = "scratch"\ntype = "dir"\npath = "/srv/scratch"\nnodes = ["pve2"]\n'
-    whole = made(workstation.view_of(text.replace("[[storage]]", f"{one}\n[[storage]]", 1), tmp_path))
-    outlines = whole.pages[MARKDOWN].split("```text\n")[1:4]
+    runbook = build_runbook(workstation.view_of(text.replace("[[storage]]", f"{one}\n[[storage]]", 1), tmp_path))
+    outlines = runbook.pages[MARKDOWN].split("```text\n")[1:4]
     assert ["scratch: dir storage, /srv/scratch\n" in outline for outline in outlines] == [False, True, False]
     assert all("guests: nfs storage, /srv/guests, 10.10.10.9\n" in outline for outline in outlines)
-    tiles = whole.pages[HTML].split("<svg ")[1:]
+    tiles = runbook.pages[HTML].split("<svg ")[1:]
     assert [tile.count('<rect class="storage"') for tile in tiles] == [2, 3, 2]
     # The second network leads to the node's own address, and to both servers.
     assert [tile.count('<path class="c1" d="M327 ') for tile in tiles] == [3, 3, 3]
 
 
 @pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)
-def test_the_sums_are_those_of_the_scripts(path: Path) -> None:
-    one = of(path)
-    found = dict(re.findall(r"^\| \[ \] \| `([^`]+)` \| `([0-9a-f ]+)` \|$", section(markdown(one), "Checksums"), re.M))
+def test_the_checksums_match_the_scripts(path: Path) -> None:
+    one = load_runbook(path)
+    found = dict(
+        re.findall(
+            r"^\| \[ \] \| `([^`]+)` \| `([0-9a-f ]+)` \|$", extract_section(get_markdown(one), "Checksums"), re.M
+        )
+    )
     wanted = {f"{s.node}.sh": hashlib.sha256(s.text.encode()).hexdigest() for s in one.scripts}
     assert {name: digest.replace(" ", "") for name, digest in found.items()} == wanted
     assert all(len(group) == 8 for digest in found.values() for group in digest.split())
 
 
-def known_calls(script: str) -> tuple[set[str], set[str]]:
-    """The calls and the options in a script's usage."""
+def parse_usage(script: str) -> tuple[set[str], set[str]]:
+    """Returns the actions and the options in a script's usage text."""
     usage = script.partition("\n# Run it as root ")[2].partition("\n#\n")[0]
     return (
         set(re.findall(r"^#   (\w+) ", usage, re.MULTILINE)),
@@ -155,35 +161,39 @@ def known_calls(script: str) -> tuple[set[str], set[str]]:
     )
 
 
-def assert_known(command: str, scripts: dict[str, str]) -> None:
-    """What is to be typed is a call of a script that is there, as its own usage has it."""
+def assert_valid_command(command: str, scripts: dict[str, str]) -> None:
+    """Asserts that the command runs an existing script with an action and options from its usage text."""
     words = shlex.split(command)
     if words[0] == "sha256sum":
         assert words[1:] and all(word in scripts for word in words[1:]), command
         return
     assert words[0] == "sh" and words[1] in scripts, command
-    calls, options = known_calls(scripts[words[1]])
+    calls, options = parse_usage(scripts[words[1]])
     assert words[2:3] == [] or words[2] in calls, command
     assert all(word in options for word in words if word.startswith("--")), command
 
 
 @pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)
 def test_every_command_is_in_the_usage_of_its_script(path: Path) -> None:
-    one = of(path)
+    one = load_runbook(path)
     scripts = {f"{script.node}.sh": script.text for script in one.scripts}
-    typed = commands(markdown(one))
+    typed = list_commands(get_markdown(one))
     for command in typed:
-        assert_known(command, scripts)
+        assert_valid_command(command, scripts)
     for name in scripts:
         assert {f"sh {name}", f"sh {name} verify", f"sha256sum {name}"} <= set(typed)
-    told = re.findall(r"^\| `(.+?)` \|", section(markdown(one), "Expected prompts and output"), re.MULTILINE)
-    ticked = commands(section(markdown(one), "Procedure"))
-    assert set(told) <= set(ticked)
-    assert {tuple(call.split()[2:3]) for call in told} == {tuple(command.split()[2:3]) for command in ticked}
+    explained = re.findall(
+        r"^\| `(.+?)` \|", extract_section(get_markdown(one), "Expected prompts and output"), re.MULTILINE
+    )
+    ticked = list_commands(extract_section(get_markdown(one), "Procedure"))
+    assert set(explained) <= set(ticked)
+    assert {tuple(call.split()[2:3]) for call in explained} == {tuple(command.split()[2:3]) for command in ticked}
 
 
 def test_the_member_is_opened_for_each_join_by_password_and_closed_after_it() -> None:
-    typed = commands(section(markdown(of(workstation.ROOT / "examples" / "trio.toml")), "Procedure"))
+    typed = list_commands(
+        extract_section(get_markdown(load_runbook(workstation.ROOT / "examples" / "trio.toml")), "Procedure")
+    )
     assert [command for command in typed if "sha256sum" not in command] == [
         "sh pve1.sh", "sh pve1.sh apply", "sh pve1.sh verify",
         "sh pve2.sh", "sh pve1.sh admit", "sh pve2.sh apply", "sh pve1.sh close", "sh pve2.sh verify",
@@ -192,9 +202,9 @@ def test_the_member_is_opened_for_each_join_by_password_and_closed_after_it() ->
     ]  # fmt: skip
 
 
-def test_the_fingerprint_that_ssh_shows_is_among_those_to_compare(tmp_path: Path) -> None:
-    """Which type of key ssh asks about hangs on its version."""
-    command = re.search(r"`(for key in [^`]*)`", of(workstation.EXAMPLES[0]).pages["RUNBOOK.md"])
+def test_the_fingerprint_command_lists_every_host_key_type(tmp_path: Path) -> None:
+    """The key type that ssh prompts for depends on its version."""
+    command = re.search(r"`(for key in [^`]*)`", load_runbook(workstation.EXAMPLES[0]).pages["RUNBOOK.md"])
     assert command
     for kind in ("ed25519", "rsa", "ecdsa"):
         subprocess.run(["ssh-keygen", "-q", "-t", kind, "-N", "", "-f", tmp_path / f"ssh_host_{kind}_key"], check=True)
@@ -205,55 +215,61 @@ def test_the_fingerprint_that_ssh_shows_is_among_those_to_compare(tmp_path: Path
 
 
 def test_a_join_through_the_api_asks_for_the_password_and_needs_the_fingerprint(tmp_path: Path) -> None:
-    one = made(workstation.view_of(BY_API, tmp_path))
-    order = section(markdown(one), "Procedure")
-    typed = commands(order)
+    one = build_runbook(workstation.view_of(BY_API, tmp_path))
+    order = extract_section(get_markdown(one), "Procedure")
+    typed = list_commands(order)
     assert "sh pve1.sh fingerprint" in typed and "sh pve2.sh apply --fingerprint AA:BB:..." in typed
     assert not [command for command in typed if "admit" in command]
-    assert "`Root's password on pve1`" in section(markdown(one), "Expected prompts and output")
+    assert "`Root's password on pve1`" in extract_section(get_markdown(one), "Expected prompts and output")
     stated = ":".join(["AB"] * 32)
     text = BY_API.replace('name = "pve1"', f'name = "pve1"\nfingerprint = "{stated}"')
-    order = section(markdown(made(workstation.view_of(text, tmp_path))), "Procedure")
-    assert "sh pve2.sh apply" in commands(order) and stated in order
+    order = extract_section(get_markdown(build_runbook(workstation.view_of(text, tmp_path))), "Procedure")
+    assert "sh pve2.sh apply" in list_commands(order) and stated in order
 
 
-def test_nodes_that_join_by_keys_make_and_print_them_first(tmp_path: Path) -> None:
+def test_nodes_that_join_by_keys_create_and_print_them_first(tmp_path: Path) -> None:
     text = workstation.small(nodes=["a", "b"]) + ""
     text = text.replace("[network]", '[ssh]\ntrust = "keys"\n[network]', 1)
-    typed = commands(section(markdown(made(workstation.view_of(text, tmp_path))), "Procedure"))
+    typed = list_commands(
+        extract_section(get_markdown(build_runbook(workstation.view_of(text, tmp_path))), "Procedure")
+    )
     assert typed[:4] == ["sh a.sh apply --only trust", "sh a.sh keys", "sh b.sh apply --only trust", "sh b.sh keys"]
-    whole = workstation.ROOT / "tests" / "fixtures" / "descriptions" / "trust_by_keys.toml"
-    assert not [command for command in commands(markdown(of(whole))) if command.endswith(" keys")]
+    with_all_keys = workstation.ROOT / "tests" / "fixtures" / "descriptions" / "trust_by_keys.toml"
+    assert not [
+        command for command in list_commands(get_markdown(load_runbook(with_all_keys))) if command.endswith(" keys")
+    ]
 
 
-def test_the_ports_are_those_of_the_targets_corosync(tmp_path: Path) -> None:
+def test_the_ports_match_the_corosync_version_of_the_target(tmp_path: Path) -> None:
     for name, ports in (("alt-p8", "udp ports 5404-5405 (multicast)"), ("pve-8", "udp ports 5405-5412")):
-        text = markdown(made(workstation.view_of(workstation.small(target=name), tmp_path)))
-        assert f"| `{ports}` |" in section(text, "Ports to open"), name
-        assert ("multicast" in section(text, "Prerequisites")) == (name == "alt-p8")
-    alone = section(markdown(made(workstation.view_of(workstation.small(nodes=["pve1"]), tmp_path))), "Ports to open")
+        text = get_markdown(build_runbook(workstation.view_of(workstation.small(target=name), tmp_path)))
+        assert f"| `{ports}` |" in extract_section(text, "Ports to open"), name
+        assert ("multicast" in extract_section(text, "Prerequisites")) == (name == "alt-p8")
+    alone = extract_section(
+        get_markdown(build_runbook(workstation.view_of(workstation.small(nodes=["pve1"]), tmp_path))), "Ports to open"
+    )
     assert "corosync" not in alone and "`tcp 8006`" in alone
 
 
-def test_the_exit_statuses_are_those_of_the_scripts() -> None:
-    one = of(workstation.ROOT / "examples" / "trio.toml")
-    stated = re.findall(r"^\| `([0-9, ]+)` \|", section(markdown(one), "Troubleshooting"), re.MULTILINE)
+def test_the_exit_statuses_match_the_scripts() -> None:
+    one = load_runbook(workstation.ROOT / "examples" / "trio.toml")
+    stated = re.findall(r"^\| `([0-9, ]+)` \|", extract_section(get_markdown(one), "Troubleshooting"), re.MULTILINE)
     numbers = {number for cell in stated for number in cell.split(", ")}
     found = re.findall(r"\bexit ([1-9]\d*)\b|'interrupted (\d+)'|\bend(?:_call)? ([1-9]\d*) ", one.scripts[0].shared)
     assert numbers == {"1", "2", "64", "78", "129", "130", "143"}
     assert numbers <= {status for statuses in found for status in statuses}
 
 
-def test_how_long_it_waits_is_what_the_script_waits(tmp_path: Path) -> None:
+def test_the_timeouts_match_the_script(tmp_path: Path) -> None:
     text = workstation.small() + "[limits]\njoin = 777\nquorum = 333\napi = 222\nunit = 111\n"
-    one = made(workstation.view_of(text, tmp_path))
-    order = section(markdown(one), "Expected prompts and output")
+    one = build_runbook(workstation.view_of(text, tmp_path))
+    order = extract_section(get_markdown(one), "Expected prompts and output")
     within = re.search(r"confirm_within=(\d+)", one.scripts[0].text)
     assert within and f"{within[1]} s for the new network" in order
     assert all(f"{seconds} s for" in order for seconds in (777, 333, 222, 111))
 
 
-def test_a_site_says_it_in_its_own_words(tmp_path: Path) -> None:
+def test_custom_messages_appear_escaped_in_the_runbook(tmp_path: Path) -> None:
     (tmp_path / "messages").mkdir()
     (tmp_path / "messages" / "en.toml").write_text('"end.verify" = "Alles <b>gut</b> | hier."\n')
     view = workstation.view(workstation.ROOT / "examples" / "mypve.toml")
@@ -261,11 +277,11 @@ def test_a_site_says_it_in_its_own_words(tmp_path: Path) -> None:
     own = Renderer(tmp_path)
     scripts = plan_node_scripts(view, system)
     rendered = [own.render_script(script) for script in scripts]
-    made = render_runbook(view, system, scripts, rendered, digests(rendered), own)
+    made = render_runbook(view, system, scripts, rendered, compute_checksums(rendered), own)
     assert "Alles \\<b\\>gut\\</b\\> \\| hier." in made[MARKDOWN]
 
 
-def picture_of(view: View) -> list[Tile]:
+def draw_diagram(view: View) -> list[Tile]:
     nodes = [
         {"name": node.name, "role": "", "tree": build_interface_tree(node, alone=not view.is_cluster)}
         for node in sort_nodes_in_run_order(view.nodes)
@@ -274,7 +290,7 @@ def picture_of(view: View) -> list[Tile]:
 
 
 def assert_fits(tile: Tile) -> None:
-    """No line of text is wider than the box that it is in or the drawing, and none lies on another."""
+    """Asserts that no text line is wider than its box or the drawing, and that no lines overlap."""
     for text in tile.texts:
         right = text.x + CHAR * len(f"{text.name} {text.rest}".strip())
         inside = [
@@ -288,21 +304,21 @@ def assert_fits(tile: Tile) -> None:
 
 @PROFILE
 @given(data=descriptions(), chance=st.integers(0, 3))
-def test_the_runbook_of_any_description(
+def test_the_runbook_is_complete_and_well_formed_for_any_description(
     data: dict[str, Any], chance: int, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
-    one = made(workstation.view_of(tomli_w.dumps(data), tmp_path_factory.mktemp("any")))
-    text = markdown(one)
+    one = build_runbook(workstation.view_of(tomli_w.dumps(data), tmp_path_factory.mktemp("any")))
+    text = get_markdown(one)
     scripts = {f"{script.node}.sh": script.text for script in one.scripts}
-    for command in commands(text):
-        assert_known(command, scripts)
+    for command in list_commands(text):
+        assert_valid_command(command, scripts)
     for node in one.view.nodes:
         assert f"\n`{node.name}`\n" in text
         for interface in node.interfaces:
             assert f"{interface.name}: " in text
-    read = Read(one.pages[HTML])
-    assert read.commands == commands(text)
-    for tile, node in zip(picture_of(one.view), sort_nodes_in_run_order(one.view.nodes), strict=True):
+    read = ParsedPage(one.pages[HTML])
+    assert read.commands == list_commands(text)
+    for tile, node in zip(draw_diagram(one.view), sort_nodes_in_run_order(one.view.nodes), strict=True):
         assert tile.node == node.name
         drawn = "".join(f"{text.name} {text.rest}".replace(" ", "") for text in tile.texts)
         for interface in node.interfaces:
@@ -314,55 +330,55 @@ def test_the_runbook_of_any_description(
 
 
 @pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)
-def test_both_forms_say_the_same(path: Path) -> None:
-    one, read = of(path), page(path)
-    assert read.commands == commands(markdown(one))
-    sums = [hashlib.sha256(script.text.encode()).hexdigest() for script in one.scripts]
-    assert [text.replace(" ", "") for text in read.sums] == sums
+def test_the_markdown_and_html_runbooks_have_the_same_content(path: Path) -> None:
+    one, read = load_runbook(path), load_page(path)
+    assert read.commands == list_commands(get_markdown(one))
+    checksums = [hashlib.sha256(script.text.encode()).hexdigest() for script in one.scripts]
+    assert [text.replace(" ", "") for text in read.checksums] == checksums
     words = re.sub(r"\W+", "", "".join(read.texts))
     for text in ("Expected prompts and output", "Ports to open", "Troubleshooting"):
-        for cell in re.findall(r"(?<=\| )[^|`]{20,}(?= \|)", section(markdown(one), text)):
+        for cell in re.findall(r"(?<=\| )[^|`]{20,}(?= \|)", extract_section(get_markdown(one), text)):
             assert re.sub(r"\W+", "", cell) in words, cell
 
 
 @pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)
-def test_the_page_needs_nothing_from_elsewhere(path: Path) -> None:
-    read = page(path)
-    assert read.left == ["data:,"]
+def test_the_html_runbook_has_no_scripts_or_external_resources(path: Path) -> None:
+    read = load_page(path)
+    assert read.external_urls == ["data:,"]
     assert not {tag[0] for tag in read.tags} & {"script", "img", "iframe", "object", "embed", "base", "form"}
     assert not [tag for tag in read.tags if any(name.startswith("on") for name in tag[1:])]
-    assert "url(" not in of(path).pages[HTML] and "@import" not in of(path).pages[HTML]
+    assert "url(" not in load_runbook(path).pages[HTML] and "@import" not in load_runbook(path).pages[HTML]
 
 
-def with_text(value: Any, text: str) -> Any:
-    """What a runbook is made of with a text in the place of every other text."""
+def replace_all_strings(value: Any, text: str) -> Any:
+    """Returns the runbook values with every string replaced by this text."""
     if isinstance(value, dict):
         kept = ("bond", "vlan", "bridge", "nic")
-        return {name: item if item in kept else with_text(item, text) for name, item in value.items()}
+        return {name: item if item in kept else replace_all_strings(item, text) for name, item in value.items()}
     if isinstance(value, tuple) and hasattr(value, "_replace"):
         names = [name for name in value._fields if name not in ("kind", "direction", "purpose", "network")]
-        return value._replace(**{name: with_text(getattr(value, name), text) for name in names})
+        return value._replace(**{name: replace_all_strings(getattr(value, name), text) for name in names})
     if isinstance(value, (list, tuple)):
-        return type(value)(with_text(item, text) for item in value)
+        return type(value)(replace_all_strings(item, text) for item in value)
     return text if isinstance(value, str) and value else value
 
 
 @cache
-def of_trio() -> dict[str, Any]:
+def build_trio_values() -> dict[str, Any]:
     view = workstation.view(workstation.ROOT / "examples" / "trio.toml")
     system = targets.load_builtin_target(view.description.cluster.target)
     scripts = plan_node_scripts(view, system)
     rendered = [workstation.renderer().render_script(script) for script in scripts]
-    return build_runbook_values(view, system, scripts, rendered, digests(rendered), workstation.renderer())
+    return build_runbook_values(view, system, scripts, rendered, compute_checksums(rendered), workstation.renderer())
 
 
-def unfenced(text: str) -> list[str]:
-    """The beginnings of Markdown's lines, without blocks of code."""
+def list_line_prefixes(text: str) -> list[str]:
+    """Returns the Markdown markup at the start of each line, ignoring code blocks."""
     without = re.sub(r"^ *(`{3,})\w+\n(.*\n)*? *\1$", "", text, flags=re.MULTILINE)
     return [line[:2] if line.startswith(("# ", "##", "- ", "| ", "|-")) else "" for line in without.splitlines()]
 
 
-HARD = [
+HOSTILE_TEXTS = [
     *HOSTILE,
     "</code></svg><script>alert(1)</script>",
     "\" onload=x '",
@@ -374,20 +390,24 @@ HARD = [
 
 
 @cache
-def trio_of(text: str) -> tuple[Read, list[str]]:
-    """The parts of the page, and the beginnings of Markdown's lines, with one text for every text."""
-    values = of_trio()
-    said = {name: with_text(value, text) for name, value in values.items() if name not in ("message", "tiles")}
-    said |= {"tiles": draw_cluster_diagram(said["nodes"], said["networks"]), "message": values["message"]}
-    return Read(PageRenderer().render_html(said)), unfenced(PageRenderer().render_markdown(said))
+def render_trio_with_text(text: str) -> tuple[ParsedPage, list[str]]:
+    """Returns the parsed page and the Markdown line prefixes, with every string replaced by this text."""
+    values = build_trio_values()
+    replaced = {
+        name: replace_all_strings(value, text) for name, value in values.items() if name not in ("message", "tiles")
+    }
+    replaced |= {"tiles": draw_cluster_diagram(replaced["nodes"], replaced["networks"]), "message": values["message"]}
+    return ParsedPage(PageRenderer().render_html(replaced)), list_line_prefixes(
+        PageRenderer().render_markdown(replaced)
+    )
 
 
-@pytest.mark.parametrize("text", HARD)
-def test_no_text_that_came_past_the_checks_breaks_a_page(text: str) -> None:
-    """With any text for every text, the page has no other kinds of parts, and Markdown no other lines."""
-    (plain_page, plain_lines), (hard_page, hard_lines) = trio_of("harmless"), trio_of(text)
+@pytest.mark.parametrize("text", HOSTILE_TEXTS)
+def test_hostile_text_cannot_change_the_structure_of_a_runbook(text: str) -> None:
+    """With every string replaced, the HTML has the same kinds of tags and the Markdown has the same kinds of lines."""
+    (plain_page, plain_lines), (hard_page, hard_lines) = render_trio_with_text("harmless"), render_trio_with_text(text)
     assert set(hard_page.tags) == set(plain_page.tags)
-    assert hard_page.left == plain_page.left
+    assert hard_page.external_urls == plain_page.external_urls
     assert hard_lines == plain_lines
 
 
@@ -398,6 +418,6 @@ def test_no_placeholder_is_left_unfilled(path: Path) -> None:
     usage = (
         r"(--token-file|pvegen plan) FILE|--confirm-within SECONDS|(quorum|guests) NODE|(unpack|restore) DATE( FOLDER)?"
     )
-    words = set(re.findall(r"\b[A-Z]{3,}\b", re.sub(usage, "", markdown(of(path)))))
+    words = set(re.findall(r"\b[A-Z]{3,}\b", re.sub(usage, "", get_markdown(load_runbook(path)))))
     acronyms = {"API", "MAC", "MTU", "NIC", "VLAN", "DNS", "SSH", "OSD", "SDN"}
     assert words & placeholders <= {"COUNT", "STEP", "REASON", "FAILED", *acronyms}

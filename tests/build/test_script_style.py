@@ -1,4 +1,4 @@
-"""How scripts read: lines that fit, one statement in each, and functions that get what they work on."""
+"""Tests the style of the scripts: line length, one statement per line, and arguments instead of shared variables."""
 
 from __future__ import annotations
 
@@ -7,16 +7,16 @@ from itertools import pairwise
 
 import pytest
 from helpers import workstation
-from helpers.read_only_code_support import EXPANSION, PARSER, text, walk, words
+from helpers.read_only_code_support import EXPANSION, PARSER, get_text, list_command_words, walk
 
 from pvegen.shell.call_graph import split_functions
 from pvegen.shell.lint_input import scan_identifiers
 
-LONGEST = 120
-# Text for people, or for another program: one word of the shell, which cannot be broken; and a long value.
-TEXT = re.compile(r"'(?:[^']|'\\'')*'|\"(?:[^\"\\]|\\.)*\"")
+MAX_LINE_LENGTH = 120
+# A quoted message or text for another program. It is one shell word and, like a long value, cannot be wrapped.
+QUOTED_TEXT = re.compile(r"'(?:[^']|'\\'')*'|\"(?:[^\"\\]|\\.)*\"")
 SCRIPTS = ("office/pve1", "mypve/pve1", "company/pve1")
-# Where one statement follows another.
+# Syntax nodes that contain a sequence of statements.
 BODIES = {
     "case_item", "command_substitution", "compound_statement", "do_group", "elif_clause", "else_clause", "if_statement", "program", "subshell",
 }  # fmt: skip
@@ -24,26 +24,26 @@ STATEMENTS = {
     "case_statement", "command", "compound_statement", "declaration_command", "for_statement", "if_statement", "list", "negated_command",
     "pipeline", "redirected_statement", "subshell", "test_command", "variable_assignment", "while_statement",
 }  # fmt: skip
-# What ends a function or a run, where a test has failed.
+# Commands that end a function or a run after a failed test.
 ERRORS = {"cannot_write", "end_call", "refuse", "return", "stop"}
 CONDITIONS = {"if_statement", "elif_clause", "while_statement"}
-# What is said to people.
+# A message for the user.
 MESSAGE = r'(?:refuse|stop|say|announce) ".*'
 
 
-def too_long(line: str) -> bool:
-    """Whether it could be divided: text for people, of four words and more, stands whole."""
-    short = TEXT.sub(lambda found: "''" if found[0].count(" ") > 2 else found[0], line)
-    return len(re.sub(r"\S{60,}", "", short)) > LONGEST
+def is_too_long(line: str) -> bool:
+    """Returns whether a line is too long and could be wrapped. Quoted text of four or more words does not count."""
+    short = QUOTED_TEXT.sub(lambda found: "''" if found[0].count(" ") > 2 else found[0], line)
+    return len(re.sub(r"\S{60,}", "", short)) > MAX_LINE_LENGTH
 
 
-def test_lines_fit() -> None:
+def test_no_line_exceeds_the_maximum_length() -> None:
     lines = {line for script in workstation.scripts_of_nodes() for line in script.read_text("utf-8").split("\n")}
-    assert lines and sorted(filter(too_long, lines)) == []
+    assert lines and sorted(filter(is_too_long, lines)) == []
 
 
-def crowded(shell: str) -> list[str]:
-    """The lines in which a second statement begins, but for "if ...; then ...; fi"."""
+def find_multi_statement_lines(shell: str) -> list[str]:
+    """Returns the lines on which a second statement starts, except for "if ...; then ...; fi"."""
     lines = EXPANSION.sub("$x", shell).split("\n")
     found = set()
     for node in walk(PARSER.parse("\n".join(lines).encode()).root_node):
@@ -58,7 +58,7 @@ def crowded(shell: str) -> list[str]:
     return [lines[row] for row in sorted(found)]
 
 
-def hands_of(script: str) -> str:
+def extract_state_changing_code(script: str) -> str:
     return (
         (workstation.build_examples() / f"{script}.sh")
         .read_text("utf-8")
@@ -67,13 +67,13 @@ def hands_of(script: str) -> str:
     )
 
 
-def test_hands_have_one_statement_in_a_line() -> None:
-    assert crowded(hands_of("office/pve1")) == []
+def test_state_changing_functions_have_one_statement_per_line() -> None:
+    assert find_multi_statement_lines(extract_state_changing_code("office/pve1")) == []
 
 
-def test_hands_get_what_they_work_on() -> None:
-    """What one hand sets another one reads only where the comment at the top of the hands says so."""
-    texts = {name: text for name, text in split_functions(hands_of("office/pve1")) if name}
+def test_few_state_changing_functions_read_variables_that_others_set() -> None:
+    """They may share a variable only if the comment at the top of their section lists it."""
+    texts = {name: text for name, text in split_functions(extract_state_changing_code("office/pve1")) if name}
     bare = {name: re.sub(r"(?m)^\s*#.*", "", text) for name, text in texts.items()}
     sets = {name: scan_identifiers(text)[0] for name, text in bare.items()}
     shared = {
@@ -85,8 +85,8 @@ def test_hands_get_what_they_work_on() -> None:
 
 
 @pytest.mark.parametrize("script", ["office/pve1", "mypve/pve1"])
-def test_the_comment_above_the_hands_lists_all_that_they_share(script: str) -> None:
-    (_, top), *parts = split_functions(hands_of(script).partition("\n\n")[2])
+def test_the_comment_above_the_state_changing_functions_lists_all_shared_variables(script: str) -> None:
+    (_, top), *parts = split_functions(extract_state_changing_code(script).partition("\n\n")[2])
     listed = re.compile("|".join(re.findall(r"[a-z_]+(?:[.]{3})?", top)).replace("...", r"\w+"))
     unlisted = {}
     for name, function in parts:
@@ -95,15 +95,15 @@ def test_the_comment_above_the_hands_lists_all_that_they_share(script: str) -> N
     assert unlisted == {}
 
 
-def decisions_by_or(shell: str) -> list[str]:
-    """The lists in which "||" follows a test, and leads to something else than an error."""
+def find_or_conditionals(shell: str) -> list[str]:
+    """Returns the lists in which "||" follows a test and leads to something other than an error."""
     found = []
     for node in walk(PARSER.parse(EXPANSION.sub("$x", shell).encode()).root_node):
-        if node.type != "list" or text(node.children[-2]) != "||" or not re.match(r"(\{ )?[!\[] ", text(node)):
+        if node.type != "list" or get_text(node.children[-2]) != "||" or not re.match(r"(\{ )?[!\[] ", get_text(node)):
             continue
         last = next((one for one in walk(node.children[-1]) if one.type == "command"), None)
-        if node.parent.type not in CONDITIONS and last is not None and words(last)[0] not in ERRORS:
-            found.append(text(node))
+        if node.parent.type not in CONDITIONS and last is not None and list_command_words(last)[0] not in ERRORS:
+            found.append(get_text(node))
     return found
 
 
@@ -111,19 +111,19 @@ def decisions_by_or(shell: str) -> list[str]:
     ("shell", "count"),
     [("[ -e x ] || rm y", 1), ("! a || b || rm y", 2), ("[ -e x ] || stop no", 0), ("if [ -e x ] || y; then z; fi", 0)],
 )
-def test_a_decision_by_or_is_seen(shell: str, count: int) -> None:
-    assert len(decisions_by_or(shell)) == count
+def test_an_or_list_used_as_a_conditional_is_detected(shell: str, count: int) -> None:
+    assert len(find_or_conditionals(shell)) == count
 
 
 @pytest.mark.parametrize("manager", ["etcnet", "ifupdown2", "none"])
-def test_hands_decide_by_if(manager: str) -> None:
+def test_state_changing_functions_use_if_instead_of_or_lists(manager: str) -> None:
     runtime = workstation.renderer().get_runtime(manager)
     pieces = [*runtime.pieces, *(piece for chapter in runtime.chapters for piece in chapter.pieces)]
-    hands = [
+    functions = [
         function
         for piece in pieces
         if re.search(r"/change/|/\d+-change\.sh", piece.name)
         for _, function in split_functions(piece.text)
     ]
-    assert len(hands) > 30
-    assert [found for function in hands for found in decisions_by_or(function)] == []
+    assert len(functions) > 30
+    assert [found for function in functions for found in find_or_conditionals(function)] == []

@@ -1,4 +1,4 @@
-"""What `pvegen show` prints is a description again, and builds the same scripts."""
+"""Tests that the output of `pvegen show` is itself a description and builds the same scripts."""
 
 from __future__ import annotations
 
@@ -14,50 +14,50 @@ from pvegen.describe.writing import commented_toml
 from pvegen.describe.writing.expanded import expand_description
 from pvegen.diagnostic import Diagnostic
 
-ALL = [*workstation.EXAMPLES, *workstation.FIXTURES]
+DESCRIPTIONS = [*workstation.EXAMPLES, *workstation.FIXTURES]
 
 
-def _text(view: View) -> str:
+def _format_expanded(view: View) -> str:
     made = expand_description(view)
     return commented_toml.dump_commented_toml(made.data, made.notes)
 
 
-def _codes(mistakes: list[Diagnostic]) -> set[str]:
-    return {mistake.code for mistake in mistakes}
+def _collect_codes(diagnostics: list[Diagnostic]) -> set[str]:
+    return {diagnostic.code for diagnostic in diagnostics}
 
 
-@pytest.mark.parametrize("path", ALL, ids=lambda path: path.stem)
-def test_it_builds_the_same_scripts(path: Path, tmp_path: Path) -> None:
+@pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)
+def test_the_shown_description_builds_the_same_scripts(path: Path, tmp_path: Path) -> None:
     view = workstation.view(path)
-    assert workstation.rendered(workstation.view_of(_text(view), tmp_path)) == workstation.rendered(view)
+    assert workstation.rendered(workstation.view_of(_format_expanded(view), tmp_path)) == workstation.rendered(view)
 
 
-@pytest.mark.parametrize("path", ALL, ids=lambda path: path.stem)
-def test_it_has_the_mistakes_of_the_original_and_no_others(path: Path, tmp_path: Path) -> None:
+@pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)
+def test_the_shown_description_has_the_same_diagnostics_as_the_original(path: Path, tmp_path: Path) -> None:
     loaded = description.load_description(path)
     assert loaded.view is not None
     copy = tmp_path / "copy.toml"
-    copy.write_text(_text(loaded.view), "utf-8")
-    assert _codes(description.load_description(copy).mistakes) == _codes(loaded.mistakes)
+    copy.write_text(_format_expanded(loaded.view), "utf-8")
+    assert _collect_codes(description.load_description(copy).mistakes) == _collect_codes(loaded.mistakes)
 
 
-@pytest.mark.parametrize("path", ALL, ids=lambda path: path.stem)
-def test_what_is_shown_of_it_is_the_same(path: Path, tmp_path: Path) -> None:
-    text = _text(workstation.view(path))
-    assert _text(workstation.view_of(text, tmp_path)) == text
+@pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)
+def test_show_is_idempotent(path: Path, tmp_path: Path) -> None:
+    text = _format_expanded(workstation.view(path))
+    assert _format_expanded(workstation.view_of(text, tmp_path)) == text
 
 
-def test_what_is_derived_stands_in_keys() -> None:
-    second = tomllib.loads(_text(workstation.view(workstation.ROOT / "examples" / "trio.toml")))["node"][1]
+def test_derived_values_are_shown_as_keys() -> None:
+    second = tomllib.loads(_format_expanded(workstation.view(workstation.ROOT / "examples" / "trio.toml")))["node"][1]
     wanted = {"joins": "pve1", "bridge_name": "vmbr0", "gateway": "10.20.0.1", "hosts_address": "10.20.0.12"}
     assert {key: second[key] for key in wanted} == wanted
-    # What nobody states of a bond is left as it is.
+    # Unspecified bond settings are left unchanged.
     assert "miimon" not in second["bond"][0]
     assert [nic["name"] for nic in second["interface"]] == ["eno3", "eno1", "eno2"]
 
 
-def test_what_nobody_states_of_the_cluster_is_not_shown(tmp_path: Path) -> None:
-    """Stated, it would be compared and changed."""
+def test_unspecified_cluster_wide_settings_are_not_shown(tmp_path: Path) -> None:
+    """If they were shown, the scripts would compare and change them."""
     text = (workstation.ROOT / "examples" / "company.toml").read_text("utf-8")
     made = expand_description(workstation.view_of(text, tmp_path)).data
     stated = tomllib.loads(text)
@@ -66,13 +66,13 @@ def test_what_nobody_states_of_the_cluster_is_not_shown(tmp_path: Path) -> None:
     assert "compress" not in made["backup"][0]
 
 
-def test_what_is_not_described_is_left_as_it_is(tmp_path: Path) -> None:
-    """Programs know [time] as a table that is always there; a time zone that nobody has stated is none."""
+def test_unspecified_time_settings_are_not_filled_in(tmp_path: Path) -> None:
+    """Other programs rely on [time] always being present, but an unspecified time zone is omitted."""
     text = (workstation.ROOT / "examples" / "mypve.toml").read_text("utf-8")
     view = workstation.view_of(text.replace('timezone = "Europe/Moscow"', ""), tmp_path)
     made = expand_description(view).data
     assert made["time"] == {} and "timezone" not in made["cluster"]
-    assert _text(view).startswith("# Settings that are not listed here are left unchanged")
+    assert _format_expanded(view).startswith("# Settings that are not listed here are left unchanged")
 
 
 def test_mtu_and_link_numbers_are_filled_in() -> None:
@@ -84,8 +84,8 @@ def test_mtu_and_link_numbers_are_filled_in() -> None:
     assert [link["number"] for link in links] == [0, 1, 5]
 
 
-def test_what_has_no_key_stands_in_comments() -> None:
-    lines = _text(workstation.view(workstation.ROOT / "examples" / "mypve.toml")).split("\n")
+def test_derived_values_without_a_key_are_shown_as_comments() -> None:
+    lines = _format_expanded(workstation.view(workstation.ROOT / "examples" / "mypve.toml")).split("\n")
     for line in (
         "# alt-p8: ALT p8, Proxmox VE 4.4, corosync 2, etcnet",
         "# Run order: pve1.sh, pve2.sh",

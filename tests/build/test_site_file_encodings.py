@@ -1,4 +1,4 @@
-"""What a site keeps beside its descriptions is read however programs save it."""
+"""Tests that a site's custom files are read in any encoding that common editors save."""
 
 from __future__ import annotations
 
@@ -18,8 +18,10 @@ from helpers import workstation
     ],
     ids=["byte order mark", "CR LF", "PowerShell"],
 )
-def test_a_snippet_of_a_sites_own(saved: Callable[[str], bytes], tmp_path: Path) -> None:
-    """The scripts are those that a clean file gives, and of shells' line ends."""
+def test_the_encoding_of_a_custom_snippet_does_not_affect_the_scripts(
+    saved: Callable[[str], bytes], tmp_path: Path
+) -> None:
+    """The scripts equal those built from a plain UTF-8 file, and have Unix line endings."""
     text = (
         (workstation.ROOT / "snippets" / "steps" / "time.sh")
         .read_text("utf-8")

@@ -24,14 +24,14 @@ FUNCTION = re.compile(r"^([a-z_][a-z0-9_]*) ?\(\)", re.MULTILINE)
 
 @pytest.fixture(scope="module")
 def release(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The snippets of the last release, and descriptions that were valid for it."""
+    """Returns a folder with the snippets of the last release, and descriptions that were valid for it."""
     paths = ("snippets", "examples", "tests/fixtures/descriptions", "tests/golden/rich.toml")
     return export_release(LAST_RELEASE, tmp_path_factory.mktemp("release"), *paths)
 
 
 @pytest.fixture(scope="module")
 def views(release: Path) -> list[View]:
-    # Of all targets, only pve-9 supports every key of this description.
+    # Only pve-9 supports every key of this description.
     rich = release / "tests/golden/rich.toml"
     rich.write_text(rich.read_text("utf-8").replace('"alt-p11"', '"pve-9"'), "utf-8")
     ceph = workstation.small(target="pve-9").replace('/24"\n', '/24"\nceph_disks = ["/dev/disk/by-id/ata-DISK_1"]\n')

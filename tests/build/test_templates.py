@@ -1,4 +1,4 @@
-"""Compiled templates: used again, trusted only where nobody else can have written them, never needed."""
+"""Tests the cache of compiled templates: it is reused, optional, and trusted only if no other user can write to it."""
 
 from __future__ import annotations
 
@@ -19,40 +19,40 @@ from pvegen.cache import Cache
 from pvegen.plan import plan_node_scripts
 from pvegen.shell.render import RenderedScript, Renderer
 
-TEXT = workstation.small()
+DESCRIPTION = workstation.small()
 
 
 @pytest.fixture
-def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Where this test's compiled templates are kept."""
+def cache_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """Returns this test's cache folder for compiled templates."""
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
     return tmp_path / "cache" / "pvegen" / "templates"
 
 
 @pytest.fixture
-def compiled(monkeypatch: pytest.MonkeyPatch) -> list[str]:
-    """The names of all templates that are compiled from now on."""
+def compiled_names(monkeypatch: pytest.MonkeyPatch) -> list[str]:
+    """Returns a list that collects the names of all templates compiled from now on."""
     names: list[str] = []
     compile_ = jinja2.Environment.compile
 
-    def counted(self: jinja2.Environment, source: str, name: str, *rest: object) -> object:
+    def record_compile(self: jinja2.Environment, source: str, name: str, *rest: object) -> object:
         names.append(name)
         return compile_(self, source, name, *rest)  # type: ignore[call-overload]
 
-    monkeypatch.setattr(jinja2.Environment, "compile", counted)
+    monkeypatch.setattr(jinja2.Environment, "compile", record_compile)
     return names
 
 
 def _render(tmp_path: Path) -> list[RenderedScript]:
-    return workstation.rendered(workstation.view_of(TEXT, tmp_path), Renderer())
+    return workstation.rendered(workstation.view_of(DESCRIPTION, tmp_path), Renderer())
 
 
-def test_a_second_build_compiles_nothing(tmp_path: Path, folder: Path, compiled: list[str]) -> None:
+def test_a_second_build_compiles_nothing(tmp_path: Path, cache_folder: Path, compiled_names: list[str]) -> None:
     first = _render(tmp_path)
-    assert len(compiled) == len(set(compiled)) > 20
-    compiled.clear()
+    assert len(compiled_names) == len(set(compiled_names)) > 20
+    compiled_names.clear()
     assert _render(tmp_path) == first
-    assert compiled == []
+    assert compiled_names == []
 
 
 def _truncated(file: Path) -> None:
@@ -87,23 +87,23 @@ def _unreadable(file: Path) -> None:
     ],
     ids=lambda spoil: spoil.__name__.strip("_"),
 )
-def test_a_spoilt_file_is_compiled_anew(
-    tmp_path: Path, folder: Path, compiled: list[str], spoil: Callable[[Path], None]
+def test_a_corrupt_or_untrusted_cache_file_is_recompiled(
+    tmp_path: Path, cache_folder: Path, compiled_names: list[str], spoil: Callable[[Path], None]
 ) -> None:
     first = _render(tmp_path)
-    for file in list(folder.iterdir()):
+    for file in list(cache_folder.iterdir()):
         spoil(file)
-    compiled.clear()
+    compiled_names.clear()
     assert _render(tmp_path) == first
-    assert len(compiled) > 20
+    assert len(compiled_names) > 20
 
 
-def test_a_changed_snippet_is_compiled_anew(tmp_path: Path, folder: Path, compiled: list[str]) -> None:
+def test_a_changed_snippet_is_recompiled(tmp_path: Path, cache_folder: Path, compiled_names: list[str]) -> None:
     site = tmp_path / "site" / "steps"
     site.mkdir(parents=True)
     for text in ("one", "two"):
         (site / "services.sh").write_text(f"step_services() {{\n    {text}\n}}\n")
-        made = workstation.rendered(workstation.view_of(TEXT, tmp_path), site.parent)
+        made = workstation.rendered(workstation.view_of(DESCRIPTION, tmp_path), site.parent)
         assert f"\n    {text}\n" in made[0].text
 
 
@@ -127,25 +127,30 @@ def _for_all(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     [_missing, *(pytest.param(s, marks=pytest.mark.slow) for s in (_for_all, _a_link))],
     ids=lambda s: s.__name__.strip("_"),
 )
-def test_without_a_folder_of_its_own_nothing_is_kept(
-    tmp_path: Path, folder: Path, monkeypatch: pytest.MonkeyPatch, spoil: Callable[[Path, pytest.MonkeyPatch], None]
+def test_nothing_is_cached_without_a_private_cache_folder(
+    tmp_path: Path,
+    cache_folder: Path,
+    monkeypatch: pytest.MonkeyPatch,
+    spoil: Callable[[Path, pytest.MonkeyPatch], None],
 ) -> None:
-    spoil(folder, monkeypatch)
+    spoil(cache_folder, monkeypatch)
     assert Cache()._folder is None
     assert len(_render(tmp_path)) == 3
-    assert not folder.is_dir() or list(folder.iterdir()) == []
+    assert not cache_folder.is_dir() or list(cache_folder.iterdir()) == []
 
 
-def test_a_full_disk_costs_only_time(tmp_path: Path, folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_full_cache_disk_does_not_fail_the_build(
+    tmp_path: Path, cache_folder: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     def full(*_: object) -> None:
         raise OSError(28, "No space left on device")
 
     monkeypatch.setattr(os, "replace", full)
     assert len(_render(tmp_path)) == 3
-    assert list(folder.iterdir()) == []
+    assert list(cache_folder.iterdir()) == []
 
 
-def test_a_relative_cache_folder_does_not_count(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_relative_xdg_cache_home_is_ignored(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(os.path, "expanduser", lambda path: path.replace("~", str(tmp_path / "home")))
     for value in ("", "here", "./here"):
@@ -154,7 +159,7 @@ def test_a_relative_cache_folder_does_not_count(tmp_path: Path, monkeypatch: pyt
     assert [path.name for path in tmp_path.iterdir()] == ["home"]
 
 
-def test_without_a_home_nothing_is_kept(tmp_path: Path) -> None:
+def test_nothing_is_cached_without_a_home_directory(tmp_path: Path) -> None:
     env = {"HOME": "", "XDG_CACHE_HOME": ""}
     code = (
         "import os; os.path.expanduser = lambda path: path\nfrom pvegen.cache import Cache\n"
@@ -165,9 +170,9 @@ def test_without_a_home_nothing_is_kept(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-def test_builds_at_the_same_time_do_not_disturb_one_another(tmp_path: Path, folder: Path) -> None:
+def test_concurrent_builds_share_the_cache_safely(tmp_path: Path, cache_folder: Path) -> None:
     path = tmp_path / "small.toml"
-    path.write_text(TEXT)
+    path.write_text(DESCRIPTION)
     env = {**os.environ, "PYTHONPATH": str(workstation.ROOT)}
     builds = [
         subprocess.Popen([sys.executable, "-m", "pvegen", "build", "--no-lint", path, "-o", tmp_path / str(i)], env=env)
@@ -176,11 +181,13 @@ def test_builds_at_the_same_time_do_not_disturb_one_another(tmp_path: Path, fold
     assert [build.wait(120) for build in builds] == [0, 0, 0, 0]
     trees = [workstation.tree(tmp_path / str(i)) for i in range(4)]
     assert trees[0] and all(tree == trees[0] for tree in trees)
-    assert not [file for file in folder.iterdir() if "." in file.name]
+    assert not [file for file in cache_folder.iterdir() if "." in file.name]
 
 
-def test_no_part_of_the_quoting_is_compiled_in(tmp_path: Path, folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Another version of pvegen may quote otherwise and still use what this one compiled."""
+def test_compiled_templates_do_not_contain_quoting_results(
+    tmp_path: Path, cache_folder: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Another pvegen version may quote differently and still use the templates that this one compiled."""
     _render(tmp_path)
     from pvegen.shell import quote
 
@@ -193,25 +200,25 @@ def test_no_part_of_the_quoting_is_compiled_in(tmp_path: Path, folder: Path, mon
     assert "AcceptEnv CHANGED" in text and "need_packages CHANGED" in text
 
 
-LIGHT = [["--help"], ["check", "description.toml"], ["explain", "PVE104"], ["targets"], ["schema"]]
+NON_BUILD_COMMANDS = [["--help"], ["check", "description.toml"], ["explain", "PVE104"], ["targets"], ["schema"]]
 
 
-@pytest.mark.parametrize("call", LIGHT, ids=lambda call: call[0].strip("-"))
+@pytest.mark.parametrize("call", NON_BUILD_COMMANDS, ids=lambda call: call[0].strip("-"))
 def test_only_a_build_loads_jinja2(tmp_path: Path, call: list[str]) -> None:
-    (tmp_path / "description.toml").write_text(TEXT)
+    (tmp_path / "description.toml").write_text(DESCRIPTION)
     code = "import sys; from pvegen.main import run; print(run(sys.argv[1:]), 'jinja2' in sys.modules)"
     done = workstation.python(code, *call, cwd=tmp_path)
     assert done.stdout.endswith("0 False\n"), done.stdout + done.stderr
 
 
-def test_the_command_finds_its_snippets_and_nothing_else_is_needed(tmp_path: Path) -> None:
+def test_a_build_needs_no_programs_on_the_path(tmp_path: Path) -> None:
     assert shutil.which("sh")
-    (tmp_path / "cluster.toml").write_text(TEXT)
+    (tmp_path / "cluster.toml").write_text(DESCRIPTION)
     done = workstation.pvegen("build", "--no-lint", cwd=tmp_path, env={"PATH": "/nonexistent"})
     assert done.returncode == 0, done.stderr
 
 
-def test_what_is_spelled_out_once_is_what_each_node_would_get_alone() -> None:
+def test_a_shared_renderer_gives_the_same_scripts_as_one_renderer_per_node() -> None:
     one = workstation.view(workstation.ROOT / "examples" / "company.toml")
     scripts = plan_node_scripts(one, targets.load_builtin_target(one.description.cluster.target))
     assert [Renderer().render_script(script).text for script in scripts] == [

@@ -1,4 +1,4 @@
-"""Following a line of a script back: every line of every example, and what is refused."""
+"""Tests `pvegen trace`, which finds the source of a script line, on every line of the examples and on invalid input."""
 
 from __future__ import annotations
 
@@ -19,44 +19,44 @@ from pvegen.shell.render import Renderer
 from pvegen.shell.runtime import is_shared_snippet
 
 SCRIPTS = [("local", 0), ("company", 0), ("mypve", 1)]
-"""(example, node): without a cluster, with all tables, and one that joins."""
+"""Pairs of example and node index: a standalone node, a cluster with all tables, and a joining node."""
 
 # Lines of etcnet's files name the bridge that they are for.
 BRIDGE = {"network.bridge_name", "node[pve2].bridge_name"}
 
 
 @cache
-def view(example: str) -> View:
+def load_example(example: str) -> View:
     return workstation.view(workstation.ROOT / "examples" / f"{example}.toml")
 
 
 @cache
-def tracer(example: str, index: int) -> Tracer:
-    one = view(example)
+def create_tracer(example: str, index: int) -> Tracer:
+    one = load_example(example)
     return Tracer(one, index, targets.load_builtin_target(one.description.cluster.target), workstation.renderer())
 
 
 ADDRESS = re.compile(r"(?<![\w.:])(?:\d+\.\d+\.\d+\.\d+|[0-9a-f]+:[0-9a-f:]+)(?![\w.:])")
 
 
-def own_lines(one: Tracer) -> range:
+def list_node_specific_lines(one: Tracer) -> range:
     return range(1, len(one._own) + 1)
 
 
 @pytest.mark.ci("local")
 @pytest.mark.slow
 @pytest.mark.parametrize(("example", "index"), SCRIPTS)
-def test_a_line_with_an_address_is_of_the_key_that_holds_it(example: str, index: int) -> None:
-    """Each line of the steps that has the address of a node or a gateway comes from that key and no other address."""
-    one = tracer(example, index)
+def test_a_line_with_an_address_is_traced_to_the_key_that_holds_it(example: str, index: int) -> None:
+    """Each step line with a node or gateway address is traced to that key, and to no other address."""
+    one = create_tracer(example, index)
     held: dict[str, set[str]] = {}
-    for leaf in vary.list_leaf_keys(view(example).description):
+    for leaf in vary.list_leaf_keys(load_example(example).description):
         for value in leaf.value if isinstance(leaf.value, tuple) else (leaf.value,):
             if not str(leaf.path[-1]).endswith("network") and ADDRESS.fullmatch(text := str(value).split("/")[0]):
                 held.setdefault(text, set()).add(".".join(map(str, leaf.path)))
     every = set().union(*held.values())
     seen = 0
-    for line in own_lines(one):
+    for line in list_node_specific_lines(one):
         text = one.lines[line - 1]
         found = [held[address] for address in ADDRESS.findall(text) if address in held]
         if not found or text.lstrip().startswith("#"):
@@ -73,9 +73,11 @@ def test_a_line_with_an_address_is_of_the_key_that_holds_it(example: str, index:
 @pytest.mark.ci("company")
 @pytest.mark.slow
 @pytest.mark.parametrize(("example", "index"), SCRIPTS)
-def test_every_line_has_its_snippet_and_line_and_each_of_the_steps_its_step(example: str, index: int) -> None:
-    """All but the empty lines that part the files of the runtime, which is the same in all of a manager's."""
-    one = tracer(example, index)
+def test_every_line_is_traced_to_its_snippet_line_and_step(example: str, index: int) -> None:
+    """The exception is the empty lines between runtime files. The runtime is the same for all scripts of a network
+    manager.
+    """
+    one = create_tracer(example, index)
     printing: dict[str, list[str]] = {}
     own = next(first for first, snippet in one.script.origins if snippet.startswith("runtime/"))
     for line in range(1, len(one.lines) if (example, index) in (("local", 0), ("mypve", 1)) else own):
@@ -94,7 +96,7 @@ def test_every_line_has_its_snippet_and_line_and_each_of_the_steps_its_step(exam
         )
         word = source.split()[0] if source.split() else "-"
         if of_steps and (re.match(rf" +# {re.escape(word)}[ :]", text) or text.startswith(f"{source} # ")):
-            source = text  # what a word is for stands above its first line, or behind it
+            source = text  # a comment that explains a keyword is added above its first use, or after it
         if "{" + "{" not in source:
             assert source == text, (line, traced)
         printing.setdefault(traced.snippet, []).append(source)
@@ -103,11 +105,11 @@ def test_every_line_has_its_snippet_and_line_and_each_of_the_steps_its_step(exam
     assert len(printing) > 7
 
 
-def told_of_time(place: Path, *source: str) -> list[tuple[str, int]]:
-    """What each line of the time step of a site's own snippet is, and the line of the snippet that printed it."""
+def trace_custom_time_step(place: Path, *source: str) -> list[tuple[str, int]]:
+    """Returns each line of a custom time step, with the number of the snippet line that produced it."""
     (place / "steps").mkdir()
     (place / "steps" / "time.sh").write_text("\n".join(source) + "\n", "utf-8")
-    one = view("mypve")
+    one = load_example("mypve")
     site = Tracer(one, 1, targets.load_builtin_target(one.description.cluster.target), Renderer(place))
     first, last = site.find_step_lines("time")
     return [
@@ -115,9 +117,9 @@ def told_of_time(place: Path, *source: str) -> list[tuple[str, int]]:
     ]
 
 
-def test_lines_that_several_of_a_snippet_could_have_printed_are_told_apart(tmp_path: Path) -> None:
-    """Equal lines in two branches, a value of several lines, a loop that eats the lines before."""
-    told = told_of_time(
+def test_ambiguous_lines_are_traced_to_the_right_snippet_line(tmp_path: Path) -> None:
+    """Covers identical lines in two branches, a multi-line value, and a loop that strips the preceding lines."""
+    traced = trace_custom_time_step(
         tmp_path,
         "step_time() {",
         "{% if not timezone %}", "    echo same", "{% else %}", "    echo same", "{% endif %}",
@@ -126,17 +128,17 @@ def test_lines_that_several_of_a_snippet_could_have_printed_are_told_apart(tmp_p
         "    echo {{ timezone }}{% if timezone %} too{% endif %}", "",
         "}",
     )  # fmt: skip
-    assert told == [
+    assert traced == [
         ("step_time() {", 1), ("echo same", 5), ("cat <<'END'", 7), ("one", 7), ("two", 7), ("END", 7),
         ("echo a", 10), ("echo b", 10), ("echo Europe/Moscow too", 12), ("}", 14),
     ]  # fmt: skip
 
 
-def test_of_a_text_that_is_made_before_it_is_printed_no_line_is_told(tmp_path: Path) -> None:
-    """What a site's own snippet puts together and quotes is printed with no line of it."""
+def test_a_snippet_with_a_captured_block_has_no_line_numbers(tmp_path: Path) -> None:
+    """If a custom snippet assembles text and then quotes it, no snippet line is reported."""
     source = ["{% set two %}one two{% endset %}", "step_time() {", "    printf %s {{ two | string }}", "}"]
-    told = told_of_time(tmp_path, *source)
-    assert told == [("step_time() {", 0), ("printf %s 'one two'", 0), ("}", 0)]
+    traced = trace_custom_time_step(tmp_path, *source)
+    assert traced == [("step_time() {", 0), ("printf %s 'one two'", 0), ("}", 0)]
 
 
 @pytest.mark.parametrize(
@@ -150,8 +152,8 @@ def test_of_a_text_that_is_made_before_it_is_printed_no_line_is_told(tmp_path: P
         ("vmbr0/brctl?stp AUTO off", BRIDGE, set()),
     ],
 )
-def test_what_sets_a_line_is_told_exactly(line: str, keys: set[str], facts: set[str]) -> None:
-    one = tracer("mypve", 1)
+def test_exactly_the_keys_and_facts_that_set_a_line_are_reported(line: str, keys: set[str], facts: set[str]) -> None:
+    one = create_tracer("mypve", 1)
     number = one.lines.index(line) + 1
     traced = one.trace_lines(number, number)
     assert {part.name for part in traced.keys if part.sets} == keys
@@ -162,48 +164,48 @@ def test_what_sets_a_line_is_told_exactly(line: str, keys: set[str], facts: set[
 
 
 @pytest.fixture
-def place(tmp_path: Path) -> Path:
-    """A folder with a description and what was built of it."""
+def project(tmp_path: Path) -> Path:
+    """Returns a folder with a description and its build."""
     return workstation.built((workstation.ROOT / "examples" / "mypve.toml").read_text("utf-8"), tmp_path)
 
 
-def line_of(place: Path, text: str) -> int:
-    return (place / "dist/mypve/pve2.sh").read_text("utf-8").split("\n").index(text) + 1
+def find_line_number(project: Path, text: str) -> int:
+    return (project / "dist/mypve/pve2.sh").read_text("utf-8").split("\n").index(text) + 1
 
 
-def test_a_line_is_told_with_file_and_line(place: Path) -> None:
-    line = line_of(place, "vmbr0/ipv4address:10.0.0.252/24 broadcast +")
-    done = workstation.pvegen("trace", f"dist/mypve/pve2.sh:{line}", cwd=place)
-    stated = (place / "cluster.toml").read_text("utf-8").split("\n").index('address = "10.0.0.252/24"') + 1
+def test_trace_reports_the_source_file_and_line(project: Path) -> None:
+    line = find_line_number(project, "vmbr0/ipv4address:10.0.0.252/24 broadcast +")
+    done = workstation.pvegen("trace", f"dist/mypve/pve2.sh:{line}", cwd=project)
+    stated = (project / "cluster.toml").read_text("utf-8").split("\n").index('address = "10.0.0.252/24"') + 1
     assert (done.returncode, done.stderr) == (0, "")
     assert f'cluster.toml:{stated}:11: node[pve2].address = "10.0.0.252/24"' in done.stdout
     assert "step      bridge: " in done.stdout and "snippets/steps/bridge_etcnet.sh:" in done.stdout
     assert "targets/alt-p8.toml:" in done.stdout
-    data = json.loads(workstation.pvegen("trace", f"dist/mypve/pve2.sh:{line}", "--format", "json", cwd=place).stdout)
+    data = json.loads(workstation.pvegen("trace", f"dist/mypve/pve2.sh:{line}", "--format", "json", cwd=project).stdout)
     assert (
         data["lines"] == [line, line] and stated in [key["line"] for key in data["keys"]] and data["step"] == "bridge"
     )
 
 
 @pytest.mark.parametrize("where", ["names", "not ok 5 - names: host names of all nodes", "ok 5 - names"])
-def test_a_step_and_its_line_of_tap_are_told(place: Path, where: str) -> None:
-    done = workstation.pvegen("trace", f"dist/mypve/pve2.sh:{where}", cwd=place)
+def test_a_step_can_be_traced_by_its_name_or_its_tap_line(project: Path, where: str) -> None:
+    done = workstation.pvegen("trace", f"dist/mypve/pve2.sh:{where}", cwd=project)
     assert done.returncode == 0, done.stderr
     assert "step      names: host names of all nodes" in done.stdout and "node[pve1].address" in done.stdout
     assert "network.gateway" not in done.stdout
 
 
-def test_an_edited_script_is_told_so(place: Path) -> None:
-    script = place / "dist/mypve/pve2.sh"
+def test_an_edited_script_is_refused(project: Path) -> None:
+    script = project / "dist/mypve/pve2.sh"
     script.write_text(script.read_text("utf-8").replace("10.0.0.252", "10.0.0.253"), "utf-8")
-    done = workstation.pvegen("trace", "dist/mypve/pve2.sh:100", cwd=place)
+    done = workstation.pvegen("trace", "dist/mypve/pve2.sh:100", cwd=project)
     assert (done.returncode, done.stdout) == (1, "")
     assert "dist/mypve/pve2.sh was changed after it was built" in done.stderr
 
 
-def test_another_versions_script_is_told_so(place: Path) -> None:
-    manifest = place / "dist/mypve/manifest.toml"
-    script = place / "dist/mypve/pve2.sh"
+def test_a_script_built_by_another_version_is_refused(project: Path) -> None:
+    manifest = project / "dist/mypve/manifest.toml"
+    script = project / "dist/mypve/pve2.sh"
     other = workstation.of_version(script.read_bytes(), "0.0.9")
     import hashlib
 
@@ -212,27 +214,29 @@ def test_another_versions_script_is_told_so(place: Path) -> None:
         text.replace(hashlib.sha256(script.read_bytes()).hexdigest(), hashlib.sha256(other).hexdigest())
     )
     script.write_bytes(other)
-    done = workstation.pvegen("trace", "dist/mypve/pve2.sh:100", cwd=place)
+    done = workstation.pvegen("trace", "dist/mypve/pve2.sh:100", cwd=project)
     assert done.returncode == 1 and "was built by pvegen 0.0.9" in done.stderr
 
 
-def test_a_description_that_says_something_else_by_now_is_told_so(place: Path) -> None:
-    path = place / "cluster.toml"
+def test_a_description_changed_since_the_build_is_refused(project: Path) -> None:
+    path = project / "cluster.toml"
     path.write_text(path.read_text("utf-8").replace("10.0.0.252", "10.0.0.62"), "utf-8")
-    done = workstation.pvegen("trace", "dist/mypve/pve2.sh:100", cwd=place)
+    done = workstation.pvegen("trace", "dist/mypve/pve2.sh:100", cwd=project)
     assert done.returncode == 1 and "does not match cluster.toml" in done.stderr
 
 
-def test_a_description_elsewhere_is_named(place: Path) -> None:
-    (place / "far" / "away").mkdir(parents=True)
-    (place / "cluster.toml").rename(place / "far" / "away" / "mine.toml")
-    done = workstation.pvegen("trace", "dist/mypve/pve2.sh:100", cwd=place)
+def test_a_description_in_another_folder_must_be_specified(project: Path) -> None:
+    (project / "far" / "away").mkdir(parents=True)
+    (project / "cluster.toml").rename(project / "far" / "away" / "mine.toml")
+    done = workstation.pvegen("trace", "dist/mypve/pve2.sh:100", cwd=project)
     assert done.returncode == 1 and "Specify it with --description FILE" in done.stderr
-    assert workstation.pvegen("trace", "dist/mypve/pve2.sh:100", "-d", "far/away/mine.toml", cwd=place).returncode == 0
+    assert (
+        workstation.pvegen("trace", "dist/mypve/pve2.sh:100", "-d", "far/away/mine.toml", cwd=project).returncode == 0
+    )
 
 
 @pytest.mark.parametrize(
-    ("where", "status", "said"),
+    ("where", "status", "message"),
     [
         ("dist/mypve/pve2.sh", 2, "specifies no line or step"),
         ("dist/mypve/pve2.sh:0", 2, "has no line or step 0. Its lines are 1 to "),
@@ -242,37 +246,37 @@ def test_a_description_elsewhere_is_named(place: Path) -> None:
         ("elsewhere/pve1.sh:1", 1, "elsewhere/manifest.toml does not exist"),
     ],
 )
-def test_what_there_is_not_is_told(place: Path, where: str, status: int, said: str) -> None:
-    done = workstation.pvegen("trace", where, cwd=place)
+def test_a_missing_line_step_or_script_is_reported(project: Path, where: str, status: int, message: str) -> None:
+    done = workstation.pvegen("trace", where, cwd=project)
     assert (done.returncode, done.stdout) == (status, "")
-    assert said in done.stderr
+    assert message in done.stderr
 
 
 @pytest.mark.slow
-def test_a_finding_of_shellcheck_names_the_key(place: Path) -> None:
-    """In a snippet of a site's own, a line with the time zone that ShellCheck has something against."""
-    mine = place / "mine" / "steps"
+def test_a_shellcheck_finding_names_the_key(project: Path) -> None:
+    """Uses a custom snippet with a ShellCheck finding on a line that contains the time zone."""
+    mine = project / "mine" / "steps"
     mine.mkdir(parents=True)
     text = (workstation.ROOT / "snippets/steps/time.sh").read_text("utf-8")
     (mine / "time.sh").write_text(
         text.replace("step_time() {\n", "step_time() {\n    echo $zone {{ timezone }}\n"), "utf-8"
     )
-    done = workstation.pvegen("build", "--snippets", "mine", cwd=place)
+    done = workstation.pvegen("build", "--snippets", "mine", cwd=project)
     assert done.returncode == 1
     assert re.search(r"\[SC2086\] \(from snippets/steps/time\.sh\) \(set by cluster\.timezone\)", done.stderr), (
         done.stderr
     )
 
 
-def test_a_description_is_found_however_it_is_saved(tmp_path: Path) -> None:
-    """As PowerShell's > writes it, in UTF-16."""
+def test_a_utf_16_description_is_found(tmp_path: Path) -> None:
+    """PowerShell's > operator writes UTF-16."""
     (tmp_path / "lab.toml").write_bytes(workstation.small().replace("\n", "\r\n").encode("utf-16"))
     assert workstation.pvegen("build", "--no-lint", "lab.toml", cwd=tmp_path).returncode == 0
-    told = workstation.pvegen("trace", "dist/small/pve1.sh:names", cwd=tmp_path)
-    assert told.returncode == 0 and "step      names" in told.stdout, told.stderr
+    done = workstation.pvegen("trace", "dist/small/pve1.sh:names", cwd=tmp_path)
+    assert done.returncode == 0 and "step      names" in done.stdout, done.stderr
 
 
-@pytest.mark.parametrize("place", ["118", "time", "not ok 5 - names: host names of all nodes"])
+@pytest.mark.parametrize("project", ["118", "time", "not ok 5 - names: host names of all nodes"])
 @pytest.mark.parametrize("file", ["dist/mypve/pve1.sh", "C:\\dist\\mypve\\pve1.sh", "c:/dist/mypve/pve1.sh"])
-def test_a_place_is_told_from_its_file(file: str, place: str) -> None:
-    assert split_file_and_position(f"{file}:{place}") == (file, place)
+def test_the_argument_is_split_into_file_and_position(file: str, project: str) -> None:
+    assert split_file_and_position(f"{file}:{project}") == (file, project)

@@ -1,4 +1,4 @@
-"""Who reaches the web interface: networks as pveproxy reads them (read_proxy_config of PVE::APIServer::Utils)."""
+"""Tests the web interface's access lists as pveproxy reads them (read_proxy_config in PVE::APIServer::Utils)."""
 
 from __future__ import annotations
 
@@ -15,12 +15,14 @@ from pvegen.plan.web import plan_web_access
     [
         ('allow = ["10.0.0.0/8"]', "10.0.0.0/8", "", "deny"),
         ('deny = ["10.0.0.0/8", "fd00:5::/64"]', "", "10.0.0.0/8,fd00:5::/64", "allow"),
-        # It does not start with a network in which IPv4 addresses are, in the spelling of IPv6.
+        # pveproxy fails to start with an IPv6 network that contains IPv4-mapped addresses.
         ('allow = ["0.0.0.0/0", "::/0"]', "0.0.0.0/0,2000::/3,fc00::/7,fe80::/10", "", "deny"),
         ('allow = ["::ffff:10.0.5.0/120"]\npolicy = "allow"', "10.0.5.0/24", "", "allow"),
     ],
 )
-def test_pveproxy_reads_each_network(stated: str, allow: str, deny: str, policy: str, tmp_path: Path) -> None:
+def test_networks_are_written_in_a_form_that_pveproxy_accepts(
+    stated: str, allow: str, deny: str, policy: str, tmp_path: Path
+) -> None:
     made = plan_web_access(workstation.view_of(f"{workstation.small()}\n[web]\n{stated}\n", tmp_path))
     assert made is not None
     first, second, third = made["text"].splitlines()

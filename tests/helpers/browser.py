@@ -1,7 +1,8 @@
-"""Chromium, headless, told what to do by its DevTools protocol over a pair of pipes: no port, no library.
+"""Controls headless Chromium through its DevTools protocol over a pair of pipes, without a port or a library.
 
-The protocol: https://chromedevtools.github.io/devtools-protocol/; messages are JSON, each ended by a zero byte.
-Playwright and Selenium would download a driver and a browser; `--dump-dom` knows no narrow window, no print and no dark scheme.
+The protocol is described at https://chromedevtools.github.io/devtools-protocol/. Each message is JSON followed by a
+zero byte. Playwright and Selenium would download a driver and a browser, and `--dump-dom` cannot emulate a narrow
+window, print media or the dark colour scheme.
 """
 
 from __future__ import annotations
@@ -17,20 +18,20 @@ import time
 from pathlib import Path
 from typing import Any
 
-NAMES = ("chromium", "chromium-browser", "google-chrome-stable")
-LIMIT = 120.0
+PROGRAM_NAMES = ("chromium", "chromium-browser", "google-chrome-stable")
+TIMEOUT = 120.0
 
 
-def found() -> str | None:
-    """The browser, if there is one on this machine."""
-    return next((path for name in NAMES if (path := shutil.which(name))), None)
+def find_browser() -> str | None:
+    """Returns the path of the browser, or None if none is installed."""
+    return next((path for name in PROGRAM_NAMES if (path := shutil.which(name))), None)
 
 
 class Browser:
-    """One browser with one page, and all that it complained of."""
+    """A browser with one page. It records the page's errors and network requests."""
 
     def __init__(self, program: str, home: Path) -> None:
-        """home: a folder for its profile."""
+        """Starts the browser, with its profile in the folder `home`."""
         ours, theirs = os.pipe(), os.pipe()
         words = [
             program, "--headless", "--no-sandbox", "--hide-scrollbars", "--disable-gpu", "--no-first-run", "--disable-dev-shm-usage",
@@ -51,26 +52,28 @@ class Browser:
         self._left = b""
         self._number = 0
         self._session = ""
-        self.complaints: list[str] = []
+        self.errors: list[str] = []
         self.requests: list[str] = []
         self._events: list[str] = []
         self._page = ""
-        self._session = self.call("Target.attachToTarget", targetId=self._first_page(), flatten=True)["sessionId"]
+        self._session = self.call("Target.attachToTarget", targetId=self._wait_for_first_page(), flatten=True)[
+            "sessionId"
+        ]
         for domain in ("Page", "Runtime", "Log", "Network"):
             self.call(f"{domain}.enable")
 
-    def _first_page(self) -> str:
-        """The page that it opens by itself, a moment after it can be asked."""
-        deadline = time.monotonic() + LIMIT
+    def _wait_for_first_page(self) -> str:
+        """Returns the ID of the initial page, which opens shortly after the browser starts to accept commands."""
+        deadline = time.monotonic() + TIMEOUT
         while True:
             for one in self.call("Target.getTargets")["targetInfos"]:
                 if one["type"] == "page":
                     return str(one["targetId"])
-            assert time.monotonic() < deadline, f"the browser has no page within {LIMIT} s"
+            assert time.monotonic() < deadline, f"the browser has no page within {TIMEOUT} s"
             time.sleep(0.05)
 
     def close(self) -> None:
-        """End this browser, and what it has started, alone."""
+        """Stops only this browser and its child processes."""
         for end in (self._write, self._read):
             os.close(end)
         try:
@@ -80,28 +83,28 @@ class Browser:
             self._process.wait(30)
 
     def call(self, method: str, **parameters: Any) -> dict[str, Any]:
-        """One command; its result."""
+        """Sends one command and returns its result."""
         self._number += 1
         message: dict[str, Any] = {"id": self._number, "method": method, "params": parameters}
         if self._session:
             message["sessionId"] = self._session
         os.write(self._write, json.dumps(message).encode() + b"\0")
         while True:
-            answer = self._next()
+            answer = self._read_message()
             if answer.get("id") == self._number:
                 assert "error" not in answer, (method, answer["error"])
                 return dict(answer["result"])
 
     def open(self, path: Path) -> None:
-        """Load a file, to the end."""
-        self.complaints, self.requests, self._events, self._page = [], [], [], ""
+        """Opens a file and waits until it has loaded."""
+        self.errors, self.requests, self._events, self._page = [], [], [], ""
         self.call("Page.navigate", url=path.as_uri())
-        # The page before it may still be loading.
+        # The previous page may still be loading.
         while self._page != path.as_uri() or "Page.loadEventFired" not in self._events:
-            self._next()
+            self._read_message()
 
-    def look(self, width: int, *, scheme: str = "light", media: str = "screen") -> None:
-        """Show the page in a window of this width, in a scheme, on the screen or as it is printed."""
+    def emulate(self, width: int, *, scheme: str = "light", media: str = "screen") -> None:
+        """Sets the window width, the colour scheme and the media type (screen or print)."""
         self.call(
             "Emulation.setDeviceMetricsOverride", width=width, height=800, deviceScaleFactor=1, mobile=width < 500
         )
@@ -109,25 +112,25 @@ class Browser:
             "Emulation.setEmulatedMedia", media=media, features=[{"name": "prefers-color-scheme", "value": scheme}]
         )
 
-    def tell(self, expression: str) -> Any:
-        """What an expression of JavaScript comes to, as data."""
+    def evaluate(self, expression: str) -> Any:
+        """Returns the value of a JavaScript expression."""
         done = self.call("Runtime.evaluate", expression=expression, returnByValue=True, awaitPromise=True)
         assert "exceptionDetails" not in done, done["exceptionDetails"]
         return done["result"].get("value")
 
-    def printed(self) -> bytes:
-        """The page as PDF, A4."""
+    def print_to_pdf(self) -> bytes:
+        """Returns the page as an A4 PDF."""
         done = self.call(
             "Page.printToPDF", printBackground=False, preferCSSPageSize=True, paperWidth=8.27, paperHeight=11.69
         )
         return base64.b64decode(done["data"])
 
-    def _next(self) -> dict[str, Any]:
-        """The next message; what the page complains of and asks for is kept."""
-        deadline = time.monotonic() + LIMIT
+    def _read_message(self) -> dict[str, Any]:
+        """Returns the next message, and records the page's errors and network requests."""
+        deadline = time.monotonic() + TIMEOUT
         while b"\0" not in self._left:
             ready, _, _ = select.select([self._read], [], [], max(0.0, deadline - time.monotonic()))
-            assert ready, f"the browser says nothing for {LIMIT} s"
+            assert ready, f"the browser says nothing for {TIMEOUT} s"
             more = os.read(self._read, 1 << 20)
             assert more, "the browser has ended"
             self._left += more
@@ -138,9 +141,9 @@ class Browser:
             self._page, self._events = str(parameters["frame"]["url"]), []
         self._events.append(method)
         if method == "Runtime.exceptionThrown" or method == "Runtime.consoleAPICalled":
-            self.complaints.append(json.dumps(parameters)[:500])
+            self.errors.append(json.dumps(parameters)[:500])
         elif method == "Log.entryAdded":
-            self.complaints.append(str(parameters["entry"]["text"]))
+            self.errors.append(str(parameters["entry"]["text"]))
         elif method == "Network.requestWillBeSent":
             self.requests.append(str(parameters["request"]["url"]))
         return message

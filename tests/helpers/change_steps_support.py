@@ -1,4 +1,4 @@
-"""Helpers that test_change_steps.py shares with other tests."""
+"""Runs change.sh against a mock cluster in a temporary folder."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from pvegen.runbook.change import SCRIPT
 MOCKS = {
     "uname": "cat $box/host",
     "sleep": ":",
-    # Of the node itself corosync counts one link.
+    # Corosync reports one link for the local node.
     "corosync-cmapctl": """own=$(tr -dc 0-9 <$box/host)
         echo "stats.knet.node$own.link0.connected (u8) = 1"
         awk -v own="$own" '$1 == "nodeid:" { id = $2 } $1 ~ /^ring/ && id != own {
@@ -40,7 +40,7 @@ MOCKS = {
 
 
 class Cluster:
-    """A folder in place of /etc/pve, with what the real one has; each call is made on the node that a test names."""
+    """A folder that replaces /etc/pve and has the same files. Each command runs as the node that the test names."""
 
     shell: tuple[str, ...] = ("sh",)
 
@@ -93,11 +93,11 @@ class Cluster:
 
     @property
     def calls(self) -> list[str]:
-        """What pvecm was asked for."""
+        """Returns the arguments of each pvecm call."""
         return (self.folder / "calls").read_text().splitlines()
 
     def set(self, old: str, new: str) -> None:
-        """What pmxcfs says of the members changes."""
+        """Replaces text in the pmxcfs member list (.members)."""
         path = self.pve / ".members"
         assert old in path.read_text()
         path.write_text(path.read_text().replace(old, new))
@@ -114,7 +114,7 @@ class Cluster:
         return done.returncode, done.stdout + done.stderr
 
     def due(self) -> str:
-        """The step that is due, with its console; "" where all are done."""
+        """Returns the next due step and the node to run it on, or "" if all steps are done."""
         out = self.call("pve1")[1]
         return next((" ".join(line.split()[1:3]) for line in out.splitlines() if line.startswith("  DUE")), "")
 

@@ -1,4 +1,4 @@
-"""Helpers that test_change.py shares with other tests."""
+"""Builds descriptions and change runbooks for the tests of `pvegen diff --runbook`."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def described(*nodes: int, target: str = "pve-9", more: str = "", own: str = "10
 
 
 def change(tmp_path: Path, old: str, new: str, *replaced: str) -> tuple[list[str], dict[str, str]]:
-    """The parts by their kinds, and the files."""
+    """Returns the kinds of the manual operations, and the files of the change runbook."""
     before, after = workstation.view_of(old, tmp_path), workstation.view_of(new, tmp_path)
     target = Targets(None).load(after.description.cluster.target)
     kinds = [

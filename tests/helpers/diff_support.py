@@ -1,4 +1,4 @@
-"""Helpers that test_diff.py shares with other tests."""
+"""Compares two descriptions as `pvegen diff` does, and formats the result."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pvegen.review.baseline import Baseline
 from pvegen.review.compare import Comparison, compare_clusters
 
 
-def compared(old: View, new: View) -> Comparison:
+def compare_views(old: View, new: View) -> Comparison:
     return compare_clusters(
         old,
         targets.load_builtin_target(old.description.cluster.target),
@@ -20,5 +20,5 @@ def compared(old: View, new: View) -> Comparison:
     )
 
 
-def told(comparison: Comparison, view: View) -> str:
+def format_comparison(comparison: Comparison, view: View) -> str:
     return format_diff_text(DiffReport(Baseline("old", view), "new", comparison), colour=False)

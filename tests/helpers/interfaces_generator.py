@@ -222,7 +222,7 @@ class _Generator:
         return text
 
     def _format_stanza(self, name: str, method: str, lines: list[str], *, is_auto: bool = True) -> str:
-        """Write a stanza with the indentation, comments and continuation lines that people use."""
+        """Write a stanza with the indentation, comments and continuation lines that administrators use."""
         indent = self._random.choice(["\t", "\t", "    ", " ", ""])
         written = [*[f"auto {name}"] * is_auto, f"iface {name} {method}"]
         for line in lines:

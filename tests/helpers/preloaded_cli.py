@@ -1,7 +1,7 @@
-"""`python -m pvegen` in processes that have loaded what all calls need: a start takes longer than most of what is tested.
+"""Runs `python -m pvegen` with its modules preloaded, because startup takes longer than most tested commands.
 
-One process of each worker waits with pvegen loaded. It forks for each call, which gets its arguments, folder,
-environment and output; nothing that a call does is seen by the next one.
+Each pytest worker has one server process with pvegen loaded. The server forks for each command, which gets its own
+arguments, working directory, environment and output, so no command affects the next one.
 """
 
 from __future__ import annotations
@@ -18,29 +18,33 @@ from functools import cache
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-LOADED = (
+PRELOADED_MODULES = (
     "pvegen.main", "pvegen.commands.build", "pvegen.commands.check", "pvegen.commands.diff", "pvegen.commands.trace",
     "pvegen.commands.runtime", "pvegen.commands.run", "pvegen.commands.receipts", "pvegen.shell.lint", "pvegen.runbook",
 )  # fmt: skip
-LONGEST = 300
+TIMEOUT = 300
 
 
-def can(env: Mapping[str, str], options: Mapping[str, object]) -> bool:
-    """Whether a call can do without a start of its own: it may not want another Python, language or time zone."""
-    return hasattr(os, "fork") and options.keys() <= {"cwd"} and _of_python(env) == _of_python(os.environ)
+def is_usable(env: Mapping[str, str], options: Mapping[str, object]) -> bool:
+    """Returns whether a command can be forked. It must not need other Python settings, another locale or time zone."""
+    return (
+        hasattr(os, "fork")
+        and options.keys() <= {"cwd"}
+        and _select_startup_variables(env) == _select_startup_variables(os.environ)
+    )
 
 
-def _of_python(env: Mapping[str, str]) -> dict[str, str]:
-    """What Python itself looks at when it starts."""
+def _select_startup_variables(env: Mapping[str, str]) -> dict[str, str]:
+    """Returns the environment variables that Python reads at startup."""
     return {
         k: v for k, v in env.items() if (k.startswith(("PYTHON", "LC_", "LANG")) and k != "PYTHONPATH") or k == "TZ"
     }
 
 
-def call(
+def run_pvegen(
     arguments: Sequence[str], env: Mapping[str, str], cwd: object = None, given: str = ""
 ) -> subprocess.CompletedProcess[str]:
-    """What `python -m pvegen` says to these arguments, and to what it is GIVEN as its input."""
+    """Runs `python -m pvegen` with these arguments, and with `given` as its standard input."""
     ours, theirs = socket.socketpair()
     with tempfile.TemporaryFile() as out, tempfile.TemporaryFile() as error, tempfile.TemporaryFile() as typed, ours:
         typed.write(given.encode())
@@ -48,19 +52,21 @@ def call(
         with theirs:
             asked = [list(arguments), dict(env), os.fspath(cwd or os.getcwd())]  # type: ignore[call-overload]
             files = [typed.fileno(), out.fileno(), error.fileno(), theirs.fileno()]
-            socket.send_fds(_waiting(os.getpid()), [json.dumps(asked).encode("utf-8", "surrogateescape")], files)
-        ours.settimeout(LONGEST)
+            socket.send_fds(
+                _connect_to_server(os.getpid()), [json.dumps(asked).encode("utf-8", "surrogateescape")], files
+            )
+        ours.settimeout(TIMEOUT)
         status = ours.recv(16)
         assert status, "pvegen was killed"
         for file in (out, error):
             file.seek(0)
-        said, wrong = (file.read().decode().replace("\r\n", "\n") for file in (out, error))
-        return subprocess.CompletedProcess(["pvegen", *arguments], int(status), said, wrong)
+        stdout, stderr = (file.read().decode().replace("\r\n", "\n") for file in (out, error))
+        return subprocess.CompletedProcess(["pvegen", *arguments], int(status), stdout, stderr)
 
 
 @cache
-def _waiting(worker: int) -> socket.socket:
-    """The process that waits for this worker's calls; it ends with the worker."""
+def _connect_to_server(worker: int) -> socket.socket:
+    """Returns the socket of this worker's server, starting it on first use. The server exits with the worker."""
     ours, theirs = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
     ours.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 1 << 20)
     with theirs:
@@ -72,7 +78,7 @@ def _waiting(worker: int) -> socket.socket:
 def _serve(place: socket.socket) -> None:
     import importlib
 
-    for name in LOADED:
+    for name in PRELOADED_MODULES:
         importlib.import_module(name)
     signal.signal(signal.SIGCHLD, signal.SIG_IGN)
     while True:
@@ -81,18 +87,18 @@ def _serve(place: socket.socket) -> None:
             return
         if os.fork() == 0:
             place.close()
-            _answer(json.loads(asked.decode("utf-8", "surrogateescape")), files)
+            _handle_request(json.loads(asked.decode("utf-8", "surrogateescape")), files)
         for file in files:
             os.close(file)
 
 
-def _answer(asked: tuple[list[str], dict[str, str], str], files: Sequence[int]) -> None:
-    """One call, in a process of its own, which is what a new one is; its status goes to the last of the files."""
+def _handle_request(asked: tuple[list[str], dict[str, str], str], files: Sequence[int]) -> None:
+    """Runs one command in the forked process, set up like a new one, and writes its exit status to the last file."""
     import runpy
 
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)
     arguments, env, folder = asked
-    *streams, told = files
+    *streams, status_file = files
     for number, file in enumerate(streams):
         os.dup2(file, number)
     os.chdir(folder)
@@ -110,7 +116,7 @@ def _answer(asked: tuple[list[str], dict[str, str], str], files: Sequence[int]) 
     finally:
         sys.stdout.flush()
         sys.stderr.flush()
-        os.write(told, str(status).encode())
+        os.write(status_file, str(status).encode())
         os._exit(0)
 
 

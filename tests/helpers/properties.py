@@ -1,6 +1,6 @@
-"""How the tests of properties look for cases: the same ones each time, that none of them fails by chance.
+"""Hypothesis settings. Property tests use the same examples on every run, so that none fails at random.
 
-PVEGEN_PROPERTIES=long tries more of them, PVEGEN_PROPERTIES=search new ones.
+PVEGEN_PROPERTIES=long tries more examples, and PVEGEN_PROPERTIES=search tries new ones.
 """
 
 from __future__ import annotations
@@ -18,5 +18,5 @@ settings.load_profile("pvegen")
 
 
 def examples(few: int, many: int = 0) -> settings:
-    """Tries FEW examples; MANY, or ten times as many, where more are asked for."""
+    """Returns settings for FEW examples, or, if PVEGEN_PROPERTIES is set, for MANY (by default ten times FEW)."""
     return settings(settings.get_profile("pvegen"), max_examples=(many or 10 * few) if WAY else few)

@@ -1,4 +1,4 @@
-"""Helpers that test_quote.py shares with other tests."""
+"""Strings that break or inject commands into a shell script unless they are quoted correctly."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Helpers that test_read_only_code.py shares with other tests."""
+"""Finds the commands that modify a node in the syntax tree of shell code."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from pvegen.shell.call_graph import split_functions
 from pvegen.shell.runtime import CHANGE_FOLDER, CHAPTERS
 
 PARSER = Parser(Language(tree_sitter_bash.language()))
-# Commands that change something, whatever they are called with.
-CHANGES = {
+# Commands that change something, regardless of their arguments.
+MODIFYING_COMMANDS = {
     "apt",
     "apt-get",
     "brctl",
@@ -59,8 +59,8 @@ CHANGES = {
     "unlink",
     "xargs",
 }
-# Of these, what looks; all else that they do is a change.
-LOOKS = {
+# The read-only subcommands and options of these commands. Any other use counts as a change.
+READ_ONLY_ARGUMENTS = {
     "ip": {"show", "list", "get"},
     "pveceph": {"status"},
     "pvecm": {"status", "nodes", "expected-votes"},
@@ -83,19 +83,19 @@ LOOKS = {
     "wipefs": {"-n"},
     "ssh-keygen": {"-l", "-F", "-y"},
 }
-# What runs the command that follows it.
-RUNS = {"command", "env", "nice", "nohup", "setsid", "timeout", "time"}
-# To write there changes nothing.
-NOWHERE = ("/dev/null", "/dev/tty", "/dev/stderr", "/dev/stdout")
-# Hands that may be called as they are; all others only by "differs WHAT HOW DIFFERENCE HAND...".
-DOORS = {
+# Commands that run the command given as their argument.
+WRAPPER_COMMANDS = {"command", "env", "nice", "nohup", "setsid", "timeout", "time"}
+# Writing to these devices changes nothing.
+HARMLESS_DEVICES = ("/dev/null", "/dev/tty", "/dev/stderr", "/dev/stdout")
+# State-changing functions that may be called directly. All others must be passed to `differs` as its command.
+DIRECTLY_CALLABLE = {
     "accepts_writes", "does_apt_accept",
     "begin_changes", "cannot_write", "copy_cluster", "end_earlier_network_change", "roll_back", "take_lock",
     "run", "save_plan", "stage_file", "take_over",
     "begin_sharing", "save_findings", "save_watch_receipt", "mail_root", "need_place_for_token", "wait_for_other_runs",
     "confirm_switch", "forget_receipts", "switch_part", "tidy", "write_receipt",
 }  # fmt: skip
-# What the parser stumbles over; it holds no command.
+# Parameter expansions that the parser cannot read. They contain no commands.
 EXPANSION = re.compile(r"\$\{\w+(?::?[-+=?]|##?|%%?)[^{}$`]*(?:\$\w+[^{}$`]*)*\}")
 
 
@@ -105,18 +105,18 @@ def walk(node: Node) -> Iterator[Node]:
         yield from walk(child)
 
 
-def text(node: Node | None) -> str:
+def get_text(node: Node | None) -> str:
     return (node.text or b"").decode() if node else ""
 
 
-def words(command: Node) -> list[str]:
-    """A command's words, from the one that it runs in the end."""
+def list_command_words(command: Node) -> list[str]:
+    """Returns the words of a command, without leading wrapper commands such as `timeout`."""
     found = [
-        text(child).strip("'\"")
+        get_text(child).strip("'\"")
         for child in command.named_children
         if child.type not in ("variable_assignment", "file_redirect")
     ]
-    while found and found[0] in RUNS:
+    while found and found[0] in WRAPPER_COMMANDS:
         found = found[1:]
         while found and (found[0].startswith("-") or found[0][:1].isdigit() or "=" in found[0]):
             found = found[1:]
@@ -124,8 +124,8 @@ def words(command: Node) -> list[str]:
 
 
 @cache
-def hands() -> frozenset[str]:
-    """The functions that change a node."""
+def list_state_changing_functions() -> frozenset[str]:
+    """Returns the names of the functions that modify a node."""
     files = [
         *(workstation.ROOT / "snippets" / CHANGE_FOLDER).rglob("*.sh"),
         *(workstation.ROOT / "snippets" / CHAPTERS).glob("*/*-change.sh"),
@@ -133,32 +133,36 @@ def hands() -> frozenset[str]:
     return frozenset(name for path in files for name, _ in split_functions(path.read_text("utf-8")) if name)
 
 
-def change(node: Node) -> str:
-    """What a piece of the tree changes, as it stands there; "" for nothing. What cannot be read may change anything."""
+def find_modification(node: Node) -> str:
+    """Returns the source text of a syntax node if it modifies anything, otherwise "". Unparsable code counts as a
+    change.
+    """
     if node.type == "ERROR" and node.start_point[0] != node.end_point[0]:
-        return f"the parser stumbles: {text(node)}"
+        return f"the parser stumbles: {get_text(node)}"
     if node.type == "file_redirect":
-        operator = next((text(child) for child in node.children if text(child)[:1] in "<>&"), "")
-        where = text(node.child_by_field_name("destination")).strip("'\"")
-        if ">" in operator and operator not in (">&", "<&", ">&-", "<&-") and where not in NOWHERE:
-            return text(node)
+        operator = next((get_text(child) for child in node.children if get_text(child)[:1] in "<>&"), "")
+        where = get_text(node.child_by_field_name("destination")).strip("'\"")
+        if ">" in operator and operator not in (">&", "<&", ">&-", "<&-") and where not in HARMLESS_DEVICES:
+            return get_text(node)
     if node.type == "command":
-        name, *rest = words(node) or [""]
-        if name in LOOKS and rest and not LOOKS[name] & {*rest, " ".join(rest[:2])}:
-            return text(node)
+        name, *rest = list_command_words(node) or [""]
+        if name in READ_ONLY_ARGUMENTS and rest and not READ_ONLY_ARGUMENTS[name] & {*rest, " ".join(rest[:2])}:
+            return get_text(node)
         if name == "dd" and not any(word.startswith("of=") for word in rest):
             return ""
-        if name in CHANGES | hands() - DOORS or (name == "sed" and any(word.startswith("-i") for word in rest)):
-            # "exec" alone only turns descriptors around.
-            return "" if name == "exec" and not rest else text(node)
+        if name in MODIFYING_COMMANDS | list_state_changing_functions() - DIRECTLY_CALLABLE or (
+            name == "sed" and any(word.startswith("-i") for word in rest)
+        ):
+            # "exec" alone only redirects file descriptors.
+            return "" if name == "exec" and not rest else get_text(node)
     return ""
 
 
 def changes(shell: str) -> dict[str, list[str]]:
-    """What each function of a text changes; "" for what is in none."""
+    """Returns the modifying commands of each function in the shell code. The key "" is for code outside functions."""
     found: dict[str, list[str]] = {}
     for name, function in split_functions(shell):
         tree = PARSER.parse(EXPANSION.sub("$x", function).encode())
-        if here := [what for node in walk(tree.root_node) if (what := change(node))]:
+        if here := [what for node in walk(tree.root_node) if (what := find_modification(node))]:
             found.setdefault(name, []).extend(here)
     return found

@@ -1,4 +1,4 @@
-"""Helpers that test_run.py shares with other tests."""
+"""A mock workstation with a mock ssh and mock node scripts, for the tests of `pvegen run`."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from helpers import preloaded_cli
 from helpers.workstation import ROOT, Done
 from pvegen.receipts import digest
 
-# What ssh does with a connection, in a folder for each node. "cut" there breaks one off after a line.
+# A mock ssh that runs commands in one folder per node. A file "cut" there drops one connection partway through.
 SSH = """#!/bin/sh
 here=${0%/*}/..
 while :; do
@@ -60,7 +60,7 @@ case $2 in
     *) exec LOGIN -c "$text" ;;
 esac
 """
-# A node's script, as far as the desk sees it.
+# A mock node script, with only the behaviour that the workstation sees.
 SCRIPT = """#!/bin/sh
 digest={digest}
 call=$1 status=0
@@ -77,10 +77,17 @@ exit $status
 NODES = ("pve1", "pve2", "pve3")
 
 
-def receipt(node: str, call: str, sum_of_script: str) -> bytes:
+def build_receipt(node: str, call: str, script_checksum: str) -> bytes:
     members = '{"cluster":{"name":"mypve","quorate":1},"nodelist":{%s}}'
     listed = ",".join(f'"{name}":{{"online":1}}' for name in NODES)
-    lines = ["pvegen-receipt 1", "cluster mypve", f"node {node}", f"call {call}", "status 0", f"script {sum_of_script}"]
+    lines = [
+        "pvegen-receipt 1",
+        "cluster mypve",
+        f"node {node}",
+        f"call {call}",
+        "status 0",
+        f"script {script_checksum}",
+    ]
     lines += ["steps all", "began 1797538215 x", f"ended {1797538215 + (call == 'verify')} x"]
     lines += ["step requirements ok", "step all ok", f"members {members % listed}"]
     body = "".join(f"{line}\n" for line in lines).encode()
@@ -88,7 +95,7 @@ def receipt(node: str, call: str, sum_of_script: str) -> bytes:
 
 
 class Desk:
-    """A folder with what is built, and a folder for each node behind the ssh that is first on PATH."""
+    """A folder with a build, and one folder per node that is reached through a mock ssh at the start of PATH."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -109,7 +116,7 @@ class Desk:
             (box / "root/.ssh/id_rsa.pub").write_text(f"ssh-rsa KEY{number} root@{name}\n")
             (box / "root/.ssh/authorized_keys").write_text("ssh-rsa DESK me@desk")
             for call in ("check", "apply", "verify"):
-                (box / f"{call}.receipt").write_bytes(receipt(name, call, own))
+                (box / f"{call}.receipt").write_bytes(build_receipt(name, call, own))
         stated = [{"name": name, "address": f"10.0.0.{number}/24"} for number, name in enumerate(NODES, 1)]
         manifest = {
             "format": 1, "cluster": "mypve", "join": "ssh", "trust": "password", "order": [f"{name}.sh" for name in NODES],
@@ -120,7 +127,7 @@ class Desk:
         self.program("id", "#!/bin/sh\necho 0\n")
 
     def login(self, shell: str) -> None:
-        """Root's own shell on every node is this one from now on."""
+        """Sets root's login shell on every node."""
         self.program("ssh", SSH.replace("LOGIN", shell))
 
     def program(self, name: str, text: str) -> None:
@@ -141,14 +148,14 @@ class Desk:
         )  # fmt: skip
 
     def run(self, *arguments: str, given: str = "") -> Done:
-        if preloaded_cli.can(self.env, {}):
-            return preloaded_cli.call(["run", *arguments], self.env, self.folder, given)
+        if preloaded_cli.is_usable(self.env, {}):
+            return preloaded_cli.run_pvegen(["run", *arguments], self.env, self.folder, given)
         process = self.begin(*arguments)
         out, err = process.communicate(given, timeout=120 * LONGEST)
         return Done(process.args, process.returncode, out, err)
 
     def calls(self) -> dict[str, list[str]]:
-        """{node: what its script was called with}, without the words that are always there."""
+        """Returns the arguments of each script call by node, without the --receipt option that every call has."""
         found = {}
         for name in NODES:
             path = self.box(name) / "calls"

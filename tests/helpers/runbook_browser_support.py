@@ -1,19 +1,19 @@
-"""Helpers that test_runbook_browser.py shares with other tests."""
+"""Window sizes and JavaScript layout checks for the browser tests."""
 
 from __future__ import annotations
 
-# 182 mm of an A4 page, in units of CSS.
-PRINTED = 688
-WIDTHS = {"phone": (360, "screen"), "desk": (1280, "screen"), "paper": (PRINTED, "print")}
-# What stands beyond the window; each with how far.
-BEYOND = """(() => {
+# The printable 182 mm of an A4 page, in CSS pixels.
+PRINT_WIDTH = 688
+WIDTHS = {"phone": (360, "screen"), "desktop": (1280, "screen"), "paper": (PRINT_WIDTH, "print")}
+# Lists the elements that extend beyond the window, each with its right edge.
+FIND_OVERFLOW = """(() => {
   const width = document.documentElement.clientWidth;
   const out = [...document.querySelectorAll('body *')].filter(e => e.getBoundingClientRect().right > width + 0.5)
     .map(e => `${e.tagName} ${e.textContent.slice(0, 40)} ${e.getBoundingClientRect().right}`);
   return {scrolls: document.documentElement.scrollWidth > width, out, width};
 })()"""
-# Texts whose contrast to what is behind them is less than WCAG 2 asks for at AA, 4.5 to 1.
-PALE = """(() => {
+# Lists the texts whose contrast with their background is below 4.5:1, the minimum for WCAG 2 level AA.
+FIND_LOW_CONTRAST = """(() => {
   const canvas = document.createElement('canvas').getContext('2d', {willReadFrequently: true});
   const rgba = colour => { canvas.clearRect(0, 0, 1, 1); canvas.fillStyle = colour; canvas.fillRect(0, 0, 1, 1);
     return canvas.getImageData(0, 0, 1, 1).data; };

@@ -1,4 +1,4 @@
-"""Helpers that test_runbook.py shares with other tests."""
+"""Renders runbooks and extracts their sections."""
 
 from __future__ import annotations
 
@@ -14,28 +14,30 @@ from pvegen.runbook import MARKDOWN, render_runbook
 from pvegen.shell.render import RenderedScript
 
 
-class Made(NamedTuple):
+class BuiltRunbook(NamedTuple):
     view: View
     scripts: list[RenderedScript]
     pages: dict[str, str]
 
 
-def made(view: View) -> Made:
+def build_runbook(view: View) -> BuiltRunbook:
     system = targets.load_builtin_target(view.description.cluster.target)
     scripts = plan_node_scripts(view, system)
     rendered = [workstation.renderer().render_script(script) for script in scripts]
-    return Made(
-        view, rendered, render_runbook(view, system, scripts, rendered, digests(rendered), workstation.renderer())
+    return BuiltRunbook(
+        view,
+        rendered,
+        render_runbook(view, system, scripts, rendered, compute_checksums(rendered), workstation.renderer()),
     )
 
 
-def digests(scripts: list[RenderedScript]) -> dict[str, str]:
+def compute_checksums(scripts: list[RenderedScript]) -> dict[str, str]:
     return {f"{script.node}.sh": hashlib.sha256(script.text.encode()).hexdigest() for script in scripts}
 
 
-def markdown(one: Made) -> str:
+def get_markdown(one: BuiltRunbook) -> str:
     return one.pages[MARKDOWN]
 
 
-def section(text: str, name: str) -> str:
+def extract_section(text: str, name: str) -> str:
     return re.split(r"^## ", text.partition(f"\n## {name}\n")[2], maxsplit=1, flags=re.MULTILINE)[0]

@@ -1,4 +1,4 @@
-"""Descriptions of every sort that pass all checks, as the data of a TOML file, for hypothesis."""
+"""Hypothesis strategies that generate valid descriptions of every kind, as TOML data."""
 
 from __future__ import annotations
 
@@ -9,25 +9,27 @@ from typing import Any
 
 from hypothesis import strategies as st
 
-# Names that a script has its own use for, or that a shell or ShellCheck could take for something.
-ODD = [
+# Names that the scripts use themselves, or that have a special meaning to a shell or to ShellCheck.
+TRICKY_NAMES = [
     "if", "done", "in", "esac", "time", "function", "select", "test", "sudo", "ls", "rm", "echo", "main", "step",
     "run", "point", "usage", "same", "admit", "keys", "END", "shellcheck", "a-b", "x1", "N", "Z9", "e0", "xn--a",
 ]  # fmt: skip
 LABELS = st.one_of(
-    st.sampled_from(ODD), st.from_regex("[a-zA-Z]([a-z0-9-]{0,12}[a-z0-9])?", fullmatch=True), st.just("n" * 63)
+    st.sampled_from(TRICKY_NAMES),
+    st.from_regex("[a-zA-Z]([a-z0-9-]{0,12}[a-z0-9])?", fullmatch=True),
+    st.just("n" * 63),
 )
 SEARCH = ["example.org", "a.example.org", "b.example.net"]
 MTUS = st.sampled_from([1280, 1400, 1500, 9000])
 
 
-def _key(seed: str) -> str:
-    """A public key that has the form of one."""
+def _make_ed25519_key(seed: str) -> str:
+    """Returns a well-formed dummy public key."""
     parts = [b"ssh-ed25519", hashlib.sha256(seed.encode()).digest()]
     return "ssh-ed25519 " + base64.b64encode(b"".join(struct.pack(">I", len(part)) + part for part in parts)).decode()
 
 
-def _rsa(seed: str) -> str:
+def _make_rsa_key(seed: str) -> str:
     number = b"\0" + b"".join(hashlib.sha256(f"{seed}{i}".encode()).digest() for i in range(8))
     parts = [b"ssh-rsa", b"\1\0\1", b"\0\x80" + number[2:]]
     return "ssh-rsa " + base64.b64encode(b"".join(struct.pack(">I", len(part)) + part for part in parts)).decode()
@@ -35,11 +37,11 @@ def _rsa(seed: str) -> str:
 
 @st.composite
 def descriptions(draw: st.DrawFn) -> dict[str, Any]:
-    """One description. Networks are laid out so that they cannot overlap: 10.<what>.0.0/16 for each purpose."""
+    """Generates a description. Each purpose has its own 10.<purpose>.0.0/16 network, so networks cannot overlap."""
     target = draw(st.sampled_from(["alt-p8", "alt-p11"]))
     count = draw(st.integers(1, 5))
     names = draw(st.lists(LABELS, min_size=count, max_size=count, unique_by=str.lower))
-    network = draw(_network(target))
+    network = draw(_draw_network(target))
     links = draw(st.integers(0, 3)) if target == "alt-p11" and count > 1 else 0
     keys = count > 1 and draw(st.booleans())
     numbered = draw(st.booleans())
@@ -49,12 +51,14 @@ def descriptions(draw: st.DrawFn) -> dict[str, Any]:
     if shared:
         network["nic"] = "eth0"
     if draw(st.booleans()):
-        network["bond"] = [draw(_bond("bond0", ["eth1", "eth2"]))]
+        network["bond"] = [draw(_draw_bond("bond0", ["eth1", "eth2"]))]
     data: dict[str, Any] = {
         "format": 1,
         "cluster": {
             "name": draw(
-                st.one_of(st.sampled_from(ODD), st.from_regex("[a-z]([a-z0-9-]{0,12}[a-z0-9])?", fullmatch=True))
+                st.one_of(
+                    st.sampled_from(TRICKY_NAMES), st.from_regex("[a-z]([a-z0-9-]{0,12}[a-z0-9])?", fullmatch=True)
+                )
             ),
             "target": target,
             "domain": draw(st.sampled_from(["example.org", "A.b.c.d.example", "x"])),
@@ -77,9 +81,9 @@ def descriptions(draw: st.DrawFn) -> dict[str, Any]:
             "servers": draw(st.lists(st.sampled_from(["ntp", "10.9.9.9", "fd00::9"]), unique=True, min_size=1))
         }
     if links:
-        data["link"] = [_link(draw, number) for number in range(links)]
+        data["link"] = [_draw_link(draw, number) for number in range(links)]
     for index, name in enumerate(names):
-        node = draw(_node(index, name, names, target, shared, keys, numbered, known))
+        node = draw(_draw_node(index, name, names, target, shared, keys, numbered, known))
         node["interface"] = node.get("interface", []) + [
             {"name": f"ens{20 + link}", "address": f"10.{100 + link}.0.{index + 1}/24"} for link in range(links)
         ]
@@ -88,7 +92,7 @@ def descriptions(draw: st.DrawFn) -> dict[str, Any]:
 
 
 @st.composite
-def _network(draw: st.DrawFn, target: str) -> dict[str, Any]:
+def _draw_network(draw: st.DrawFn, target: str) -> dict[str, Any]:
     network: dict[str, Any] = {}
     if draw(st.booleans()):
         network["bridge_name"] = draw(st.sampled_from(["vmbr0", "vmbr4094"]))
@@ -107,7 +111,7 @@ def _network(draw: st.DrawFn, target: str) -> dict[str, Any]:
 
 
 @st.composite
-def _bond(draw: st.DrawFn, name: str, nics: list[str]) -> dict[str, Any]:
+def _draw_bond(draw: st.DrawFn, name: str, nics: list[str]) -> dict[str, Any]:
     mode = draw(st.sampled_from(
         ["active-backup", "802.3ad", "balance-rr", "balance-xor", "broadcast", "balance-tlb", "balance-alb"]
     ))  # fmt: skip
@@ -117,7 +121,7 @@ def _bond(draw: st.DrawFn, name: str, nics: list[str]) -> dict[str, Any]:
     return bond
 
 
-def _link(draw: st.DrawFn, number: int) -> dict[str, Any]:
+def _draw_link(draw: st.DrawFn, number: int) -> dict[str, Any]:
     link: dict[str, Any] = {"network": f"10.{100 + number}.0.0/24"}
     if draw(st.booleans()):
         link["priority"] = draw(st.integers(0, 255))
@@ -125,7 +129,7 @@ def _link(draw: st.DrawFn, number: int) -> dict[str, Any]:
 
 
 @st.composite
-def _node(
+def _draw_node(
     draw: st.DrawFn,
     index: int,
     name: str,
@@ -157,10 +161,12 @@ def _node(
     if draw(st.booleans()):
         node["votes"] = 1
     if keys:
-        node["ssh_user_key"] = _key(f"user {index}") + draw(st.sampled_from(["", " root@pve", " a+b-c_d.e"]))
-        node["ssh_host_keys"] = [_rsa(f"host {index}"), _key(f"host {index}")]
+        node["ssh_user_key"] = _make_ed25519_key(f"user {index}") + draw(
+            st.sampled_from(["", " root@pve", " a+b-c_d.e"])
+        )
+        node["ssh_host_keys"] = [_make_rsa_key(f"host {index}"), _make_ed25519_key(f"host {index}")]
     if draw(st.booleans()):
-        node["bond"] = [draw(_bond("bond1", ["eth3", "eth4"]))]
+        node["bond"] = [draw(_draw_bond("bond1", ["eth3", "eth4"]))]
         node["vlan"] = [{"parent": "bond1", "id": 10, "address": f"10.10.{index}.1/16"}, {"parent": "bond1", "id": 20}]
         node["bridge"] = [{"name": "vmbr20", "port": "bond1.20"}]
     if draw(st.booleans()):

@@ -1,4 +1,4 @@
-"""Builds for tests: in this process, or by the command; and descriptions to build."""
+"""Creates test descriptions and builds them, either in this process or with the pvegen command."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ DIST = ROOT / "dist"
 COMMITTED_EXAMPLES = [ROOT / "examples" / name for name in ("mypve.toml", "office.toml")]
 """The examples whose builds are committed in dist/."""
 
-SMALL = """\
+SMALL_TEMPLATE = """\
 format = 1
 [cluster]
 name = "{name}"
@@ -44,9 +44,9 @@ nic = "eth0"
 
 
 def small(name: str = "small", target: str = "alt-p11", nodes: Sequence[str] = ("pve1", "pve2", "pve3")) -> str:
-    """A description of a few nodes that are all alike."""
+    """Returns a description of a few identically configured nodes."""
     tables = [f'[[node]]\nname = "{node}"\naddress = "10.0.0.{i}/24"\n' for i, node in enumerate(nodes, 1)]
-    return SMALL.format(name=name, target=target) + "".join(tables)
+    return SMALL_TEMPLATE.format(name=name, target=target) + "".join(tables)
 
 
 @cache
@@ -65,21 +65,21 @@ def scripts_of_nodes() -> list[Path]:
 
 
 def absent(what: str) -> NoReturn:
-    """Skip for want of something; where CI is "true" that is a failure instead."""
+    """Skips the test because a requirement is missing. Fails it instead if the variable CI is "true"."""
     if os.environ.get("CI") == "true":
         pytest.fail(f"this test must run here: {what}", pytrace=False)
     pytest.skip(what)
 
 
 def view(path: Path) -> View:
-    """A description that has no mistake, with all that is derived."""
+    """Loads a description that must have no errors, and returns it with all derived settings."""
     loaded = description.load_description(path)
-    assert loaded.view is not None, [mistake.code for mistake in loaded.mistakes]
+    assert loaded.view is not None, [diagnostic.code for diagnostic in loaded.mistakes]
     return loaded.view
 
 
 def view_of(text: str, folder: Path) -> View:
-    """The same, from its text."""
+    """Writes the description to a file in the folder, and loads it with all derived settings."""
     path = folder / "description.toml"
     path.write_text(text, "utf-8")
     return view(path)
@@ -87,12 +87,12 @@ def view_of(text: str, folder: Path) -> View:
 
 @cache
 def renderer() -> Renderer:
-    """One for all, which reads each snippet once."""
+    """Returns the renderer that all tests share, so that each snippet is read only once."""
     return Renderer()
 
 
 def rendered(one: View, by: Renderer | Path | None = None) -> list[RenderedScript]:
-    """All scripts of a description; by: another renderer, or a site's folder."""
+    """Returns all node scripts of a description. `by` is another renderer, or a folder of custom snippets."""
     chosen = by if isinstance(by, Renderer) else Renderer(by) if by else renderer()
     return [
         chosen.render_script(script)
@@ -101,8 +101,8 @@ def rendered(one: View, by: Renderer | Path | None = None) -> list[RenderedScrip
 
 
 @cache
-def _made(text: str) -> dict[str, bytes]:
-    """What the command builds of a description."""
+def _build_files(text: str) -> dict[str, bytes]:
+    """Runs `pvegen build` on a description, and returns all files including the description."""
     with TemporaryDirectory() as folder:
         Path(folder, "cluster.toml").write_text(text, "utf-8")
         assert pvegen("build", "--no-lint", cwd=folder).returncode == 0
@@ -110,23 +110,23 @@ def _made(text: str) -> dict[str, bytes]:
 
 
 def built(text: str, folder: Path) -> Path:
-    """The folder, with a description and what was built of it."""
-    for name, content in _made(text).items():
+    """Writes a description and its build to the folder, and returns the folder."""
+    for name, content in _build_files(text).items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_bytes(content)
     return folder
 
 
 def pvegen(*arguments: object, env: Mapping[str, str] | None = None, **options: Any) -> Done:
-    """Run the command; never raises for its exit status."""
+    """Runs the pvegen command. A non-zero exit status does not raise an exception."""
     full = {**os.environ, "PYTHONPATH": str(ROOT), **(env or {})}
-    if preloaded_cli.can(full, options):
-        return preloaded_cli.call([*map(str, arguments)], full, **options)
+    if preloaded_cli.is_usable(full, options):
+        return preloaded_cli.run_pvegen([*map(str, arguments)], full, **options)
     return _run([sys.executable, "-m", "pvegen", *map(str, arguments)], env, options)
 
 
 def python(code: str, *arguments: object, env: Mapping[str, str] | None = None, **options: Any) -> Done:
-    """Run Python code in a process of its own."""
+    """Runs Python code in a separate process."""
     return _run([sys.executable, "-c", code, *map(str, arguments)], env, options)
 
 
@@ -136,12 +136,12 @@ def _run(words: list[str], env: Mapping[str, str] | None, options: Mapping[str, 
 
 
 def tree(folder: Path) -> dict[str, bytes]:
-    """Every file below a folder, and its content."""
+    """Returns the content of every file below a folder, by relative path."""
     return {str(path.relative_to(folder)): path.read_bytes() for path in sorted(folder.rglob("*")) if path.is_file()}
 
 
 def of_version(script: bytes, version: str) -> bytes:
-    """A script as if another version of pvegen had built it: its runtime says so."""
+    """Returns the script with its version markers replaced, as if another pvegen version had built it."""
     found = script.replace(f"\n# RUNTIME {__version__} ".encode(), f"\n# RUNTIME {version} ".encode())
     found = found.replace(f" 'pvegen {__version__}' ".encode(), f" 'pvegen {version}' ".encode())
     assert found.count(version.encode()) >= 2

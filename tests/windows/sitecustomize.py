@@ -1,8 +1,7 @@
-"""A Python as pvegen finds it on Windows: Python loads this by itself where the folder is on PYTHONPATH.
+"""Simulates Python on Windows. Python loads this module automatically when its folder is on PYTHONPATH.
 
-Only pvegen's own modules see it. What the system lacks there is not there (POSIX's modules
-and names), and what it does otherwise is done so: text gets CR LF and the user's code page
-unless it is said how it is written, and no name is taken by renaming that is taken already.
+Only pvegen's own modules are affected. POSIX-only modules and names are missing. Text files get CR LF and the user's
+code page unless the caller specifies otherwise, and renaming fails if the destination exists.
 """
 
 from __future__ import annotations
@@ -14,9 +13,9 @@ import sys
 import types
 from typing import Any
 
-MODULES = {"curses", "fcntl", "grp", "posix", "pty", "pwd", "readline", "resource", "syslog", "termios", "tty"}
-# Of os (its documentation: "Availability: Unix"), those that anybody may come to use here.
-NAMES = {
+POSIX_MODULES = {"curses", "fcntl", "grp", "posix", "pty", "pwd", "readline", "resource", "syslog", "termios", "tty"}
+# The names in os that are documented as "Availability: Unix" and that pvegen might use.
+POSIX_OS_NAMES = {
     "O_CLOEXEC", "O_DIRECTORY", "O_DSYNC", "O_NOATIME", "O_NOCTTY", "O_NOFOLLOW", "O_NONBLOCK", "O_PATH", "O_SYNC",
     "O_TMPFILE", "WEXITSTATUS", "WIFEXITED", "WIFSIGNALED", "WNOHANG", "WTERMSIG", "chown", "chroot", "confstr",
     "copy_file_range", "ctermid", "fchdir", "fchmod", "fchown", "fdatasync", "fork", "forkpty", "fpathconf", "getegid",
@@ -31,8 +30,8 @@ NAMES = {
 _import, _open = builtins.__import__, io.open
 
 
-class _Seen(types.ModuleType):
-    """A module as it is on Windows; all that it has in common with ours is looked up when it is asked for."""
+class _WindowsModule(types.ModuleType):
+    """A module as it appears on Windows. Attributes that do not differ are looked up in the real module on access."""
 
     def __init__(self, real: types.ModuleType, other: dict[str, Any], without: set[str]) -> None:
         super().__init__(real.__name__)
@@ -50,45 +49,47 @@ def _rename(old: Any, new: Any) -> None:
     os.rename(old, new)
 
 
-def _library(name: str | None, *arguments: Any, **options: Any) -> Any:
+def _load_library(name: str | None, *arguments: Any, **options: Any) -> Any:
     if name is None:
         raise TypeError("argument 1 must be str, not None")
     return sys.modules["ctypes"].CDLL(name, *arguments, **options)
 
 
-_OTHERWISE = {"os": {"name": "nt", "linesep": "\r\n", "rename": _rename}, "ctypes": {"CDLL": _library}}
+_WINDOWS_OVERRIDES = {"os": {"name": "nt", "linesep": "\r\n", "rename": _rename}, "ctypes": {"CDLL": _load_library}}
 
 
-def _is_ours(depth: int) -> bool:
-    """Whether pvegen called, perhaps by way of pathlib."""
+def _is_called_by_pvegen(depth: int) -> bool:
+    """Returns whether the caller is pvegen, directly or through pathlib."""
     frame = sys._getframe(depth + 1)
     while frame.f_back and frame.f_globals.get("__name__", "").startswith("pathlib"):
         frame = frame.f_back
     return str(frame.f_globals.get("__name__", "")).startswith("pvegen")
 
 
-def _imported(name: str, globals: Any = None, locals: Any = None, fromlist: Any = (), level: int = 0) -> Any:
+def _import_as_on_windows(
+    name: str, globals: Any = None, locals: Any = None, fromlist: Any = (), level: int = 0
+) -> Any:
     ours = str((globals or {}).get("__name__", "")).startswith("pvegen")
-    if ours and level == 0 and name.partition(".")[0] in MODULES:
+    if ours and level == 0 and name.partition(".")[0] in POSIX_MODULES:
         raise ModuleNotFoundError(f"No module named '{name}' on Windows", name=name)
     found = _import(name, globals, locals, fromlist, level)
-    if ours and found.__name__ in _OTHERWISE:
-        return _Seen(found, _OTHERWISE[found.__name__], NAMES)
+    if ours and found.__name__ in _WINDOWS_OVERRIDES:
+        return _WindowsModule(found, _WINDOWS_OVERRIDES[found.__name__], POSIX_OS_NAMES)
     return found
 
 
-def _opened(file: Any, mode: str = "r", buffering: int = -1, encoding: Any = None, errors: Any = None,
+def _open_as_on_windows(file: Any, mode: str = "r", buffering: int = -1, encoding: Any = None, errors: Any = None,
             newline: Any = None, closefd: bool = True, opener: Any = None) -> Any:  # fmt: skip
-    if "b" not in mode and _is_ours(1):
+    if "b" not in mode and _is_called_by_pvegen(1):
         encoding = "cp1251" if encoding in (None, "locale") else encoding
         newline = "\r\n" if newline is None and set(mode) & set("wax+") else newline
     return _open(file, mode, buffering, encoding, errors, newline, closefd, opener)
 
 
-builtins.__import__ = _imported
-builtins.open = io.open = _opened  # type: ignore[assignment]
+builtins.__import__ = _import_as_on_windows
+builtins.open = io.open = _open_as_on_windows  # type: ignore[assignment]
 for _stream in (sys.stdout, sys.stderr):
     if _stream is not None and not _stream.isatty():
         _stream.reconfigure(encoding="cp1251", newline="\r\n")  # type: ignore[union-attr]
-# Tests call Python by this name: it brings them here again.
+# Tests start Python through sys.executable, and this interpreter loads the simulation again.
 sys.executable = os.environ.get("PVEGEN_PYTHON", sys.executable)
