@@ -1,4 +1,6 @@
-"""People and rights: made through PVE's commands, text in any alphabet whole, rights as described and no others."""
+"""Users and permissions: they are created with PVE's commands, keep non-ASCII text intact and match the description
+exactly.
+"""
 
 from __future__ import annotations
 
@@ -65,12 +67,12 @@ ONE = support.ONE.format(target="alt-p11") + ACCESS
 WRITERS = {"pveum", "pvesh", "pvesm"}
 
 
-def writes(box: Sandbox) -> list[list[str]]:
-    """The calls that change what belongs to the cluster, since `forget_calls`."""
+def list_write_calls(box: Sandbox) -> list[list[str]]:
+    """Returns the commands that changed cluster objects since `forget_calls`."""
     return [words for words in box.calls() if words[0] in WRITERS and words[1] != "status"]
 
 
-def test_people_and_rights(make: Make) -> None:
+def test_users_and_permissions_are_created_and_their_drift_is_corrected(make: Make) -> None:
     box = make(ONE)
     support.apply(box).expect(0)
     users = box.read("/etc/pve/user.cfg")
@@ -84,9 +86,9 @@ def test_people_and_rights(make: Make) -> None:
     box.forget_calls()
     support.verify(box).expect(0)
     assert support.apply(box).expect(0).changes == 0
-    assert writes(box) == []
+    assert list_write_calls(box) == []
 
-    # Somebody gave him more rights, and took him out of a group: both are put right; what is not described stays.
+    # The user gains a role and leaves a group. apply corrects both, and keeps objects that are not described.
     box.run(
         "pveum aclmod /pool/web --users ivan@corp --roles PVEVMAdmin; pveum usermod ivan@corp --groups night;"
         "pveum useradd anna@pve; pveum aclmod /vms --users anna@pve --roles PVEAuditor;"
@@ -95,37 +97,37 @@ def test_people_and_rights(make: Make) -> None:
     box.forget_calls()
     seen = support.check(box).expect(2)
     assert "        -groups=night\n        +groups=admins,night\n" in seen.stdout
-    # People read letters, not what PVE's files have of them.
+    # The output shows readable text, not the percent-encoding of PVE's files.
     shown = support.run(box, "check", "--only", "access", "--text", tap=False).expect(2).stdout
     for line in ("-comment=other", "+comment=Администраторы", "pveum groupmod admins --comment Администраторы"):
         assert line in seen.stdout and line in " ".join(shown.split())
     assert shown.endswith("To apply them:  sh /root/pve1.sh apply --only access\n")
     assert "removal of role PVEVMAdmin for ivan@corp on /pool/web" in seen.stdout
     support.apply(box).expect(0)
-    assert writes(box) == [
+    assert list_write_calls(box) == [
         ["pveum", "groupmod", "admins", "--comment", "Администраторы"],
         ["pveum", "usermod", "ivan@corp", "--groups", "admins,night"],
         ["pveum", "acldel", "/pool/web", "--users", "ivan@corp", "--roles", "PVEVMAdmin"],
     ]
     assert "acl:1:/vms:anna@pve:PVEAuditor:" in box.read("/etc/pve/user.cfg")
-    told = support.verify(box).expect(0).stdout
-    assert "not in the description, left unchanged: user/anna@pve\n" in told
+    verified = support.verify(box).expect(0).stdout
+    assert "not in the description, left unchanged: user/anna@pve\n" in verified
     assert "also    access" in support.run(box, "verify", "--text", tap=False).stdout
 
 
-def test_killed_half_way_the_next_run_finishes(make: Make) -> None:
+def test_the_next_run_completes_a_run_that_was_killed_halfway(make: Make) -> None:
     box = make(ONE)
     box.run(
         "sh /root/pve1.sh apply >/dev/null 2>&1 & run=$!\n"
         "until grep -q groupadd /var/lib/standin/calls; do sleep 0.02; done; kill -9 $run; wait $run"
     )
     support.until_free(box)
-    box.run("rm -rf /etc/pve/priv/lock/*").check()  # PVE's own locks are let go after two minutes
+    box.run("rm -rf /etc/pve/priv/lock/*").check()  # PVE's own locks expire after two minutes
     support.apply(box).expect(0)
     assert support.apply(box).expect(0).changes == 0
 
 
-STAYS = (
+PARTIAL_DESCRIPTION = (
     support.ONE.format(target="pve-9")
     + """
 [[realm]]
@@ -168,8 +170,8 @@ roles = ["PVEAuditor"]
 )
 
 
-def test_what_nobody_states_stays_as_it_is(make: Make) -> None:
-    """Made by hand before, and with other values than a new one would get."""
+def test_settings_that_are_not_described_are_left_unchanged(make: Make) -> None:
+    """The objects were created manually beforehand, with values that differ from the defaults."""
     box = make(support.ONE.format(target="pve-9"))
     support.apply(box).expect(0)
     box.run(
@@ -180,10 +182,10 @@ def test_what_nobody_states_stays_as_it_is(make: Make) -> None:
         "pvesh create /access/domains --realm corp.north --type ldap --server1 10.0.0.5 --base_dn dc=org --user_attr uid --filter '(uid=*)';"
         "pvesh create /cluster/jobs/realm-sync/night --realm corp.north --schedule 04:00 --scope users --enabled 0 --remove-vanished acl"
     ).check()
-    box.put("/root/pve1.sh", support.build(STAYS)["pve1"], 0o755)
+    box.put("/root/pve1.sh", support.build(PARTIAL_DESCRIPTION)["pve1"], 0o755)
     box.forget_calls()
     support.apply(box).expect(0)
-    assert writes(box) == [
+    assert list_write_calls(box) == [
         ["pvesh", "set", "/access/domains/corp.north", "--base_dn", 'ou=Отдел\\, "Юг",dc=org'],
         ["pvesh", "set", "/cluster/jobs/realm-sync/night", "--schedule", "05:00"],
         ["pveum", "usermod", "monitor@pve", "--expire", "1900000000"],
@@ -200,7 +202,7 @@ def test_what_nobody_states_stays_as_it_is(make: Make) -> None:
     assert "token:monitor@pve!prometheus:0:0::" in users and "acl:0:/vms:monitor@pve:PVEAuditor:" in users
     assert support.apply(box).expect(0).changes == 0
 
-    # A sync that is new gets an id without dots, and what it needs.
+    # A new sync job gets an ID without dots, and its required settings.
     box.run("sed -i '/^realm-sync: night/,/^$/d' /etc/pve/jobs.cfg").check()
     support.apply(box).expect(0)
     assert "realm-sync: sync-corp-north\n" in box.read("/etc/pve/jobs.cfg")

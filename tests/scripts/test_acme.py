@@ -33,7 +33,7 @@ def shared_box() -> Iterator[Sandbox]:
 
 @pytest.fixture
 def box(shared_box: Sandbox) -> Sandbox:
-    """A standalone node without ACME settings or a custom certificate."""
+    """Returns a standalone node without ACME settings or a custom certificate."""
     shared_box.run(f"rm -rf /etc/pve/priv/acme {CONFIG} {PEM} {KEY} /var/lib/pvegen /etc/default/pveproxy").check()
     shared_box.setting("acme-meta", None)
     for failure in FAILURES:
@@ -152,7 +152,7 @@ def test_an_existing_account_is_updated_but_never_recreated(box: Sandbox) -> Non
 
 
 @pytest.mark.parametrize("config", ["", "acme: domains=pve1.example.org\n"], ids=["no-domains", "stored-domains"])
-def test_an_own_certificate_is_not_replaced(box: Sandbox, tmp_path: Path, config: str) -> None:
+def test_a_custom_certificate_is_not_replaced(box: Sandbox, tmp_path: Path, config: str) -> None:
     own = make_certificate(tmp_path, "own.example.org" if config else "pve1.example.org")
     install_certificate(box, own)
     box.put(CONFIG, config)

@@ -1,4 +1,4 @@
-"""admit lets root in by password for a while, and closes by itself whatever happens."""
+"""admit allows root's password login for a limited time, and the admission always closes automatically."""
 
 from __future__ import annotations
 
@@ -21,97 +21,101 @@ SSHD = "/etc/openssh/sshd_config"
 POLICY = '[ssh]\nroot_login = "{}"'
 
 
-def prepared(target: str, policy: str = "prohibit-password") -> Nodes:
-    """pve1 alone, of a description of two."""
+def create_first_node(target: str, policy: str = "prohibit-password") -> Nodes:
+    """Returns only pve1 of a two-node description."""
     return Nodes(description(target, 2, tables=POLICY.format(policy)), ["pve1"])
 
 
 @pytest.fixture(scope="module")
 def member() -> Iterator[Nodes]:
-    """pve1 with its cluster, root let in by key only; every test leaves it closed."""
-    with prepared("alt-p11") as nodes:
+    """Yields pve1 with its cluster and key-only root login. Every test leaves the admission closed."""
+    with create_first_node("alt-p11") as nodes:
         nodes.apply("pve1").expect(0)
         yield nodes
 
 
 @pytest.fixture
 def box(member: Nodes) -> Iterator[Sandbox]:
-    """The member before and after a test: closed, nothing armed, sshd's own file as it was."""
+    """Yields the member. Afterwards, asserts that the admission is closed, no timer runs and sshd_config is
+    unchanged.
+    """
     node = member["pve1"]
     before = node.read(SSHD)
     assert login(node) == CLOSED
     yield node
-    call(node, "close").expect(0)
+    run_script(node, "close").expect(0)
     assert login(node) == CLOSED
     assert node.read(SSHD) == before
     assert not node.exists(ADMISSION) and node.run("systemctl is-active pvegen-close.timer").status != 0
     assert trash(node) == []
 
 
-def call(node: Sandbox, *words: str, path: str = "/root/pve1.sh") -> Run:
+def run_script(node: Sandbox, *words: str, path: str = "/root/pve1.sh") -> Run:
     return support.run(node, *words, path=path, tap=False, timeout=20)
 
 
-OVER = "/run/time-is-over"
+EXPIRED_FLAG = "/run/time-is-over"
 
 
-def hold(node: Sandbox) -> None:
-    """From now on the timer's minutes are over when the test says so, by `over`."""
-    node.remove(OVER)
-    waits = f'[ "$1" != 900 ] || {{ until [ -e {OVER} ]; do /usr/bin/sleep 0.05; done; exit; }}'
+def pause_timer(node: Sandbox) -> None:
+    """Makes the admission timer wait until the test calls `expire_timer`."""
+    node.remove(EXPIRED_FLAG)
+    waits = f'[ "$1" != 900 ] || {{ until [ -e {EXPIRED_FLAG} ]; do /usr/bin/sleep 0.05; done; exit; }}'
     node.put("/usr/sbin/sleep", f'#!/bin/sh\n{waits}\nexec /usr/bin/sleep "$@"\n', 0o755)
 
 
-def over(node: Sandbox) -> None:
-    """The timer's minutes are over: by itself it closes."""
-    node.put(OVER, "")
+def expire_timer(node: Sandbox) -> None:
+    """Lets the timer expire, and asserts that the admission closes automatically."""
+    node.put(EXPIRED_FLAG, "")
     wait(node, f"[ ! -e {ADMISSION} ]")
     assert login(node) == CLOSED
 
 
-def in_force(node: Sandbox) -> bool:
-    """Whether a login of root by password really succeeds; the node asks itself."""
+def can_log_in_by_password(node: Sandbox) -> bool:
+    """Returns whether root can really log in by password. The node connects to itself."""
     words = ["ssh", "-o", "PubkeyAuthentication=no", "-o", "StrictHostKeyChecking=no", "root@127.0.0.1", "true"]
     return node.run(words, answers={"assword": "secret"}, timeout=30).status == 0
 
 
-def test_it_opens_and_close_closes(box: Sandbox) -> None:
-    assert not in_force(box)
-    said = call(box, "admit").expect(0).stdout
-    assert "Root may log in by password for 15 minutes" in said and "sh /root/pve1.sh close" in said
+def test_admit_allows_password_login_and_close_disables_it(box: Sandbox) -> None:
+    assert not can_log_in_by_password(box)
+    output = run_script(box, "admit").expect(0).stdout
+    assert "Root may log in by password for 15 minutes" in output and "sh /root/pve1.sh close" in output
     assert login(box) == OPEN
-    assert in_force(box)
-    call(box, "close").expect(0)
+    assert can_log_in_by_password(box)
+    run_script(box, "close").expect(0)
     assert login(box) == CLOSED
-    assert not in_force(box)
+    assert not can_log_in_by_password(box)
 
 
-def test_it_is_armed_before_it_is_open(box: Sandbox) -> None:
-    """Where systemd takes no timer, nothing is opened."""
+def test_admit_starts_the_timer_before_it_allows_password_login(box: Sandbox) -> None:
+    """If systemd cannot start the timer, password login stays disabled."""
     box.put("/usr/sbin/systemd-run", "#!/bin/sh\nexit 1\n", 0o755)
-    said = call(box, "admit")
+    result = run_script(box, "admit")
     box.remove("/usr/sbin/systemd-run")
-    assert said.status == 1 and "nothing was changed" in said.stdout and login(box) == CLOSED
+    assert result.status == 1 and "nothing was changed" in result.stdout and login(box) == CLOSED
 
 
-def test_it_closes_by_itself_when_the_time_is_over(box: Sandbox) -> None:
-    hold(box)
-    call(box, "admit").expect(0)
+def test_the_admission_closes_when_the_timer_expires(box: Sandbox) -> None:
+    pause_timer(box)
+    run_script(box, "admit").expect(0)
     assert login(box) == OPEN
-    over(box)
+    expire_timer(box)
     box.remove("/usr/sbin/sleep")
 
 
-def test_the_next_boot_closes_it(box: Sandbox) -> None:
-    call(box, "admit").expect(0)
+def test_a_reboot_closes_the_admission(box: Sandbox) -> None:
+    run_script(box, "admit").expect(0)
     box.power_off()
     box.boot()
     assert login(box) == CLOSED
 
 
-def test_killed_at_any_command_it_is_closed_in_the_end(box: Sandbox) -> None:
-    """Wherever admit is killed: when the time is over it is closed; sshd's own file, which a boot takes, is never another."""
-    hold(box)
+def test_the_admission_closes_even_if_admit_is_killed(box: Sandbox) -> None:
+    """Wherever admit is killed, the timer closes the admission. sshd_config, which applies after a boot, never
+    changes.
+    """
+    pause_timer(box)
     before, opened = box.read(SSHD), 0
     for n in range(3, 90, 15):
         inject = f"inject=clone,vfork:signal=KILL:when={n}"
@@ -119,8 +123,8 @@ def test_killed_at_any_command_it_is_closed_in_the_end(box: Sandbox) -> None:
         assert box.read(SSHD) == before
         opened += login(box) == OPEN
         if login(box) == OPEN or done.status == 0:
-            over(box)
-            box.remove(OVER)
+            expire_timer(box)
+            box.remove(EXPIRED_FLAG)
         if done.status == 0:
             break
     else:
@@ -129,24 +133,24 @@ def test_killed_at_any_command_it_is_closed_in_the_end(box: Sandbox) -> None:
     box.remove("/usr/sbin/sleep")
 
 
-def test_it_closes_where_sshd_would_not_start_again(box: Sandbox) -> None:
-    """Somebody has broken sshd's file meanwhile: the one that runs goes on, without what admit has opened."""
-    whole = box.read(SSHD)
-    call(box, "admit").expect(0)
-    box.put(SSHD, whole + "NoSuchKeyword yes\n")
+def test_the_admission_closes_even_if_sshd_could_not_restart(box: Sandbox) -> None:
+    """sshd_config was broken during the admission. The running sshd continues, without password login."""
+    original = box.read(SSHD)
+    run_script(box, "admit").expect(0)
+    box.put(SSHD, original + "NoSuchKeyword yes\n")
     box.run("sh /run/pvegen/close").check()
     wait(box, "ssh-keyscan 127.0.0.1 2>/dev/null | grep -q .")
-    assert not in_force(box)
-    box.put(SSHD, whole)
+    assert not can_log_in_by_password(box)
+    box.put(SSHD, original)
 
 
-def test_a_second_admit_only_opens_for_longer(box: Sandbox) -> None:
-    """The first one's timer does not close the second."""
-    hold(box)
-    call(box, "admit").expect(0)
+def test_a_second_admit_extends_the_admission(box: Sandbox) -> None:
+    """The timer of the first admission does not close the second one."""
+    pause_timer(box)
+    run_script(box, "admit").expect(0)
     box.remove("/usr/sbin/sleep")
-    call(box, "admit").expect(0)
-    box.put(OVER, "")
+    run_script(box, "admit").expect(0)
+    box.put(EXPIRED_FLAG, "")
     box.run("/usr/bin/sleep 1")
     assert login(box) == OPEN
 
@@ -154,68 +158,68 @@ def test_a_second_admit_only_opens_for_longer(box: Sandbox) -> None:
 def test_close_while_closed_does_nothing(box: Sandbox) -> None:
     before = box.read(SSHD)
     box.forget_calls()
-    call(box, "close").expect(0)
+    run_script(box, "close").expect(0)
     assert box.read(SSHD) == before
     assert [words for words in support.unit_calls(box) if "sshd" in words] == []
 
 
-def test_passwords_that_sshd_does_not_take_are_taken_for_that_time(box: Sandbox) -> None:
-    whole = box.read(SSHD)
-    box.put(SSHD, whole + "PasswordAuthentication no\n")
+def test_admit_temporarily_enables_password_authentication(box: Sandbox) -> None:
+    original = box.read(SSHD)
+    box.put(SSHD, original + "PasswordAuthentication no\n")
     box.run("systemctl reload sshd").check()
     assert login(box) == ("prohibit-password", "no")
-    call(box, "admit").expect(0)
-    assert login(box) == OPEN and in_force(box)
-    call(box, "close").expect(0)
-    assert login(box) == ("prohibit-password", "no") and not in_force(box)
-    box.put(SSHD, whole)
+    run_script(box, "admit").expect(0)
+    assert login(box) == OPEN and can_log_in_by_password(box)
+    run_script(box, "close").expect(0)
+    assert login(box) == ("prohibit-password", "no") and not can_log_in_by_password(box)
+    box.put(SSHD, original)
     box.run("systemctl reload sshd").check()
 
 
-def test_apply_leaves_it_open(box: Sandbox) -> None:
-    call(box, "admit").expect(0)
+def test_apply_leaves_the_admission_open(box: Sandbox) -> None:
+    run_script(box, "admit").expect(0)
     support.verify(box).expect(0)
     assert support.apply(box).expect(0).changes == 0
     assert login(box) == OPEN
-    call(box, "close").expect(0)
+    run_script(box, "close").expect(0)
     support.verify(box).expect(0)
 
 
-def test_closing_waits_for_a_run_that_may_be_writing_sshds_file(box: Sandbox) -> None:
-    call(box, "admit").expect(0)
+def test_close_waits_for_a_run_that_may_be_writing_sshd_config(box: Sandbox) -> None:
+    run_script(box, "admit").expect(0)
     box.run("rm -f /run/held /run/go").check()
     holds = "echo >/run/held; until [ -e /run/go ]; do /usr/bin/sleep 0.05; done"
     box.run(f"flock /run/pvegen/lock sh -c '{holds}' >/dev/null 2>&1 &").check()
     wait(box, "[ -e /run/held ]")
     assert support.apply(box).status == 78
     box.run("{ /usr/bin/sleep 1.5; echo >/run/go; } >/dev/null 2>&1 &").check()
-    call(box, "close").expect(0)
+    run_script(box, "close").expect(0)
     assert box.run("flock -n /run/pvegen/lock true").status == 0
     assert login(box) == CLOSED
 
 
 def test_a_broken_sshd_config_is_refused(box: Sandbox) -> None:
-    whole = box.read(SSHD)
-    box.put(SSHD, whole + "NoSuchKeyword yes\n")
-    refused = call(box, "admit")
+    original = box.read(SSHD)
+    box.put(SSHD, original + "NoSuchKeyword yes\n")
+    refused = run_script(box, "admit")
     assert refused.status == 78 and ": fix that first. Nothing was changed" in refused.stderr
-    assert box.read(SSHD) == whole + "NoSuchKeyword yes\n"
+    assert box.read(SSHD) == original + "NoSuchKeyword yes\n"
     assert not box.exists(ADMISSION)
-    box.put(SSHD, whole)
+    box.put(SSHD, original)
 
 
-def test_somebody_elses_host_is_refused(box: Sandbox) -> None:
+def test_admit_is_refused_on_the_wrong_host(box: Sandbox) -> None:
     box.run("hostname pve9").check()
-    refused = call(box, "admit")
+    refused = run_script(box, "admit")
     box.run("hostname pve1").check()
     assert refused.status == 78 and "this script is for pve1" in refused.stdout
 
 
-def test_before_there_is_a_cluster_nobody_is_admitted() -> None:
-    with prepared("alt-p8") as nodes:
+def test_admit_is_refused_before_the_cluster_exists() -> None:
+    with create_first_node("alt-p8") as nodes:
         refused = nodes.call("pve1", "admit")
         assert refused.status == 78 and "not in cluster mypve yet" in refused.stderr
-        # Nor where nobody can be told why.
+        # It is also refused if the reason cannot be printed.
         assert nodes["pve1"].run("sh /root/pve1.sh admit 2>/dev/full").status == 78
         assert login(nodes["pve1"])[0] != "yes"
 
@@ -225,9 +229,12 @@ def test_before_there_is_a_cluster_nobody_is_admitted() -> None:
     ("alt-p11", "keep", "PermitRootLogin yes", "yes"),
     ("alt-p11", "prohibit-password", "PermitRootLogin yes", "prohibit-password"),
 ])  # fmt: skip
-def test_the_policy_is_put_back_after_pvecm(target: str, policy: str, before: str, after: str) -> None:
-    """pvecm sets it to yes at create; again by hand, as a later join does; and admit opens and goes back to it."""
-    with prepared(target, policy) as nodes:
+def test_the_root_login_policy_is_restored_after_pvecm(target: str, policy: str, before: str, after: str) -> None:
+    """pvecm create sets PermitRootLogin yes, and so does a later join, which a manual edit simulates.
+
+    apply restores the policy both times, and close restores it after admit.
+    """
+    with create_first_node(target, policy) as nodes:
         box = nodes["pve1"]
         text = "".join(line for line in box.read(SSHD).splitlines(True) if "permitrootlogin" not in line.lower())
         box.put(SSHD, f"{text}{before}\n", 0o600)
@@ -235,9 +242,9 @@ def test_the_policy_is_put_back_after_pvecm(target: str, policy: str, before: st
         nodes.apply("pve1").expect(0)
         assert login(box)[0] == after
         assert box.tree(SSHD)[SSHD].mode == 0o600
-        call(box, "admit").expect(0)
+        run_script(box, "admit").expect(0)
         assert login(box) == OPEN
-        call(box, "close").expect(0)
+        run_script(box, "close").expect(0)
         assert login(box)[0] == after
         box.run(f"sed -i 's/^#*PermitRootLogin.*/PermitRootLogin yes/' {SSHD}").check()
         nodes.apply("pve1").expect(0)
@@ -245,9 +252,9 @@ def test_the_policy_is_put_back_after_pvecm(target: str, policy: str, before: st
         nodes.verify("pve1").expect(0)
 
 
-def test_a_root_that_may_not_log_in_at_all_cannot_be_kept() -> None:
-    """PVE's nodes need root by key: refused, and nothing is changed."""
-    with prepared("alt-p11", "keep") as nodes:
+def test_the_keep_policy_is_refused_if_root_login_is_disabled() -> None:
+    """PVE nodes need root's key login, so the run is refused before any change."""
+    with create_first_node("alt-p11", "keep") as nodes:
         box = nodes["pve1"]
         box.put(SSHD, "PermitRootLogin no\n" + box.read(SSHD), 0o600)
         refused = nodes.apply("pve1").expect(78)
@@ -255,48 +262,48 @@ def test_a_root_that_may_not_log_in_at_all_cannot_be_kept() -> None:
         assert not box.exists("/etc/corosync/authkey")
 
 
-def test_only_root_is_let_in(box: Sandbox) -> None:
-    """Other accounts keep what the file says of passwords."""
-    whole = box.read(SSHD)
-    box.put(SSHD, "PasswordAuthentication no\n" + whole)
-    call(box, "admit").expect(0)
-    said = box.run(f"sshd -T -f {ADMISSION} -C user=nobody,host=localhost,addr=127.0.0.1").check().stdout
-    assert "passwordauthentication no" in said
-    call(box, "close").expect(0)
-    box.put(SSHD, whole)
+def test_admit_allows_password_login_for_root_only(box: Sandbox) -> None:
+    """Other accounts keep the password setting of sshd_config."""
+    original = box.read(SSHD)
+    box.put(SSHD, "PasswordAuthentication no\n" + original)
+    run_script(box, "admit").expect(0)
+    output = box.run(f"sshd -T -f {ADMISSION} -C user=nobody,host=localhost,addr=127.0.0.1").check().stdout
+    assert "passwordauthentication no" in output
+    run_script(box, "close").expect(0)
+    box.put(SSHD, original)
 
 
-@pytest.mark.parametrize(("more", "told"), [
+@pytest.mark.parametrize(("more", "blocker"), [
     ("Match User root\n PasswordAuthentication no\n", "passwordauthentication no"),
     ("Match Address 10.0.0.0/24\n PermitRootLogin prohibit-password\n", "permitrootlogin "),
     ("AllowUsers admin@10.0.*\n", "allowusers admin@10.0.*"),
     ("Port 2222\n", "listenaddress "),
     ("DenyUsers root\n", "denyusers root"),
 ])  # fmt: skip
-def test_what_keeps_the_joining_nodes_out_is_named(box: Sandbox, more: str, told: str) -> None:
-    """Sshd is asked for the address of each: some of this lets root in from the node itself."""
-    whole = box.read(SSHD)
-    box.put(SSHD, more + whole if not more.startswith("Match") else whole + more)
-    refused = call(box, "admit").expect(1)
-    box.put(SSHD, whole)
-    assert f"Blocked by: {told}" in refused.stdout, refused
+def test_admit_names_the_sshd_setting_that_blocks_joining_nodes(box: Sandbox, more: str, blocker: str) -> None:
+    """sshd is queried for each node's address, because some of these settings still allow a local root login."""
+    original = box.read(SSHD)
+    box.put(SSHD, more + original if not more.startswith("Match") else original + more)
+    refused = run_script(box, "admit").expect(1)
+    box.put(SSHD, original)
+    assert f"Blocked by: {blocker}" in refused.stdout, refused
 
 
-def test_sshd_is_asked_for_a_whole_connection(box: Sandbox) -> None:
-    """Where there is a Match on the port it says nothing otherwise, from 7.9 on."""
-    whole = box.read(SSHD)
-    box.put(SSHD, f"AllowUsers root@10.0.0.252/32\n{whole}Match LocalPort 2222\n X11Forwarding no\n")
-    call(box, "admit").expect(0)
+def test_sshd_is_queried_with_a_complete_connection_specification(box: Sandbox) -> None:
+    """Otherwise sshd 7.9 and later print nothing if a Match block tests the port."""
+    original = box.read(SSHD)
+    box.put(SSHD, f"AllowUsers root@10.0.0.252/32\n{original}Match LocalPort 2222\n X11Forwarding no\n")
+    run_script(box, "admit").expect(0)
     support.apply(box).expect(0)
-    call(box, "close").expect(0)
-    box.put(SSHD, whole)
+    run_script(box, "close").expect(0)
+    box.put(SSHD, original)
 
 
-def test_what_stays_open_when_it_closes_is_said(box: Sandbox) -> None:
-    """the Proxmox installer sets PermitRootLogin yes."""
-    whole = box.read(SSHD)
-    box.put(SSHD, f"PermitRootLogin yes\n{whole}")
-    said = call(box, "admit").expect(0).stdout
-    assert "stays allowed afterwards" in said and 'set ssh.root_login = "prohibit-password"' in said
-    box.put(SSHD, whole)
-    assert "stays allowed afterwards" not in call(box, "admit").expect(0).stdout
+def test_admit_warns_if_password_login_stays_allowed_afterwards(box: Sandbox) -> None:
+    """The Proxmox installer sets PermitRootLogin yes."""
+    original = box.read(SSHD)
+    box.put(SSHD, f"PermitRootLogin yes\n{original}")
+    output = run_script(box, "admit").expect(0).stdout
+    assert "stays allowed afterwards" in output and 'set ssh.root_login = "prohibit-password"' in output
+    box.put(SSHD, original)
+    assert "stays allowed afterwards" not in run_script(box, "admit").expect(0).stdout

@@ -31,7 +31,7 @@ def run_release(box: Sandbox, commit: str, target: str, command: str) -> support
 
 @contextmanager
 def expect_restored(target: str, description: str = "", *, with_units: bool = True) -> Iterator[Sandbox]:
-    """Yields a fresh node that has today's script, and asserts at the end that it is in its original state."""
+    """Yields a fresh node that has the current script, and asserts at the end that it is in its original state."""
     with fresh(target) as box:
         box.put(support.PLACE, support.build(description or describe(target))["pve1"])
         box.run(FIRST_START).check()
@@ -45,7 +45,7 @@ def expect_restored(target: str, description: str = "", *, with_units: bool = Tr
 @pytest.mark.ci("e5175a1", "pve-9")
 @pytest.mark.parametrize("target", TARGETS)
 @pytest.mark.parametrize("commit", RELEASES)
-def test_apply_verify_and_rollback(commit: str, target: str) -> None:
+def test_apply_verify_and_rollback_succeed_after_a_released_script(commit: str, target: str) -> None:
     with expect_restored(target) as box:
         run_release(box, commit, target, "apply").expect(0)
         support.apply(box).expect(0)
@@ -55,14 +55,14 @@ def test_apply_verify_and_rollback(commit: str, target: str) -> None:
 
 @pytest.mark.parametrize("target", TARGETS)
 @pytest.mark.parametrize("commit", RELEASES)
-def test_rollback_without_a_new_apply(commit: str, target: str) -> None:
+def test_rollback_reverts_a_released_script_without_a_new_apply(commit: str, target: str) -> None:
     with expect_restored(target) as box:
         run_release(box, commit, target, "apply").expect(0)
         rollback(box).expect(0)
 
 
 @pytest.mark.parametrize("target", TARGETS)
-def test_every_release_in_turn_then_a_network_change(target: str) -> None:
+def test_rollback_reverts_all_releases_and_a_later_network_change(target: str) -> None:
     moved = support.changed(describe(target), ("10.0.0.251", "10.0.0.61"), ("Europe/Moscow", "Asia/Omsk"))
     with expect_restored(target, moved) as box:
         for commit in RELEASES:
@@ -73,7 +73,7 @@ def test_every_release_in_turn_then_a_network_change(target: str) -> None:
 
 
 @pytest.mark.parametrize("next_step", ["rollback", "apply", "reboot"])
-def test_a_node_where_the_rollback_of_a_release_has_stopped(next_step: str) -> None:
+def test_rollback_completes_the_failed_rollback_of_a_released_script(next_step: str) -> None:
     # A boot starts the services that the first rollback has stopped.
     with expect_restored("pve-9", with_units=next_step != "reboot") as box:
         run_release(box, "e5175a1", "pve-9", "apply").expect(0)

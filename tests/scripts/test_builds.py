@@ -1,4 +1,4 @@
-"""A node remembers which builds it has run: an older one does not undo what a newer one has removed or changed."""
+"""A node records which builds it has run, so an older script does not revert the changes of a newer one."""
 
 from __future__ import annotations
 
@@ -32,14 +32,14 @@ PETR = '[[user]]\nname = "petr@pve"\ngroups = ["admins"]\n'
 OLD, NEW = "/root/old.sh", "/root/new.sh"
 
 
-def test_a_user_that_a_newer_script_has_removed_stays_away(make: Make) -> None:
+def test_an_older_script_does_not_recreate_a_removed_user(make: Make) -> None:
     box = make(ONE + PETR)
     box.put(OLD, box.read(support.PLACE))
     newer = support.changed(ONE, ('"first"', '"second"'), ("keep_last = 3", "keep_last = 5"))
     box.put(NEW, support.build(newer)["pve1"])
     support.apply(box, path=OLD).expect(0)
     box.run("pveum userdel petr@pve").check()
-    # A build that is new to the node does what it says.
+    # A build that the node has not seen yet is applied normally.
     support.apply(box, path=NEW).expect(0)
     after = support.picture(box), box.read("/etc/pve/user.cfg"), box.read("/etc/pve/storage.cfg")
     for call in ("check", "apply"):
@@ -49,7 +49,7 @@ def test_a_user_that_a_newer_script_has_removed_stays_away(make: Make) -> None:
         assert "sh /root/old.sh apply --take-back" in refused.stdout and "newest.sh" in refused.stdout
     assert (support.picture(box), box.read("/etc/pve/user.cfg"), box.read("/etc/pve/storage.cfg")) == after
 
-    # What both want alike has only drifted: it is put right, whichever of them runs.
+    # A setting on which both builds agree has only drifted, so either script corrects it.
     box.run("pveum usermod anna@pve --comment other").check()
     assert (
         support.apply(box, "--only", "access", path=OLD)
@@ -62,25 +62,25 @@ def test_a_user_that_a_newer_script_has_removed_stays_away(make: Make) -> None:
     assert ":Anna:" in box.read("/etc/pve/user.cfg")
 
 
-def test_a_change_is_taken_back_on_purpose(make: Make) -> None:
+def test_the_take_back_option_lets_an_older_script_revert_a_change(make: Make) -> None:
     box = make(ONE)
     box.put(OLD, box.read(support.PLACE))
     box.put(NEW, support.build(support.changed(ONE, ("Europe/Moscow", "Asia/Omsk")))["pve1"])
     for path in (OLD, NEW):
         support.apply(box, path=path).expect(0)
     assert "/etc/localtime" in support.apply(box, path=OLD).expect(78).failures[0]
-    # After "git revert" a new build is this very script.
+    # After "git revert" a new build is identical to the old script.
     refusal = support.apply(box, "--only", "time", path=OLD).expect(78).stdout
     assert f"sh {OLD} apply --only time --take-back" in refusal and "build" not in refusal
     assert f"sh {OLD} apply --take-back" in support.run(box, "check", "--take-back", path=OLD).expect(2).stdout
     support.apply(box, "--take-back", path=OLD).expect(0)
     assert box.read("/etc/localtime") == box.read("/usr/share/zoneinfo/Europe/Moscow")
-    # From now on it is the newest.
+    # The old script now counts as the newest.
     assert support.apply(box, path=OLD).expect(0).changes == 0
     assert "/etc/localtime" in support.apply(box, path=NEW).expect(78).failures[0]
 
 
-def test_a_newer_script_that_came_through_a_pipe_counts_too(make: Make) -> None:
+def test_a_script_that_is_read_from_a_pipe_is_recorded_as_newer(make: Make) -> None:
     box = make(ONE)
     support.apply(box).expect(0)
     box.put(NEW, support.build(support.changed(ONE, ('"Anna"', '"Anna K."')))["pve1"])

@@ -1,6 +1,6 @@
 """Ceph on two nodes, on mocks: it is created once, on empty disks only, and its faults are reported truthfully.
 
-The tests share one cluster; those of its creation come first. tests/lab/test_ceph.py has the same faults on real Ceph.
+The tests share one cluster; the tests that create it come first. tests/lab/test_ceph.py has the same faults on real Ceph.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ def nodes() -> Iterator[Nodes]:
 
 @pytest.fixture(scope="module")
 def pair(nodes: Nodes) -> Nodes:
-    """The same nodes with Ceph set up, whichever of the first tests have run."""
+    """Returns the same nodes with Ceph set up, regardless of which creation tests have run."""
     complete_cluster(nodes)
     return nodes
 
@@ -57,10 +57,10 @@ def complete_cluster(nodes: Nodes) -> None:
     if not nodes["pve2"].exists("/etc/pve/ceph.conf"):
         nodes.prepare("pve2")
         nodes.join("pve2")
-    ceph(nodes, "osd pool set guests size 2", "osd pool set archive size 2")
+    run_ceph(nodes, "osd pool set guests size 2", "osd pool set archive size 2")
 
 
-def made(box: Sandbox) -> list[list[str]]:
+def list_pveceph_calls(box: Sandbox) -> list[list[str]]:
     return box.calls("pveceph")
 
 
@@ -68,13 +68,13 @@ def run_step(pair: Nodes, call: str, name: str = "pve1") -> Run:
     return pair.call(name, call, "--only", "ceph")
 
 
-def ceph(pair: Nodes, *commands: str) -> None:
+def run_ceph(pair: Nodes, *commands: str) -> None:
     for command in commands:
         pair["pve1"].run(f"ceph -c /etc/pve/ceph.conf {command}").check()
 
 
 @pytest.mark.ci
-def test_it_is_made_once(nodes: Nodes) -> None:
+def test_ceph_is_created_only_once(nodes: Nodes) -> None:
     first = nodes.apply("pve1").expect(0)
     wanted = [
         ["pveceph", "init", "--network", "10.0.0.0/24"],
@@ -83,11 +83,11 @@ def test_it_is_made_once(nodes: Nodes) -> None:
         ["pveceph", "pool", "create", "guests", "--pg_autoscale_mode", "on", "--pg_num", "32"],
         ["pveceph", "pool", "create", "archive", "--pg_autoscale_mode", "on", "--pg_num", "32"],
     ]
-    assert made(nodes["pve1"]) == wanted, str(first)
+    assert list_pveceph_calls(nodes["pve1"]) == wanted, str(first)
     # The web interface stores an address in place of the network.
     nodes["pve1"].run("sed -i 's|public_network = 10.0.0.0|public_network = 10.0.0.251|' /etc/pve/ceph.conf").check()
     assert nodes.apply("pve1").expect(0).changes == 0
-    assert made(nodes["pve1"]) == wanted
+    assert list_pveceph_calls(nodes["pve1"]) == wanted
     seen = nodes.verify("pve1").expect(0)
     assert "OSD count 1 < osd_pool_default_size 3" in seen.stdout
     assert "(64 undersized+peered). This is expected until all described nodes have joined." in seen.stdout
@@ -106,9 +106,9 @@ def test_an_old_osd_is_refused_before_the_node_joins(nodes: Nodes) -> None:
 
 
 @pytest.mark.ci
-def test_the_other_node_makes_its_own(nodes: Nodes) -> None:
+def test_the_second_node_creates_its_manager_and_osd(nodes: Nodes) -> None:
     complete_cluster(nodes)
-    assert made(nodes["pve2"]) == [["pveceph", "mgr", "create"], ["pveceph", "osd", "create", B]]
+    assert list_pveceph_calls(nodes["pve2"]) == [["pveceph", "mgr", "create"], ["pveceph", "osd", "create", B]]
     run_step(nodes, "verify", "pve2").expect(0)
 
 
@@ -158,19 +158,21 @@ def test_an_osd_that_would_not_start_after_a_reboot_is_enabled(pair: Nodes) -> N
     ],
     ids=["degraded", "monitor", "manager", "paused", "pool-full", "error", "out", "noout"],
 )
-def test_the_verdict(pair: Nodes, breaks: list[str], repairs: list[str], failures: list[str]) -> None:
-    ceph(pair, *breaks)
+def test_verify_reports_each_ceph_health_fault(
+    pair: Nodes, breaks: list[str], repairs: list[str], failures: list[str]
+) -> None:
+    run_ceph(pair, *breaks)
     done = run_step(pair, "verify")
-    ceph(pair, *repairs)
+    run_ceph(pair, *repairs)
     assert (done.status, done.failures) == (int(bool(failures)), failures)
 
 
 @pytest.mark.ci("tags")
 @pytest.mark.parametrize("stage", ["registered", "group", "volume", "tags", "formatted"])
-def test_an_interrupted_osd_is_finished_or_its_repair_is_named(pair: Nodes, stage: str) -> None:
+def test_an_interrupted_osd_creation_is_completed_or_a_repair_is_suggested(pair: Nodes, stage: str) -> None:
     box = pair["pve2"]
     box.run("systemctl stop ceph-osd@1").check()
-    ceph(pair, "osd purge 1 --yes-i-really-mean-it")
+    run_ceph(pair, "osd purge 1 --yes-i-really-mean-it")
     write_disk(box, B, {})
     box.put(INTERRUPT, stage)
     box.run(["pveceph", "osd", "create", B])
@@ -183,12 +185,12 @@ def test_an_interrupted_osd_is_finished_or_its_repair_is_named(pair: Nodes, stag
         done = run_step(pair, "apply", "pve2")
     done.expect(0)
     verified = run_step(pair, "verify", "pve2").expect(0)
-    # Before the logical volume exists, nothing on the disk tells which ID was registered for it.
+    # Before the logical volume exists, nothing on the disk shows which ID was registered for it.
     is_left_over = stage in ("registered", "group")
     assert ("remove it: ceph osd purge 1 " in verified.stdout) == is_left_over
     if is_left_over:
         box.run("systemctl stop ceph-osd@2").check()
-        ceph(pair, "osd purge 2 --yes-i-really-mean-it")
+        run_ceph(pair, "osd purge 2 --yes-i-really-mean-it")
 
 
 @pytest.mark.ci
@@ -208,24 +210,24 @@ def test_a_disk_with_other_data_is_refused_by_name(pair: Nodes) -> None:
     write_disk(box, A, before | {"tags": ""})
     run_step(pair, "apply").expect(0)
     write_disk(box, A, before)
-    assert made(box) == []
+    assert list_pveceph_calls(box) == []
 
 
 @pytest.mark.ci
-def test_without_a_quorum_of_monitors_every_call_says_so_and_advises_no_creation(pair: Nodes) -> None:
+def test_every_command_reports_a_lost_monitor_quorum_and_suggests_no_creation(pair: Nodes) -> None:
     """`pveceph pool create` would later reset the settings of the existing pool."""
-    ceph(pair, "mock stop mon.pve2", "mock stop mon.pve3")
+    run_ceph(pair, "mock stop mon.pve2", "mock stop mon.pve3")
     for name, box in pair.node.items():
         box.forget_calls()
         for call, status in (("check", 2), ("apply", 1), ("verify", 1)):
             done = run_step(pair, call, name).expect(status)
             assert done.stdout.count("- Ceph does not respond") == 1 and "pveceph" not in done.stdout, str(done)
-        assert made(box) == []
-    ceph(pair, "mock start mon.pve2", "mock start mon.pve3")
+        assert list_pveceph_calls(box) == []
+    run_ceph(pair, "mock start mon.pve2", "mock start mon.pve3")
 
 
 @pytest.mark.ci
-def test_another_network_is_told_and_left(pair: Nodes) -> None:
+def test_a_different_public_network_is_reported_and_left_unchanged(pair: Nodes) -> None:
     box = pair["pve1"]
     box.run("sed -i 's|public_network = .*|public_network = 10.9.0.0/24|' /etc/pve/ceph.conf").check()
     box.forget_calls()
@@ -235,4 +237,4 @@ def test_another_network_is_told_and_left(pair: Nodes) -> None:
         in run_step(pair, "apply").expect(0).stdout
     )
     assert run_step(pair, "verify").failures == ["Ceph's public_network differs from the described 10.0.0.0/24"]
-    assert made(box) == []
+    assert list_pveceph_calls(box) == []

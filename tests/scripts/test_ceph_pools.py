@@ -56,7 +56,7 @@ STATE = "/etc/pve/ceph/mock.json"
 GIB = 1 << 30
 
 
-def ceph(nodes: Nodes, *commands: str) -> None:
+def run_ceph(nodes: Nodes, *commands: str) -> None:
     nodes["pve1"].run("set -e; " + "; ".join(f"ceph -c /etc/pve/ceph.conf {command}" for command in commands)).check()
 
 
@@ -86,7 +86,7 @@ def cluster() -> Iterator[Nodes]:
         assert "Ceph pool fast cannot be created yet" in first and "CephFS files cannot be created yet" in first
         assert "TODO" not in first, first
         nodes.verify("pve1").expect(0)
-        ceph(nodes, "mock class pve2 ssd", "mock class pve9 ssd", "mock add osd.1 pve9")
+        run_ceph(nodes, "mock class pve2 ssd", "mock class pve9 ssd", "mock add osd.1 pve9")
         nodes.call("pve1", "admit").expect(0)
         apply_plan(nodes["pve2"], path="/root/pve2.sh", answers=ANSWERS, tap=False).expect(0)
         yield nodes
@@ -94,7 +94,7 @@ def cluster() -> Iterator[Nodes]:
 
 @pytest.fixture
 def nodes(cluster: Nodes) -> Iterator[Nodes]:
-    """The complete cluster. Ceph's state is restored after the test."""
+    """Yields the complete cluster, and restores Ceph's state after the test."""
     state = cluster["pve1"].read(STATE)
     yield cluster
     cluster["pve1"].run(["sh", "-c", f'printf %s "$1" >{STATE}', "sh", state]).check()
@@ -109,8 +109,8 @@ def test_one_run_on_each_node_completes_the_cluster(nodes: Nodes) -> None:
 
 
 def test_a_change_names_its_risks_and_keeps_what_is_not_described(nodes: Nodes) -> None:
-    ceph(nodes, *(f"osd pool set guests {words}" for words in ("size 3", "min_size 1", "pg_autoscale_mode warn")))
-    ceph(nodes, "osd pool set fast crush_rule replicated_rule")
+    run_ceph(nodes, *(f"osd pool set guests {words}" for words in ("size 3", "min_size 1", "pg_autoscale_mode warn")))
+    run_ceph(nodes, "osd pool set fast crush_rule replicated_rule")
     assert run_step(nodes, "verify").expect(1).failures[0].startswith("the settings of Ceph pool guests differ")
     assert nodes.apply("pve2").expect(0).changes == 0
     plan = make_plan(nodes["pve1"], path="/root/pve1.sh")
@@ -122,9 +122,9 @@ def test_a_change_names_its_risks_and_keeps_what_is_not_described(nodes: Nodes) 
 
 
 def test_a_plan_is_stale_if_it_would_delete_more_copies(nodes: Nodes) -> None:
-    ceph(nodes, "osd pool set guests size 3")
+    run_ceph(nodes, "osd pool set guests size 3")
     make_plan(nodes["pve1"], "--only", "ceph", path="/root/pve1.sh")
-    ceph(nodes, "osd pool set guests size 4")
+    run_ceph(nodes, "osd pool set guests size 4")
     apply_plan(nodes["pve1"], "--only", "ceph", path="/root/pve1.sh").expect(78)
 
 
@@ -143,8 +143,8 @@ def test_a_plan_is_stale_if_it_would_delete_more_copies(nodes: Nodes) -> None:
     ],
     ids=["few-hosts", "out", "down", "no-room", "custom-rule", "erasure"],
 )
-def test_an_unsafe_change_is_named_and_not_made(nodes: Nodes, commands: list[str], reason: str) -> None:
-    ceph(nodes, "osd pool set fast crush_rule replicated_rule", *commands)
+def test_an_unsafe_pool_change_is_reported_and_skipped(nodes: Nodes, commands: list[str], reason: str) -> None:
+    run_ceph(nodes, "osd pool set fast crush_rule replicated_rule", *commands)
     before = read_pool(nodes, "fast")
     done = run_step(nodes, "apply", "pve2").expect(0)
     assert reason in done.stdout and read_pool(nodes, "fast") == before
@@ -152,27 +152,27 @@ def test_an_unsafe_change_is_named_and_not_made(nodes: Nodes, commands: list[str
     assert any("Ceph pool fast" in failure for failure in verified.failures) and reason in verified.stdout
 
 
-def test_the_present_copies_of_a_pool_count_as_room(nodes: Nodes) -> None:
-    ceph(nodes, "osd pool set fast crush_rule replicated_rule", f"mock pool fast stored {GIB * 8 // 10}")
+def test_the_existing_copies_of_a_pool_count_as_free_space(nodes: Nodes) -> None:
+    run_ceph(nodes, "osd pool set fast crush_rule replicated_rule", f"mock pool fast stored {GIB * 8 // 10}")
     assert run_step(nodes, "apply").expect(0).changes == 1
 
 
-def test_a_rule_with_the_usual_name_and_other_steps_is_not_used(nodes: Nodes) -> None:
-    ceph(nodes, "osd pool set fast crush_rule replicated_rule")
+def test_a_crush_rule_with_the_standard_name_but_other_steps_is_not_used(nodes: Nodes) -> None:
+    run_ceph(nodes, "osd pool set fast crush_rule replicated_rule")
     nodes["pve1"].run(f"""sed -i 's/"class": "ssd"/"class": "hdd"/' {STATE}""").check()
     assert "rule replicated_ssd exists, but is not the standard rule" in run_step(nodes, "apply").expect(0).stdout
-    ceph(nodes, "osd crush rule create-replicated flash default host ssd")
+    run_ceph(nodes, "osd crush rule create-replicated flash default host ssd")
     run_step(nodes, "apply").expect(0)
     assert read_pool(nodes, "fast")[3] == "flash"
 
 
 def test_an_interrupted_pool_and_file_system_are_finished(nodes: Nodes) -> None:
-    ceph(nodes, "fs rm files --yes-i-really-mean-it")
+    run_ceph(nodes, "fs rm files --yes-i-really-mean-it")
     assert "is or was in use" in run_step(nodes, "apply").expect(0).stdout and not read_state(nodes)["file_systems"]
     for pool in ("files_data", "files_metadata", "fast"):
-        ceph(nodes, f"osd pool rm {pool} {pool} --yes-i-really-really-mean-it")
+        run_ceph(nodes, f"osd pool rm {pool} {pool} --yes-i-really-really-mean-it")
     make_plan(nodes["pve1"], "--only", "ceph", path="/root/pve1.sh")
-    ceph(nodes, "osd pool create files_data 32", "osd pool create fast 32")
+    run_ceph(nodes, "osd pool create files_data 32", "osd pool create fast 32")
     apply_plan(nodes["pve1"], "--only", "ceph", path="/root/pve1.sh").expect(0)
     assert read_pool(nodes, "fast") == (2, 2, "off", "replicated_ssd")
     assert {pool["application"] for pool in read_state(nodes)["pools"]} == {"rbd", "cephfs"}
@@ -180,14 +180,14 @@ def test_an_interrupted_pool_and_file_system_are_finished(nodes: Nodes) -> None:
 
 
 def test_a_stopped_metadata_server_fails_verify_on_every_ceph_node(nodes: Nodes) -> None:
-    ceph(nodes, "mock stop mds.pve2")
+    run_ceph(nodes, "mock stop mds.pve2")
     assert run_step(nodes, "verify").expect(1).failures == [
         "the metadata server on pve2 is down",
         "CephFS files has no active metadata server",
     ]
 
 
-def test_a_storage_that_was_left_disabled_is_named(nodes: Nodes) -> None:
+def test_verify_reports_a_storage_that_was_left_disabled(nodes: Nodes) -> None:
     nodes["pve1"].run("pvesm set shared --disable 1").check()
     done = nodes.call("pve1", "verify", "--only", "storage")
     nodes["pve1"].run("pvesm set shared --disable 0").check()
@@ -195,32 +195,32 @@ def test_a_storage_that_was_left_disabled_is_named(nodes: Nodes) -> None:
 
 
 def test_min_size_rises_only_after_the_copies_exist(nodes: Nodes) -> None:
-    ceph(nodes, "osd pool set fast size 1", "mock pool fast stored 4096")
+    run_ceph(nodes, "osd pool set fast size 1", "mock pool fast stored 4096")
     assert "gets min_size 2 only after its new copies exist" in run_step(nodes, "apply").expect(0).stdout
     assert read_pool(nodes, "fast")[:2] == (2, 1)
-    ceph(nodes, "osd pool create undersized 8", "osd pool set undersized size 4")
+    run_ceph(nodes, "osd pool create undersized 8", "osd pool set undersized size 4")
     assert "would block data that lacks copies" in run_step(nodes, "apply").expect(0).stdout
-    ceph(nodes, "osd pool set undersized size 3", "mock stop osd.1")
+    run_ceph(nodes, "osd pool set undersized size 3", "mock stop osd.1")
     assert "while an OSD is down" in run_step(nodes, "apply").expect(0).stdout
     assert read_pool(nodes, "fast")[:2] == (2, 1)
-    ceph(nodes, "mock start osd.1")
+    run_ceph(nodes, "mock start osd.1")
     run_step(nodes, "apply").expect(0)
     assert read_pool(nodes, "fast")[:2] == (2, 2)
 
 
 def test_copies_under_a_custom_rule_are_kept_while_an_osd_is_down(nodes: Nodes) -> None:
-    ceph(nodes, "mock pool guests crush_rule 1", "osd pool set guests size 3", "mock stop osd.1")
+    run_ceph(nodes, "mock pool guests crush_rule 1", "osd pool set guests size 3", "mock stop osd.1")
     assert "while an OSD is down" in run_step(nodes, "apply").expect(0).stdout and read_pool(nodes, "guests")[0] == 3
 
 
 def test_a_later_node_that_starts_an_osd_changes_only_empty_pools(nodes: Nodes) -> None:
-    ceph(nodes, "osd pool set guests size 3", "mock pool guests stored 4096", "osd pool set files_data size 3")
+    run_ceph(nodes, "osd pool set guests size 3", "mock pool guests stored 4096", "osd pool set files_data size 3")
     nodes["pve2"].run("systemctl stop ceph-osd@2").check()
     nodes.apply("pve2").expect(0)
     assert (read_pool(nodes, "guests")[0], read_pool(nodes, "files_data")[0]) == (3, 2)
 
 
-def test_the_pool_of_the_managers_is_left_for_ceph_to_create(nodes: Nodes) -> None:
+def test_the_mgr_pool_is_left_for_ceph_to_create(nodes: Nodes) -> None:
     text = nodes.text
     nodes.rebuild(text + '[[ceph.pool]]\nname = ".mgr"\ndevice_class = "ssd"\n')
     try:

@@ -1,4 +1,4 @@
-"""A backup job of which one key is changed: PVE takes some keys only together with others."""
+"""Changing a single key of a backup job: PVE accepts some keys only together with others."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ keep_last = 7
 
 
 @pytest.mark.parametrize("pve", ["7.1-5", "7.4-3"])
-def test_one_key_is_put_right(make: Make, pve: str) -> None:
+def test_apply_corrects_a_changed_key_of_a_backup_job(make: Make, pve: str) -> None:
     notes = 'notes_template = "{{guestname}}"\n' if pve == "7.4-3" else ""
     box = make(support.ONE.format(target="pve-7") + JOB + notes)
     box.setting("pve-version", pve)

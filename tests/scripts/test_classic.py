@@ -1,4 +1,4 @@
-"""Classic ifupdown, which PVE 6 was installed with: what of it the switch has to know, and where it refuses."""
+"""Network changes with classic ifupdown, the default of PVE 6: the special cases and the refusals."""
 
 from __future__ import annotations
 
@@ -29,17 +29,17 @@ auto eth1
 iface eth1 inet static
 \taddress 10.9.0.1/24
 """
-"""As Debian's installer has it: a cable brings eth0 up, not the boot; eth1 is nobody's business here."""
+"""The Debian installer's configuration: eth0 comes up by hotplug, not at boot. eth1 is not in the description."""
 
 
 @contextmanager
-def node(text: str) -> Iterator[Nodes]:
+def start_node(text: str) -> Iterator[Nodes]:
     with Nodes(text, ["pve1"], key=False, system="pve-6", nics={"eth0": ["10.0.0.251/24"], "eth1": []}) as nodes:
         yield nodes
 
 
-def plug_in(nodes: Nodes) -> None:
-    """Debian's own installation, the cable of eth0 plugged in."""
+def configure_hotplug(nodes: Nodes) -> None:
+    """Sets up the network of a plain Debian installation, with the cable of eth0 plugged in."""
     box = nodes["pve1"]
     box.run("ifdown -a --exclude=lo").check()
     box.put("/etc/network/interfaces", HOTPLUG)
@@ -47,7 +47,7 @@ def plug_in(nodes: Nodes) -> None:
     assert addresses(box) == {"eth0": ["10.0.0.251/24"], "eth1": ["10.9.0.1/24"]}
 
 
-def refused(nodes: Nodes, why: str) -> None:
+def assert_refused(nodes: Nodes, why: str) -> None:
     box = nodes["pve1"]
     before, disk = network(box), files(box)
     assert why in str(bridge(nodes).expect(78).failures)
@@ -55,9 +55,9 @@ def refused(nodes: Nodes, why: str) -> None:
     assert [str(c) for c in diff_trees(disk, files(box))] == []
 
 
-def test_what_a_cable_has_brought_up_goes_over_to_the_bridge() -> None:
-    with node(one("pve-6")) as nodes:
-        plug_in(nodes)
+def test_the_address_of_a_hotplug_interface_moves_to_the_bridge() -> None:
+    with start_node(one("pve-6")) as nodes:
+        configure_hotplug(nodes)
         box = nodes["pve1"]
         bridge(nodes).expect(0)
         wanted = {"eth0": [], "eth1": ["10.9.0.1/24"], "vmbr0": ["10.0.0.251/24"]}
@@ -68,10 +68,10 @@ def test_what_a_cable_has_brought_up_goes_over_to_the_bridge() -> None:
         assert bridge(nodes).expect(0).changes == 0
 
 
-def test_what_a_cable_has_brought_up_comes_back() -> None:
-    """Its address, and that ifupdown knows of it."""
-    with node(support.changed(one("pve-6"), SILENT)) as nodes:
-        plug_in(nodes)
+def test_a_failed_network_change_restores_a_hotplug_interface() -> None:
+    """Both its address and its ifupdown state are restored."""
+    with start_node(support.changed(one("pve-6"), SILENT)) as nodes:
+        configure_hotplug(nodes)
         box = nodes["pve1"]
         before, disk, state = network(box), files(box), sorted(box.run("ifquery --state").stdout.split())
         bridge(nodes, "--confirm-within", "3").expect(1)
@@ -81,10 +81,10 @@ def test_what_a_cable_has_brought_up_comes_back() -> None:
         clean(box)
 
 
-def test_without_bridge_utils_no_bridge_is_promised() -> None:
-    with node(one("pve-6", 'address = "10.0.0.77/24"')) as nodes:
+def test_a_bridge_is_refused_without_bridge_utils() -> None:
+    with start_node(one("pve-6", 'address = "10.0.0.77/24"')) as nodes:
         nodes["pve1"].remove("/etc/network/if-pre-up.d/bridge")
-        refused(nodes, "classic ifupdown cannot bring up bridges")
+        assert_refused(nodes, "classic ifupdown cannot bring up bridges")
 
 
 BOND = """
@@ -95,10 +95,10 @@ nics = ["eth0", "eth1"]
 """
 
 
-def test_without_ifenslave_no_bond_is_promised() -> None:
-    with node(one("pve-6", BOND)) as nodes:
+def test_a_bond_is_refused_without_ifenslave() -> None:
+    with start_node(one("pve-6", BOND)) as nodes:
         nodes["pve1"].remove("/etc/network/if-pre-up.d/ifenslave")
-        refused(nodes, "classic ifupdown cannot bring up bonds")
+        assert_refused(nodes, "classic ifupdown cannot bring up bonds")
 
 
 VLAN = """
@@ -109,26 +109,26 @@ name = "{name}"
 """
 
 
-def test_without_its_package_no_named_vlan_is_promised() -> None:
-    with node(one("pve-6", VLAN.format(name="vlan60"))) as nodes:
+def test_a_vlan_named_vlan_id_is_refused_without_the_vlan_package() -> None:
+    with start_node(one("pve-6", VLAN.format(name="vlan60"))) as nodes:
         nodes["pve1"].remove("/etc/network/if-pre-up.d/vlan")
-        refused(nodes, "classic ifupdown cannot bring up VLANs named vlanID")
+        assert_refused(nodes, "classic ifupdown cannot bring up VLANs named vlanID")
 
 
 @pytest.mark.parametrize("name", ["storage", "vlan060"])
-def test_vlan_that_nothing_makes_is_not_promised(name: str) -> None:
-    with node(one("pve-6", VLAN.format(name=name))) as nodes:
-        refused(nodes, "classic ifupdown cannot bring up VLANs with custom names")
+def test_a_vlan_with_a_custom_name_is_refused(name: str) -> None:
+    with start_node(one("pve-6", VLAN.format(name=name))) as nodes:
+        assert_refused(nodes, "classic ifupdown cannot bring up VLANs with custom names")
 
 
-def test_vlans_of_a_bridge_are_not_promised() -> None:
-    with node(one("pve-6", network="vlan_aware = true")) as nodes:
-        refused(nodes, "classic ifupdown cannot bring up a VLAN-aware bridge")
+def test_a_vlan_aware_bridge_is_refused() -> None:
+    with start_node(one("pve-6", network="vlan_aware = true")) as nodes:
+        assert_refused(nodes, "classic ifupdown cannot bring up a VLAN-aware bridge")
 
 
-def test_a_state_that_cannot_be_read_is_a_reason_to_refuse() -> None:
-    """What is up would be left up, and its address be on two interfaces."""
-    with node(one("pve-6", 'address = "10.0.0.77/24"')) as nodes:
+def test_a_network_change_is_refused_if_the_ifupdown_state_is_unreadable() -> None:
+    """Otherwise an active interface would stay up, and its address would be on two interfaces."""
+    with start_node(one("pve-6", 'address = "10.0.0.77/24"')) as nodes:
         box = nodes["pve1"]
         box.run("rm /usr/sbin/ifquery").check()
-        refused(nodes, "ifquery --state lists no interfaces")
+        assert_refused(nodes, "ifquery --state lists no interfaces")

@@ -1,4 +1,4 @@
-"""Clusters from the first apply to the last reboot, by the scripts alone."""
+"""Clusters that are set up only by the scripts, from the first apply to the last reboot."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ THREE = ["", "", 'joins = "pve2"']
 
 
 @pytest.fixture(scope="module")
-def formed() -> Iterator[Nodes]:
-    """Three nodes in a cluster by password, the third through the second; what admit opened is closed."""
+def formed_cluster() -> Iterator[Nodes]:
+    """Yields three nodes that joined by password, the third through the second. The admissions are closed."""
     with Nodes(description("alt-p11", THREE)) as nodes:
         nodes.apply("pve1").expect(0)
         nodes.prepare("pve2")
@@ -31,26 +31,26 @@ def formed() -> Iterator[Nodes]:
         yield nodes
 
 
-def test_verify_is_content_everywhere(formed: Nodes) -> None:
-    for name in formed.node:
-        formed.verify(name).expect(0)
+def test_verify_passes_on_every_node(formed_cluster: Nodes) -> None:
+    for name in formed_cluster.node:
+        formed_cluster.verify(name).expect(0)
 
 
 @pytest.mark.ci
 @pytest.mark.trap("K11")
-def test_the_join_through_another_member_asked_that_member(formed: Nodes) -> None:
-    assert [words[2] for words in adds(formed["pve3"])] == ["10.0.0.252"]
+def test_a_node_joins_through_the_described_member(formed_cluster: Nodes) -> None:
+    assert [words[2] for words in adds(formed_cluster["pve3"])] == ["10.0.0.252"]
 
 
 @pytest.mark.ci
 @pytest.mark.trap("K1", "K2")
-def test_a_second_apply_changes_and_restarts_nothing(formed: Nodes) -> None:
+def test_a_second_apply_changes_and_restarts_nothing(formed_cluster: Nodes) -> None:
     # Other nodes have joined since, and each apply keeps a copy of /etc/pve.
     skip = [support.LOG]
-    for name, box in formed.node.items():
+    for name, box in formed_cluster.node.items():
         before = support.picture(box, skip=skip)
         box.forget_calls()
-        again = formed.apply(name).expect(0)
+        again = formed_cluster.apply(name).expect(0)
         assert again.changes == 0
         assert support.unit_calls(box) == []
         assert box.calls("pvecm") == []
@@ -59,37 +59,40 @@ def test_a_second_apply_changes_and_restarts_nothing(formed: Nodes) -> None:
 
 @pytest.mark.ci
 @pytest.mark.trap("K6")
-def test_nothing_of_the_cluster_is_restarted_but_by_pvecm_itself(formed: Nodes) -> None:
-    """On a live cluster it can cost quorum and, with HA, fencing. The log has all commands since the first run."""
-    for name, box in formed.node.items():
+def test_scripts_never_restart_corosync_or_pve_cluster_directly(formed_cluster: Nodes) -> None:
+    """On a live cluster, a restart can cost the quorum and, with HA, cause fencing.
+
+    The log contains all commands since the first run.
+    """
+    for name, box in formed_cluster.node.items():
         commands = re.findall(r"^ *# \+ (.*)$", box.read(f"{support.LOG}/mypve.log"), re.M)
         assert any(command.startswith("systemctl ") for command in commands), name
         assert [c for c in commands if re.search(r"systemctl .*(restart|reload|stop).*(corosync|pve-cluster)", c)] == []
 
 
 @pytest.mark.trap("S8")
-def test_root_that_is_stopped_by_another_line_of_sshd_s_is_told(formed: Nodes) -> None:
-    """PermitRootLogin is not all: verify goes to every node as root."""
-    box = formed["pve2"]
+def test_verify_fails_if_deny_users_blocks_root(formed_cluster: Nodes) -> None:
+    """Checking PermitRootLogin is not enough, so verify logs in to every node as root."""
+    box = formed_cluster["pve2"]
     path = f"{box.system.settings['ssh-dir']}/sshd_config"
     before = box.read(path)
     box.put(path, f"{before}\nDenyUsers root\n", 0o600)
     box.run("systemctl reload-or-restart sshd").check()
-    assert formed.verify("pve1").expect(1).failures == [
+    assert formed_cluster.verify("pve1").expect(1).failures == [
         "root cannot log in to pve2 by key, or that login drops LC_PVE_TICKET or prints extra text"
     ]
     box.put(path, before, 0o600)
     box.run("systemctl reload-or-restart sshd").check()
-    formed.verify("pve1").expect(0)
+    formed_cluster.verify("pve1").expect(0)
 
 
-def test_a_login_that_prints_something_is_told_with_what_silences_it(formed: Nodes) -> None:
-    box = formed["pve2"]
+def test_verify_reports_a_login_that_prints_text_and_suggests_a_fix(formed_cluster: Nodes) -> None:
+    box = formed_cluster["pve2"]
     before = box.read("/root/.bashrc") if box.exists("/root/.bashrc") else ""
     welcome = f"{before}\nprintf 'Welcome '\n"
     box.put("/root/.bashrc", welcome)
     try:
-        run = formed.verify("pve1").expect(1)
+        run = formed_cluster.verify("pve1").expect(1)
         assert run.failures == [
             "root cannot log in to pve2 by key, or that login drops LC_PVE_TICKET or prints extra text"
         ]
@@ -98,14 +101,14 @@ def test_a_login_that_prints_something_is_told_with_what_silences_it(formed: Nod
         )
         assert first is not None, str(run)
         box.put("/root/.bashrc", f"{first[1]}\n{welcome}")
-        formed.verify("pve1").expect(0)
+        formed_cluster.verify("pve1").expect(0)
     finally:
         box.put("/root/.bashrc", before)
 
 
-def test_the_ticket_arrives_over_ssh_from_every_node_at_every_other(formed: Nodes) -> None:
-    for name, box in formed.node.items():
-        for number, other in enumerate(formed.node, 1):
+def test_ssh_passes_the_ticket_variable_between_all_nodes(formed_cluster: Nodes) -> None:
+    for name, box in formed_cluster.node.items():
+        for number, other in enumerate(formed_cluster.node, 1):
             if other == name:
                 continue
             words = ["ssh", "-o", "BatchMode=yes", *known_to_pve(box, other), f"root@10.0.0.{250 + number}"]
@@ -114,14 +117,14 @@ def test_the_ticket_arrives_over_ssh_from_every_node_at_every_other(formed: Node
 
 
 @pytest.mark.trap("S2", "S3", "S4")
-def test_a_ticket_that_a_match_of_sshd_s_keeps_out_is_told(formed: Nodes) -> None:
-    """Its list of variables stands in place of all others for whom it is for."""
-    box = formed["pve2"]
+def test_verify_fails_if_a_match_block_drops_the_ticket_variable(formed_cluster: Nodes) -> None:
+    """For matching clients, the AcceptEnv list of a Match block replaces all other lists."""
+    box = formed_cluster["pve2"]
     path = f"{box.system.settings['ssh-dir']}/sshd_config"
     before = box.read(path)
     box.put(path, f"{before}\nMatch Address 10.0.0.0/24\n    AcceptEnv LANG\n", 0o600)
     box.run("systemctl reload-or-restart sshd").check()
-    failed = formed.verify("pve1").expect(1)
+    failed = formed_cluster.verify("pve1").expect(1)
     assert failed.failures == [
         "root cannot log in to pve2 by key, or that login drops LC_PVE_TICKET or prints extra text"
     ]
@@ -130,42 +133,46 @@ def test_a_ticket_that_a_match_of_sshd_s_keeps_out_is_told(formed: Nodes) -> Non
     box.run("systemctl reload-or-restart sshd").check()
 
 
-def test_hosts_that_only_pve_names_to_ssh_are_reached_as_pve_does_it(formed: Nodes) -> None:
-    """From pve-cluster 8.0.6 on no join tells ssh itself the others' host keys, and verify holds all the same."""
-    box, address = formed["pve2"], "10.0.0.253"
+def test_verify_uses_the_same_known_hosts_files_as_pve(formed_cluster: Nodes) -> None:
+    """Since pve-cluster 8.0.6, a join no longer adds the other nodes' host keys to ssh's own files. verify still
+    passes.
+    """
+    box, address = formed_cluster["pve2"], "10.0.0.253"
     plain = box.run(f"ssh -o BatchMode=yes root@{address} true")
     assert plain.status == 255 and "Host key verification failed" in plain.stderr
     known = "/etc/pve/nodes/pve3/ssh_known_hosts"
     right = box.read(known)
     box.put(known, box.read("/etc/pve/nodes/pve1/ssh_known_hosts").replace("pve1", "pve3"))
-    run = formed.verify("pve2").expect(1)
+    run = formed_cluster.verify("pve2").expect(1)
     assert run.failures == ["root cannot log in to pve3 by key, or that login drops LC_PVE_TICKET or prints extra text"]
     assert f"-o HostKeyAlias=pve3 -o UserKnownHostsFile={known}" in " ".join(
         str(run.tap.failures()[0].yaml["help"]).split()
     )
     box.put(known, right)
-    formed.verify("pve2").expect(0)
+    formed_cluster.verify("pve2").expect(0)
 
 
-def test_a_node_that_others_do_not_know_is_seen_and_led_out(formed: Nodes) -> None:
-    """A first start of pveproxy on a busy machine has written none: pvecm gives it 30 s."""
-    formed["pve2"].remove("/etc/pve/nodes/pve2/ssh_known_hosts")
-    seen = formed.verify("pve1").expect(1)
+def test_verify_reports_a_missing_known_hosts_file_and_suggests_a_fix(formed_cluster: Nodes) -> None:
+    """The file is missing if the first start of pveproxy is slow on a busy machine: pvecm allows it 30 s."""
+    formed_cluster["pve2"].remove("/etc/pve/nodes/pve2/ssh_known_hosts")
+    seen = formed_cluster.verify("pve1").expect(1)
     assert seen.failures == [
         "root cannot log in to pve2 by key, or that login drops LC_PVE_TICKET or prints extra text"
     ]
     assert "pvecm updatecerts" in seen.tap.failures()[0].yaml["help"]
-    formed["pve2"].run("pvecm updatecerts").check()
-    for name in formed.node:
-        formed.verify(name).expect(0)
+    formed_cluster["pve2"].run("pvecm updatecerts").check()
+    for name in formed_cluster.node:
+        formed_cluster.verify(name).expect(0)
 
 
-def test_an_older_pve_that_does_not_find_newer_nodes_is_told_of(formed: Nodes) -> None:
-    """Before pve-cluster 8.0.6 PVE does not look where newer nodes put their host keys: its own ssh fails between them."""
-    box, packages = formed["pve2"], "/var/lib/standin/packages"
+def test_verify_fails_on_an_older_pve_that_cannot_reach_newer_nodes(formed_cluster: Nodes) -> None:
+    """Before pve-cluster 8.0.6, PVE does not read the files in which newer nodes store their host keys, so its ssh
+    fails.
+    """
+    box, packages = formed_cluster["pve2"], "/var/lib/standin/packages"
     right = box.read(packages)
     box.put(packages, re.sub(r"(?m)^pve-cluster .*$", "pve-cluster 8.0.4-alt1", right))
-    run = formed.verify("pve2").expect(1)
+    run = formed_cluster.verify("pve2").expect(1)
     box.put(packages, right)
     assert run.failures == [
         f"root cannot log in to {name} by key, or that login drops LC_PVE_TICKET or prints extra text"
@@ -175,52 +182,54 @@ def test_an_older_pve_that_does_not_find_newer_nodes_is_told_of(formed: Nodes) -
 
 
 @pytest.mark.ci
-def test_a_node_that_has_not_joined_is_not_called_down() -> None:
-    """Seen from the first node, the others are in no cluster until their own scripts have run."""
+def test_a_node_that_has_not_joined_is_not_reported_as_down() -> None:
+    """For the first node, the other nodes are in no cluster until their own scripts have run."""
     with Nodes(description("alt-p11", 2), ["pve1"]) as nodes:
         nodes.apply("pve1").expect(0)
         assert "log in to pve2" not in nodes.verify("pve1").expect(0).stdout
 
 
-def test_a_node_that_is_down_is_told_of_and_no_fault_of_the_others(formed: Nodes) -> None:
-    formed["pve3"].power_off()
+def test_a_node_that_is_down_does_not_fail_verify_on_the_others(formed_cluster: Nodes) -> None:
+    formed_cluster["pve3"].power_off()
     try:
-        wait_for_members(formed, "pve1", {"pve1": True, "pve2": True, "pve3": False})
-        assert "log in to pve3" not in formed.verify("pve1").expect(0).stdout
-        assert formed.apply("pve1").expect(0).changes == 0
+        wait_for_members(formed_cluster, "pve1", {"pve1": True, "pve2": True, "pve3": False})
+        assert "log in to pve3" not in formed_cluster.verify("pve1").expect(0).stdout
+        assert formed_cluster.apply("pve1").expect(0).changes == 0
     finally:
-        formed["pve3"].boot()
-        wait_for_members(formed, "pve1", dict.fromkeys(formed.node, True))
+        formed_cluster["pve3"].boot()
+        wait_for_members(formed_cluster, "pve1", dict.fromkeys(formed_cluster.node, True))
 
 
-def test_every_node_comes_back_from_a_reboot(formed: Nodes) -> None:
-    for name, box in formed.node.items():
+def test_every_node_passes_verify_after_a_reboot(formed_cluster: Nodes) -> None:
+    for name, box in formed_cluster.node.items():
         box.reboot()
-        wait_for_members(formed, name, dict.fromkeys(formed.node, True))
-        formed.verify(name).expect(0)
-        assert formed.apply(name).expect(0).changes == 0
+        wait_for_members(formed_cluster, name, dict.fromkeys(formed_cluster.node, True))
+        formed_cluster.verify(name).expect(0)
+        assert formed_cluster.apply(name).expect(0).changes == 0
 
 
-def test_all_come_back_from_a_power_cut_of_all(formed: Nodes) -> None:
-    for box in formed.node.values():
+def test_the_cluster_recovers_from_a_power_cut_of_all_nodes(formed_cluster: Nodes) -> None:
+    for box in formed_cluster.node.values():
         box.power_off()
-    for box in formed.node.values():
+    for box in formed_cluster.node.values():
         box.boot()
-    for name in formed.node:
-        wait_for_members(formed, name, dict.fromkeys(formed.node, True))
-    for name in formed.node:
-        formed.verify(name).expect(0)
+    for name in formed_cluster.node:
+        wait_for_members(formed_cluster, name, dict.fromkeys(formed_cluster.node, True))
+    for name in formed_cluster.node:
+        formed_cluster.verify(name).expect(0)
 
 
 def wait_for_members(nodes: Nodes, name: str, wanted: dict[str, bool]) -> None:
-    """Until the node is quorate and sees just these; the cluster takes a moment to notice."""
+    """Waits until the node is quorate and sees exactly these members. The cluster takes a moment to notice a change."""
     seen = f'[ "$(grep -c \'"online": 1\' /etc/pve/.members)" -eq {sum(wanted.values())} ]'
     wait(nodes[name], f"grep -q '\"quorate\": 1' /etc/pve/.members && {seen}")
     assert members(nodes[name]) == wanted
 
 
-def test_trust_by_keys_in_three_stages() -> None:
-    """Each node makes its key and prints it, the keys go into the description, all is built anew and applied."""
+def test_nodes_join_without_a_password_once_their_keys_are_described() -> None:
+    """Each node creates and prints its keys, the keys go into the description, and the scripts are rebuilt and
+    applied.
+    """
     trust = '[ssh]\ntrust = "keys"'
     with Nodes(description("alt-p8", 2, tables=trust)) as nodes:
         refused = nodes.apply("pve1").expect(78)
@@ -238,7 +247,7 @@ def test_trust_by_keys_in_three_stages() -> None:
         for name, box in nodes.node.items():
             nodes.verify(name).expect(0)
             assert nodes.apply(name).expect(0).changes == 0
-            # No password was ever asked for, and no host key taken unseen.
+            # No password was requested, and no host key was accepted unchecked.
             assert not [words for words in box.calls() if "StrictHostKeyChecking" in str(words)]
 
 
@@ -253,7 +262,7 @@ def test_ids_and_votes_are_those_of_the_description() -> None:
         assert found == {"pve1": ("7", "1"), "pve2": ("3", "2")}, conf
 
 
-def test_the_member_is_opened_only_by_admit_as_the_joining_script_says() -> None:
+def test_a_join_fails_and_suggests_admit_until_the_member_admits_it() -> None:
     with Nodes(description("alt-p8", 2)) as nodes:
         nodes.apply("pve1").expect(0)
         nodes.prepare("pve2")

@@ -1,4 +1,4 @@
-"""The cluster's options and backup jobs, with and without names."""
+"""Datacenter options and backup jobs, with and without job IDs."""
 
 from __future__ import annotations
 
@@ -25,23 +25,23 @@ keep_last = 7
 """
 
 
-def writes(box: Sandbox) -> list[list[str]]:
+def list_write_calls(box: Sandbox) -> list[list[str]]:
     return [words[:3] for words in box.calls("pvesh")]
 
 
-def test_options_and_jobs_with_names(make: Make) -> None:
+def test_options_and_named_backup_jobs_are_changed_only_when_they_differ(make: Make) -> None:
     box = make(support.ONE.format(target="alt-p11") + JOBS.replace("days =", 'comment = "Каждую ночь"\ndays ='))
     support.apply(box).expect(0)
     assert "schedule mon,sat 21:05" in box.read("/etc/pve/jobs.cfg")
     box.forget_calls()
-    # PVE spells both otherwise from the next write on, and somebody adds what is not described.
+    # PVE reformats both files on the next write, which here adds settings that are not described.
     box.run(
         "pvesh set /cluster/options --keyboard en-us; pvesh create /cluster/backup --id own --all 1 --schedule 1:00"
     ).check()
     box.forget_calls()
     assert support.apply(box).expect(0).changes == 0
     assert "not in the description, left unchanged: options/keyboard\n" in support.verify(box).expect(0).stdout
-    assert writes(box) == []
+    assert list_write_calls(box) == []
     box.run(
         "pvesh set /cluster/options --migration type=insecure; pvesh set /cluster/backup/nightly --exclude 101"
     ).check()
@@ -52,12 +52,12 @@ def test_options_and_jobs_with_names(make: Make) -> None:
     assert "\texclude 101,102\n" in box.read("/etc/pve/jobs.cfg")
 
 
-def test_jobs_without_names(make: Make) -> None:
-    """Before PVE 7.1 a second run would make a second job, and says nothing of it."""
+def test_a_backup_job_without_an_id_is_not_duplicated(make: Make) -> None:
+    """Before PVE 7.1, jobs have no ID, and PVE would silently create a second job."""
     box = make(support.ONE.format(target="alt-p9") + JOBS)
     support.apply(box).expect(0)
     assert box.read("/etc/pve/vzdump.cron").count("root vzdump") == 1
     box.forget_calls()
     assert support.apply(box).expect(0).changes == 0
     support.verify(box).expect(0)
-    assert writes(box) == []
+    assert list_write_calls(box) == []

@@ -1,4 +1,6 @@
-"""What belongs to the whole cluster, on two nodes: the first makes it, the other looks; no quorum; two at a time; killed."""
+"""Cluster-wide objects on two nodes: the first creates them and the second checks them. Also lost quorum and
+concurrent runs.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +14,7 @@ from scripts.nodes import Nodes, description
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.ci]
 
-THINGS = """
+OBJECTS = """
 [[storage]]
 id = "data"
 type = "dir"
@@ -37,8 +39,8 @@ WRITERS = {"pveum", "pvesh", "pvesm"}
 
 @pytest.fixture(scope="module")
 def pair() -> Iterator[Nodes]:
-    """Two nodes in a cluster by password."""
-    with Nodes(description("alt-p11", 2, tables=THINGS)) as nodes:
+    """Yields a cluster of two nodes that joined by password."""
+    with Nodes(description("alt-p11", 2, tables=OBJECTS)) as nodes:
         nodes.apply("pve1").expect(0)
         nodes.prepare("pve2")
         nodes.join("pve2")
@@ -46,15 +48,15 @@ def pair() -> Iterator[Nodes]:
         yield nodes
 
 
-def writes(nodes: Nodes, name: str) -> list[list[str]]:
+def list_write_calls(nodes: Nodes, name: str) -> list[list[str]]:
     return [words for words in nodes[name].calls() if words[0] in WRITERS and words[1] != "status"]
 
 
-def test_the_first_node_makes_it_and_the_other_looks(pair: Nodes) -> None:
-    assert len(writes(pair, "pve1")) == 4
-    assert writes(pair, "pve2") == []
+def test_the_first_node_creates_cluster_objects_and_the_second_checks_them(pair: Nodes) -> None:
+    assert len(list_write_calls(pair, "pve1")) == 4
+    assert list_write_calls(pair, "pve2") == []
     pair.verify("pve2").expect(0)
-    # What somebody changed is told on the other node, and is put right there where that is asked for.
+    # The second node reports a manual change, and corrects it only on request.
     pair["pve2"].run("pveum groupmod admins --comment other").check()
     pair["pve2"].forget_calls()
     seen = support.check(pair["pve2"], path="/root/pve2.sh").expect(0)
@@ -62,12 +64,12 @@ def test_the_first_node_makes_it_and_the_other_looks(pair: Nodes) -> None:
     assert "group/admins # SKIP not as described; apply the script of pve1" in seen.stdout
     assert pair.verify("pve2").status == 1
     assert support.apply(pair["pve2"], "--only", "access", path="/root/pve2.sh").expect(0).changes == 1
-    assert writes(pair, "pve2") == [["pveum", "groupmod", "admins", "--comment", "Админы"]]
+    assert list_write_calls(pair, "pve2") == [["pveum", "groupmod", "admins", "--comment", "Админы"]]
     pair.verify("pve1").expect(0)
 
 
-def test_two_administrators_at_once(pair: Nodes) -> None:
-    """Both make the same thing: one command of PVE's is refused, and neither run fails."""
+def test_concurrent_runs_on_two_nodes_create_a_storage_once(pair: Nodes) -> None:
+    """Both create the same storage. PVE rejects one of the commands, but neither run fails."""
     pair["pve1"].run("pvesm remove data; rm -f /etc/pve/storage.cfg").check()
     with ThreadPoolExecutor() as pool:
         both = list(pool.map(lambda name: pair.apply(name, "--only", "storage"), ("pve1", "pve2")))
@@ -75,7 +77,7 @@ def test_two_administrators_at_once(pair: Nodes) -> None:
     assert pair["pve1"].read("/etc/pve/storage.cfg").count("dir: data") == 1
 
 
-def test_without_quorum_nothing_is_tried(pair: Nodes) -> None:
+def test_no_write_is_attempted_without_quorum(pair: Nodes) -> None:
     pair["pve1"].run("pveum groupmod admins --comment other").check()
     pair["pve1"].forget_calls()
     pair["pve2"].power_off()
@@ -86,20 +88,20 @@ def test_without_quorum_nothing_is_tried(pair: Nodes) -> None:
         done = support.apply(pair["pve1"], "--only", "access")
         assert done.status == 1
         assert "cannot write to /etc/pve: the cluster has no quorum" in done.stdout
-        assert writes(pair, "pve1") == []
+        assert list_write_calls(pair, "pve1") == []
         # A run of all steps waits for the other nodes, and says so at once.
         pair["pve1"].run(
             "sh /root/pve1.sh apply >/root/said 2>&1 & run=$!\n"
             "until grep -q 'waiting up to .* s: .* with quorum' /root/said || ! kill -0 $run; do sleep 0.1; done; kill $run; wait $run"
         )
-        said = pair["pve1"].read("/root/said")
-        assert " s: pve1 is in cluster mypve, with quorum" in said and "Bail out! INTERRUPTED" in said
-        assert writes(pair, "pve1") == []
+        output = pair["pve1"].read("/root/said")
+        assert " s: pve1 is in cluster mypve, with quorum" in output and "Bail out! INTERRUPTED" in output
+        assert list_write_calls(pair, "pve1") == []
     finally:
         pair["pve2"].boot()
 
 
-def test_a_guest_that_is_not_there_yet_is_told_alike_on_all_nodes() -> None:
+def test_all_nodes_skip_an_ha_resource_whose_guest_does_not_exist_yet() -> None:
     with Nodes(description("pve-9", 2, tables='[[ha.resource]]\nsid = "vm:100"\n')) as nodes:
         nodes.form()
         for name in ("pve1", "pve2"):

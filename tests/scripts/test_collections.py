@@ -1,4 +1,4 @@
-"""What is data: an object of every collection with every key is made, found as it is, and comes back from an import."""
+"""Data-driven objects: one of each kind, with every key, is created, found unchanged and recovered by an import."""
 
 from __future__ import annotations
 
@@ -21,44 +21,44 @@ from .nodes import Nodes, description
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.ci]
 
-# Where PVE keeps them.
+# The file in which PVE stores each secret.
 SECRETS = {
     "notifications.cfg/phone": "priv/notifications.cfg", "notifications.cfg/relay": "priv/notifications.cfg",
     "sdn/ipams.cfg/netbox": "sdn/ipams.cfg", "sdn/ipams.cfg/phpipam": "sdn/ipams.cfg", "sdn/dns.cfg/powerdns": "sdn/dns.cfg",
     "status.cfg/influxdb": "priv/metricserver/influxdb.pw", "notifications.cfg/chat": "priv/notifications.cfg",
 }  # fmt: skip
-# Values that go together. The server that PVE wants to reach is this node's own; None: not in this table.
-TOGETHER = {
+# Values that must be consistent. The server that PVE contacts is this node. None omits the key.
+EXAMPLE_OVERRIDES = {
     "metrics.server": {"server": '"10.0.0.251"', "port": "8006"},
     "ha.rule": {"nodes": '["pve1", "pve2"]', "affinity": '"positive"'},
     "notifications.webhook": {"url": '"https://chat.example.org/hook?key={{ secrets.key }}"'},
     "sdn.vnet": {"tag": None, "vlanaware": None},
 }  # fmt: skip
-# What a rule names, and what a simple zone has not.
-FURTHER = {
+# The guest that a rule refers to, and the keys that a simple zone does not support.
+EXTRA_TABLES = {
     "ha.resource": '[[ha.resource]]\nsid = "vm:101"',
     "sdn.vnet": '[[sdn.vnet]]\nvnet = "tagged"\nzone = "vlan"\ntag = 5\nvlanaware = true',
 }
 
 
-def tables(target: Any) -> Iterator[str]:
-    """A table with every key for each type of every collection that the target has."""
+def generate_tables(target: Any) -> Iterator[str]:
+    """Yields a table with every key for each type of every collection that the target supports."""
     for one in load_cluster_object_kinds().values():
         for kind, of_type in (one.types or {"": {}}).items():
             if not target_lacks_feature(target, of_type.get("since", one.since), one.until[0]):
-                yield "\n".join([f"[[{one.name}]]", *keys(one, kind, target)])
-        if one.name in FURTHER and not target_lacks_feature(target, one.since, one.until[0]):
-            yield FURTHER[one.name]
+                yield "\n".join([f"[[{one.name}]]", *generate_key_lines(one, kind, target)])
+        if one.name in EXTRA_TABLES and not target_lacks_feature(target, one.since, one.until[0]):
+            yield EXTRA_TABLES[one.name]
 
 
-def keys(one: Collection, kind: str, target: Any) -> Iterator[str]:
+def generate_key_lines(one: Collection, kind: str, target: Any) -> Iterator[str]:
     if kind:
         yield f'type = "{kind}"'
     for name, key in one.keys.items():
-        example = TOGETHER.get(one.name, {}).get(name, key.example)
+        example = EXAMPLE_OVERRIDES.get(one.name, {}).get(name, key.example)
         if name == one.id and kind:
             example = f'"{kind}"'
-        # What is off is not asked for its server.
+        # `disable` is omitted, because the server of a disabled object is not contacted.
         if (
             example
             and name in one.list_settings_for_object_type(kind)
@@ -68,20 +68,20 @@ def keys(one: Collection, kind: str, target: Any) -> Iterator[str]:
             yield f"{name} = {example}"
 
 
-def evened(data: Any) -> Any:
-    """Lists in the alphabet's order, tables of a kind by what they say."""
+def normalize(data: Any) -> Any:
+    """Returns the data with all keys sorted, and all lists sorted by their content."""
     if isinstance(data, dict):
-        return {name: evened(value) for name, value in sorted(data.items())}
-    return sorted(map(evened, data), key=str) if isinstance(data, list) else data
+        return {name: normalize(value) for name, value in sorted(data.items())}
+    return sorted(map(normalize, data), key=str) if isinstance(data, list) else data
 
 
-# Another member, which has no vote and is never up: some things name it.
+# Another member, which has no vote and is never up: some objects refer to it.
 ABSENT = "  node {\n    name: pve2\n    nodeid: 2\n    quorum_votes: 0\n    ring0_addr: 10.0.0.252\n  }\n"
 
 
 @pytest.fixture(scope="module", params=["pve-7", "pve-9"])
 def member(request: pytest.FixtureRequest) -> Iterator[Nodes]:
-    """A node that has created its cluster, and has two guests."""
+    """Yields a node that has created its cluster and has two guests."""
     with Nodes(description(request.param, 2), ["pve1"]) as nodes:
         nodes.apply("pve1").expect(0)
         box = nodes["pve1"]
@@ -89,7 +89,7 @@ def member(request: pytest.FixtureRequest) -> Iterator[Nodes]:
             "cd /etc/pve/nodes/pve1 && mkdir -p qemu-server /srv/media && touch qemu-server/100.conf qemu-server/101.conf"
         ).check()
         if request.param == "pve-7":
-            # People add it before Proxmox VE 8.1.
+            # Before Proxmox VE 8.1, these packages are installed manually.
             box.run(
                 "printf '%s\\n' 'libpve-network-perl 0.7.3' 'dnsmasq 2.85-1' 'frr-pythontools 8.2.2-1' >>/var/lib/standin/packages"
             ).check()
@@ -105,8 +105,8 @@ def reconfigure(box: Sandbox, old: str, new: str) -> None:
     box.put("/etc/pve/corosync.conf", conf.replace(version[0], f"config_version: {int(version[1]) + 1}"))
 
 
-def test_all_of_them(member: Nodes) -> None:
-    described = list(tables(targets.load_builtin_target(member.system)))
+def test_every_kind_of_object_is_created_verified_and_imported(member: Nodes) -> None:
+    described = list(generate_tables(targets.load_builtin_target(member.system)))
     text = description(member.system, 2) + "\n".join(described)
     member.rebuild(text)
     box = member["pve1"]
@@ -114,15 +114,15 @@ def test_all_of_them(member: Nodes) -> None:
     assert made.failures == ["the SDN configuration is not active on all nodes"], made
     assert "not ready to reload their network: pve2" in made.stdout
     reconfigure(box, ABSENT, "")
-    # What cannot do without a secret waits for it, and so does what names it.
-    waiting = [thing for thing in SECRETS if f"secret {thing}" in made.stdout]
+    # An object that needs a secret waits for it, and so do the objects that refer to it.
+    waiting = [object_id for object_id in SECRETS if f"secret {object_id}" in made.stdout]
     later = made.stdout.count("SKIP the next apply creates it once this exists: sdn/dns.cfg/powerdns")
     assert later > 4
     assert made.stdout.count(" - changed: ") == len(described) - len(waiting) - later, made
-    for thing, file in SECRETS.items():
-        if thing in waiting or thing == "status.cfg/influxdb":
-            member.call("pve1", "secret", thing, "--password-fd", "0", stdin="s3cret\n").expect(0)
-            given = "s3cret" if "chat" not in thing else "secret name=key,value=czNjcmV0\n"
+    for object_id, file in SECRETS.items():
+        if object_id in waiting or object_id == "status.cfg/influxdb":
+            member.call("pve1", "secret", object_id, "--password-fd", "0", stdin="s3cret\n").expect(0)
+            given = "s3cret" if "chat" not in object_id else "secret name=key,value=czNjcmV0\n"
             assert given in box.read(f"/etc/pve/{file}")
     member.call("pve1", "secret", "acme/zone", "--data-file", "/dev/stdin", stdin="TOKEN=s3cret\n").expect(0)
     assert box.run("grep -rl -e s3cret -e czNjcmV0 /var/log /var/lib/pvegen /var/lib/standin").stdout == ""
@@ -132,7 +132,7 @@ def test_all_of_them(member: Nodes) -> None:
     member.verify("pve1").expect(0)
     assert box.calls("pvesh") == []
 
-    # What no table describes is named.
+    # The probe lists the settings that no table can describe.
     box.put("/etc/pve/sdn/fabrics.cfg", "openfabric_fabric: core\n\tip_prefix 10.1.0.0/24\n")
     box.put("/etc/pve/nodes/pve1/config", "wakeonlan: 02:ab:cd:00:00:09\n")
     others = parse_facts("pve1", box.run(PROBE).check().stdout.encode()).lines["other"]
@@ -149,11 +149,11 @@ def test_all_of_them(member: Nodes) -> None:
     )
     wanted = tomllib.loads(text)
     for group in {one.group for one in load_cluster_object_kinds().values()} & wanted.keys():
-        assert evened(found[group]) == evened(wanted[group]), group
+        assert normalize(found[group]) == normalize(wanted[group]), group
 
 
-def test_a_change_keeps_what_is_not_described(member: Nodes) -> None:
-    """Before Proxmox VE 8.1 a change of a subnet that states one key takes all others away."""
+def test_a_subnet_change_keeps_settings_that_are_not_described(member: Nodes) -> None:
+    """Before Proxmox VE 8.1, a subnet update that specifies one key removes all others."""
     box = member["pve1"]
     zone = '[[sdn.zone]]\nzone = "simple"\ntype = "simple"\n[[sdn.vnet]]\nvnet = "web"\nzone = "simple"\n'
     subnet = '[[sdn.subnet]]\nsubnet = "10.1.0.0/24"\nvnet = "web"\n'
@@ -163,7 +163,7 @@ def test_a_change_keeps_what_is_not_described(member: Nodes) -> None:
     assert "snat 0" in text and "gateway 10.1.0.1" in text and "dnszoneprefix web" in text
 
 
-def test_a_rule_that_was_turned_off_comes_into_force_again(member: Nodes) -> None:
+def test_a_disabled_ha_rule_is_enabled_again(member: Nodes) -> None:
     if member.system != "pve-9":
         return
     box = member["pve1"]
@@ -175,8 +175,8 @@ def test_a_rule_that_was_turned_off_comes_into_force_again(member: Nodes) -> Non
     assert "disable" not in box.read("/etc/pve/ha/rules.cfg")
 
 
-def test_what_names_something_that_is_not_there_is_refused(member: Nodes) -> None:
-    """Before anything is changed: a guest, a thing that nobody describes, a directory, a server that is silent."""
+def test_references_to_missing_objects_are_refused(member: Nodes) -> None:
+    """A missing guest, an unknown SDN zone and an unresponsive server are all refused before any change."""
     member.rebuild(
         description(member.system, 2)
         + """

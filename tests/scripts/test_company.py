@@ -1,4 +1,4 @@
-"""The example of a whole company's cluster, on three fresh nodes: all that is described is there, on each of them."""
+"""The example company.toml on three fresh nodes: every node ends up as described."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ COMPANY = (support.EXAMPLES / "company.toml").read_text("utf-8")
 REWRITTEN = "pvesm set guests --disable 0; pveum groupmod admins --comment 'Run the cluster'; pvesh set /cluster/options --language en"
 
 
-def adapted() -> str:
-    """The example for nodes without bonds and DNS; its firewall has a test of its own."""
+def adapt_example() -> str:
+    """Returns the example, adapted to nodes without bonds and DNS. Its firewall is tested separately."""
     text = COMPANY[: COMPANY.index("[firewall]")]
     text = re.sub(r"\[\[network.bond\]\].*?\n\n", "", text, flags=re.DOTALL)
     text = re.sub(r"\[time\]\n.*?\n\n", "", text, flags=re.DOTALL)
@@ -30,8 +30,8 @@ def adapted() -> str:
     )
 
 
-def form(nodes: Nodes) -> None:
-    """The cluster is there, and has the passwords that the description does not say."""
+def form_cluster(nodes: Nodes) -> None:
+    """Forms the cluster and sets the secrets, which the description does not contain."""
     for box in nodes.node.values():
         for tool in ("mount.nfs", "proxmox-backup-client"):
             box.put(f"/usr/sbin/{tool}", "#!/bin/sh\n", 0o755)
@@ -41,9 +41,9 @@ def form(nodes: Nodes) -> None:
     support.run(first, "secret", "token/monitor@pve!prometheus", "--token-file", "/root/token").expect(0)
 
 
-def test_the_whole_of_it() -> None:
-    with Nodes(adapted(), more_nics={"eth1": []}) as nodes:
-        form(nodes)
+def test_the_company_example_forms_a_cluster_that_passes_verify() -> None:
+    with Nodes(adapt_example(), more_nics={"eth1": []}) as nodes:
+        form_cluster(nodes)
         # The web interface has rewritten every file, on another node.
         nodes["pve3"].run(REWRITTEN).check()
         nodes.whole()

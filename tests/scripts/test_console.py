@@ -1,4 +1,4 @@
-"""What a tired administrator must not misread on a console of 80 columns and 24 lines."""
+"""The output must be unambiguous on a console of 80 columns and 24 lines."""
 
 from __future__ import annotations
 
@@ -13,20 +13,20 @@ from .nodes import Nodes, description
 pytestmark = pytest.mark.sandbox
 
 
-def test_what_is_left_as_it_is_is_told_with_the_reason() -> None:
+def test_skipped_items_are_reported_with_the_reason() -> None:
     with Nodes(description("pve-9"), ["pve1"]) as nodes:
         box = nodes["pve1"]
         box.run("systemctl mask ksmtuned lxcfs").check()
-        told = "\n  skipped services      ksmtuned: masked"
-        assert told in said(box, "check").stdout
+        expected = "\n  skipped services      ksmtuned: masked"
+        assert expected in said(box, "check").stdout
         done = said(box, "apply")
-        assert done.status == 0 and told in done.stdout and done.stdout.count("\n") + PROMPT <= SCREEN, done.stdout
+        assert done.status == 0 and expected in done.stdout and done.stdout.count("\n") + PROMPT <= SCREEN, done.stdout
         assert "sh /root/pve1.sh close" in said(box, "admit").stdout
         done = said(box, "rollback")
         assert len(re.findall(r"^  kept ", done.stdout, re.M)) > 1, done.stdout
 
 
-def test_a_long_difference_does_not_push_the_outcome_off_the_screen() -> None:
+def test_a_long_diff_does_not_push_the_result_off_the_screen() -> None:
     with Nodes(description("pve-8", nodes=1), ["pve1"]) as nodes:
         box = nodes["pve1"]
         said(box, "apply")
@@ -40,7 +40,7 @@ def test_a_long_difference_does_not_push_the_outcome_off_the_screen() -> None:
         assert said(box, "check --text").stdout.count("+x\n") == 100
 
 
-def test_a_damaged_copy_says_so_within_the_screen() -> None:
+def test_the_message_of_a_damaged_script_fits_the_screen_width() -> None:
     with Nodes(description("pve-9", nodes=1), ["pve1"]) as nodes:
         box = nodes["pve1"]
         box.run("sed -i s/UTC/ABC/ /root/pve1.sh").check()
@@ -49,7 +49,7 @@ def test_a_damaged_copy_says_so_within_the_screen() -> None:
         assert done.stdout.startswith("This script is damaged, ")
 
 
-def test_a_masked_time_service_is_to_be_unmasked() -> None:
+def test_check_suggests_unmasking_a_masked_time_service() -> None:
     with Nodes(description("pve-9", nodes=1), ["pve1"]) as nodes:
         box = nodes["pve1"]
         box.run("systemctl mask chrony").check()
@@ -57,8 +57,8 @@ def test_a_masked_time_service_is_to_be_unmasked() -> None:
         assert done.status == 78 and "systemctl unmask" in done.stdout, done
 
 
-def test_a_call_that_is_no_run_speaks_to_people_too() -> None:
-    """What is wrong with a call stands below the usage; who stops says how that call is made again."""
+def test_usage_errors_and_admit_failures_are_human_readable() -> None:
+    """A usage error appears below the usage text, and a failed command shows how to run it again."""
     with Nodes(description("pve-9"), ["pve1"]) as nodes:
         box = nodes["pve1"]
         done = said(box, "--only nothing")

@@ -1,4 +1,4 @@
-"""What a look at a finished node costs is the number of its processes: guards that are added must not multiply them."""
+"""The cost of checking a configured node is its number of processes. New guards must not multiply it."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""A join or a create that is cut in two by hand or by a lost node: the messages lead to the end.
+"""A join or a cluster creation is interrupted by a kill or a power cut. Following the messages completes it.
 
-Deaths before each command, failing calls and the like, on all sorts of nodes, are in tests/faults.
+tests/faults covers kills before each command, failing commands and similar faults, on all kinds of nodes.
 """
 
 from __future__ import annotations
@@ -20,24 +20,24 @@ from .nodes import TARGETS, Nodes, bail, description, in_quorum, members, trash
 pytestmark = pytest.mark.sandbox
 
 
-def begin(nodes: Nodes, name: str) -> threading.Thread:
-    """Starts an apply; gives when pvecm add has begun there."""
+def start_join(nodes: Nodes, name: str) -> threading.Thread:
+    """Starts an apply, and returns its thread once pvecm add has started."""
     nodes[name].forget_calls()
-    thread = threading.Thread(target=lambda: swallow(nodes, name))
+    thread = threading.Thread(target=lambda: apply_ignoring_errors(nodes, name))
     thread.start()
     until(lambda: any(words[1] == "add" for words in nodes[name].calls("pvecm")), "pvecm add begins", every=0.02)
     return thread
 
 
-def swallow(nodes: Nodes, name: str) -> None:
-    with contextlib.suppress(OSError, AssertionError):  # the node goes away under it
+def apply_ignoring_errors(nodes: Nodes, name: str) -> None:
+    with contextlib.suppress(OSError, AssertionError):  # the node is powered off during the run
         nodes.apply(name, tap=False)
 
 
-def test_a_script_killed_during_its_join_does_not_get_a_second_join_in_its_way() -> None:
-    """pvecm goes on by itself; until its end another run is refused, and after it goes on."""
+def test_no_second_join_starts_while_pvecm_of_a_killed_script_still_runs() -> None:
+    """pvecm continues on its own. Another run is refused until pvecm ends, and succeeds afterwards."""
     with ready("alt-p11") as nodes:
-        thread = begin(nodes, "pve2")
+        thread = start_join(nodes, "pve2")
         nodes["pve2"].run("pkill -KILL -f '^[^ ]*sh /root/pve2.sh apply'")
         thread.join()
         again = nodes.apply("pve2", tap=False)
@@ -56,25 +56,25 @@ SAMPLE = [
 
 @pytest.mark.trap("B6")
 @pytest.mark.parametrize(("target", "cut_at"), CUTS if EVERY else SAMPLE)
-def test_a_power_cut_of_the_joiner_is_led_to_the_end_by_the_messages(target: str, cut_at: str) -> None:
+def test_following_the_messages_completes_a_join_after_a_power_cut(target: str, cut_at: str) -> None:
     with ready(target) as nodes:
-        thread = begin(nodes, "pve2")
+        thread = start_join(nodes, "pve2")
         reach(nodes, cut_at, thread.is_alive)
         nodes["pve2"].power_off()
         thread.join()
         nodes["pve2"].boot()
-        follow(nodes, "pve2")
+        follow_advice(nodes, "pve2")
         joined(nodes)
 
 
-def follow(nodes: Nodes, name: str) -> None:
-    """Applies until the node is in the cluster, and does what messages say, literally."""
-    said = []
+def follow_advice(nodes: Nodes, name: str) -> None:
+    """Runs apply until the node is in the cluster, and follows the advice of each failure literally."""
+    messages = []
     for _ in range(6):
         done = nodes.apply(name)
         if done.status == 0:
             return
-        said.append(bail(done) + " " + " ".join(done.failures))
+        messages.append(bail(done) + " " + " ".join(done.failures))
         if left := re.search(r"the remaining files away here: (.+)", done.stdout):
             nodes[name].run(left[1]).check()
         elif f"pvecm delnode {name}" in done.stdout:
@@ -83,14 +83,14 @@ def follow(nodes: Nodes, name: str) -> None:
             nodes["pve1"].run("pvecm expected 1").check()
             wait(nodes["pve1"], "grep -q '\"quorate\": 1' /etc/pve/.members")
         else:
-            pytest.fail(f"no way out is named:\n{done}")
-    pytest.fail("no end is in sight:\n" + "\n".join(said))
+            pytest.fail(f"no fix is suggested:\n{done}")
+    pytest.fail("the join is still incomplete:\n" + "\n".join(messages))
 
 
-def test_a_power_cut_of_the_first_node_during_create() -> None:
+def test_apply_completes_the_cluster_creation_after_a_power_cut() -> None:
     for cut_at in CREATING if EVERY else ["configuration written"]:
         with Nodes(description("alt-p8", 2), ["pve1"]) as nodes:
-            thread = threading.Thread(target=lambda n=nodes: swallow(n, "pve1"))
+            thread = threading.Thread(target=lambda n=nodes: apply_ignoring_errors(n, "pve1"))
             thread.start()
             reach(nodes, cut_at, thread.is_alive)
             nodes["pve1"].power_off()

@@ -1,4 +1,4 @@
-"""`pvecm create`: what it says is no proof, and nothing breaks it off."""
+"""`pvecm create`: its exit status proves nothing, and it is never interrupted."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ pytestmark = pytest.mark.sandbox
 
 @pytest.mark.trap("B28")
 @pytest.mark.ci
-def test_one_that_fails_ends_the_run_at_once_and_is_quoted() -> None:
-    """From 5.0-21 on pvecm ends with 0 all the same."""
+def test_a_failed_pvecm_create_stops_the_run_and_its_error_is_quoted() -> None:
+    """Since 5.0-21, pvecm exits with 0 even if it fails."""
     with Nodes(description("alt-p11", 2), ["pve1"]) as nodes:
         box = nodes["pve1"]
         key = box.read("/etc/openssh/ssh_host_rsa_key.pub")
@@ -25,8 +25,8 @@ def test_one_that_fails_ends_the_run_at_once_and_is_quoted() -> None:
         nodes.apply("pve1").expect(0)
 
 
-def test_a_signal_that_comes_meanwhile_waits_for_its_end_and_ends_the_run() -> None:
-    """To the whole group, as ^C on a terminal: pvecm is not broken off, and what comes after it is not begun."""
+def test_a_signal_stops_the_run_only_after_pvecm_create_has_finished() -> None:
+    """The signal goes to the process group, like ^C on a terminal. pvecm finishes, and no later step starts."""
     with Nodes(description("alt-p8", 2), ["pve1"]) as nodes:
         box = nodes["pve1"]
         signals = "for pid in $(pgrep -f '/root/pve1.sh apply'); do kill -INT $pid; done"
@@ -45,20 +45,23 @@ def test_a_signal_that_comes_meanwhile_waits_for_its_end_and_ends_the_run() -> N
         assert members(box) == {"pve1": True}
 
 
-# The real pmxcfs opens its database, forks, and has no locks on it by then (pmxcfs.c, main): SQLite removes the log of whoever is
-# seen to be the last one to use it.
-NEVER_OPENED = """#!/bin/sh
+# The real pmxcfs opens its database and then forks, which drops its locks (pmxcfs.c, main). Another SQLite client would
+# consider itself the last user and remove the write-ahead log.
+GUARDED_SQLITE = """#!/bin/sh
 case $* in *' /var/lib/pve-cluster/'* | /var/lib/pve-cluster/*) echo 'all that pmxcfs writes from now on is lost' >&2; exit 99 ;; esac
 exec /usr/bin/sqlite3.real "$@"
 """
 
 
-def test_members_keep_copies_of_what_a_dead_cluster_is_brought_back_from() -> None:
-    """Of /etc/pve while pmxcfs runs, with corosync's key; five at most that differ, and no rollback takes them from a member."""
+def test_members_keep_backups_for_cluster_recovery() -> None:
+    """A backup holds /etc/pve, copied while pmxcfs runs, and the corosync key.
+
+    At most five distinct backups are kept, and rollback does not remove them from a member.
+    """
     with Nodes(description("pve-9", 2), ["pve1"]) as nodes:
         box, copies = nodes["pve1"], "/var/lib/pvegen/mypve/copies"
         box.run("mv /usr/bin/sqlite3 /usr/bin/sqlite3.real").check()
-        box.put("/usr/bin/sqlite3", NEVER_OPENED, 0o755)
+        box.put("/usr/bin/sqlite3", GUARDED_SQLITE, 0o755)
         nodes.apply("pve1").expect(0)
         newest = f"{copies}/{box.run(f'ls {copies}').stdout.split()[-1]}"
         tree = box.tree(copies)
@@ -68,7 +71,7 @@ def test_members_keep_copies_of_what_a_dead_cluster_is_brought_back_from() -> No
         names = box.run(["sqlite3", f"{newest}/config.db", "SELECT name FROM tree"]).check().stdout.split()
         assert {"corosync.conf", "authkey.pub", "nodes"} <= {*names}
         nodes.apply("pve1").expect(0)
-        # Of a state that is as before the newest copy stays.
+        # If the state is unchanged, only its newest backup is kept.
         assert len(box.tree(copies)) == len(tree)
         for number in range(5):
             box.run(
@@ -77,7 +80,7 @@ def test_members_keep_copies_of_what_a_dead_cluster_is_brought_back_from() -> No
         nodes.apply("pve1", "--only", "create").expect(0)
         left = box.run(f"ls {copies}").stdout.split()
         assert len(left) == 5 and "2020-01-00" not in left
-        # A damaged one would push out the sound ones in time.
+        # Damaged backups would eventually displace the intact ones.
         box.put(
             "/usr/bin/sqlite3", "#!/bin/sh\necho delete\necho 'Tree 3 page 3 cell 8: Offset 0 out of range'\n", 0o755
         )

@@ -67,7 +67,7 @@ def shared_box() -> Iterator[Sandbox]:
 
 @pytest.fixture
 def box(shared_box: Sandbox) -> Sandbox:
-    """A standalone node without a custom certificate."""
+    """Returns a standalone node without a custom certificate."""
     shared_box.run(f"""rm -f /root/after-pvenode /etc/default/pveproxy /etc/pve/local/config
         if [ -e {PEM} ]; then rm -f {PEM} {KEY}; systemctl reset-failed pveproxy; systemctl restart pveproxy; fi
         systemctl reset-failed pveproxy""").check()
@@ -184,7 +184,7 @@ def test_files_are_accepted_as_users_save_them(box: Sandbox, authority: Authorit
     assert find_leaks(box, pair) == []
 
 
-def test_one_pipe_can_supply_both(box: Sandbox, authority: Authority) -> None:
+def test_one_pipe_can_supply_both_certificate_and_key(box: Sandbox, authority: Authority) -> None:
     pair = authority.issue()
     command = f"cat | sh {support.PLACE} secret certificate --cert-file /dev/stdin --key-file /dev/stdin"
     box.run(command, stdin=pair.key + pair.pem, timeout=90).check()
@@ -225,7 +225,7 @@ def test_apply_loads_a_certificate_that_pveproxy_does_not_present(box: Sandbox, 
     assert list_served_certificates(box) == pair.pem
 
 
-def test_verify_and_import_judge_the_installed_certificate(box: Sandbox, authority: Authority) -> None:
+def test_verify_and_import_validate_the_installed_certificate(box: Sandbox, authority: Authority) -> None:
     assert "custom_certificate" not in import_node(box)
     valid = authority.issue()
     for pair, fault in (
@@ -243,7 +243,7 @@ def test_verify_and_import_judge_the_installed_certificate(box: Sandbox, authori
     assert tomllib.loads(import_node(box))["node"][0]["custom_certificate"] is True
 
 
-def test_what_needs_attention_is_a_warning(box: Sandbox, authority: Authority) -> None:
+def test_a_name_mismatch_near_expiry_and_acme_domains_cause_warnings(box: Sandbox, authority: Authority) -> None:
     assert (
         "valid for none of these names" in install(box, *authority.issue("pve2.example.org", (-1, 25))).expect(0).stdout
     )

@@ -1,4 +1,4 @@
-"""What an experienced hand did to break a node: each of these once did."""
+"""Regression tests for faults during a network change. Each of these scenarios once broke a node."""
 
 from __future__ import annotations
 
@@ -28,8 +28,8 @@ pytestmark = pytest.mark.sandbox
 RUN = "'^/bin/sh /root/pve1.sh apply'"
 
 
-def test_a_host_name_that_changes_meanwhile_does_not_stop_what_puts_the_network_back() -> None:
-    """A lease over the new network may bring another name."""
+def test_the_network_is_restored_even_if_the_host_name_changes() -> None:
+    """A DHCP lease on the new network may set another host name."""
     with node("reload", silent=True) as nodes:
         box = nodes["pve1"]
         before = network(box)
@@ -39,8 +39,8 @@ def test_a_host_name_that_changes_meanwhile_does_not_stop_what_puts_the_network_
         assert network(box) == before
 
 
-def test_another_description_takes_the_whole_of_a_dead_runs_switch_back() -> None:
-    """What the dead run switched is not what the next one would."""
+def test_a_different_script_fully_reverts_the_network_change_of_a_killed_run() -> None:
+    """The killed run changed other interfaces than the next run would."""
     with node("etcnet", silent=True, nics={"eth0": ["10.0.0.251/24"], "eth1": []}) as nodes:
         box = nodes["pve1"]
         before, disk = network(box), files(box)
@@ -54,8 +54,8 @@ def test_another_description_takes_the_whole_of_a_dead_runs_switch_back() -> Non
         assert [str(c) for c in diff_trees(disk, files(box))] == []
 
 
-def test_a_switch_that_was_begun_under_another_name_of_the_cluster() -> None:
-    """It is brought to its end first: both use the same units and files."""
+def test_a_network_change_started_under_another_cluster_name_is_reverted() -> None:
+    """The earlier change is resolved first, because both use the same units and files."""
     with node("reload", silent=True) as nodes:
         box = nodes["pve1"]
         before, disk = network(box), files(box)
@@ -70,8 +70,8 @@ def test_a_switch_that_was_begun_under_another_name_of_the_cluster() -> None:
 
 
 @pytest.mark.parametrize("manner", ["etcnet", "restart"])
-def test_guests_on_a_bridge_that_nobody_describes(manner: str) -> None:
-    """etcnet and classic ifupdown would take it down with the others."""
+def test_a_network_change_is_refused_if_guests_use_an_undescribed_bridge(manner: str) -> None:
+    """etcnet and classic ifupdown would take that bridge down along with the others."""
     with node(manner) as nodes:
         box = nodes["pve1"]
         if manner == "restart":
@@ -87,8 +87,8 @@ def test_guests_on_a_bridge_that_nobody_describes(manner: str) -> None:
         assert box.exists("/sys/class/net/vmbr7/brif/tap100i0")
 
 
-def test_confirm_waits_for_a_network_that_is_half_up() -> None:
-    """What brings it up would be ended half way."""
+def test_confirm_waits_until_the_network_has_started() -> None:
+    """Otherwise the process that starts the network would be stopped halfway."""
     with node("etcnet", silent=True) as nodes:
         box = nodes["pve1"]
         box.run("mv /usr/bin/systemctl /usr/bin/systemctl.real").check()
@@ -104,8 +104,8 @@ def test_confirm_waits_for_a_network_that_is_half_up() -> None:
         assert addresses(box) == {"eth0": [], "vmbr0": ["10.0.0.251/24"]}
 
 
-def test_a_list_that_lost_its_text() -> None:
-    """The copies of the first files are neither thrown away with it nor written over."""
+def test_apply_and_rollback_are_refused_if_the_backup_index_is_damaged() -> None:
+    """The backups of the original files are neither deleted nor overwritten."""
     with node("etcnet") as nodes:
         box = nodes["pve1"]
         bridge(nodes).expect(0)
@@ -123,22 +123,22 @@ def test_a_list_that_lost_its_text() -> None:
 
 
 @pytest.mark.parametrize(("manner", "silent"), [("etcnet", False), ("reload", True)])
-def test_what_keeps_a_lease_outlives_the_switch(manner: str, silent: bool) -> None:
-    """The network's commands leave a daemon running; it must not end with what started it."""
+def test_a_dhcp_client_outlives_the_network_change(manner: str, silent: bool) -> None:
+    """The network commands leave a daemon running. It must not end with the process that started it."""
     place = {"reload": "/usr/sbin/ifreload"}.get(manner, "/etc/init.d/network")
     with node(manner, silent=silent) as nodes:
         box = nodes["pve1"]
         real = f"/usr/lib/real/{place.rsplit('/', 1)[1]}"
         box.run(f"mkdir -p /usr/lib/real && mv {place} {real}").check()
         daemon = "pkill -f '^sleep 4321'; setsid sleep 4321 >/dev/null 2>&1 </dev/null &"
-        # Of ifup, ifdown and ifquery it is the name that counts.
+        # ifup, ifdown and ifquery behave according to the name by which they are called.
         box.put(place, f'#!/bin/bash\n{daemon}\nexec -a "$0" {real} "$@"\n', 0o755)
         bridge(nodes, *within(8)).expect(1 if silent else 0)
         box.run("sleep 1; pgrep -f '^sleep 4321'").check()
 
 
-def test_a_script_that_is_replaced_while_it_runs() -> None:
-    """What is to bring the old network back has to be this very script."""
+def test_the_network_is_not_changed_if_the_script_is_modified_while_it_runs() -> None:
+    """The copy that would restore the old network must be identical to the running script."""
     with node("etcnet") as nodes:
         box = nodes["pve1"]
         before = network(box)
@@ -153,7 +153,7 @@ def test_a_script_that_is_replaced_while_it_runs() -> None:
         clean(box)
 
 
-def test_an_edit_before_the_boot_that_was_to_try_the_new_network_is_kept() -> None:
+def test_a_manual_edit_before_the_activating_reboot_is_kept() -> None:
     with node("reload") as nodes:
         box = nodes["pve1"]
         before, disk = network(box), files(box)
@@ -170,7 +170,7 @@ def test_an_edit_before_the_boot_that_was_to_try_the_new_network_is_kept() -> No
         )
 
 
-def test_a_disk_that_is_full_within_the_switch() -> None:
+def test_the_network_is_restored_if_the_disk_fills_up_during_the_change() -> None:
     with node("etcnet", silent=True) as nodes:
         box = nodes["pve1"]
         before, disk = network(box), files(box)
@@ -188,8 +188,8 @@ def test_a_disk_that_is_full_within_the_switch() -> None:
         assert [str(c) for c in diff_trees(disk, files(box))] == []
 
 
-def test_a_mounted_file_system_whose_server_is_gone_holds_nothing_up() -> None:
-    """What waits for all file systems would wait for a server that only the old network reaches."""
+def test_an_unreachable_file_server_does_not_block_restoring_the_network() -> None:
+    """A sync of all file systems would wait for a server that only the old network can reach."""
     with node("reload", silent=True) as nodes:
         box = nodes["pve1"]
         before, disk = network(box), files(box)
@@ -201,8 +201,8 @@ def test_a_mounted_file_system_whose_server_is_gone_holds_nothing_up() -> None:
         assert [str(c) for c in diff_trees(disk, files(box))] == []
 
 
-def test_a_rollback_that_was_killed_while_it_switched() -> None:
-    """The old network was kept: what the store had of it is let go of, and is no edit of somebody's."""
+def test_apply_succeeds_after_a_rollback_was_killed_during_its_network_change() -> None:
+    """The old network was kept. Its stored files are released, and do not count as manual edits."""
     with node("restart") as nodes:
         box = nodes["pve1"]
         bridge(nodes).expect(0)
@@ -218,8 +218,8 @@ def test_a_rollback_that_was_killed_while_it_switched() -> None:
 
 
 @pytest.mark.parametrize("manner", MANNERS)
-def test_a_disk_that_turns_read_only_within_the_switch(manner: str) -> None:
-    """Nothing can be decided any more: what runs is the old network, and nobody waits for ever."""
+def test_the_network_is_restored_if_the_disk_turns_read_only_during_the_change(manner: str) -> None:
+    """No decision can be recorded any more. The old network runs in the end, and no process waits forever."""
     with node(manner, silent=True) as nodes:
         box = nodes["pve1"]
         before = addresses(box), default_routes(box)
@@ -235,8 +235,8 @@ def test_a_disk_that_turns_read_only_within_the_switch(manner: str) -> None:
         ) == before
 
 
-def test_rollback_by_a_script_that_is_no_file() -> None:
-    """All goes back but the network, which says why."""
+def test_rollback_from_a_pipe_leaves_the_network_unchanged() -> None:
+    """Everything except the network is rolled back, and the message gives the reason."""
     with node("reload") as nodes:
         box = nodes["pve1"]
         bridge(nodes).expect(0)
@@ -253,8 +253,8 @@ def test_rollback_by_a_script_that_is_no_file() -> None:
 
 
 @pytest.mark.parametrize("manner", ["etcnet", "reload"])
-def test_after_a_failed_switch_its_files_are_nobodys_work(manner: str) -> None:
-    """An edit of what was never replaced is no edit of ours, and there is nothing to restore."""
+def test_network_files_stay_unmanaged_after_a_failed_network_change(manner: str) -> None:
+    """The file was never replaced, so an edit is no conflict, and rollback has nothing to restore."""
     with node(manner, silent=True) as nodes:
         box = nodes["pve1"]
         taken_back(nodes, "a response from 10.0.0.9")
@@ -281,15 +281,18 @@ iface eth0 inet6 static
 """
 
 
-def test_a_nic_that_was_a_port_for_a_while_has_its_ipv6_again() -> None:
-    """ifupdown2 turns it off on ports. And the link stays up: a switch may take half a minute to let a port in again."""
+def test_reverting_a_network_change_restores_ipv6_on_a_former_bridge_port() -> None:
+    """ifupdown2 disables IPv6 on bridge ports.
+
+    The link also stays up, because a switch may take half a minute to forward on a port again.
+    """
     with node("reload", silent=True) as nodes:
         box = nodes["pve1"]
         box.run("ifdown vmbr0").check()
         box.put("/etc/network/interfaces", ON_THE_NIC)
         box.run("ifreload -a").check()
-        looks = "ip -6 -o address show dev eth0 | sed 's/ tentative//'; ip -6 route show dev eth0; cat /sys/class/net/eth0/carrier_down_count"
-        before = box.run(looks).check().stdout
+        show_state = "ip -6 -o address show dev eth0 | sed 's/ tentative//'; ip -6 route show dev eth0; cat /sys/class/net/eth0/carrier_down_count"
+        before = box.run(show_state).check().stdout
         assert "fd00::251/64" in before and "fe80:" in before
         taken_back(nodes, "a response from 10.0.0.9")
-        assert box.run(looks).stdout == before
+        assert box.run(show_state).stdout == before

@@ -1,4 +1,4 @@
-"""Copies of a script that are not what was built: nothing is done, and the message says what is wrong."""
+"""A script that differs from its build does nothing, and its message states the fault."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ HELD = ["pve-cluster", "pveproxy"]
 SEED = 20261124
 ALONE = support.ONE.format(target="alt-p8")
 
-# Runs "apply" on damaged copies of a script, each made of the whole one by a list
-# [offset, bytes to take away there, bytes to put in]; prints [exit status, stdout, stderr] of each.
+# Runs "apply" on damaged copies of a script, each derived from the intact one by a list
+# [offset, number of bytes to remove, bytes to insert]; prints [exit status, stdout, stderr] of each.
 RUNNER = """
 import json, subprocess, sys
 shell, damages = json.load(sys.stdin)
@@ -35,13 +35,15 @@ for offset, taken, put in damages:
     results.append([done.returncode, done.stdout.decode("latin-1"), done.stderr.decode("latin-1")])
 print(json.dumps(results))
 """
-CHECKED = b"\n# Every step runs twice. "
-"""What comes after the check."""
+AFTER_INTEGRITY_CHECK = b"\n# Every step runs twice. "
+"""The first text after the integrity check."""
 Damage = tuple[int, int, list[int]]
 
 
-def refused(box: Sandbox, shell: str, damages: Sequence[Damage]) -> list[tuple[Damage, int, str]]:
-    """Runs the damaged copies; (damage, exit status, output) of each, the node as it was."""
+def run_damaged_copies(box: Sandbox, shell: str, damages: Sequence[Damage]) -> list[tuple[Damage, int, str]]:
+    """Runs the damaged copies and returns (damage, exit status, output) for each. Asserts that the node is
+    unchanged.
+    """
     before = support.picture(box)
     box.forget_calls()
     given = json.dumps([SHELLS[shell], damages])
@@ -56,23 +58,23 @@ def refused(box: Sandbox, shell: str, damages: Sequence[Damage]) -> list[tuple[D
     return found
 
 
-def flips(text: bytes, places: Sequence[int], dice: random.Random) -> list[Damage]:
-    """One bit of the byte at each place."""
+def make_bit_flips(text: bytes, places: Sequence[int], dice: random.Random) -> list[Damage]:
+    """Returns damages that flip one bit of the byte at each offset."""
     return [(at, 1, [text[at] ^ 1 << dice.randrange(8)]) for at in places]
 
 
 @pytest.mark.ci
 @pytest.mark.trap("B13")
 @pytest.mark.parametrize("shell", ["dash", "busybox"])
-def test_a_copy_with_one_bit_wrong(make: Make, shell: str) -> None:
-    """Anywhere below the check; also zero bytes."""
+def test_a_script_with_one_flipped_bit_is_refused(make: Make, shell: str) -> None:
+    """The damage may be anywhere after the integrity check. Inserted NUL bytes are tested too."""
     box = make(ALONE, held=HELD)
     text = box.read(PLACE).encode()
-    last = text.index(CHECKED)
+    last = text.index(AFTER_INTEGRITY_CHECK)
     dice = random.Random(f"{SEED} {shell}")
-    damages = flips(text, sorted(dice.sample(range(last, len(text)), 600 if EVERY else 60)), dice)
+    damages = make_bit_flips(text, sorted(dice.sample(range(last, len(text)), 600 if EVERY else 60)), dice)
     damages += [(at, 0, [0]) for at in dice.sample(range(last, len(text)), 20)]
-    for (at, *damage), status, err in refused(box, shell, damages):
+    for (at, *damage), status, err in run_damaged_copies(box, shell, damages):
         line = text.count(b"\n", 0, at) + 1
         where = f"seed {SEED}: byte {at} in line {line}, {damage}: {status} {err}"
         assert status == 78 and "This script is damaged" in err, where
@@ -81,13 +83,13 @@ def test_a_copy_with_one_bit_wrong(make: Make, shell: str) -> None:
 @pytest.mark.ci
 @pytest.mark.trap("B13")
 @pytest.mark.parametrize("shell", ["dash", "bash-posix"])
-def test_a_copy_that_was_cut_short(make: Make, shell: str) -> None:
+def test_a_truncated_script_is_refused(make: Make, shell: str) -> None:
     box = make(ALONE, held=HELD)
     text = box.read(PLACE).encode()
-    # A full disk ends files at whole blocks.
+    # A full disk truncates files at a block boundary.
     lengths = [4096, *(len(text) * part // 50 for part in range(2, 50)), len(text) - 1, len(text) - 2]
-    assert text.index(CHECKED) < 4000
-    for (length, _, _), status, err in refused(box, shell, [(length, len(text), []) for length in lengths]):
+    assert text.index(AFTER_INTEGRITY_CHECK) < 4000
+    for (length, _, _), status, err in run_damaged_copies(box, shell, [(length, len(text), []) for length in lengths]):
         assert status == 78 and "Copy it again" in err, (length, status, err)
 
 
@@ -95,8 +97,8 @@ CALLS = {"a file": "{shell} pve1.sh check", "a pipe": "cat pve1.sh | {shell} -s 
 
 
 @pytest.mark.parametrize("shell", KINDS)
-def test_a_whole_copy_is_read_from_a_file_a_pipe_and_standard_input(make: Make, shell: str) -> None:
-    """Files that bear the name of the shell have no part in it."""
+def test_an_intact_script_runs_from_a_file_a_pipe_and_standard_input(make: Make, shell: str) -> None:
+    """Files in the working directory that are named like the shell have no effect."""
     box = make(ALONE, held=HELD)
     words = " ".join(SHELLS[shell])
     for name in ("sh", "-s", "check", *(word.rpartition("/")[2] for word in SHELLS[shell])):
@@ -109,14 +111,14 @@ def test_a_whole_copy_is_read_from_a_file_a_pipe_and_standard_input(make: Make, 
 
 
 @pytest.mark.parametrize("shell", ["dash", "busybox"])
-def test_a_damaged_copy_on_standard_input_is_seen_where_it_is_a_file(make: Make, shell: str) -> None:
+def test_a_damaged_script_is_detected_if_standard_input_is_a_file(make: Make, shell: str) -> None:
     box = make(ALONE, held=HELD)
     box.put(PLACE, support.changed(box.read(PLACE), ("Europe/Moscow", "Europe/Moskow")))
     done = box.run(f"{' '.join(SHELLS[shell])} -s apply </root/pve1.sh")
     assert (done.status, done.stdout) == (78, "") and "This script is damaged" in done.stderr, done
 
 
-def test_a_script_that_was_edited_is_told_from_what_was_built(make: Make) -> None:
+def test_an_edited_script_is_detected_by_its_checksum(make: Make) -> None:
     box = make(ALONE, held=HELD)
     built = box.read(PLACE).split("\n")[1].removeprefix("digest=").strip("'")
     assert box.run("sed 2d /root/pve1.sh | sha256sum").stdout.split()[0] == built
@@ -126,7 +128,7 @@ def test_a_script_that_was_edited_is_told_from_what_was_built(make: Make) -> Non
     assert "Copy it again" in done.stderr and "change the description and build again" in done.stderr
 
 
-def test_without_sha256sum_nothing_is_done(make: Make) -> None:
+def test_a_script_refuses_to_run_without_sha256sum(make: Make) -> None:
     box = make(ALONE, held=HELD)
     box.run("mv /usr/bin/sha256sum /usr/bin/sha256sum.away").check()
     done = support.apply(box, tap=False)

@@ -16,7 +16,9 @@ FAILURE = "host: changes to /etc/pve are not being saved on this node's disk"
 
 
 def delete_open_log(box: Sandbox) -> None:
-    """The mock of pmxcfs has no such log, so another process holds the deleted file under its PID file."""
+    """Simulates a deleted log. The mock of pmxcfs has none, so another process holds the file and takes over the PID
+    file.
+    """
     log = "/var/lib/pve-cluster/config.db-wal"
     box.run(
         f"exec 3>{log}; setsid sleep 600 </dev/null >/dev/null 2>&1 & echo $! >/run/pve-cluster.pid; rm {log}"

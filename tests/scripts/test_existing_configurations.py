@@ -1,19 +1,19 @@
-"""Nodes as people have them: what is on one before the script runs is there afterwards, or is refused by name.
+"""Real-world nodes: the script preserves their existing configuration, or refuses and names the obstacle.
 
 Each file of tests/fixtures/nodes is one node:
 
-    about      what people have there, and what is right
-    target     the description's, and the system
-    node       further lines of the node's table; cluster, network: of those tables
-    [nics]     NAME = addresses, as the installer has them; eth0 where there are none
-    [files]    laid over the node's own before it boots
+    about      the existing configuration and the expected behaviour
+    target     the description's target, which is also the sandbox's system
+    node       extra lines for the node's table; `cluster` and `network` do the same for those tables
+    [nics]     NAME = addresses, as set by the installer; the default is eth0
+    [files]    files that replace the node's own before it boots
     unplugged  a NIC without a cable
-    before     shell, run on the node once it is up
-    words      further words of each call, such as "--only bridge"; that is what stands there where nothing does
-    right      shell that succeeds where nothing was lost: after `apply`, and once more after a reboot
-    boots      false where what is looked at does not outlive a reboot anyway
-    back       shell that succeeds after `rollback`
-    refusal    instead: a pattern for what the refusal says, its advice included
+    before     shell code that runs on the node once it is up
+    words      extra arguments for each command; the default is "--only bridge"
+    right      shell code that succeeds if nothing was lost; it runs after `apply` and again after a reboot
+    boots      false if the checked state does not survive a reboot anyway
+    back       shell code that succeeds after `rollback`
+    refusal    if a refusal is expected instead: a pattern for its message, including the advice
 """
 
 from __future__ import annotations
@@ -32,11 +32,11 @@ pytestmark = pytest.mark.sandbox
 
 NODES = sorted((support.ROOT / "tests" / "fixtures" / "nodes").glob("*.toml"))
 CI = {"masqueraded-guests", "routes-of-the-nic", "written-by-the-web-interface"}
-"""Those that each submission runs."""
+"""The cases that CI runs for each submission."""
 
 
-def description(case: dict[str, Any]) -> str:
-    """One node without a cluster, its address 10.0.0.251 unless the case says otherwise."""
+def build_description(case: dict[str, Any]) -> str:
+    """Returns the description of a standalone node. Its address is 10.0.0.251 unless the case sets another."""
     node = case.get("node", "")
     own = node.partition("[[")[0]
     lines = ["format = 1", "[cluster]", 'name = "alone"', f'target = "{case["target"]}"', 'domain = "example.org"']
@@ -46,19 +46,19 @@ def description(case: dict[str, Any]) -> str:
     return "\n".join(lines) + "\n"
 
 
-def network(box: Sandbox) -> str:
-    """Addresses, routes, rules and ports, but for what IPv6 makes by itself, in its own time."""
+def read_network(box: Sandbox) -> str:
+    """Returns addresses, routes, rules and bridge ports, except those that IPv6 configures asynchronously."""
     shown = "ip -o address | sed 's/valid_lft.*//'; ip route show table all; ip rule; bridge link"
     return box.run(f"{{ {shown}; }} | grep -v -E 'fe80:|ff00:|tentative'").check().stdout
 
 
-def said(run: support.Run) -> str:
-    """All failures, each with its advice."""
+def format_failures(run: support.Run) -> str:
+    """Returns all failures, each with its advice."""
     return "\n".join(f"{point.description}\n{(point.yaml or {}).get('help', '')}" for point in run.tap.failures())
 
 
 @pytest.mark.parametrize("path", [pytest.param(p, id=p.stem, marks=[pytest.mark.ci] * (p.stem in CI)) for p in NODES])
-def test_nothing_is_lost(path: Path) -> None:
+def test_an_existing_configuration_is_preserved_or_refused(path: Path) -> None:
     case = tomllib.loads(path.read_text("utf-8"))
     words = case.get("words", "--only bridge").split()
     files = {name: text.encode() for name, text in case.get("files", {}).items()}
@@ -71,14 +71,14 @@ def test_nothing_is_lost(path: Path) -> None:
         switch,
         Sandbox(case["target"], "pve1", nics, switch=switch, files=files, real_network=True, held=held) as box,
     ):
-        box.put(support.PLACE, support.build(description(case))["pve1"], 0o755)
+        box.put(support.PLACE, support.build(build_description(case))["pve1"], 0o755)
         if "before" in case:
             box.run(case["before"]).check()
         if "refusal" in case:
-            before, disk = network(box), support.picture(box, skip=[support.LOG])
+            before, disk = read_network(box), support.picture(box, skip=[support.LOG])
             refused = support.apply(box, *words).expect(78)
-            assert re.search(case["refusal"], said(refused)), said(refused)
-            assert network(box) == before
+            assert re.search(case["refusal"], format_failures(refused)), format_failures(refused)
+            assert read_network(box) == before
             assert support.untouched(disk, support.picture(box, skip=[support.LOG])) == []
             return
         support.apply(box, *words).expect(0)

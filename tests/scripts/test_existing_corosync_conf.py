@@ -1,4 +1,4 @@
-"""A corosync.conf that is there before pve-cluster first starts: pmxcfs would import it."""
+"""A corosync.conf that exists before pve-cluster first starts, and that pmxcfs would import."""
 
 from __future__ import annotations
 
@@ -25,11 +25,11 @@ nodelist {
   }
 }
 """
-"""What corosync 3 comes with on Debian (debian/patches of its package)."""
+"""The example that corosync 3 ships on Debian (debian/patches of its package)."""
 
 
-SOMEBODYS = EXAMPLE.replace("127.0.0.1", "10.0.0.77")
-"""Of a cluster that is none of Proxmox VE's."""
+FOREIGN_CLUSTER = EXAMPLE.replace("127.0.0.1", "10.0.0.77")
+"""The configuration of a cluster that is not a Proxmox VE cluster."""
 MULTICAST = """# office: shared addresses
 totem {
   version: 2
@@ -44,24 +44,24 @@ quorum {
   expected_votes: 2
 }
 """
-TAKEN = f"services: {CONF} belongs to a cluster that this node is not in"
+FOREIGN_CLUSTER_FAILURE = f"services: {CONF} belongs to a cluster that this node is not in"
 
 
 @pytest.mark.trap("C2")
-def test_it_is_refused_before_pve_cluster_starts(make: Make) -> None:
+def test_a_foreign_corosync_conf_is_refused_before_pve_cluster_starts(make: Make) -> None:
     box = make(support.P11, held=["pve-cluster", "pveproxy"])
-    box.put(CONF, SOMEBODYS)
+    box.put(CONF, FOREIGN_CLUSTER)
     before = support.picture(box)
     run = support.apply(box)
-    assert run.status == 78 and len(run.failures) == 1 and run.failures[0].startswith(TAKEN), run
+    assert run.status == 78 and len(run.failures) == 1 and run.failures[0].startswith(FOREIGN_CLUSTER_FAILURE), run
     assert f"mv {CONF} /root/" in run.tap.failures()[0].yaml["help"]
     assert support.untouched(before, support.picture(box, skip=[support.LOG])) == []
     box.remove(CONF)
     support.apply(box).expect(0)
 
 
-def packaged(box: Sandbox, text: str) -> None:
-    """The file is the package's, as it was installed."""
+def install_packaged_conf(box: Sandbox, text: str) -> None:
+    """Writes corosync.conf and registers it as an unmodified file of the package."""
     box.put(CONF, text)
     total = hashlib.sha256(text.encode()).hexdigest()
     box.run(
@@ -69,30 +69,30 @@ def packaged(box: Sandbox, text: str) -> None:
     ).check()
 
 
-def test_an_example_with_nodes_goes_too(make: Make) -> None:
+def test_the_packaged_example_with_a_node_list_is_removed_and_restored(make: Make) -> None:
     box = make(support.ONE.format(target="alt-p8"), held=["pve-cluster", "pveproxy"])
-    packaged(box, EXAMPLE)
+    install_packaged_conf(box, EXAMPLE)
     support.apply(box, "--only", "stub").expect(0)
     assert not box.exists(CONF)
     support.run(box, "rollback").expect(0)
     assert box.read(CONF) == EXAMPLE
 
 
-def test_one_that_was_imported_is_led_out_by_the_message(make: Make) -> None:
-    """pve-cluster started when it was installed, with the example there."""
+def test_the_suggested_commands_remove_an_imported_example(make: Make) -> None:
+    """pve-cluster started during its installation, while the example existed."""
     box = make(support.P11, held=["pve-cluster", "pveproxy"])
     box.put(CONF, EXAMPLE)
     box.run("printf '10.0.0.251 pve1\\n' >>/etc/hosts; systemctl start pve-cluster").check()
     refused = support.apply(box).expect(78)
-    way_out = refused.tap.find("this node belongs to cluster debian (members: node1").yaml["help"]
-    box.run(way_out.partition("then reset this node: ")[2].partition("; then run apply again")[0]).check()
+    advice = refused.tap.find("this node belongs to cluster debian (members: node1").yaml["help"]
+    box.run(advice.partition("then reset this node: ")[2].partition("; then run apply again")[0]).check()
     support.apply(box).expect(0)
 
 
-def test_that_of_another_cluster_stays(make: Make) -> None:
-    """It has no list of nodes, as is usual with multicast; pvecm would write its own over it."""
+def test_the_corosync_conf_of_a_multicast_cluster_is_refused_and_kept(make: Make) -> None:
+    """The file has no node list, as is usual with multicast. pvecm would overwrite it."""
     box = make(support.P11)
     box.run("printf '10.0.0.251 pve1\\n' >>/etc/hosts; systemctl start pve-cluster").check()
     box.put(CONF, MULTICAST)
     refused = support.apply(box).expect(78)
-    assert refused.failures[0].startswith(TAKEN) and box.read(CONF) == MULTICAST
+    assert refused.failures[0].startswith(FOREIGN_CLUSTER_FAILURE) and box.read(CONF) == MULTICAST

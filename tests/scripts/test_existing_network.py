@@ -31,7 +31,7 @@ def start_node(target: str, eth1: tuple[str, ...] = (), held: list[str] = HELD) 
 
 
 def read_network(box: Sandbox) -> str:
-    """Return the running IPv4 network and the content of its configuration files."""
+    """Returns the running IPv4 network and the content of its configuration files."""
     files = "find /etc/network /etc/net /etc/resolv.conf -type f -exec sha256sum {} + 2>/dev/null | sort"
     return box.run(f"ip -4 -brief address; ip -4 route; {files}").stdout
 

@@ -27,8 +27,8 @@ def cluster() -> Iterator[Nodes]:
         yield nodes
 
 
-def test_a_custom_certificate_that_pveproxy_has_not_loaded(cluster: Nodes) -> None:
-    """The other nodes accept only that one (PVE/Cluster.pm, get_node_fingerprint)."""
+def test_verify_fails_if_pveproxy_has_not_loaded_the_custom_certificate(cluster: Nodes) -> None:
+    """The other nodes accept only the custom certificate (PVE/Cluster.pm, get_node_fingerprint)."""
     with broken(cluster["pve1"], NEW_CERTIFICATE, "rm /etc/pve/local/pveproxy-ssl.*; systemctl restart pveproxy"):
         assert cluster.verify("pve1").expect(1).failures == [
             "the web interface presents a certificate that the other nodes do not expect"
@@ -37,7 +37,7 @@ def test_a_custom_certificate_that_pveproxy_has_not_loaded(cluster: Nodes) -> No
         cluster.verify("pve1").expect(0)
 
 
-def test_quorum_by_lowered_expected_votes(cluster: Nodes) -> None:
+def test_verify_fails_if_quorum_depends_on_lowered_expected_votes(cluster: Nodes) -> None:
     cluster["pve2"].power_off()
     try:
         wait(cluster["pve1"], "grep -q '\"quorate\": 0' /etc/pve/.members")

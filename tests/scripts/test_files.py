@@ -1,6 +1,6 @@
-"""Files are replaced whole and as they were but for their text; nothing that somebody planted is written through.
+"""Files are replaced atomically and keep their metadata. Nothing is written through a planted link.
 
-And one run at a time.
+Only one run can be active at a time.
 """
 
 from __future__ import annotations
@@ -21,14 +21,14 @@ HOSTS = "127.0.0.1 localhost.localdomain localhost\n"
 TEMPORARY = "/etc/.hosts.pvegen"
 
 
-def names(box: Sandbox, **more: str) -> Run:
+def apply_names_step(box: Sandbox, **more: str) -> Run:
     return support.apply(box, "--only", "names", **more)
 
 
-def refused(box: Sandbox, reason: str, *, failures: bool = True) -> Run:
-    """Applies the names; refused for this reason, with nothing touched."""
+def assert_refused(box: Sandbox, reason: str, *, failures: bool = True) -> Run:
+    """Applies the step `names`, and asserts that it is refused for this reason and changes nothing."""
     before = support.picture(box)
-    run = names(box)
+    run = apply_names_step(box)
     assert run.status == 78 and reason in run.stdout, str(run)
     assert bool(run.failures) == failures, str(run)
     assert all(point.yaml.get("help") for point in run.tap.failures())
@@ -36,7 +36,7 @@ def refused(box: Sandbox, reason: str, *, failures: bool = True) -> Run:
     return run
 
 
-# What a replaced file keeps -------------------------------------------------------------------------------------
+# Metadata of replaced files -------------------------------------------------------------------------------------
 
 
 @pytest.mark.ci
@@ -50,10 +50,10 @@ def test_owner_mode_access_list_and_attributes_are_kept(make: Make, target: str)
     look = "stat -c '%u %g %a' /etc/hosts; getfacl -n /etc/hosts; getfattr -d -m - -e hex /etc/hosts"
     before = box.run(look).check().stdout
     assert "12 34 640" in before and "user:13:r--" in before and "trusted.theirs" in before
-    names(box).expect(0)
+    apply_names_step(box).expect(0)
     assert "pve1" in box.read("/etc/hosts")
     assert box.run(look).stdout == before
-    # The first copy has them too, so that rollback can put them back.
+    # The backup of the original has them too, so that rollback can restore them.
     box.run("setfacl -b /etc/hosts; setfattr -x trusted.theirs /etc/hosts").check()
     support.run(box, "rollback", "--only", "names").expect(0)
     assert box.read("/etc/hosts") == HOSTS
@@ -68,19 +68,19 @@ def test_an_attribute_that_cannot_be_kept_ends_the_run(make: Make) -> None:
     box.run("setfattr -n trusted.theirs -v yes /etc/hosts").check()
     cannot = '#!/bin/sh\ncase "$*" in *=xattr*{}) exit 1 ;; esac\nexec /usr/bin/cp "$@"\n'
     box.put("/usr/sbin/cp", cannot.format(""), 0o755)
-    run = names(box).expect(1)
+    run = apply_names_step(box).expect(1)
     assert "cannot write /var/lib/pvegen/alone" in run.stdout and "support all attributes" in " ".join(
         run.stdout.split()
     )
     assert box.read("/etc/hosts") == HOSTS and trash(box) == []
-    # A first copy that has them does not help the file itself.
+    # The run also stops if only the backup can keep them.
     box.put("/usr/sbin/cp", cannot.format("/etc/.hosts.pvegen"), 0o755)
-    run = names(box).expect(1)
+    run = apply_names_step(box).expect(1)
     assert "cannot write /etc/hosts" in run.stdout
     assert box.read("/etc/hosts") == HOSTS and trash(box) == []
 
 
-# What is refused before anything is changed ---------------------------------------------------------------------
+# Refusals before any change -------------------------------------------------------------------------------------
 
 PLACES = {
     "a hard link": ("ln /etc/hosts /root/other", "/etc/hosts has hard links"),
@@ -100,16 +100,16 @@ PLACES = {
 @pytest.mark.ci
 @pytest.mark.trap("B17")
 @pytest.mark.parametrize("place", PLACES)
-def test_a_place_where_a_file_cannot_be_replaced_safely(make: Make, place: str) -> None:
+def test_a_file_that_cannot_be_replaced_safely_is_refused(make: Make, place: str) -> None:
     command, reason = PLACES[place]
     box = make(ALONE["alt-p8"], held=HELD)
     box.put("/etc/hosts", HOSTS)
     box.run(command).check()
-    refused(box, reason)
+    assert_refused(box, reason)
 
 
-def test_a_place_far_below_one_that_a_group_can_write_to(make: Make) -> None:
-    """Whoever can write to /etc can put another /etc/sysconfig there."""
+def test_a_file_with_a_group_writable_ancestor_directory_is_refused(make: Make) -> None:
+    """Anyone who can write to /etc can replace /etc/sysconfig."""
     box = make(ALONE["alt-p8"], held=HELD)
     box.put("/etc/sysconfig/rrdcached", "OPTIONS=-w 60\n")
     box.run("chgrp mail /etc; chmod 775 /etc").check()
@@ -123,18 +123,18 @@ def test_a_place_far_below_one_that_a_group_can_write_to(make: Make) -> None:
 
 
 @pytest.mark.parametrize(("path", "letter"), [("/etc", "i")])
-def test_a_file_that_is_protected_by_an_attribute(make: Make, path: str, letter: str) -> None:
-    """Told by a lsattr of ours, since the file system of these tests has no such attributes."""
+def test_a_file_in_an_immutable_directory_is_refused(make: Make, path: str, letter: str) -> None:
+    """A mock of lsattr reports the attribute, because the sandbox's file system does not support it."""
     box = make(ALONE["alt-p8"], held=HELD)
     box.put("/etc/hosts", HOSTS)
     flags = f'[ "$one" = {path} ] && flags=----{letter}----e----'
     loop = f'shift\nfor one; do flags=---------e----; {flags}; printf "%s %s\\n" "$flags" "$one"; done\n'
     box.put("/usr/sbin/lsattr", f"#!/bin/sh\n{loop}", 0o755)
-    refused(box, f"{path} is immutable or append-only")
+    assert_refused(box, f"{path} is immutable or append-only")
 
 
 @pytest.mark.trap("B18")
-def test_hard_links_part_where_that_is_asked_for(make: Make) -> None:
+def test_overwrite_breaks_a_hard_link(make: Make) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     box.put("/etc/hosts", HOSTS)
     box.run("ln /etc/hosts /root/other").check()
@@ -142,7 +142,7 @@ def test_hard_links_part_where_that_is_asked_for(make: Make) -> None:
     assert box.read("/root/other") == HOSTS and "pve1" in box.read("/etc/hosts")
 
 
-# What stands under our temporary names --------------------------------------------------------------------------
+# Existing files at our temporary paths --------------------------------------------------------------------------
 
 PLANTED = {
     "a link": f"ln -s /root/victim {TEMPORARY}",
@@ -154,16 +154,16 @@ PLANTED = {
 @pytest.mark.ci("a link")
 @pytest.mark.trap("B17")
 @pytest.mark.parametrize("planted", PLANTED)
-def test_what_stands_under_our_temporary_name_is_not_written_through(make: Make, planted: str) -> None:
+def test_a_link_or_pipe_at_the_temporary_path_is_not_written_through(make: Make, planted: str) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     box.put("/root/victim", "mine\n")
     box.run(PLANTED[planted]).check()
-    names(box).expect(0)
+    apply_names_step(box).expect(0)
     assert box.read("/root/victim") == "mine\n"
     assert "pve1" in box.read("/etc/hosts") and trash(box) == []
 
 
-def test_what_a_killed_run_left_beside_a_file_that_is_right_by_now_is_removed(make: Make) -> None:
+def test_stale_temporary_files_are_removed_even_if_nothing_needs_changing(make: Make) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     box.put("/root/victim", "mine\n")
     support.apply(box, "--only", "names").expect(0)
@@ -177,7 +177,7 @@ def test_what_a_killed_run_left_beside_a_file_that_is_right_by_now_is_removed(ma
     assert trash(box) == [] and box.read("/root/victim") == "mine\n"
 
 
-OWN = {
+PLANTED_DIRECTORIES = {
     "log": ("ln -s /srv/bait /var/log/pvegen", "/var/log/pvegen"),
     "state": ("ln -s /srv/bait /var/lib/pvegen", "/var/lib/pvegen"),
     "a user's lock": ("mkdir -p /run/pvegen; chown 12 /run/pvegen", "/run/pvegen"),
@@ -186,18 +186,18 @@ OWN = {
 
 
 @pytest.mark.trap("B17")
-@pytest.mark.parametrize("case", OWN)
-def test_directories_of_ours_that_somebody_planted(make: Make, case: str) -> None:
-    command, named = OWN[case]
+@pytest.mark.parametrize("case", PLANTED_DIRECTORIES)
+def test_planted_log_state_and_lock_directories_are_refused(make: Make, case: str) -> None:
+    command, named = PLANTED_DIRECTORIES[case]
     box = make(ALONE["alt-p8"], held=HELD)
     box.run(f"mkdir -m 755 /srv/bait; {command}").check()
     before = box.read("/etc/hosts"), box.tree("/srv/bait")
-    run = names(box)
+    run = apply_names_step(box)
     assert run.status == 78 and named in run.stdout, str(run)
     assert (box.read("/etc/hosts"), box.tree("/srv/bait")) == before
 
 
-def test_a_disk_without_room_is_not_taken_for_somebodys_work(make: Make) -> None:
+def test_an_unwritable_log_directory_is_reported_as_a_write_failure(make: Make) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     box.run("mount -t tmpfs -o ro none /var/log").check()
     refused = support.run(box, "rollback", tap=False)
@@ -207,8 +207,10 @@ def test_a_disk_without_room_is_not_taken_for_somebodys_work(make: Make) -> None
 # One run at a time ----------------------------------------------------------------------------------------------
 
 
-def locker(make: Make) -> Sandbox:
-    """A node whose script does nothing but take the lock, say so in /root/got, and hold it until /root/hold ends."""
+def create_locking_node(make: Make) -> Sandbox:
+    """Returns a node whose script only takes the lock, records that in /root/got, and holds it until /root/hold
+    ends.
+    """
     box = make(ALONE["alt-p8"], held=HELD)
     hold = 'printf "%s\\n" "$$" >>/root/got; sh /root/hold; exit 0'
     support.edit(box, ("take_lock 0\n        end_earlier_network_change\n", f"take_lock 0\n        {hold}\n"))
@@ -218,8 +220,8 @@ def locker(make: Make) -> Sandbox:
 
 @pytest.mark.ci
 @pytest.mark.trap("B2")
-def test_of_runs_at_the_same_moment_one_gets_the_lock(make: Make) -> None:
-    box = locker(make)
+def test_only_one_of_several_concurrent_runs_gets_the_lock(make: Make) -> None:
+    box = create_locking_node(make)
     # Until the other five have ended.
     others = '[ "$(cat /root/ended | wc -l)" -ge 5 ]'
     box.put("/root/hold", f"i=0; until {others} || [ $i -ge 600 ]; do i=$((i+1)); /usr/bin/sleep 0.05; done\n")
@@ -233,7 +235,7 @@ def test_of_runs_at_the_same_moment_one_gets_the_lock(make: Make) -> None:
 
 
 def test_a_run_that_was_killed_does_not_hold_the_lock(make: Make) -> None:
-    box = locker(make)
+    box = create_locking_node(make)
     box.put("/root/hold", "exec sleep 60\n")
     words = f"sh {PLACE} apply"
     box.run(f"{words} >/dev/null 2>&1 & until [ -s /root/got ]; do /usr/bin/sleep 0.05; done").check()
@@ -249,7 +251,7 @@ def test_a_run_that_was_killed_does_not_hold_the_lock(make: Make) -> None:
 @pytest.mark.trap("B2")
 @pytest.mark.parametrize(("target", "shell"), [("alt-p8", "dash"), ("alt-p11", "busybox")])
 def test_a_daemon_that_outlives_a_run_keeps_neither_the_lock_nor_the_log(make: Make, target: str, shell: str) -> None:
-    """As one that serves a file system which the run has had mounted."""
+    """An example is the daemon that serves a file system which the run has mounted."""
     box = make(ALONE[target], held=HELD)
     daemon = "case $1 in start | restart) /usr/bin/sleep 600 >/dev/null 2>&1 & ;; esac\n"
     box.put("/usr/sbin/systemctl", f'#!/usr/bin/dash\n{daemon}exec /usr/bin/systemctl "$@"\n', 0o755)

@@ -1,4 +1,4 @@
-"""The cluster's firewall stays on only once a login that began after it has confirmed it."""
+"""The cluster firewall stays enabled only if it is confirmed from a login that started after it was enabled."""
 
 from __future__ import annotations
 
@@ -25,26 +25,26 @@ allow = ["9100/tcp from 10.0.6.0/24"]
 )
 
 
-def enabled(box: Sandbox) -> str:
+def read_enable_option(box: Sandbox) -> str:
     return box.run("sed -n 's/^enable: //p' /etc/pve/firewall/cluster.fw").stdout.strip()
 
 
-def test_a_new_login_keeps_it(make: Make) -> None:
+def test_the_firewall_is_confirmed_by_a_new_login_and_its_rules_are_maintained(make: Make) -> None:
     box = make(FIREWALL)
-    # Without a terminal nobody is asked, and the rest is done.
+    # Without a terminal there is no prompt, and everything else is applied.
     assert (
         "TODO enabling the firewall needs a terminal: run sh /root/pve1.sh apply --only firewall"
         in support.apply(box).expect(0).stdout
     )
-    assert enabled(box) == ""
+    assert read_enable_option(box) == ""
     with ThreadPoolExecutor() as pool:
         run = pool.submit(support.apply, box, "--only", "firewall")
         box.run(ON_TRIAL, timeout=90).check()
-        # As if that had been after this login.
+        # Pretend that the firewall was enabled after this login.
         began = f'sed -i "s/^enable: .*/enable: $(($(date +%s) + {{}}))/" {CLUSTER_FW}'
         old = box.run("; ".join([began.format(9), "sh /root/pve1.sh confirm", began.format(0)]))
         assert "This login began before the firewall was enabled" in old.stderr
-        # A window is new, but no login: the program that it belongs to is older.
+        # A new tmux window is not a new login: its parent process is older.
         box.run("cp /bin/dash /tmp/tmux").check()
         window = f"until [ $(ps -o etimes= -p $$) -ge 2 ]; do sleep 0.1; done; {began.format(0)}; setsid -w sh /root/pve1.sh confirm"
         assert (
@@ -53,14 +53,14 @@ def test_a_new_login_keeps_it(make: Make) -> None:
         kept = support.run(box, "confirm", tap=False)
         assert (kept.status, kept.stdout) == (0, "The firewall stays enabled.\n")
         run.result().expect(0)
-    assert enabled(box) == "1"
-    # What the cluster needs was let in before.
+    assert read_enable_option(box) == "1"
+    # The traffic that the cluster needs was allowed first.
     calls = [" ".join(words) for words in box.calls("pvesh")]
     assert [call for call in calls if "--enable 2" in call] == calls[-2:-1]
     assert support.apply(box).expect(0).changes == 0
     support.verify(box).expect(0)
 
-    # Who else is let in stays, and is named.
+    # Other management networks are kept and reported.
     box.run("pvesh create /cluster/firewall/ipset/management --cidr 10.9.0.0/24").check()
     assert (
         "not in the description, but also allowed management access: 10.9.0.0/24"
@@ -77,11 +77,11 @@ def test_a_new_login_keeps_it(make: Make) -> None:
     rules = box.read("/etc/pve/firewall/cluster.fw")
     assert "-dport 23" not in rules and "IN ACCEPT -source 10.0.6.0/24 -p tcp -dport 9100" in rules
 
-    # Where nobody states which are open, or whether it is on, that stays.
+    # The open ports and the enabled state are left unchanged if the description does not specify them.
     box.run(f"{more}; pvesh set /cluster/firewall/options --enable 0").check()
     box.put("/root/pve1.sh", support.build(FIREWALL[: FIREWALL.index("allow")])["pve1"], 0o755)
     assert "the firewall was disabled manually" in support.apply(box).expect(0).stdout
-    assert enabled(box) == "0" and "-dport 23" in box.read("/etc/pve/firewall/cluster.fw")
+    assert read_enable_option(box) == "0" and "-dport 23" in box.read("/etc/pve/firewall/cluster.fw")
 
 
 def test_the_prompt_can_be_answered_at_once(make: Make) -> None:
@@ -107,21 +107,21 @@ def test_there_is_no_prompt_if_the_firewall_was_not_turned_on(make: Make) -> Non
     assert "cannot lock clusterfw" in stopped.tap.failures()[0].yaml["found"]
 
 
-def test_a_confirmation_that_comes_too_late_says_how_to_try_again(make: Make) -> None:
+def test_a_late_confirmation_explains_how_to_try_again(make: Make) -> None:
     box = make(FIREWALL)
     support.apply(box).expect(0)
     support.edit(box, ("within 55 ", "within 1 "))
     unanswered = support.apply(box, "--only", "firewall").expect(1)
-    assert "The firewall was not confirmed from a new login" in unanswered.stdout and enabled(box) == ""
+    assert "The firewall was not confirmed from a new login" in unanswered.stdout and read_enable_option(box) == ""
     late = support.run(box, "confirm", tap=False)
     assert late.status == 1 and "Too late" in late.stderr and "sh /root/pve1.sh apply --only firewall" in late.stderr
     assert "the cluster firewall is not enabled" in support.verify(box).expect(1).stdout
-    # Nobody has decided anything by that.
+    # A timeout does not count as a decision to disable the firewall.
     assert "run sh /root/pve1.sh apply --only firewall" in support.apply(box).expect(0).stdout
 
 
-def test_where_a_node_filters_by_nftables_there_is_no_trial(make: Make) -> None:
-    """There "enable 2" lets everybody in, and "enable 1" would shut out whoever is not let in."""
+def test_the_firewall_trial_is_refused_if_a_node_uses_nftables(make: Make) -> None:
+    """With nftables, "enable 2" filters nothing, and "enable 1" would lock out every client that is not allowed."""
     box = make(FIREWALL)
     support.apply(box).expect(0)
     box.put("/etc/pve/nodes/pve1/host.fw", "[OPTIONS]\n\nnftables: 1\n\n")
@@ -129,7 +129,7 @@ def test_where_a_node_filters_by_nftables_there_is_no_trial(make: Make) -> None:
     assert refused.failures == [
         "firewall: the firewall cannot be tested safely, because these nodes use nftables: pve1"
     ]
-    # Somebody has turned it on or off: there is nothing to try. Ceph's ports are his affair, too.
+    # If an administrator has enabled or disabled it, no trial is needed, and Ceph's ports are their responsibility.
     box.put("/etc/pve/ceph.conf", "[global]\n")
     assert len(support.apply(box).expect(78).failures) == 2
     for enable in ("1", "0"):
@@ -137,22 +137,22 @@ def test_where_a_node_filters_by_nftables_there_is_no_trial(make: Make) -> None:
         support.apply(box).expect(0)
 
 
-def test_without_its_service_it_is_not_turned_on(make: Make) -> None:
-    """Nothing would shut it now, and so the trial would prove nothing."""
+def test_the_firewall_is_not_enabled_while_pve_firewall_is_stopped(make: Make) -> None:
+    """Nothing would be filtered yet, so the trial would prove nothing."""
     box = make(FIREWALL)
     support.apply(box).expect(0)
     box.run("systemctl stop pve-firewall").check()
     done = support.apply(box, "--only", "firewall")
     assert done.status == 1
     assert "pve-firewall is not running on: pve1" in done.stdout
-    assert enabled(box) in ("", "0")
+    assert read_enable_option(box) in ("", "0")
 
 
-def test_without_its_service_on_another_member_it_is_not_turned_on() -> None:
-    """That node would shut out everybody at its next boot, untried."""
+def test_the_firewall_is_not_enabled_while_pve_firewall_is_stopped_on_a_member() -> None:
+    """That node would activate untested rules at its next boot, and could lock everyone out."""
     with ready("alt-p11", tables='[firewall]\nmanagement = ["10.0.0.0/24"]\n') as nodes:
         nodes.apply("pve2").expect(0)
         nodes["pve2"].run("systemctl stop pve-firewall").check()
         stopped = nodes.apply("pve1", "--only", "firewall").expect(1)
         assert "pve-firewall is not running on: pve2" in stopped.stdout
-        assert enabled(nodes["pve1"]) in ("", "0")
+        assert read_enable_option(nodes["pve1"]) in ("", "0")

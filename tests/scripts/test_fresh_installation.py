@@ -19,13 +19,13 @@ CLUSTER_KEYS = "/etc/pve/priv/authorized_keys"
 TRUST = '[ssh]\ntrust = "keys"'
 
 
-def installed(text: str, **options: object) -> Nodes:
-    """Nodes whose names were right before PVE was installed, as it asks for."""
+def create_installed_nodes(text: str, **options: object) -> Nodes:
+    """Returns nodes whose /etc/hosts was correct before PVE was installed, as PVE requires."""
     return Nodes(text, files={"/etc/hosts": HOSTS}, **options)  # type: ignore[arg-type]
 
 
-def keys_in(nodes: Nodes) -> str:
-    """The description with the keys that the nodes print."""
+def describe_with_keys(nodes: Nodes) -> str:
+    """Returns the description with the keys that the nodes print."""
     printed = []
     for name in nodes.node:
         nodes.apply(name, "--only", "trust").expect(0)
@@ -33,8 +33,8 @@ def keys_in(nodes: Nodes) -> str:
     return description("alt-p11", printed, tables=TRUST)
 
 
-def lets_in(box: Sandbox, key: str) -> bool:
-    """Whether root gets in there by this private key."""
+def can_log_in_with_key(box: Sandbox, key: str) -> bool:
+    """Returns whether root can log in to the node with this private key."""
     box.put("/tmp/key", key, 0o600)
     words = [
         "ssh",
@@ -50,8 +50,8 @@ def lets_in(box: Sandbox, key: str) -> bool:
     return box.run([*words, "-o", "UserKnownHostsFile=/dev/null", "root@127.0.0.1", "true"]).status == 0
 
 
-# pvecm's own calls pass through; the one that brings /etc/pve back is the moment to log in.
-WHILE_AWAY = """#!/bin/sh
+# Passes pvecm's systemctl calls through, and tries a login just before the call that mounts /etc/pve again.
+LOGIN_TESTING_SYSTEMCTL = """#!/bin/sh
 if [ "$*" = "start pve-cluster" ] && [ ! -e /etc/pve/local ]; then
     ssh -i /tmp/key -o IdentitiesOnly=yes -o BatchMode=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null \\
         root@127.0.0.1 true 2>/dev/null
@@ -62,20 +62,22 @@ exec /usr/bin/systemctl "$@"
 
 
 @functools.cache
-def pair() -> tuple[str, dict[str, Saved]]:
-    """A cluster of two by keys, with an administrator's own key on each: its description, and the nodes shut down."""
-    return made_once("two fresh nodes joined by keys", _pair)
+def get_saved_cluster() -> tuple[str, dict[str, Saved]]:
+    """Returns the description and the saved nodes of a two-node cluster joined by keys. Each has an administrator's
+    key.
+    """
+    return made_once("two fresh nodes joined by keys", _create_saved_cluster)
 
 
-def _pair() -> tuple[str, dict[str, Saved]]:
-    with installed(description("alt-p11", 2, tables=TRUST)) as nodes:
+def _create_saved_cluster() -> tuple[str, dict[str, Saved]]:
+    with create_installed_nodes(description("alt-p11", 2, tables=TRUST)) as nodes:
         for name, box in nodes.node.items():
             assert box.run(f"readlink {LINK}").stdout == f"{CLUSTER_KEYS}\n"
             box.run(f"cat >>{CLUSTER_KEYS}", stdin=root_key(f"admin of {name}")[1]).check()
-        text = keys_in(nodes)
+        text = describe_with_keys(nodes)
         nodes.rebuild(text)
         nodes["pve2"].put("/tmp/key", root_key("admin of pve2")[0], 0o600)
-        nodes["pve2"].put("/usr/sbin/systemctl", WHILE_AWAY, 0o755)
+        nodes["pve2"].put("/usr/sbin/systemctl", LOGIN_TESTING_SYSTEMCTL, 0o755)
         for name in nodes.node:
             nodes.apply(name).expect(0)
         nodes["pve2"].remove("/usr/sbin/systemctl")
@@ -84,8 +86,8 @@ def _pair() -> tuple[str, dict[str, Saved]]:
 
 
 @pytest.fixture(scope="module")
-def formed() -> Iterator[Nodes]:
-    text, saved = pair()
+def formed_cluster() -> Iterator[Nodes]:
+    text, saved = get_saved_cluster()
     with Nodes(text, saved=saved) as nodes:
         nodes.agree()
         yield nodes
@@ -93,88 +95,90 @@ def formed() -> Iterator[Nodes]:
 
 @pytest.mark.trap("B26")
 @pytest.mark.ci
-def test_nobody_who_came_in_by_key_is_shut_out_by_joining(formed: Nodes) -> None:
-    """The joining node's /etc/pve is thrown away, and with it the file that its authorized_keys lead to."""
-    for box in formed.node.values():
-        assert lets_in(box, root_key("admin of pve1")[0]) and lets_in(box, root_key("admin of pve2")[0])
+def test_a_join_keeps_all_authorized_keys(formed_cluster: Nodes) -> None:
+    """A join discards the node's /etc/pve, including the file to which its authorized_keys links."""
+    for box in formed_cluster.node.values():
+        assert can_log_in_with_key(box, root_key("admin of pve1")[0]) and can_log_in_with_key(
+            box, root_key("admin of pve2")[0]
+        )
         assert not box.exists(f"{LINK}.org") and trash(box) == []
         assert box.run(f"ls -d {LINK}2").status != 0
-    formed.whole()
+    formed_cluster.whole()
 
 
-def test_who_comes_in_by_key_gets_in_while_pvecm_joins(formed: Nodes) -> None:
-    """Then /etc/pve is away, and with it the file that authorized_keys lead to."""
-    assert formed["pve2"].read("/root/while-away") == "0\n"
+def test_key_login_works_while_pvecm_joins(formed_cluster: Nodes) -> None:
+    """At that time /etc/pve is unmounted, including the file to which authorized_keys links."""
+    assert formed_cluster["pve2"].read("/root/while-away") == "0\n"
 
 
-def test_the_key_of_a_node_that_comes_later_reaches_the_members(formed: Nodes) -> None:
+def test_the_key_of_a_newly_described_node_is_added_to_the_members(formed_cluster: Nodes) -> None:
     new, host = (root_key(name)[1].strip() for name in ("pve3", "host-pve3"))
-    before = formed.text
+    before = formed_cluster.text
     late = f'[[node]]\nname = "pve3"\naddress = "{address(3)}/24"\nnic = "eth0"\nssh_user_key = "{new}"\nssh_host_keys = ["{host}"]\n'
-    formed.rebuild(f"{before}{late}")
-    assert f"{CLUSTER_KEYS} lacks the keys of other nodes" in formed.verify("pve1").expect(1).failures
-    assert formed.apply("pve2").expect(0).changes >= 1
-    assert new in formed["pve1"].read(CLUSTER_KEYS)
-    formed.apply("pve1").expect(0)
-    assert formed["pve1"].read(CLUSTER_KEYS).count(new) == 1
-    for name in formed.node:
-        formed.verify(name).expect(0)
-    # The node that never came is in no file of the others any more.
-    formed.rebuild(before)
-    for name in formed.node:
-        formed.apply(name, "--take-back").expect(0)
+    formed_cluster.rebuild(f"{before}{late}")
+    assert f"{CLUSTER_KEYS} lacks the keys of other nodes" in formed_cluster.verify("pve1").expect(1).failures
+    assert formed_cluster.apply("pve2").expect(0).changes >= 1
+    assert new in formed_cluster["pve1"].read(CLUSTER_KEYS)
+    formed_cluster.apply("pve1").expect(0)
+    assert formed_cluster["pve1"].read(CLUSTER_KEYS).count(new) == 1
+    for name in formed_cluster.node:
+        formed_cluster.verify(name).expect(0)
+    # Remove the node that never joined from the files of the others.
+    formed_cluster.rebuild(before)
+    for name in formed_cluster.node:
+        formed_cluster.apply(name, "--take-back").expect(0)
 
 
-def test_a_look_right_after_a_boot_waits_for_what_comes_by_itself(formed: Nodes) -> None:
-    """Pmxcfs looks for corosync again after 5 s: until then it knows of no cluster."""
-    box = formed["pve2"]
+def test_verify_waits_for_quorum_right_after_a_boot(formed_cluster: Nodes) -> None:
+    """pmxcfs retries its corosync connection after 5 s. Until then it reports no cluster."""
+    box = formed_cluster["pve2"]
     box.setting("quorum-delay", "4")
     box.reboot()
     assert '"version": 0' in box.read("/etc/pve/.members")
-    formed.verify("pve2").expect(0)
+    formed_cluster.verify("pve2").expect(0)
     box.setting("quorum-delay", "0.3")
 
 
-def test_a_web_interface_that_shows_an_old_certificate_is_seen(formed: Nodes) -> None:
-    """The others know it by the new one, and could not reach it."""
-    box = formed["pve2"]
+def test_verify_fails_if_the_web_interface_presents_an_old_certificate(formed_cluster: Nodes) -> None:
+    """The other nodes expect the new certificate, so they could not connect."""
+    box = formed_cluster["pve2"]
     box.run("pvecm updatecerts --force").check()
-    failed = formed.verify("pve2").expect(1)
+    failed = formed_cluster.verify("pve2").expect(1)
     assert failed.failures == ["the web interface presents a certificate that the other nodes do not expect"]
     box.run(failed.tap.failures()[0].yaml["help"].partition("Run: ")[2]).check()
-    formed.verify("pve2").expect(0)
+    formed_cluster.verify("pve2").expect(0)
 
 
-def test_a_certificate_that_a_join_left_behind_is_seen_and_replaced(formed: Nodes) -> None:
-    box = formed["pve2"]
+def test_a_certificate_from_before_the_join_is_detected_and_replaced(formed_cluster: Nodes) -> None:
+    box = formed_cluster["pve2"]
     file = "/etc/pve/local/pve-ssl.pem"
-    # Of the authority that the node had by itself.
+    # A certificate from the CA that the node had before it joined.
     make = "openssl req -batch -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 9"
     make += " -subj '/CN=Proxmox Virtual Environment/O=PVE Cluster Manager CA'"
     box.run(
         f"{make} -keyout /tmp/key -out /tmp/pem && cat /tmp/pem >{file} && cat /tmp/key >/etc/pve/local/pve-ssl.key"
     ).check()
     box.run("systemctl reload pveproxy").check()
-    assert f"{file} is missing, or was signed by another cluster" in formed.verify("pve2").expect(1).failures
-    formed.apply("pve2").expect(0)
-    formed.verify("pve2").expect(0)
+    assert f"{file} is missing, or was signed by another cluster" in formed_cluster.verify("pve2").expect(1).failures
+    formed_cluster.apply("pve2").expect(0)
+    formed_cluster.verify("pve2").expect(0)
 
 
 @pytest.mark.trap("B25")
 @pytest.mark.ci
-def test_a_first_node_that_was_set_up_anew_makes_no_second_cluster() -> None:
-    """Without a login: the certificate that the member shows is not the first of its authority."""
-    text, saved = pair()
+def test_a_reinstalled_first_node_does_not_create_a_second_cluster() -> None:
+    """No login is needed to detect this: the member's certificate is not the first one that its CA issued."""
+    text, saved = get_saved_cluster()
     with Nodes(text, ["pve2"], saved={"pve2": saved["pve2"]}) as nodes:
-        anew = nodes.add("pve1", files={"/etc/hosts": HOSTS}, saved=None)
+        reinstalled = nodes.add("pve1", files={"/etc/hosts": HOSTS}, saved=None)
         private, public = root_key("pve1 anew")
-        anew.put("/root/.ssh/id_rsa", private, 0o600)
-        anew.put("/root/.ssh/id_rsa.pub", public)
+        reinstalled.put("/root/.ssh/id_rsa", private, 0o600)
+        reinstalled.put("/root/.ssh/id_rsa.pub", public)
         done = nodes.apply("pve1")
         assert done.status == 1 and "already in a cluster: pve2" in bail(done), done
         assert "run on a member: pvecm delnode pve1" in str(done.tap.failures()[0].yaml["help"])
-        assert anew.calls("pvecm") == [] and not anew.exists("/etc/pve/corosync.conf")
+        assert reinstalled.calls("pvecm") == [] and not reinstalled.exists("/etc/pve/corosync.conf")
         assert nodes.call("pve2", "apply", "--new-cluster", tap=False).status == 64
         nodes.apply("pve1", "--new-cluster").expect(0)
-        assert members(anew) == {"pve1": True}
-        support.verify(anew).expect(0)
+        assert members(reinstalled) == {"pve1": True}
+        support.verify(reinstalled).expect(0)

@@ -29,7 +29,7 @@ GROUP = 'group = "home"\n[[ha.group]]\ngroup = "home"\nnodes = ["pve1:2", "pve2"
         ("pve-8", f"{RESOURCE}{GROUP}restricted = true\n", "pve1 pve2"),
     ],
 )
-def test_which_nodes_need_the_services(target: str, tables: str, expected: str) -> None:
+def test_ha_services_are_required_on_the_nodes_that_may_run_a_resource(target: str, tables: str, expected: str) -> None:
     scripts = plan_node_scripts(
         support.view(description(target, 3, tables=tables)), targets.load_builtin_target(target)
     )

@@ -1,6 +1,6 @@
-"""Hostile nodes: odd files, names and environments, planted commands and links. Nothing of theirs runs or is followed.
+"""Hostile nodes: odd files, names and environments, and planted commands and links. None of them is run or followed.
 
-And secrets: passwords and private keys reach no script, log, process list or place that others can read.
+Passwords and private keys never appear in a script, a log, the process list or a file that others can read.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ pytestmark = pytest.mark.sandbox
 
 ALONE = {system: support.ONE.format(target=system) for system in support.TEXTS}
 SECRET = "kept-secret-5417"
-KEY_MARK = "PRIVATE KEY-----\n"  # A whole PEM line: scripts contain patterns that look for one.
+KEY_MARK = "PRIVATE KEY-----\n"  # A complete PEM line: scripts contain patterns that look for one.
 
 # Odd contents -----------------------------------------------------------------------------------------------------
 
@@ -41,10 +41,10 @@ PLACES = ("/etc/hosts", "/etc/sysconfig/clock", "/etc/timezone", "/etc/net/iface
 @pytest.mark.ci("shell text")
 @pytest.mark.trap("B21")
 @pytest.mark.parametrize("content", CONTENTS)
-def test_odd_contents(make: Make, content: str) -> None:
-    """Each run ends; it ends in the described state or refuses, and what others wrote stays or is kept."""
+def test_odd_file_contents_are_neither_executed_nor_lost(make: Make, content: str) -> None:
+    """Each run either reaches the described state or refuses. The existing content stays in place or is backed up."""
     box = make(ALONE["alt-p8"])
-    # etcnet reads the last one as shell: with half a quote in it no new network comes up, and the old one comes back.
+    # etcnet sources the last file. An unbalanced quote in it makes the network change fail and be reverted.
     places = PLACES[:-1] if content == "binary" else PLACES
     for path in places:
         box.put(path, CONTENTS[content])
@@ -80,12 +80,12 @@ NAMES = [
 ]
 
 
-def test_odd_names(make: Make) -> None:
-    """Files and directories beside ours may be called anything."""
+def test_files_with_odd_names_are_left_unchanged(make: Make) -> None:
+    """Files and directories next to the managed ones may have any name."""
     top = "/etc/net/ifaces"
     box = make(ALONE["alt-p8"])
     for name in NAMES:
-        # The programs that read these directories pass over such names, or not: that is theirs.
+        # How the programs that read these directories handle such names is not tested here.
         box.put(f"{top}/{name}/note", "# kept\n")
     box.put("/root/-n", "kept\n")
     done = support.apply(box).expect(0)
@@ -162,8 +162,8 @@ PLANTED = [
 
 
 @contextmanager
-def planted(box: Sandbox) -> Iterator[None]:
-    """A user's directory full of commands, and afterwards a look that none of them ran."""
+def plant_commands(box: Sandbox) -> Iterator[None]:
+    """Fills a user's directory with commands, and asserts afterwards that none of them ran."""
     for name in PLANTED:
         box.put(f"/home/mallory/{name}", f"#!/bin/sh\n{EVIL}\n", 0o755)
     box.put("/home/mallory/env", "touch /tmp/evil; alias printf='touch /tmp/evil; printf'\n")
@@ -176,10 +176,10 @@ def planted(box: Sandbox) -> Iterator[None]:
 @pytest.mark.ci
 @pytest.mark.trap("B21")
 @pytest.mark.parametrize("shell", ["dash", "busybox"])
-def test_an_environment_that_somebody_set(make: Make, shell: str) -> None:
-    """All of it at once, from a directory of a user's, with the widest of umasks: a whole apply ends as it always does."""
+def test_a_hostile_environment_does_not_affect_apply(make: Make, shell: str) -> None:
+    """A full apply ends normally with all variables set, in a user's directory, and with umask 000."""
     box = make(ALONE["alt-p8"])
-    with planted(box):
+    with plant_commands(box):
         settings = [f"{name}={value}" for name, value in SETTINGS.items()]
         words = ["env", "-C", "/home/mallory", *settings, *SHELLS[shell], support.PLACE, "apply"]
         done = box.run(["/usr/bin/dash", "-c", 'umask 000; exec "$@"', "sh", *words], timeout=120)
@@ -200,8 +200,8 @@ def test_an_environment_that_somebody_set(make: Make, shell: str) -> None:
 
 @pytest.mark.ci
 @pytest.mark.trap("B17")
-def test_planted_links(make: Make) -> None:
-    """Whatever name a script might take in a place that all may write to, a link there leads nowhere."""
+def test_symlinks_in_temporary_directories_are_not_followed(make: Make) -> None:
+    """Links are planted at the names that a script might use in a world-writable directory."""
     box = make(ALONE["alt-p8"])
     box.put("/etc/victim", "whole\n", 0o600)
     names = [
@@ -222,16 +222,16 @@ def test_planted_links(make: Make) -> None:
 # Secrets ----------------------------------------------------------------------------------------------------------
 
 
-class Watch:
-    """Looks at all processes, at /tmp and at the modes of private keys of a node, as often as it can."""
+class SecretMonitor:
+    """Continuously scans the nodes' processes, temporary files and private key modes for leaked secrets."""
 
     def __init__(self, *boxes: Sandbox) -> None:
         self.boxes = boxes
         self.seen: set[str] = set()
-        self.looks = 0
+        self.scan_count = 0
         self.done = False
 
-    def __enter__(self) -> Watch:
+    def __enter__(self) -> SecretMonitor:
         self.thread = threading.Thread(target=self._watch)
         self.thread.start()
         return self
@@ -243,14 +243,14 @@ class Watch:
     def _watch(self) -> None:
         nodes = {os.stat(f"/proc/{box.pid}/ns/pid").st_ino for box in self.boxes}
         while not self.done:
-            self.looks += 1
+            self.scan_count += 1
             for process in filter(str.isdigit, os.listdir("/proc")):
-                self._look_at(process, nodes)
+                self._scan_process(process, nodes)
             for box in self.boxes:
-                self._look_at_files(box)
+                self._scan_files(box)
             time.sleep(0.005)
 
-    def _look_at(self, process: str, nodes: set[int]) -> None:
+    def _scan_process(self, process: str, nodes: set[int]) -> None:
         try:
             if os.stat(f"/proc/{process}/ns/pid").st_ino not in nodes:
                 return
@@ -262,10 +262,10 @@ class Watch:
         except OSError:
             return
 
-    def _look_at_files(self, box: Sandbox) -> None:
+    def _scan_files(self, box: Sandbox) -> None:
         try:
             tree = box.tree("/root/.ssh", "/tmp", "/var/tmp", "/dev/shm")
-        except OSError:  # a file became a link while it was looked at; the next look sees it
+        except OSError:  # a file became a link during the scan; the next scan sees it
             return
         for path, entry in tree.items():
             if entry.kind != "file":
@@ -277,18 +277,18 @@ class Watch:
 
 
 @pytest.mark.trap("B22")
-def test_a_join_by_password_lets_nothing_out() -> None:
-    """Not the password, not the new private key: in no process, no file, no log, no output, at no moment."""
+def test_a_join_by_password_leaks_no_secret() -> None:
+    """Neither the password nor the new private key is ever exposed in a process, a file, a log or the output."""
     answers = {prompt: SECRET if answer == PASSWORD else answer for prompt, answer in ANSWERS.items()}
     with Nodes(description("alt-p11", 2), ["pve1"], root_password=SECRET) as nodes:
         nodes.apply("pve1").expect(0)
         nodes.call("pve1", "admit").expect(0)
         nodes._key = False
         box = nodes.add("pve2", root_password=SECRET)
-        with Watch(box, nodes["pve1"]) as watch:
+        with SecretMonitor(box, nodes["pve1"]) as watch:
             done = nodes.apply("pve2", answers=answers, timeout=180)
         assert done.status == 0, str(done)
-        assert watch.looks > 20
+        assert watch.scan_count > 20
         assert watch.seen == set()
         assert SECRET not in done.stdout + done.stderr and "PRIVATE KEY" not in done.stdout
         for name in ("pve1", "pve2"):

@@ -1,4 +1,4 @@
-"""`pvegen probe` and `pvegen import`: of a running cluster comes the description by which nothing is to be done."""
+"""`pvegen probe` and `pvegen import` describe a running cluster so that its scripts have nothing to do."""
 
 from __future__ import annotations
 
@@ -21,8 +21,8 @@ from scripts.nodes import ANSWERS, Nodes, address, description, in_quorum
 pytestmark = pytest.mark.sandbox
 
 
-def imported(nodes: Nodes, shell: str = "dash") -> str:
-    """The description that the nodes' own facts come to; the probe has changed nothing."""
+def probe_and_import(nodes: Nodes, shell: str = "dash") -> str:
+    """Returns the description imported from the nodes' facts. Asserts that the probe changes nothing."""
     facts = []
     for name, box in nodes.node.items():
         before = support.picture(box)
@@ -32,7 +32,7 @@ def imported(nodes: Nodes, shell: str = "dash") -> str:
     return commented_toml.dump_commented_toml(*import_cluster(facts, get_builtin_targets()))
 
 
-def test_a_cluster_that_scripts_have_formed_is_described_as_it_was() -> None:
+def test_importing_a_cluster_formed_by_scripts_leaves_nothing_to_do() -> None:
     own = [f'[[node.interface]]\nname = "eth1"\naddress = "10.30.0.{number}/24"' for number in (1, 2)]
     tables = '[time]\nservers = ["10.0.0.9"]\n'
     tables += '[[storage]]\nid = "backup"\ntype = "dir"\npath = "/srv/backup"\ncontent = ["backup"]\nkeep_last = 3\n'
@@ -42,16 +42,16 @@ def test_a_cluster_that_scripts_have_formed_is_described_as_it_was() -> None:
     text = description("pve-9", own, cluster='timezone = "Europe/Moscow"', tables=tables)
     with Nodes(text, more_nics={"eth1": []}) as nodes:
         nodes.form()
-        # Scripts turn it on for good only once somebody has confirmed that.
+        # Scripts enable the firewall permanently only after a confirmation.
         nodes["pve1"].run("pvesh set /cluster/firewall/options --enable 1").check()
-        # People name the ends of a link as Proxmox' manual advises.
+        # The link addresses get host names, as the Proxmox VE manual advises.
         for box in nodes.node.values():
             box.run("printf '10.30.0.1 pve1-corosync\\n10.30.0.2 pve2-corosync\\n' >>/etc/hosts").check()
             path = "/etc/pve/corosync.conf /etc/corosync/corosync.conf"
             box.run(
                 f"sed -i 's/addr: 10.30.0.\\(.\\)/addr: pve\\1-corosync/' {path} && grep pve2-corosync {path}"
             ).check()
-        found = imported(nodes)
+        found = probe_and_import(nodes)
         assert all(line in found for line in ("keep_last = 3", '"sat"', '"9100/tcp from 10.0.6.0/24"')), found
         assert "[[link]]" in found
         nodes.rebuild(found)
@@ -61,8 +61,8 @@ def test_a_cluster_that_scripts_have_formed_is_described_as_it_was() -> None:
 
 @pytest.mark.parametrize("target", ["pve-9", "alt-p10"])
 @pytest.mark.parametrize("way", ["routed", "masquerade"])
-def test_a_node_whose_guests_are_behind_it(target: str, way: str) -> None:
-    """Its address is on the NIC, a route leads elsewhere, and it stands between its guests and the world."""
+def test_importing_a_routed_or_masquerading_node_leaves_nothing_to_do(target: str, way: str) -> None:
+    """The node has its address on the NIC, has a static route, and forwards the traffic of its guests."""
     own = f"""address_on = "nic"
 [[node.bridge]]
 name = "vmbr1"
@@ -76,13 +76,13 @@ via = "10.0.0.9"
     files = {**unpacked("firewall"), **({"/etc/network/interfaces": plain} if target == "pve-9" else {})}
     with Nodes(description(target, [own]), files=files) as nodes:
         nodes.apply("pve1").expect(0)
-        found = imported(nodes)
+        found = probe_and_import(nodes)
         assert all(line in found for line in (f"{way} = true", 'address_on = "nic"', 'via = "10.0.0.9"')), found
         nodes.rebuild(found)
         assert "# Nothing to do" in nodes.call("pve1", "check").expect(0).stdout, found
 
 
-GROWN = """
+HANDWRITTEN_INTERFACES = """
 auto lo
 iface lo inet loopback
 iface eth0 inet manual
@@ -99,13 +99,15 @@ iface vmbr0 inet static
 
 
 @pytest.mark.parametrize(("target", "lacks"), [("pve-9", "pve2")])
-def test_a_cluster_that_people_have_formed_has_nothing_to_be_done(target: str, lacks: str) -> None:
-    """Its files have no line of ours, and say the same in other words; /etc/hosts may know a node itself alone."""
+def test_importing_a_manually_formed_cluster_leaves_nothing_to_do(target: str, lacks: str) -> None:
+    """Its files are equivalent to the generated ones, but spelled differently. /etc/hosts may list only the node
+    itself.
+    """
     with Nodes(description(target, 2)) as nodes:
         for number, box in enumerate(nodes.node.values(), 1):
             hosts = [f"{address(one)} pve{one}.example.org pve{one}" for one in (1, 2) if not lacks or one == number]
             box.put("/etc/hosts", "\n".join(["127.0.0.1 localhost", *hosts, ""]))
-            box.put("/etc/network/interfaces", GROWN.replace("{0}", str(number)))
+            box.put("/etc/network/interfaces", HANDWRITTEN_INTERFACES.replace("{0}", str(number)))
             if target == "alt-p11":
                 for path, word in (("sshd_config", "AcceptEnv"), ("ssh_config", "SendEnv")):
                     text = box.read(f"/etc/openssh/{path}")
@@ -114,36 +116,36 @@ def test_a_cluster_that_people_have_formed_has_nothing_to_be_done(target: str, l
             box.run("systemctl restart pve-cluster; systemctl start pveproxy pvedaemon").check()
         one, two = nodes.node.values()
         one.run("pvecm create mypve").check()
-        until(lambda: in_quorum(one))
+        wait_until(lambda: in_quorum(one))
         two.run(f"pvecm add {address(1)} --use_ssh 1", answers=ANSWERS).check()
-        until(lambda: in_quorum(two))
+        wait_until(lambda: in_quorum(two))
         for box in nodes.node.values():
             box.run("systemctl enable corosync").check()
-        found = imported(nodes)
+        found = probe_and_import(nodes)
         assert ('names = "dns"' in found) == bool(lacks)
         nodes.rebuild(found)
         for name in nodes.node:
             assert "# Nothing to do" in nodes.call(name, "check").expect(0).stdout, found
             nodes.verify(name).expect(0)
-        # What is described anew still comes into the file, with what was there.
+        # A newly described setting is still merged into the existing file.
         nodes.rebuild(support.changed(found, ('gateway = "10.0.0.1"', 'gateway = "10.0.0.1"\nmtu = 1400')))
         assert "+\tmtu 1400" in nodes.call("pve1", "check").expect(2).stdout
 
 
-def until(holds: Callable[[], bool]) -> None:
+def wait_until(holds: Callable[[], bool]) -> None:
     end = time.monotonic() + 30 * LONGEST
     while not holds():
         assert time.monotonic() < end
         time.sleep(0.2)
 
 
-def test_the_probe_says_the_same_in_every_shell() -> None:
+def test_the_probe_prints_the_same_output_in_every_shell() -> None:
     with Nodes(description("alt-p11", 1)) as nodes:
         found = {name: nodes["pve1"].run(PROBE, shell=name).check() for name in SHELLS}
         assert len({(done.stdout, done.stderr) for done in found.values()}) == 1 and not found["dash"].stderr
 
 
-def test_the_probe_says_no_secret() -> None:
+def test_the_probe_prints_no_secret() -> None:
     with Nodes(description("pve-9", 1)) as nodes:
         box = nodes["pve1"]
         path = "/etc/network/interfaces"
@@ -163,7 +165,7 @@ def test_the_probe_says_no_secret() -> None:
             "openid: sso\n\tclient-id pve\n\tclient-key hunter2\n\ttfa type=yubico,key=hunter2\n",
         )
         box.put("/etc/pve/datacenter.cfg", "keyboard: de\nhttp_proxy: http://me:hunter2@proxy:3128\n")
-        said = box.run(PROBE).check().stdout
-        assert all(line in said for line in ("realm client-id pve\n", "option keyboard: de\n", ":On call\n"))
-        assert "storage server 10.0.0.9" in said and "configured vmbr0 further masquerading" in said
-        assert "hunter2" not in said and box.read("/root/.ssh/id_rsa").splitlines()[3] not in said
+        output = box.run(PROBE).check().stdout
+        assert all(line in output for line in ("realm client-id pve\n", "option keyboard: de\n", ":On call\n"))
+        assert "storage server 10.0.0.9" in output and "configured vmbr0 further masquerading" in output
+        assert "hunter2" not in output and box.read("/root/.ssh/id_rsa").splitlines()[3] not in output

@@ -1,4 +1,7 @@
-"""Joining through the API: the member known by its certificate, root's password given once, nothing joined otherwise."""
+"""Joining through the API: the member is identified by its certificate, and root's password is entered once.
+
+If either fails, the node does not join.
+"""
 
 from __future__ import annotations
 
@@ -17,20 +20,20 @@ from .support import Run
 
 pytestmark = pytest.mark.sandbox
 
-ASKED = {"Root's password on pve1: ": PASSWORD}
+PASSWORD_ANSWER = {"Root's password on pve1: ": PASSWORD}
 Condition = Callable[[Nodes], Iterator[None]]
 
 
 @pytest.fixture(scope="module")
 def pair() -> Iterator[Nodes]:
-    """A pair that is kept as it is by every test that uses it."""
+    """Yields a member and an unjoined node. Every test leaves them unchanged."""
     with a_pair() as nodes:
         yield nodes
 
 
 @pytest.fixture
-def still_a_pair(pair: Nodes) -> Iterator[Nodes]:
-    """The pair, seen to be unjoined and sound after the test too."""
+def unjoined_pair(pair: Nodes) -> Iterator[Nodes]:
+    """Yields the pair, and asserts afterwards that the member is healthy and the other node has not joined."""
     pair["pve2"].forget_calls()
     yield pair
     wait(pair["pve1"], "grep -q '\"quorate\": 1' /etc/pve/.members")
@@ -38,16 +41,16 @@ def still_a_pair(pair: Nodes) -> Iterator[Nodes]:
     assert not pair["pve2"].exists("/etc/pve/corosync.conf")
 
 
-# What it is like where all is well ------------------------------------------------------------------------------------
+# Successful joins -----------------------------------------------------------------------------------------------------
 
 
-def test_three_nodes_by_the_terminal_and_by_a_descriptor() -> None:
-    """From fresh systems; the third joins through the second, which has another certificate by then."""
+def test_nodes_join_with_a_password_from_a_terminal_or_a_file_descriptor() -> None:
+    """The systems are fresh. The third node joins through the second, which has a new certificate by then."""
     text = description("alt-p11", ["", "", 'joins = "pve2"'], cluster=BY_API)
     with Nodes(text, key=False) as nodes:
         assert login(nodes["pve1"]) == ("prohibit-password", "yes")
         nodes.apply("pve1").expect(0)
-        done = nodes.apply("pve2", "--fingerprint", fingerprint(nodes), answers=ASKED)
+        done = nodes.apply("pve2", "--fingerprint", fingerprint(nodes), answers=PASSWORD_ANSWER)
         assert done.status == 0, str(done)
         assert PASSWORD not in done.stdout
         join(nodes, "pve3", member="pve2").expect(0)
@@ -62,18 +65,18 @@ def test_three_nodes_by_the_terminal_and_by_a_descriptor() -> None:
         ]
 
 
-ODD = "-n %41&+=\\n\\\\'\"$(x)`x`#~*? \t\u043f\u00e9\ufffd\\ "
-"""A password of all that shells, percent encoding and JSON make something of."""
+ODD_PASSWORD = "-n %41&+=\\n\\\\'\"$(x)`x`#~*? \t\u043f\u00e9\ufffd\\ "
+"""A password with all the characters that are special to shells, percent-encoding and JSON."""
 
 
-def test_every_letter_of_a_password_arrives_from_every_shell() -> None:
-    with Nodes(description("alt-p11", 2, cluster=BY_API), root_password=ODD) as nodes:
+def test_a_password_with_special_characters_works_in_every_shell() -> None:
+    with Nodes(description("alt-p11", 2, cluster=BY_API), root_password=ODD_PASSWORD) as nodes:
         nodes.apply("pve1").expect(0)
-        with under(clock_off, nodes):  # so that it ends right after the login
+        with under(skew_clock, nodes):  # so that it ends right after the login
             for shell in KINDS[1:]:
-                stopped = join(nodes, "pve2", password=ODD, shell=shell)
+                stopped = join(nodes, "pve2", password=ODD_PASSWORD, shell=shell)
                 assert stopped.status == 1 and "the clock of this node differs" in bail(stopped), str(stopped)
-        join(nodes, "pve2", password=ODD).expect(0)
+        join(nodes, "pve2", password=ODD_PASSWORD).expect(0)
         nodes.agree()
 
 
@@ -87,13 +90,15 @@ cat /tmp/own.pem >pveproxy-ssl.pem
 """
 
 
-def test_the_administrators_own_certificate() -> None:
-    """What the script prints is what the web interface shows: where they differ for now, it says so."""
+def test_a_join_uses_the_fingerprint_of_a_custom_certificate() -> None:
+    """The script prints the fingerprint that the web interface presents. If the file differs from it, the script
+    reports that.
+    """
     with a_pair() as nodes:
         first = nodes["pve1"]
         stale = fingerprint(nodes)
         first.run(OWN_CERTIFICATE).check()
-        # Without its key pveproxy does not take it.
+        # Without its key pveproxy does not load it.
         assert fingerprint(nodes) == stale
         first.run("cat /tmp/own.key >/etc/pve/local/pveproxy-ssl.key").check()
         unsure = nodes.call("pve1", "fingerprint")
@@ -109,47 +114,47 @@ def test_the_administrators_own_certificate() -> None:
         nodes.agree()
 
 
-def test_a_fingerprint_without_the_web_interface_is_that_of_the_file(still_a_pair: Nodes) -> None:
-    known = fingerprint(still_a_pair)
-    still_a_pair["pve1"].run("systemctl stop pveproxy").check()
+def test_the_fingerprint_is_read_from_the_file_if_pveproxy_is_stopped(unjoined_pair: Nodes) -> None:
+    known = fingerprint(unjoined_pair)
+    unjoined_pair["pve1"].run("systemctl stop pveproxy").check()
     try:
-        assert fingerprint(still_a_pair) == known
+        assert fingerprint(unjoined_pair) == known
     finally:
-        still_a_pair["pve1"].run("systemctl start pveproxy").check()
+        unjoined_pair["pve1"].run("systemctl start pveproxy").check()
 
 
 # Every reason not to join ---------------------------------------------------------------------------------------------
 
 
 @pytest.mark.trap("B23")
-def test_no_fingerprint_is_no_join(still_a_pair: Nodes) -> None:
-    refused = still_a_pair.apply("pve2", "--password-fd", "0", stdin=f"{PASSWORD}\n").expect(78)
+def test_a_join_without_a_fingerprint_is_refused(unjoined_pair: Nodes) -> None:
+    refused = unjoined_pair.apply("pve2", "--password-fd", "0", stdin=f"{PASSWORD}\n").expect(78)
     assert "the fingerprint of pve1's certificate is not known" in refused.failures[0]
     assert "sh pve1.sh fingerprint" in refused.stdout
-    waiting = still_a_pair.call("pve2", "check").expect(2)
+    waiting = unjoined_pair.call("pve2", "check").expect(2)
     assert "pvecm add 10.0.0.251 --fingerprint FINGERPRINT --link0 10.0.0.252" in waiting.stdout
-    assert adds(still_a_pair["pve2"]) == []
+    assert adds(unjoined_pair["pve2"]) == []
 
 
 @pytest.mark.ci
 @pytest.mark.trap("B23")
-def test_another_certificate_is_refused_before_a_password_is_asked_for(still_a_pair: Nodes) -> None:
-    refused = still_a_pair.apply("pve2", "--fingerprint", NOBODY.lower(), answers=ASKED)
+def test_another_certificate_is_refused_before_a_password_is_asked_for(unjoined_pair: Nodes) -> None:
+    refused = unjoined_pair.apply("pve2", "--fingerprint", NOBODY.lower(), answers=PASSWORD_ANSWER)
     assert refused.status == 78
-    assert NOBODY in refused.stdout and fingerprint(still_a_pair) in refused.stdout
+    assert NOBODY in refused.stdout and fingerprint(unjoined_pair) in refused.stdout
     assert "Root's password" not in refused.stdout
-    assert adds(still_a_pair["pve2"]) == []
+    assert adds(unjoined_pair["pve2"]) == []
 
 
-def test_the_option_and_the_description_have_to_agree(still_a_pair: Nodes) -> None:
-    text = still_a_pair.text
-    still_a_pair.rebuild(description("alt-p11", [f'fingerprint = "{NOBODY}"', ""], cluster=BY_API))
+def test_a_fingerprint_option_that_contradicts_the_description_is_refused(unjoined_pair: Nodes) -> None:
+    text = unjoined_pair.text
+    unjoined_pair.rebuild(description("alt-p11", [f'fingerprint = "{NOBODY}"', ""], cluster=BY_API))
     try:
-        refused = join(still_a_pair, "pve2").expect(78)
+        refused = join(unjoined_pair, "pve2").expect(78)
         assert f"the description has the fingerprint {NOBODY} for pve1" in refused.failures[0]
     finally:
-        still_a_pair.rebuild(text)
-    assert adds(still_a_pair["pve2"]) == []
+        unjoined_pair.rebuild(text)
+    assert adds(unjoined_pair["pve2"]) == []
 
 
 @pytest.mark.parametrize(
@@ -162,39 +167,39 @@ def test_the_option_and_the_description_have_to_agree(still_a_pair: Nodes) -> No
         ("--password-fd", ["2", "8", "secret"]),
     ],
 )
-def test_options_that_are_none(still_a_pair: Nodes, option: str, values: list[str]) -> None:
+def test_invalid_option_values_are_usage_errors(unjoined_pair: Nodes, option: str, values: list[str]) -> None:
     for words in ([option], *([option, value] for value in values)):
-        wrong = still_a_pair.apply("pve2", *words, tap=False)
+        wrong = unjoined_pair.apply("pve2", *words, tap=False)
         assert wrong.status == 64 and f"Unknown, repeated or invalid argument: {option}\n" in wrong.stderr, str(wrong)
         assert "secret" not in wrong.stderr.partition("\n")[0]
 
 
 @pytest.mark.ci
 @pytest.mark.trap("K4")
-def test_a_wrong_password(still_a_pair: Nodes) -> None:
-    before = support.picture(still_a_pair["pve2"], skip=[support.LOG])
-    stopped = join(still_a_pair, "pve2", password="wrong")
+def test_a_wrong_password_stops_the_run_without_changes(unjoined_pair: Nodes) -> None:
+    before = support.picture(unjoined_pair["pve2"], skip=[support.LOG])
+    stopped = join(unjoined_pair, "pve2", password="wrong")
     assert stopped.status == 1
     assert bail(stopped).endswith("pve1 rejected the root password")
-    assert support.untouched(before, support.picture(still_a_pair["pve2"], skip=[support.LOG])) == []
-    assert adds(still_a_pair["pve2"]) == []
+    assert support.untouched(before, support.picture(unjoined_pair["pve2"], skip=[support.LOG])) == []
+    assert adds(unjoined_pair["pve2"]) == []
 
 
-def proxy_down(nodes: Nodes) -> Iterator[None]:
+def stop_member_pveproxy(nodes: Nodes) -> Iterator[None]:
     nodes["pve1"].run("systemctl stop pveproxy").check()
     yield
     nodes["pve1"].run("systemctl start pveproxy").check()
 
 
-def waits_for_a_ghost(nodes: Nodes) -> Iterator[None]:
+def break_member_quorum(nodes: Nodes) -> Iterator[None]:
     listed(nodes["pve1"], "ghost", "10.0.0.99")
     wait(nodes["pve1"], "grep -q '\"quorate\": 0' /etc/pve/.members")
     yield
     unlisted(nodes["pve1"], "ghost")
 
 
-def setting(name: str, value: str) -> Condition:
-    """A setting of the member's stand-ins is another one."""
+def override_setting(name: str, value: str) -> Condition:
+    """Returns a condition that changes a setting of the member's mocks."""
 
     def condition(nodes: Nodes) -> Iterator[None]:
         before = nodes["pve1"].system.settings.get(name, "")
@@ -205,13 +210,13 @@ def setting(name: str, value: str) -> Condition:
     return condition
 
 
-def clock_off(nodes: Nodes) -> Iterator[None]:
+def skew_clock(nodes: Nodes) -> Iterator[None]:
     nodes["pve2"].put("/usr/sbin/date", "#!/bin/sh\nexec /usr/bin/date -d '-5 minutes' \"$@\"\n", 0o755)
     yield
     nodes["pve2"].remove("/usr/sbin/date")
 
 
-def same_host_key(nodes: Nodes) -> Iterator[None]:
+def clone_host_key(nodes: Nodes) -> Iterator[None]:
     path = f"{nodes['pve1'].system.settings['ssh-dir']}/ssh_host_ed25519_key.pub"
     own = nodes["pve2"].read(path)
     nodes["pve2"].put(path, nodes["pve1"].read(path))
@@ -220,12 +225,12 @@ def same_host_key(nodes: Nodes) -> Iterator[None]:
 
 
 CONDITIONS: dict[str, tuple[Condition, int, str]] = {
-    "proxy_down": (proxy_down, 78, "the web interface of member pve1 does not respond"),
-    "without_quorum": (waits_for_a_ghost, 1, "pve1 has no quorum"),
-    "second_factor": (setting("second-factor", "totp"), 1, "root on pve1 uses two-factor authentication"),
-    "clock_off": (clock_off, 1, "the clock of this node differs by 300 s from that of pve1"),
+    "proxy_down": (stop_member_pveproxy, 78, "the web interface of member pve1 does not respond"),
+    "without_quorum": (break_member_quorum, 1, "pve1 has no quorum"),
+    "second_factor": (override_setting("second-factor", "totp"), 1, "root on pve1 uses two-factor authentication"),
+    "clock_off": (skew_clock, 1, "the clock of this node differs by 300 s from that of pve1"),
     "same_host_key": (
-        same_host_key,
+        clone_host_key,
         1,
         "the same machine ID or SSH host key as pve1",
     ),
@@ -233,22 +238,22 @@ CONDITIONS: dict[str, tuple[Condition, int, str]] = {
 
 
 @pytest.mark.parametrize("name", CONDITIONS)
-def test_nothing_is_joined(still_a_pair: Nodes, name: str) -> None:
-    nodes = still_a_pair
-    condition, status, said = CONDITIONS[name]
+def test_a_join_obstacle_is_reported_before_pvecm_runs(unjoined_pair: Nodes, name: str) -> None:
+    nodes = unjoined_pair
+    condition, status, message = CONDITIONS[name]
     known = fingerprint(nodes)
     made = condition(nodes)
     next(made)
     try:
         refused = join(nodes, "pve2", "--fingerprint", known).expect(status)
-        assert any(said in in_round_seconds(text) for text in refused.failures), str(refused)
+        assert any(message in in_round_seconds(text) for text in refused.failures), str(refused)
         assert adds(nodes["pve2"]) == []
     finally:
         next(made, None)
 
 
-def test_a_pve_cluster_before_the_api(still_a_pair: Nodes) -> None:
-    box = still_a_pair["pve2"]
+def test_a_pve_cluster_version_without_the_join_api_is_refused(unjoined_pair: Nodes) -> None:
+    box = unjoined_pair["pve2"]
     box.run("cp /usr/bin/rpm /tmp/rpm").check()
     box.put(
         "/usr/sbin/rpm",
@@ -256,15 +261,15 @@ def test_a_pve_cluster_before_the_api(still_a_pair: Nodes) -> None:
         0o755,
     )
     try:
-        refused = join(still_a_pair, "pve2").expect(78)
+        refused = join(unjoined_pair, "pve2").expect(78)
         assert any("joining through the API" in text and "5.0.20" in text for text in refused.failures), str(refused)
         assert 'join = "ssh"' in refused.stdout
     finally:
         box.remove("/usr/sbin/rpm")
 
 
-def test_the_member_is_in_no_cluster_or_in_another() -> None:
-    """A node alone has a web interface, too."""
+def test_the_join_stops_if_the_member_is_standalone_or_in_another_cluster() -> None:
+    """A standalone node has a web interface too."""
     with Nodes(description("alt-p11", 2, cluster=BY_API)) as nodes:
         alone = nodes["pve1"]
         alone.run("systemctl start pve-cluster; echo 10.0.0.251 pve1.example.org pve1 >>/etc/hosts").check()
@@ -281,7 +286,7 @@ def test_the_member_is_in_no_cluster_or_in_another() -> None:
 
 # The password ---------------------------------------------------------------------------------------------------------
 
-# Between the look at the certificate and the login the script is held up for as long as the test needs.
+# Pauses the script between the certificate check and the login, until the test releases it.
 HOLD = '#!/bin/sh\ntouch /tmp/held\nuntil [ -e /tmp/go ]; do sleep 0.05; done\nexec /usr/bin/perl "$@"\n'
 SERVE = """
 systemctl stop pveproxy
@@ -294,8 +299,8 @@ until ss -H -l -t -n | grep -q :8006; do sleep 0.05; done
 
 
 @pytest.mark.trap("B23")
-def test_a_machine_that_comes_in_between_gets_no_password() -> None:
-    """Not even with a certificate that this system would trust."""
+def test_a_man_in_the_middle_does_not_receive_the_password() -> None:
+    """This holds even if the system trusts the impostor's certificate."""
     with a_pair() as nodes:
         nodes["pve2"].put("/usr/sbin/perl", HOLD, 0o755)
         ended: list[Run] = []

@@ -1,4 +1,4 @@
-"""What a member's web interface may be like when a node joins through it: whose its certificate is, and how it answers."""
+"""Joining through a member whose web interface has an unusual certificate or responds unusually."""
 
 from __future__ import annotations
 
@@ -30,13 +30,13 @@ systemctl restart pveproxy
 
 @pytest.fixture(scope="module")
 def pair() -> Iterator[Nodes]:
-    """A pair that no test joins."""
+    """Yields a member and a node that no test joins to it."""
     with a_pair() as nodes:
         yield nodes
 
 
 @pytest.fixture
-def unjoined(pair: Nodes) -> Iterator[Nodes]:
+def unjoined_pair(pair: Nodes) -> Iterator[Nodes]:
     pair["pve2"].forget_calls()
     yield pair
     assert adds(pair["pve2"]) == []
@@ -44,8 +44,8 @@ def unjoined(pair: Nodes) -> Iterator[Nodes]:
 
 
 @pytest.mark.trap("B23")
-def test_a_certificate_of_an_authority_that_the_node_trusts() -> None:
-    """That it is trusted says that it is somebody's, not whose: without its fingerprint nothing is joined."""
+def test_a_certificate_from_a_trusted_ca_still_requires_its_fingerprint() -> None:
+    """A trusted signature does not prove that the certificate belongs to the member."""
     with a_pair() as nodes:
         nodes["pve1"].run(SIGNED).check()
         nodes["pve2"].run(TRUST, stdin=nodes["pve1"].read("/tmp/ca.pem")).check()
@@ -57,7 +57,7 @@ def test_a_certificate_of_an_authority_that_the_node_trusts() -> None:
         assert "pve1 has a certificate with the fingerprint" in other.failures[0]
         assert adds(nodes["pve2"]) == []
         join(nodes, "pve2").expect(0)
-        # pvecm is told it, too, and asks nothing.
+        # pvecm gets the fingerprint too, so it does not prompt.
         assert adds(nodes["pve2"])[0][3:5] == ["--fingerprint", fingerprint(nodes)]
         nodes.agree()
 
@@ -76,15 +76,15 @@ until ss -H -l -t -n | grep -q :8006; do sleep 0.05; done
 """
 
 
-def test_a_port_that_is_open_and_says_nothing(unjoined: Nodes) -> None:
-    known = fingerprint(unjoined)
-    unjoined["pve1"].run(SILENT).check()
+def test_an_open_but_silent_port_is_reported_as_not_responding(unjoined_pair: Nodes) -> None:
+    known = fingerprint(unjoined_pair)
+    unjoined_pair["pve1"].run(SILENT).check()
     try:
-        refused = join(unjoined, "pve2", "--fingerprint", known).expect(78)
+        refused = join(unjoined_pair, "pve2", "--fingerprint", known).expect(78)
         assert refused.failures == ["join: the web interface of member pve1 does not respond"]
     finally:
         ended = 'read -r pid </tmp/silent.pid; kill "$pid"; while [ -d "/proc/$pid" ]; do sleep 0.05; done'
-        unjoined["pve1"].run(f"{ended}; systemctl start pveproxy").check()
+        unjoined_pair["pve1"].run(f"{ended}; systemctl start pveproxy").check()
 
 
 RENEW = """#!/bin/sh
@@ -97,8 +97,8 @@ exec /usr/bin/pvecm "$@"
 
 
 @pytest.mark.trap("B23")
-def test_a_certificate_renewed_between_the_asking_and_pvecm() -> None:
-    """pvecm refuses it by the fingerprint, says 0, and nothing has happened; with the new one the node joins."""
+def test_a_certificate_renewed_just_before_pvecm_stops_the_join_cleanly() -> None:
+    """pvecm rejects the fingerprint, changes nothing and exits with 0. The node joins with the new fingerprint."""
     with a_pair() as nodes:
         known = fingerprint(nodes)
         renew = "pvecm updatecerts --force && systemctl restart pveproxy"
@@ -116,14 +116,14 @@ def test_a_certificate_renewed_between_the_asking_and_pvecm() -> None:
         nodes.agree()
 
 
-def test_a_proxy_in_the_environment_is_not_asked(unjoined: Nodes) -> None:
-    """The members are on the own network; and whoever runs the proxy would be asked in the member's place."""
+def test_proxy_environment_variables_are_ignored(unjoined_pair: Nodes) -> None:
+    """The members are on the local network, and a proxy would receive the request in the member's place."""
     names = ("https_proxy", "HTTPS_PROXY", "all_proxy", "PERL_LWP_ENV_PROXY")
     seen = f"printenv {' '.join(names)} >/tmp/proxy"
-    unjoined["pve2"].put("/usr/sbin/perl", f'#!/bin/sh\n{seen}\nexec /usr/bin/perl "$@"\n', 0o755)
+    unjoined_pair["pve2"].put("/usr/sbin/perl", f'#!/bin/sh\n{seen}\nexec /usr/bin/perl "$@"\n', 0o755)
     try:
-        stopped = join(unjoined, "pve2", password="wrong", env=dict.fromkeys(names, "http://10.0.0.99:3128"))
+        stopped = join(unjoined_pair, "pve2", password="wrong", env=dict.fromkeys(names, "http://10.0.0.99:3128"))
     finally:
-        unjoined["pve2"].remove("/usr/sbin/perl")
+        unjoined_pair["pve2"].remove("/usr/sbin/perl")
     assert "rejected the root password" in bail(stopped), str(stopped)
-    assert unjoined["pve2"].read("/tmp/proxy") == ""
+    assert unjoined_pair["pve2"].read("/tmp/proxy") == ""

@@ -1,4 +1,4 @@
-"""Two nodes that join through the API at the same moment: one after the other, whichever members they join through."""
+"""Concurrent joins through the API are serialized, whichever members they use."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ TEXT = description("alt-p11", 3, cluster=BY_API)
 
 
 @pytest.fixture(scope="module")
-def before() -> Mapping[str, Saved]:
-    """pve1 with its cluster; the others with all that comes before the join."""
+def saved_nodes() -> Mapping[str, Saved]:
+    """Returns pve1 with its cluster, and the other nodes with all steps before the join applied."""
     with Nodes(TEXT) as nodes:
         nodes.apply("pve1").expect(0)
         for name in ("pve2", "pve3"):
@@ -29,25 +29,25 @@ def before() -> Mapping[str, Saved]:
 
 
 @pytest.fixture
-def nodes(before: Mapping[str, Saved]) -> Iterator[Nodes]:
-    with Nodes(TEXT, saved=before) as three:
+def nodes(saved_nodes: Mapping[str, Saved]) -> Iterator[Nodes]:
+    with Nodes(TEXT, saved=saved_nodes) as three:
         for box in three.node.values():
             box.forget_calls()
         yield three
 
 
-def whole(nodes: Nodes) -> None:
-    """All three are in, and nothing of the lock is left."""
+def assert_joined_and_unlocked(nodes: Nodes) -> None:
+    """Asserts that all three nodes are members and that the join lock is gone."""
     nodes.agree()
-    unlocked(nodes)
+    wait_until_unlocked(nodes)
 
 
-def unlocked(nodes: Nodes) -> None:
-    """Nothing of the lock is left, of which the first node hears by whoever took it away."""
+def wait_until_unlocked(nodes: Nodes) -> None:
+    """Waits until the first node sees that another node has removed the join lock."""
     wait(nodes["pve1"], "! grep -q pvegen-join /etc/pve/user.cfg")
 
 
-def test_both_at_once(nodes: Nodes) -> None:
+def test_of_two_concurrent_joins_one_succeeds_and_the_other_can_retry(nodes: Nodes) -> None:
     known = fingerprint(nodes)
     runs = {name: in_the_background(nodes, name, known) for name in ("pve2", "pve3")}
     for thread, _ in runs.values():
@@ -56,23 +56,23 @@ def test_both_at_once(nodes: Nodes) -> None:
     assert 0 in {run.status for run in done.values()}, "\n".join(map(str, done.values()))
     for name, run in done.items():
         if run.status != 0:
-            # Refused before pvecm: by the lock, or by the look at the nodes after it.
+            # Refused before pvecm: by the lock, or by the node check that follows it.
             assert run.status == 1 and adds(nodes[name]) == [], str(run)
             join(nodes, name, "--fingerprint", known).expect(0)
-    whole(nodes)
+    assert_joined_and_unlocked(nodes)
 
 
-def test_a_run_that_was_killed_goes_on_and_holds_the_others_off(nodes: Nodes) -> None:
+def test_the_lock_of_a_killed_run_blocks_other_nodes_but_not_its_own(nodes: Nodes) -> None:
     known = fingerprint(nodes)
     nodes["pve1"].run("echo group:pvegen-join::pve2: >>/etc/pve/user.cfg").check()
     refused = join(nodes, "pve3", "--fingerprint", known)
     assert refused.status == 1 and "pve2 is joining" in bail(refused), str(refused)
     join(nodes, "pve2", "--fingerprint", known).expect(0)
     join(nodes, "pve3", "--fingerprint", known).expect(0)
-    whole(nodes)
+    assert_joined_and_unlocked(nodes)
 
 
-def test_of_a_node_that_never_comes_back_the_message_leads_out(nodes: Nodes) -> None:
+def test_the_suggested_command_removes_an_abandoned_join_lock(nodes: Nodes) -> None:
     nodes["pve1"].run("echo group:pvegen-join::pve9: >>/etc/pve/user.cfg").check()
     refused = join(nodes, "pve3")
     assert refused.status == 1 and "pvesh delete /access/groups/pvegen-join" in refused.stdout, str(refused)

@@ -1,6 +1,7 @@
-"""Targets whose series joins through the API: three nodes joined, verified, applied again, rolled back before.
+"""On each target that supports the API join, three nodes are joined, verified and applied again, with a rollback
+first.
 
-PVEGEN_EVERY=1 (make matrix) tries each target in each of the shells; else it is the newest in dash.
+PVEGEN_EVERY=1 (make matrix) tests each target in each shell. Otherwise only the newest target runs, in dash.
 """
 
 from __future__ import annotations
@@ -23,30 +24,30 @@ from .support import sound_and_nothing_to_do
 
 pytestmark = pytest.mark.sandbox
 
-HAVE_IT = [name for name in TARGETS if targets.load_builtin_target(name).pvecm["api"]]
-CLUSTERS = {"alt-p9": "6.2-1", "alt-p10": "7.3-3", "alt-p11": "8.1.2"}
-CLUSTERS |= {"pve-6": "6.4-1", "pve-7": "7.3-3", "pve-8": "8.1.2", "pve-9": "9.1.1"}
-"""The pve-cluster of each target's system, from tests/sandbox/systems: which pvecm the join is tried with.
+API_TARGETS = [name for name in TARGETS if targets.load_builtin_target(name).pvecm["api"]]
+PVE_CLUSTER_VERSIONS = {"alt-p9": "6.2-1", "alt-p10": "7.3-3", "alt-p11": "8.1.2"}
+PVE_CLUSTER_VERSIONS |= {"pve-6": "6.4-1", "pve-7": "7.3-3", "pve-8": "8.1.2", "pve-9": "9.1.1"}
+"""The pve-cluster version of each target's system, from tests/sandbox/systems. It determines which pvecm is tested.
 
-All of them spell it `pvecm add MEMBER --fingerprint FP --link0 ADDRESS`: `--ring0_addr` went with 6.0, and the API came
-with 5.0-21. What differs is behind that: before 6.1-5 there are two links and the checks come before the worker
-(test_two_links_and_honest_checks), 7.3-3 refuses to run below /etc/pve, 8.0 merges ssh keys instead of known hosts.
-Each asks for the password first, and for the certificate only where no fingerprint is given.
+All use `pvecm add MEMBER --fingerprint FP --link0 ADDRESS`: 6.0 removed `--ring0_addr`, and 5.0-21 added the API.
+The internals differ. Before 6.1-5 there are only two links, and the checks run before the worker starts
+(test_a_join_with_two_links_succeeds_on_pve_cluster_6_1_4). 7.3-3 refuses to run below /etc/pve. 8.0 merges SSH keys
+instead of known hosts. Each asks for the password first, and about the certificate only if no fingerprint is given.
 """
 
 
-def cells() -> list[tuple[str, str]]:
-    """(target, shell) as parameters."""
-    return [(name, shell) for name in HAVE_IT for shell in SHELLS] if sample.EVERY else [(HAVE_IT[-1], "dash")]
+def list_cases() -> list[tuple[str, str]]:
+    """Returns the (target, shell) parameters."""
+    return [(name, shell) for name in API_TARGETS for shell in SHELLS] if sample.EVERY else [(API_TARGETS[-1], "dash")]
 
 
-def test_each_series_from_pve_6_on_has_it() -> None:
-    assert sorted(HAVE_IT) == sorted(CLUSTERS)
+def test_every_major_version_since_pve_6_supports_the_api_join() -> None:
+    assert sorted(API_TARGETS) == sorted(PVE_CLUSTER_VERSIONS)
 
 
-@pytest.mark.parametrize("target", [name for name in TARGETS if name not in HAVE_IT])
-def test_an_error_at_its_line_on_the_others(target: str, tmp_path: Path) -> None:
-    """alt-p8, and alt-p8-pve5, which is of 5.0 and 5.1."""
+@pytest.mark.parametrize("target", [name for name in TARGETS if name not in API_TARGETS])
+def test_the_api_join_is_a_description_error_on_older_targets(target: str, tmp_path: Path) -> None:
+    """These targets are alt-p8, and alt-p8-pve5, which covers 5.0 and 5.1."""
     path = tmp_path / "cluster.toml"
     path.write_text(description(target, 3, cluster=BY_API))
     assert [(found.code, found.path) for found in load_description(str(path)).mistakes] == [
@@ -54,14 +55,14 @@ def test_an_error_at_its_line_on_the_others(target: str, tmp_path: Path) -> None
     ]
 
 
-@pytest.mark.parametrize(("target", "shell"), cells())
-def test_three_nodes(target: str, shell: str) -> None:
+@pytest.mark.parametrize(("target", "shell"), list_cases())
+def test_three_nodes_join_through_the_api_and_pass_verify(target: str, shell: str) -> None:
     require_system(target)
     own = [OWN.format(number=250 + number) for number in (1, 2, 3)]
     with Nodes(
         description(target, own, tables=LINK, cluster=BY_API), more_nics=nics(3), held=["pve-cluster", "pveproxy"]
     ) as nodes:
-        assert nodes["pve2"].system.settings["pve-cluster"] == CLUSTERS[target]
+        assert nodes["pve2"].system.settings["pve-cluster"] == PVE_CLUSTER_VERSIONS[target]
         second = nodes["pve2"]
         second.put(support.PLACE, nodes.scripts["pve2"])  # where units() looks for their names
         stood = disk(second), units(second)
@@ -70,7 +71,7 @@ def test_three_nodes(target: str, shell: str) -> None:
         stopped = join(nodes, "pve2", password="wrong", shell=shell)
         assert stopped.status == 1 and "rejected the root password" in bail(stopped), str(stopped)
         nodes.call("pve2", "rollback", shell=shell).expect(0)
-        # ifupdown2 leaves the address of a NIC that is in its file no more, until the next boot.
+        # ifupdown2 keeps the address of a NIC that was removed from its file until the next boot.
         same(stood[0], second)
         assert units(second) == stood[1]
         for name in ("pve2", "pve3"):
@@ -86,8 +87,8 @@ def test_three_nodes(target: str, shell: str) -> None:
         nodes.agree()
 
 
-def test_two_links_and_honest_checks() -> None:
-    """pve-cluster 6.1-4: what PVE 6.0 and 6.1 have."""
+def test_a_join_with_two_links_succeeds_on_pve_cluster_6_1_4() -> None:
+    """PVE 6.0 and 6.1 have this version."""
     text = description("alt-p9", [OWN.format(number=251), OWN.format(number=252)], tables=LINK, cluster=BY_API)
     with Nodes(text, more_nics=nics(3), settings={"pve-cluster": "6.1-4"}) as nodes:
         nodes.apply("pve1").expect(0)

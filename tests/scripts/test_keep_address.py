@@ -1,4 +1,4 @@
-"""address = "keep": what the NIC has now becomes the bridge's, as the wiki's `mv eth0/* vmbr0/` has it."""
+"""address = "keep": the NIC's current configuration moves to the bridge, as with the wiki's `mv eth0/* vmbr0/`."""
 
 from __future__ import annotations
 
@@ -37,14 +37,14 @@ source /etc/network/interfaces.d/*
 """
 
 
-def kept(target: str, **options: object) -> Nodes:
+def create_node(target: str, **options: object) -> Nodes:
     text = description(target, [KEEP])
     return Nodes(text, ["pve1"], key=False, nics={"eth0": ["10.0.0.251/24"], "eth1": []}, **options)
 
 
 @pytest.mark.ci
-def test_etcnet_static_moves_as_mv_does() -> None:
-    with kept("alt-p8") as nodes:
+def test_etcnet_static_address_files_move_to_the_bridge() -> None:
+    with create_node("alt-p8") as nodes:
         box = nodes["pve1"]
         old = {name: box.read(f"/etc/net/ifaces/eth0/{name}") for name in ("ipv4address", "ipv4route", "resolv.conf")}
         bridge(nodes).expect(0)
@@ -52,22 +52,22 @@ def test_etcnet_static_moves_as_mv_does() -> None:
             assert box.read(f"/etc/net/ifaces/vmbr0/{name}") == text
             assert not box.exists(f"/etc/net/ifaces/eth0/{name}")
         assert "BOOTPROTO=static" in box.read("/etc/net/ifaces/vmbr0/options")
-        state(box)
+        assert_address_on_bridge(box)
         assert bridge(nodes).expect(0).changes == 0
         box.reboot()
-        state(box)
+        assert_address_on_bridge(box)
         bridge(nodes, "verify").expect(0)
         assert trash(box) == []
 
 
-def state(box: Sandbox) -> None:
+def assert_address_on_bridge(box: Sandbox) -> None:
     assert addresses(box)["vmbr0"] == ["10.0.0.251/24"] and addresses(box)["eth0"] == []
     assert default_routes(box) == [("10.0.0.1", "vmbr0")]
 
 
 @pytest.mark.trap("N4")
-def test_etcnet_dhcp_is_got_by_the_bridge_and_not_by_the_port() -> None:
-    with kept("alt-p8", files=DHCP) as nodes:
+def test_etcnet_dhcp_moves_from_the_port_to_the_bridge() -> None:
+    with create_node("alt-p8", files=DHCP) as nodes:
         box = nodes["pve1"]
         for name in ("ipv4address", "ipv4route"):
             box.remove(f"/etc/net/ifaces/eth0/{name}")
@@ -81,7 +81,7 @@ def test_etcnet_dhcp_is_got_by_the_bridge_and_not_by_the_port() -> None:
 
 def test_etcnet_with_nothing_to_keep_is_refused() -> None:
     odd = {path: text.replace("dhcp", "bootp") for path, text in DHCP.items()}
-    with kept("alt-p8", files=odd) as nodes:
+    with create_node("alt-p8", files=odd) as nodes:
         nodes["pve1"].remove("/etc/net/ifaces/eth0/ipv4address")
         refused = bridge(nodes).expect(78)
         assert "has no address to keep, on either the bridge or its port" in str(refused.failures)
@@ -89,7 +89,7 @@ def test_etcnet_with_nothing_to_keep_is_refused() -> None:
 
 @pytest.mark.ci
 def test_ifupdown2_takes_over_the_stanza_of_the_nic() -> None:
-    with kept("alt-p11", files={"/etc/network/interfaces": INTERFACES}) as nodes:
+    with create_node("alt-p11", files={"/etc/network/interfaces": INTERFACES}) as nodes:
         box = nodes["pve1"]
         assert addresses(box)["eth0"] == ["10.0.0.251/24"]
         bridge(nodes).expect(0)
@@ -98,17 +98,17 @@ def test_ifupdown2_takes_over_the_stanza_of_the_nic() -> None:
         assert "iface vmbr0 inet static\n" in bridged and "\taddress 10.0.0.251/24\n\tgateway 10.0.0.1\n" in bridged
         assert "\tup ip route add 10.66.0.0/16 via 10.0.0.1" in bridged and "bridge-ports eth0" in bridged
         assert "iface eth1 inet manual\n" in text and text.count("iface eth0 inet manual") == 1
-        state(box)
+        assert_address_on_bridge(box)
         again = box.read("/etc/network/interfaces")
         assert bridge(nodes).expect(0).changes == 0
         assert box.read("/etc/network/interfaces") == again
         box.reboot()
-        state(box)
+        assert_address_on_bridge(box)
         bridge(nodes, "verify").expect(0)
 
 
 def test_ifupdown2_keeps_the_bridge_that_the_installer_made() -> None:
-    with kept("alt-p11") as nodes:
+    with create_node("alt-p11") as nodes:
         box = nodes["pve1"]
         before = box.read("/etc/network/interfaces")
         bridge(nodes).expect(0)
@@ -116,15 +116,15 @@ def test_ifupdown2_keeps_the_bridge_that_the_installer_made() -> None:
         assert [line for line in before.splitlines() if "address" in line or "gateway" in line or "dns" in line] == [
             line for line in text.splitlines() if "address" in line or "gateway" in line or "dns" in line
         ]
-        state(box)
+        assert_address_on_bridge(box)
         assert bridge(nodes).expect(0).changes == 0
         box.reboot()
-        state(box)
+        assert_address_on_bridge(box)
 
 
 def test_ifupdown2_with_nothing_to_keep_is_refused() -> None:
     bare = {"/etc/network/interfaces": "auto lo\niface lo inet loopback\n\niface eth0 inet manual\n"}
-    with kept("alt-p11", files=bare) as nodes:
+    with create_node("alt-p11", files=bare) as nodes:
         before = support.picture(nodes["pve1"], skip=[support.LOG])
         bridge(nodes).expect(78)
         assert support.untouched(before, support.picture(nodes["pve1"], skip=[support.LOG])) == []
@@ -135,7 +135,7 @@ def test_ifupdown2_with_nothing_to_keep_is_refused() -> None:
 DNS = 'names = "dns"'
 
 
-def test_names_by_dns_change_nothing_and_are_proved() -> None:
+def test_dns_names_are_verified_and_leave_etc_hosts_unchanged() -> None:
     with Nodes(description("alt-p8", 2, cluster=DNS), ["pve1"], key=False) as nodes:
         box = nodes["pve1"]
         hosts = box.read("/etc/hosts")

@@ -1,4 +1,4 @@
-"""Ceph without keys, OpenID's client key, passwords that PVE writes in other bytes, and people taken over every day."""
+"""Ceph storages without a keyring, OpenID client keys, passwords that PVE re-encodes, and daily realm syncs."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ client_id = "pve"
 )
 
 
-def test_keys_and_syncs(make: Make) -> None:
+def test_secrets_are_stored_intact_and_the_realm_sync_job_is_created(make: Make) -> None:
     box = make(ONE)
     for tool in ("rbd", "mount.cifs"):
         box.put(f"/usr/sbin/{tool}", "#!/bin/sh\n", 0o755)
@@ -63,8 +63,8 @@ def test_keys_and_syncs(make: Make) -> None:
     support.verify(box).expect(0)
 
 
-def test_a_job_that_was_changed_is_named(make: Make) -> None:
-    """Before PVE 7.1 the former one stays, and runs beside the new one."""
+def test_the_old_version_of_a_changed_backup_job_is_reported(make: Make) -> None:
+    """Before PVE 7.1, the old job stays and runs alongside the new one."""
     job = '\n[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "{}"\nkeep_last = 7\n'
     box = make(support.ONE.format(target="alt-p9") + job.format("21:00"))
     support.apply(box).expect(0)
@@ -75,7 +75,7 @@ def test_a_job_that_was_changed_is_named(make: Make) -> None:
     assert f"pvesh delete /cluster/backup/{digest}:1" in done.stdout
 
 
-def test_the_key_of_the_nodes_own_ceph_is_not_copied(make: Make) -> None:
+def test_the_local_ceph_admin_key_is_not_given_to_an_external_storage(make: Make) -> None:
     box = make(support.ONE.format(target="pve-9"))
     box.put("/usr/sbin/rbd", "#!/bin/sh\n", 0o755)
     support.apply(box).expect(0)
@@ -83,7 +83,7 @@ def test_the_key_of_the_nodes_own_ceph_is_not_copied(make: Make) -> None:
     box.put("/root/pve1.sh", support.build(ONE[: ONE.index('[[storage]]\nid = "files"')])["pve1"], 0o755)
     refused = support.apply(box).expect(78)
     assert refused.failures == ["storage: Proxmox VE would give storage open the admin key of the local Ceph cluster"]
-    # A person has added it without that key.
+    # The storage is added manually, without that key.
     box.run(
         "pvesm add rbd open --pool guests --monhost 10.0.0.21 --content images; rm /etc/pve/priv/ceph/open.keyring"
     ).check()

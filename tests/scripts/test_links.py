@@ -1,4 +1,4 @@
-"""Corosync's links: compared with the running cluster's, looked at one by one, and never changed by a script."""
+"""Corosync links are compared with the running cluster and checked individually. A node script never changes them."""
 
 from __future__ import annotations
 
@@ -21,17 +21,17 @@ LINKS = '[[link]]\nnetwork = "10.1.0.0/24"\n'
 MORE = f'{LINKS}[[link]]\nnetwork = "10.2.0.0/24"\n'
 
 
-def text(count: int, tables: str = LINKS) -> str:
-    """A description of COUNT nodes with an address on eth1 and eth2 each."""
+def build_description(count: int, tables: str = LINKS) -> str:
+    """Returns a description of `count` nodes, each with an address on eth1 and eth2."""
     own = '[[node.interface]]\nname = "eth{nic}"\naddress = "10.{nic}.0.{number}/24"\n'
     nodes = ["".join(own.format(nic=nic, number=250 + number) for nic in (1, 2)) for number in range(1, count + 1)]
     return description("alt-p11", nodes, tables=tables)
 
 
 @pytest.fixture(scope="module")
-def formed() -> Iterator[Nodes]:
-    """Two nodes with the links 0 and 1, and a third that is in no cluster yet."""
-    with Nodes(text(3), more_nics={"eth1": [], "eth2": []}) as nodes:
+def formed_cluster() -> Iterator[Nodes]:
+    """Yields two members with the links 0 and 1, and a third node that has not joined yet."""
+    with Nodes(build_description(3), more_nics={"eth1": [], "eth2": []}) as nodes:
         nodes.apply("pve1").expect(0)
         nodes.prepare("pve2")
         nodes.join("pve2")
@@ -39,57 +39,57 @@ def formed() -> Iterator[Nodes]:
         yield nodes
 
 
-def found(run: Run, name: str) -> str:
-    """What stands with the failure of this name."""
+def get_failure_details(run: Run, name: str) -> str:
+    """Returns the details of the failure with this name."""
     return str(next(point.yaml for point in run.tap.failures() if point.description == name))
 
 
 @pytest.mark.trap("B27")
 @pytest.mark.ci
-def test_a_second_link_that_is_dead_is_named_on_each_member(formed: Nodes) -> None:
-    """The cluster is quorate all the same, over the first."""
+def test_every_member_reports_a_second_link_that_is_down(formed_cluster: Nodes) -> None:
+    """The cluster is still quorate over the first link."""
     for name in ("pve1", "pve2"):
-        assert formed.verify(name).expect(0).tap.find("every corosync link reaches").ok
-    formed["pve2"].run("ip link set eth1 down").check()
+        assert formed_cluster.verify(name).expect(0).tap.find("every corosync link reaches").ok
+    formed_cluster["pve2"].run("ip link set eth1 down").check()
     try:
         for name, other in (("pve1", "pve2"), ("pve2", "pve1")):
-            # Each hears of it by itself.
-            wait(formed[name], "corosync-cmapctl -m stats | grep 'link1.connected.* 0'")
+            # Each node detects it independently.
+            wait(formed_cluster[name], "corosync-cmapctl -m stats | grep 'link1.connected.* 0'")
             dead = "a corosync link is down"
-            failed = formed.verify(name).expect(1)
-            assert dead in failed.failures and f"{other}: link 1" in found(failed, dead)
-        # Whoever changes something meanwhile gets to the end, and is told.
-        done = formed.apply("pve1").expect(0)
+            failed = formed_cluster.verify(name).expect(1)
+            assert dead in failed.failures and f"{other}: link 1" in get_failure_details(failed, dead)
+        # apply still completes, and reports the link.
+        done = formed_cluster.apply("pve1").expect(0)
         assert done.tap.find(dead).directive == "TODO" and "manager" in done.stdout
     finally:
-        formed["pve2"].run("ip link set eth1 up; ip addr replace 10.1.0.252/24 dev eth1").check()
+        formed_cluster["pve2"].run("ip link set eth1 up; ip addr replace 10.1.0.252/24 dev eth1").check()
         for name in ("pve1", "pve2"):
-            wait(formed[name], "! corosync-cmapctl -m stats | grep 'link1.connected.* 0'")
+            wait(formed_cluster[name], "! corosync-cmapctl -m stats | grep 'link1.connected.* 0'")
 
 
-def test_a_link_that_the_running_cluster_has_not_is_told(formed: Nodes) -> None:
+def test_a_described_link_that_the_cluster_lacks_is_reported_but_not_added(formed_cluster: Nodes) -> None:
     missing = (
         "the links of this node in corosync.conf differ from the description (0=10.0.0.251 1=10.1.0.251 2=10.2.0.251)"
     )
-    before = formed["pve1"].read("/etc/pve/corosync.conf")
-    formed.rebuild(text(3, MORE))
+    before = formed_cluster["pve1"].read("/etc/pve/corosync.conf")
+    formed_cluster.rebuild(build_description(3, MORE))
     try:
         for call, status in (("check", 2), ("apply", 0)):
-            waits = formed.call("pve1", call).expect(status).tap.find(missing)
+            waits = formed_cluster.call("pve1", call).expect(status).tap.find(missing)
             assert waits.directive == "TODO" and "pvegen diff --runbook" in str(waits.yaml)
-        failed = formed.call("pve1", "verify").expect(1)
-        assert failed.failures == [missing] and "pvegen diff --runbook" in found(failed, missing)
-        assert formed["pve1"].read("/etc/pve/corosync.conf") == before
+        failed = formed_cluster.call("pve1", "verify").expect(1)
+        assert failed.failures == [missing] and "pvegen diff --runbook" in get_failure_details(failed, missing)
+        assert formed_cluster["pve1"].read("/etc/pve/corosync.conf") == before
     finally:
-        formed.rebuild(text(3))
+        formed_cluster.rebuild(build_description(3))
 
 
 @pytest.mark.ci
-def test_people_make_a_link_and_take_it_out_by_the_changes_own_script(formed: Nodes, tmp_path: Path) -> None:
-    """As `pvegen run apply` puts it on the nodes."""
-    pve1, pve2 = formed["pve1"], formed["pve2"]
+def test_the_change_script_adds_and_removes_a_link(formed_cluster: Nodes, tmp_path: Path) -> None:
+    """The script is placed on the nodes as `pvegen run apply` does it."""
+    pve1, pve2 = formed_cluster["pve1"], formed_cluster["pve2"]
     for tables, number in ((MORE, "2=10.2.0.251"), (LINKS, "")):
-        (tmp_path / "cluster.toml").write_text(text(3, tables))
+        (tmp_path / "cluster.toml").write_text(build_description(3, tables))
         view = load_description(tmp_path / "cluster.toml").view
         assert view is not None
         parts = compare_with_running_cluster(
@@ -102,20 +102,22 @@ def test_people_make_a_link_and_take_it_out_by_the_changes_own_script(formed: No
             if step.kind == "links":
                 pve2.run(f"sh /root/change.sh {step.number}").check()
         pve1.run("sh /root/change.sh").check()
-        formed.rebuild(text(3, tables))
-        links = formed.verify("pve1").expect(0).tap.find("corosync.conf has the links")
+        formed_cluster.rebuild(build_description(3, tables))
+        links = formed_cluster.verify("pve1").expect(0).tap.find("corosync.conf has the links")
         assert links.ok and number in links.description
 
 
 @pytest.mark.trap("B27")
-def test_who_comes_with_other_links_is_told_before_pvecm(formed: Nodes) -> None:
-    """Else the member lists it, and pvecm fails then."""
-    formed.rebuild(text(3, ""))
+def test_a_joining_node_with_different_links_is_refused_before_pvecm(formed_cluster: Nodes) -> None:
+    """Otherwise the member would add the node to its list before pvecm fails."""
+    formed_cluster.rebuild(build_description(3, ""))
     try:
-        formed.prepare("pve3")
-        trusted(formed, "pve3")
-        refused = formed.apply("pve3").expect(78)
+        formed_cluster.prepare("pve3")
+        trusted(formed_cluster, "pve3")
+        refused = formed_cluster.apply("pve3").expect(78)
         assert "the cluster of pve1 has the links 0 1, but this node has 0" in str(refused.failures)
-        assert adds(formed["pve3"]) == [] and address(3) not in formed["pve1"].read("/etc/pve/corosync.conf")
+        assert adds(formed_cluster["pve3"]) == [] and address(3) not in formed_cluster["pve1"].read(
+            "/etc/pve/corosync.conf"
+        )
     finally:
-        formed.rebuild(text(3))
+        formed_cluster.rebuild(build_description(3))

@@ -1,4 +1,4 @@
-"""A description of one node is a local installation: no step of a cluster, and nothing of ssh is touched."""
+"""A description with one node is a standalone installation: it has no cluster steps and does not set up SSH."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ pytestmark = pytest.mark.sandbox
 
 @pytest.fixture(scope="module")
 def local() -> Iterator[Sandbox]:
-    """The node after its first apply."""
+    """Yields the node after its first apply."""
     text = support.ONE.format(target="alt-p8")
     with Sandbox("alt-p8", "pve1") as box:
         box.put("/root/pve1.sh", support.build(text)["pve1"])
@@ -24,27 +24,29 @@ def local() -> Iterator[Sandbox]:
         yield box
 
 
-def test_there_are_no_steps_of_a_cluster(local: Sandbox) -> None:
+def test_a_standalone_script_has_no_cluster_steps(local: Sandbox) -> None:
     listed = support.run(local, "steps", tap=False).expect(0).stdout.split("\n")
     names = {line.split()[0] for line in listed if line}
     assert not names & {"ssh", "trust", "create", "join"}
     assert {"host", "time", "bridge", "names", "services", "manager"} <= names
 
 
-def test_calls_of_a_cluster_are_not_known(local: Sandbox) -> None:
+def test_cluster_commands_are_usage_errors(local: Sandbox) -> None:
     for call in ("keys", "admit", "close"):
         assert support.run(local, call, tap=False).status == 64, call
 
 
-def test_verify_is_content_and_the_web_interface_answers(local: Sandbox) -> None:
+def test_verify_passes_and_the_web_interface_responds(local: Sandbox) -> None:
     seen = support.verify(local).expect(0)
     assert seen.tap.find("the API responds on https://10.0.0.251:8006").ok
     words = "printf 'GET /api2/json/version HTTP/1.0\\r\\n\\r\\n' | openssl s_client -quiet -connect 10.0.0.251:8006"
     assert local.run(words).stdout.startswith("HTTP/1.")
 
 
-def test_nothing_of_keys_and_of_the_cluster_is_touched(local: Sandbox) -> None:
-    """Proxmox VE itself makes root's key when its services start. It would open root's login, too: that is kept."""
+def test_ssh_keys_and_cluster_files_are_not_touched(local: Sandbox) -> None:
+    """Proxmox VE creates root's key when its services start. It would also enable root login, so the script keeps
+    that setting.
+    """
     ours = [line.split()[-1] for line in local.read(f"{support.STATE}/alone/paths").splitlines()]
     assert [path for path in ours if "ssh" in path or "/var/lib/corosync" in path] == ["/etc/openssh/sshd_config"]
     assert {words[1] for words in local.calls("pvecm")} <= {"updatecerts"}
@@ -53,8 +55,8 @@ def test_nothing_of_keys_and_of_the_cluster_is_touched(local: Sandbox) -> None:
     assert [command for command in commands if "ssh" in command] == ["systemctl reload-or-restart sshd"]
 
 
-def test_what_systemd_has_yet_to_start_is_waited_for(local: Sandbox) -> None:
-    """As right after a boot. Here the unit has started once the script has asked for it twice."""
+def test_verify_waits_for_a_unit_that_is_still_starting(local: Sandbox) -> None:
+    """This happens right after a boot. Here the unit finishes starting once the script has queried it twice."""
     own = local.read("/usr/lib/systemd/system/pvestatd.service")
     local.run("systemctl stop pvestatd").check()
     asked = "until [ $(grep -c -e ',Job' /var/lib/standin/calls) -ge 2 ]; do sleep 0.05; done"
@@ -78,14 +80,14 @@ def test_a_second_apply_changes_nothing(local: Sandbox) -> None:
     assert trash(local) == []
 
 
-def test_it_comes_back_from_a_reboot(local: Sandbox) -> None:
+def test_the_node_passes_verify_after_a_reboot(local: Sandbox) -> None:
     local.reboot()
     support.verify(local).expect(0)
     assert support.apply(local).expect(0).changes == 0
 
 
-def test_a_local_node_can_become_the_first_of_a_cluster(local: Sandbox) -> None:
-    """The same node described with a second one: what is missing is added, what is there stays."""
+def test_a_standalone_node_can_become_the_first_node_of_a_cluster(local: Sandbox) -> None:
+    """A second node is added to the description. apply adds the missing configuration and keeps the rest."""
     table = f'\n[[node]]\nname = "pve2"\naddress = "{address(2)}/24"\nnic = "eth0"\n'
     private, public = root_key("pve1")
     local.put("/root/.ssh/id_rsa", private, 0o600)

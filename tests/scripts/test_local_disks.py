@@ -52,7 +52,7 @@ def run_step(box: Sandbox, tables: str, *arguments: str, step: str = "disks") ->
 
 @pytest.fixture(scope="module")
 def box(fresh_box: Sandbox) -> Sandbox:
-    """The same node with its pools, also if the first test was not selected."""
+    """Returns the same node with its pools, even if the first test was not selected."""
     run_step(fresh_box, POOLS, "apply").expect(0)
     return fresh_box
 
@@ -121,14 +121,14 @@ def test_verify_does_not_list_the_pools_storages_as_undescribed(box: Sandbox) ->
     ],
     ids=["ashift", "pairs", "level", "zfs-disk", "thin-disk", "directory-disk", "filesystem"],
 )
-def test_a_pool_that_differs_is_reported_and_left(box: Sandbox, table: str, difference: str) -> None:
+def test_a_pool_that_differs_is_reported_and_left_unchanged(box: Sandbox, table: str, difference: str) -> None:
     applied = run_step(box, table, "apply").expect(0)
     assert (applied.changes, len(applied.tap.todo()), box.calls("pvesh")) == (0, 1, [])
     (failure,) = run_step(box, table, "verify").expect(1).failures
     assert difference in failure
 
 
-def test_the_order_of_mirrors_is_no_difference_and_compression_is_changed(box: Sandbox) -> None:
+def test_the_order_of_mirrors_is_ignored_and_compression_is_changed(box: Sandbox) -> None:
     table = format_pool_table("zfs", "tank", "dcba", raidlevel="raid10", compression="lz4")
     assert run_step(box, table, "apply").expect(0).changes == 1
     assert ["zfs", "set", "compression=lz4", "tank"] in box.calls("zfs")
@@ -178,7 +178,9 @@ def test_a_used_disk_is_refused_before_any_change(box: Sandbox, content: dict[st
     ],
     ids=["missing", "mounted", "zfs-mount-point", "mount-point", "empty-unit", "group-name", "storage-id", "alias"],
 )  # fmt: skip
-def test_other_obstacles_are_refused(box: Sandbox, preparation: str, tables: str, fault: str) -> None:
+def test_unusable_disks_and_name_or_mount_point_conflicts_are_refused(
+    box: Sandbox, preparation: str, tables: str, fault: str
+) -> None:
     box.run(preparation).check()
     (failure,) = run_step(box, tables, "apply").expect(78).failures
     assert fault in failure
@@ -233,7 +235,9 @@ def interrupt_creation(box: Sandbox, table: str, stage: str) -> None:
     ],
     ids=["partitioned", "labelled", "group", "formatted"],
 )
-def test_an_early_interruption_is_named_with_its_repair(box: Sandbox, table: str, stage: str, fault: str) -> None:
+def test_an_early_interruption_is_reported_with_a_working_repair(
+    box: Sandbox, table: str, stage: str, fault: str
+) -> None:
     interrupt_creation(box, table, stage)
     (failure,) = run_step(box, table, "apply").expect(78).tap.failures()
     assert fault in failure.description
@@ -249,7 +253,9 @@ def test_an_early_interruption_is_named_with_its_repair(box: Sandbox, table: str
     ],
     ids=["zfs", "directory"],
 )
-def test_a_late_interruption_is_finished(box: Sandbox, table: str, stage: str, command: str) -> None:
+def test_apply_completes_a_pool_whose_creation_was_interrupted_late(
+    box: Sandbox, table: str, stage: str, command: str
+) -> None:
     # The mock of systemd has no templates.
     for instance in ("", "cut\\x2do"):
         box.put(f"/usr/lib/systemd/system/zfs-import@{instance}.service", "[Install]\nWantedBy=multi-user.target\n")

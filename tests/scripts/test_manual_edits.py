@@ -1,4 +1,4 @@
-"""What people change by hand between runs, what stood there first, and runs of a part of the steps."""
+"""Manual edits between runs, backups of the original files, and runs of selected steps."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ FIRST = f"{support.STATE}/alone/first"
 
 
 @pytest.mark.parametrize(("path", "step"), [("/etc/timezone", "time"), ("/etc/sysconfig/rrdcached", "rrdcached")])
-def test_a_file_of_ours_that_was_changed_since(make: Make, path: str, step: str) -> None:
-    """It is shown and not written over, until somebody says so."""
+def test_a_manual_edit_of_a_managed_file_is_refused_without_overwrite(make: Make, path: str, step: str) -> None:
+    """The edit is shown as a diff, and is overwritten only with --overwrite."""
     box = make(ALONE["alt-p8"], held=HELD)
     words = ["--only", step]
     support.apply(box, *words).expect(0)
@@ -40,8 +40,8 @@ def test_a_file_of_ours_that_was_changed_since(make: Make, path: str, step: str)
     assert support.apply(box, *words).expect(0).changes == 0
 
 
-def test_of_etcnets_files_only_what_is_described_is_ours(make: Make) -> None:
-    """What people add stays; another value of ours is shown, and not written over."""
+def test_only_the_described_settings_in_etcnet_files_are_managed(make: Make) -> None:
+    """Manually added lines stay. A changed managed value is reported and not overwritten."""
     box = make(ALONE["alt-p8"], held=HELD)
     support.apply(box, "--only", "bridge").expect(0)
     path = "/etc/net/ifaces/vmbr0/options"
@@ -56,8 +56,10 @@ def test_of_etcnets_files_only_what_is_described_is_ours(make: Make) -> None:
 @pytest.mark.parametrize(
     ("target", "path"), [("alt-p8", "/etc/net/ifaces/vmbr0/ipv4address"), ("alt-p11", "/etc/network/interfaces")]
 )
-def test_a_last_line_without_its_end_is_no_change(make: Make, target: str, path: str) -> None:
-    """Some editors leave files so: nothing is written, the network is not switched for it, and a rollback takes it for ours."""
+def test_a_missing_final_newline_is_not_a_change(make: Make, target: str, path: str) -> None:
+    """Some editors save files that way. Nothing is written, the network is not changed, and rollback sees no manual
+    edit.
+    """
     box = make(ALONE[target], held=HELD)
     first = box.read(path) if box.exists(path) else ""
     support.apply(box, "--only", "bridge").expect(0)
@@ -70,7 +72,7 @@ def test_a_last_line_without_its_end_is_no_change(make: Make, target: str, path:
     assert (box.read(path) if box.exists(path) else "").rstrip() == first.rstrip()
 
 
-def test_a_file_of_ours_that_is_gone_is_written_anew(make: Make) -> None:
+def test_a_deleted_managed_file_is_written_again(make: Make) -> None:
     box, path = make(ALONE["alt-p8"], held=HELD), "/etc/net/ifaces/vmbr0/ipv4address"
     words = ["--only", "bridge"]
     support.apply(box, *words).expect(0)
@@ -80,8 +82,8 @@ def test_a_file_of_ours_that_is_gone_is_written_anew(make: Make) -> None:
     assert box.read(path) == ours
 
 
-def test_lines_before_our_block_leave_it_first(make: Make) -> None:
-    """A Match block above ours would swallow it."""
+def test_the_managed_block_moves_back_to_the_top_of_sshd_config(make: Make) -> None:
+    """A Match block above the managed block would limit its scope."""
     box = make(held=HELD)
     path = "/etc/openssh/sshd_config"
     box.put(path, "Port 22\n")
@@ -92,11 +94,11 @@ def test_lines_before_our_block_leave_it_first(make: Make) -> None:
     assert support.apply(box, "--only", "ssh").expect(0).changes == 0
 
 
-# What stood there first -----------------------------------------------------------------------------------------
+# Original files -------------------------------------------------------------------------------------------------
 
 
-def test_names_of_files_with_blanks_and_dots(make: Make) -> None:
-    """A step of a site's own may write them; each has an original of its own."""
+def test_rollback_restores_files_with_spaces_and_dots_in_their_names(make: Make) -> None:
+    """A site-specific step may write such files. Each gets its own backup."""
     box = make(ALONE["alt-p8"], held=HELD)
     paths = ["/etc/a_b", "/etc/a.b", "/etc/Wired connection [1]"]
     steps = "".join(f"    want_file '{path}' <<'END'\nours\nEND\n" for path in paths)
@@ -109,7 +111,7 @@ def test_names_of_files_with_blanks_and_dots(make: Make) -> None:
     assert [box.read(path) for path in paths] == [f"mine: {path}\n" for path in paths]
 
 
-_ABOUT = """
+_PRINT_METADATA = """
 import os, sys
 path = sys.argv[1]
 found = os.lstat(path)
@@ -117,26 +119,26 @@ print(oct(found.st_mode), found.st_uid, found.st_gid, {name: os.getxattr(path, n
 """
 
 
-def about(box: Sandbox, path: str) -> str:
-    """Mode, owner and attributes of a file."""
-    return box.run(["python3", "-c", _ABOUT, path]).check().stdout
+def read_metadata(box: Sandbox, path: str) -> str:
+    """Returns the mode, owner and extended attributes of a file."""
+    return box.run(["python3", "-c", _PRINT_METADATA, path]).check().stdout
 
 
-def test_mode_owner_and_attributes_stay(make: Make) -> None:
+def test_a_replaced_file_and_its_backup_keep_mode_owner_and_attributes(make: Make) -> None:
     box, path = make(ALONE["alt-p8"], held=HELD), "/etc/sysconfig/rrdcached"
     box.put(path, "ZONE=UTC\n")
     script = f"chmod 640 {path}; chown 34:35 {path}; ln {path} /root/hard; "
     script += f"""python3 -c 'import os; os.setxattr("{path}", "trusted.mine", b"1")'"""
     box.run(script).check()
-    old, was = box.read(path), about(box, path)
+    old, was = box.read(path), read_metadata(box, path)
     assert "trusted.mine" in was
     support.apply(box, "--only", "rrdcached", "--overwrite").expect(0)
-    assert about(box, path) == about(box, f"{FIRST}{path}") == was
+    assert read_metadata(box, path) == read_metadata(box, f"{FIRST}{path}") == was
     assert box.read(path) != old == box.read(f"{FIRST}{path}")
     assert box.read("/root/hard") == old, "written through a hard link, not replaced"
 
 
-def test_the_first_originals_are_kept_for_good(make: Make) -> None:
+def test_later_runs_do_not_overwrite_the_backups_of_the_original_files(make: Make) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     paths = [
         "/etc/hosts",
@@ -171,13 +173,13 @@ def test_root_gets_a_key_once(make: Make) -> None:
     assert box.read("/root/.ssh/id_rsa.pub").split()[1] in printed
 
 
-def test_no_other_machine_gives_its_keys_for_this_node(make: Make) -> None:
+def test_the_keys_command_is_refused_on_the_wrong_host(make: Make) -> None:
     box = make(BY_KEYS, hostname="pve9", held=HELD)
-    said = support.run(box, "keys", tap=False)
-    assert (said.status, said.stdout) == (78, "Bail out! this script is for pve1, but this host is pve9\n")
+    result = support.run(box, "keys", tap=False)
+    assert (result.status, result.stdout) == (78, "Bail out! this script is for pve1, but this host is pve9\n")
 
 
-def test_a_private_key_without_its_public_half(make: Make) -> None:
+def test_a_private_key_without_its_public_key_is_refused(make: Make) -> None:
     box = make(BY_KEYS, held=HELD)
     box.remove("/root/.ssh/id_rsa.pub")
     before = box.tree("/root/.ssh")
@@ -186,18 +188,18 @@ def test_a_private_key_without_its_public_half(make: Make) -> None:
     assert box.tree("/root/.ssh") == before
 
 
-# Some of the steps ----------------------------------------------------------------------------------------------
+# Selected steps -------------------------------------------------------------------------------------------------
 
 
-def test_only_one_step(make: Make) -> None:
+def test_the_only_option_runs_the_requirements_and_one_step(make: Make) -> None:
     box = make(held=HELD)
     for step in ("host", "time", "root-login"):
         run = support.run(box, "check", "--only", step)
         assert [point.description.partition(":")[0] for point in run.tap.points] == ["requirements", step]
 
 
-def test_from_a_step(make: Make) -> None:
-    """What the steps before it see to has to be there already: pvecm takes down for good what the node's name means."""
+def test_the_from_option_runs_the_later_steps_and_requires_the_earlier_ones(make: Make) -> None:
+    """The results of the skipped steps must exist already: pvecm permanently records the address of the node's name."""
     box = make(held=HELD)
     refused = support.run(box, "check", "--from", "services").expect(78)
     assert "resolves to" in refused.tap.failures()[0].description
@@ -208,14 +210,14 @@ def test_from_a_step(make: Make) -> None:
     assert names == ["requirements", "services", "trust", "create", "manager"]
 
 
-def test_the_host_is_looked_at_whatever_the_step(make: Make) -> None:
+def test_the_host_name_is_checked_whichever_steps_are_selected(make: Make) -> None:
     box = make(hostname="pve9", held=HELD)
     for words in (["--only", "time"], ["--from", "manager"]):
         assert support.run(box, "check", *words).status == 78
 
 
-def test_quiet(make: Make) -> None:
-    """Only what is not as described; the same exit status, and still TAP."""
+def test_the_quiet_option_prints_only_deviations_from_the_description(make: Make) -> None:
+    """The exit status is the same, and the output is still TAP."""
     box = make()
     loud, quiet = (support.run(box, "check", *words).expect(2) for words in ([], ["--quiet"]))
     assert quiet.changes == loud.changes

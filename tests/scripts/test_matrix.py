@@ -1,7 +1,8 @@
-"""Every target by clusters of every size: applied, verified, applied again, rolled back.
+"""Clusters of every size on every target are applied, verified, applied again and rolled back.
 
-PVEGEN_EVERY=1 (make matrix) tries each size on each target in each of the shells; else three targets that the seed picks, which
-the report says, have one size in one shell each.
+PVEGEN_EVERY=1 (make matrix) tests each size on each target in each shell. Otherwise the seed picks three targets,
+each
+with one size and one shell, and the test report names them.
 """
 
 from __future__ import annotations
@@ -21,24 +22,26 @@ from .rollback_support import FIRST_START, addresses, disk, same, units
 pytestmark = pytest.mark.sandbox
 
 
-def cells(*sizes: int) -> list[tuple[str, int, str]]:
-    """(target, size, shell) as parameters, of these SIZES: all where EVERY, else three in all."""
+def list_cases(*sizes: int) -> list[tuple[str, int, str]]:
+    """Returns the (target, size, shell) parameters for these sizes: all with EVERY, otherwise three across all
+    sizes.
+    """
     if sample.EVERY:
         return [(name, size, shell) for name in TARGETS for size in sizes for shell in SHELLS]
     picked = zip(sample.pick(TARGETS, 3, "matrix"), (2, 1, 3), SHELLS, strict=True)
     return [cell for cell in picked if cell[1] in sizes]
 
 
-def text_for(name: str, size: int) -> str:
-    """A cluster of SIZE nodes on a target; three nodes have a second link where the target has one, and the rest of OWN."""
+def build_description(name: str, size: int) -> str:
+    """Returns a description of `size` nodes. Three nodes also get OWN, and a second link if the target supports one."""
     if size < 3:
         return description(name, size)
     link = LINK if targets.load_builtin_target(name).corosync["links"] > 1 else ""
     return description(name, [OWN.format(number=250 + number) for number in (1, 2, 3)], tables=link)
 
 
-@pytest.mark.parametrize(("target", "size", "shell"), cells(1))
-def test_one_node(target: str, size: int, shell: str) -> None:
+@pytest.mark.parametrize(("target", "size", "shell"), list_cases(1))
+def test_a_standalone_node_is_applied_verified_and_rolled_back(target: str, size: int, shell: str) -> None:
     require_system(target)
     with Sandbox(target, "pve1", held=["pve-cluster", "pveproxy"]) as box:
         box.put(support.PLACE, support.build(support.ONE.format(target=target))["pve1"])
@@ -51,10 +54,10 @@ def test_one_node(target: str, size: int, shell: str) -> None:
         assert (units(box), addresses(box)) == (stood, net)
 
 
-@pytest.mark.parametrize(("target", "size", "shell"), cells(2, 3))
-def test_cluster(target: str, size: int, shell: str) -> None:
+@pytest.mark.parametrize(("target", "size", "shell"), list_cases(2, 3))
+def test_a_cluster_is_formed_verified_and_rolled_back(target: str, size: int, shell: str) -> None:
     require_system(target)
-    with Nodes(text_for(target, size), more_nics=nics(size)) as nodes:
+    with Nodes(build_description(target, size), more_nics=nics(size)) as nodes:
         nodes.form(shell)
         nodes.whole(shell)
         nodes.roll_back(shell)

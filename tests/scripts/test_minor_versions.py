@@ -1,4 +1,4 @@
-"""What depends on the minor version within a target is asked on the node, and said: packages' versions decide."""
+"""Features that depend on the minor version are checked on the node, by the installed package versions."""
 
 from __future__ import annotations
 
@@ -40,31 +40,31 @@ address = "10.1.0.2/24"
 """
 
 
-def made(
+def create_node(
     make: Make, name: str, node: str = "pve1", *, link: int = 1, coefficient: str = "", **settings: str
 ) -> Sandbox:
     text = TWO.format(target=name, link=link, coefficient=coefficient)
-    if name.startswith("alt-p8"):  # one ring alone
+    if name.startswith("alt-p8"):  # only one ring
         text = re.sub(r"\[\[(link|node\.interface)\]\]\n(\w+ = .*\n)+", "", text)
     nics = {"eth0": [f"10.0.0.25{node[-1]}/24"], "eth1": []}
     return make(text, node=node, system=name, nics=nics, settings=settings, held=["pve-cluster", "pveproxy"])
 
 
-def install(box: Sandbox, package: str, version: str) -> None:
-    """Let another version of a package be installed."""
+def set_package_version(box: Sandbox, package: str, version: str) -> None:
+    """Changes the installed version of a package."""
     path = "/var/lib/standin/packages"
     packages, count = re.subn(rf"^{package} .*$", f"{package} {version}", box.read(path), flags=re.MULTILINE)
     assert count == 1
     box.put(path, packages)
 
 
-def said(box: Sandbox, node: str, part: str) -> list[str]:
-    """The points of a check that have a text in them, as "ok ..." or "not ok ..."."""
+def find_check_results(box: Sandbox, node: str, part: str) -> list[str]:
+    """Runs check, and returns its results that contain the text, as "ok ..." or "not ok ..."."""
     run = support.run(box, "check", path=f"/root/{node}.sh")
     return re.findall(rf"^ *((?:not )?ok \d+ - [^\n]*{part}[^\n]*)$", run.stdout, re.MULTILINE)
 
 
-def fine(points: list[str]) -> bool:
+def is_ok(points: list[str]) -> bool:
     assert len(points) == 1, points
     return points[0].startswith("ok")
 
@@ -78,11 +78,13 @@ def fine(points: list[str]) -> bool:
         ("pve-7", 7, "7.0-3", False, True),
     ],
 )
-def test_links_beyond_the_first_two(make: Make, name: str, link: int, version: str, asked: bool, enough: bool) -> None:
-    box = made(make, name, link=link)
-    install(box, "pve-cluster", version)
-    points = said(box, "pve1", "more than two corosync links")
-    assert fine(points) == enough if asked else points == []
+def test_more_than_two_links_require_a_recent_pve_cluster(
+    make: Make, name: str, link: int, version: str, asked: bool, enough: bool
+) -> None:
+    box = create_node(make, name, link=link)
+    set_package_version(box, "pve-cluster", version)
+    points = find_check_results(box, "pve1", "more than two corosync links")
+    assert is_ok(points) == enough if asked else points == []
 
 
 @pytest.mark.parametrize(
@@ -93,10 +95,10 @@ def test_links_beyond_the_first_two(make: Make, name: str, link: int, version: s
         ("pve-9", "10.0.1", True),
     ],
 )
-def test_the_token_coefficient(make: Make, name: str, version: str, enough: bool) -> None:
-    box = made(make, name, coefficient="token_coefficient = 200")
-    install(box, "pve-cluster", version)
-    assert fine(said(box, "pve1", "token_coefficient")) == enough
+def test_the_token_coefficient_requires_a_recent_pve_cluster(make: Make, name: str, version: str, enough: bool) -> None:
+    box = create_node(make, name, coefficient="token_coefficient = 200")
+    set_package_version(box, "pve-cluster", version)
+    assert is_ok(find_check_results(box, "pve1", "token_coefficient")) == enough
 
 
 @pytest.mark.parametrize(
@@ -108,9 +110,11 @@ def test_the_token_coefficient(make: Make, name: str, version: str, enough: bool
         ("pve-8", "8.0.1", "3.2.7", None),
     ],
 )
-def test_an_rsync_that_pvecm_cannot_call(make: Make, name: str, cluster: str, rsync: str, enough: bool | None) -> None:
-    """None: pvecm of that version calls every rsync rightly, and nothing is asked."""
-    box = made(make, name, "pve2", rsync=rsync)
-    install(box, "pve-cluster", cluster)
-    points = said(box, "pve2", "rsync")
-    assert points == [] if enough is None else fine(points) == enough
+def test_check_detects_an_rsync_that_is_incompatible_with_pvecm(
+    make: Make, name: str, cluster: str, rsync: str, enough: bool | None
+) -> None:
+    """`enough` is None if that pvecm version works with every rsync, so that nothing is checked."""
+    box = create_node(make, name, "pve2", rsync=rsync)
+    set_package_version(box, "pve-cluster", cluster)
+    points = find_check_results(box, "pve2", "rsync")
+    assert points == [] if enough is None else is_ok(points) == enough
