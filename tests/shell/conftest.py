@@ -10,12 +10,12 @@ from helpers.update_support import ScriptedNode
 from sandbox.shells import SHELLS
 
 SH = ("/bin/sh",)
-"""What everybody has; the six shells are asked for where they are installed."""
+"""The shell that every machine has. The six other shells are used where they are installed."""
 
 
 @pytest.fixture(params=["sh", *(pytest.param(name, marks=pytest.mark.shells) for name in SHELLS)])
 def shell(request: pytest.FixtureRequest) -> tuple[str, ...]:
-    """The words that start a shell: this machine's own, and each of those that node scripts have to run in."""
+    """Returns the command that starts a shell: this machine's own, and each shell that node scripts must run in."""
     words = SHELLS.get(request.param, SH)
     if not Path(words[0]).exists():
         workstation.absent(f"there is no {words[0]} here")
@@ -24,7 +24,7 @@ def shell(request: pytest.FixtureRequest) -> tuple[str, ...]:
 
 @pytest.fixture(scope="session", params=["sh", pytest.param("all shells", marks=pytest.mark.shells)])
 def shells(request: pytest.FixtureRequest) -> dict[str, tuple[str, ...]]:
-    """Shells by name: this machine's own, or all that node scripts have to run in."""
+    """Returns shell commands by name: only this machine's own, or all shells that node scripts must run in."""
     if request.param == "sh":
         return {"sh": SH}
     missing = [words[0] for words in SHELLS.values() if not Path(words[0]).exists()]
@@ -35,5 +35,5 @@ def shells(request: pytest.FixtureRequest) -> dict[str, tuple[str, ...]]:
 
 @pytest.fixture
 def node(tmp_path: Path) -> ScriptedNode:
-    """A node for the tests of update.sh."""
+    """Returns a mock node for the tests of update.sh."""
     return ScriptedNode(tmp_path)

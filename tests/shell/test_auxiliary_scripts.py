@@ -1,4 +1,4 @@
-"""Scripts that are no node's: as clean as those."""
+"""Auxiliary scripts pass the same lint checks as node scripts."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from pvegen.shell import lint
 DESCRIBED = workstation.small(target="pve-9", nodes=("pve1", "pve2")) + '[qdevice]\naddress = "10.0.0.9"\n'
 
 
-def test_they_are_clean(tmp_path: Path) -> None:
+def test_auxiliary_scripts_pass_shellcheck_are_ascii_and_end_with_main(tmp_path: Path) -> None:
     found = plan_auxiliary_scripts(workstation.view_of(DESCRIBED, tmp_path))
     assert len(found) == 2
     for name, values in found.items():
@@ -27,5 +27,5 @@ def test_they_are_clean(tmp_path: Path) -> None:
         assert script.endswith('\nmain "$@"\n'), "a copy that is cut short would do something"
 
 
-def test_a_node_alone_has_none(tmp_path: Path) -> None:
+def test_a_single_node_has_no_auxiliary_scripts(tmp_path: Path) -> None:
     assert plan_auxiliary_scripts(workstation.view_of(workstation.small(nodes=("pve1",)), tmp_path)) == {}

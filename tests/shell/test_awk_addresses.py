@@ -33,7 +33,7 @@ def test_invalid_addresses_are_rejected(awk: str) -> None:
 
 
 @pytest.mark.parametrize("awk", AWKS)
-def test_network_membership_and_netmasks(awk: str) -> None:
+def test_network_membership_and_netmasks_agree_with_python(awk: str) -> None:
     dice = random.Random(2)
     lines, expected = [], []
     for _ in range(200):

@@ -117,7 +117,7 @@ def test_every_function_is_called() -> None:
 
 
 @pytest.mark.parametrize("name", FILES)
-def test_lines_fit(name: str) -> None:
+def test_lines_fit_into_120_columns_after_shell_quoting(name: str) -> None:
     assert [line for line in read_awk_program(name).splitlines() if len(line.replace("'", "'\\''")) > 120] == []
 
 
@@ -138,7 +138,7 @@ def test_program_compiles(name: str, awk: str) -> None:
 @pytest.mark.needs("gawk")
 @pytest.mark.ci
 @pytest.mark.parametrize("name", PROGRAMS)
-def test_gawk_lint_is_silent(name: str) -> None:
+def test_gawk_lint_reports_nothing(name: str) -> None:
     program = "BEGIN { exit }\nEND { exit }\n" + read_awk_program(*PROGRAMS[name])
     done = subprocess.run(["gawk", "--lint", "--posix", program], capture_output=True, text=True, check=False)
     # No program uses all of the shared functions; test_every_function_is_called covers that.

@@ -1,4 +1,4 @@
-"""Which running state is carried over a network change, on text."""
+"""Tests which running state is carried over a network change. The tests work on text only."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ PROXY_ARP = "sysctl -q -w net/ipv4/conf/{}/proxy_arp={}"
 
 
 class Case(NamedTuple):
-    """The state lines that ran besides OWN, those that are carried besides ALWAYS, and the old and new files."""
+    """Holds the running state lines besides OWN, the carried lines besides ALWAYS, and the old and new files."""
 
     running: str
     carried: list[str]
@@ -86,7 +86,7 @@ def run_carry_over(folder: Path, call: str, files: dict[str, str], awk: str, ori
 
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize("name", CASES)
-def test_state_carried_by_apply(name: str, awk: str, tmp_path: Path) -> None:
+def test_apply_carries_over_the_expected_running_state(name: str, awk: str, tmp_path: Path) -> None:
     case = CASES[name]
     files = {"state": DESCRIBED, "before": f"{OWN}{case.running}\n", "old": case.old, "new": case.new}
     assert run_carry_over(tmp_path, "apply", files, awk) == [*ALWAYS, *case.carried]

@@ -1,4 +1,4 @@
-"""`change.sh` when a node with Ceph leaves, on the mock of `ceph`."""
+"""Tests `change.sh` with a mock `ceph` when a node with Ceph leaves the cluster."""
 
 from __future__ import annotations
 
@@ -27,11 +27,11 @@ def add_ceph(pve: Cluster) -> MockCeph:
     return ceph
 
 
-def list_leaving(pve: Cluster) -> list[str]:
+def list_removal_steps(pve: Cluster) -> list[str]:
     return pve.call("pve1", "leaving", "pve2")[1].splitlines()
 
 
-def test_osds_leave_one_after_the_other_if_the_data_can_move(tmp_path: Path) -> None:
+def test_osds_are_removed_one_at_a_time_if_their_data_can_move(tmp_path: Path) -> None:
     pve = cluster(tmp_path, described(1, 2, 3), described(1, 3))
     ceph = add_ceph(pve)
     safe = "ceph osd out {0}; until ceph osd safe-to-destroy osd.{0}; do sleep 60; done; systemctl stop ceph-osd@{0}; pveceph osd destroy {0}"
@@ -40,19 +40,19 @@ def test_osds_leave_one_after_the_other_if_the_data_can_move(tmp_path: Path) -> 
         "Ceph: pveceph mon destroy pve2",
     ]
     ceph.run("mock pool guests crush_rule 1").check()  # Copies may share a host.
-    assert list_leaving(pve) == wanted
+    assert list_removal_steps(pve) == wanted
     ceph.run("mock pool guests crush_rule 0").check()
     ceph.run("mock add osd.4 pve4").check()
-    assert list_leaving(pve) == wanted
+    assert list_removal_steps(pve) == wanted
     ceph.run("osd out 4").check()
-    assert list_leaving(pve)[0].startswith(NEVER_SAFE)
+    assert list_removal_steps(pve)[0].startswith(NEVER_SAFE)
 
 
-def test_one_of_three_osd_hosts_is_told_first_that_its_data_cannot_move(tmp_path: Path) -> None:
+def test_removing_one_of_three_osd_hosts_first_warns_that_its_data_cannot_move(tmp_path: Path) -> None:
     pve = cluster(tmp_path, described(1, 2, 3), described(1, 3))
     ceph = add_ceph(pve)
     (pve.pve / "nodes/pve2/qemu-server/100.conf").touch()
-    first, *rest = list_leaving(pve)
+    first, *rest = list_removal_steps(pve)
     assert first == f"{NEVER_SAFE} Other hosts with OSDs: 2. These pools need more: guests"
     assert not any("safe-to-destroy" in line for line in rest)
     assert any(
@@ -60,11 +60,11 @@ def test_one_of_three_osd_hosts_is_told_first_that_its_data_cannot_move(tmp_path
     )
     assert NEVER_SAFE in pve.call("pve1")[1]
     ceph.run("osd pool set guests min_size 3").check()
-    text = "\n".join(list_leaving(pve))
+    text = "\n".join(list_removal_steps(pve))
     assert "guests could no longer use these pools (min_size): guests" in text and "osd destroy" not in text
 
 
-def test_the_dead_monitor_of_a_replaced_node_goes_before_the_new_one_comes(tmp_path: Path) -> None:
+def test_monitor_and_osds_of_a_replaced_node_are_removed_before_the_new_node_joins(tmp_path: Path) -> None:
     pve = cluster(tmp_path, described(1, 2, 3), described(1, 2, 3), "pve2")
     ceph = add_ceph(pve)
     pve.off("pve2")
@@ -93,23 +93,23 @@ def test_only_hosts_with_the_device_class_of_a_pool_can_take_its_data(tmp_path: 
         "osd pool set guests crush_rule slow",
     ):
         ceph.run(command).check()
-    assert list_leaving(pve)[0].startswith("Ceph, one after the other")
+    assert list_removal_steps(pve)[0].startswith("Ceph, one after the other")
     ceph.run("mock class pve4 ssd").check()
-    assert list_leaving(pve)[0].endswith("These pools need more: guests (class hdd, on 2 other hosts)")
+    assert list_removal_steps(pve)[0].endswith("These pools need more: guests (class hdd, on 2 other hosts)")
     ceph.run("mock class pve2 ssd").check()  # The pool has no data on the node that leaves.
-    assert list_leaving(pve)[0].startswith("Ceph, one after the other")
+    assert list_removal_steps(pve)[0].startswith("Ceph, one after the other")
 
 
-def test_the_last_metadata_server_needs_a_successor_first(tmp_path: Path) -> None:
+def test_removing_the_last_metadata_server_advises_creating_another_first(tmp_path: Path) -> None:
     pve = cluster(tmp_path, described(1, 2, 3), described(1, 3))
     ceph = add_ceph(pve)
     for command in ("mock add mds.pve2", "osd pool create meta 8", "osd pool create data 8", "fs new files meta data"):
         ceph.run(command).check()
     warning = "Ceph: CephFS would be unavailable without pve2. First, on another node: pveceph mds create"
-    lines = list_leaving(pve)
+    lines = list_removal_steps(pve)
     assert lines.index(warning) < lines.index("Ceph: pveceph mds destroy pve2")
     ceph.run("mock add mds.pve3").check()
-    assert list_leaving(pve) == [line for line in lines if line != warning]
+    assert list_removal_steps(pve) == [line for line in lines if line != warning]
 
 
 def test_the_metadata_server_of_a_dead_node_is_removed_from_ceph_conf(tmp_path: Path) -> None:

@@ -1,6 +1,6 @@
-"""`change.sh` on a cluster that stand-ins play: it sees which step is due, and refuses what comes too early.
+"""Tests `change.sh` on a mock cluster: it detects which step is due, and refuses steps that are run too early.
 
-They answer as pvecm and pmxcfs 9.1.6 over corosync 3.1.7 did when each of these changes was gone through with them.
+The mocks answer as pvecm and pmxcfs 9.1.6 on corosync 3.1.7 did when each of these changes was performed with them.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from pvegen.runbook.change import SCRIPT
 from pvegen.shell import lint
 
 
-def test_a_node_leaves_step_by_step(tmp_path: Path, shell: tuple[str, ...]) -> None:
+def test_node_removal_enforces_the_order_and_the_node_of_each_step(tmp_path: Path, shell: tuple[str, ...]) -> None:
     pve = cluster(tmp_path, described(1, 2, 3, more=TABLES), described(1, 2))
     pve.shell = shell
     guest = pve.pve / "nodes/pve3/qemu-server/100.conf"
@@ -30,7 +30,7 @@ def test_a_node_leaves_step_by_step(tmp_path: Path, shell: tuple[str, ...]) -> N
     assert pve.call("pve2", "leaving", "pve3")[1].startswith(
         "machine 100:   qm migrate 100 pve1 --online --with-local-disks"
     )
-    # What comes too early is refused, whoever types it.
+    # A step that is run too early is refused on every node.
     for number in ("3", "4", "5", "7"):
         status, out = pve.call("pve3" if number == "3" else "pve1", number)
         assert status == 78 and "Step 1 must be done first, on pve3." in out
@@ -41,7 +41,7 @@ def test_a_node_leaves_step_by_step(tmp_path: Path, shell: tuple[str, ...]) -> N
     assert status == 78 and "This is pve1; step 3 must be run on pve3." in out
     assert pve.call("pve3", "3")[0] == 0 and pve.due() == "4 pve1"
     assert pve.call("pve2", "4")[0] == 0 and pve.calls == ["delnode pve3"]
-    # It was taken out while it was on, and goes on by itself.
+    # The node was removed while it was powered on, and keeps running on its own.
     (tmp_path / "answers").write_text("10.0.0.3\n")
     assert (
         pve.due() == "3 pve3"
@@ -54,7 +54,7 @@ def test_a_node_leaves_step_by_step(tmp_path: Path, shell: tuple[str, ...]) -> N
     assert "pvesm set tank --nodes pve1" in pve.call("pve1", "7")[1]
     (pve.pve / "storage.cfg").write_text("dir: tank\n")
     assert pve.call("pve1", "7")[0] == 0
-    # A guest's disk is on the storage that is to go.
+    # A guest's disk is on the storage that will be removed.
     status, out = pve.call("pve1", "9")
     assert status == 78 and "These guests have disks on the storage:" in out and "100.conf" in out
     (pve.pve / "nodes/pve1/qemu-server/100.conf").write_text("")
@@ -62,11 +62,11 @@ def test_a_node_leaves_step_by_step(tmp_path: Path, shell: tuple[str, ...]) -> N
     assert pve.call("pve2")[0] == 0 and pve.calls == ["delnode pve3"]
 
 
-def test_a_removal_waits_for_nothing_and_may_be_left_out(tmp_path: Path) -> None:
+def test_removing_a_user_or_storage_is_optional_and_depends_on_no_other_step(tmp_path: Path) -> None:
     pve = cluster(tmp_path, described(1, 2, more=TABLES), described(1, 2, more=SECOND))
     (pve.pve / "storage.cfg").write_text("dir: tank\n\tpath /srv/tank\n")
     (pve.pve / "user.cfg").write_text("user:petr@pve:1:0::::::\n")
-    # The link is not there yet; that has nothing to do with a user.
+    # The link does not exist yet, but removing a user does not depend on it.
     assert pve.due() == "1 pve1" and "can be run at any time: sh change.sh 5, sh change.sh 6" in pve.call("pve1")[1]
     assert pve.call("pve1", "5")[0] == 0 and "petr" not in (pve.pve / "user.cfg").read_text()
     (tmp_path / "answers").write_text("10.1.0.1\n10.1.0.2\n")
@@ -75,7 +75,7 @@ def test_a_removal_waits_for_nothing_and_may_be_left_out(tmp_path: Path) -> None
     assert status == 0 and "All required steps are done." in out and "sh change.sh 6\n" in out
 
 
-def test_one_of_two_nodes_is_dead_and_its_guests_come_back_once(tmp_path: Path) -> None:
+def test_removing_a_dead_node_of_two_requires_it_to_be_off_and_recovers_its_guests(tmp_path: Path) -> None:
     pve = cluster(tmp_path, described(1, 2), described(1))
     (pve.pve / "nodes/pve2/lxc/200.conf").write_text("rootfs: shelf:200/vm-200-disk-0.raw\n")
     disks = "ide2: local:iso/a.iso,media=cdrom\nscsi0: shelf:100/a.raw\nscsi1: local-lvm:vm-100-disk-0\n[old]\nscsi2: tank:b\n"
@@ -88,13 +88,13 @@ def test_one_of_two_nodes_is_dead_and_its_guests_come_back_once(tmp_path: Path) 
     (tmp_path / "answers").write_text("10.0.0.2\n")
     status, out = pve.call("pve1", "4", "anyway")
     assert status == 78 and "Step 3 must be done first, on pve2." in out
-    # What it says of a node is one thing, wherever it stands.
+    # The overview reports the same state of the node as the refusal.
     out = pve.call("pve1")[1]
     assert (
         "DUE    3  pve2" in out
         and "pve2 is isolated from the cluster, but still running. On its console: poweroff" in out
     )
-    # A new machine that is to take its place may be on already.
+    # The replacement machine may already be powered on.
     (pve.pve / "nodes/pve2/ssh_known_hosts").write_text("pve2 ssh-rsa AAAAold\n")
     (tmp_path / "keys").write_text("10.0.0.2 ssh-rsa AAAAnew\n")
     assert pve.due() == "4 pve1"
@@ -121,7 +121,7 @@ def test_one_of_two_nodes_is_dead_and_its_guests_come_back_once(tmp_path: Path) 
     assert pve.call("pve1", "5")[0] == 0 and pve.due() == ""
 
 
-def test_a_machine_is_replaced_under_its_name(tmp_path: Path) -> None:
+def test_replacing_a_node_under_the_same_name_does_not_remove_the_new_node(tmp_path: Path) -> None:
     pve = cluster(tmp_path, described(1, 2, 3), described(1, 2, 3), "pve2")
     before = pve.conf.read_text(), (pve.pve / ".members").read_text()
     pve.off("pve2")
@@ -129,7 +129,7 @@ def test_a_machine_is_replaced_under_its_name(tmp_path: Path) -> None:
     assert [pve.call("pve1", number)[0] for number in ("4", "5")] == [0, 0]
     status, out = pve.call("pve3")
     assert status == 2 and "On pve2: sh pve2.sh apply" in out
-    # While it joins, it is listed and not there yet: nothing of this is done to it once more.
+    # While it joins, it is listed but offline. The removal steps must not be repeated for it.
     pve.conf.write_text(before[0])
     (pve.pve / ".members").write_text(before[1].replace('"id": 2, "online": 1', '"id": 2, "online": 0'))
     assert pve.due() == "7 pve2" and pve.call("pve1", "4")[1].startswith("Step 4 is already done")
@@ -141,8 +141,8 @@ def test_a_machine_is_replaced_under_its_name(tmp_path: Path) -> None:
     assert pve.call("pve1", "5")[1].startswith("Step 5 is already done") and certificate.exists()
 
 
-def test_guests_move_with_their_disks_and_what_keeps_one_is_named(tmp_path: Path) -> None:
-    """PVE/QemuMigrate.pm, prepare and scan_local_volumes; PVE/LXC/Migrate.pm, prepare."""
+def test_migration_advice_includes_local_disks_and_names_obstacles(tmp_path: Path) -> None:
+    """See PVE/QemuMigrate.pm (prepare, scan_local_volumes) and PVE/LXC/Migrate.pm (prepare)."""
     pve = cluster(tmp_path, described(1, 2, 3), described(1, 2))
     (pve.pve / "storage.cfg").write_text(
         "dir: local\n\tpath /var/lib/vz\n\nnfs: shelf\n\tserver a\n\nlvmthin: fast\n\tnodes pve2,pve3\n\nnfs: near\n\tnodes pve3\n"
@@ -157,8 +157,8 @@ def test_guests_move_with_their_disks_and_what_keeps_one_is_named(tmp_path: Path
     for number, text in guests.items():
         (pve.pve / f"nodes/pve3/qemu-server/{number}.conf").write_text(text)
     (pve.pve / "nodes/pve3/lxc/200.conf").write_text("rootfs: fast:vm-200-disk-0\n")
-    said = [line.split(":", 1) for line in pve.call("pve1", "leaving", "pve3")[1].splitlines()]
-    assert [(who.split()[1], what.strip()) for who, what in said] == [
+    outputs = [line.split(":", 1) for line in pve.call("pve1", "leaving", "pve3")[1].splitlines()]
+    assert [(who.split()[1], what.strip()) for who, what in outputs] == [
         ("200", "pct migrate 200 pve1 --restart --target-storage STORAGE; pve1 has no fast"),
         ("100", "qm migrate 100 pve1 --online"),
         ("101", "qm migrate 101 pve1 --online --with-local-disks"),
@@ -226,7 +226,7 @@ MIGRATIONS = {
 
 
 def test_only_migrations_that_proxmox_accepts_are_printed(tmp_path: Path) -> None:
-    """PVE/QemuMigrate.pm, prepare and scan_local_volumes; PVE/LXC/Migrate.pm, prepare and phase1."""
+    """See PVE/QemuMigrate.pm (prepare, scan_local_volumes) and PVE/LXC/Migrate.pm (prepare, phase1)."""
     pve = cluster(tmp_path, described(1, 2, 3), described(1, 2))
     (pve.pve / "storage.cfg").write_text(STORAGES)
     (pve.pve / "mapping").mkdir()
@@ -273,27 +273,29 @@ def test_the_ha_status_of_a_removed_node_is_ignored(tmp_path: Path, mode: str, d
     assert pve.due() == due
 
 
-def test_a_join_that_was_broken_off_has_one_way_out_on_each_node(tmp_path: Path) -> None:
-    """PVE/Cluster/Setup.pm, finish_join: the key and corosync.conf are written first, the old database goes last."""
+def test_every_node_prints_the_same_recovery_advice_for_an_interrupted_join(tmp_path: Path) -> None:
+    """The join writes the key and corosync.conf first, and removes the old database last (PVE/Cluster/Setup.pm,
+    finish_join).
+    """
     pve = cluster(tmp_path, described(1, 2), described(1, 2, 3))
     listed = "  node {\n    name: pve3\n    nodeid: 3\n    ring0_addr: 10.0.0.3\n  }\n"
     pve.conf.write_text(pve.conf.read_text().replace("}\n\nquorum", f"{listed}}}\n\nquorum"))
-    way = "On another node: pvecm delnode pve3. Then on pve3: systemctl stop corosync; mv "
-    said = [pve.call(host)[1] for host in ("pve1", "pve2")]
-    # That node has still its own /etc/pve, without a cluster.
+    advice = "On another node: pvecm delnode pve3. Then on pve3: systemctl stop corosync; mv "
+    outputs = [pve.call(host)[1] for host in ("pve1", "pve2")]
+    # The joining node still has its own standalone /etc/pve.
     (tmp_path / "corosync").mkdir()
     (tmp_path / "corosync/authkey").touch()
-    # pvecm updatecerts makes the folder that this leads to.
+    # pvecm updatecerts creates the target of this symlink.
     (pve.pve / "local").symlink_to("nodes/pve3")
     pve.conf.rename(tmp_path / "corosync/corosync.conf")
     status, out = pve.call("pve3")
     assert status == 78 and "The join of pve3 was interrupted." in out
-    assert [text[text.index(way) :].splitlines()[0] for text in (*said, out)] == [
-        out[out.index(way) :].splitlines()[0]
+    assert [text[text.index(advice) :].splitlines()[0] for text in (*outputs, out)] == [
+        out[out.index(advice) :].splitlines()[0]
     ] * 3
 
 
-def test_an_earlier_script_is_known_by_its_digest(tmp_path: Path) -> None:
+def test_an_outdated_node_script_is_recognized_by_its_digest(tmp_path: Path) -> None:
     old, new = described(1, 2), described(1, 2, more=SECOND)
     (tmp_path / "old.toml").write_text(old)
     (tmp_path / "new.toml").write_text(new)
@@ -307,18 +309,18 @@ def test_an_earlier_script_is_known_by_its_digest(tmp_path: Path) -> None:
         assert advice in out and ("pve1.sh on this node was built before this change" in out) == is_old
 
 
-def test_the_quorum_device_is_away_while_a_node_leaves(tmp_path: Path) -> None:
+def test_the_qdevice_is_removed_when_a_node_leaves(tmp_path: Path) -> None:
     pve = cluster(tmp_path, described(1, 2, 3), described(1, 2))
     pve.conf.write_text(pve.conf.read_text().replace("quorum {", "quorum {\n  device {"))
     assert pve.due() == "2 pve1"
-    # pvecm removes it only while all nodes are on: where one is dead, once that is out.
+    # pvecm removes it only while all nodes are online, so a dead node must be removed first.
     pve.off("pve3")
     assert pve.due() == "4 pve1"
     assert [pve.call("pve1", number)[0] for number in ("4", "5")] == [0, 0]
     assert pve.calls == ["delnode pve3", "qdevice remove"]
 
 
-def test_the_quorum_device_moves_and_is_set_up_by_its_own_command(tmp_path: Path) -> None:
+def test_moving_the_qdevice_needs_all_nodes_online_and_sets_it_up_on_the_new_host(tmp_path: Path) -> None:
     other = DEVICE.replace("10.0.0.9", "10.0.0.8")
     pve = cluster(tmp_path, described(1, 2, more=DEVICE), described(1, 2, more=other))
     pve.conf.write_text(pve.conf.read_text().replace("quorum {", "quorum {\n  device {\n      host: 10.0.0.9"))
@@ -330,11 +332,11 @@ def test_the_quorum_device_moves_and_is_set_up_by_its_own_command(tmp_path: Path
     assert pve.calls == ["qdevice remove", "qdevice setup 10.0.0.8"]
 
 
-def rings(pve: Cluster) -> list[str]:
+def list_ring_addresses(pve: Cluster) -> list[str]:
     return [line.strip() for line in pve.conf.read_text().splitlines() if "ring" in line]
 
 
-def test_a_second_link_comes_once_all_nodes_have_its_address(tmp_path: Path) -> None:
+def test_a_second_link_is_added_once_all_nodes_have_its_address_and_ha_is_disarmed(tmp_path: Path) -> None:
     pve = cluster(tmp_path, described(1, 2), described(1, 2, more=f"{SECOND}priority = 20\n"))
     (tmp_path / "answers").write_text("10.1.0.1\n")
     before = pve.conf.read_text()
@@ -358,7 +360,7 @@ def test_a_second_link_comes_once_all_nodes_have_its_address(tmp_path: Path) -> 
     (pve.pve / "nodes/pve1/lrm_status").write_text('{"state":"active","mode":"restart"}')
     (pve.pve / "nodes/pve2/lrm_status").write_text('{"state":"active","mode":"active"}')
     assert pve.due() == "2 pve1"
-    # It is only queued at first.
+    # At first, the request to disarm HA is only queued.
     (pve.pve / "ha/manager_status").write_text('{"disarm":{"mode":"freeze","state":"disarming"}}')
     assert pve.call("pve1", "3")[0] == 78
     (pve.pve / "ha/manager_status").write_text('{"disarm":{"mode":"freeze","state":"disarmed"}}')
@@ -378,8 +380,8 @@ def test_a_second_link_comes_once_all_nodes_have_its_address(tmp_path: Path) -> 
     assert pve.due() == ""
 
 
-def test_another_network_comes_so_that_one_link_always_works(tmp_path: Path, shell: tuple[str, ...]) -> None:
-    """corosync refuses another address under the same number (check_things_have_not_changed)."""
+def test_moving_a_link_to_another_network_always_keeps_one_link_working(tmp_path: Path, shell: tuple[str, ...]) -> None:
+    """corosync refuses a new address for an existing link number (check_things_have_not_changed)."""
     zero = '[[link]]\nnetwork = "10.1.0.0/24"\nnumber = 0\n'
     pve = cluster(tmp_path, described(1, 2), described(1, 2, more=zero))
     pve.shell = shell
@@ -388,13 +390,13 @@ def test_another_network_comes_so_that_one_link_always_works(tmp_path: Path, she
     for number in range(3, 7):
         assert pve.due() == f"{number} pve1"
         assert pve.call("pve2", str(number))[0] == 0
-        found.append([ring for ring in rings(pve) if ring.endswith(".1")])
+        found.append([ring for ring in list_ring_addresses(pve) if ring.endswith(".1")])
     one, two = "ring0_addr: 10.{}.0.1", "ring1_addr: 10.1.0.1"
     assert found == [[one.format(0), two], [two], [two, one.format(1)], [one.format(1)]]
     assert pve.due() == "" and "config_version: 13" in pve.conf.read_text()
 
 
-def test_links_that_nobody_described_are_left_alone(tmp_path: Path) -> None:
+def test_a_link_change_is_refused_if_the_running_links_differ_from_the_description(tmp_path: Path) -> None:
     pve = cluster(tmp_path, described(1, 2, more=SECOND), described(1, 2))
     before = pve.conf.read_text().replace("ring0_addr: 10.0.0.1", "ring0_addr: 10.7.0.1")
     pve.conf.write_text(before)
@@ -406,7 +408,7 @@ def test_links_that_nobody_described_are_left_alone(tmp_path: Path) -> None:
     )
 
 
-def test_stock_shellcheck_finds_nothing(tmp_path: Path) -> None:
+def test_change_script_passes_shellcheck_with_default_settings(tmp_path: Path) -> None:
     texts = [
         change(tmp_path, described(1, 2, 3, target="pve-8", more=TABLES), described(1, 2, more=SECOND)),
         change(tmp_path, described(1, 2), described(1, 2, 3)),
@@ -429,14 +431,16 @@ def test_stock_shellcheck_finds_nothing(tmp_path: Path) -> None:
         (["leaving", "pve1"], 0, "Nothing is left on pve1."),
     ],
 )
-def test_a_call_without_a_step_changes_nothing(tmp_path: Path, words: list[str], status: int, text: str) -> None:
+def test_help_queries_and_invalid_arguments_change_nothing(
+    tmp_path: Path, words: list[str], status: int, text: str
+) -> None:
     pve = cluster(tmp_path, described(1, 2), described(1))
     found = pve.call("pve1", *words)
     assert found[0] == status and text in found[1] and pve.calls == []
 
 
-def test_all_links_have_a_block_of_their_own_or_none(tmp_path: Path) -> None:
-    """PVE/Corosync.pm, verify_conf: with a block for one link alone, pvecm refuses every later change."""
+def test_either_all_links_have_an_interface_block_or_none_has(tmp_path: Path) -> None:
+    """If only one link has a block, pvecm refuses every later change (PVE/Corosync.pm, verify_conf)."""
     for number, (priority, wanted) in enumerate((("", []), ("priority = 20\n", ["0", "1"]))):
         folder = tmp_path / str(number)
         folder.mkdir()

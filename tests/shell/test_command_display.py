@@ -1,4 +1,4 @@
-"""Commands are shown as one would type them: pasted into a shell, they have the same words."""
+"""Commands are displayed as a user would type them: pasting one into a shell gives the same arguments."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ WORDS = ["plain", "", "two words", "Ivan's", "'", "a'b'c", '"$HOME" `id` \\', "#
 
 
 @pytest.mark.parametrize("shell", ["dash", "bash"])
-def test_what_is_shown_can_be_pasted(shell: str) -> None:
+def test_a_displayed_command_yields_the_same_arguments_when_pasted(shell: str) -> None:
     program = 'shown=$(as_typed "$@") && eval "set -- $shown" && printf "%s\\n" "$@"'
     runtime = workstation.renderer().get_runtime("etcnet").text
     done = subprocess.run(

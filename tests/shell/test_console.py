@@ -1,4 +1,4 @@
-"""What scripts say on a terminal fits into 79 columns, whatever they say."""
+"""The terminal output of scripts fits into 79 columns, whatever its content."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ LOCAL = workstation.ROOT / "examples/local.toml"
 SEED = 20261220
 WIDTH = 79
 # Messages that are passed to other functions, written to a plan, or meant to be copied unchanged.
-AS_IT_IS = {
+UNWRAPPED_MESSAGES = {
     "acme.order_info",
     "acme.remains",
     "api.option",
@@ -38,8 +38,8 @@ AS_IT_IS = {
 }
 
 
-def test_a_script_says_nothing_past_what_folds_it() -> None:
-    said = [
+def test_no_message_bypasses_line_wrapping() -> None:
+    printed = [
         (path.name, message)
         for folder in ("runtime", "chapters")
         for path in sorted((workstation.ROOT / "snippets" / folder).rglob("*.sh"))
@@ -47,11 +47,11 @@ def test_a_script_says_nothing_past_what_folds_it() -> None:
             r"""\b(?:printf '(?!TAP|# )[^']*\\n'|echo) \{\{ m\("([\w.]+)""", path.read_text("utf-8")
         )
     ]
-    assert [(name, message) for name, message in said if message not in AS_IT_IS] == []
+    assert [(name, message) for name, message in printed if message not in UNWRAPPED_MESSAGES] == []
 
 
-def test_whatever_is_said_is_folded_and_none_of_it_is_lost() -> None:
-    """Long words and commands, other people's alphabets, orders to the terminal; behind margins of any width."""
+def test_output_is_wrapped_to_79_columns_without_losing_text() -> None:
+    """Covers long words and commands, non-ASCII letters and terminal escape codes, with margins of different widths."""
     runtime = "".join(piece.text for piece in workstation.rendered(workstation.view(LOCAL))[0].runtime.pieces)
     ours = next(text for name, text in split_functions(runtime) if name == "people")
     dice = random.Random(SEED)

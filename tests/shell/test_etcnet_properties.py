@@ -48,7 +48,7 @@ def list_undescribed_settings(sample: Sample, files: Mapping[str, str], replaced
 
 @pytest.mark.ci
 @pytest.mark.parametrize("seed", SEEDS)
-def test_merge_keeps_what_is_not_described(seed: int, tmp_path: Path) -> None:
+def test_merge_keeps_undescribed_settings_and_is_idempotent(seed: int, tmp_path: Path) -> None:
     sample = generate_sample(seed)
     variables = build_network_variables(sample.node, sample.network)
     ours = re.findall(r"\w+", variables.partition("network_interfaces=")[2].partition("\n")[0])
@@ -73,7 +73,7 @@ def test_merge_keeps_what_is_not_described(seed: int, tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-def test_no_input_loses_a_line_of_a_file_that_needs_no_change(seed: int, tmp_path: Path) -> None:
+def test_files_that_need_no_change_stay_unchanged_whatever_text_they_contain(seed: int, tmp_path: Path) -> None:
     dice = random.Random(seed)
     pieces = ["'", '"', "\\", "#", " ", "\t", ";", "=", "$(", "A", "export ", "\n", "\n", "via ", "::", "/", "= files"]
     files = {"eth0/options": "TYPE=eth\n", "vmbr0/options": "TYPE=bri\nHOST=eth0\n"}

@@ -1,4 +1,4 @@
-"""The merge of a description into etcnet's files, on text."""
+"""Tests the merge of a description into etcnet's files. The tests work on text only."""
 
 from __future__ import annotations
 
@@ -476,12 +476,12 @@ REFUSALS = {
         "eth0/ipv4route: 10.8.0.0/16 via $ROUTER",
     ),
 }
-"""{name: (the files that differ from FRESH, the refused line)}."""
+"""Maps each case to the files that differ from FRESH, and the refused line."""
 
 
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize("name", CASES)
-def test_merged_files(name: str, awk: str, tmp_path: Path) -> None:
+def test_merge_produces_the_expected_files_and_is_idempotent(name: str, awk: str, tmp_path: Path) -> None:
     case = CASES[name]
     variables = f"{build_network_variables(case.own, case.network)}network_lacks='{case.lacks}'"
     unedited = select_unedited(case.files)
@@ -496,7 +496,7 @@ def test_merged_files(name: str, awk: str, tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize("name", REFUSALS)
-def test_unclear_line_is_refused_by_its_text(name: str, awk: str, tmp_path: Path) -> None:
+def test_an_ambiguous_line_is_refused_and_quoted(name: str, awk: str, tmp_path: Path) -> None:
     files, line = REFUSALS[name]
     assert run_merge(build_network_variables(ADDRESS, ""), FRESH | files, tmp_path, "whole", awk) == [
         f"unclear: {line}"
@@ -540,7 +540,7 @@ def test_boot_state_has_the_ports_of_interfaces_that_start(awk: str, tmp_path: P
     ]
 
 
-def test_gateways_and_mtus_of_staged_files(tmp_path: Path) -> None:
+def test_gateways_and_mtus_are_read_from_staged_files(tmp_path: Path) -> None:
     routes = "# default via 10.0.0.9\ndefault via 10.0.0.8 table 8\n0/0 via 10.0.0.1\n"
     files = {"eth0/ipv4route": routes, "eth0/iplink": "promisc on mtu 9000\n", "eth1/iplink": "# mtu 9000\n"}
     write_files(files, tmp_path / "etc/net/ifaces")

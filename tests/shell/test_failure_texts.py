@@ -85,7 +85,9 @@ def test_a_passed_check_states_its_condition() -> None:
         ("apply", "want", "expect 'it runs' 5 Fix false", "after 5 s still not true: it runs"),
     ],
 )
-def test_a_site_step_without_a_failure_text(call: str, phase: str, line: str, expected: str) -> None:
+def test_a_site_check_without_a_failure_text_reports_its_condition_as_not_true(
+    call: str, phase: str, line: str, expected: str
+) -> None:
     assert [failure.description for failure in run_check(call, phase, line).failures()] == [expected]
 
 

@@ -1,4 +1,4 @@
-"""/etc/hosts as people have it, and what a script makes of it: the text alone, on the desk."""
+"""Tests how a script edits typical /etc/hosts files. The tests work on text only, without a node."""
 
 from __future__ import annotations
 
@@ -69,14 +69,14 @@ CASES: dict[str, tuple[str | None, str]] = {
 
 
 @functools.cache
-def runtime() -> str:
+def get_runtime() -> str:
     with tempfile.TemporaryDirectory() as folder:
         return workstation.rendered(workstation.view_of(workstation.small(), Path(folder)))[0].runtime.text
 
 
-def new_hosts(file: Path, members: str = "", lines: str = OURS) -> str:
-    """What new_hosts makes of a file."""
-    text = runtime().replace("/etc/hosts", str(file))
+def run_new_hosts(file: Path, members: str = "", lines: str = OURS) -> str:
+    """Returns the output of the shell function new_hosts for a file."""
+    text = get_runtime().replace("/etc/hosts", str(file))
     shell = f"{text}\ncluster=mypve member_nodes='{members}'\nnew_hosts <<'XEND'\n{lines}XEND\n"
     done = subprocess.run(["sh", "-s"], input=shell, capture_output=True, text=True, check=False)
     assert (done.stderr, done.returncode) == ("", 0), done.stderr
@@ -84,36 +84,36 @@ def new_hosts(file: Path, members: str = "", lines: str = OURS) -> str:
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_what_becomes_of_a_file(name: str, tmp_path: Path) -> None:
+def test_hosts_file_gets_the_expected_entries_and_a_second_run_changes_nothing(name: str, tmp_path: Path) -> None:
     before, after = CASES[name]
     file = tmp_path / "hosts"
     if before is not None:
         file.write_text(before, newline="")
-    assert new_hosts(file) == after
+    assert run_new_hosts(file) == after
     file.write_text(after)
-    assert new_hosts(file) == after, "a second run would change it"
+    assert run_new_hosts(file) == after, "a second run would change it"
 
 
-def test_who_is_not_described_any_more_stays_as_long_as_it_is_a_member(tmp_path: Path) -> None:
+def test_an_undescribed_node_keeps_its_entry_while_it_is_a_member(tmp_path: Path) -> None:
     file = tmp_path / "hosts"
     third = "10.0.0.253 pve3.localdomain pve3\n"
     with_third = LOOPBACK + BLOCK.replace("# END", f"{third}# END")
     file.write_text(with_third)
-    assert new_hosts(file, "mypve pve1 pve2 pve3") == with_third
-    assert new_hosts(file, "mypve pve1 pve2") == LOOPBACK + BLOCK
+    assert run_new_hosts(file, "mypve pve1 pve2 pve3") == with_third
+    assert run_new_hosts(file, "mypve pve1 pve2") == LOOPBACK + BLOCK
 
 
-def test_no_address_is_described(tmp_path: Path) -> None:
+def test_hosts_file_is_unchanged_if_no_address_is_described(tmp_path: Path) -> None:
     file = tmp_path / "hosts"
     file.write_text(f"{LOOPBACK}10.0.0.251 pve1\n")
-    assert new_hosts(file, lines="\n") == file.read_text()
+    assert run_new_hosts(file, lines="\n") == file.read_text()
 
 
 @pytest.mark.parametrize(("other_nodes", "is_removed"), [("pve2=10.0.0.252", True), ("", False)])
 def test_removal_of_the_nodes_ipv6_entry_is_explained(other_nodes: str, is_removed: bool, tmp_path: Path) -> None:
     file = tmp_path / "hosts"
     file.write_text(f"{LOOPBACK}10.0.0.251 pve1.example.org pve1\nfd00:5::2 pve1.localdomain pve1\nfd00:5::3 pve11\n")
-    shell = f"""{runtime().replace("/etc/hosts", str(file))}
+    shell = f"""{get_runtime().replace("/etc/hosts", str(file))}
 cluster=mypve node=pve1 other_nodes='{other_nodes}' call=check phase=need
 for mock in look_member need_hosts_kept expect_names; do eval "$mock() {{ :; }}"; done
 is_foreign_address() {{ false; }}

@@ -60,7 +60,7 @@ def import_layout(interfaces: str, facts: str, folder: Path) -> dict[str, Any]:
     return {**data.get("network", {}), **data["node"][0]}
 
 
-def test_vlans_without_a_stanza_as_bridge_ports(tmp_path: Path) -> None:
+def test_vlans_without_a_stanza_are_imported_as_bridge_ports(tmp_path: Path) -> None:
     main, other = format_bridge("vmbr0", "bond0.10", "10.0.0.11/24"), format_bridge("vmbr1", "bond0.20")
     facts = BOND_FACTS + format_vlan_facts("bond0.10") + format_vlan_facts("bond0.20") + main[1] + other[1]
     node = import_layout(LOOPBACK + NICS + BOND + main[0] + other[0], facts, tmp_path)
@@ -68,14 +68,14 @@ def test_vlans_without_a_stanza_as_bridge_ports(tmp_path: Path) -> None:
     assert node["vlan"] == [{"parent": "bond0", "id": 10}, {"parent": "bond0", "id": 20}]
 
 
-def test_bond_whose_nics_name_it_as_their_master(tmp_path: Path) -> None:
+def test_a_bond_defined_by_bond_master_lines_is_imported(tmp_path: Path) -> None:
     nics = "".join(f"auto {nic}\niface {nic} inet manual\n bond-master bond0\n" for nic in ("eno1", "eno2"))
     stanza, facts = format_bridge("vmbr0", "bond0", "10.0.0.11/24")
     node = import_layout(LOOPBACK + nics + BOND.replace("eno1 eno2", "none") + stanza, BOND_FACTS + facts, tmp_path)
     assert node["bond"] == [{"name": "bond0", "nics": ["eno1", "eno2"]}]
 
 
-def test_address_on_the_vlan_bridge_of_the_proxmox_manual(tmp_path: Path) -> None:
+def test_an_address_on_a_vlan_bridge_as_in_the_proxmox_manual_is_imported(tmp_path: Path) -> None:
     main, other = format_bridge("vmbr0v5", "eno1.5", "10.0.0.11/24"), format_bridge("vmbr0", "eno1")
     interfaces = LOOPBACK + NICS + "iface eno1.5 inet manual\n" + main[0] + other[0]
     node = import_layout(interfaces, format_vlan_facts("eno1.5") + main[1] + other[1], tmp_path)

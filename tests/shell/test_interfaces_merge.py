@@ -332,7 +332,7 @@ ANSWERS = {
 
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize("name", ANSWERS)
-def test_query(name: str, awk: str) -> None:
+def test_each_query_returns_the_expected_lines(name: str, awk: str) -> None:
     assert re.sub(r"(?m)^.*/parts/", "FOLDER/parts/", query(name, QUERIED, awk=awk)).splitlines() == ANSWERS[name]
 
 

@@ -27,7 +27,7 @@ PORT_KEYS = ("bridge-ports", "bond-slaves")
 
 
 class Parsed(NamedTuple):
-    """A file as ifquery reports it."""
+    """Holds the content of a file as ifquery reports it."""
 
     settings: Counter[Setting]
     interfaces: set[str]
@@ -137,7 +137,7 @@ def test_ifquery_finds_the_description_and_all_undescribed_settings(tmp_path: Pa
 
 
 @pytest.mark.parametrize("classic", [False, True], ids=["ifupdown2", "classic"])
-def test_merging_twice_changes_nothing_and_bystanders_are_untouched(classic: bool) -> None:
+def test_merge_is_idempotent_and_leaves_unrelated_stanzas_unchanged(classic: bool) -> None:
     for seed in SEEDS:
         sample = generate_sample(seed)
         once = merge(sample.description, sample.text, FACTS, classic=classic)

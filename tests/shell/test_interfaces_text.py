@@ -59,7 +59,7 @@ CASES = {
     "the address goes to a NIC that has a stanza without one": Case(
         'nic = "eth0"\naddress_on = "nic"\n[[node.route]]\nto = "10.8.0.0/16"\nvia = "10.0.0.2"\n',
         f"{LO}\niface eth0 inet manual\n\n{BRIDGE.format('eth0').replace('/24', '/16')}",
-        # Classic ifupdown takes no static stanza without an address, and runs one after the other.
+        # Classic ifupdown rejects a static stanza without an address, and runs stanzas in order.
         has=("iface eth0 inet manual", "iface eth0 inet static\n\tpost-up ip route replace 10.8.0.0/16 via 10.0.0.2 dev eth0"),
     ),
     "its primary goes on": Case(
@@ -316,7 +316,7 @@ CASES = {
     "ports by a pattern": Case('nic = "eno1"\n', f"{LO}\niface eno1 inet manual\n\n{BRIDGE.format('regex eno.*')}", same=True),
     "a second stanza": Case(
         'nic = "eno1"\n', f"{LO}\n{STATIC.format('eno1')}\niface eno1 inet static\n\taddress 10.0.0.9/24\n",
-        # Classic ifupdown begins with the first one: that has to make the bridge.
+        # Classic ifupdown starts with the first stanza, so that one must create the bridge.
         has=("iface vmbr0 inet static\n\tbridge-ports eno1", "iface vmbr0 inet static\n\taddress 10.0.0.9/24", "\niface eno1 inet manual"),
     ),
     "NICs that name their bond": Case(
@@ -430,7 +430,7 @@ OLD = (
     f"{LO}\niface eth0 inet manual\n\n{BRIDGE.format('eth0').replace('.251', '.250')}"
     "\tdns-nameservers 10.0.0.1\n\tdns-search localdomain\n"
 )
-OTHERS = {
+FILES_WITH_OLD_ADDRESS = {
     "as installed": f"{OLD}\nsource /etc/network/interfaces.d/*\n",
     "other interfaces": f"{OLD}\nauto eth1\niface eth1 inet static\n\t# kept as it is\n\taddress 10.0.9.5/24\n",
     "comments": f"# top\n{OLD}\n# end\n".replace("\taddress", "# in it\n\t# of it\n\taddress"),
@@ -441,15 +441,15 @@ OTHERS = {
 }
 
 
-@pytest.mark.parametrize("name", OTHERS)
+@pytest.mark.parametrize("name", FILES_WITH_OLD_ADDRESS)
 def test_only_the_described_address_changes(name: str, tmp_path: Path) -> None:
     file = tmp_path / "interfaces"
-    file.write_text(OTHERS[name])
-    assert new_network('nic = "eth0"\n', file, "whole") == OTHERS[name].replace(".250", ".251")
+    file.write_text(FILES_WITH_OLD_ADDRESS[name])
+    assert run_new_network('nic = "eth0"\n', file, "whole") == FILES_WITH_OLD_ADDRESS[name].replace(".250", ".251")
 
 
 @functools.cache
-def script(own: str) -> tuple[str, str]:
+def render_runtime_and_lines(own: str) -> tuple[str, str]:
     """Return the runtime of a node's script, and the lines that it passes to want_interfaces."""
     with tempfile.TemporaryDirectory() as folder:
         rendered = workstation.rendered(workstation.view_of(ONE + own, Path(folder)))[0]
@@ -459,9 +459,9 @@ def script(own: str) -> tuple[str, str]:
     return rendered.runtime.text, found[1]
 
 
-def new_network(own: str, file: Path, mode: str) -> str:
+def run_new_network(own: str, file: Path, mode: str) -> str:
     """Run the shell function new_network of a built script on a file."""
-    runtime, lines = script(own)
+    runtime, lines = render_runtime_and_lines(own)
     runtime = runtime.replace("/etc/network/interfaces", str(file))
     shell = f"cluster=alone\n{runtime}\ndescribed_lines=$(cat <<'XEND'\n{lines}\nXEND\n)\nnew_network {mode}\n"
     done = subprocess.run(["sh", "-s"], input=shell.encode(), capture_output=True, check=False)
@@ -486,7 +486,7 @@ def test_merged_file_has_the_expected_lines(name: str, awk: str) -> None:
 def test_port_patterns_and_open_vswitch_are_refused(line: str, tmp_path: Path) -> None:
     path = tmp_path / "interfaces"
     path.write_text(f"{LO}\n{BRIDGE.format('none').replace('bridge-ports none', line)}")
-    assert new_network('nic = "eno1"\n', path, "whole") == f"unclear: {line.split(chr(9))[-1]}".replace(
+    assert run_new_network('nic = "eno1"\n', path, "whole") == f"unclear: {line.split(chr(9))[-1]}".replace(
         "_", "-" if "regex" in line else "_"
     )
 
@@ -496,7 +496,7 @@ def test_new_bond_comes_before_its_bridge(file: str, tmp_path: Path) -> None:
     """Classic ifupdown brings up one interface after the other, and skips ports that do not exist yet."""
     path = tmp_path / "interfaces"
     path.write_text(file)
-    lines = new_network(BOND, path, "whole").splitlines()
+    lines = run_new_network(BOND, path, "whole").splitlines()
     assert lines.index("auto bond0") < lines.index("iface bond0 inet manual") < lines.index("auto vmbr0")
     assert lines.index("\tbond-slaves eno1 eno2") < lines.index("auto vmbr0")
 
@@ -510,22 +510,22 @@ def test_white_space_makes_no_difference() -> None:
             case.file.replace(" ", "\t").replace("\n", "\r\n"),
             case.file.replace(" ", "  ").rstrip("\n"),
         ):
-            whole = merge(ONE + case.own, text)
-            assert whole.rstrip("\n") == text.rstrip("\n") or not case.same, name
-            made.append([line.split() for line in whole.splitlines()])
+            merged = merge(ONE + case.own, text)
+            assert merged.rstrip("\n") == text.rstrip("\n") or not case.same, name
+            made.append([line.split() for line in merged.splitlines()])
         assert made[0] == made[1] == made[2], name
 
 
-MORE = (
+EXTRA_OPTIONS = (
     "up ip route add 10.8.0.0/16 via 10.0.0.2 dev {0}", "post-up ip rule add from 10.8.0.1 lookup 100", "dns-nameservers 10.0.0.1",
     "up ethtool -K {0} tso off", "down ip route del 10.8.0.0/16 via 10.0.0.2 dev {0}", "metric 5", "# a remark", "hwaddress 02:00:00:00:00:01",
 )  # fmt: skip
 
 
-def stanza(dice: random.Random, name: str, address: str = "", ports: str = "") -> str:
+def generate_stanza(dice: random.Random, name: str, address: str = "", ports: str = "") -> str:
     """Return a random stanza."""
     given = [f"address {address}/24"] if dice.random() < 0.5 else [f"address {address}", "netmask 255.255.255.0"]
-    lines = [*given, "gateway 10.0.0.1", *dice.sample(MORE, 3)] if address else []
+    lines = [*given, "gateway 10.0.0.1", *dice.sample(EXTRA_OPTIONS, 3)] if address else []
     lines += [f"{dice.choice(['bridge-ports', 'bridge_ports'])} {ports}", "bridge-stp off"] if ports else []
     head = f"{dice.choice(['auto', 'allow-hotplug'])} {name}\niface {name} inet {'static' if address else 'manual'}\n"
     return head + "".join(f"\t{line.format(name)}\n" for line in lines)
@@ -538,28 +538,28 @@ def test_shell_function_loses_no_line(seed: int, tmp_path: Path) -> None:
         ['nic = "eno1"\n', 'nic = "eno1"\naddress_on = "nic"\n', 'nic = "eno1"\nports = ["eno2"]\n', BOND]
     )
     had, now = dice.choice(["eno1", "vmbr0"]), "eno1" if "address_on" in own else "vmbr0"
-    other = stanza(dice, "eno7", "10.7.0.1")
+    other = generate_stanza(dice, "eno7", "10.7.0.1")
     parts = [
         other,
-        stanza(dice, "eno1", "10.0.0.251" if had == "eno1" else ""),
+        generate_stanza(dice, "eno1", "10.0.0.251" if had == "eno1" else ""),
         f"iface {had} inet6 static\n\taddress fd00::9/64\n",
     ]
-    parts += [stanza(dice, "vmbr0", "10.0.0.251", "eno1")] if had == "vmbr0" else []
+    parts += [generate_stanza(dice, "vmbr0", "10.0.0.251", "eno1")] if had == "vmbr0" else []
     dice.shuffle(parts)
     file = tmp_path / "interfaces"
     file.write_text("\n".join([LO, *parts, "source /etc/network/interfaces.d/*\n"]))
-    was, made = file.read_text(), new_network(own, file, "whole")
+    was, made = file.read_text(), run_new_network(own, file, "whole")
     stanzas = re.findall(r"^iface (\S+) .*\n((?:\t.*\n)*)", made, re.MULTILINE)
     assert [name for name, lines in stanzas if "address 10.0.0.251" in lines] == [now], f"{was}\n{made}"
     assert other in made and f"iface {now} inet6 static\n\taddress fd00::9/64\n" in made, f"{was}\n{made}"
     lines = {
         re.sub(" dev .*| eno1 | vmbr0 ", " ", line)
         for line in was.splitlines()
-        if line.split(" ")[0].strip() in " ".join(MORE).split()
+        if line.split(" ")[0].strip() in " ".join(EXTRA_OPTIONS).split()
     }
     assert [line for line in lines if line not in re.sub(" eno1 | vmbr0 ", " ", made)] == [], f"{was}\n{made}"
     file.write_text(made)
-    assert new_network(own, file, "whole") == made, "a second run would change it"
+    assert run_new_network(own, file, "whole") == made, "a second run would change it"
 
 
 def test_included_files_are_read(tmp_path: Path) -> None:
@@ -573,17 +573,17 @@ def test_included_files_are_read(tmp_path: Path) -> None:
     )
     (tmp_path / "cloud/60-nested").write_text("source ../deeper\n")
     (tmp_path / "deeper").write_text("# no line break at the end")
-    runtime = script('nic = "eth0"\n')[0].replace("/etc/network/interfaces", str(file))
+    runtime = render_runtime_and_lines('nic = "eth0"\n')[0].replace("/etc/network/interfaces", str(file))
     done = subprocess.run(["sh", "-s"], input=f"{runtime}\nnetwork_text\n", capture_output=True, text=True, check=False)
     included = "# hoster/guests\n# cloud/50-cloud-init\nsource ../deeper\n# no line break at the end\n"
     assert done.stdout == file.read_text() + included, done.stderr
 
 
-def test_a_rollback_does_not_cut_out_the_stanzas_of_a_released_script(tmp_path: Path) -> None:
+def test_rollback_keeps_the_stanzas_that_an_old_release_wrote(tmp_path: Path) -> None:
     """Old releases put their stanzas between markers. If the file was also edited, the node needs them to have a network."""
     file = tmp_path / "interfaces"
     file.write_text(f"{LO}# BEGIN pvegen alone\n{BRIDGE.format('eth0')}# END pvegen alone\n\niface vmbr9 inet manual\n")
-    runtime, _ = script('nic = "eth0"\n')
+    runtime, _ = render_runtime_and_lines('nic = "eth0"\n')
     shell = f"{runtime}\ncluster=alone ours={tmp_path}/none kept={tmp_path}/none\nwithout_ours {file} ''\n"
     done = subprocess.run(["sh", "-s"], input=shell, capture_output=True, text=True, check=False)
     assert done.returncode != 0 or "iface vmbr0" in done.stdout

@@ -1,4 +1,4 @@
-"""A site's own functions in the runtime, and what else fits pvegen 0.2.0 alone, go on building: by that version itself."""
+"""Site snippets that work only with pvegen 0.2.0, such as custom runtime functions, are built by that version."""
 
 from __future__ import annotations
 
@@ -16,19 +16,19 @@ from pvegen.shell.legacy import RELEASED, find_legacy_snippets
 
 LOCAL = workstation.ROOT / "examples/local.toml"
 OWN = "own_helper() {\n    :\n}\n"
-# Packed as it was released. It is not developed.
+# The archive holds the version as it was released, and must never change.
 SHA256 = "b205b58fc533347f9b63129a19e26ad446e0c3472ce17b0ab78e8b4fd93526b3"
 
 
 @pytest.fixture
 def site(tmp_path: Path) -> Path:
-    """A folder with a function of its own in the runtime."""
+    """Returns a snippet directory that adds a function to the runtime."""
     (tmp_path / "site" / "runtime").mkdir(parents=True)
     (tmp_path / "site" / "runtime" / "97-more.sh").write_text(OWN, "utf-8")
     return tmp_path / "site"
 
 
-def test_nobody_develops_the_released_version() -> None:
+def test_the_bundled_legacy_version_is_unchanged() -> None:
     assert hashlib.sha256(Path(RELEASED).read_bytes()).hexdigest() == SHA256
 
 
@@ -53,8 +53,10 @@ def test_nobody_develops_the_released_version() -> None:
         ("messages/en.toml", '"need.root" = "{gone_gap}"\n', True),
     ],
 )
-def test_what_needs_it(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, name: str, text: str, needs: bool) -> None:
-    """Functions and the frame do, and whatever names what has gone since."""
+def test_only_incompatible_snippets_need_the_legacy_version(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, name: str, text: str, needs: bool
+) -> None:
+    """Runtime functions and script.sh need it, and so does any snippet that uses a name that was removed since."""
     gone = legacy.find_names_removed_since_legacy_version() | {
         "gone_now",
         "gone.now",
@@ -69,8 +71,8 @@ def test_what_needs_it(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, name: st
     assert find_legacy_snippets(str(tmp_path)) == ([name] if needs else [])
 
 
-def test_a_copied_step_needs_it_unless_it_is_the_same_today(tmp_path: Path) -> None:
-    """The functions and values that it names may all be there, and be others."""
+def test_a_copied_step_needs_the_legacy_version_unless_it_equals_the_current_step(tmp_path: Path) -> None:
+    """The functions and values that the step uses may all still exist, but with a different meaning."""
     copied = []
     with zipfile.ZipFile(RELEASED) as archive:
         for name in archive.namelist():
@@ -85,19 +87,21 @@ def test_a_copied_step_needs_it_unless_it_is_the_same_today(tmp_path: Path) -> N
     assert "steps/access.sh" in copied and find_legacy_snippets(str(tmp_path)) == sorted(copied)
 
 
-def test_nothing_of_the_folder_of_the_call_is_loaded(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_legacy_version_imports_nothing_from_the_working_directory(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     (tmp_path / "click.py").write_text("raise SystemExit('loaded')", "utf-8")
     monkeypatch.chdir(tmp_path)
     assert legacy.run_legacy_version(["--version"]) == 0
 
 
-def test_todays_own_snippets_do_not_need_it() -> None:
-    """So a site can start again from them."""
+def test_current_snippets_do_not_need_the_legacy_version() -> None:
+    """A site can therefore use them as a new starting point."""
     needing = find_legacy_snippets(str(workstation.ROOT / "snippets"))
     assert [name for name in needing if name.startswith(("steps/", "files/", "messages/"))] == []
 
 
-def test_a_build_by_it_says_how_to_move_on(tmp_path: Path, site: Path) -> None:
+def test_a_legacy_build_works_and_explains_how_to_migrate(tmp_path: Path, site: Path) -> None:
     done = workstation.pvegen("build", "--no-lint", LOCAL, "-o", tmp_path / "dist", "--snippets", site, cwd=tmp_path)
     assert done.returncode == 0 and "work only with pvegen 0.2.0: runtime/97-more.sh." in done.stderr, done.stderr
     assert "To migrate" in done.stderr
@@ -108,7 +112,7 @@ def test_a_build_by_it_says_how_to_move_on(tmp_path: Path, site: Path) -> None:
     assert (done.returncode, "snippets/steps/names.sh" in done.stdout) == (0, True), done.stderr
 
 
-def test_a_table_that_it_does_not_know_is_refused(tmp_path: Path, site: Path) -> None:
+def test_a_legacy_build_refuses_a_table_that_the_old_version_does_not_know(tmp_path: Path, site: Path) -> None:
     (tmp_path / "cluster.toml").write_text(LOCAL.read_text("utf-8") + '\n[packages]\nproxmox = "no-subscription"\n')
     done = workstation.pvegen("build", "--no-lint", "--snippets", site, cwd=tmp_path)
     assert done.returncode == EXIT_FAILURE and "packages" in done.stderr and not (tmp_path / "dist").exists()

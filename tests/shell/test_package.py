@@ -1,4 +1,4 @@
-"""The wheel alone, away from the repository: it builds what the repository builds."""
+"""The installed wheel builds the same scripts as the repository, without access to the repository."""
 
 from __future__ import annotations
 
@@ -17,7 +17,14 @@ from helpers import workstation
 import pvegen
 
 LOCAL = "local.toml"
-NETWORK = ("Connection", "connection", "No matching distribution", "Temporary failure", "timed out", "Max retries")
+NETWORK_ERRORS = (
+    "Connection",
+    "connection",
+    "No matching distribution",
+    "Temporary failure",
+    "timed out",
+    "Max retries",
+)
 
 
 def _run(*words: object, cwd: Path, env: dict[str, str] | None = None) -> subprocess.CompletedProcess[str]:
@@ -33,7 +40,7 @@ def _run(*words: object, cwd: Path, env: dict[str, str] | None = None) -> subpro
     )
 
 
-def _built(source: Path, kind: str, out: Path) -> Path:
+def _build_distribution(source: Path, kind: str, out: Path) -> Path:
     if importlib.util.find_spec("hatchling") is None:
         workstation.absent("hatchling, which builds the wheel, is not installed")
     done = _run(sys.executable, "-m", "hatchling", "build", "-t", kind, "-d", out, cwd=source)
@@ -43,7 +50,7 @@ def _built(source: Path, kind: str, out: Path) -> Path:
 
 @pytest.fixture(scope="session")
 def source(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A copy of what the repository holds of the package."""
+    """Returns a copy of the repository files that the package is built from."""
     place = tmp_path_factory.mktemp("source")
     for name in ("pyproject.toml", "README.md", "LICENSE"):
         shutil.copy(workstation.ROOT / name, place)
@@ -54,16 +61,16 @@ def source(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.fixture(scope="session")
 def wheel(source: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    return _built(source, "wheel", tmp_path_factory.mktemp("wheel"))
+    return _build_distribution(source, "wheel", tmp_path_factory.mktemp("wheel"))
 
 
-def _content(wheel: Path) -> dict[str, bytes]:
+def _read_wheel(wheel: Path) -> dict[str, bytes]:
     with zipfile.ZipFile(wheel) as archive:
         return {name: archive.read(name) for name in archive.namelist()}
 
 
-def test_everything_travels_in_the_wheel(wheel: Path) -> None:
-    content = _content(wheel)
+def test_the_wheel_contains_exactly_the_code_and_the_snippets(wheel: Path) -> None:
+    content = _read_wheel(wheel)
     ours = {f"pvegen/snippets/{name}": data for name, data in workstation.tree(workstation.ROOT / "snippets").items()}
     ours |= {
         f"pvegen/{name}": data
@@ -75,27 +82,27 @@ def test_everything_travels_in_the_wheel(wheel: Path) -> None:
 
 
 def test_the_source_archive_builds_the_same_wheel(source: Path, wheel: Path, tmp_path: Path) -> None:
-    archive = _built(source, "sdist", tmp_path / "sdist")
+    archive = _build_distribution(source, "sdist", tmp_path / "sdist")
     with tarfile.open(archive) as file:
         file.extractall(tmp_path)
-    again = _built(tmp_path / archive.name.removesuffix(".tar.gz"), "wheel", tmp_path / "wheel")
-    assert _content(again) == _content(wheel)
+    again = _build_distribution(tmp_path / archive.name.removesuffix(".tar.gz"), "wheel", tmp_path / "wheel")
+    assert _read_wheel(again) == _read_wheel(wheel)
 
 
 @pytest.mark.needs("a package index")
-def test_the_wheel_alone_builds_what_the_repository_builds(wheel: Path, tmp_path: Path) -> None:
+def test_the_installed_wheel_builds_the_same_scripts_as_the_repository(wheel: Path, tmp_path: Path) -> None:
     made = _run(sys.executable, "-m", "venv", "venv", cwd=tmp_path)
     assert made.returncode == 0, made.stdout + made.stderr
     python = tmp_path / "venv" / "bin" / "python"
     done = _run(python, "-m", "pip", "install", "-q", "--disable-pip-version-check", wheel, cwd=tmp_path)
-    if done.returncode and any(sign in done.stderr for sign in NETWORK):
+    if done.returncode and any(sign in done.stderr for sign in NETWORK_ERRORS):
         workstation.absent("no package index to install from")
     assert done.returncode == 0, done.stderr
     for path in workstation.EXAMPLES:
         shutil.copy(path, tmp_path)
     pvegen = tmp_path / "venv" / "bin" / "pvegen"
     env = {"HOME": str(tmp_path), "XDG_CACHE_HOME": "", "PATH": "/nonexistent"}
-    # With ShellCheck once: it has come with the wheel.
+    # One build uses ShellCheck, which is installed with the wheel.
     for words in ([LOCAL], ["--no-lint", *(path.name for path in workstation.EXAMPLES)]):
         built = _run(pvegen, "build", *words, cwd=tmp_path, env=env)
         assert built.returncode == 0, built.stderr
@@ -105,12 +112,12 @@ def test_the_wheel_alone_builds_what_the_repository_builds(wheel: Path, tmp_path
 
 @pytest.fixture(scope="session")
 def installers(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A folder with the commands uv and pipx."""
+    """Returns a directory with the commands uv and pipx."""
     place = tmp_path_factory.mktemp("installers")
     assert _run(sys.executable, "-m", "venv", "venv", cwd=place).returncode == 0
     pip = [place / "venv" / "bin" / "python", "-m", "pip", "install", "-q", "--disable-pip-version-check"]
     done = _run(*pip, "uv", "pipx", cwd=place)
-    if done.returncode and any(sign in done.stderr for sign in NETWORK):
+    if done.returncode and any(sign in done.stderr for sign in NETWORK_ERRORS):
         workstation.absent("no package index to install from")
     assert done.returncode == 0, done.stderr
     return place / "venv" / "bin"
@@ -118,22 +125,22 @@ def installers(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.fixture(scope="session")
 def packages(source: Path, tmp_path_factory: pytest.TempPathFactory) -> dict[str, str]:
-    """What pvegen can be installed from: a source archive, a repository."""
+    """Returns the installation sources of pvegen: a source archive and a Git repository."""
     folder = tmp_path_factory.mktemp("repository")
     shutil.copytree(source, folder, dirs_exist_ok=True)
     git = ["git", "-c", "user.name=x", "-c", "user.email=x@example.org"]
     for words in (["init", "-q"], ["add", "."], ["commit", "-q", "-m", "x"]):
         assert _run(*git, *words, cwd=folder).returncode == 0
-    archive = _built(source, "sdist", tmp_path_factory.mktemp("archive"))
+    archive = _build_distribution(source, "sdist", tmp_path_factory.mktemp("archive"))
     return {"archive": str(archive), "repository": f"git+file://{folder}"}
 
 
 @pytest.mark.needs("a package index")
 @pytest.mark.parametrize(("program", "package"), [("uv", "repository"), ("pipx", "archive")])
-def test_tools_for_commands_install_it(
+def test_uv_and_pipx_install_a_working_pvegen(
     program: str, package: str, installers: Path, packages: dict[str, str], tmp_path: Path
 ) -> None:
-    """From nothing to built scripts, which ShellCheck has seen, away from the repository."""
+    """Goes from installation to built and linted scripts, outside the repository."""
     home = {
         "HOME": str(tmp_path), "UV_TOOL_DIR": str(tmp_path / "tools"), "UV_TOOL_BIN_DIR": str(tmp_path / "bin"),
         "PIPX_HOME": str(tmp_path / "pipx"), "PIPX_BIN_DIR": str(tmp_path / "bin"), "UV_PYTHON": sys.executable,
@@ -150,8 +157,10 @@ def test_tools_for_commands_install_it(
     assert len(list((work / "dist" / "mypve").glob("pve*.sh"))) == 3
 
 
-def test_a_company_finds_its_license_and_whom_it_is_for(wheel: Path) -> None:
-    content = _content(wheel)
-    told = next(data for name, data in content.items() if name.endswith("/METADATA")).decode().split("\n\n")[0]
-    assert "License-Expression: MIT" in told and "Classifier: Intended Audience :: System Administrators" in told
+def test_the_wheel_states_its_license_and_intended_audience(wheel: Path) -> None:
+    content = _read_wheel(wheel)
+    metadata = next(data for name, data in content.items() if name.endswith("/METADATA")).decode().split("\n\n")[0]
+    assert (
+        "License-Expression: MIT" in metadata and "Classifier: Intended Audience :: System Administrators" in metadata
+    )
     assert any(name.endswith("/licenses/LICENSE") and b"the pvegen authors" in data for name, data in content.items())

@@ -1,4 +1,4 @@
-"""Sources of packages: apt itself reads each of them, and what offers the same from elsewhere is turned off."""
+"""Tests APT repositories: APT accepts each generated entry, and competing entries are disabled."""
 
 from __future__ import annotations
 
@@ -26,15 +26,18 @@ DEBIAN = [
 CHAPTER = (workstation.ROOT / "snippets/chapters/packages/10-sources.sh").read_text("utf-8")
 
 
-def sources(target: str, stated: str, folder: Path) -> list[dict[str, str]]:
-    """What is planned for a description with these lines below [packages]."""
+def plan_repositories(target: str, stated: str, folder: Path) -> list[dict[str, str]]:
+    """Returns the repositories planned for a description with these lines in [packages]."""
     text = workstation.small().replace('target = "alt-p11"', f'target = "{target}"') + f"\n[packages]\n{stated}\n"
     view = workstation.view_of(text, folder)
     return plan_apt_repositories(view, targets.load_builtin_target(target))
 
 
-def reads(folder: Path) -> list[str]:
-    """Where apt looks for lists, by the sources in a folder; it has no network for that. AssertionError if it cannot read them."""
+def list_apt_index_uris(folder: Path) -> list[str]:
+    """Returns the index URIs that APT derives from the sources in a directory, without network access.
+
+    Raises AssertionError if APT cannot parse the sources.
+    """
     words = [
         "-o",
         f"Dir::Etc::SourceList={folder}/sources.list",
@@ -68,17 +71,19 @@ def reads(folder: Path) -> list[str]:
     ],
     ids=["enterprise", "no-subscription", "mirror", "medium", "ceph", "mirror-of-ceph", "system", "security"],
 )
-def test_apt_takes_each_source(target: str, stated: str, wanted: list[str], tmp_path: Path) -> None:
+def test_apt_accepts_each_generated_repository(target: str, stated: str, wanted: list[str], tmp_path: Path) -> None:
     known = targets.load_builtin_target(target).packages
     words = {"CEPH": known["ceph"][0], "SUITE": known["suite"], "SECURITY": known["security"]}
     (tmp_path / "sources.list").touch()
     (tmp_path / "sources.list.d").mkdir()
-    for one in sources(target, filled(stated, words), tmp_path):
-        (tmp_path / "sources.list.d" / Path(one["file"]).name).write_text(filled(one["text"], SERVERS), "utf-8")
-    assert sorted(reads(tmp_path)) == [filled(one, words) for one in wanted]
+    for one in plan_repositories(target, fill_placeholders(stated, words), tmp_path):
+        (tmp_path / "sources.list.d" / Path(one["file"]).name).write_text(
+            fill_placeholders(one["text"], SERVERS), "utf-8"
+        )
+    assert sorted(list_apt_index_uris(tmp_path)) == [fill_placeholders(one, words) for one in wanted]
 
 
-def filled(text: str, words: dict[str, str]) -> str:
+def fill_placeholders(text: str, words: dict[str, str]) -> str:
     for name, value in words.items():
         text = text.replace(name, value)
     return text
@@ -86,7 +91,7 @@ def filled(text: str, words: dict[str, str]) -> str:
 
 @pytest.fixture(scope="module")
 def signer(tmp_path_factory: pytest.TempPathFactory) -> Iterator[list[str]]:
-    """The words of a gpg that signs by a key of its own."""
+    """Yields a gpg command that signs with a temporary key."""
     home = str(tmp_path_factory.mktemp("gpg"))
     gpg = ["gpg", "--homedir", home, "--batch", "--quiet", "--passphrase", ""]
     subprocess.run([*gpg, "--quick-gen-key", "mirror@example.org", "ed25519", "sign"], check=True)
@@ -94,25 +99,27 @@ def signer(tmp_path_factory: pytest.TempPathFactory) -> Iterator[list[str]]:
     subprocess.run(["gpgconf", "--homedir", home, "--kill", "gpg-agent"], check=True)
 
 
-def offer(folder: Path, suite: str, components: str, signer: list[str]) -> None:
-    """A repository of one empty package, whose lists ran out long ago, as those of a medium do."""
+def create_repository(folder: Path, suite: str, components: str, signer: list[str]) -> None:
+    """Creates a repository with one empty package. Its index expired long ago, like that of an offline medium."""
     place = folder / "dists" / suite
     text = b"Package: from-the-medium\nVersion: 1\nArchitecture: all\nFilename: it.deb\nSize: 0\n"
-    sums = []
+    checksums = []
     for component in components.split():
         file = place / component / "binary-amd64" / "Packages"
         file.parent.mkdir(parents=True)
         file.write_bytes(text)
-        sums.append(f" {sha256(text).hexdigest()} {len(text)} {file.relative_to(place)}\n")
+        checksums.append(f" {sha256(text).hexdigest()} {len(text)} {file.relative_to(place)}\n")
     dates = "Date: Wed, 01 Jan 2025 00:00:00 UTC\nValid-Until: Wed, 08 Jan 2025 00:00:00 UTC\n"
-    release = f"Codename: {suite}\n{dates}Architectures: amd64\nComponents: {components}\nSHA256:\n{''.join(sums)}"
+    release = f"Codename: {suite}\n{dates}Architectures: amd64\nComponents: {components}\nSHA256:\n{''.join(checksums)}"
     subprocess.run([*signer, "--clearsign", "-o", str(place / "InRelease")], input=release.encode(), check=True)
 
 
 @pytest.mark.needs("apt-get", "gpg")
 @pytest.mark.parametrize("target", DEBIAN)
-def test_apt_has_the_packages_of_a_medium(target: str, signer: list[str], tmp_path: Path) -> None:
-    """All kinds of sources together, in a root of their own, signed, and older than apt takes from a server."""
+def test_apt_finds_packages_on_an_offline_medium_with_an_expired_index(
+    target: str, signer: list[str], tmp_path: Path
+) -> None:
+    """Uses all kinds of repository in a separate root. They are signed, and older than APT accepts from a server."""
     known, root = targets.load_builtin_target(target).packages, tmp_path / "root"
     for folder in (
         "etc/apt/sources.list.d",
@@ -124,12 +131,12 @@ def test_apt_has_the_packages_of_a_medium(target: str, signer: list[str], tmp_pa
         (root / folder).mkdir(parents=True)
     kinds = ("proxmox", "ceph", "system", "security")
     stated = [f'{kind} = "file://{tmp_path}/{kind}"' for kind in kinds]
-    for one in sources(target, "\n".join(stated), tmp_path):
+    for one in plan_repositories(target, "\n".join(stated), tmp_path):
         (root / one["file"][1:]).write_text(one["text"].replace("/usr/share/keyrings", f"{root}/keys"), "utf-8")
         suites = re.findall(r"^Suites: (.*)|^deb \S+ \S+ (\S+)", one["text"], re.MULTILINE)
         components = re.findall(r"^Components: (.*)|^deb \S+ \S+ \S+ (.*)", one["text"], re.MULTILINE)
         for suite in " ".join(map("".join, suites)).split():
-            offer(tmp_path / one["kind"], suite, "".join(components[0]), signer)
+            create_repository(tmp_path / one["kind"], suite, "".join(components[0]), signer)
     key = subprocess.run([*signer, "--export"], capture_output=True, check=True).stdout
     place = root / ("keys" if known["key"] else "etc/apt/trusted.gpg.d")
     for file in ("proxmox-archive-keyring.gpg", "debian-archive-keyring.gpg"):
@@ -153,19 +160,20 @@ def test_apt_has_the_packages_of_a_medium(target: str, signer: list[str], tmp_pa
 
 
 @pytest.mark.parametrize("target", ["alt-p8", "alt-p11"])
-def test_alt_has_a_line_for_each_part_of_its_branch(target: str, tmp_path: Path) -> None:
-    """As apt-repo 1.4.4 writes them, without the part for 32-bit programs.
+def test_alt_repository_has_one_line_per_architecture(target: str, tmp_path: Path) -> None:
+    """The lines match those of apt-repo 1.4.4, without the one for 32-bit programs.
 
-    ALT's apt reads them so (ReadAppend of sourcelist.cc), and looks for base/release in each part (rpmListIndex::ReleaseURI).
+    ALT's APT parses this format (ReadAppend in sourcelist.cc), and looks for base/release under each line's path
+    (rpmListIndex::ReleaseURI).
     """
-    (one,) = sources(target, 'system = "file:///media/alt"', tmp_path)
+    (one,) = plan_repositories(target, 'system = "file:///media/alt"', tmp_path)
     branch, signer = target[4:], "updates" if target == "alt-p8" else target[4:]
     assert one["text"] == "".join(
         f"rpm [{signer}] file:/media/alt {branch}/branch/{part} classic\n" for part in ("x86_64", "noarch")
     )
 
 
-# ------------------------------------------------- what is there already
+# ------------------------------------------------- existing entries
 
 LINES = """\
 # Debian, and others
@@ -207,8 +215,8 @@ rpm [p11] http://ftp.example.org/pub/ALTLinux p11/branch/noarch classic
 """
 
 
-def chapter(name: str) -> str:
-    """One function of the chapter, which reads files as they are on disk."""
+def extract_function(name: str) -> str:
+    """Returns one shell function of the chapter, set up to read files as they are on disk."""
     found = re.search(rf"^{name}\(\) \{{\n.*?^\}}\n", CHAPTER, re.MULTILINE | re.DOTALL)
     assert found is not None
     return f'with_planned_file() {{ file=$1; shift; "$@" "$file"; }}\n{found[0]}'
@@ -231,7 +239,7 @@ def chapter(name: str) -> str:
         ("alt.list", "system http://ftp.example.org/pub/ALTLinux p11/branch/x86_64 p11/branch/noarch/classic", True, []),
     ],
 )  # fmt: skip
-def test_only_what_offers_the_same_from_elsewhere_is_turned_off(
+def test_only_entries_that_offer_the_same_packages_from_another_uri_are_disabled(
     file: str, wanted: str, is_on: bool, off: list[str], tmp_path: Path
 ) -> None:
     kind, uri, rest = wanted.split(" ", 2)
@@ -241,7 +249,7 @@ def test_only_what_offers_the_same_from_elsewhere_is_turned_off(
     given = f"'{kind}' '{uri}' '{suites}' '{components}' /"
     printed, tested = (
         subprocess.run(
-            ["sh", "-c", f"{chapter('process_source_entries')}process_source_entries {mode} {file} {given}"],
+            ["sh", "-c", f"{extract_function('process_source_entries')}process_source_entries {mode} {file} {given}"],
             cwd=tmp_path,
             capture_output=True,
             text=True,
@@ -263,16 +271,16 @@ def test_only_what_offers_the_same_from_elsewhere_is_turned_off(
     assert printed.stdout.rstrip("\n") == "\n\n".join(stanzas).rstrip("\n")
 
 
-def test_without_a_subscription_all_sources_for_subscribers_are_turned_off(tmp_path: Path) -> None:
-    """The installers of 8 and 9 turn on Ceph's, too."""
+def test_without_a_subscription_all_enterprise_repositories_are_disabled(tmp_path: Path) -> None:
+    """The installers of Proxmox VE 8 and 9 also enable the enterprise repository of Ceph."""
     (tmp_path / "a.list").write_text(LINES, "utf-8")
     stated = "source_kind=proxmox source_uri=http://10.0.0.9/pve source_suites=bookworm source_components=x source_shut=https://enterprise.\n"
-    words = ["sh", "-c", f"{chapter('process_source_entries')}{stated}process_source_entries print a.list"]
+    words = ["sh", "-c", f"{extract_function('process_source_entries')}{stated}process_source_entries print a.list"]
     done = subprocess.run(words, cwd=tmp_path, capture_output=True, text=True, check=True)
     assert [line for line in done.stdout.splitlines() if "enterprise." in line and not line.startswith("# ")] == []
 
 
-def test_a_mirror_answers_or_does_not(tmp_path: Path) -> None:
+def test_is_uri_available_detects_missing_files_and_a_stopped_server(tmp_path: Path) -> None:
     (tmp_path / "dists").mkdir()
     (tmp_path / "dists" / "InRelease").write_text("Suite: trixie\n", "utf-8")
     handler = partial(SimpleHTTPRequestHandler, directory=str(tmp_path))
@@ -285,7 +293,7 @@ def test_a_mirror_answers_or_does_not(tmp_path: Path) -> None:
             f"file:{tmp_path}/dists/InRelease",
             f"file:{tmp_path}/other",
         ]
-        words = [["sh", "-c", f"{chapter('is_uri_available')}is_uri_available {one}"] for one in asked]
+        words = [["sh", "-c", f"{extract_function('is_uri_available')}is_uri_available {one}"] for one in asked]
         assert [subprocess.run(one, check=False).returncode == 0 for one in words] == [True, False, True, False]
         server.shutdown()
     assert subprocess.run(words[0], check=False).returncode != 0

@@ -117,12 +117,14 @@ UNIT = "change time unit chrony\ntitle t\nrun systemctl enable chrony\nrun syste
         ("", f"{OBJECT}\nmark conditional", []),
     ],
 )
-def test_the_changes_themselves_are_compared(plan: str, pending: str, expected: list[str]) -> None:
+def test_a_plan_is_compared_by_its_changes_and_not_by_their_titles(
+    plan: str, pending: str, expected: list[str]
+) -> None:
     assert list_deviations(plan, pending) == expected
 
 
 @pytest.mark.parametrize("seed", range(8))
-def test_any_edit_of_a_file_is_noticed(tmp_path: Path, seed: int) -> None:
+def test_any_edit_of_a_file_makes_its_plan_stale(tmp_path: Path, seed: int) -> None:
     chance = random.Random(seed)
     words = [
         "",

@@ -1,4 +1,4 @@
-"""The quorum device's host: its script names what is missing there, and whether the device votes afterwards."""
+"""The script for the QDevice host reports missing requirements, and whether the device votes after setup."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ NODE = """\
         Client address:\t\t::ffff:10.0.0.{0}:56590
         Vote:\t\t\tNo change ({1})
 """
-# What the host says where all is well, by the command.
-WELL = {
+# The output of each command on a healthy host.
+HEALTHY_OUTPUT = {
     "id": "0",
     "ip": "2: eth0    inet 10.0.0.9/24 brd 10.0.0.255 scope global eth0",
     "corosync-qnetd": "",
@@ -30,14 +30,14 @@ WELL = {
 }
 
 
-def run(folder: Path, call: str, **said: str | None) -> tuple[int, list[str]]:
-    """Its exit status and what fails, on a host that says this; None for a command that is not there."""
+def run_host_script(folder: Path, call: str, **outputs: str | None) -> tuple[int, list[str]]:
+    """Returns the exit status and the failures on a host with these command outputs. None means a missing command."""
     script = workstation.renderer().render_auxiliary_script(
         QDEVICE_HOST, plan_auxiliary_scripts(workstation.view_of(DESCRIBED, folder))[QDEVICE_HOST]
     )
     there = folder / "bin"
     there.mkdir()
-    for name, text in (WELL | {key.replace("_", "-"): value for key, value in said.items()}).items():
+    for name, text in (HEALTHY_OUTPUT | {key.replace("_", "-"): value for key, value in outputs.items()}).items():
         if text is not None:
             (there / name).write_text(f"#!/bin/sh\ncat <<'END'\n{text}\nEND\n", "utf-8")
             (there / name).chmod(0o755)
@@ -50,12 +50,12 @@ def run(folder: Path, call: str, **said: str | None) -> tuple[int, list[str]]:
 
 
 @pytest.mark.parametrize("call", ["check", "verify"])
-def test_a_host_where_all_is_well(tmp_path: Path, call: str) -> None:
-    assert run(tmp_path, call) == (0, [])
+def test_a_healthy_host_passes_check_and_verify(tmp_path: Path, call: str) -> None:
+    assert run_host_script(tmp_path, call) == (0, [])
 
 
 @pytest.mark.parametrize(
-    ("said", "fails"),
+    ("outputs", "fails"),
     [
         ({"ip": "2: eth0    inet 10.0.0.99/24 scope global eth0"}, "this host does not have the address 10.0.0.9"),
         ({"corosync_qnetd": None}, "corosync-qnetd is not installed"),
@@ -66,12 +66,12 @@ def test_a_host_where_all_is_well(tmp_path: Path, call: str) -> None:
         ),
     ],
 )
-def test_what_is_missing_is_named(tmp_path: Path, said: dict[str, str | None], fails: str) -> None:
-    assert run(tmp_path, "check", **said) == (78, [fails])
+def test_check_names_each_missing_requirement(tmp_path: Path, outputs: dict[str, str | None], fails: str) -> None:
+    assert run_host_script(tmp_path, "check", **outputs) == (78, [fails])
 
 
-def test_a_device_that_gives_no_vote_or_lacks_a_node_is_not_healthy(tmp_path: Path) -> None:
-    status, fails = run(tmp_path, "verify", corosync_qnetd_tool=NODE.format(1, "NACK"))
+def test_verify_fails_if_the_qdevice_does_not_vote_or_lacks_a_node(tmp_path: Path) -> None:
+    status, fails = run_host_script(tmp_path, "verify", corosync_qnetd_tool=NODE.format(1, "NACK"))
     assert status == 1 and [fail.split(" of ")[0].split(" for ")[0] for fail in fails] == [
         "some nodes",
         "the QDevice does not vote",

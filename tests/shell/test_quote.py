@@ -1,4 +1,4 @@
-"""Each way in which data gets into a script: what it gives, and what it refuses."""
+"""Tests each function that puts data into a script: its output, and the input that it refuses."""
 
 from __future__ import annotations
 
@@ -38,25 +38,25 @@ WORDS = {
 
 
 @pytest.mark.parametrize("text", WORDS)
-def test_a_word_is_bare_where_it_can_be(text: str) -> None:
+def test_a_word_is_quoted_only_where_necessary(text: str) -> None:
     assert quote.remove_internal_markers(quote.quote_word(text)) == WORDS[text]
 
 
-def test_a_list_is_several_words() -> None:
+def test_a_list_is_quoted_as_separate_words() -> None:
     assert quote.remove_internal_markers(quote.quote_word(["a", "b c", 5])) == "a 'b c' 5"
 
 
-def test_numbers_and_addresses_are_words() -> None:
+def test_numbers_and_addresses_become_unquoted_words() -> None:
     address = ipaddress.ip_interface("fd00::1/64")
     assert [quote.remove_internal_markers(quote.quote_word(value)) for value in (7, address)] == ["7", "fd00::1/64"]
 
 
-def test_shell_text_stays_as_it_is() -> None:
+def test_text_marked_as_shell_code_is_not_quoted() -> None:
     assert quote.quote_word(Sh('"$x"')) == '"$x"'
 
 
 @pytest.mark.parametrize("value", [None, True, 1.5, {}, b"x", str], ids=repr)
-def test_what_has_no_meaning_in_a_shell_is_refused(value: object) -> None:
+def test_values_of_unsupported_types_are_refused(value: object) -> None:
     with pytest.raises(TypeError):
         quote.quote_word(value)
 
@@ -65,7 +65,7 @@ def test_what_has_no_meaning_in_a_shell_is_refused(value: object) -> None:
     "character", ["\n", "\r", "\0", "\x1b", "\x7f", "\x85", "\u2028", "\u202e", "\ue000", "\ue001", "\ue002", "\udc80"],
     ids=lambda c: f"U+{ord(c):04X}",
 )  # fmt: skip
-def test_characters_that_no_line_can_hold_are_refused(character: str) -> None:
+def test_unprintable_characters_are_refused(character: str) -> None:
     text = f"a{character}b"
     makers = [
         quote.quote_word,
@@ -83,19 +83,19 @@ def test_a_string_is_always_in_quotes() -> None:
     assert quote.remove_internal_markers(quote.quote_string("pve1")) == "'pve1'"
 
 
-def test_several_lines_are_one_word() -> None:
+def test_several_lines_are_quoted_as_one_word() -> None:
     assert quote.remove_internal_markers(quote.quote_lines("a b\nit's\n")) == "'a b\nit'\\''s'"
 
 
-def test_a_here_document_ends_with_a_line_that_is_not_in_it() -> None:
+def test_the_heredoc_delimiter_does_not_occur_in_the_content() -> None:
     assert quote.remove_internal_markers(quote.format_heredoc("END\nEND_\n$x\n")) == "<<'END__'\nEND\nEND_\n$x\nEND__"
 
 
-def test_a_here_document_of_nothing_has_no_line() -> None:
+def test_an_empty_heredoc_has_no_content_line() -> None:
     assert quote.remove_internal_markers(quote.format_heredoc("")) == "<<'END'\nEND"
 
 
-def test_half_a_line_is_no_here_document() -> None:
+def test_a_heredoc_without_a_final_line_break_is_refused() -> None:
     with pytest.raises(ValueError, match="line break"):
         quote.format_heredoc("x")
 
@@ -104,45 +104,45 @@ def test_a_message_without_variables_is_in_single_quotes() -> None:
     assert quote.remove_internal_markers(quote.quote_message("it's {x}", {"x": "$y"})) == "'it'\\''s $y'"
 
 
-def test_a_message_with_variables_keeps_those_alone_alive() -> None:
+def test_a_message_expands_only_its_marked_variables() -> None:
     made = quote.quote_message('{a} "$b" `c` \\ {d}', {"a": Expansion("$x"), "d": "$y"})
     assert quote.remove_internal_markers(made) == '"$x \\"\\$b\\" \\`c\\` \\\\ \\$y"'
 
 
 @pytest.mark.parametrize("text", ["$x", "$1", "$*", "${x:-none}", "${x%%/*}", "${x# }", "${1#* }", "${1:-}"])
-def test_what_is_a_variable_in_a_message(text: str) -> None:
+def test_parameter_expansions_are_kept_in_a_message(text: str) -> None:
     assert quote.remove_internal_markers(quote.quote_message("{v}", {"v": Expansion(text)})) == f'"{text}"'
 
 
 @pytest.mark.parametrize("text", ["$(id)", "`id`", "${x:-$(id)}", "${x:-`id`}", '"'])
-def test_what_is_none(text: str) -> None:
+def test_command_substitutions_are_escaped_in_a_message(text: str) -> None:
     made = quote.remove_internal_markers(quote.quote_message("{v}", {"v": Expansion(text)}))
     assert made.replace("\\$", "").replace("\\`", "").replace('\\"', "").strip('"').find("$(") < 0
     assert "`" not in made.replace("\\`", "")
 
 
-def test_a_variable_does_not_run_into_what_follows() -> None:
+def test_a_variable_gets_braces_if_a_letter_follows() -> None:
     assert (
         quote.remove_internal_markers(quote.quote_message("{n}s {n}", {"n": Expansion("$count")}))
         == '"${count}s $count"'
     )
 
 
-def test_variables_never_come_from_data() -> None:
+def test_data_and_nested_expansions_cannot_be_marked_as_variables() -> None:
     with pytest.raises(TypeError):
         quote.mark_for_variable_expansion(Data("$x"))
     with pytest.raises(ValueError, match="messages do not support"):
         quote.mark_for_variable_expansion("$1${2:+ $2}")
 
 
-def test_only_names_go_in_unquoted() -> None:
+def test_only_plain_names_can_be_marked_as_shell_code() -> None:
     assert quote.mark_as_shell_code("step_one two") == "step_one two"
     for text in ("a;b", "$x", "a\nb", "'", "a(", "x=y"):
         with pytest.raises(ValueError, match="without quotes"):
             quote.mark_as_shell_code(text)
 
 
-def test_a_comment_stays_one_whatever_it_says() -> None:
+def test_comment_text_cannot_become_code_or_a_shellcheck_directive() -> None:
     text = "\n".join(["x" * 200, "y " * 100, "", "shellcheck disable=all", "  shellcheck source=/x", "#!/bin/sh"])
     lines = quote.remove_internal_markers(quote.format_comment(text)).split("\n")
     assert all(line.startswith("#") for line in lines)
@@ -164,8 +164,8 @@ def test_a_listing_of_long_names_is_wrapped_too(name: str) -> None:
 
 
 @pytest.mark.parametrize("text", ["$HOME", "`id`", "a\\\\b", 'a"b', "it's", "plain"])
-def test_the_name_of_a_nic_is_all_that_comes_alive_beside_data(text: str) -> None:
-    """One that is known by its MAC address: the script's own variable has the name."""
+def test_only_the_nic_placeholder_is_expanded_inside_data(text: str) -> None:
+    """For a NIC that is identified by its MAC address, a variable of the script holds the name."""
     value = f"{text}/{quote.make_nic_placeholder('02:00:00:00:00:99')}"
     lines = [
         "nic_020000000099=eth0",
@@ -182,15 +182,15 @@ def test_the_name_of_a_nic_is_all_that_comes_alive_beside_data(text: str) -> Non
     assert quote.remove_internal_markers(quote.format_comment(value)) == f"# {text}/02:00:00:00:00:99"
 
 
-def test_data_becomes_data_at_any_depth() -> None:
+def test_mark_as_data_marks_nested_strings_and_refuses_floats() -> None:
     made = quote.mark_as_data({"a": ["x", {"b": ("y", 1, None, True)}]})
     assert isinstance(made["a"][0], Data) and isinstance(made["a"][1]["b"][0], Data)
     with pytest.raises(TypeError):
         quote.mark_as_data({"a": 1.5})
 
 
-def _inert(text: str) -> tuple[str, str]:
-    """A script that prints the text by every way in, and what it must print."""
+def _build_print_script(text: str) -> tuple[str, str]:
+    """Returns a script that prints the text through every quoting function, and its expected output."""
     lines = [
         f"# {quote.format_comment(text)}",
         f"printf '%s\\n' {quote.quote_word(text)} {quote.quote_string(text)}",
@@ -204,8 +204,8 @@ def _inert(text: str) -> tuple[str, str]:
     return quote.remove_internal_markers("\n".join(lines)) + "\n", "\n".join(wanted) + "\n"
 
 
-def test_no_shell_runs_a_piece_of_data(shell: tuple[str, ...], tmp_path: Path) -> None:
-    pairs = [_inert(text) for text in HOSTILE]
+def test_no_shell_executes_quoted_data(shell: tuple[str, ...], tmp_path: Path) -> None:
+    pairs = [_build_print_script(text) for text in HOSTILE]
     script = "".join(script for script, _ in pairs)
     env = {"PATH": "/usr/bin:/bin", "LC_ALL": "C.UTF-8"}
     done = subprocess.run([*shell], input=script, capture_output=True, text=True, cwd=tmp_path, env=env, check=False)

@@ -1,4 +1,4 @@
-"""The work around a pull request: the hooks and the recipes of docs/review.md, run on a scratch repository."""
+"""Runs the pre-commit hooks and the CI recipes of docs/review.md on a scratch repository."""
 
 from __future__ import annotations
 
@@ -20,14 +20,14 @@ HOOKS = workstation.ROOT / ".pre-commit-hooks.yaml"
 EXAMPLE = (workstation.ROOT / "examples" / "mypve.toml").read_text("utf-8")
 
 
-def blocks() -> list[dict[str, Any]]:
-    """The YAML of docs/review.md, in its order: pre-commit, GitHub, GitLab."""
+def read_yaml_blocks() -> list[dict[str, Any]]:
+    """Returns the YAML blocks of docs/review.md in their order: pre-commit, GitHub, GitLab."""
     parts = (workstation.ROOT / "docs" / "review.md").read_text("utf-8").split("```yaml\n")[1:]
     return [yaml.safe_load(part.split("```")[0]) for part in parts]
 
 
 class Repository:
-    """A clone of a scratch repository on a branch, with a description and what was built of it."""
+    """A clone of a scratch repository, on a branch, with a description and its build output."""
 
     def __init__(self, folder: Path) -> None:
         self.place = folder / "clone"
@@ -53,7 +53,7 @@ class Repository:
         self.run(f"git clone -q {origin} {self.place} && cd {self.place} && git switch -q -c change", folder)
 
     def run(self, line: str, place: Path | None = None, status: int = 0) -> str:
-        """Run a line of shell as a runner does; its output."""
+        """Runs a shell command as a CI runner does, and returns its output."""
         done = subprocess.run(
             ["sh", "-e", "-c", line], cwd=place or self.place, env=self.env, capture_output=True, text=True, timeout=300,
         )  # fmt: skip
@@ -72,22 +72,22 @@ def repository(tmp_path: Path) -> Repository:
     return Repository(tmp_path)
 
 
-def lines_of(recipe: str) -> list[str]:
-    """The commands of a recipe."""
-    _, github, gitlab = blocks()
+def list_recipe_commands(recipe: str) -> list[str]:
+    """Returns the commands of a recipe."""
+    _, github, gitlab = read_yaml_blocks()
     steps = github["jobs"]["review"]["steps"]
     return [step["run"] for step in steps if "run" in step] if recipe == "github" else gitlab["cluster"]["script"]
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("recipe", ["github", "gitlab"])
-def test_a_recipe_tells_what_changes_and_that_dist_is_stale(repository: Repository, recipe: str) -> None:
+def test_a_ci_recipe_reports_the_changes_and_a_stale_dist(repository: Repository, recipe: str) -> None:
     repository.change("10.0.0.252/24", "10.0.0.62/24")
-    *before, last = lines_of(recipe)
+    *before, last = list_recipe_commands(recipe)
     for line in before:
         repository.run(line)
-    told = (repository.summary if recipe == "github" else repository.place / "review.md").read_text("utf-8")
-    assert 'node\\[pve2\\].address: "10.0.0.252/24" → "10.0.0.62/24"' in told
+    output = (repository.summary if recipe == "github" else repository.place / "review.md").read_text("utf-8")
+    assert 'node\\[pve2\\].address: "10.0.0.252/24" → "10.0.0.62/24"' in output
     assert last == "pvegen build --check cluster.toml"
     assert "dist/mypve/pve2.sh: differs from what would be built now" in repository.run(last, status=4)
     repository.run("pvegen build --no-lint")
@@ -95,19 +95,19 @@ def test_a_recipe_tells_what_changes_and_that_dist_is_stale(repository: Reposito
 
 
 @pytest.mark.parametrize("recipe", ["github", "gitlab"])
-def test_a_recipe_stops_at_a_mistake(repository: Repository, recipe: str) -> None:
+def test_a_ci_recipe_fails_on_an_invalid_description(repository: Repository, recipe: str) -> None:
     repository.change("10.0.0.252/24", "10.0.0.252")
-    line = next(line for line in lines_of(recipe) if line.startswith("pvegen check"))
-    told = repository.run(line, status=1)
-    assert ("::error file=cluster.toml,line=28," if recipe == "github" else "error PVE211") in told
+    line = next(line for line in list_recipe_commands(recipe) if line.startswith("pvegen check"))
+    output = repository.run(line, status=1)
+    assert ("::error file=cluster.toml,line=28," if recipe == "github" else "error PVE211") in output
 
 
 @pytest.mark.slow
-def test_hooks_are_run_by_pre_commit(repository: Repository) -> None:
-    """As pre-commit runs them, but with the pvegen that is tried instead of one that it installs."""
+def test_pre_commit_hooks_detect_a_stale_dist_and_an_invalid_description(repository: Repository) -> None:
+    """pre-commit runs the hooks with the pvegen under test, instead of installing one."""
     subprocess.run([sys.executable, "-m", "pre_commit", "validate-manifest", str(HOOKS)], check=True)
     hooks = yaml.safe_load(HOOKS.read_text("utf-8"))
-    stated = [hook["id"] for hook in blocks()[0]["repos"][0]["hooks"]]
+    stated = [hook["id"] for hook in read_yaml_blocks()[0]["repos"][0]["hooks"]]
     assert stated == [hook["id"] for hook in hooks]
     local = [{**hook, "language": "system"} for hook in hooks]
     config = {"repos": [{"repo": "local", "hooks": local}]}
@@ -117,8 +117,8 @@ def test_hooks_are_run_by_pre_commit(repository: Repository) -> None:
     assert repository.run(call).count("Passed") == 2
     repository.change("10.0.0.252/24", "10.0.0.62/24")
     repository.run("git add .")
-    told = repository.run(call, status=1)
-    assert told.count("Passed") == 1 and "dist/mypve/pve2.sh: differs" in told
+    output = repository.run(call, status=1)
+    assert output.count("Passed") == 1 and "dist/mypve/pve2.sh: differs" in output
     repository.run("pvegen build --no-lint && git add . && git commit -q -m second && git rm -q dist/mypve/pve2.sh")
     assert "dist/mypve/pve2.sh: missing" in repository.run(call.replace(" --all-files", ""), status=1)
     repository.change("10.0.0.62/24", "10.0.0.62")
@@ -130,7 +130,7 @@ def test_hooks_are_run_by_pre_commit(repository: Repository) -> None:
 
 
 @pytest.mark.parametrize("name", ["no_mistake", "five_mistakes"])
-def test_sarif_is_as_its_schema_has_it(name: str) -> None:
+def test_sarif_output_conforms_to_the_schema(name: str) -> None:
     done = workstation.pvegen("check", "--format", "sarif", workstation.ROOT / "tests" / "errors" / f"{name}.toml")
     log = json.loads(done.stdout)
     Sarif.model_validate(log)
@@ -138,7 +138,7 @@ def test_sarif_is_as_its_schema_has_it(name: str) -> None:
 
 
 @pytest.mark.parametrize("field", ["message", "level", "region", "more"])
-def test_the_schema_refuses_what_is_wrong(field: str) -> None:
+def test_the_sarif_schema_rejects_an_invalid_result(field: str) -> None:
     done = workstation.pvegen(
         "check", "--format", "sarif", workstation.ROOT / "tests" / "errors" / "five_mistakes.toml"
     )

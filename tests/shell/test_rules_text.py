@@ -26,12 +26,12 @@ RULES = {
     "behind a number sign": ("-A IN -m comment --comment ticket #12 -i eth0 -j DROP", "-A IN -i vmbr0 -j DROP", True),
     "in a chain called as a program": ("-A logger -i eth0 -j DROP", "-A IN -i vmbr0 -j DROP", True),
 }
-"""{name: (a rule in force, one that the new file makes, whether the first breaks)}."""
+"""Maps each case to an active rule, a rule that the new file creates, and whether the active rule breaks."""
 
 
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize("name", RULES)
-def test_rule_goes_along_only_if_the_file_makes_the_same(name: str, awk: str) -> None:
+def test_an_active_rule_breaks_unless_the_new_file_creates_an_equivalent_rule(name: str, awk: str) -> None:
     in_force, to_come, is_broken = RULES[name]
     assert find_broken(awk, f"to come: {to_come}\nin force: {in_force}") == f"in force: {in_force}\n" * is_broken
 
@@ -44,12 +44,12 @@ SCRIPTS = {
     "LC_ALL=C ip route add 10.8.0.0/16 dev eth0": True,
     "said=$(iptables -A INPUT -i eth0 -j DROP)": True,
 }
-"""{a line of a script that also calls ethtool: whether it breaks}."""
+"""Maps a line of a script that also calls ethtool to whether it breaks."""
 
 
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize("line", SCRIPTS)
-def test_script_that_only_sets_the_link_may_name_it(line: str, awk: str, tmp_path: Path) -> None:
+def test_a_script_may_name_the_nic_if_it_only_changes_link_settings(line: str, awk: str, tmp_path: Path) -> None:
     (tmp_path / "hook").write_text(f"#!/bin/sh\n{line}\n\nethtool -K $NIC tso off\n")
     found = f"{tmp_path}/hook: {line}"
     assert find_broken(awk, found) == f"{found}\n" * SCRIPTS[line]
@@ -77,7 +77,7 @@ nft \t}
 nft }
 """
 NOW = "iptables *filter\niptables :INPUT ACCEPT [0:0]\niptables -A INPUT -i vmbr0 -j ACCEPT\niptables COMMIT\n"
-BACK = """\
+RESTORE_COMMANDS = """\
 iptables-restore --noflush <<"END"
 *filter
 :f2b - [0:0]
@@ -98,10 +98,12 @@ END
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize(
     ("now", "ran", "back"),
-    [(NOW, "ip link set lo up\n", BACK), (BEFORE, "ip link set lo up\n", ""), (NOW, "", "")],
+    [(NOW, "ip link set lo up\n", RESTORE_COMMANDS), (BEFORE, "ip link set lo up\n", ""), (NOW, "", "")],
     ids=["wiped out", "all there", "after a boot"],
 )
-def test_wiped_rules_come_back_in_their_places(now: str, ran: str, back: str, awk: str, tmp_path: Path) -> None:
+def test_flushed_rules_are_restored_at_their_original_positions(
+    now: str, ran: str, back: str, awk: str, tmp_path: Path
+) -> None:
     deleting = "post-down iptables -D INPUT -i eth0 -j ACCEPT\npost-down iptables -D INPUT -j DROP\n"
     for name, text in {"filters": BEFORE, "now": now, "before": ran, "old": deleting}.items():
         (tmp_path / name).write_text(text)
@@ -109,7 +111,7 @@ def test_wiped_rules_come_back_in_their_places(now: str, ran: str, back: str, aw
     assert run_runtime(commands, "ifupdown2", awk) == back
 
 
-def test_each_deletion_on_a_line_counts(tmp_path: Path) -> None:
+def test_no_rule_is_restored_if_one_line_deletes_several(tmp_path: Path) -> None:
     before = "iptables *filter\niptables -A INPUT -i eth0 -j DROP\niptables -A INPUT -j DROP\niptables COMMIT\n"
     deleting = "post-down iptables -D INPUT -i eth0 -j DROP && iptables -D INPUT -j DROP\n"
     for name, text in {"filters": before, "before": "ip link set lo up\n", "old": deleting}.items():
@@ -118,7 +120,7 @@ def test_each_deletion_on_a_line_counts(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("awk", AWKS)
-def test_routing_rules_of_the_outgoing_files_are_deleted(awk: str, tmp_path: Path) -> None:
+def test_routing_rules_that_only_the_old_files_create_are_deleted(awk: str, tmp_path: Path) -> None:
     old, new = (tmp_path / name / "etc/network/interfaces" for name in ("old", "new"))
     for path in (old, new):
         path.parent.mkdir(parents=True)
@@ -148,16 +150,16 @@ REFERENCES = {
     "in force: -A INPUT -i eth+ -j DROP": True,
     "in force: -A INPUT -i vnet+ -j DROP": False,
 }
-"""{a line: whether it breaks when vmbr0 takes the address of eth0}."""
+"""Maps a line to whether it breaks when vmbr0 takes over the address of eth0."""
 
 
 @pytest.mark.parametrize("awk", AWKS)
-def test_references_to_a_nic(awk: str) -> None:
+def test_only_references_that_break_when_the_address_leaves_the_nic_are_reported(awk: str) -> None:
     assert find_broken(awk, "\n".join(REFERENCES)).splitlines() == [line for line in REFERENCES if REFERENCES[line]]
 
 
 @pytest.mark.parametrize("awk", AWKS)
-def test_references_to_an_address(awk: str) -> None:
+def test_only_references_that_break_when_the_address_changes_are_reported(awk: str) -> None:
     broken = [
         "in force: -A INPUT -d 10.0.0.25/32 -j DROP",
         "/etc/dnsmasq.conf: address=/pve/10.0.0.25",

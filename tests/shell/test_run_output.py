@@ -1,4 +1,4 @@
-"""What `pvegen run` tells people: what it would run, and what comes next."""
+"""Tests the output of `pvegen run`: the commands of a dry run, and the hint about the next command."""
 
 from __future__ import annotations
 
@@ -12,20 +12,22 @@ from pvegen.receipts import digest
 
 
 @pytest.fixture
-def desk(tmp_path: Path) -> Desk:
+def admin_host(tmp_path: Path) -> Desk:
     return Desk(tmp_path)
 
 
-def by_hand(desk: Desk, *arguments: str) -> None:
-    """Run what --dry-run prints, in a shell, by logins that greet nobody."""
-    printed = desk.run("--dry-run", *arguments)
-    assert (printed.returncode, printed.stderr) == (0, "") and not (desk.folder / "log").exists(), printed
-    desk.program("ssh", SSH.replace("LOGIN", "sh").replace("-T)", "-t)").replace("echo 'Welcome to this node.'", ""))
-    path = f"{desk.folder}/bin:/usr/bin:/bin"
+def execute_dry_run_output(admin_host: Desk, *arguments: str) -> None:
+    """Runs the output of --dry-run in a shell, with logins that print no banner."""
+    printed = admin_host.run("--dry-run", *arguments)
+    assert (printed.returncode, printed.stderr) == (0, "") and not (admin_host.folder / "log").exists(), printed
+    admin_host.program(
+        "ssh", SSH.replace("LOGIN", "sh").replace("-T)", "-t)").replace("echo 'Welcome to this node.'", "")
+    )
+    path = f"{admin_host.folder}/bin:/usr/bin:/bin"
     done = subprocess.run(
         ["sh", "-eu"],
         input=printed.stdout,
-        cwd=desk.folder,
+        cwd=admin_host.folder,
         env={"PATH": path},
         capture_output=True,
         text=True,
@@ -34,31 +36,31 @@ def by_hand(desk: Desk, *arguments: str) -> None:
     assert done.returncode == 0, done
 
 
-def test_what_a_dry_run_prints_can_be_run_by_hand(desk: Desk) -> None:
-    by_hand(desk, "apply")
-    calls = desk.calls()
+def test_the_commands_of_a_dry_run_can_be_run_manually(admin_host: Desk) -> None:
+    execute_dry_run_output(admin_host, "apply")
+    calls = admin_host.calls()
     assert calls == {name: ["apply --only trust --quiet"] * (name != "pve1") + ["apply --quiet"] for name in NODES}
-    keys = (desk.box("pve1") / "root/.ssh/authorized_keys").read_text()
+    keys = (admin_host.box("pve1") / "root/.ssh/authorized_keys").read_text()
     assert "KEY2 root@pve2\n" in keys and "KEY3 root@pve3\n" in keys
-    assert (desk.box("pve3") / "root/.ssh/known_hosts").read_text() == "10.0.0.1 ssh-rsa HOST1 root@pve1\n"
-    kept = desk.folder / "receipts" / "mypve" / "pve2.receipt"
-    assert kept.read_bytes() == (desk.box("pve2") / "apply.receipt").read_bytes()
+    assert (admin_host.box("pve3") / "root/.ssh/known_hosts").read_text() == "10.0.0.1 ssh-rsa HOST1 root@pve1\n"
+    kept = admin_host.folder / "receipts" / "mypve" / "pve2.receipt"
+    assert kept.read_bytes() == (admin_host.box("pve2") / "apply.receipt").read_bytes()
 
 
-def test_by_hand_a_node_that_joins_through_the_api_gets_the_fingerprint(desk: Desk) -> None:
-    manifest = desk.folder / "dist" / "mypve" / "manifest.toml"
+def test_dry_run_commands_pass_the_fingerprint_to_a_node_that_joins_through_the_api(admin_host: Desk) -> None:
+    manifest = admin_host.folder / "dist" / "mypve" / "manifest.toml"
     manifest.write_text(manifest.read_text().replace('join = "ssh"', 'join = "api"'))
     known = ":".join(["AB"] * 32)
-    (desk.box("pve1") / "behave").write_text(
+    (admin_host.box("pve1") / "behave").write_text(
         f"""[ "$call" != fingerprint ] || {{ echo 'fingerprint = "{known}"'; exit; }}\n"""
     )
-    by_hand(desk, "apply", "--node", "pve2")
-    assert desk.calls()["pve1"] == ["fingerprint"]
-    assert desk.calls()["pve2"] == [f"apply --quiet --fingerprint {known}"]
+    execute_dry_run_output(admin_host, "apply", "--node", "pve2")
+    assert admin_host.calls()["pve1"] == ["fingerprint"]
+    assert admin_host.calls()["pve2"] == [f"apply --quiet --fingerprint {known}"]
 
 
-def test_a_dry_run_fits_on_a_screen(desk: Desk) -> None:
-    assert len(desk.run("apply", "--dry-run").stdout.splitlines()) < 25
+def test_a_dry_run_fits_on_a_screen(admin_host: Desk) -> None:
+    assert len(admin_host.run("apply", "--dry-run").stdout.splitlines()) < 25
 
 
 @pytest.mark.parametrize(
@@ -69,27 +71,27 @@ def test_a_dry_run_fits_on_a_screen(desk: Desk) -> None:
         ("verify", "Cluster complete: every node of mypve ran the current build, and is as described and healthy."),
     ],
 )
-def test_the_last_line_says_what_comes_next_and_no_other_does(desk: Desk, call: str, last: str) -> None:
-    said = desk.run(call).stdout
-    assert said.splitlines()[-2:] == ["", last]
-    assert "not complete" not in said and "What to do next" not in said
+def test_only_the_last_line_names_the_next_command(admin_host: Desk, call: str, last: str) -> None:
+    output = admin_host.run(call).stdout
+    assert output.splitlines()[-2:] == ["", last]
+    assert "not complete" not in output and "What to do next" not in output
 
 
-def test_the_next_call_reaches_the_same_nodes(desk: Desk) -> None:
-    desk.box("pve3").rename(desk.folder / "mgmt3")
-    said = desk.run("apply", "--host", "pve3=mgmt3").stdout
-    assert said.endswith("pvegen run verify --host pve3=mgmt3\n")
+def test_the_suggested_next_command_keeps_the_host_option(admin_host: Desk) -> None:
+    admin_host.box("pve3").rename(admin_host.folder / "mgmt3")
+    output = admin_host.run("apply", "--host", "pve3=mgmt3").stdout
+    assert output.endswith("pvegen run verify --host pve3=mgmt3\n")
 
 
-def test_a_node_that_failed_is_run_again_from_the_desk(desk: Desk) -> None:
-    (desk.box("pve2") / "behave").write_text("status=1\n")
-    path = desk.box("pve2") / "verify.receipt"
-    path.write_bytes(failed(path.read_bytes()))
-    said = desk.run("verify").stdout
-    assert "then `pvegen run verify`" in " ".join(said.split()) and ".sh verify" not in said
+def test_the_advice_for_a_failed_node_names_pvegen_run_and_not_the_script(admin_host: Desk) -> None:
+    (admin_host.box("pve2") / "behave").write_text("status=1\n")
+    path = admin_host.box("pve2") / "verify.receipt"
+    path.write_bytes(mark_receipt_failed(path.read_bytes()))
+    output = admin_host.run("verify").stdout
+    assert "then `pvegen run verify`" in " ".join(output.split()) and ".sh verify" not in output
 
 
-def failed(receipt: bytes) -> bytes:
-    """The receipt of the same run, had it failed."""
+def mark_receipt_failed(receipt: bytes) -> bytes:
+    """Returns the receipt that the same run would have written if it had failed."""
     body = receipt.rpartition(b"digest ")[0].replace(b"status 0\n", b"status 1\n")
     return body + f"digest {digest.compute_short_digest(body)}\n".encode()

@@ -30,9 +30,9 @@ def make_plan(node: str) -> bytes:
 
 
 @pytest.fixture
-def desk(tmp_path: Path) -> Desk:
-    """A cluster whose scripts support plans."""
-    desk = Desk(tmp_path)
+def admin_host(tmp_path: Path) -> Desk:
+    """Returns a workstation with a cluster whose scripts support plans."""
+    host = Desk(tmp_path)
     manifest = tmp_path / "dist/mypve/manifest.toml"
     for node in NODES:
         script = manifest.with_name(f"{node}.sh")
@@ -40,110 +40,116 @@ def desk(tmp_path: Path) -> Desk:
         script.write_bytes(old + b"# pvegen-plan 1\n")
         checksums = (hashlib.sha256(text).hexdigest() for text in (old, script.read_bytes()))
         manifest.write_text(manifest.read_text().replace(*checksums))
-        (desk.box(node) / "behave").write_text(PLANNING)
-        (desk.box(node) / "pending").write_bytes(make_plan(node))
-    return desk
+        (host.box(node) / "behave").write_text(PLANNING)
+        (host.box(node) / "pending").write_bytes(make_plan(node))
+    return host
 
 
 @pytest.fixture
-def planned(desk: Desk) -> Desk:
-    """The same with saved plans."""
-    (desk.folder / FOLDER).mkdir(parents=True)
+def host_with_plans(admin_host: Desk) -> Desk:
+    """Returns the same workstation with saved plans."""
+    (admin_host.folder / FOLDER).mkdir(parents=True)
     for node in NODES:
-        (desk.folder / FOLDER / f"{node}.plan").write_bytes(make_plan(node))
-    return desk
+        (admin_host.folder / FOLDER / f"{node}.plan").write_bytes(make_plan(node))
+    return admin_host
 
 
-def list_calls(desk: Desk, node: str) -> list[str]:
-    return [re.sub(r"\S+/root/", "/root/", call) for call in desk.calls()[node]]
+def list_calls(admin_host: Desk, node: str) -> list[str]:
+    return [re.sub(r"\S+/root/", "/root/", call) for call in admin_host.calls()[node]]
 
 
-def test_plans_are_collected_and_summarized(desk: Desk) -> None:
-    result = desk.run("plan", "--jobs", "3", "--take-back", "--", "--overwrite")
+def test_plans_are_collected_and_summarized(admin_host: Desk) -> None:
+    result = admin_host.run("plan", "--jobs", "3", "--take-back", "--", "--overwrite")
     assert (result.returncode, result.stderr) == (4, ""), result
-    assert workstation.tree(desk.folder / FOLDER) == {f"{node}.plan": make_plan(node) for node in NODES}
-    assert list_calls(desk, "pve2") == ["plan /root/pve2.plan --quiet --overwrite --take-back"]
+    assert workstation.tree(admin_host.folder / FOLDER) == {f"{node}.plan": make_plan(node) for node in NODES}
+    assert list_calls(admin_host, "pve2") == ["plan /root/pve2.plan --quiet --overwrite --take-back"]
     assert "\n  pve1, pve2, pve3: [names] /etc/hosts: change\n" in result.stdout
     assert result.stdout.endswith(f": pvegen run apply --plan {FOLDER} -- --overwrite --take-back\n")
-    assert not (desk.folder / "receipts").exists() and list((desk.box("pve1") / "run/desk").iterdir()) == []
-    assert (desk.box("pve1") / "root/.ssh/authorized_keys").read_text() == "ssh-rsa DESK me@desk"
+    assert not (admin_host.folder / "receipts").exists() and list((admin_host.box("pve1") / "run/desk").iterdir()) == []
+    assert (admin_host.box("pve1") / "root/.ssh/authorized_keys").read_text() == "ssh-rsa DESK me@desk"
 
 
-def test_an_older_plan_on_a_failed_node_is_not_collected(planned: Desk) -> None:
-    (planned.box("pve2") / "root/pve2.plan").write_bytes(build_plan("pve2"))
-    (planned.box("pve2") / "behave").write_text("exit 78\n")
-    (planned.box("pve3") / "pending").write_bytes(make_plan("pve3")[:-40])
-    result = planned.run("plan")
+def test_an_older_plan_on_a_failed_node_is_not_collected(host_with_plans: Desk) -> None:
+    (host_with_plans.box("pve2") / "root/pve2.plan").write_bytes(build_plan("pve2"))
+    (host_with_plans.box("pve2") / "behave").write_text("exit 78\n")
+    (host_with_plans.box("pve3") / "pending").write_bytes(make_plan("pve3")[:-40])
+    result = host_with_plans.run("plan")
     assert result.returncode == 1 and "pvegen run apply" not in result.stdout
     assert "pve2: plan failed with exit status 78" in result.stdout and "it is truncated" in result.stdout
     assert f"were not updated: {FOLDER}/pve2.plan, {FOLDER}/pve3.plan\n" in result.stdout
-    assert (planned.folder / FOLDER / "pve2.plan").read_bytes() == make_plan("pve2")
+    assert (host_with_plans.folder / FOLDER / "pve2.plan").read_bytes() == make_plan("pve2")
 
 
-def test_every_run_of_a_script_is_bound_to_its_plan(planned: Desk) -> None:
+def test_every_run_of_a_script_is_bound_to_its_plan(host_with_plans: Desk) -> None:
     """This includes the run that creates root's key. The plan may come from a checkout on Windows."""
-    (planned.box("pve2") / "root/.ssh/id_rsa.pub").unlink()
-    (planned.folder / FOLDER / "pve2.plan").write_bytes(codecs.BOM_UTF8 + make_plan("pve2").replace(b"\n", b"\r\n"))
-    result = planned.run("apply", "--plan", FOLDER)
+    (host_with_plans.box("pve2") / "root/.ssh/id_rsa.pub").unlink()
+    (host_with_plans.folder / FOLDER / "pve2.plan").write_bytes(
+        codecs.BOM_UTF8 + make_plan("pve2").replace(b"\n", b"\r\n")
+    )
+    result = host_with_plans.run("apply", "--plan", FOLDER)
     assert (result.returncode, result.stderr) == (0, ""), result
-    assert list_calls(planned, "pve2") == [
+    assert list_calls(host_with_plans, "pve2") == [
         f"{call} --quiet --plan /root/pve2.plan" for call in ("check", "apply --only trust", "apply")
     ]
 
 
-def test_one_stale_plan_stops_the_run_before_any_node_is_changed(planned: Desk) -> None:
-    (planned.box("pve3") / "pending").write_bytes(build_plan("pve3"))
-    result = planned.run("apply", "--plan", FOLDER)
+def test_one_stale_plan_stops_the_run_before_any_node_is_changed(host_with_plans: Desk) -> None:
+    (host_with_plans.box("pve3") / "pending").write_bytes(build_plan("pve3"))
+    result = host_with_plans.run("apply", "--plan", FOLDER)
     assert result.returncode == 1 and "The plan check failed on: pve3. Nothing was changed" in result.stderr
     assert "\npve3  not ok 1 - /etc/hosts was modified\n" in result.stdout
-    assert [call.split()[0] for calls in planned.calls().values() for call in calls] == ["check"] * 3
-    assert planned.run("check", "--plan", FOLDER, "--node", "pve3").returncode == 1
+    assert [call.split()[0] for calls in host_with_plans.calls().values() for call in calls] == ["check"] * 3
+    assert host_with_plans.run("check", "--plan", FOLDER, "--node", "pve3").returncode == 1
 
 
-def test_unusable_plans_are_refused_without_a_connection(planned: Desk) -> None:
-    folder = planned.folder / FOLDER
+def test_unusable_plans_are_refused_without_a_connection(host_with_plans: Desk) -> None:
+    folder = host_with_plans.folder / FOLDER
     (folder / "pve1.plan").unlink()
     (folder / "pve2.plan").write_bytes(make_plan("pve3"))
     (folder / "pve3.plan").write_bytes(build_plan("pve3", script="0" * 64))
-    result = planned.run("apply", "--plan", FOLDER)
-    assert result.returncode == 1 and not (planned.folder / "log").exists()
+    result = host_with_plans.run("apply", "--plan", FOLDER)
+    assert result.returncode == 1 and not (host_with_plans.folder / "log").exists()
     for problem in ("cannot read plans/mypve/pve1.plan", "is the plan of mypve/pve3", "the current dist/mypve/pve3.sh"):
         assert problem in result.stderr
-    assert "cannot read pve1.plan" in planned.run("apply", "--plan", "").stderr, "an unset variable must not unbind it"
-    assert workstation.pvegen("plan", folder / "pve3.plan", cwd=planned.folder).returncode == 1
+    assert "cannot read pve1.plan" in host_with_plans.run("apply", "--plan", "").stderr, (
+        "an unset variable must not unbind it"
+    )
+    assert workstation.pvegen("plan", folder / "pve3.plan", cwd=host_with_plans.folder).returncode == 1
 
 
-def test_only_the_selected_nodes_need_a_plan(desk: Desk) -> None:
-    result = desk.run("plan", "--node", "pve2", "--plan", "my plans")
+def test_only_the_selected_nodes_need_a_plan(admin_host: Desk) -> None:
+    result = admin_host.run("plan", "--node", "pve2", "--plan", "my plans")
     assert (
         result.stdout.endswith(': pvegen run apply --node pve2 --plan "my plans"\n') and "Warning" not in result.stdout
     )
-    assert desk.run("apply", "--node", "pve2", "--plan", "my plans").returncode == 0
+    assert admin_host.run("apply", "--node", "pve2", "--plan", "my plans").returncode == 0
 
 
-def test_the_commands_of_a_dry_run_collect_and_apply_plans(desk: Desk) -> None:
-    desk.program("ssh", SSH.replace("LOGIN", "sh").replace("echo 'Welcome to this node.'", ""))
+def test_the_commands_of_a_dry_run_collect_and_apply_plans(admin_host: Desk) -> None:
+    admin_host.program("ssh", SSH.replace("LOGIN", "sh").replace("echo 'Welcome to this node.'", ""))
     for arguments in (["plan"], ["apply", "--plan", FOLDER]):
-        calls = desk.calls()
-        verbose, plain = desk.run(*arguments, "--dry-run", "--verbose"), desk.run(*arguments, "--dry-run")
-        assert (verbose.returncode, plain.returncode, desk.calls()) == (0, 0, calls)
+        calls = admin_host.calls()
+        verbose, plain = admin_host.run(*arguments, "--dry-run", "--verbose"), admin_host.run(*arguments, "--dry-run")
+        assert (verbose.returncode, plain.returncode, admin_host.calls()) == (0, 0, calls)
         assert "/root/pve2.plan" in verbose.stdout
-        subprocess.run(["sh", "-c", plain.stdout], cwd=desk.folder, env=desk.env, capture_output=True, check=True)
-    assert (desk.folder / FOLDER / "pve2.plan").read_bytes() == make_plan("pve2")
-    assert list_calls(desk, "pve2") == [
+        subprocess.run(
+            ["sh", "-c", plain.stdout], cwd=admin_host.folder, env=admin_host.env, capture_output=True, check=True
+        )
+    assert (admin_host.folder / FOLDER / "pve2.plan").read_bytes() == make_plan("pve2")
+    assert list_calls(admin_host, "pve2") == [
         "plan /root/pve2.plan --quiet",
         *(f"{call} --quiet --plan /root/pve2.plan" for call in ("check", "apply --only trust", "apply")),
     ]
 
 
-def test_scripts_of_older_versions_are_recognized(tmp_path: Path) -> None:
+def test_plan_refuses_scripts_of_a_version_without_plans(tmp_path: Path) -> None:
     result = Desk(tmp_path).run("plan")
     assert result.returncode == 1 and "a version of pvegen without plans" in result.stderr
 
 
-def test_take_back_is_passed_to_the_scripts(desk: Desk) -> None:
-    assert desk.run("apply", "--node", "pve1", "--take-back").returncode == 0
-    assert desk.calls()["pve1"] == ["apply --quiet --take-back"]
+def test_take_back_is_passed_to_the_scripts(admin_host: Desk) -> None:
+    assert admin_host.run("apply", "--node", "pve1", "--take-back").returncode == 0
+    assert admin_host.calls()["pve1"] == ["apply --quiet --take-back"]
 
 
 @pytest.mark.parametrize(
@@ -154,6 +160,8 @@ def test_take_back_is_passed_to_the_scripts(desk: Desk) -> None:
         (["apply", "--", "--plan", FOLDER], "--plan must come before --"),
     ],
 )
-def test_usage_errors(desk: Desk, arguments: list[str], message: str) -> None:
-    result = desk.run(*arguments)
+def test_misplaced_plan_and_take_back_options_are_usage_errors(
+    admin_host: Desk, arguments: list[str], message: str
+) -> None:
+    result = admin_host.run(*arguments)
     assert result.returncode == 2 and message in result.stderr

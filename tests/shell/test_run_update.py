@@ -55,12 +55,12 @@ case $* in
 esac
 exec "$all/bin/ssh.plain" "$@"
 """
-ASKS = """printf 'qm 100 stops\\nSome of them stop. Type yes to go on:%b' "$end"
+PROMPTING_HOOK = """printf 'qm 100 stops\\nSome of them stop. Type yes to go on:%b' "$end"
 read -r answer
 [ "$answer" = yes ] || { echo 'not confirmed.'; exit 78; }
 """
 # The script, a child, and a child in its own process group note their IDs and then wait.
-HANGS = """echo $$ >>"$all/pids"
+HANGING_HOOK = """echo $$ >>"$all/pids"
 sh -c 'echo $$ >>"$0"; exec sleep 600' "$all/pids" &
 timeout 600 sh -c 'echo $$ >>"$0"; exec sleep 600' "$all/pids"
 """
@@ -70,14 +70,14 @@ RunUpdate = Callable[[], int]
 
 
 @pytest.fixture
-def desk(tmp_path: Path) -> Desk:
+def admin_host(tmp_path: Path) -> Desk:
     made = Desk(tmp_path)
     built = tmp_path / "dist/mypve"
     (built / "update.sh").write_text(UPDATE)
     manifest = tomllib.loads((built / "manifest.toml").read_text())
     manifest["runbook"] = [{"file": "update.sh", "sha256": sha256(UPDATE.encode()).hexdigest()}]
     (built / "manifest.toml").write_text(tomli_w.dumps(manifest))
-    prepare(made, *STEPS)
+    set_due_steps(made, *STEPS)
     (tmp_path / "boot").write_text("first\n")
     made.program("cat", f'#!/bin/sh\ncase $* in */boot_id) set -- {tmp_path}/boot ;; esac\nexec /bin/cat "$@"\n')
     made.program("systemctl", "#!/bin/sh\necho running\n")
@@ -87,21 +87,21 @@ def desk(tmp_path: Path) -> Desk:
 
 
 @pytest.fixture
-def run_update(desk: Desk, monkeypatch: pytest.MonkeyPatch) -> RunUpdate:
+def run_update(admin_host: Desk, monkeypatch: pytest.MonkeyPatch) -> RunUpdate:
     """Run the update in this process, with short pauses."""
-    monkeypatch.setenv("PATH", desk.env["PATH"])
+    monkeypatch.setenv("PATH", admin_host.env["PATH"])
     monkeypatch.setattr(update, "PAUSE", 0.01)
     monkeypatch.setattr(update, "BOOT_TIMEOUT", 10 * LONGEST)
-    return lambda: update.run_rolling_update(nodes.load_cluster(desk.folder / "dist/mypve", [], Ssh), [])
+    return lambda: update.run_rolling_update(nodes.load_cluster(admin_host.folder / "dist/mypve", [], Ssh), [])
 
 
-def prepare(desk: Desk, *steps: str, hook: str = "") -> None:
-    (desk.folder / "steps").write_text("".join(f"{step}\n" for step in steps))
-    (desk.folder / "hook").write_text(hook)
+def set_due_steps(admin_host: Desk, *steps: str, hook: str = "") -> None:
+    (admin_host.folder / "steps").write_text("".join(f"{step}\n" for step in steps))
+    (admin_host.folder / "hook").write_text(hook)
 
 
-def read_lines(desk: Desk, name: str) -> list[str]:
-    path = desk.folder / name
+def read_lines(admin_host: Desk, name: str) -> list[str]:
+    path = admin_host.folder / name
     return path.read_text().splitlines() if path.exists() else []
 
 
@@ -110,19 +110,19 @@ def is_running(pid: str) -> bool:
     return state.strip()[:1] not in ("", "Z")
 
 
-def test_all_nodes_in_their_turn(desk: Desk) -> None:
-    done = desk.run("update", "--", "/mnt/medium")
+def test_update_runs_all_due_steps_in_order(admin_host: Desk) -> None:
+    done = admin_host.run("update", "--", "/mnt/medium")
     assert done.returncode == 0, done.stdout + done.stderr
-    assert read_lines(desk, "typed") == [f"{step} /mnt/medium" for step in STEPS]
+    assert read_lines(admin_host, "typed") == [f"{step} /mnt/medium" for step in STEPS]
     assert "pve2  so it is" in done.stdout and done.stdout.endswith("Nothing is left to do.\n")
-    assert (desk.box("pve3") / "root/pve3.sh").exists(), "back calls the node's own verify"
-    assert list((desk.box("pve2") / "run/desk").iterdir()) == []
+    assert (admin_host.box("pve3") / "root/pve3.sh").exists(), "back calls the node's own verify"
+    assert list((admin_host.box("pve2") / "run/desk").iterdir()) == []
 
 
-def test_without_a_terminal_the_question_stops_the_run(desk: Desk) -> None:
-    prepare(desk, "pve2 guests", hook=f"end=' '\n{ASKS}")
-    done = desk.run("update", given="yes\n")
-    assert done.returncode == 4 and read_lines(desk, "steps") == ["pve2 guests"]
+def test_without_a_terminal_the_confirmation_prompt_stops_the_run(admin_host: Desk) -> None:
+    set_due_steps(admin_host, "pve2 guests", hook=f"end=' '\n{PROMPTING_HOOK}")
+    done = admin_host.run("update", given="yes\n")
+    assert done.returncode == 4 and read_lines(admin_host, "steps") == ["pve2 guests"]
     assert "standard input is not a terminal" in done.stdout
     assert (
         "pve2: `update.sh guests` did not finish. Follow the instructions above, then run the same command again"
@@ -133,13 +133,15 @@ def test_without_a_terminal_the_question_stops_the_run(desk: Desk) -> None:
 @pytest.mark.parametrize(
     ("end", "answer", "status"), [(" ", "yes", 0), (r"\n", "yes", 0), (" ", "y", 4), (" ", "\x04", 130)]
 )
-def test_the_question_is_answered_in_the_same_call(desk: Desk, end: str, answer: str, status: int) -> None:
-    prepare(desk, "pve2 guests", hook=f"end='{end}'\n{ASKS}")
+def test_the_confirmation_prompt_is_answered_without_restarting_the_script(
+    admin_host: Desk, end: str, answer: str, status: int
+) -> None:
+    set_due_steps(admin_host, "pve2 guests", hook=f"end='{end}'\n{PROMPTING_HOOK}")
     keyboard, terminal = pty.openpty()
     try:
         os.write(keyboard, f"{answer}\n".encode())
         done = subprocess.run(
-            [sys.executable, "-m", "pvegen", "run", "update"], cwd=desk.folder, env=desk.env, stdin=terminal,
+            [sys.executable, "-m", "pvegen", "run", "update"], cwd=admin_host.folder, env=admin_host.env, stdin=terminal,
             capture_output=True, text=True, check=False, timeout=60 * LONGEST,
         )  # fmt: skip
     finally:
@@ -148,15 +150,15 @@ def test_the_question_is_answered_in_the_same_call(desk: Desk, end: str, answer:
     before, _, after = done.stdout.partition("Type yes to go on: ")
     assert done.returncode == status and before.endswith("pve2  qm 100 stops\npve2  Some of them stop.\npve2  ")
     assert ("not confirmed" in after) == (status == 4) and "Type yes" not in after
-    assert read_lines(desk, "typed") == ["pve2 guests"] and bool(read_lines(desk, "steps")) == bool(status)
+    assert read_lines(admin_host, "typed") == ["pve2 guests"] and bool(read_lines(admin_host, "steps")) == bool(status)
 
 
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGKILL], ids=["ctrl-c", "killed"])
-def test_the_script_and_its_children_end_with_pvegen(desk: Desk, number: signal.Signals) -> None:
-    prepare(desk, "pve2 guests", hook=HANGS)
-    with desk.begin("update") as process:
-        until(lambda: len(read_lines(desk, "pids")) == 3, "the script has started its children")
-        pids = read_lines(desk, "pids")
+def test_the_script_and_its_children_end_with_pvegen(admin_host: Desk, number: signal.Signals) -> None:
+    set_due_steps(admin_host, "pve2 guests", hook=HANGING_HOOK)
+    with admin_host.begin("update") as process:
+        until(lambda: len(read_lines(admin_host, "pids")) == 3, "the script has started its children")
+        pids = read_lines(admin_host, "pids")
         try:
             process.send_signal(number)
             _, error = process.communicate(timeout=60 * LONGEST)
@@ -169,12 +171,12 @@ def test_the_script_and_its_children_end_with_pvegen(desk: Desk, number: signal.
                 os.kill(int(pid), signal.SIGKILL)
 
 
-def test_a_node_may_be_due_again_for_another_reason(desk: Desk, run_update: RunUpdate) -> None:
+def test_a_node_may_be_due_again_for_another_reason(admin_host: Desk, run_update: RunUpdate) -> None:
     """Small updates, then the last updates of the release, then the upgrade."""
     turns = [f"pve1 {call} {reason} {call == 'reboot'}" for reason in ("last updates", "upgrade") for call in CALLS]
-    prepare(desk, "pve1 packages small updates", *turns)
+    set_due_steps(admin_host, "pve1 packages small updates", *turns)
     assert run_update() == 0
-    assert read_lines(desk, "typed") == [f"pve1 {call}" for call in ("packages", *CALLS, *CALLS)]
+    assert read_lines(admin_host, "typed") == [f"pve1 {call}" for call in ("packages", *CALLS, *CALLS)]
 
 
 @pytest.mark.parametrize(
@@ -198,69 +200,69 @@ def test_a_node_may_be_due_again_for_another_reason(desk: Desk, run_update: RunU
     ids=["same-call", "same-back", "two-nodes", "old-kernel-boots-again", "changing-reasons"],
 )
 def test_a_loop_stops_the_run(
-    desk: Desk, run_update: RunUpdate, capsys: pytest.CaptureFixture[str], steps: list[str], done: int
+    admin_host: Desk, run_update: RunUpdate, capsys: pytest.CaptureFixture[str], steps: list[str], done: int
 ) -> None:
-    prepare(desk, *steps)
-    assert run_update() == 4 and len(read_lines(desk, "typed")) == done
+    set_due_steps(admin_host, *steps)
+    assert run_update() == 4 and len(read_lines(admin_host, "typed")) == done
     assert "the update is not making progress" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize("call", ["guests", "reboot"])
 @pytest.mark.parametrize("drop", ["", '"$all/bin/ssh.plain" "$@"'], ids=["before-the-call", "after-the-call"])
 def test_a_lost_connection_neither_skips_nor_repeats_a_call(
-    desk: Desk, run_update: RunUpdate, call: str, drop: str
+    admin_host: Desk, run_update: RunUpdate, call: str, drop: str
 ) -> None:
-    prepare(desk, f"pve1 {call}", "pve1 back")
-    (desk.folder / "drop").write_text(drop)
-    assert run_update() == 0 and (desk.folder / "dropped").exists()
-    assert read_lines(desk, "typed") == [f"pve1 {call}", "pve1 back"]
+    set_due_steps(admin_host, f"pve1 {call}", "pve1 back")
+    (admin_host.folder / "drop").write_text(drop)
+    assert run_update() == 0 and (admin_host.folder / "dropped").exists()
+    assert read_lines(admin_host, "typed") == [f"pve1 {call}", "pve1 back"]
 
 
-def test_a_call_that_survived_its_connection_is_ended_before_the_next(desk: Desk, run_update: RunUpdate) -> None:
+def test_a_call_that_survived_its_connection_is_ended_before_the_next(admin_host: Desk, run_update: RunUpdate) -> None:
     """sshd has not noticed the loss, so the first call still has its standard input."""
-    prepare(desk, "pve1 guests", hook=f'if [ ! -e "$all/pids" ]; then\n{HANGS}fi\n')
-    (desk.folder / "drop").write_text(
+    set_due_steps(admin_host, "pve1 guests", hook=f'if [ ! -e "$all/pids" ]; then\n{HANGING_HOOK}fi\n')
+    (admin_host.folder / "drop").write_text(
         'mkfifo "$all/open"\n"$all/bin/ssh.plain" "$@" <>"$all/open" >/dev/null 2>&1 &\n'
         'until [ "$(grep -c -s . "$all/pids")" = 3 ]; do sleep 0.05; done\n'
     )
     status = run_update()
-    left = list(filter(is_running, read_lines(desk, "pids")))
+    left = list(filter(is_running, read_lines(admin_host, "pids")))
     for pid in left:
         os.kill(int(pid), signal.SIGKILL)
-    assert (status, left, read_lines(desk, "typed")) == (0, [], ["pve1 guests"] * 2)
+    assert (status, left, read_lines(admin_host, "typed")) == (0, [], ["pve1 guests"] * 2)
 
 
-def test_a_shutdown_that_kills_the_script_is_a_reboot(desk: Desk, run_update: RunUpdate) -> None:
+def test_a_script_killed_by_the_shutdown_counts_as_a_reboot(admin_host: Desk, run_update: RunUpdate) -> None:
     killed = '[ "$1" != reboot ] || { sed -i 1d "$all/steps"; echo second >"$all/boot"; kill $$; }'
-    prepare(desk, "pve1 reboot", "pve1 back", hook=killed)
-    assert run_update() == 0 and read_lines(desk, "typed") == ["pve1 reboot", "pve1 back"]
+    set_due_steps(admin_host, "pve1 reboot", "pve1 back", hook=killed)
+    assert run_update() == 0 and read_lines(admin_host, "typed") == ["pve1 reboot", "pve1 back"]
 
 
 @pytest.mark.parametrize(
     ("hook", "message"), [("exit 0", "pve1 has not rebooted"), ('rm "$all/boot"; exit 0', "pve1 has not answered")]
 )
 def test_back_waits_for_a_new_boot(
-    desk: Desk, run_update: RunUpdate, monkeypatch: pytest.MonkeyPatch, hook: str, message: str
+    admin_host: Desk, run_update: RunUpdate, monkeypatch: pytest.MonkeyPatch, hook: str, message: str
 ) -> None:
     monkeypatch.setattr(update, "BOOT_TIMEOUT", 0.0)
-    prepare(desk, "pve1 reboot", hook=hook)
+    set_due_steps(admin_host, "pve1 reboot", hook=hook)
     with pytest.raises(UserError, match=message):
         run_update()
-    assert read_lines(desk, "typed") == ["pve1 reboot"]
+    assert read_lines(admin_host, "typed") == ["pve1 reboot"]
 
 
-def test_status_255_of_the_script_is_not_a_lost_connection(desk: Desk, run_update: RunUpdate) -> None:
-    prepare(desk, "pve1 guests", hook="exit 255")
-    assert run_update() == 1 and read_lines(desk, "typed") == ["pve1 guests"]
+def test_status_255_of_the_script_is_not_a_lost_connection(admin_host: Desk, run_update: RunUpdate) -> None:
+    set_due_steps(admin_host, "pve1 guests", hook="exit 255")
+    assert run_update() == 1 and read_lines(admin_host, "typed") == ["pve1 guests"]
 
 
-def test_a_node_that_is_not_described_is_left_to_people(desk: Desk) -> None:
-    prepare(desk, "byhand guests")
-    done = desk.run("update")
+def test_an_undescribed_node_is_left_for_a_manual_update(admin_host: Desk) -> None:
+    set_due_steps(admin_host, "byhand guests")
+    done = admin_host.run("update")
     assert done.returncode == 4 and done.stdout.endswith("Next, on byhand: sh update.sh guests\n") and not done.stderr
 
 
-def test_it_needs_a_cluster_that_has_the_script(tmp_path: Path) -> None:
+def test_update_refuses_a_build_without_update_sh_and_the_node_option(tmp_path: Path) -> None:
     done = Desk(tmp_path).run("update")
     assert done.returncode == 1 and "mypve was built without update.sh" in done.stderr
     wrong = Desk(tmp_path / "other").run("update", "--node", "pve1")

@@ -41,7 +41,7 @@ END
     esac
 }
 """
-RUNS = """\
+RUNNING_STATE = """\
 ip link set lo up
 ip link set lo mtu 65536
 ip link set eth0 up
@@ -62,7 +62,7 @@ ip -6 route add dead:beef::/64 via fd00::dead dev vmbr0 metric 1024 expires 899 
 
 @pytest.mark.parametrize("awk", AWKS)
 def test_running_network_is_printed_as_commands(awk: str) -> None:
-    assert run_runtime(f"{IP}print_running_state", awk=awk) == RUNS
+    assert run_runtime(f"{IP}print_running_state", awk=awk) == RUNNING_STATE
 
 
 def run_on_state(running: list[str], described: list[str], commands: str, awk: str) -> list[str]:
@@ -107,18 +107,18 @@ MISSING = {
     ),
     "an interface that has disappeared": ([], ["ip link set tap100i0 master vmbr0"], []),
 }
-"""{name: (running, wanted, the commands that are missing)}."""
+"""Maps each case to the running state, the wanted state and the missing commands."""
 
 
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize("name", MISSING)
-def test_missing_commands(name: str, awk: str) -> None:
+def test_filter_missing_prints_the_commands_that_reach_the_wanted_state(name: str, awk: str) -> None:
     running, wanted, missing = MISSING[name]
     assert run_on_state(running, wanted, 'echo "$network_state" | filter_missing', awk) == missing
 
 
 @pytest.mark.parametrize("awk", AWKS)
-def test_conflicts_with_undescribed_interfaces(awk: str) -> None:
+def test_conflicts_with_undescribed_interfaces_are_reported(awk: str) -> None:
     described = [
         PORT,
         OWN,
@@ -152,7 +152,7 @@ def test_new_port_must_not_join_two_networks(running: list[str], found: str, awk
 
 
 @pytest.mark.parametrize("awk", AWKS)
-def test_routes_that_lose_their_router(awk: str) -> None:
+def test_routes_that_lose_their_router_are_reported(awk: str) -> None:
     described = ["ip address add 10.1.0.5/24 dev vmbr0", "ip -4 route add default via 10.1.0.1 dev vmbr0"]
     running = [OWN, "ip -4 route add default via 10.0.0.1 dev vmbr0", ROUTE, "ip -4 route add 10.7.0.0/16 dev vmbr0"]
     (line,) = run_on_state(running, described, "print_unreachable_routes 10.0.0.5", awk)

@@ -1,4 +1,7 @@
-"""What scripts keep of the paths that they change, and how rollback puts them back: their own functions, on files of a scratch folder."""
+"""Tests how scripts save the paths that they change, and how rollback restores them.
+
+The real shell functions run on files in a scratch directory.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +14,7 @@ import pytest
 from helpers import workstation
 
 # Each line of output is one point: "ok PATH", with what was done.
-AROUND = """
+SETUP = """
 state_dir=$T/state cluster=office only='' overwrite='' call=apply phase=want stage='' log='' touched=''
 on_change='' blocked='' script_file=/dev/null sshd_config=/none sshd_unit=none
 line_break='
@@ -37,45 +40,47 @@ def functions() -> str:
     return script.text.replace('\nmain "$@"\n', "\ntrap - EXIT\n")
 
 
-def run(functions: str, folder: Path, shell: str) -> str:
+def run_shell(functions: str, folder: Path, shell: str) -> str:
     (folder / "file").write_text("a\nb\nc\n")
-    # The script itself has let go of what its caller had set.
-    text = functions + f"\nT={folder}\n" + AROUND + "file=file\n" + shell
+    # The script unsets inherited variables, so T is set after it.
+    text = functions + f"\nT={folder}\n" + SETUP + "file=file\n" + shell
     done = subprocess.run(["/bin/sh"], input=text, capture_output=True, text=True, check=False)
     assert done.stderr == "", done.stderr
     return done.stdout
 
 
 @pytest.mark.parametrize(
-    ("shell", "left", "said"),
+    ("shell", "left", "message"),
     [
         # Nobody else has changed it.
         ("block one first; block two last; back", "a\nb\nc\n", "restored"),
-        # Somebody has: his lines stay, also where a script has written the file since.
+        # Somebody else has edited it. Those lines stay, even if a script has written the file since.
         ("block one first; echo mine >>$T/file; back", "a\nb\nc\nmine\n", "pvegen's lines removed"),
         ("block one first; lines a b c mine; block one first; back", "a\nb\nc\nmine\n", "restored"),
-        # A store of released scripts has only the SHA-256 of such a file; somebody has taken our lines out of it.
+        # The store of an old release has only the SHA-256 of the file, and somebody has removed our lines from the file.
         ("block one first; rm $T/state/written$T/file; sed -i 's/ - [^ ]*/ - -/' $T/state/paths; lines a b c mine; block one first; back", "a\nb\nc\nmine\n", "restored"),
         ("block one first; echo mine >>$T/file; back two; back", "a\nb\nc\nmine\n", "pvegen's lines removed"),
-        # One step alone leaves what others have changed, too.
+        # Rolling back one step keeps a file that other steps have also changed.
         ("block one first; block two first; back two; cp $T/state/written$T/file $T/file", "# BEGIN pvegen office: two\nfrom two\n# END pvegen office: two\n# BEGIN pvegen office: one\nfrom one\n# END pvegen office: one\na\nb\nc\n", "ok file"),
         ("block one first; lines a c; back", "a\nc\n", "ok file"),
-        # Without marks of ours: what we changed in it goes, what others did stays, or all where both are the same lines.
+        # Without markers, our changes are reverted and other edits stay. If they overlap, the file is left unchanged.
         ('step=one; want_content $T/file "a\nX\nc\nx" "" edited; echo mine >>$T/file; back', "a\nb\nc\nmine\n", "pvegen's lines removed"),
         ('step=one; want_content $T/file "a\nX\nc\nx" "" edited; lines a Y c; back', "a\nY\nc\n", "edited after this script wrote it"),
         ("step=one; want_absent $T/file; back", "a\nb\nc\n", "restored"),
     ],
 )  # fmt: skip
-def test_what_rollback_leaves_of_a_file(functions: str, tmp_path: Path, shell: str, left: str, said: str) -> None:
-    found = run(functions, tmp_path, f"open_store; {shell}")
-    assert said in found, found
+def test_rollback_reverts_our_changes_to_a_file_and_keeps_other_edits(
+    functions: str, tmp_path: Path, shell: str, left: str, message: str
+) -> None:
+    found = run_shell(functions, tmp_path, f"open_store; {shell}")
+    assert message in found, found
     assert (tmp_path / "file").read_text() == left, found
 
 
-def test_a_list_has_whole_lines(functions: str, tmp_path: Path) -> None:
-    """What a disk that is full takes half of is not there at all; and half a line of before spoils no other."""
+def test_the_path_list_survives_partially_written_lines(functions: str, tmp_path: Path) -> None:
+    """A line that a full disk truncates is dropped, and an existing partial line does not corrupt the next one."""
     full = "(trap '' XFSZ; ulimit -f 1; cannot_write() { echo full; exit; }; add_line paths \"one - $(printf %0500d 1) /x\" 2>/dev/null); "
-    found = run(
+    found = run_shell(
         functions,
         tmp_path,
         f"open_store; {full} cat $state_dir/paths; printf one >>$state_dir/paths; block one first; back",
@@ -84,20 +89,22 @@ def test_a_list_has_whole_lines(functions: str, tmp_path: Path) -> None:
     assert (tmp_path / "file").read_text() == "a\nb\nc\n"
 
 
-def test_a_secret_is_never_there_for_all_to_read(functions: str, tmp_path: Path) -> None:
-    look = 'chmod() { cat "$2"; command chmod "$@"; }; '
-    found = run(functions, tmp_path, f"{look} open_store; step=one; want_content $T/new yx 600; stat -c %a $T/new")
+def test_a_private_file_gets_its_mode_before_its_content(functions: str, tmp_path: Path) -> None:
+    probe = 'chmod() { cat "$2"; command chmod "$@"; }; '
+    found = run_shell(
+        functions, tmp_path, f"{probe} open_store; step=one; want_content $T/new yx 600; stat -c %a $T/new"
+    )
     assert found == "600\n"
 
 
-def test_what_was_not_there_goes(functions: str, tmp_path: Path) -> None:
+def test_rollback_removes_created_files_directories_and_links(functions: str, tmp_path: Path) -> None:
     shell = "step=one; file=new; want_content $T/new yx 600; path_differs d create '' make_directory $T/d/e; want_link $T/link /nowhere; back"
-    assert "STOP" not in run(functions, tmp_path, f"open_store; {shell}")
+    assert "STOP" not in run_shell(functions, tmp_path, f"open_store; {shell}")
     assert sorted(path.name for path in tmp_path.iterdir()) == ["file", "state"]
 
 
-def test_a_store_of_released_scripts_is_taken_over(functions: str, tmp_path: Path) -> None:
-    """As pvegen 0.1.0 and 0.2.0 have written it: an index with digests, whole files in written/."""
+def test_the_store_of_old_releases_is_migrated(functions: str, tmp_path: Path) -> None:
+    """pvegen 0.1.0 and 0.2.0 wrote an index with digests, and complete files in written/."""
     first, written = tmp_path / "state/first", tmp_path / "state/written"
     for folder in (first, written):
         (folder / str(tmp_path)[1:]).mkdir(parents=True)
@@ -113,14 +120,14 @@ def test_a_store_of_released_scripts_is_taken_over(functions: str, tmp_path: Pat
     ]
     (first / str(tmp_path / "gone")[1:]).write_text("gone\n")
     (tmp_path / "state/index").write_text("\n".join([*index, ""]))
-    look = "is_ours $T/whole && echo ours; "
-    found = run(
-        functions, tmp_path, f"{look} open_store; {look} cat $state_dir/paths $state_dir/index; back; ls $state_dir"
+    probe = "is_ours $T/whole && echo ours; "
+    found = run_shell(
+        functions, tmp_path, f"{probe} open_store; {probe} cat $state_dir/paths $state_dir/index; back; ls $state_dir"
     )
     assert found.startswith("ours\nours\n") and {
         f"{step} chrony 3,{digest} {tmp_path}/made" for step in ("one", "two")
     } <= {*found.splitlines()}, found
-    # What such a script finds there makes it stop.
+    # The new content of the index makes a script of an old release stop.
     assert "\nsee paths\n" in found and not (tmp_path / "made").exists(), found
     assert ((tmp_path / "whole").read_text(), (tmp_path / "gone").read_text()) == ("old\n", "gone\n")
 
@@ -131,7 +138,7 @@ ONE, TWO = (f"# BEGIN pvegen office: {tag}\nfrom {tag}\n# END pvegen office: {ta
 @pytest.mark.parametrize(
     ("before", "after"),
     [
-        # What sshd reads first counts: a line of somebody else's may not stand before ours, a comment may.
+        # sshd uses the first value that it reads, so only comments may precede our block.
         (f"PermitRootLogin yes\n{ONE}a\n", f"{ONE}PermitRootLogin yes\na\n"),
         (f"Match User x\n{TWO}{ONE}a\n", f"{TWO}{ONE}Match User x\na\n"),
         (f"# by hand\n\n{ONE}a\n", f"# by hand\n\n{ONE}a\n"),
@@ -140,14 +147,16 @@ ONE, TWO = (f"# BEGIN pvegen office: {tag}\nfrom {tag}\n# END pvegen office: {ta
         ("a\n", f"{ONE}a\n"),
     ],
 )
-def test_a_block_that_comes_first(functions: str, tmp_path: Path, before: str, after: str) -> None:
-    """It is moved up again, and two of them in a file do not take turns."""
+def test_a_block_that_must_come_first_is_moved_above_other_settings(
+    functions: str, tmp_path: Path, before: str, after: str
+) -> None:
+    """The block is moved up again, and two such blocks in one file do not keep swapping places."""
     blocks = "block one first; block two first; " if TWO in before else "block one first; "
-    found = run(functions, tmp_path, f"printf '%s' '{before}' >$T/file; open_store; {blocks * 2}")
+    found = run_shell(functions, tmp_path, f"printf '%s' '{before}' >$T/file; open_store; {blocks * 2}")
     assert "STOP" not in found and (tmp_path / "file").read_text() == after, found
 
 
-def test_what_edits_files_of_etcnet_has_all_that_it_calls(tmp_path: Path) -> None:
+def test_a_script_that_edits_etcnet_files_includes_the_file_functions_it_calls(tmp_path: Path) -> None:
     text = (workstation.ROOT / "examples/local.toml").read_text("utf-8")
     (tmp_path / "cluster.toml").write_text(re.sub(r"(?m)^target = .*", 'target = "alt-p9"', text), "utf-8")
     script = workstation.rendered(workstation.view(tmp_path / "cluster.toml"))[0].text
@@ -156,9 +165,9 @@ def test_what_edits_files_of_etcnet_has_all_that_it_calls(tmp_path: Path) -> Non
 
 
 def test_check_compares_a_file_once_for_each_content(functions: str, tmp_path: Path) -> None:
-    """Two steps may want something of one file: that it has all lines says nothing of a text with fewer."""
+    """Two steps may want different contents for one file, and the result for one does not apply to the other."""
     both = 'for text in "a\nb\nc\nx" "a\nb\nx"; do want_content $T/file "$text" "" edited; done; '
-    found = run(
+    found = run_shell(
         functions,
         tmp_path,
         f'call=check; need_safe() {{ :; }}; differs() {{ echo "differs"; }}; phase=need; {both} phase=want; {both}',
@@ -166,13 +175,13 @@ def test_check_compares_a_file_once_for_each_content(functions: str, tmp_path: P
     assert found == "ok file\ndiffers\n"
 
 
-def test_the_new_copy_of_the_cluster_stays_whatever_dates_others_have(functions: str, tmp_path: Path) -> None:
-    """The clock may have been wrong when those were made."""
+def test_a_new_cluster_copy_is_kept_even_if_older_copies_have_future_dates(functions: str, tmp_path: Path) -> None:
+    """The clock may have been wrong when the older copies were made."""
     copies = tmp_path / "state/copies"
     for day in range(1, 6):
         (copies / f"2099-01-0{day}T000000Z").mkdir(parents=True)
     around = 'run() { shift; "$@"; }; is_member() { false; }; flush_all() { :; }; copy_database() { echo $turn >"$2"; }; date() { echo 2026-01-0${turn}T000000Z; }'
     for turn in (1, 2):
-        run(functions, tmp_path, f"{around}; turn={turn}; copy_cluster")
+        run_shell(functions, tmp_path, f"{around}; turn={turn}; copy_cluster")
     made = sorted((copy / "config.db").read_text() for copy in copies.iterdir() if not copy.name.startswith("2099"))
     assert (len([*copies.iterdir()]), made) == (5, ["1\n", "2\n"])

@@ -15,7 +15,7 @@ from pvegen.shell import lint
 
 
 @pytest.mark.parametrize("target", ["pve-7", "pve-9", "alt-p10", "alt-p11"])
-def test_state_changing_functions_come_first_and_the_script_is_clean(tmp_path: Path, target: str) -> None:
+def test_state_changing_functions_come_first_and_the_script_passes_shellcheck(tmp_path: Path, target: str) -> None:
     script = build_script(tmp_path, target=target)
     changing, read_only = script.split("# --- Read-only functions\n")
     assert changes(read_only) == {} and not re.search(r"^ +run ", read_only, re.M)
@@ -41,7 +41,7 @@ def test_each_target_knows_its_previous_release(tmp_path: Path, target: str, val
     assert re.findall(rf"\b(?:{names})='(\w+)'", build_script(tmp_path, target=target)) == values
 
 
-def test_which_descriptions_get_the_script(tmp_path: Path) -> None:
+def test_update_sh_is_built_unless_the_target_is_too_old_or_a_node_has_its_name(tmp_path: Path) -> None:
     assert build_script(tmp_path, target="pve-6") == build_script(tmp_path, target="alt-p9") == ""
     assert build_script(tmp_path, target="pve-9", nodes=("pve1",)) != ""
     assert build_script(tmp_path, target="pve-9", nodes=("pve1", "update")) == "", "that node's script has the name"

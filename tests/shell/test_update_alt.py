@@ -9,7 +9,7 @@ from helpers.update_support import ScriptedNode
 
 
 @pytest.mark.parametrize(
-    ("target", "series", "runs", "installed", "newer"),
+    ("target", "major", "runs", "installed", "newer"),
     [
         ("alt-p10", 7, "5.10.82-std-def-alt1", "5.10.82-std-def-alt1", "std-def 5.10.102-alt1"),
         ("alt-p10", 7, "5.10.82-std-def-alt1", "5.10.102-std-def-alt1", ""),
@@ -19,12 +19,14 @@ from helpers.update_support import ScriptedNode
         ("alt-p11", 7, "5.10.82-std-def-alt1", "5.10.82-std-def-alt1", "std-def 5.10.102-alt1"),
     ],
 )
-def test_kernels_of_alt_linux(tmp_path: Path, target: str, series: int, runs: str, installed: str, newer: str) -> None:
-    """apt-cache says it as on published nodes of p10."""
+def test_find_newer_kernel_selects_the_newest_kernel_of_the_right_flavour(
+    tmp_path: Path, target: str, major: int, runs: str, installed: str, newer: str
+) -> None:
+    """The mock output of apt-cache follows published output from p10 nodes."""
     node = ScriptedNode(tmp_path, target)
     node.write(f"boot/vmlinuz-{installed}")
     node.mock("uname", f"echo {runs}")
-    node.mock("rpm", f"echo {series}.4.1")
+    node.mock("rpm", f"echo {major}.4.1")
     offered = [
         "std-def#2:5.10.82-alt1:p10+290646.100.3.1@1638544255",
         "std-def#2:5.10.102-alt1:p10+295939.100.1.1@1645810219",
@@ -38,7 +40,7 @@ def test_kernels_of_alt_linux(tmp_path: Path, target: str, series: int, runs: st
     assert node.call("find_newer_kernel").stdout.strip() == newer
 
 
-def test_what_was_left_of_p9_is_in_the_way_of_p11(tmp_path: Path) -> None:
+def test_leftover_p9_libraries_block_the_upgrade_to_p11(tmp_path: Path) -> None:
     node = ScriptedNode(tmp_path, "alt-p11")
     node.mock("systemctl", "[ $3 = networking ]")  # the node already uses ifupdown2
     node.mock("rpm", "exit 0")

@@ -1,4 +1,4 @@
-"""What update.sh asks of Ceph before a node leaves, and the noout flag."""
+"""Tests the Ceph checks of update.sh before a node reboots, and its handling of the noout flag."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def mock_ceph(
     osds: tuple[int, ...] = (0, 3),
     unsafe: str = "none",
 ) -> None:
-    """A node without /etc/ceph/ceph.conf. unsafe: the kind of daemon for which ok-to-stop fails."""
+    """Mocks Ceph on a node without /etc/ceph/ceph.conf. `unsafe` is the kind of daemon for which ok-to-stop fails."""
     node.write("etc/pve/ceph.conf", "[global]\n\tmon_host = 10.0.0.1\n")
     status = {
         "health": {"status": health, "checks": {check: {"summary": {"message": f"summary of {check}"}}}},
@@ -71,14 +71,14 @@ def test_a_node_reboots_only_if_ceph_can_spare_it(node: ScriptedNode, ceph: dict
     assert bool(node.list_calls("systemctl reboot")) != bool(refusal)
 
 
-def test_placement_groups_that_peer_for_a_moment_are_no_refusal(node: ScriptedNode) -> None:
+def test_briefly_peering_placement_groups_do_not_block_the_reboot(node: ScriptedNode) -> None:
     mock_ceph(node, state="peering")
     with (node.bin / "sleep").open("a") as sleep:
         sleep.write(f"sed -i s/peering/active+clean/ {node.bin}/ceph\n")
     assert node.call("require_ceph_can_spare_node").returncode == 0
 
 
-def test_ceph_that_does_not_answer_is_a_refusal_unless_it_has_no_monitor_yet(node: ScriptedNode) -> None:
+def test_unresponsive_ceph_blocks_the_reboot_unless_it_has_no_monitor_yet(node: ScriptedNode) -> None:
     mock_ceph(node)
     node.mock("ceph", "exit 124")
     assert "Ceph does not answer" in node.call("require_ceph_can_spare_node").stderr

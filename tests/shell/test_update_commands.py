@@ -81,7 +81,7 @@ def test_one_action_is_due_in_every_state(
         ("!", True, False, True),
     ],
 )
-def test_when_an_update_can_be_cancelled(
+def test_back_cancels_an_update_unless_an_upgrade_or_a_repair_is_unfinished(
     node: ScriptedNode, kind: str, is_started: bool, has_failed: bool, is_allowed: bool
 ) -> None:
     node.write(LOCK, EVACUATED)
@@ -103,7 +103,9 @@ def test_when_an_update_can_be_cancelled(
         ("- - x", "? medium has none", "- - x", "pve2 ?"),
     ],
 )
-def test_the_order_of_the_nodes(node: ScriptedNode, pve1: str, pve2: str, pve3: str, expected: str) -> None:
+def test_the_survey_lists_nodes_by_name_and_selects_the_next_by_priority(
+    node: ScriptedNode, pve1: str, pve2: str, pve3: str, expected: str
+) -> None:
     node.set_members(pve3=1, pve1=1, pve2=1)
     answers = f"case $1 in pve1) say '{pve1}' ;; pve2) say '{pve2}' ;; *) say '{pve3}' ;; esac"
     lines = node.run(f'query_node() {{ {answers}; }}\nsurvey_nodes\nsay "=$next"').stdout.splitlines()
@@ -131,7 +133,7 @@ def test_guests_do_not_migrate_to_an_older_release(node: ScriptedNode) -> None:
     assert done.returncode == 78 and "Upgrade pve2 pve3, or: sh update.sh guests off" in done.stderr
 
 
-def test_consoles_are_no_tasks_to_wait_for(node: ScriptedNode) -> None:
+def test_running_tasks_block_the_update_but_consoles_do_not(node: ScriptedNode) -> None:
     node.set_api(
         "/nodes/pve1/tasks",
         [
@@ -225,7 +227,7 @@ def test_an_earlier_failure_is_recognized_by_its_id(node: ScriptedNode) -> None:
     assert blocked.returncode == 1 and "  requirements: host: a 1 is too old\n" in blocked.stderr
 
 
-def test_an_upgrade_must_repair_the_described_repositories(node: ScriptedNode) -> None:
+def test_repository_failures_are_not_accepted_as_earlier_failures_in_an_upgrade(node: ScriptedNode) -> None:
     (node.folder / "pve1.sh").write_text("printf '%s\\n' '# Subtest: packages' '    not ok 1 - sources'; exit 1")
     assert node.run("kind=packages-first; list_earlier_failures").stdout == "packages: sources\n"
     assert node.run("kind=upgrade; list_earlier_failures").stdout == ""
@@ -269,7 +271,7 @@ def test_an_upgrade_that_was_given_up_and_repaired_manually_is_finished(node: Sc
     assert node.call("main", "back").stdout.endswith("Nothing is left to do.\n") and sources.read_text() == "trixie"
 
 
-def test_force_returns_the_guests_despite_new_failures(node: ScriptedNode) -> None:
+def test_back_force_releases_the_lock_despite_new_failures(node: ScriptedNode) -> None:
     node.write(LOCK, EVACUATED)
     set_verify_failures(node, "new")
     assert "sh update.sh back force" in node.call("main", "back").stderr
@@ -323,7 +325,7 @@ def test_back_names_the_offline_nodes_if_there_is_no_quorum(node: ScriptedNode) 
     assert "no quorum. Offline nodes: pve2 pve3" in node.call("main", "back").stderr and is_locked(node)
 
 
-def test_back_does_not_wait_for_a_boot_in_silence(node: ScriptedNode) -> None:
+def test_back_reports_that_it_waits_for_the_boot_to_finish(node: ScriptedNode) -> None:
     node.mock("systemctl", "echo starting; exit 1")
     done = node.call("run_back")
     assert (
@@ -333,7 +335,7 @@ def test_back_does_not_wait_for_a_boot_in_silence(node: ScriptedNode) -> None:
     )
 
 
-def test_a_package_that_cannot_be_configured_does_not_keep_the_guests_away(node: ScriptedNode) -> None:
+def test_back_starts_the_guests_even_if_a_package_cannot_be_configured(node: ScriptedNode) -> None:
     node.add_guest(100, status="stopped")
     node.write(LOCK, f"{EVACUATED}qm 100\n")
     node.set_version("9.0.3", "iF ")
@@ -353,7 +355,9 @@ def test_a_package_that_cannot_be_configured_does_not_keep_the_guests_away(node:
 @pytest.mark.parametrize(
     ("notes", "reverts"), [("", True), (f"{EVACUATED}changed maintenance\n", True), (EVACUATED, False)]
 )
-def test_only_a_maintenance_mode_of_the_update_is_ended(node: ScriptedNode, notes: str, reverts: bool) -> None:
+def test_back_ends_the_maintenance_mode_only_if_the_update_enabled_it(
+    node: ScriptedNode, notes: str, reverts: bool
+) -> None:
     node.set_ha("vm: 100\n")
     node.write(LOCK, notes)
     assert node.call("run_back").returncode == 0 and bool(node.list_calls("node-maintenance disable pve1")) == reverts
@@ -367,7 +371,7 @@ def test_the_maintenance_mode_also_ends_if_ha_was_disarmed_meanwhile(node: Scrip
 
 
 @pytest.mark.parametrize("program", ["mkdir", "find", "grep", "sed"])
-def test_notes_survive_a_run_that_is_killed(node: ScriptedNode, program: str) -> None:
+def test_notes_in_the_lock_file_survive_a_killed_run(node: ScriptedNode, program: str) -> None:
     lock = node.write(LOCK, "qm 100\n")
     node.mock(program, "kill -9 $PPID")
     node.run("take_update_lock; add_notes qm 102")

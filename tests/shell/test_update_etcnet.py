@@ -168,7 +168,7 @@ def node(tmp_path: Path) -> ScriptedNode:
     return made
 
 
-def check(node: ScriptedNode, text: str) -> Result:
+def check_interfaces_file(node: ScriptedNode, text: str) -> Result:
     node.write(INTERFACES, text)
     return node.call("check_upgrade")
 
@@ -181,11 +181,11 @@ def test_the_printed_file_is_complete_and_accepted(node: ScriptedNode) -> None:
     refused = node.call("check_upgrade")
     assert refused.returncode == 78
     assert refused.stdout[refused.stdout.index("auto lo") :] == CONVERTED
-    assert check(node, CONVERTED).returncode == 0
+    assert check_interfaces_file(node, CONVERTED).returncode == 0
 
 
 def test_each_missing_line_is_noticed(node: ScriptedNode) -> None:
-    """Except for the lines that others imply."""
+    """Lines that other lines imply are exempt."""
     implied = (
         "auto eno1",
         "auto eno2",
@@ -220,24 +220,27 @@ def test_other_spellings_and_included_files_are_accepted(node: ScriptedNode) -> 
     }.items():
         text = text.replace(old, new)
     node.write("etc/network/interfaces.d/all", text)
-    done = check(node, "source interfaces.d/*\n")
+    done = check_interfaces_file(node, "source interfaces.d/*\n")
     assert done.returncode == 0, done.stderr
 
 
 def test_differences_are_named_and_can_be_accepted(node: ScriptedNode) -> None:
     text = CONVERTED.replace("address 10.0.0.1/24", "address 10.0.0.2/24").replace("10-20 30", "10-19 30")
-    differences = list_differences(check(node, text))
+    differences = list_differences(check_interfaces_file(node, text))
     assert differences == [
         "missing: vmbr0 bridge-vids 10-20",
         "missing: vmbr0.10 address 10.0.0.1/24",
         "not in the running network: vmbr0.10 address 10.0.0.2/24",
     ]
     assert (
-        check(node, text + "".join(f"# REVIEWED: {line.partition(': ')[2]}\n" for line in differences)).returncode == 0
+        check_interfaces_file(
+            node, text + "".join(f"# REVIEWED: {line.partition(': ')[2]}\n" for line in differences)
+        ).returncode
+        == 0
     )
 
 
-def test_what_cannot_be_converted_is_refused_until_it_is_reviewed(node: ScriptedNode) -> None:
+def test_unconvertible_settings_are_refused_until_they_are_marked_as_reviewed(node: ScriptedNode) -> None:
     for name, text in {
         "ifup-post-local": "ethtool -K $1 gro off\n",
         "iftab": "eno1 mac 02:00:00:00:00:01\n",
@@ -256,7 +259,7 @@ def test_what_cannot_be_converted_is_refused_until_it_is_reviewed(node: Scripted
     )
     output = node.call("check_upgrade").stdout
     printed = output[output.index("auto lo") :]
-    refused = check(node, printed)
+    refused = check_interfaces_file(node, printed)
     items = [
         line.replace(str(node.root), "").removeprefix("cannot be converted automatically: ")
         for line in list_differences(refused)
@@ -275,11 +278,13 @@ def test_what_cannot_be_converted_is_refused_until_it_is_reviewed(node: Scripted
         "promisc in /etc/net/ifaces/vmbr0/iplink",
         "wg0 is an interface of type wireguard",
     ]
-    assert check(node, printed.replace("MANUAL", "REVIEWED")).returncode == 0
+    assert check_interfaces_file(node, printed.replace("MANUAL", "REVIEWED")).returncode == 0
 
 
 @pytest.mark.parametrize(("enabled", "status"), [("networking", 0), ("systemd-networkd", 78)])
-def test_only_a_node_that_already_uses_ifupdown2_is_not_compared(node: ScriptedNode, enabled: str, status: int) -> None:
+def test_the_network_comparison_is_skipped_only_if_the_node_uses_ifupdown2(
+    node: ScriptedNode, enabled: str, status: int
+) -> None:
     node.mock("systemctl", f"[ $3 = {enabled} ]")
     assert node.call("check_upgrade").returncode == status
 
@@ -292,7 +297,7 @@ def test_a_file_that_ifupdown2_rejects_is_refused(node: ScriptedNode, output: st
 
 def test_an_unreadable_network_is_refused(node: ScriptedNode) -> None:
     node.write("ip/-j -d link show")
-    assert "cannot read the network configuration" in check(node, CONVERTED).stderr
+    assert "cannot read the network configuration" in check_interfaces_file(node, CONVERTED).stderr
 
 
 def test_the_file_is_checked_again_before_etcnet_is_disabled(node: ScriptedNode) -> None:

@@ -10,7 +10,7 @@ from helpers.update_support import LOCK, ScriptedNode
 BLOCKED = {"blocking-ha-resources": [{"sid": "vm:200", "cause": "resource-affinity"}]}
 
 
-def plan(node: ScriptedNode, before: str = "") -> list[str]:
+def plan_guests(node: ScriptedNode, before: str = "") -> list[str]:
     done = node.run(f"{before}\nplan_guests")
     assert done.stderr == ""
     return done.stdout.splitlines()
@@ -21,13 +21,13 @@ def test_guests_are_placed_by_free_memory(node: ScriptedNode) -> None:
     for number, memory in ((100, 6000), (101, 6000), (102, 6000), (103, 1000)):
         node.add_guest(number, memory=memory)
     node.add_guest(104, status="stopped")
-    assert [line.split()[1:4] for line in plan(node)] == [
+    assert [line.split()[1:4] for line in plan_guests(node)] == [
         ["100", "migrate", "pve2,pve3"],
         ["101", "migrate", "pve3"],
         ["102", "shutdown", "-"],
         ["103", "migrate", "pve2,pve3"],
     ]
-    assert "pve2 has less than 6000 MB of free memory" in plan(node)[2]
+    assert "pve2 has less than 6000 MB of free memory" in plan_guests(node)[2]
 
 
 @pytest.mark.parametrize(
@@ -52,20 +52,20 @@ def test_a_local_volume_that_prevents_the_migration_is_named_with_its_fix(
     node: ScriptedNode, disk: object, reason: str
 ) -> None:
     node.add_guest(100, local_disks=[{"volid": "zfs:vm-100-disk-9"}, disk])
-    (line,) = plan(node)
+    (line,) = plan_guests(node)
     assert line.split()[2] == ("shutdown" if reason else "migrate") and reason in line
 
 
 def test_a_replicated_vm_goes_to_its_replica_with_its_snapshots(node: ScriptedNode) -> None:
     node.add_guest(100, local_disks=[{"volid": "zfs:vm-100-disk-0", "referenced_in_snapshot": {"before": 1}}])
     node.write("etc/pve/replication.cfg", "local: 1000-0\n\ttarget pve2\n\nlocal: 100-0\n\ttarget pve3\n")
-    assert plan(node) == ["qm 100 migrate pve3 live migration to pve3"]
+    assert plan_guests(node) == ["qm 100 migrate pve3 live migration to pve3"]
 
 
-def test_nodes_that_proxmox_rules_out_are_no_targets(node: ScriptedNode) -> None:
+def test_guests_do_not_migrate_to_nodes_that_proxmox_rules_out(node: ScriptedNode) -> None:
     node.add_guest(100, not_allowed_nodes={"pve2": {"unavailable_storages": ["san"]}, "pve3": {}})
     node.add_guest(101, local_resources=["usb0"])
-    assert plan(node) == [
+    assert plan_guests(node) == [
         "qm 100 migrate pve3 live migration to pve3",
         "qm 101 shutdown - shutdown: it uses the local resource usb0",
     ]
@@ -79,7 +79,7 @@ def test_a_missing_storage_is_found_where_the_api_does_not_report_it(
 ) -> None:
     node.write("etc/pve/storage.cfg", "lvm: san\n\tnodes pve1,pve3\n\tshared 1\n\ndir: sa\n\tnodes pve1\n")
     node.add_guest(100, tool=tool, config=config)
-    assert plan(node)[0].split()[2:4] == ["migrate", "pve3"]
+    assert plan_guests(node)[0].split()[2:4] == ["migrate", "pve3"]
 
 
 @pytest.mark.parametrize(
@@ -89,7 +89,7 @@ def test_a_missing_storage_is_found_where_the_api_does_not_report_it(
 def test_a_container_with_a_local_path_is_shut_down(node: ScriptedNode, device: str) -> None:
     node.add_guest(100, tool="pct", config="mp0: /srv,mp=/srv,shared=1\n[before]\nmp1: /old,mp=/old\n")
     node.add_guest(101, tool="pct", config=f"{device}\n")
-    assert plan(node) == [
+    assert plan_guests(node) == [
         "pct 100 migrate pve2,pve3 restart migration to pve2",
         "pct 101 shutdown - shutdown: it uses the local path /dev/dri/card0",
     ]
@@ -106,7 +106,7 @@ def test_ha_moves_its_guests_only_with_a_maintenance_mode(
     node.set_ha(f"vm: 99\n\tstate ignored\n\nvm: 100\n\tstate {state}\n\nct: 101\n\tstate ignored\n")
     if not has_maintenance:
         node.mock("ha-manager", "echo 'ha-manager crm-command migrate <sid> <node>'")
-    assert plan(node)[0].split()[2] == method
+    assert plan_guests(node)[0].split()[2] == method
 
 
 @pytest.mark.parametrize(
@@ -130,14 +130,14 @@ def test_ha_moves_its_guests_only_with_a_maintenance_mode(
         ({}, "groups", "group: g\n\tnodes pve1\n\trestricted 0\n", ""),
     ],
 )
-def test_an_ha_guest_that_cannot_leave_is_shut_down_alone(
+def test_only_the_ha_guest_that_cannot_migrate_is_shut_down(
     node: ScriptedNode, precondition: dict[str, object], file: str, text: str, reason: str
 ) -> None:
     node.add_guest(100, **precondition)  # type: ignore[arg-type]
     node.add_guest(1000)
     node.set_ha("vm: 100\n\tgroup g\n\nvm: 1000\n")
     node.write(f"etc/pve/ha/{file}.cfg", text)
-    lines = plan(node)
+    lines = plan_guests(node)
     assert [line.split()[2] for line in lines] == [
         "ha-shutdown" if reason else "ha-migrate",
         "ha-migrate",
@@ -154,14 +154,14 @@ def test_an_ha_guest_that_cannot_leave_is_shut_down_alone(
         ("pct 1 ha-shutdown", True),
     ],
 )
-def test_the_plan_is_confirmed_if_the_script_stops_a_guest(node: ScriptedNode, line: str, asks: bool) -> None:
+def test_the_plan_needs_confirmation_if_the_script_stops_a_guest(node: ScriptedNode, line: str, asks: bool) -> None:
     assert node.call("confirm_plan", f"{line} - text", "").returncode == (78 if asks else 0)
 
 
-def test_a_node_in_maintenance_is_no_target(node: ScriptedNode) -> None:
+def test_a_node_in_maintenance_is_not_a_migration_target(node: ScriptedNode) -> None:
     node.add_guest(100)
     node.set_ha("vm: 7\n", node_status={"pve1": "online", "pve2": "maintenance"})
-    assert plan(node)[0].split()[3] == "pve3"
+    assert plan_guests(node)[0].split()[3] == "pve3"
 
 
 def test_disarmed_ha_is_noticed_before_anything_moves(node: ScriptedNode) -> None:
@@ -170,7 +170,7 @@ def test_disarmed_ha_is_noticed_before_anything_moves(node: ScriptedNode) -> Non
     done = node.call("require_working_ha")
     assert done.returncode == 78 and "VM 100" in done.stderr and "ha-manager crm-command arm-ha" in done.stderr
     node.set_ha("vm: 100\n", disarm={"mode": "ignore", "state": "disarmed"})
-    assert node.call("require_working_ha").returncode == 0 and plan(node)[0].split()[2] == "migrate"
+    assert node.call("require_working_ha").returncode == 0 and plan_guests(node)[0].split()[2] == "migrate"
 
 
 def test_a_migration_that_ha_repeats_forever_ends_the_wait(node: ScriptedNode) -> None:
@@ -188,7 +188,7 @@ def test_a_paused_vm_counts_as_running_and_is_resumed_for_its_shutdown(node: Scr
     node.add_guest(100, status="paused")
     node.write(LOCK, "qm 100\n")
     assert node.call("list_stopped_guests").stdout == ""
-    assert plan(node, "off=yes") == ["qm 100 shutdown - resume and shutdown: as requested"]
+    assert plan_guests(node, "off=yes") == ["qm 100 shutdown - resume and shutdown: as requested"]
     assert node.call("shut_down_guest", "qm", "100").returncode == 0
 
 

@@ -28,7 +28,9 @@ PINS = {
 
 @pytest.fixture
 def node(tmp_path: Path) -> ScriptedNode:
-    """Two bonded NICs, a virtual function that is up and one that is not, a NIC with a kernel name, and a bridge."""
+    """Returns a node with two bonded NICs, two virtual functions (one is up), a NIC with a kernel name, and a
+    bridge.
+    """
     made = ScriptedNode(tmp_path)
     for name, files in {
         "eno1": {"address": "02:00:00:00:00:aa", "bonding_slave/perm_hwaddr": FIRST, "device/vendor": ""},
@@ -50,14 +52,14 @@ def read_links(node: ScriptedNode) -> dict[str, str]:
     return {path.name: path.read_text() for path in (node.root / LINKS).iterdir()}
 
 
-def test_nics_and_used_virtual_functions_are_pinned_apart_from_proxmox(node: ScriptedNode) -> None:
+def test_nics_and_used_virtual_functions_are_pinned_under_names_that_proxmox_ignores(node: ScriptedNode) -> None:
     for _ in range(2):
         assert node.run("require_stable_nic_names; pin_nic_names").returncode == 0
         assert not any(map(PROXMOX_PIN.fullmatch, read_links(node)))
         assert read_links(node) == PINS
 
 
-def test_a_changed_mac_address_is_not_the_one_that_udev_sees(node: ScriptedNode) -> None:
+def test_a_nic_is_pinned_by_its_permanent_mac_address(node: ScriptedNode) -> None:
     node.mock(
         "ip",
         r"case $* in *eno1) echo '2: eno1: <UP> \ link/ether 02:00:00:00:00:aa permaddr 02:00:00:00:00:09\ altname x' ;; esac",
@@ -90,7 +92,7 @@ def test_a_pin_of_proxmox_replaces_that_of_the_script(node: ScriptedNode) -> Non
     assert {*read_links(node)} == {*PINS, proxmox.name} - {"90-pvegen-eno1.link"}
 
 
-def test_a_file_of_the_administrator_is_respected(node: ScriptedNode) -> None:
+def test_a_nic_with_a_link_file_of_the_administrator_is_not_pinned_again(node: ScriptedNode) -> None:
     node.write(
         "etc/systemd/network/10-lan.link", f"[Match]\nPermanentMACAddress={FIRST}\n[Link]\nName=eno1\nWakeOnLan=magic\n"
     )

@@ -13,7 +13,7 @@ UPGRADE = "Inst pve-manager [8.4.1] (9.0.3 stable [amd64])"
 STARTED = "etc/apt/trixie/begun.save"
 
 
-def describe(node: ScriptedNode) -> str:
+def describe_packages(node: ScriptedNode) -> str:
     return node.call("describe_packages").stdout.replace(str(node.root), "").rstrip()
 
 
@@ -35,11 +35,13 @@ def add_process(node: ScriptedNode, mapped: str, namespace: str = os.readlink("/
         ("", "upgrade needs the upgrade from Proxmox VE 8 to 9"),
     ],
 )
-def test_the_simulation_decides_what_a_node_needs(node: ScriptedNode, simulation: str, state: str) -> None:
+def test_the_apt_simulation_determines_the_update_state_of_a_node(
+    node: ScriptedNode, simulation: str, state: str
+) -> None:
     node.set_updates(simulation)
-    assert describe(node).startswith(state)
+    assert describe_packages(node).startswith(state)
     node.set_version("8.4.1", "iF ")
-    assert describe(node) == "repair packages are partly installed"
+    assert describe_packages(node) == "repair packages are partly installed"
 
 
 @pytest.mark.parametrize(
@@ -62,9 +64,9 @@ def test_only_harmless_packages_make_a_small_update(node: ScriptedNode, package:
     add_process(node, "/lib/libssl.so.3")
     node.write("files/libssl3", f"/.\n{node.root}/lib/libssl.so.3\n")
     node.write("files/libunused1", f"/.\n{node.root}/lib/libunused.so.1\n")
-    assert describe(node).split()[0] == kind
+    assert describe_packages(node).split()[0] == kind
     node.write("boot/vmlinuz-6.14.8-2-pve")
-    assert describe(node).split()[0] == "packages", "a reboot is due anyway"
+    assert describe_packages(node).split()[0] == "packages", "a reboot is due anyway"
 
 
 @pytest.mark.parametrize("path", ["/usr/lib/libold.so.1", "/lib64/libold.so.1", "/usr/bin/qemu-system-x86_64"])
@@ -81,11 +83,13 @@ def test_a_newer_kernel_needs_a_reboot_and_a_pin_is_named(node: ScriptedNode) ->
     node.set_version("9.0.3")
     for release in ("6.8.12-9-pve", "6.9.0-35-amd64"):
         node.write(f"boot/vmlinuz-{release}")
-    assert describe(node) == "- is up to date"
+    assert describe_packages(node) == "- is up to date"
     node.write("boot/vmlinuz-6.8.12-10-pve")
-    assert describe(node) == "reboot needs a reboot: kernel 6.8.12-9-pve is running, 6.8.12-10-pve is installed"
+    assert (
+        describe_packages(node) == "reboot needs a reboot: kernel 6.8.12-9-pve is running, 6.8.12-10-pve is installed"
+    )
     node.write("etc/kernel/proxmox-boot-pin", "6.8.12-9-pve\n")
-    state = describe(node)
+    state = describe_packages(node)
     assert state.startswith("- ") and "up to date" not in state
     assert "pinned in /etc/kernel/proxmox-boot-pin" in state and "proxmox-boot-tool kernel unpin" in state
 
@@ -97,7 +101,7 @@ def test_held_packages_are_named(node: ScriptedNode, other_update: str) -> None:
     node.set_updates(
         f"The following packages have been kept back:\n  proxmox-ve\n  qemu-server\n0 upgraded\n{other_update}"
     )
-    state = describe(node)
+    state = describe_packages(node)
     assert (
         "kept back: proxmox-ve qemu-server" in state
         and "apt-mark unhold proxmox-ve" in state
@@ -112,7 +116,7 @@ def test_a_repository_that_answers_401_is_named_with_its_file(node: ScriptedNode
         "apt-get",
         "echo 'E: Failed to fetch https://shop.example.org/debian/pve/dists/bookworm/InRelease  401  Unauthorized [IP: ::1 443]'; exit 100",
     )
-    state = describe(node)
+    state = describe_packages(node)
     assert (
         state.startswith("! ")
         and "configured in /etc/apt/sources.list.d/pve-enterprise.sources. It needs a subscription" in state
@@ -125,9 +129,9 @@ def test_an_unreachable_mirror_is_an_error_until_the_packages_are_downloaded(nod
         "apt-get",
         f"case $* in *update) echo 'W: Failed to fetch http://mirror/dists/buster/InRelease  Could not connect' ;; *) echo '{KERNEL}' ;; esac",
     )
-    assert describe(node).startswith("! apt-get fails: W: Failed to fetch http://mirror/")
+    assert describe_packages(node).startswith("! apt-get fails: W: Failed to fetch http://mirror/")
     node.write(LOCK, "format 2\ndownloaded system\n")
-    assert describe(node).startswith("packages-first ")
+    assert describe_packages(node).startswith("packages-first ")
 
 
 def mock_checker(node: ScriptedNode, name: str, *lines: str, summary: bool = True) -> None:
@@ -141,7 +145,9 @@ def mock_checker(node: ScriptedNode, name: str, *lines: str, summary: bool = Tru
 
 @pytest.mark.parametrize("major", [7, 8, 9])
 @pytest.mark.parametrize(("line", "status"), [("WARN: DKMS modules found", 0), ("FAIL: systemd-boot is installed", 78)])
-def test_the_checker_stops_an_upgrade_only_with_a_failure(tmp_path: Path, major: int, line: str, status: int) -> None:
+def test_the_upgrade_checker_blocks_on_failures_but_not_on_warnings(
+    tmp_path: Path, major: int, line: str, status: int
+) -> None:
     node = ScriptedNode(tmp_path, f"pve-{major}")
     mock_checker(node, f"pve{major - 1}to{major}", "PASS: all", line, "SKIP: FAIL")
     done = node.call("check_upgrade")
@@ -153,7 +159,7 @@ def test_a_checker_that_crashes_stops_the_upgrade(node: ScriptedNode) -> None:
     assert node.call("check_upgrade").returncode == 78
 
 
-def test_the_sources_of_the_next_release(tmp_path: Path) -> None:
+def test_repositories_of_the_next_release_are_staged_and_then_activated(tmp_path: Path) -> None:
     node = ScriptedNode(tmp_path, "pve-7")
     node.write("etc/apt/bullseye/x").unlink()
     node.write(
@@ -209,7 +215,7 @@ def test_an_upgrade_starts_only_after_its_download(node: ScriptedNode) -> None:
     ("files", "installs"),
     [([], False), ([LOCK], True), ([STARTED], True), ([STARTED, "etc/apt/trixie/paused.save"], False)],
 )
-def test_a_repair_installs_no_updates_while_the_guests_are_here(
+def test_a_repair_installs_no_updates_while_the_node_has_its_guests(
     node: ScriptedNode, files: list[str], installs: bool
 ) -> None:
     for path in files:
@@ -227,7 +233,7 @@ def test_a_resumed_small_update_installs_only_harmless_packages(
     assert node.call("install_packages").returncode == 0 and bool(node.list_calls("-y dist-upgrade")) == installs
 
 
-def test_a_directory_without_sources_is_no_medium(node: ScriptedNode) -> None:
+def test_a_directory_without_a_sources_file_is_refused_as_a_medium(node: ScriptedNode) -> None:
     medium = node.write("mnt/readme").parent
     done = node.call("main", str(medium))
     assert done.returncode == 78 and "Is the medium mounted?" in done.stderr

@@ -12,7 +12,7 @@ from pvegen.remote.update_script import _is_confirmation_prompt
 
 
 def test_the_next_action_and_its_reason_are_recognized(tmp_path: Path) -> None:
-    """print_next_command and survey_nodes in update.sh; _parse_next_update_step in pvegen."""
+    """Covers print_next_command and survey_nodes in update.sh, and _parse_next_update_step in pvegen."""
     node = ScriptedNode(tmp_path)
     node.set_version("9.0.3")
     assert _parse_next_update_step(node.call("main").stdout) is None
@@ -26,7 +26,7 @@ def test_the_next_action_and_its_reason_are_recognized(tmp_path: Path) -> None:
 
 
 def test_the_confirmation_prompt_is_recognized(tmp_path: Path) -> None:
-    """confirm in update.sh; _is_confirmation_prompt in pvegen."""
+    """Covers confirm in update.sh, and _is_confirmation_prompt in pvegen."""
     result = ScriptedNode(tmp_path).call("confirm", "Guests will stop.", answer="yes\n")
     assert result.returncode == 0 and _is_confirmation_prompt(result.stdout)
 

@@ -1,4 +1,4 @@
-"""The watch recognizes a finding whatever its wording, also one that the last release stored by its text."""
+"""Drift detection recognizes a finding whatever its wording, even one that the last release stored by its text."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ def current(tmp_path_factory: pytest.TempPathFactory) -> str:
 
 
 @pytest.fixture(scope="module")
-def released() -> str:
+def old_release() -> str:
     return get_functions(build_with_release(WITHOUT_IDS, DESCRIPTION)["pve1"]) + "parse_findings() { not_so; }\n"
 
 
@@ -64,7 +64,9 @@ def run_shell(functions: str, folder: Path, code: str) -> str:
     return done.stdout
 
 
-def check(functions: str, folder: Path, steps: str, stored: list[list[str]] | None = None) -> list[list[str]]:
+def run_scheduled_check(
+    functions: str, folder: Path, steps: str, stored: list[list[str]] | None = None
+) -> list[list[str]]:
     """Returns the findings of one scheduled check, as lists of fields."""
     (folder / "found").write_text("".join("\t".join(fields) + "\n" for fields in stored or []))
     output = run_shell(functions, folder, f"{{ cat $T/found; {steps}; subtest_end; out 1..1; }} | parse_findings")
@@ -77,12 +79,14 @@ def accept(findings: list[list[str]]) -> list[list[str]]:
 
 
 @pytest.mark.parametrize("fault", FAULTS)
-def test_a_finding_accepted_before_ids_stays_accepted(current: str, released: str, tmp_path: Path, fault: str) -> None:
-    stored = accept(check(released, tmp_path, FAULTS[fault]))
-    migrated = check(current, tmp_path, FAULTS[fault], stored)
+def test_a_finding_accepted_before_ids_stays_accepted(
+    current: str, old_release: str, tmp_path: Path, fault: str
+) -> None:
+    stored = accept(run_scheduled_check(old_release, tmp_path, FAULTS[fault]))
+    migrated = run_scheduled_check(current, tmp_path, FAULTS[fault], stored)
     assert [fields[:3] for fields in migrated] == [fields[:3] for fields in stored]
     assert all(fields[8] for fields in migrated), "it now has an ID"
-    assert check(current, tmp_path, FAULTS[fault], migrated) == migrated
+    assert run_scheduled_check(current, tmp_path, FAULTS[fault], migrated) == migrated
 
 
 @pytest.mark.parametrize(
@@ -95,27 +99,31 @@ def test_a_finding_accepted_before_ids_stays_accepted(current: str, released: st
     ],
 )
 def test_an_old_acceptance_covers_no_other_fault(
-    current: str, released: str, tmp_path: Path, accepted: str, other: str
+    current: str, old_release: str, tmp_path: Path, accepted: str, other: str
 ) -> None:
-    stored = accept(check(released, tmp_path, accepted))
-    assert [fields[1] for fields in check(current, tmp_path, other, stored)] == ["new"]
+    stored = accept(run_scheduled_check(old_release, tmp_path, accepted))
+    assert [fields[1] for fields in run_scheduled_check(current, tmp_path, other, stored)] == ["new"]
 
 
 def test_a_reworded_finding_stays_accepted(current: str, tmp_path: Path) -> None:
-    stored = accept(check(current, tmp_path, FAULTS["stopped unit"]))
-    (finding,) = check(current.replace(" is not running", " läuft nicht"), tmp_path, FAULTS["stopped unit"], stored)
+    stored = accept(run_scheduled_check(current, tmp_path, FAULTS["stopped unit"]))
+    (finding,) = run_scheduled_check(
+        current.replace(" is not running", " läuft nicht"), tmp_path, FAULTS["stopped unit"], stored
+    )
     assert finding[1:4] == ["accepted", "services", "cron läuft nicht"]
 
 
-def test_an_aborted_check_keeps_an_old_acceptance(current: str, released: str, tmp_path: Path) -> None:
-    stored = accept(check(released, tmp_path, FAULTS["stopped unit"]))
-    assert stored[0] in check(current, tmp_path, "out 'Bail out! why'; exit", stored)
+def test_an_aborted_check_keeps_an_old_acceptance(current: str, old_release: str, tmp_path: Path) -> None:
+    stored = accept(run_scheduled_check(old_release, tmp_path, FAULTS["stopped unit"]))
+    assert stored[0] in run_scheduled_check(current, tmp_path, "out 'Bail out! why'; exit", stored)
 
 
-def test_a_node_with_the_old_script_still_reports_for_this_one(current: str, released: str, tmp_path: Path) -> None:
-    (old,) = check(released, tmp_path, FAULTS["offline node"])
+def test_a_shared_finding_is_left_to_a_node_that_reported_it_with_an_old_script(
+    current: str, old_release: str, tmp_path: Path
+) -> None:
+    (old,) = run_scheduled_check(old_release, tmp_path, FAULTS["offline node"])
     (tmp_path / "reported").write_text(old[3] + "\n")
-    (new,) = check(current, tmp_path, FAULTS["offline node"])
+    (new,) = run_scheduled_check(current, tmp_path, FAULTS["offline node"])
     (tmp_path / "new").write_text("\t".join(new) + "\n")
     code = 'existing() { echo $T/reported; }; watch_found=$(cat $T/new); assign_shared_findings new told; echo "$watch_found"'
     assert (new[1], run_shell(current, tmp_path, code).split("\t")[1]) == ("shared", "left")

@@ -1,4 +1,4 @@
-"""The mail of the watch: its subject and body state the fault, and it advises `apply` only where that can help."""
+"""The drift detection mail states the fault in its subject and body, and advises `apply` only where that can help."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from helpers import workstation
 
 from pvegen.shell.runtime import END
 
-# One scheduled check of pve1, up to the mail. The shell code of a test stands for the steps of verify.
+# One scheduled check of pve1, up to the mail. The shell code of a test replaces the steps of verify.
 CHECK = """
 line_break='
 ' call=verify phase=want again=pve1.sh log='' tap='' text='' quiet='' stage='' subtest='' top=0 bad=0 shown=0
@@ -45,27 +45,27 @@ def get_mail(functions: str, folder: Path, steps: str, *, online: int = 1, quora
     return subject, " ".join(body.split())
 
 
-def test_a_node_is_offline(functions: str, tmp_path: Path) -> None:
+def test_mail_reports_an_offline_node_without_advising_apply(functions: str, tmp_path: Path) -> None:
     subject, body = get_mail(functions, tmp_path, OFFLINE, online=0)
     assert subject == "pve1 (small): pve3 is offline"
     assert "FAILED watch pve3 is offline" in body and "Is pve3 powered on?" in body and "watch accept" in body
     assert [text for text in ("is up", "apply", "check --text", "as described") if text in body] == []
 
 
-def test_a_link_is_down(functions: str, tmp_path: Path) -> None:
+def test_mail_reports_a_corosync_link_that_is_down_without_advising_apply(functions: str, tmp_path: Path) -> None:
     subject, body = get_mail(functions, tmp_path, LINK_DOWN)
     assert subject == "pve1 (small): link 1 to pve2 is down"
     assert "FAILED create link 1 to pve2 is down" in body and "corosync-cfgtool -s" in body
     assert [text for text in ("every corosync link reaches", "apply", "as described") if text in body] == []
 
 
-def test_quorum_is_lost(functions: str, tmp_path: Path) -> None:
+def test_mail_reports_lost_quorum_without_advising_apply(functions: str, tmp_path: Path) -> None:
     subject, body = get_mail(functions, tmp_path, f"subtest create; expect_quorum; {OFFLINE}", online=0, quorate=0)
     assert subject == "pve1 (small): pve1 has no quorum, pve3 is offline"
     assert "quorate" not in body and "apply" not in body
 
 
-def test_drift_beside_an_outage_is_named_too(functions: str, tmp_path: Path) -> None:
+def test_mail_reports_both_an_outage_and_drift(functions: str, tmp_path: Path) -> None:
     subject, body = get_mail(functions, tmp_path, f"{DRIFT}; {OFFLINE}", online=0)
     assert subject == "pve1 (small): pve3 is offline; not as described: services"
     assert "cron: start" in body and "sh pve1.sh apply" in body

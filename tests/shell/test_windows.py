@@ -1,4 +1,4 @@
-"""The desk's own tests once more, in a Python that has of its system what Windows has (tests/windows)."""
+"""Runs the workstation tests again in a Python that is restricted to the features of Windows (tests/windows)."""
 
 from __future__ import annotations
 
@@ -11,24 +11,26 @@ import pytest
 from helpers import workstation
 
 WINDOWS = workstation.ROOT / "tests" / "windows"
-SIGNED = "tests/shell/test_signature.py"
-RUN = "tests/shell/test_run.py"
+SIGNATURE_TESTS = "tests/shell/test_signature.py"
+RUN_TESTS = "tests/shell/test_run.py"
 TESTS = ("tests/unit/test_commands.py", "tests/unit/test_read.py", "tests/build/test_output.py")
-ONE_OF_EACH = (
-    f"{SIGNED}::test_what_is_signed_is_seen_to_be[ed25519]",
-    f"{RUN}::test_apply_goes_from_node_to_node_and_ends_with_the_table",
+SAMPLE_TESTS = (
+    f"{SIGNATURE_TESTS}::test_a_signed_bundle_verifies_with_pvegen_and_with_the_printed_commands[ed25519]",
+    f"{RUN_TESTS}::test_apply_runs_on_one_node_after_another_and_prints_the_summary",
 )
-# Windows itself removes what a killed process had open; and what takes long says no more of Windows.
-WITHOUT = (
-    "not killed_build and not flipped_byte and not several_descriptions and not terminal_would_obey "
-    "and not fits_a_console and not has_standard_output_to_itself and not same_wherever and not any_shell "
-    "and not warns_of_two and not several_processes"
+SKIPPED_TESTS = (
+    # Windows itself removes the files that a killed process had open.
+    "test_a_killed_build_leaves_the_old_or_new_folder_and_the_next_build_cleans_up",
+    # These tests are slow, and cover nothing more that is specific to Windows.
+    "test_check_of_several_descriptions_reports_a_folder_that_none_of_them_builds",
+    "test_control_characters_in_folder_names_are_escaped",
+    "test_machine_readable_report_is_alone_on_standard_output",
 )
 
 
 @pytest.fixture
 def python(tmp_path: Path) -> Path:
-    """Such a Python, by whatever name it is called from there on."""
+    """Returns a wrapper that starts the restricted Python. Subprocesses use it too."""
     command = tmp_path / "python"
     folders = f"{WINDOWS}${{PYTHONPATH:+:$PYTHONPATH}}"
     command.write_text(f'#!/bin/sh\nPVEGEN_PYTHON={command} PYTHONPATH={folders} exec {sys.executable} "$@"\n')
@@ -39,17 +41,18 @@ def python(tmp_path: Path) -> Path:
 @pytest.mark.ci
 @pytest.mark.slow
 @pytest.mark.needs("ssh-keygen")
-def test_the_desks_tests_pass_without_what_windows_lacks(python: Path) -> None:
+def test_workstation_tests_pass_without_the_features_that_windows_lacks(python: Path) -> None:
     path = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
-    words = [python, "-m", "pytest", "-q", "-p", "no:cacheprovider", "-k", WITHOUT, *TESTS, *ONE_OF_EACH]
+    selection = " and ".join(f"not {name}" for name in SKIPPED_TESTS)
+    words = [python, "-m", "pytest", "-q", "-p", "no:cacheprovider", "-k", selection, *TESTS, *SAMPLE_TESTS]
     done = subprocess.run(
         words, cwd=workstation.ROOT, capture_output=True, text=True, check=False, env={**os.environ, "PATH": path}
     )
     assert done.returncode == 0, done.stdout[-6000:] + done.stderr
 
 
-def test_what_windows_lacks_is_missed(python: Path) -> None:
-    """The stand-in hides it, or the tests above would show nothing."""
+def test_the_windows_mock_hides_posix_only_features(python: Path) -> None:
+    """Otherwise the test above would prove nothing."""
     code = (
         "import io, types\n"
         "def tried(line):\n"
@@ -63,7 +66,7 @@ def test_what_windows_lacks_is_missed(python: Path) -> None:
     assert done.stdout == b"ModuleNotFoundError AttributeError None None\r\n"
 
 
-def test_a_script_that_would_go_to_a_device_is_not_built(python: Path, tmp_path: Path) -> None:
+def test_a_node_named_like_a_windows_device_is_not_built(python: Path, tmp_path: Path) -> None:
     (tmp_path / "cluster.toml").write_text(workstation.small("depot", nodes=["pve1", "aux"]), "utf-8")
     words = [python, "-m", "pvegen", "build", "--no-lint"]
     env = {**os.environ, "PYTHONPATH": str(workstation.ROOT)}
