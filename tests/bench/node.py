@@ -1,4 +1,4 @@
-"""A node script that has nothing to change, timed in a sandbox against the commands that look, run bare."""
+"""Times a node script that has nothing to change against its read-only commands alone, in a sandbox."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ from sandbox import Sandbox
 
 TIMES = 15
 
-# Commands that work on text; all others that a script runs look at the node.
-TEXT = {
+# Text-processing commands. All other commands that a script runs inspect the node.
+TEXT_COMMANDS = {
     "cat",
     "cut",
     "date",
@@ -48,34 +48,35 @@ for turn in range(int(sys.argv[1]) + 1):
             times[name].append(usage.ru_utime + usage.ru_stime)
 print(json.dumps({name: sorted(all)[len(all) // 2] for name, all in times.items()}))
 """
-_BORN = re.compile(r"= (\d+)$")
+_CHILD_PID = re.compile(r"= (\d+)$")
 
 
 class Trace(NamedTuple):
-    """What a script ran itself, without what its commands ran in their turn.
+    """The processes that a script started itself, without the children of its commands.
 
-    commands: the words of each command, in order; forks: processes that remained a piece of the shell.
+    commands: the arguments of each command, in order.
+    forks: the number of subshells that executed no command.
     """
 
     commands: list[list[str]]
     forks: int
 
 
-def compare(system: str, script: str, call: str) -> tuple[float, float, str]:
-    """Seconds of a call that has nothing to change, seconds of the bare commands, and what was counted."""
+def measure_overhead(system: str, script: str, call: str) -> tuple[float, float, str]:
+    """Returns the seconds for an action that changes nothing, the seconds for the bare commands, and process counts."""
     with Sandbox(system, "pve1", {"eth0": ["10.0.0.1/24"]}, gateway="10.0.0.254", sh="dash") as box:
         box.put("/root/pve1.sh", script)
         box.run_file("/root/pve1.sh", "apply", timeout=300).check()
         box.run_file("/root/pve1.sh", "check", timeout=300).check()
         trace = trace_script(box, call)
-        looks = _looks(box, trace.commands)
-        lines = [f"{_format_with_input(words)} >/dev/null 2>&1" for words in looks]
+        inspections = _select_inspection_commands(box, trace.commands)
+        lines = [f"{_format_with_input(words)} >/dev/null 2>&1" for words in inspections]
         box.put("/root/bare.sh", "\n".join(lines) + "\n")
         timer = ["/usr/bin/python3", "-c", _TIMER, str(TIMES), "run", f"/root/pve1.sh {call}", "bare", "/root/bare.sh"]
         times = json.loads(box.run(timer, timeout=600).check().stdout)
     run = Counter(words[0] for words in trace.commands)
     counts = (
-        f"{len(trace.commands) + trace.forks} processes, {len(trace.commands)} of them commands, to {len(looks)}\n   "
+        f"{len(trace.commands) + trace.forks} processes, {len(trace.commands)} of them commands, to {len(inspections)}\n   "
         + ", ".join(f"{number} {name}" if number > 1 else name for name, number in run.most_common())
     )
     return times["run"], times["bare"], counts
@@ -88,7 +89,7 @@ def measure_checks(system: str, *scripts: str) -> list[tuple[float, int]]:
         for number, script in enumerate(scripts):
             box.put(f"/root/{number}.sh", script)
             timer += [str(number), f"/root/{number}.sh check"]
-        # The earlier ones take over what the last one has made.
+        # The earlier scripts adopt the state that the last one created.
         for call in ("apply", "check"):
             for number in reversed(range(len(scripts))):
                 box.run_file(f"/root/{number}.sh", call, timeout=300).check()
@@ -99,8 +100,8 @@ def measure_checks(system: str, *scripts: str) -> list[tuple[float, int]]:
     return [(times[str(number)], len(trace.commands) + trace.forks) for number, trace in enumerate(traces)]
 
 
-def among(script: str, *counts: int) -> list[float]:
-    """Seconds of a check that finds nothing to do, in clusters of so many users."""
+def measure_checks_by_user_count(script: str, *counts: int) -> list[float]:
+    """Returns the seconds for a check that finds nothing to change, for each number of users in the cluster."""
     with Sandbox("alt-p11", "pve1", {"eth0": ["10.0.0.1/24"]}, gateway="10.0.0.254", sh="dash") as box:
         box.put("/root/pve1.sh", script)
         box.run_file("/root/pve1.sh", "apply", timeout=300).check()
@@ -116,18 +117,18 @@ def among(script: str, *counts: int) -> list[float]:
 
 
 def _format_with_input(words: list[str]) -> str:
-    """A command line with its input: a request where it is to ask the web interface, else nothing."""
+    """Returns a command line with its input: an HTTP request if it queries the web interface, else /dev/null."""
     line = shlex.join(words)
     if "s_client" in words:
         return f"printf 'GET / HTTP/1.0\\r\\n\\r\\n' | {line}"
     return f"{line} </dev/null"
 
 
-def _looks(box: Sandbox, commands: list[list[str]]) -> list[list[str]]:
-    """Each command that looks at the node, once."""
+def _select_inspection_commands(box: Sandbox, commands: list[list[str]]) -> list[list[str]]:
+    """Returns each command that inspects the node, without duplicates."""
     found: list[list[str]] = []
     for words in commands:
-        if words[0] in TEXT or words in found:
+        if words[0] in TEXT_COMMANDS or words in found:
             continue
         if words[0] in ("awk", "grep") and not any(word.startswith("/") and box.exists(word) for word in words[1:]):
             continue
@@ -136,30 +137,30 @@ def _looks(box: Sandbox, commands: list[list[str]]) -> list[list[str]]:
 
 
 def trace_script(box: Sandbox, call: str, script: str = "/root/pve1.sh") -> Trace:
-    """What a call of the script runs."""
+    """Returns the processes that one action of the script starts."""
     words = ["strace", "-f", "-s", "100000", "-e", "trace=execve,fork,vfork,clone,clone3", "-e", "signal=none"]
     box.run([*words, "-o", "/root/trace", "/usr/bin/dash", script, call], timeout=300)
-    return parse(box.read("/root/trace"))
+    return parse_strace(box.read("/root/trace"))
 
 
-def parse(text: str) -> Trace:
-    """The commands and forks of the first process in strace's output, and of its forks that ran nothing else."""
+def parse_strace(text: str) -> Trace:
+    """Returns the commands and forks of the first process in strace's output, including those of its subshells."""
     shells: set[int] = set()
     commands: list[list[str]] = []
-    for process, rest in _calls(text):
+    for process, rest in _join_system_calls(text):
         if not shells:
             shells.add(process)
             first = process
         elif rest.startswith("execve(") and rest.endswith("= 0") and process in shells:
             shells.discard(process)
-            commands.append(_words(rest))
-        elif process in shells and (born := _BORN.search(rest)) and not rest.startswith("execve("):
+            commands.append(_parse_execve_arguments(rest))
+        elif process in shells and (born := _CHILD_PID.search(rest)) and not rest.startswith("execve("):
             shells.add(int(born[1]))
     return Trace(commands, len(shells - {first}))
 
 
-def _calls(text: str) -> list[tuple[int, str]]:
-    """Each call, whole, in the order of their beginnings: a child may run before its parent's fork has returned."""
+def _join_system_calls(text: str) -> list[tuple[int, str]]:
+    """Returns each complete system call in the order of its start: a child may run before its parent's fork returns."""
     calls: list[tuple[int, str]] = []
     last: dict[int, int] = {}
     for line in text.splitlines():
@@ -173,7 +174,7 @@ def _calls(text: str) -> list[tuple[int, str]]:
     return calls
 
 
-def _words(line: str) -> list[str]:
-    """The words of a command line as execve got them."""
+def _parse_execve_arguments(line: str) -> list[str]:
+    """Returns the arguments of an execve call."""
     listed = line[line.index("[") : line.rindex("], ") + 1]
     return [str(word) for word in ast.literal_eval(listed)]

@@ -1,9 +1,9 @@
-"""What pvegen costs, as ratios to what cannot be had for less, all measured in this run.
+"""Benchmarks pvegen. Each result is a ratio to a baseline that is measured in the same run.
 
     python tests/bench/run.py [a b c d e f g h]
 
-Each ratio is of medians; the two sides of it run in turns, so that whatever else the
-machine does falls on both. d, e and g need what the sandbox needs (root, namespaces).
+Each ratio compares medians. Its two sides run alternately, so that other load on the
+machine affects both. d, e and g need the sandbox (root, namespaces).
 """
 
 from __future__ import annotations
@@ -42,9 +42,9 @@ address = "{address}"
 
 
 class Workstation:
-    """A folder to build in, with everything compiled beforehand as it is where pvegen is installed.
+    """A build folder with precompiled bytecode, as in an installed pvegen.
 
-    source: where the pvegen is that builds.
+    source: the location of the pvegen that builds.
     """
 
     def __init__(self, folder: Path, source: Path = ROOT) -> None:
@@ -58,7 +58,7 @@ class Workstation:
         }
 
     def run(self, words: Sequence[object]) -> float:
-        """Run a command to its end; seconds."""
+        """Runs a command to completion and returns the elapsed seconds."""
         began = time.perf_counter()
         done = subprocess.run([*map(str, words)], env=self.env, cwd=self.folder, capture_output=True, text=True)
         if done.returncode != 0:
@@ -68,13 +68,13 @@ class Workstation:
     def build(self, *arguments: object) -> float:
         return self.run([sys.executable, "-m", "pvegen", "build", *arguments])
 
-    def build_unseen(self, path: Path) -> float:
-        """A build that finds nothing remembered as clean."""
+    def build_uncached(self, path: Path) -> float:
+        """Builds without cached ShellCheck results."""
         (self.folder / "cache" / "pvegen" / "templates" / "shellcheck").unlink(missing_ok=True)
         return self.build(path)
 
-    def describe(self, name: str, nodes: int, target: str = "alt-p11") -> Path:
-        """A description of so many nodes that are all alike."""
+    def write_description(self, name: str, nodes: int, target: str = "alt-p11") -> Path:
+        """Writes a description with the given number of identical nodes, and returns its path."""
         path = self.folder / f"{name}.toml"
         network = ipaddress.ip_network("10.0.0.0/24" if nodes < 254 else "10.0.0.0/16")
         text = "".join(
@@ -85,22 +85,22 @@ class Workstation:
         return path
 
     def create_released(self) -> Workstation:
-        """The same with the last release, from the history of this clone."""
+        """Returns a workstation that uses the last release, taken from this clone's history."""
         from history import check_out_release
 
         return Workstation(self.folder / "before", check_out_release(self.folder / "released"))
 
-    def shellcheck(self) -> list[object]:
-        """One run of ShellCheck on one script."""
+    def prepare_shellcheck_command(self) -> list[object]:
+        """Returns the command for one ShellCheck run on one script."""
         from pvegen.shell import lint
 
         if not (self.folder / "dist" / "three").exists():
-            self.build("--no-lint", self.describe("three", 3))
+            self.build("--no-lint", self.write_description("three", 3))
         return [*lint.build_shellcheck_command()[:-1], self.folder / "dist" / "three" / "pve2.sh"]
 
 
-def in_turns(times: int, *sides: Callable[[], float]) -> list[float]:
-    """The median of each side, after one run of each that does not count."""
+def measure_alternately(times: int, *sides: Callable[[], float]) -> list[float]:
+    """Returns the median of each side, after one warm-up run of each."""
     for side in sides:
         side()
     rounds = [[side() for side in sides] for _ in range(times)]
@@ -108,60 +108,62 @@ def in_turns(times: int, *sides: Callable[[], float]) -> list[float]:
 
 
 def print_ratio(what: str, ours: float, theirs: float, aim: float, note: str) -> None:
-    """One ratio, and whether it is what it should be."""
+    """Prints one ratio and whether it meets its aim."""
     ratio = ours / theirs
     verdict = "ok" if ratio <= aim else "MISSED"
     print(f"{what}: {ratio:.2f} (aim: at most {aim:g}, {verdict})\n   {note}", flush=True)
 
 
-def milliseconds(seconds: float) -> str:
+def format_milliseconds(seconds: float) -> str:
     return f"{seconds * 1000:.0f} ms"
 
 
 def bench_a(workstation: Workstation) -> None:
-    """Three nodes without lint."""
-    path = workstation.describe("three", 3)
-    build, imports = in_turns(
+    """Measures a build of three nodes without lint."""
+    path = workstation.write_description("three", 3)
+    build, imports = measure_alternately(
         21, lambda: workstation.build("--no-lint", path), lambda: workstation.run([sys.executable, "-c", IMPORTS])
     )
-    note = f"{milliseconds(build)} to {milliseconds(imports)} for importing click, jinja2, tomllib and tomli_w"
+    note = f"{format_milliseconds(build)} to {format_milliseconds(imports)} for importing click, jinja2, tomllib and tomli_w"
     print_ratio("a. three nodes without lint", build, imports, 1.5, note)
 
 
 def bench_b(workstation: Workstation) -> None:
-    """Three nodes with lint, as if none of it had been looked at before."""
-    path, shellcheck = workstation.describe("three", 3), workstation.shellcheck()
-    build, once = in_turns(3, lambda: workstation.build_unseen(path), lambda: workstation.run(shellcheck))
-    note = f"{milliseconds(build)} to {milliseconds(once)} for one ShellCheck run on one whole script"
+    """Measures a build of three nodes with lint and no cached results."""
+    path, shellcheck = workstation.write_description("three", 3), workstation.prepare_shellcheck_command()
+    build, once = measure_alternately(3, lambda: workstation.build_uncached(path), lambda: workstation.run(shellcheck))
+    note = f"{format_milliseconds(build)} to {format_milliseconds(once)} for one ShellCheck run on one whole script"
     print_ratio("b. three nodes with lint", build, once, 0.5, note)
 
 
 def bench_c(workstation: Workstation) -> None:
-    """A thousand nodes: 250 clusters, on two systems."""
-    paths = [workstation.describe(f"c{number}", 4, ("alt-p8", "alt-p11")[number % 2]) for number in range(250)]
-    shellcheck = workstation.shellcheck()
+    """Measures a build of 1,000 nodes in 250 clusters, on two targets."""
+    paths = [workstation.write_description(f"c{number}", 4, ("alt-p8", "alt-p11")[number % 2]) for number in range(250)]
+    shellcheck = workstation.prepare_shellcheck_command()
     before = workstation.run(shellcheck)
     build = workstation.build(*paths)
     once = (before + workstation.run(shellcheck)) / 2
-    note = f"{milliseconds(build)} to {milliseconds(once)} for one ShellCheck run on one whole script"
+    note = f"{format_milliseconds(build)} to {format_milliseconds(once)} for one ShellCheck run on one whole script"
     print_ratio("c. 1,000 nodes in 250 clusters, with lint", build, once, 2, note)
 
 
 def bench_d(workstation: Workstation) -> None:
-    """A node run that changes nothing, in a sandbox under dash."""
-    from node import compare
+    """Measures a node run that changes nothing, in a sandbox under dash."""
+    from node import measure_overhead
     from sandbox import missing_requirement
 
     if reason := missing_requirement():
         print(f"d. a node run that changes nothing: not measured: {reason}")
         return
     for system in ("alt-p8", "alt-p11"):
-        path = workstation.describe(f"one-{system}", 1, system)
+        path = workstation.write_description(f"one-{system}", 1, system)
         workstation.build("--no-lint", path)
         script = (workstation.folder / "dist" / path.stem / "pve1.sh").read_text()
         for call in ("apply", "check"):
-            run, bare, counts = compare(system, script, call)
-            note = f"{milliseconds(run)} to {milliseconds(bare)} for the bare commands that look; {counts}"
+            run, bare, counts = measure_overhead(system, script, call)
+            note = (
+                f"{format_milliseconds(run)} to {format_milliseconds(bare)} for the bare commands that look; {counts}"
+            )
             print_ratio(f"d. {call} that changes nothing, {system}", run, bare, 2, note)
 
 
@@ -185,27 +187,29 @@ keep_last = 7
 
 
 def bench_e(workstation: Workstation) -> None:
-    """A check in a cluster with many users."""
-    from node import among
+    """Measures a check in a cluster with many users."""
+    from node import measure_checks_by_user_count
     from sandbox import missing_requirement
 
     if reason := missing_requirement():
         print(f"e. a check among 1,000 users: not measured: {reason}")
         return
-    path = workstation.describe("users", 1)
+    path = workstation.write_description("users", 1)
     path.write_text(path.read_text() + TABLES)
     workstation.build("--no-lint", path)
-    one, many = among((workstation.folder / "dist" / "users" / "pve1.sh").read_text(), 1, 1000)
-    note = f"{milliseconds(many)} to {milliseconds(one)} in a cluster with one user"
+    one, many = measure_checks_by_user_count((workstation.folder / "dist" / "users" / "pve1.sh").read_text(), 1, 1000)
+    note = f"{format_milliseconds(many)} to {format_milliseconds(one)} in a cluster with one user"
     print_ratio("e. a check among 1,000 users", many, one, 3, note)
 
 
 def bench_f(workstation: Workstation) -> None:
-    """Many clusters side by side, as the last release builds them."""
+    """Compares a build of many clusters with the same build by the last release."""
     before = workstation.create_released()
-    paths = [workstation.describe(f"m{number}", 4, ("alt-p8", "alt-p11")[number % 2]) for number in range(250)]
-    now, then = in_turns(3, lambda: workstation.build("--no-lint", *paths), lambda: before.build("--no-lint", *paths))
-    note = f"{milliseconds(now)} to {milliseconds(then)} of the last release"
+    paths = [workstation.write_description(f"m{number}", 4, ("alt-p8", "alt-p11")[number % 2]) for number in range(250)]
+    now, then = measure_alternately(
+        3, lambda: workstation.build("--no-lint", *paths), lambda: before.build("--no-lint", *paths)
+    )
+    note = f"{format_milliseconds(now)} to {format_milliseconds(then)} of the last release"
     print_ratio("f. 1,000 nodes in 250 clusters", now, then, 1.05, note)
 
 
@@ -218,27 +222,27 @@ def bench_g(workstation: Workstation) -> None:
     if reason := missing_requirement():
         print(f"g. check of a finished node: not measured: {reason}")
         return
-    path = workstation.describe("done", 1, "pve-9")
+    path = workstation.write_description("done", 1, "pve-9")
     workstation.build("--no-lint", path)
     earlier = [build_with_release(commit, path.read_text())["pve1"] for commit in CHECK_AIMS]
     (now, processes), *others = measure_checks(
         "pve-9", (workstation.folder / "dist" / "done" / "pve1.sh").read_text(), *earlier
     )
     for (commit, aim), (then, count) in zip(CHECK_AIMS.items(), others, strict=True):
-        note = f"{milliseconds(now)} in {processes} processes, against {milliseconds(then)} in {count}"
+        note = f"{format_milliseconds(now)} in {processes} processes, against {format_milliseconds(then)} in {count}"
         print_ratio(f"g. check of a finished node, to that of {commit}", now, then, aim, note)
 
 
 def bench_h(workstation: Workstation) -> None:
-    """What changes in a cluster of many nodes, where nothing does."""
-    path = workstation.describe("large", 500)
+    """Measures `pvegen diff` for a large cluster without changes."""
+    path = workstation.write_description("large", 500)
     workstation.build("--no-lint", path)
-    diff, build = in_turns(
+    diff, build = measure_alternately(
         3,
         lambda: workstation.run([sys.executable, "-m", "pvegen", "diff", path]),
         lambda: workstation.build("--no-lint", path),
     )
-    note = f"{milliseconds(diff)} to {milliseconds(build)} for building it"
+    note = f"{format_milliseconds(diff)} to {format_milliseconds(build)} for building it"
     print_ratio("h. diff of an unchanged cluster of 500 nodes", diff, build, 1.1, note)
 
 

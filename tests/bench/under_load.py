@@ -1,9 +1,9 @@
-"""Whether tests pass on a busy machine: the same command again and again, while other processes keep the processors busy.
+"""Checks whether tests pass on a busy machine: repeats a command while other processes keep the processors busy.
 
     python tests/bench/under_load.py [-n RUNS] [-b BUSY] [COMMAND...]
 
-Ten runs of `make check` beside two busy processes, unless told otherwise. Says of each run how long it took and how
-pytest summed it up; the output of one that fails is kept. The exit status is 1 where any failed.
+The default is ten runs of `make check` beside two busy processes. Prints the duration and pytest's summary of
+each run, and keeps the output of failed runs. The exit status is 1 if any run failed.
 """
 
 from __future__ import annotations
@@ -22,8 +22,8 @@ ROOT = Path(__file__).resolve().parents[2]
 
 
 @contextmanager
-def busy(count: int) -> Iterator[None]:
-    """So many processes that only compute, for the length of the with statement; they end with this one, too."""
+def generate_load(count: int) -> Iterator[None]:
+    """Runs `count` CPU-bound processes during the with statement. They also exit if this process ends."""
     code = "import os, sys\nwhile os.getppid() == int(sys.argv[1]):\n    sum(range(10**6))"
     started = [subprocess.Popen([sys.executable, "-c", code, str(os.getpid())]) for _ in range(count)]
     try:
@@ -34,8 +34,8 @@ def busy(count: int) -> Iterator[None]:
             process.wait()
 
 
-def summary(output: str) -> str:
-    """Pytest's closing lines, one of each run of it."""
+def extract_summary(output: str) -> str:
+    """Returns the closing summary line of each pytest run in the output."""
     return "; ".join(line.strip("= ") for line in output.splitlines() if " passed" in line and " in " in line)
 
 
@@ -48,19 +48,17 @@ def main() -> int:
     command = called.command or ["make", "check"]
     folder = Path(tempfile.mkdtemp(prefix="pvegen-under-load-"))
     failed = 0
-    with busy(called.b):
+    with generate_load(called.b):
         for number in range(1, called.n + 1):
             began = time.monotonic()
             done = subprocess.run(command, cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-            said = (
-                f"run {number} of {called.n}: {time.monotonic() - began:.0f} s, {summary(done.stdout) or 'no test ran'}"
-            )
-            if done.returncode or not summary(done.stdout):
+            line = f"run {number} of {called.n}: {time.monotonic() - began:.0f} s, {extract_summary(done.stdout) or 'no test ran'}"
+            if done.returncode or not extract_summary(done.stdout):
                 failed += 1
                 log = folder / f"{number}.log"
                 log.write_text(done.stdout, "utf-8")
-                said += f"; exit status {done.returncode}, see {log}"
-            print(said, flush=True)
+                line += f"; exit status {done.returncode}, see {log}"
+            print(line, flush=True)
     if not failed:
         folder.rmdir()
     print(f"{called.n - failed} of {called.n} runs passed beside {called.b} busy processes: {' '.join(command)}")

@@ -31,11 +31,11 @@ end
 """
 
 
-def text_of(*texts: str) -> str:
+def import_as_toml(*texts: str) -> str:
     return commented_toml.dump_commented_toml(
         *import_cluster([parse_facts("x", text.encode()) for text in texts], get_builtin_targets())
     )
 
 
-def with_lines(*lines: str) -> str:
+def extend_facts(*lines: str) -> str:
     return FACTS.replace("end\n", "".join(f"{line}\n" for line in lines) + "end\n")

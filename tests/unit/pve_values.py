@@ -1,4 +1,4 @@
-"""PVE's files, written as PVE writes them, and read by the functions that node scripts read them with."""
+"""Helpers that run the comparison functions of node scripts on configuration files in PVE's own format."""
 
 from __future__ import annotations
 
@@ -24,33 +24,33 @@ FUNCTIONS = (
 )  # fmt: skip
 
 
-def words(has: list[str]) -> dict[str, str]:
-    """The words of a step as PVE's commands get them for what is made anew: text for people as it was described."""
+def decode_arguments(has: list[str]) -> dict[str, str]:
+    """Returns a step's KEY=VALUE arguments as PVE's commands receive them for a new object, with text decoded."""
     from pve.sections import decoded
 
     return {name.rstrip("+?"): decoded(value) for name, _, value in (word.partition("=") for word in has)}
 
 
-def view(text: str) -> Any:
-    """A description's text with all that is derived; AssertionError with the mistakes where it has some."""
+def load_view(text: str) -> Any:
+    """Returns the derived view of a description, or raises AssertionError with its errors."""
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder, "x.toml")
         path.write_text(text, "utf-8")
         loaded = load_description(path)
-    assert loaded.view is not None, [(mistake.code, mistake.facts) for mistake in loaded.mistakes]
+    assert loaded.view is not None, [(diagnostic.code, diagnostic.facts) for diagnostic in loaded.mistakes]
     return loaded.view
 
 
-def steps(text: str) -> dict[str, dict[str, Any]]:
-    """The values of the steps of a description's first node, by name."""
-    seen = view(text)
+def plan_step_values(text: str) -> dict[str, dict[str, Any]]:
+    """Returns the values of each step of the description's first node, by step name."""
+    seen = load_view(text)
     first = plan_node_scripts(seen, targets.load_builtin_target(seen.description.cluster.target))[0]
     return {step.name: step.values for step in first.steps}
 
 
-def functions(text: str) -> str:
-    """The runtime's functions that compare values, from the script of a description's first node."""
-    seen = view(text)
+def extract_functions(text: str) -> str:
+    """Returns the runtime functions that compare values, from the script of the description's first node."""
+    seen = load_view(text)
     script = (
         Renderer()
         .render_script(plan_node_scripts(seen, targets.load_builtin_target(seen.description.cluster.target))[0])
@@ -61,23 +61,28 @@ def functions(text: str) -> str:
     return old + "".join(one[0] for one in found if one).replace("/etc/pve", "$folder")
 
 
-def look_at(folder: Path) -> str:
-    """The line after which the functions read a folder in place of /etc/pve."""
+def format_folder_assignment(folder: Path) -> str:
+    """Returns the shell line that makes the functions read `folder` instead of /etc/pve."""
     return f"folder={shlex.quote(str(folder))}"
 
 
-def differences(shell: str, cases: Iterable[tuple[Path, str, list[str]]]) -> list[str]:
-    """What the files in a folder say otherwise than KEY=VALUE of a thing, a line each; all cases in one shell."""
+def list_differences(shell: str, cases: Iterable[tuple[Path, str, list[str]]]) -> list[str]:
+    """Returns one line per difference between a folder's files and an object's KEY=VALUE settings.
+
+    All cases run in one shell.
+    """
     lines = []
     for folder, thing, words in cases:
-        lines.append(f"{look_at(folder)} thing={shlex.quote(thing)} thing_create={'x' if thing == 'options' else ''}")
+        lines.append(
+            f"{format_folder_assignment(folder)} thing={shlex.quote(thing)} thing_create={'x' if thing == 'options' else ''}"
+        )
         lines.append('value_of "$thing" type || echo "$thing: not there"')
         lines.append(f'thing_is {shlex.join(words)} || echo "$thing: $thing_lacks"')
-    return said(shell, lines)
+    return run_shell(shell, lines)
 
 
-def said(shell: str, lines: list[str]) -> list[str]:
-    """What some lines of shell print that call these functions."""
+def run_shell(shell: str, lines: list[str]) -> list[str]:
+    """Runs shell lines that call the extracted functions, and returns their output lines."""
     lines = [shell, "line_break='\n' thing_change=x", *lines]
     done = subprocess.run(
         ["dash"],

@@ -1,4 +1,4 @@
-"""Advice that says what to write leads to a description that builds, and to no next mistake."""
+"""Following the advice of an error message gives a description that builds, with no follow-up error."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ EXACT = re.compile(
     r"(?P<how>Write|Add this as the first line|Add a line|Set the address|Did you mean):\s(?!key = )(?P<line>.+)|Did you mean (?P<word>[^?]+)\?(?: Known targets: .*)?",
     re.DOTALL,
 )
-# Of these it is the line that is to be removed, or the table, and not a character.
+# For these codes, "Remove it" refers to the line or the table, not to a character.
 LINES = {"PVE051", "PVE148", "PVE152"}
-# A table that takes the place of a line.
+# Advice to replace a line with a table.
 TABLE = re.compile(
     r"(?:Write (?P<line>.+) instead, and|Remove this key, and"
     r"|Remove this line, change the other line to (?P<other>.+), and)"
@@ -33,7 +33,7 @@ AT_THE_END = re.compile(
 REMOVED = re.compile(r"Remove it(?:: .*|\.|, up to line (?P<last>\d+), or start each line with #\.)")
 MOVED = re.compile(r"Remove this header and its keys, and add this to (?P<header>\S+): (?P<line>.+)")
 HEADER = re.compile(r"Write (?P<header>.+) above it, on a line of its own \(line (?P<rows>.+)\)\.")
-# With these, people have met a next mistake.
+# In these cases, users have run into a follow-up error.
 FOLLOWED = {
     "address_by_dhcp", "address_by_dhcp_of_a_second_node", "syntax_backslash_for_a_slash",
     "syntax_single_brackets_after_double_ones", "value_timezone_misspelt", "vlan_without_parent",
@@ -51,25 +51,25 @@ FOLLOWED = {
     "value_node_name_with_an_underscore", "value_node_name_with_domain", "unknown_key", "proxmox_option_names", "proxmox_property_strings",
     "syntax_header_not_closed",
 }  # fmt: skip
-# These leave it to people what to write: nobody can tell what was meant.
+# In these cases the intent is ambiguous, so the advice must not guess what to write.
 NOT_GUESSED = {"value_timezone_abbreviation", "value_timezone_sign"}
 
 
-def errors(path: Path) -> list[dict[str, Any]]:
-    """The mistakes that keep a description from being built, as tools get them; the last of the file first."""
+def list_errors(path: Path) -> list[dict[str, Any]]:
+    """Returns the errors of a description from the JSON report, last in the file first."""
     loaded = load_description(str(path))
-    told = json.loads(report.render_report([(loaded.source, loaded.mistakes)], "json"))
-    return [mistake for mistake in reversed(told["mistakes"]) if mistake["severity"] == "error"]
+    document = json.loads(report.render_report([(loaded.source, loaded.mistakes)], "json"))
+    return [diagnostic for diagnostic in reversed(document["mistakes"]) if diagnostic["severity"] == "error"]
 
 
-def end_of(lines: list[str], row: int) -> int:
-    """The row of the next header, or the end of the file."""
+def find_table_end(lines: list[str], row: int) -> int:
+    """Returns the row of the next header, or the end of the file."""
     return next((number for number in range(row + 1, len(lines)) if lines[number].startswith("[")), len(lines))
 
 
 def add_table(lines: list[str], row: int, advice: re.Match[str]) -> None:
-    """Puts a table below the one that a line is in, and what else is advised into the line's place."""
-    end = end_of(lines, row)
+    """Adds the advised table below the table that contains `row`, and applies the advised line changes."""
+    end = find_table_end(lines, row)
     lines[end:end] = advice["table"].split("\n")
     lines[row] = advice["line"] or ""
     if other := advice["other"]:
@@ -77,36 +77,36 @@ def add_table(lines: list[str], row: int, advice: re.Match[str]) -> None:
         lines[number] = other
 
 
-def follow(path: Path) -> bool:
-    """Does what each mistake's advice says; False where one does not say what to write."""
+def apply_advice(path: Path) -> bool:
+    """Applies the advice of each error. Returns False if some advice does not say what to write."""
     lines = path.read_text("utf-8").split("\n")
-    for mistake in errors(path):
-        if table := TABLE.fullmatch(mistake["do"]):
-            add_table(lines, mistake["line"] - 1, table)
+    for error in list_errors(path):
+        if table := TABLE.fullmatch(error["do"]):
+            add_table(lines, error["line"] - 1, table)
             continue
-        if table := AT_THE_END.fullmatch(mistake["do"]):
-            del lines[mistake["line"] - 1]
+        if table := AT_THE_END.fullmatch(error["do"]):
+            del lines[error["line"] - 1]
             lines += table["table"].split("\n")
             continue
-        removed = REMOVED.fullmatch(mistake["do"])
-        if removed and mistake["code"] in LINES:
-            first = mistake["line"] - 1
-            last = end_of(lines, first) if lines[first].startswith("[") else int(removed["last"] or first + 1)
+        removed = REMOVED.fullmatch(error["do"])
+        if removed and error["code"] in LINES:
+            first = error["line"] - 1
+            last = find_table_end(lines, first) if lines[first].startswith("[") else int(removed["last"] or first + 1)
             lines[first:last] = []
             continue
-        if moved := MOVED.fullmatch(mistake["do"]):
-            first = mistake["line"] - 1
-            lines[first : end_of(lines, first)] = []
+        if moved := MOVED.fullmatch(error["do"]):
+            first = error["line"] - 1
+            lines[first : find_table_end(lines, first)] = []
             lines.insert(lines.index(moved["header"]) + 1, moved["line"])
             continue
-        if header := HEADER.fullmatch(mistake["do"]):
+        if header := HEADER.fullmatch(error["do"]):
             for row in reversed(header["rows"].split(", ")):
                 lines.insert(int(row) - 1, header["header"])
             continue
-        advice = EXACT.fullmatch(mistake["do"])
-        if advice is None or not mistake["line"]:
+        advice = EXACT.fullmatch(error["do"])
+        if advice is None or not error["line"]:
             return False
-        row, start, end = mistake["line"] - 1, mistake["column"] - 1, mistake["end_column"] - 1
+        row, start, end = error["line"] - 1, error["column"] - 1, error["end_column"] - 1
         written = advice["word"] or advice["line"]
         if advice["how"] == "Add a line":
             lines.insert(row + 1, written)
@@ -116,28 +116,28 @@ def follow(path: Path) -> bool:
             lines[row] = written
         elif written.startswith('"'):
             lines[row] = lines[row].partition("=")[0] + f"= {written}"
-        else:  # what is marked may be a part of a text
+        else:  # the marked range may be only part of a string
             lines[row] = lines[row][:start] + written + lines[row][end:]
     path.write_text("\n".join(lines), "utf-8")
     return True
 
 
 @pytest.mark.parametrize("case", sorted(path.stem for path in FOLDER.glob("*.toml")))
-def test_who_follows_it_is_done(case: str, tmp_path: Path) -> None:
+def test_following_the_advice_fixes_all_errors(case: str, tmp_path: Path) -> None:
     path = tmp_path / "cluster.toml"
     path.write_bytes((FOLDER / f"{case}.toml").read_bytes())
-    wrong = errors(path)
-    exact = follow(path) if wrong else False
+    wrong = list_errors(path)
+    exact = apply_advice(path) if wrong else False
     assert exact or case not in FOLLOWED
     assert not exact or case not in NOT_GUESSED
     if exact:
-        assert errors(path) == []
+        assert list_errors(path) == []
 
 
 @pytest.mark.parametrize("value", ['"x"', "1", "[1, 2]", "1.5"])
-def test_a_value_for_any_table_is_told_with_a_header(value: str) -> None:
+def test_value_in_place_of_a_table_is_reported_with_the_header_to_use(value: str) -> None:
     for name in Description.KEYS:
         if isinstance(Description.KEYS[name].kind, type):
             loaded = load_description_text("cluster.toml", f"format = 1\n{name} = {value}\n")
-            told = next(mistake for mistake in loaded.mistakes if mistake.code == "PVE105")
-            assert f"[{name}" in told.facts["lines"]
+            error = next(diagnostic for diagnostic in loaded.mistakes if diagnostic.code == "PVE105")
+            assert f"[{name}" in error.facts["lines"]

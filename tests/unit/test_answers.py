@@ -1,7 +1,7 @@
-"""`pvegen answer`: answer files that Proxmox VE's installer takes.
+"""`pvegen answer`: answer files for the Proxmox VE installer.
 
-What it takes stands in `proxmox-installer-types/src/answer.rs`; its own code (parse_answer of proxmox-auto-installer), from
-8.3.4 to 9.2.7, takes the answers below.
+The format is defined in `proxmox-installer-types/src/answer.rs`. The installer's own code (parse_answer in
+proxmox-auto-installer), from 8.3.4 to 9.2.7, accepts the answers below.
 """
 
 from __future__ import annotations
@@ -66,10 +66,10 @@ first_boot = "network-online"
 """
 
 
-def answers(text: str) -> dict[str, dict[str, Any]]:
-    """The answers for each node of a description, as the installer reads them."""
+def render_answers(text: str) -> dict[str, dict[str, Any]]:
+    """Returns the parsed answer file of each node of a description."""
     loaded = load_description_text("cluster.toml", text)
-    assert loaded.view is not None, [mistake.code for mistake in loaded.mistakes]
+    assert loaded.view is not None, [diagnostic.code for diagnostic in loaded.mistakes]
     target = targets.load_builtin_target(loaded.view.description.cluster.target)
     return {
         node.name: tomllib.loads(render_answer_file(loaded.view, target, node, RootLogin(HASH, [KEY])))
@@ -77,29 +77,29 @@ def answers(text: str) -> dict[str, dict[str, Any]]:
     }
 
 
-def common(node: str) -> dict[str, Any]:
+def build_global_section(node: str) -> dict[str, Any]:
     return {
         "country": "ru", "fqdn": f"{node}.example.org", "keyboard": "en-us", "mailto": "ops@example.org",
         "timezone": "Europe/Moscow", "root-password-hashed": HASH, "root-ssh-keys": [KEY], "reboot-mode": "power-off",
     }  # fmt: skip
 
 
-def test_one_disk_a_mirror_and_names_for_nics_with_a_first_boot() -> None:
+def test_answers_cover_single_disk_mirror_nic_pinning_and_first_boot() -> None:
     network = {"source": "from-answer", "dns": "10.0.0.1", "gateway": "10.0.0.1"}
     mirror = {"filesystem": "zfs", "disk-list": ["sda", "sdb"], "zfs": {"raid": "raid1"}}
-    assert answers(DESCRIPTION) == {
+    assert render_answers(DESCRIPTION) == {
         "pve1": {
-            "global": common("pve1"),
+            "global": build_global_section("pve1"),
             "network": network | {"cidr": "10.0.0.11/24", "filter": {"INTERFACE": "eno1"}},
             "disk-setup": {"filesystem": "ext4", "filter": {"ID_SERIAL": "Samsung_SSD_870_S5RX01"}},
         },
         "pve2": {
-            "global": common("pve2"),
+            "global": build_global_section("pve2"),
             "network": network | {"cidr": "10.0.0.12/24", "filter": {"ID_NET_NAME_MAC": "*525400000201"}},
             "disk-setup": mirror,
         },
         "pve3": {
-            "global": common("pve3"),
+            "global": build_global_section("pve3"),
             "network": network
             | {
                 "cidr": "10.0.0.13/24",
@@ -115,34 +115,34 @@ def test_one_disk_a_mirror_and_names_for_nics_with_a_first_boot() -> None:
     }
 
 
-def test_the_installer_of_8_knows_underscores_and_no_way_to_power_off() -> None:
-    found = answers(DESCRIPTION.replace("pve-9", "pve-8").replace("nic_names = ", "# "))["pve3"]
+def test_pve_8_answers_use_underscores_and_omit_reboot_mode() -> None:
+    found = render_answers(DESCRIPTION.replace("pve-9", "pve-8").replace("nic_names = ", "# "))["pve3"]
     assert found["global"].keys() == {
         "country", "fqdn", "keyboard", "mailto", "timezone", "root_password_hashed", "root_ssh_keys",
     }  # fmt: skip
     assert found["disk-setup"]["disk_list"] == ["sda", "sdb"] and found["first-boot"]["source"] == "from-iso"
 
 
-def test_a_time_zone_that_the_installer_lacks_is_left_to_the_script() -> None:
-    assert answers(DESCRIPTION.replace("Europe/Moscow", "W-SU"))["pve1"]["global"]["timezone"] == "UTC"
-    assert answers(DESCRIPTION.replace('timezone = "Europe/Moscow"', ""))["pve1"]["global"]["timezone"] == "UTC"
+def test_unsupported_or_missing_time_zone_becomes_utc() -> None:
+    assert render_answers(DESCRIPTION.replace("Europe/Moscow", "W-SU"))["pve1"]["global"]["timezone"] == "UTC"
+    assert render_answers(DESCRIPTION.replace('timezone = "Europe/Moscow"', ""))["pve1"]["global"]["timezone"] == "UTC"
 
 
-def test_two_disks_are_named_by_two_properties() -> None:
+def test_two_disks_can_be_selected_by_two_udev_properties() -> None:
     text = DESCRIPTION.replace('["sda", "sdb"]', '["ID_SERIAL=A_1", "ID_SERIAL_SHORT=2"]')
-    found = answers(text.partition('[[node]]\nname = "pve3"')[0])["pve2"]["disk-setup"]
+    found = render_answers(text.partition('[[node]]\nname = "pve3"')[0])["pve2"]["disk-setup"]
     assert found["filter"] == {"ID_SERIAL": "A_1", "ID_SERIAL_SHORT": "2"} and found["zfs"] == {"raid": "raid1"}
 
 
-def test_a_bridge_on_itself_is_told() -> None:
+def test_bridge_that_is_its_own_port_is_rejected() -> None:
     loaded = load_description_text("cluster.toml", DESCRIPTION.replace('nic = "eno1"', 'nic = "vmbr0"'))
     assert loaded.view is None and loaded.mistakes
 
 
-def test_a_wrong_disk_is_one_mistake() -> None:
-    """The node does not get the disks of all others for it, which its file system would not take."""
+def test_invalid_disk_causes_only_one_error() -> None:
+    """The node must not fall back to the shared disk list, which its file system would reject."""
     loaded = load_description_text("cluster.toml", DESCRIPTION.replace("ID_SERIAL=Samsung", "ID_MODEL=Samsung"))
-    assert [mistake.code for mistake in loaded.mistakes] == ["PVE804"]
+    assert [diagnostic.code for diagnostic in loaded.mistakes] == ["PVE804"]
 
 
 @pytest.mark.parametrize(
@@ -152,15 +152,15 @@ def test_a_wrong_disk_is_one_mistake() -> None:
             "Hello world!", "saltstring",
             "svn8UoSVapNtMuq1ukKS4tPQd8iKwSMHWjl/O817G3uBnIFNjnQJuesI68u4OTLiBFdcbYEdFCoEOfaS35inz1",
         ),
-        # More letters than a digest has bytes, and others than Latin ones.
+        # A non-Latin password that is longer than the digest.
         (
             "пароль" * 12, "./Ab01",
             "Xh2V0L9S6W/oMOP7iOK9HNCZ9LtHceGRrvV9EoBRx9aPgr7ngNZWs9g7ott5UpC349noXeADBTnKBcf/UVHGa1",
         ),
     ],
 )  # fmt: skip
-def test_hashes_are_those_of_crypt(password: str, salt: str, wanted: str) -> None:
-    """As crypt(3) of libcrypt 4.4 makes them."""
+def test_password_hashes_match_crypt(password: str, salt: str, wanted: str) -> None:
+    """The expected values come from crypt(3) in libcrypt 4.4."""
     assert hash_password(password, salt) == f"$6${salt}${wanted}"
     assert is_password_hash(hash_password(password))
 
@@ -169,8 +169,8 @@ def test_hashes_are_those_of_crypt(password: str, salt: str, wanted: str) -> Non
 
 
 @pytest.fixture
-def place(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """A desk with a description, a key and nobody at a terminal."""
+def workstation(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """Returns a working folder with a description, an SSH key and a password hash. There is no terminal."""
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(Path, "home", lambda: tmp_path)
     (tmp_path / "cluster.toml").write_text(DESCRIPTION, "utf-8")
@@ -180,40 +180,40 @@ def place(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path
 
 
-def call(*arguments: str) -> int:
+def run_answer(*arguments: str) -> int:
     return errors.run_with_error_handling(run, ["answer", *arguments])
 
 
-def test_files_are_their_owners_alone(place: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    assert call("--password-hash", "hash", "-o", "out") == 0
-    files = sorted((place / "out").glob("*.toml"))
+def test_answer_files_are_readable_only_by_their_owner(workstation: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    assert run_answer("--password-hash", "hash", "-o", "out") == 0
+    files = sorted((workstation / "out").glob("*.toml"))
     assert [path.name for path in files] == ["pve1.toml", "pve2.toml", "pve3.toml"]
     assert {stat.S_IMODE(path.stat().st_mode) for path in files} == {0o600}
-    assert (place / "out" / ".gitignore").read_text("utf-8") == "*\n"
-    said = capsys.readouterr().out
-    assert "Proxmox VE 9.1 or later" in said and "pve1.toml  erases ID_SERIAL=Samsung_SSD_870_S5RX01" in said
-    assert "alice@desk" in said and HASH not in said
+    assert (workstation / "out" / ".gitignore").read_text("utf-8") == "*\n"
+    output = capsys.readouterr().out
+    assert "Proxmox VE 9.1 or later" in output and "pve1.toml  erases ID_SERIAL=Samsung_SSD_870_S5RX01" in output
+    assert "alice@desk" in output and HASH not in output
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
-def test_a_key_and_a_hash_are_read_as_people_save_them(place: Path, encoding: str) -> None:
-    for path, text in ((place / "hash", HASH), (place / ".ssh" / "id_ed25519.pub", KEY)):
+def test_key_and_hash_files_are_read_in_windows_encodings(workstation: Path, encoding: str) -> None:
+    for path, text in ((workstation / "hash", HASH), (workstation / ".ssh" / "id_ed25519.pub", KEY)):
         path.write_bytes(f"{text}\r\n".encode(encoding))
-    assert call("--password-hash", "hash", "-o", "out") == 0
-    made = tomllib.loads((place / "out" / "pve1.toml").read_text("utf-8"))["global"]
+    assert run_answer("--password-hash", "hash", "-o", "out") == 0
+    made = tomllib.loads((workstation / "out" / "pve1.toml").read_text("utf-8"))["global"]
     assert (made["root-password-hashed"], made["root-ssh-keys"]) == (HASH, [KEY])
 
 
 @pytest.mark.parametrize("given", ["a password\n", "\ufeffa password\r\n"], ids=["a line", "as PowerShell may give it"])
-def test_a_password_is_hashed_here(place: Path, monkeypatch: pytest.MonkeyPatch, given: str) -> None:
+def test_password_from_standard_input_is_hashed(workstation: Path, monkeypatch: pytest.MonkeyPatch, given: str) -> None:
     monkeypatch.setattr("sys.stdin", io.StringIO(given))
-    assert call() == 0
-    found = tomllib.loads((place / "answers" / "pve1.toml").read_text("utf-8"))["global"]["root-password-hashed"]
+    assert run_answer() == 0
+    found = tomllib.loads((workstation / "answers" / "pve1.toml").read_text("utf-8"))["global"]["root-password-hashed"]
     assert found == hash_password("a password", found.split("$")[2])
 
 
 @pytest.mark.parametrize(
-    ("arguments", "given", "said"),
+    ("arguments", "given", "message"),
     [
         ([], "short\n", "8 characters or more"),
         ([], "", "8 characters or more"),
@@ -223,27 +223,27 @@ def test_a_password_is_hashed_here(place: Path, monkeypatch: pytest.MonkeyPatch,
         (["--password-hash", "hash", "--targets", "nowhere"], "", "cannot read the targets folder"),
     ],
 )  # fmt: skip
-def test_what_cannot_let_root_in_is_refused(
-    arguments: list[str], given: str, said: str, place: Path, monkeypatch: pytest.MonkeyPatch,
+def test_unusable_root_credentials_are_refused(
+    arguments: list[str], given: str, message: str, workstation: Path, monkeypatch: pytest.MonkeyPatch,
     capsys: pytest.CaptureFixture[str],
 ) -> None:  # fmt: skip
     monkeypatch.setattr("sys.stdin", io.StringIO(given))
-    assert call(*arguments) == 1
-    assert said in capsys.readouterr().err and not (place / "answers").exists()
+    assert run_answer(*arguments) == 1
+    assert message in capsys.readouterr().err and not (workstation / "answers").exists()
 
 
 @pytest.mark.parametrize(
-    ("old", "new", "said"),
+    ("old", "new", "message"),
     [
         ("install", "limits", "Add a table such as"),
         ("pve-9", "alt-p11", "the installer of alt-p11 does not support answer files"),
     ],
 )
-def test_without_what_the_installer_needs_nothing_is_written(
-    old: str, new: str, said: str, place: Path, capsys: pytest.CaptureFixture[str]
+def test_nothing_is_written_without_install_table_or_installer_support(
+    old: str, new: str, message: str, workstation: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     text = DESCRIPTION.replace("pve-9", new) if old == "pve-9" else DESCRIPTION
     kept = [part for part in text.split("\n\n") if "install]" not in part]
-    (place / "cluster.toml").write_text("\n\n".join(kept), "utf-8")
-    assert call("--password-hash", "hash") == 1
-    assert said in capsys.readouterr().err and not (place / "answers").exists()
+    (workstation / "cluster.toml").write_text("\n\n".join(kept), "utf-8")
+    assert run_answer("--password-hash", "hash") == 1
+    assert message in capsys.readouterr().err and not (workstation / "answers").exists()

@@ -27,9 +27,11 @@ bridge_name = "{name}"
     ("pve-9", "office_lan", True), ("pve-8", "lan0", True), ("pve-9", "office_lans", False), ("pve-9", "br-lan", False),
     ("pve-7", "lan0", False), ("pve-7", "vmbr12", True), ("alt-p10", "vmbr012", False),
 ])  # fmt: skip
-def test_names(target: str, name: str, right: bool, tmp_path: Path) -> None:
+def test_bridge_name_is_validated_by_the_rules_of_the_target(
+    target: str, name: str, right: bool, tmp_path: Path
+) -> None:
     path = tmp_path / "cluster.toml"
     path.write_text(TEXT.format(target=target, name=name))
-    assert [mistake.code for mistake in load.load_description(path).mistakes if mistake.code == "PVE223"] == (
+    assert [diagnostic.code for diagnostic in load.load_description(path).mistakes if diagnostic.code == "PVE223"] == (
         [] if right else ["PVE223"]
     )

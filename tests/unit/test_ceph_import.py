@@ -7,7 +7,7 @@ import subprocess
 import tomllib
 from pathlib import Path
 
-from import_facts_support import text_of, with_lines
+from import_facts_support import extend_facts, import_as_toml
 from scripts.ceph_support import MockCeph
 
 from pvegen.probe.script import build_probe_script
@@ -30,7 +30,7 @@ def import_ceph(ceph: MockCeph) -> str:
         check=True,
         env={"PATH": f"{ceph.conf.parent}:{os.defpath}"},
     )
-    return text_of(with_lines(*done.stdout.splitlines(), "ceph mon pve1"))
+    return import_as_toml(extend_facts(*done.stdout.splitlines(), "ceph mon pve1"))
 
 
 def test_an_erasure_coded_pool_is_named_in_a_comment_only(tmp_path: Path) -> None:
@@ -79,14 +79,14 @@ def test_pool_settings_file_systems_and_metadata_servers_are_described(tmp_path:
     assert "# The pool other.data of CephFS other is left unchanged." in text
 
 
-def test_the_pool_of_the_managers_is_imported_only_for_its_device_class() -> None:
+def test_mgr_pool_is_imported_only_for_its_device_class() -> None:
     def import_pools(rule: int) -> object:
         lines = (
             "ceph public 10.0.0.0/24", "ceph mon pve1", f"ceph pool-settings .mgr 3 1 on {rule}",
             "ceph rule 0 usual take default chooseleaf_firstn 0 host emit",
             "ceph rule 1 fast take default~ssd chooseleaf_firstn 0 host emit",
         )  # fmt: skip
-        return tomllib.loads(text_of(with_lines(*lines)))["ceph"].get("pool")
+        return tomllib.loads(import_as_toml(extend_facts(*lines)))["ceph"].get("pool")
 
     assert import_pools(0) is None
     assert import_pools(1) == [{"name": ".mgr", "device_class": "ssd"}]
@@ -101,7 +101,7 @@ def test_a_pool_with_one_copy_is_imported_without_its_size(tmp_path: Path) -> No
 
 
 def test_the_facts_of_an_earlier_probe_still_give_the_pool_names() -> None:
-    text = text_of(with_lines("ceph public 10.0.0.0/24", "ceph mon pve1", "ceph pool guests"))
+    text = import_as_toml(extend_facts("ceph public 10.0.0.0/24", "ceph mon pve1", "ceph pool guests"))
     assert tomllib.loads(text)["ceph"]["pools"] == ["guests"]
 
 

@@ -1,4 +1,4 @@
-"""Characters of a text: what is not plain has a fault, whatever it is, and each kind is told once."""
+"""Characters in strings: every character outside the plain set is an error, and each kind is reported once."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ node = [{ name = "pve1", address = "10.0.0.251/24", gateway = "10.0.0.1", nic = 
 PLAIN = set(" !#%&()*+,-./0123456789:;<=>?@ABCDEFGHIJKLMNOPQRSTUVWXYZ[]^_abcdefghijklmnopqrstuvwxyz{|}~")
 
 
-def test_every_character_that_is_not_plain_is_a_fault() -> None:
+def test_only_plain_characters_are_accepted() -> None:
     passed = {chr(code) for code in range(0x3000) if not characters.find_invalid_characters(f"a{chr(code)}b")}
     assert passed == PLAIN
 
@@ -39,7 +39,7 @@ def test_every_character_that_is_not_plain_is_a_fault() -> None:
         ("-'a\\ ", ["PVE125", "PVE122", "PVE126", "PVE127"]),
     ],
 )
-def test_each_kind_of_fault_is_told_once(text: str, codes: list[str]) -> None:
+def test_each_kind_of_invalid_character_is_reported_once(text: str, codes: list[str]) -> None:
     assert [fault.code for fault in characters.find_invalid_characters(text)] == codes
 
 

@@ -21,35 +21,42 @@ JOB = {
 }  # fmt: skip
 
 
-def some(chance: random.Random, keys: dict[str, str]) -> str:
+def format_random_keys(chance: random.Random, keys: dict[str, str]) -> str:
     return "".join(f"{name} = {value}\n" for name, value in keys.items() if chance.random() < 0.6)
 
 
-def test_options_and_jobs(tmp_path: Path) -> None:
+def test_applied_options_and_backup_jobs_show_no_difference(tmp_path: Path) -> None:
     chance = random.Random("jobs")
     cases, shell = [], ""
     for number in range(15):
-        text = HEAD.format(target="pve-9") + '[datacenter]\nkeyboard = "de"\n' + some(chance, OPTIONS)
+        text = HEAD.format(target="pve-9") + '[datacenter]\nkeyboard = "de"\n' + format_random_keys(chance, OPTIONS)
         for job in ("nightly", "weekly"):
-            text += f'[[backup]]\nid = "{job}"\nstorage = "local"\ntime = "21:05"\nkeep_last = 7\n' + some(chance, JOB)
-        steps = pve_values.steps(text)
-        shell = shell or pve_values.functions(text)
+            text += (
+                f'[[backup]]\nid = "{job}"\nstorage = "local"\ntime = "21:05"\nkeep_last = 7\n'
+                + format_random_keys(chance, JOB)
+            )
+        steps = pve_values.plan_step_values(text)
+        shell = shell or pve_values.extract_functions(text)
         folder = tmp_path / str(number)
         folder.mkdir()
-        options = pve_values.words(steps["datacenter"]["words"]) | {"email_from": "other@example.org"}
+        options = pve_values.decode_arguments(steps["datacenter"]["words"]) | {"email_from": "other@example.org"}
         written = datacenter.written_options(options)
-        if chance.random() < 0.5:  # the next write by anybody spells it otherwise
+        if chance.random() < 0.5:  # any later write changes the spelling
             written = datacenter.written_options(datacenter.evened(datacenter.read_options(written)))
         (folder / "datacenter.cfg").write_text(written, "utf-8")
-        jobs = {job["id"]: {"": "vzdump"} | pve_values.words(job["words"]) for job in steps["backup"]["jobs"]}
+        jobs = {
+            job["id"]: {"": "vzdump"} | pve_values.decode_arguments(job["words"]) for job in steps["backup"]["jobs"]
+        }
         (folder / "jobs.cfg").write_text(sections.written(jobs, "jobs", chance), "utf-8")
         cases.append((folder, "options", steps["datacenter"]["words"]))
         cases += [(folder, f"job/{job['id']}", job["words"]) for job in steps["backup"]["jobs"]]
-    assert [line for line in pve_values.differences(shell, cases) if line != "options: not there"] == []
+    assert [line for line in pve_values.list_differences(shell, cases) if line != "options: not there"] == []
 
 
-def test_jobs_without_names(tmp_path: Path) -> None:
-    """Lines of vzdump.cron: their words come in another order each time, and one that differs is no such line."""
+def test_vzdump_cron_jobs_are_matched_regardless_of_option_order(tmp_path: Path) -> None:
+    """The options in a vzdump.cron line come in a different order each time. A line with other values must not
+    match.
+    """
     chance = random.Random("cron")
     lines, shell = [], ""
     for number in range(15):
@@ -58,8 +65,8 @@ def test_jobs_without_names(tmp_path: Path) -> None:
             HEAD.format(target="alt-p9")
             + '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "07:05"\nkeep_last = 7\n'
         )
-        (job,) = pve_values.steps(text + some(chance, keys))["backup"]["jobs"]
-        shell = shell or pve_values.functions(text)
+        (job,) = pve_values.plan_step_values(text + format_random_keys(chance, keys))["backup"]["jobs"]
+        shell = shell or pve_values.extract_functions(text)
         words = job["words"]
         options = {name.rstrip("+?"): value for name, _, value in (word.partition("=") for word in words) if value}
         folder = tmp_path / str(number)
@@ -67,10 +74,10 @@ def test_jobs_without_names(tmp_path: Path) -> None:
         (folder / "vzdump.cron").write_text("PATH=x\n\n" + datacenter.cron_line(options), "utf-8")
         other = shlex.join(words).replace("07:05", "07:06")
         lines += [
-            pve_values.look_at(folder),
+            pve_values.format_folder_assignment(folder),
             f"job_lines=; has_job_line {shlex.join(words)} || echo {number}: $thing_lacks",
         ]
         lines += [f"job_lines=; has_job_line {other} && echo {number}: another line is taken for it"]
-        # Two jobs that are alike have two lines.
+        # Two identical jobs need two lines.
         lines += [f"job_lines=1; has_job_line {shlex.join(words)} && echo {number}: one line is taken for two"]
-    assert pve_values.said(shell, lines) == []
+    assert pve_values.run_shell(shell, lines) == []

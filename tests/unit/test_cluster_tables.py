@@ -1,4 +1,4 @@
-"""Every table of the whole cluster on every target: a script is made of it, or it is refused at its line."""
+"""Every cluster-wide table on every target: it either builds into a script or is rejected at its line."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from pvegen.describe.load import load_description
 from pvegen.plan import plan_node_scripts
 from pvegen.shell.render import Renderer
 
-EVERYWHERE = """
+COMMON_TABLES = """
 [[realm]]
 name = "corp"
 type = "ad"
@@ -46,7 +46,7 @@ keep_last = 7
 [firewall]
 management = ["10.0.5.0/24"]
 """
-ASKED = {
+TARGET_DEPENDENT = {
     '[[token]]\nuser = "ivan@corp"\nname = "web"\nprivsep = false\n': ("PVE636", {"alt-p8", "alt-p8-pve5"}),
     '[[realm]]\nname = "sso"\ntype = "openid"\nissuer_url = "https://x.org"\nclient_id = "pve"\n': (
         "PVE630", {"alt-p8", "alt-p8-pve5", "alt-p9", "pve-6"},
@@ -56,18 +56,18 @@ ASKED = {
     '[[acl]]\npath = "/mapping"\ngroups = ["admins"]\nroles = ["PVEAuditor"]\n': ("PVE606", {"alt-p10", "pve-7"}),
     '[[acl]]\npath = "/sdn/vnets/web"\ngroups = ["admins"]\nroles = ["PVEAuditor"]\n': ("PVE633", {"alt-p11", "pve-8", "pve-9"}),
 }  # fmt: skip
-"""What not every target has: the mistake of those without, and which they are."""
+"""Tables that some targets do not support, each with the error code and those targets."""
 
 
-def codes(path: Path, text: str) -> set[str]:
+def list_error_codes(path: Path, text: str) -> set[str]:
     path.write_text(text, "utf-8")
-    return {mistake.code for mistake in load_description(path).mistakes if not mistake.is_warning}
+    return {diagnostic.code for diagnostic in load_description(path).mistakes if not diagnostic.is_warning}
 
 
 @pytest.mark.parametrize("name", targets.list_builtin_target_names())
-def test_a_script_is_made(name: str, tmp_path: Path) -> None:
+def test_cluster_wide_tables_build_on_every_target(name: str, tmp_path: Path) -> None:
     path = tmp_path / "x.toml"
-    assert codes(path, HEAD.format(target=name) + EVERYWHERE) == set()
+    assert list_error_codes(path, HEAD.format(target=name) + COMMON_TABLES) == set()
     view = load_description(path).view
     assert view is not None
     first, second = (
@@ -82,11 +82,11 @@ def test_a_script_is_made(name: str, tmp_path: Path) -> None:
     assert ("want_job nightly" in first) == has_names and ("want_nameless_job nightly" in first) != has_names
 
 
-def test_a_privilege_that_only_some_nodes_still_have_is_asked_for_on_the_node(tmp_path: Path) -> None:
+def test_version_dependent_privilege_is_checked_on_the_node(tmp_path: Path) -> None:
     path = tmp_path / "x.toml"
     role = '[[role]]\nname = "Old"\nprivileges = ["VM.Monitor"]\n'
     for name in ("alt-p10", "alt-p11"):
-        assert codes(path, HEAD.format(target=name) + role) == set()
+        assert list_error_codes(path, HEAD.format(target=name) + role) == set()
         view = load_description(path).view
         assert view is not None
         text = Renderer().render_script(plan_node_scripts(view, targets.load_builtin_target(name))[0]).text
@@ -94,7 +94,7 @@ def test_a_privilege_that_only_some_nodes_still_have_is_asked_for_on_the_node(tm
 
 
 @pytest.mark.parametrize("name", targets.list_builtin_target_names())
-def test_what_it_has_not_is_refused(name: str, tmp_path: Path) -> None:
-    for text, (code, without) in ASKED.items():
+def test_features_that_the_target_lacks_are_rejected(name: str, tmp_path: Path) -> None:
+    for text, (code, without) in TARGET_DEPENDENT.items():
         wanted = {code} if name in without else set()
-        assert codes(tmp_path / "x.toml", HEAD.format(target=name) + EVERYWHERE + text) == wanted, text
+        assert list_error_codes(tmp_path / "x.toml", HEAD.format(target=name) + COMMON_TABLES + text) == wanted, text

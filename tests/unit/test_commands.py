@@ -1,4 +1,4 @@
-"""The command line: exit statuses, streams, and what is loaded for what."""
+"""The command line: exit statuses, output streams, and which modules each command imports."""
 
 from __future__ import annotations
 
@@ -21,11 +21,11 @@ CLEAN = os.fspath(ROOT / "tests" / "errors" / "no_mistake.toml")
 WRONG = os.fspath(ROOT / "tests" / "errors" / "five_mistakes.toml")
 
 
-def call(*arguments: str) -> int:
+def run_pvegen(*arguments: str) -> int:
     return errors.run_with_error_handling(run, arguments)
 
 
-def process(*arguments: str, stdout: int | None = subprocess.PIPE) -> subprocess.CompletedProcess[str]:
+def run_subprocess(*arguments: str, stdout: int | None = subprocess.PIPE) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
         [sys.executable, "-m", "pvegen", *arguments],
         cwd=ROOT,
@@ -66,12 +66,12 @@ def process(*arguments: str, stdout: int | None = subprocess.PIPE) -> subprocess
     ],
     ids=lambda value: " ".join(os.path.basename(word) for word in value) if isinstance(value, list) else str(value),
 )
-def test_exit_status(arguments: list[str], status: int) -> None:
-    assert call(*arguments) == status
+def test_commands_exit_with_the_expected_status(arguments: list[str], status: int) -> None:
+    assert run_pvegen(*arguments) == status
 
 
-def test_build_of_mistakes_writes_nothing(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    assert call("build", WRONG, "-o", os.fspath(tmp_path / "dist")) == 1
+def test_build_of_an_invalid_description_writes_nothing(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    assert run_pvegen("build", WRONG, "-o", os.fspath(tmp_path / "dist")) == 1
     assert list(tmp_path.iterdir()) == []
     captured = capsys.readouterr()
     assert captured.out == ""
@@ -81,7 +81,7 @@ def test_build_of_mistakes_writes_nothing(tmp_path: Path, capsys: pytest.Capture
 @pytest.mark.parametrize("form", ["json", "sarif"])
 @pytest.mark.parametrize("path", [EXAMPLE, CLEAN, WRONG], ids=os.path.basename)
 @pytest.mark.parametrize("more", [[], ["--check"]], ids=["build", "check"])
-def test_a_report_for_machines_has_standard_output_to_itself(
+def test_machine_readable_report_has_standard_output_to_itself(
     form: str,
     path: str,
     more: list[str],
@@ -89,21 +89,21 @@ def test_a_report_for_machines_has_standard_output_to_itself(
     capsys: pytest.CaptureFixture[str],
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    call("build", path, "-o", os.fspath(tmp_path / "dist"), "--no-lint", "--format", form, *more)
+    run_pvegen("build", path, "-o", os.fspath(tmp_path / "dist"), "--no-lint", "--format", form, *more)
     captured = capsys.readouterr()
     assert json.loads(captured.out)
     assert bool(captured.err) == (path != WRONG)
 
 
-def test_show_is_a_description(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    assert call("show", EXAMPLE) == 0
+def test_show_prints_a_valid_description(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    assert run_pvegen("show", EXAMPLE) == 0
     copy = tmp_path / "copy.toml"
     copy.write_text(capsys.readouterr().out, "utf-8")
-    assert call("check", os.fspath(copy)) == 0
+    assert run_pvegen("check", os.fspath(copy)) == 0
 
 
-def test_what_goes_into_a_file_is_utf8_with_unix_line_ends(tmp_path: Path) -> None:
-    """Whatever the desk's own encoding is: TOML, JSON and shell know no other."""
+def test_redirected_output_is_utf8_with_unix_line_endings(tmp_path: Path) -> None:
+    """The workstation's encoding must not matter: TOML, JSON and shell files are always UTF-8."""
     text = Path(CLEAN).read_text("utf-8").replace("format = 1", "# узел\nформат = 1\nformat = 1", 1)
     (tmp_path / "cluster.toml").write_text(text.replace("формат", '"формат"'), "utf-8")
     words = [sys.executable, "-m", "pvegen", "check", os.fspath(tmp_path / "cluster.toml")]
@@ -112,10 +112,10 @@ def test_what_goes_into_a_file_is_utf8_with_unix_line_ends(tmp_path: Path) -> No
     assert b"\r" not in done.stdout and '| "формат" = 1\n' in done.stdout.decode()
 
 
-def test_show_as_json_is_the_same(capsys: pytest.CaptureFixture[str]) -> None:
-    call("show", EXAMPLE)
+def test_show_prints_the_same_data_as_json_and_toml(capsys: pytest.CaptureFixture[str]) -> None:
+    run_pvegen("show", EXAMPLE)
     toml = tomllib.loads(capsys.readouterr().out)
-    call("show", "--format", "json", EXAMPLE)
+    run_pvegen("show", "--format", "json", EXAMPLE)
     assert json.loads(capsys.readouterr().out) == toml
 
 
@@ -127,15 +127,15 @@ def test_commands_load_only_what_they_need() -> None:
         "print(*sorted(known & set(sys.modules)), 'END')\n"
     )
 
-    def loaded(*arguments: str) -> str:
+    def list_imports(*arguments: str) -> str:
         done = subprocess.run(
             [sys.executable, "-c", program, *arguments], cwd=ROOT, capture_output=True, text=True, check=True
         )
         return done.stdout.splitlines()[-1]
 
-    assert loaded("--help") == "END"
-    assert "jinja2" not in loaded("check", EXAMPLE)
-    assert not {"jinja2", "tomli_w", "tree_sitter"} & set(loaded("check", CLEAN).split())
+    assert list_imports("--help") == "END"
+    assert "jinja2" not in list_imports("check", EXAMPLE)
+    assert not {"jinja2", "tomli_w", "tree_sitter"} & set(list_imports("check", CLEAN).split())
 
 
 def test_every_command_has_help_and_a_line_on_its_page() -> None:
@@ -151,23 +151,23 @@ def test_every_command_has_help_and_a_line_on_its_page() -> None:
                 assert getattr(parameter, "help", None), (name, parameter.name)
 
 
-def test_the_list_of_commands_cuts_none_short_and_begins_with_the_first(capsys: pytest.CaptureFixture[str]) -> None:
+def test_help_lists_commands_in_workflow_order_without_truncation(capsys: pytest.CaptureFixture[str]) -> None:
     run(["--help"])
     listed = capsys.readouterr().out.partition("Commands:\n")[2].partition("\n\n")[0].splitlines()
     assert [line.split()[0] for line in listed[:4]] == ["init", "check", "build", "run"]
     assert [line for line in listed if line.endswith("...")] == []
 
 
-def test_a_reader_that_goes_away_is_no_fault() -> None:
+def test_broken_pipe_exits_silently_with_141() -> None:
     reader, writer = os.pipe()
     os.close(reader)
-    done = process("schema", stdout=writer)
+    done = run_subprocess("schema", stdout=writer)
     os.close(writer)
     assert (done.returncode, done.stderr) == (141, "")
 
 
-def redirected(stream: str, *arguments: str) -> subprocess.CompletedProcess[str]:
-    """Run the command with one of its streams redirected, such as closed: "<&-", ">&-", "2>&-"."""
+def run_redirected(stream: str, *arguments: str) -> subprocess.CompletedProcess[str]:
+    """Runs the command with one stream redirected or closed, for example "<&-", ">&-" or "2>&-"."""
     return subprocess.run(
         ["sh", "-c", f'exec "$@" {stream}', "sh", sys.executable, "-m", "pvegen", *arguments], cwd=ROOT,
         capture_output=True, text=True, check=False,
@@ -176,38 +176,38 @@ def redirected(stream: str, *arguments: str) -> subprocess.CompletedProcess[str]
 
 @pytest.mark.parametrize("stream", [">&-", "2>&-"])
 @pytest.mark.parametrize(("path", "status"), [(EXAMPLE, 0), (WRONG, 1)], ids=["right", "wrong"])
-def test_an_output_that_is_closed_changes_nothing(stream: str, path: str, status: int, tmp_path: Path) -> None:
-    assert redirected(stream, "check", path).returncode == status
-    built = redirected(stream, "build", "--no-lint", path, "-o", os.fspath(tmp_path / "dist"))
+def test_closed_output_stream_does_not_change_the_result(stream: str, path: str, status: int, tmp_path: Path) -> None:
+    assert run_redirected(stream, "check", path).returncode == status
+    built = run_redirected(stream, "build", "--no-lint", path, "-o", os.fspath(tmp_path / "dist"))
     assert (built.returncode, (tmp_path / "dist").exists()) == (status, status == 0)
     assert "fault" not in built.stdout + built.stderr
 
 
-def test_standard_input_that_cannot_be_read_is_a_mistake() -> None:
-    done = redirected("<&-", "check", "-")
+def test_unreadable_standard_input_is_reported_as_an_error() -> None:
+    done = run_redirected("<&-", "check", "-")
     assert (done.returncode, done.stderr) == (1, "")
     assert "<stdin>: error PVE002: <stdin> cannot be read: it is closed." in done.stdout
-    done = redirected("0> /dev/null", "check", "-")
+    done = run_redirected("0> /dev/null", "check", "-")
     assert (done.returncode, done.stderr) == (1, "")
     assert "error PVE002: <stdin> cannot be read: Bad file descriptor." in done.stdout
 
 
-def test_a_full_disk_is_told() -> None:
+def test_full_disk_is_reported() -> None:
     with open("/dev/full", "w") as full:
-        done = process("schema", stdout=full.fileno())
+        done = run_subprocess("schema", stdout=full.fileno())
     assert done.returncode == 1
     assert done.stderr == "pvegen: No space left on device\n"
 
 
-def test_interrupt(capsys: pytest.CaptureFixture[str]) -> None:
-    def interrupted(_: object) -> int:
+def test_interrupt_exits_with_130(capsys: pytest.CaptureFixture[str]) -> None:
+    def interrupt(_: object) -> int:
         raise KeyboardInterrupt
 
-    assert errors.run_with_error_handling(interrupted, []) == 130
+    assert errors.run_with_error_handling(interrupt, []) == 130
     assert capsys.readouterr().err == "pvegen: interrupted\n"
 
 
-def test_interrupt_while_modules_are_loaded() -> None:
+def test_interrupt_during_imports_exits_with_130() -> None:
     program = (
         "import sys\n"
         "class Hand:\n"
@@ -222,29 +222,29 @@ def test_interrupt_while_modules_are_loaded() -> None:
     assert (done.returncode, done.stderr) == (130, "pvegen: interrupted\n")
 
 
-def test_a_fault_is_reported_to_be_pasted(capsys: pytest.CaptureFixture[str]) -> None:
-    def broken(_: object) -> int:
+def test_unexpected_exception_prints_a_bug_report(capsys: pytest.CaptureFixture[str]) -> None:
+    def crash(_: object) -> int:
         raise ZeroDivisionError("unexpected")
 
-    assert errors.run_with_error_handling(broken, []) == 3
-    told = capsys.readouterr().err
-    assert "a bug in pvegen" in told
-    assert "ZeroDivisionError: unexpected" in told
-    assert "Python 3." in told
-    assert "written" not in told
+    assert errors.run_with_error_handling(crash, []) == 3
+    stderr = capsys.readouterr().err
+    assert "a bug in pvegen" in stderr
+    assert "ZeroDivisionError: unexpected" in stderr
+    assert "Python 3." in stderr
+    assert "written" not in stderr
 
 
-def test_a_refusal_is_one_message(capsys: pytest.CaptureFixture[str]) -> None:
-    def refused(_: object) -> int:
+def test_user_error_prints_a_single_message(capsys: pytest.CaptureFixture[str]) -> None:
+    def refuse(_: object) -> int:
         raise errors.UserError("dist/x stands in the way")
 
-    assert errors.run_with_error_handling(refused, []) == 1
+    assert errors.run_with_error_handling(refuse, []) == 1
     assert capsys.readouterr().err == "pvegen: dist/x stands in the way\n"
 
 
 @pytest.mark.parametrize(("code", "hint"), [("PVE", ""), ("PVE1004", " Did you mean PVE104?")])
-def test_only_a_code_that_is_near_is_suggested(code: str, hint: str, capsys: pytest.CaptureFixture[str]) -> None:
-    assert call("explain", code) == 2
+def test_explain_suggests_only_a_similar_code(code: str, hint: str, capsys: pytest.CaptureFixture[str]) -> None:
+    assert run_pvegen("explain", code) == 2
     assert f"there is no code {code}.{hint} `pvegen explain` lists" in capsys.readouterr().err
 
 
@@ -256,56 +256,56 @@ def test_only_a_code_that_is_near_is_suggested(code: str, hint: str, capsys: pyt
         ("vlan.id", "network.vlan"),
     ],
 )  # fmt: skip
-def test_a_key_is_explained_as_messages_and_files_name_it(
+def test_explain_accepts_key_names_as_written_in_messages_and_files(
     name: str, table: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    assert call("explain", name.replace(" ", ".")) == 0
+    assert run_pvegen("explain", name.replace(" ", ".")) == 0
     assert capsys.readouterr().out.splitlines()[:2] == [f"id, in [[{table}]]", "  The VLAN ID."]
 
 
-def test_everything_in_a_description_is_explained(capsys: pytest.CaptureFixture[str]) -> None:
-    """From the model that reads it: a key's type, default and example; a table with all its keys."""
+def test_explain_covers_every_table_and_key(capsys: pytest.CaptureFixture[str]) -> None:
+    """The text comes from the model: a key's type, default and example, or a table with all its keys."""
     for header, kind, _ in list_tables():
         table = header.strip("[]")
         if table:
-            assert call("explain", table) == 0
+            assert run_pvegen("explain", table) == 0
             assert capsys.readouterr().out.startswith(f"{header}\n")
         for name, key in kind.KEYS.items():
             if not isinstance(key.kind, type):
-                assert call("explain", f"{table}.{name}" if table else name) == 0
+                assert run_pvegen("explain", f"{table}.{name}" if table else name) == 0
                 assert f"\n  Example: {name} = {key.example}\n" in capsys.readouterr().out
 
 
-def test_a_key_that_there_is_not_is_told_with_one_that_is_near(capsys: pytest.CaptureFixture[str]) -> None:
-    assert call("explain", "node.adress") == 2
+def test_explain_suggests_a_similar_key_for_an_unknown_one(capsys: pytest.CaptureFixture[str]) -> None:
+    assert run_pvegen("explain", "node.adress") == 2
     assert "Did you mean node.address?" in capsys.readouterr().err
 
 
-def test_what_a_terminal_would_obey_in_a_folders_name_is_spelt_out(
+def test_characters_that_a_terminal_would_obey_are_escaped_in_folder_names(
     tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     folder = os.fspath(tmp_path / "o\x1b[31m")
-    assert call("build", "--no-lint", CLEAN, "-o", folder) == 0
-    assert call("build", "--no-lint", CLEAN, "-o", folder, "--check") == 0
-    assert call("build", "--no-lint", WRONG, "-o", folder, "--snippets", folder + "x") == 1
+    assert run_pvegen("build", "--no-lint", CLEAN, "-o", folder) == 0
+    assert run_pvegen("build", "--no-lint", CLEAN, "-o", folder, "--check") == 0
+    assert run_pvegen("build", "--no-lint", WRONG, "-o", folder, "--snippets", folder + "x") == 1
     (tmp_path / "o\x1b[31m" / "stray\x1b[32m").touch()
-    assert call("build", "--no-lint", CLEAN, "-o", folder) == 1
+    assert run_pvegen("build", "--no-lint", CLEAN, "-o", folder) == 1
     captured = capsys.readouterr()
     assert "\x1b" not in captured.out + captured.err
     assert "o\\x1b[31m/stray\\x1b[32m" in captured.err
 
 
 def test_explain_lists_the_keys_and_codes_that_mention_a_word(capsys: pytest.CaptureFixture[str]) -> None:
-    assert call("explain", "corosync") == 2
+    assert run_pvegen("explain", "corosync") == 2
     captured = capsys.readouterr()
     topics = [line.split()[0] for line in captured.out.splitlines() if line.startswith("  ")]
     assert {"link", "cluster.token_coefficient"} <= set(topics) and any(topic.startswith("PVE") for topic in topics)
     assert "Did you mean" not in captured.err and "time.servers" not in topics
-    assert [call("explain", topic) for topic in topics] == [0] * len(topics)
+    assert [run_pvegen("explain", topic) for topic in topics] == [0] * len(topics)
 
 
 @pytest.mark.parametrize("word", ["(*", "xyzzy", "[]", " ", "\x1b[31m"])
 def test_explain_lists_nothing_for_a_word_that_nothing_mentions(word: str, capsys: pytest.CaptureFixture[str]) -> None:
-    assert call("explain", word) == 2
+    assert run_pvegen("explain", word) == 2
     captured = capsys.readouterr()
     assert captured.out == "" and "lists all codes" in captured.err and "\x1b" not in captured.err

@@ -1,4 +1,4 @@
-"""What shells complete: by the words that they send, and in a real bash."""
+"""Shell completion, tested with the requests that shells send and in a real bash."""
 
 from __future__ import annotations
 
@@ -15,7 +15,9 @@ from pvegen.main import run
 ROOT = Path(__file__).parent.parent.parent
 
 
-def completed(shell: str, line: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> str:
+def request_completions(
+    shell: str, line: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> str:
     last = len(line.split()) - (not line.endswith(" "))
     monkeypatch.setenv(main.COMPLETION_VARIABLE, f"{shell}_complete")
     monkeypatch.setenv("COMP_WORDS", line)
@@ -36,11 +38,11 @@ def completed(shell: str, line: str, monkeypatch: pytest.MonkeyPatch, capsys: py
         ("pvegen build --che", "--check", "--strict"),
     ],
 )
-def test_shells_are_told_what_fits(
+def test_every_shell_gets_only_matching_completions(
     shell: str, line: str, found: str, others: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    said = completed(shell, line, monkeypatch, capsys)
-    assert found in said and others not in said
+    output = request_completions(shell, line, monkeypatch, capsys)
+    assert found in output and others not in output
 
 
 @pytest.mark.parametrize(
@@ -52,23 +54,23 @@ def test_shells_are_told_what_fits(
         ("pvegen bundle d", "dir"),
     ],
 )
-def test_names_of_files_are_left_to_the_shell(
+def test_file_name_completion_is_left_to_the_shell(
     line: str, kind: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    assert completed("bash", line, monkeypatch, capsys).startswith(f"{kind},")
+    assert request_completions("bash", line, monkeypatch, capsys).startswith(f"{kind},")
 
 
-def test_nodes_are_those_of_what_is_built(
+def test_node_names_are_completed_from_the_build(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.chdir(tmp_path)
-    assert completed("bash", "pvegen run check --node pv", monkeypatch, capsys).strip() == ""
+    assert request_completions("bash", "pvegen run check --node pv", monkeypatch, capsys).strip() == ""
     monkeypatch.chdir(ROOT)
-    said = completed("bash", "pvegen run check --built dist/mypve --node pv", monkeypatch, capsys)
-    assert said.splitlines() == ["plain,pve1", "plain,pve2"]
+    output = request_completions("bash", "pvegen run check --built dist/mypve --node pv", monkeypatch, capsys)
+    assert output.splitlines() == ["plain,pve1", "plain,pve2"]
 
 
-def test_fish_shows_a_description_to_its_end(
+def test_fish_does_not_truncate_help_text_at_a_comma(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setenv(main.COMPLETION_VARIABLE, "fish_source")
@@ -76,7 +78,7 @@ def test_fish_shows_a_description_to_its_end(
     assert 'string split -m 1 "," $completion' in capsys.readouterr().out
 
 
-def test_a_shell_that_there_is_not_is_told(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+def test_unsupported_shell_is_reported(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     monkeypatch.setenv(main.COMPLETION_VARIABLE, "tcsh_source")
     assert errors.run_with_error_handling(run, []) == 2
     assert "tcsh_source is not supported" in capsys.readouterr().err
@@ -84,7 +86,7 @@ def test_a_shell_that_there_is_not_is_told(monkeypatch: pytest.MonkeyPatch, caps
 
 @pytest.mark.ci
 @pytest.mark.needs("bash")
-def test_a_bash_that_has_read_the_script_completes(tmp_path: Path) -> None:
+def test_completion_script_works_in_a_real_bash(tmp_path: Path) -> None:
     command = tmp_path / "pvegen"
     command.write_text(f'#!/bin/sh\nPYTHONPATH={ROOT} exec {sys.executable} -m pvegen "$@"\n')
     command.chmod(0o755)
@@ -101,9 +103,7 @@ def test_a_bash_that_has_read_the_script_completes(tmp_path: Path) -> None:
     ], done.stderr  # fmt: skip
 
 
-def test_patterns_of_files_are_spelled_out_where_the_shell_does_not(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_globs_are_expanded_only_on_windows(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
     for name in ("b.toml", "a.toml"):
         (tmp_path / name).touch()

@@ -1,4 +1,4 @@
-"""What is derived of a node's interfaces, beyond what scripts of tests/fixtures show."""
+"""Derived settings of a node's interfaces that the scripts in tests/fixtures do not cover."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ gateway = "10.0.0.1"
 """
 
 
-def vlan(number: int, more: str = "", parent: str = "eth0") -> str:
+def format_vlan(number: int, more: str = "", parent: str = "eth0") -> str:
     return f'[[node.vlan]]\nparent = "{parent}"\nid = {number}\n{more}\n'
 
 
-def mtus(folder: Path, text: str) -> dict[str, int | None]:
+def derive_mtus(folder: Path, text: str) -> dict[str, int | None]:
     path = folder / "x.toml"
     path.write_text(HEAD + text, encoding="utf-8")
     loaded = load_description(path)
@@ -43,37 +43,37 @@ BRIDGE = '[[node.bridge]]\nname = "vmbr1"\nport = "eth0.10"\n'
     [
         ('nic = "eth0"\n', {"eth0": None, "vmbr0": None}),
         ('nic = "eth0"\nmtu = 9000\n', {"eth0": 9000, "vmbr0": 9000}),
-        # A port that is raised for one of those on it leaves the others as they are.
-        ('nic = "eth0"\n' + vlan(10, JUMBO), {"eth0": 9000, "vmbr0": 1500, "eth0.10": 9000}),
-        ('nic = "eth0"\n' + vlan(10, "mtu = 1400"), {"eth0": None, "vmbr0": None, "eth0.10": 1400}),
+        # Raising a port's MTU for one interface leaves the other interfaces on it unchanged.
+        ('nic = "eth0"\n' + format_vlan(10, JUMBO), {"eth0": 9000, "vmbr0": 1500, "eth0.10": 9000}),
+        ('nic = "eth0"\n' + format_vlan(10, "mtu = 1400"), {"eth0": None, "vmbr0": None, "eth0.10": 1400}),
         (
-            'nic = "eth0"\nmtu = 9000\n' + vlan(10) + vlan(11, "mtu = 1500"),
+            'nic = "eth0"\nmtu = 9000\n' + format_vlan(10) + format_vlan(11, "mtu = 1500"),
             {"eth0": 9000, "vmbr0": 9000, "eth0.10": 1500, "eth0.11": 1500},
         ),
-        # A VLAN passes on what the bridge over it asks for.
+        # A VLAN passes the MTU of its bridge on to its parent.
         (
-            'nic = "eth0"\n' + vlan(10) + vlan(11) + BRIDGE + JUMBO,
+            'nic = "eth0"\n' + format_vlan(10) + format_vlan(11) + BRIDGE + JUMBO,
             {"eth0": 9000, "vmbr0": 1500, "eth0.10": 9000, "eth0.11": 1500, "vmbr1": 9000},
         ),
-        # Smaller frames of a bridge do not lower those of the NIC, which the whole node uses.
+        # A smaller bridge MTU does not lower the MTU of the NIC, which the entire node uses.
         (
-            'nic = "eth0"\n' + vlan(10) + BRIDGE + "mtu = 1400",
+            'nic = "eth0"\n' + format_vlan(10) + BRIDGE + "mtu = 1400",
             {"eth0": None, "vmbr0": None, "eth0.10": None, "vmbr1": 1400},
         ),
         ('nic = "eth0"\nmtu = 1400\n', {"eth0": None, "vmbr0": 1400}),
-        # A bridge passes nothing on: it states what its own VLANs need.
-        ('nic = "eth0"\n' + vlan(10, "mtu = 1400", "vmbr0"), {"eth0": None, "vmbr0": None, "vmbr0.10": 1400}),
+        # A bridge passes no MTU on: it must itself specify the MTU that its VLANs need.
+        ('nic = "eth0"\n' + format_vlan(10, "mtu = 1400", "vmbr0"), {"eth0": None, "vmbr0": None, "vmbr0.10": 1400}),
         (
-            'nic = "bond0"\n' + BOND + vlan(10, JUMBO, "bond0"),
+            'nic = "bond0"\n' + BOND + format_vlan(10, JUMBO, "bond0"),
             {"eth0": 9000, "eth1": 9000, "bond0": 9000, "vmbr0": 1500, "bond0.10": 9000},
         ),
     ],
 )
-def test_mtu(tmp_path: Path, text: str, expected: dict[str, int | None]) -> None:
-    assert mtus(tmp_path, text) == expected
+def test_mtu_is_propagated_to_underlying_interfaces(tmp_path: Path, text: str, expected: dict[str, int | None]) -> None:
+    assert derive_mtus(tmp_path, text) == expected
 
 
-RENTED = """format = 1
+HOSTED_CLUSTER = """format = 1
 [cluster]
 name = "mypve"
 target = "pve-9"
@@ -111,13 +111,13 @@ masquerade = true
 """
 
 
-def test_networks_of_all_nodes_are_each_nodes_own(tmp_path: Path) -> None:
-    """What [network] has in tables is every node's, but where the node's own has the same name or destination."""
+def test_shared_network_tables_apply_unless_the_node_overrides_them(tmp_path: Path) -> None:
+    """A node overrides a table in [network] with its own table of the same name or destination."""
     path = tmp_path / "x.toml"
-    path.write_text(RENTED, encoding="utf-8")
+    path.write_text(HOSTED_CLUSTER, encoding="utf-8")
     loaded = load_description(path)
-    # The guests' network may be the same behind each node: nobody else sees it. The nodes' own are told of.
-    assert {mistake.code for mistake in loaded.mistakes} <= {"PVE906"}
+    # The guest network is private to each node, so it may repeat. Only the nodes' networks cause a warning.
+    assert {diagnostic.code for diagnostic in loaded.mistakes} <= {"PVE906"}
     assert loaded.view is not None
     found = [
         {

@@ -6,11 +6,11 @@ import re
 from pathlib import Path
 
 ROOT = Path(__file__).parents[2]
-# What a user writes, a build makes, or a node has.
+# Paths that users write, that a build creates, or that exist on nodes.
 ELSEWHERE = ("cluster.toml", "dist/", "/etc/", "/var/")
 
 
-def test_every_path_of_the_page_exists() -> None:
+def test_every_path_in_the_development_guide_exists() -> None:
     page = (ROOT / "docs" / "development.md").read_text("utf-8")
     found = re.findall(r"`([\w./*-]+/[\w./*-]*|[\w-]+\.(?:py|sh|toml))`", page)
     paths = [path for path in found if not path.startswith(ELSEWHERE) and "NAME" not in path]

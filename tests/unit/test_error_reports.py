@@ -1,6 +1,6 @@
-"""Every mistake has its exact text: tests/errors/NAME.toml gives the report NAME.txt.
+"""Exact error texts: tests/errors/NAME.toml produces the report NAME.txt.
 
-pytest tests/unit/test_error_reports.py --renew     writes the reports anew, to be read before they are committed
+`pytest tests/unit/test_error_reports.py --renew` regenerates the reports. Review them before you commit.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ CASES = sorted(path.stem for path in FOLDER.glob("*.toml"))
 
 
 @pytest.mark.parametrize("case", CASES)
-def test_report(case: str, renew: bool, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_report_matches_the_expected_text(case: str, renew: bool, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(FOLDER)
     loaded = load_description(f"{case}.toml")
     text = report.render_report([(loaded.source, loaded.mistakes)])
@@ -29,7 +29,7 @@ def test_report(case: str, renew: bool, monkeypatch: pytest.MonkeyPatch) -> None
     assert text == expected.read_text(encoding="utf-8")
 
 
-def test_no_report_without_a_description() -> None:
+def test_every_expected_report_has_a_description() -> None:
     assert {path.stem for path in FOLDER.glob("*.txt")} <= set(CASES)
 
 

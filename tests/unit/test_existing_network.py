@@ -7,7 +7,7 @@ import tomllib
 from pathlib import Path
 
 import pytest
-from import_facts_support import FACTS, text_of, with_lines
+from import_facts_support import FACTS, extend_facts, import_as_toml
 
 from pvegen import errors
 from pvegen.describe.load import LoadResult, load_description_text
@@ -163,13 +163,13 @@ def test_import_without_network_keeps_the_cluster_settings(folder: Path, capsys:
 @pytest.mark.parametrize(
     "facts",
     [
-        with_lines("configured vmbr0 further ovs_type").replace("vmbr0 kind bridge", "vmbr0 kind other"),
+        extend_facts("configured vmbr0 further ovs_type").replace("vmbr0 kind bridge", "vmbr0 kind other"),
         FACTS.replace("link eno1 master vmbr0\n", ""),
         FACTS.replace("vmbr0", "br-lan"),
     ],
     ids=["open-vswitch", "bridge-without-ports", "unsupported-name"],
 )
 def test_import_falls_back_for_a_network_that_it_cannot_describe(facts: str) -> None:
-    text = text_of(facts)
+    text = import_as_toml(facts)
     assert tomllib.loads(text)["node"] == [{"name": "pve1", "address": "10.0.0.11/24"}]
     assert "# 10.0.0.11 is on " in text and load_description_text("cluster.toml", text).view is not None

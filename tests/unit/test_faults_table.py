@@ -1,4 +1,4 @@
-"""The table of faults: put together from what tests hand over, written between its marks, compared at the end."""
+"""The fault table: it is collected from test results, written between its markers, and compared at the end."""
 
 from __future__ import annotations
 
@@ -6,27 +6,27 @@ from faults import sample, table
 from faults.table import BEGIN, COLUMNS, END, ROWS, Cell, Collector
 
 
-def full() -> dict[tuple[str, str], Cell]:
+def build_complete_cells() -> dict[tuple[str, str], Cell]:
     return {(row, column): Cell(7, set(range(sample.PARTS))) for row, columns in ROWS.items() for column in columns}
 
 
-def test_a_part_of_the_tests_is_not_the_whole() -> None:
+def test_table_is_complete_only_with_results_from_all_parts() -> None:
     collector = Collector()
     assert not collector.is_whole()
-    collector.cells.update(full())
+    collector.cells.update(build_complete_cells())
     assert collector.is_whole()
     collector.cells[next(iter(ROWS)), COLUMNS[0]].seen.discard(0)
     assert not collector.is_whole()
 
 
-def test_the_rest_of_the_page_stays() -> None:
+def test_writing_the_table_preserves_the_rest_of_the_page() -> None:
     page = f"# Safety\n\nbefore\n\n{BEGIN}\nold\n{END}\n\nafter\n"
     assert table.put_into(page, "new\n") == page.replace("old", "new")
     made = table.put_into("# Safety\n\nbefore\n", "new\n")
     assert made.startswith("# Safety\n\nbefore\n\n## Faults") and made.endswith(f"{BEGIN}\nnew\n{END}\n")
 
 
-def test_a_sample_is_of_every_stretch_and_the_same_each_time() -> None:
+def test_sample_is_evenly_spread_and_deterministic() -> None:
     points = list(range(100))
     picked = sample.pick(points, 10, "x")
     if not sample.EVERY:
@@ -36,7 +36,7 @@ def test_a_sample_is_of_every_stretch_and_the_same_each_time() -> None:
     assert sample.pick(points[:5], 10) == points[:5]
 
 
-def test_a_sample_by_names_is_of_every_group_and_outlives_a_point_more_or_less() -> None:
+def test_named_sample_covers_every_group_and_is_stable_when_a_point_is_removed() -> None:
     groups = {"a": list(range(100)), "b": list(range(60))}
     picked = sample.pick_named(groups, 5, "x")
     if sample.EVERY:

@@ -1,5 +1,7 @@
-"""The exact texts of mistakes that no file in tests/errors can show: bytes that git would change, files
-that cannot be read, targets that do not exist yet."""
+"""Exact error texts that no file in tests/errors can produce.
+
+They need bytes that git would change, unreadable files, or hypothetical targets.
+"""
 
 from __future__ import annotations
 
@@ -28,17 +30,17 @@ ONE = GOOD + NODE.format(1)
 
 
 @pytest.fixture(autouse=True)
-def _in_a_folder_of_its_own(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def _change_to_tmp_path(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
 
 
-def first(name: str) -> str:
-    """The report on the first mistake of a file, without the summary."""
+def render_first_error(name: str) -> str:
+    """Returns the report for the first error in a file, without the summary."""
     loaded = load_description(name)
     return report.render_report([(loaded.source, loaded.mistakes[:1])]).split("\n\n")[0]
 
 
-def refuse(*_: object, **__: object) -> None:
+def deny_permission(*_: object, **__: object) -> None:
     raise PermissionError(errno.EACCES, "Permission denied")
 
 
@@ -51,7 +53,7 @@ def refuse(*_: object, **__: object) -> None:
             "  help: Check the path, or create a description: pvegen init",
         ),
         (
-            lambda path, patch: (path.write_text(ONE), patch.setattr("builtins.open", refuse)),
+            lambda path, patch: (path.write_text(ONE), patch.setattr("builtins.open", deny_permission)),
             "x.toml: error PVE002: x.toml cannot be read: Permission denied.\n"
             "  help: Check its permissions, or pass the description on standard input: pvegen check - < FILE",
         ),
@@ -68,15 +70,15 @@ def refuse(*_: object, **__: object) -> None:
     ],
     ids=["PVE001", "PVE002", "PVE003", "PVE004"],
 )
-def test_file_that_is_none(
+def test_missing_unreadable_or_special_file_has_the_expected_message(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, make: Callable[[Path, pytest.MonkeyPatch], object], expected: str
 ) -> None:
     from pvegen import catalogue
-    from pvegen.describe.parsing import converter  # noqa: F401 - what is loaded late must be there before open() fails
+    from pvegen.describe.parsing import converter  # noqa: F401 - lazy imports must be loaded before open() fails
 
     catalogue.load_catalogue()
     make(tmp_path / "x.toml", monkeypatch)
-    assert first("x.toml") == expected
+    assert render_first_error("x.toml") == expected
 
 
 @pytest.mark.parametrize(
@@ -106,12 +108,12 @@ def test_file_that_is_none(
     ],
     ids=["PVE005", "PVE006", "PVE010"],
 )
-def test_bytes_that_are_no_description(tmp_path: Path, data: bytes, expected: str) -> None:
+def test_oversized_or_non_utf8_file_has_the_expected_message(tmp_path: Path, data: bytes, expected: str) -> None:
     (tmp_path / "x.toml").write_bytes(data)
-    assert first("x.toml") == expected
+    assert render_first_error("x.toml") == expected
 
 
-def test_no_file_named() -> None:
+def test_missing_default_file_has_the_expected_message() -> None:
     loaded = load_descriptions([])[0]
     assert report.render_report([(loaded.source, loaded.mistakes)]).split("\n\n")[0] == (
         "cluster.toml: error PVE011: No file was specified, and there is no cluster.toml in the current folder.\n"
@@ -119,7 +121,7 @@ def test_no_file_named() -> None:
     )
 
 
-def test_two_descriptions_of_one_cluster(tmp_path: Path) -> None:
+def test_duplicate_cluster_name_has_the_expected_message(tmp_path: Path) -> None:
     for name in ("a.toml", "b.toml"):
         (tmp_path / name).write_text(ONE)
     loaded = load_descriptions(["a.toml", "b.toml"])[1]
@@ -159,18 +161,18 @@ BOND = NODE.format(1).replace("eth0", "bond0") + '[[node.bond]]\nname = "bond0"\
     ],
     ids=["PVE504", "PVE507"],
 )
-def test_target_that_does_not_exist_yet(
+def test_limit_of_a_hypothetical_target_has_the_expected_message(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, section: str, facts: dict[str, object], text: str, expected: str
 ) -> None:
     data = targets.load_builtin_target("alt-p11").data
     changed = Target("alt-p11", "x", {**data, section: data[section] | facts})
     monkeypatch.setattr(targets.Targets, "load", lambda *_: changed)
     (tmp_path / "x.toml").write_text(GOOD + text)
-    assert first("x.toml") == expected
+    assert render_first_error("x.toml") == expected
 
 
-def test_the_description_to_start_from_has_no_mistake() -> None:
+def test_starter_description_in_the_explanation_has_no_errors() -> None:
     text = textwrap.dedent(catalogue.load_catalogue().get_diagnostic_texts("PVE011").explain.partition("\n\n")[2])
     Path("cluster.toml").write_text(text, "utf-8")
     loaded = load_description("cluster.toml")
-    assert loaded.view is not None and {mistake.code for mistake in loaded.mistakes} == {"PVE901"}
+    assert loaded.view is not None and {diagnostic.code for diagnostic in loaded.mistakes} == {"PVE901"}

@@ -1,4 +1,4 @@
-"""Whatever a file holds: a report or none, never a traceback."""
+"""No file content causes a traceback: the command either succeeds or reports errors."""
 
 from __future__ import annotations
 
@@ -24,18 +24,18 @@ GOOD = [
 COMMANDS = [["check"], ["check", "--format", "json"], ["check", "--format", "sarif"], ["show"]]
 
 
-def statuses(data: bytes, command: list[str]) -> int:
+def run_on_bytes(data: bytes, command: list[str]) -> int:
     with tempfile.TemporaryDirectory() as folder:
         path = os.path.join(folder, "x.toml")
         Path(path).write_bytes(data)
         return errors.run_with_error_handling(run, [*command, path])
 
 
-def names(kind: type[Table] = Description) -> set[str]:
+def collect_key_names(kind: type[Table] = Description) -> set[str]:
     found = set(kind.KEYS)
     for key in kind.KEYS.values():
         if isinstance(key.kind, type):
-            found |= names(key.kind)
+            found |= collect_key_names(key.kind)
     return found
 
 
@@ -66,18 +66,18 @@ TEXTS = st.one_of(
 SCALARS = st.one_of(
     TEXTS, st.integers(), st.booleans(), st.floats(), st.dates(), st.times(), st.sampled_from([0, 1, 10, 1500, 9000])
 )
-KEYS = st.one_of(st.sampled_from(sorted(names())), st.text(max_size=10))
+KEYS = st.one_of(st.sampled_from(sorted(collect_key_names())), st.text(max_size=10))
 VALUES = st.recursive(
     SCALARS, lambda inner: st.lists(inner, max_size=4) | st.dictionaries(KEYS, inner, max_size=5), max_leaves=25
 )
 
 
-def table(kind: type[Table]) -> st.SearchStrategy[dict[str, object]]:
-    """Tables with the right keys and values that are mostly of the right type."""
+def build_table_strategy(kind: type[Table]) -> st.SearchStrategy[dict[str, object]]:
+    """Returns a strategy for tables with valid keys and values that mostly have the right type."""
     keys: dict[str, st.SearchStrategy[object]] = {}
     for name, key in kind.KEYS.items():
         if isinstance(key.kind, type):
-            inner = table(key.kind)
+            inner = build_table_strategy(key.kind)
             keys[name] = st.lists(inner, max_size=3) if key.many else inner
         elif getattr(key.kind, "base", "") == "integer":
             keys[name] = st.sampled_from([0, 1, 2, 10, 1280, 1500, 9000, 4094])
@@ -92,30 +92,30 @@ def table(kind: type[Table]) -> st.SearchStrategy[dict[str, object]]:
 
 @examples(150)
 @given(st.binary(max_size=300), st.sampled_from(COMMANDS))
-def test_bytes(data: bytes, command: list[str]) -> None:
-    assert statuses(data, command) in (0, 1)
+def test_random_bytes_cause_no_crash(data: bytes, command: list[str]) -> None:
+    assert run_on_bytes(data, command) in (0, 1)
 
 
 @examples(50, 1500)
 @given(st.dictionaries(KEYS, VALUES, max_size=6), st.sampled_from(COMMANDS))
-def test_any_toml(data: dict[str, object], command: list[str]) -> None:
-    assert statuses(tomli_w.dumps(data).encode("utf-8", "replace"), command) in (0, 1)
+def test_random_toml_causes_no_crash(data: dict[str, object], command: list[str]) -> None:
+    assert run_on_bytes(tomli_w.dumps(data).encode("utf-8", "replace"), command) in (0, 1)
 
 
 @examples(50, 4000)
-@given(table(Description), st.sampled_from(COMMANDS))
-def test_descriptions_of_the_right_shape(data: dict[str, object], command: list[str]) -> None:
+@given(build_table_strategy(Description), st.sampled_from(COMMANDS))
+def test_random_well_formed_descriptions_cause_no_crash(data: dict[str, object], command: list[str]) -> None:
     data["format"] = 1
-    assert statuses(tomli_w.dumps(data).encode("utf-8", "replace"), command) in (0, 1)
+    assert run_on_bytes(tomli_w.dumps(data).encode("utf-8", "replace"), command) in (0, 1)
 
 
 @examples(120, 4000)
 @given(st.data())
-def test_mutations(data: st.DataObject) -> None:
+def test_mutated_descriptions_cause_no_crash(data: st.DataObject) -> None:
     text = data.draw(st.sampled_from(GOOD))
     for _ in range(data.draw(st.integers(1, 3))):
         start = data.draw(st.integers(0, len(text)))
         end = data.draw(st.integers(start, min(len(text), start + 30)))
         middle = data.draw(st.one_of(st.text(max_size=8), st.sampled_from(text.split("\n")), st.just("\n[[node]]\n")))
         text = text[:start] + middle + text[end:]
-    assert statuses(text.encode("utf-8", "replace"), data.draw(st.sampled_from(COMMANDS))) in (0, 1)
+    assert run_on_bytes(text.encode("utf-8", "replace"), data.draw(st.sampled_from(COMMANDS))) in (0, 1)

@@ -1,4 +1,4 @@
-"""Whatever a header names, it is told as a mistake and ends nothing."""
+"""An invalid table header is reported as an error and never causes a crash."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ GOOD = 'format = 1\n[cluster]\nname = "mypve"\ntarget = "pve-9"\n[[node]]\nname 
 
 
 @pytest.mark.parametrize("table", [*Description.KEYS, "nodes", "hosts", "vm"])
-def test_a_table_in_any_other(table: str) -> None:
+def test_invalid_nested_header_is_reported_as_an_error(table: str) -> None:
     for inner in ("other", "name", "id", "bond0", "vmbr1", table):
         for header in (f"[{table}.{inner}]", f"[[{table}.{inner}]]"):
             loaded = load_description_text("cluster.toml", f"{GOOD}{header}\n")

@@ -1,4 +1,4 @@
-"""Headers that are forgotten are looked for in a time that grows with the file, not with its square."""
+"""The search for missing headers takes linear time, not quadratic time."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""No module of pvegen imports one that imports it, whichever way round and however late."""
+"""pvegen has no import cycles, not even through indirect or lazy imports."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ import pvegen
 PACKAGE = Path(pvegen.__file__).parent
 
 
-def modules(package: Path) -> dict[str, Path]:
-    """Each module's file by its name; a package's is its __init__.py."""
+def find_modules(package: Path) -> dict[str, Path]:
+    """Returns each module's file by module name. A package's file is its __init__.py."""
     found = {}
     for path in package.rglob("*.py"):
         parts = path.relative_to(package.parent).with_suffix("").parts
@@ -22,19 +22,19 @@ def modules(package: Path) -> dict[str, Path]:
     return found
 
 
-def imported(name: str, path: Path, known: dict[str, Path]) -> set[str]:
-    """The modules that one imports: at its top, inside functions, and for the type checker alone.
+def find_imports(name: str, path: Path, known: dict[str, Path]) -> set[str]:
+    """Returns the modules that a module imports: at the top, inside functions, and for type checking only.
 
-    To import a module Python runs the packages around it first, so that they count, too.
+    Python runs the enclosing packages before it imports a module, so they count too.
     """
     found = set()
-    for full in _names(ast.parse(path.read_text("utf-8"))):
+    for full in _iter_imported_names(ast.parse(path.read_text("utf-8"))):
         parts = full.split(".")
         found |= {".".join(parts[:length]) for length in range(1, len(parts) + 1)}
     return {one for one in found & known.keys() if one != name and not name.startswith(f"{one}.")}
 
 
-def _names(tree: ast.Module) -> Iterator[str]:
+def _iter_imported_names(tree: ast.Module) -> Iterator[str]:
     for node in ast.walk(tree):
         if isinstance(node, ast.Import):
             yield from (alias.name for alias in node.names)
@@ -43,29 +43,29 @@ def _names(tree: ast.Module) -> Iterator[str]:
             yield from (f"{node.module}.{alias.name}" for alias in node.names)
 
 
-def circle(graph: dict[str, set[str]]) -> list[str]:
-    """The modules of one circle, the first one again at the end; nothing where there is none."""
+def find_cycle(graph: dict[str, set[str]]) -> list[str]:
+    """Returns the modules of one cycle, with the first repeated at the end, or an empty list if there is none."""
     done: set[str] = set()
     for start in sorted(graph):
-        way = [start]
+        stack = [start]
         left = [iter(sorted(graph[start]))]
-        while way:
+        while stack:
             following = next(left[-1], None)
             if following is None:
-                done.add(way.pop())
+                done.add(stack.pop())
                 left.pop()
-            elif following in way:
-                return [*way[way.index(following) :], following]
+            elif following in stack:
+                return [*stack[stack.index(following) :], following]
             elif following not in done:
-                way.append(following)
+                stack.append(following)
                 left.append(iter(sorted(graph[following])))
     return []
 
 
-def test_no_imports_go_in_a_circle() -> None:
-    known = modules(PACKAGE)
+def test_package_has_no_import_cycles() -> None:
+    known = find_modules(PACKAGE)
     assert len(known) > 100
-    found = circle({name: imported(name, path, known) for name, path in known.items()})
+    found = find_cycle({name: find_imports(name, path, known) for name, path in known.items()})
     assert not found, "a circle of imports: " + " -> ".join(found)
 
 
@@ -78,7 +78,7 @@ def test_no_imports_go_in_a_circle() -> None:
     ],
     ids=["in a function", "as a whole", "for the type checker"],
 )
-def test_a_circle_is_named_however_late_it_closes(tmp_path: Path, late: str) -> None:
+def test_cycle_through_a_lazy_import_is_detected(tmp_path: Path, late: str) -> None:
     (tmp_path / "p").mkdir()
     for name, text in {
         "__init__": "",
@@ -87,12 +87,12 @@ def test_a_circle_is_named_however_late_it_closes(tmp_path: Path, late: str) -> 
         "three": late,
     }.items():
         (tmp_path / "p" / f"{name}.py").write_text(text)
-    known = modules(tmp_path / "p")
-    found = circle({name: imported(name, path, known) for name, path in known.items()})
+    known = find_modules(tmp_path / "p")
+    found = find_cycle({name: find_imports(name, path, known) for name, path in known.items()})
     assert found == ["p.one", "p.two", "p.three", "p.one"]
 
 
-def test_a_package_that_runs_before_its_module_counts(tmp_path: Path) -> None:
+def test_cycle_through_a_package_init_is_detected(tmp_path: Path) -> None:
     (tmp_path / "p" / "inner").mkdir(parents=True)
     files = {
         "__init__": "",
@@ -102,8 +102,8 @@ def test_a_package_that_runs_before_its_module_counts(tmp_path: Path) -> None:
     }
     for name, text in files.items():
         (tmp_path / "p" / f"{name}.py").write_text(text)
-    known = modules(tmp_path / "p")
-    assert circle({name: imported(name, path, known) for name, path in known.items()}) == [
+    known = find_modules(tmp_path / "p")
+    assert find_cycle({name: find_imports(name, path, known) for name, path in known.items()}) == [
         "p.inner",
         "p.low",
         "p.inner",

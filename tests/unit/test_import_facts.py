@@ -1,4 +1,4 @@
-"""Facts of nodes on the desk: re-coded, cut and hostile ones; what no key can say; what they are refused for."""
+"""Importing node facts: re-encoded, truncated and hostile files, settings without a key, and reasons for refusal."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ import pytest
 from helpers.properties import examples
 from hypothesis import given
 from hypothesis import strategies as st
-from import_facts_support import FACTS, text_of, with_lines
+from import_facts_support import FACTS, extend_facts, import_as_toml
 
 from pvegen.commands.import_ import import_description
 from pvegen.commands.probe import write_probe_script
@@ -26,7 +26,7 @@ from pvegen.probe.storage import import_storages
 from pvegen.targets import get_builtin_targets
 
 
-def described(*texts: str) -> dict[str, Any]:
+def import_as_dict(*texts: str) -> dict[str, Any]:
     return import_cluster([parse_facts("x", text.encode()) for text in texts], get_builtin_targets())[0]
 
 
@@ -50,7 +50,7 @@ PLAIN = {
         "".join(f"> {line}\n" for line in ["You wrote:", "", *FACTS.splitlines()]).encode(),
         FACTS.replace(" ", "\N{NO-BREAK SPACE}").encode(),
         FACTS.replace("pve", "\x1b[01;31m\x1b[Kpve\x1b[m\x1b[K").encode(),
-        # Somebody has taken out a line that is nobody else's business.
+        # The user has removed a confidential line.
         FACTS.replace("link eno1 mac 52:54:00:00:00:01\n", "").replace("end\n", "lines 18\nend\n").encode(),
         FACTS.encode() + b"\xff\xfe after its end",
     ],
@@ -68,7 +68,7 @@ PLAIN = {
         "odd bytes",
     ],
 )
-def test_whatever_program_saved_them_they_say_the_same(data: bytes) -> None:
+def test_facts_import_identically_however_they_were_saved(data: bytes) -> None:
     assert import_cluster([parse_facts("x", data)], get_builtin_targets())[0] == PLAIN
 
 
@@ -90,7 +90,7 @@ def test_whatever_program_saved_them_they_say_the_same(data: bytes) -> None:
         (b"x" * (1 << 20) + b"x", "too_large"),
     ],
 )
-def test_what_cannot_be_used_is_refused_for_its_reason(data: bytes, reason: str) -> None:
+def test_unusable_facts_are_refused_with_the_right_reason(data: bytes, reason: str) -> None:
     with pytest.raises(BrokenFacts) as refused:
         parse_facts("x", data)
     assert refused.value.reason == reason
@@ -104,11 +104,11 @@ def test_what_cannot_be_used_is_refused_for_its_reason(data: bytes, reason: str)
         ("host 10.66.0.12 nas", None),
     ],
 )
-def test_a_further_address_of_a_nodes_name_stays(line: str, names: str | None) -> None:
-    """With names = "hosts" scripts take out those that are none of the node's own."""
-    assert described(with_lines(line))["cluster"].get("names") == names
-    own = with_lines(line, "address eno1 10.66.0.12/24 static")
-    assert "names" not in described(own)["cluster"]
+def test_extra_hosts_entry_for_a_node_name_is_preserved(line: str, names: str | None) -> None:
+    """With names = "hosts", scripts remove entries whose address does not belong to the node."""
+    assert import_as_dict(extend_facts(line))["cluster"].get("names") == names
+    own = extend_facts(line, "address eno1 10.66.0.12/24 static")
+    assert "names" not in import_as_dict(own)["cluster"]
 
 
 AD = ["ad: corp", "domain corp.example.org", "server1 10.0.0.5"]
@@ -123,36 +123,40 @@ AD = ["ad: corp", "domain corp.example.org", "server1 10.0.0.5"]
         (["scope both", "remove-vanished none", "schedule mon 04:00"], None),
     ],
 )
-def test_the_sync_of_a_realm_is_one_of_its_keys(job: list[str], keys: dict[str, Any] | None) -> None:
-    """Whatever the web interface has called it; one that scripts would change is named and left out."""
+def test_realm_sync_job_is_imported_as_realm_keys(job: list[str], keys: dict[str, Any] | None) -> None:
+    """The job's ID from the web interface does not matter. A job that scripts would change is only named in a
+    comment.
+    """
     lines = [f"realm {line}" for line in AD]
     lines += [f"job {line}" for line in ["realm-sync: realmsync-0f", "enabled 1", "realm corp", "schedule 04:00", *job]]
     realm = {"name": "corp", "type": "ad", "domain": "corp.example.org", "server1": "10.0.0.5"}
-    text = text_of(with_lines(*lines))
-    assert described(with_lines(*lines))["realm"] == [realm if keys is None else realm | {"sync_time": "04:00"} | keys]
+    text = import_as_toml(extend_facts(*lines))
+    assert import_as_dict(extend_facts(*lines))["realm"] == [
+        realm if keys is None else realm | {"sync_time": "04:00"} | keys
+    ]
     assert ("realm-sync: realmsync-0f" in text) == (keys is None)
 
 
 @pytest.mark.parametrize(("version", "kept"), [("9.0.10", None), ("8.4.1", 3)])
-def test_maxfiles_is_said_where_it_is_obeyed(version: str, kept: int | None) -> None:
+def test_maxfiles_is_imported_only_for_versions_that_honour_it(version: str, kept: int | None) -> None:
     lines = ["storage dir: data", "storage path /srv", "storage maxfiles 3"]
-    text = with_lines(*lines).replace("pve 9.0.10", f"pve {version}")
+    text = extend_facts(*lines).replace("pve 9.0.10", f"pve {version}")
     if kept:
         text = text.replace("debian_version 13.1", "debian_version 12.11")
-    assert described(text)["storage"][0].get("keep_last") == kept
-    assert ("maxfiles 3" in text_of(text)) == (kept is None)
+    assert import_as_dict(text)["storage"][0].get("keep_last") == kept
+    assert ("maxfiles 3" in import_as_toml(text)) == (kept is None)
 
 
-def test_a_table_with_two_mistakes_is_left_out_once() -> None:
-    """The first of them has taken it out by the time of the second."""
+def test_table_with_two_errors_is_omitted_only_once() -> None:
+    """The first error has already removed the table when the second one is handled."""
     data = ["storage dir: data", "storage path /srv"]
     wrong = ["storage dir: []", "storage content a"]
-    assert described(with_lines(*data, *wrong))["storage"] == described(with_lines(*data))["storage"]
+    assert import_as_dict(extend_facts(*data, *wrong))["storage"] == import_as_dict(extend_facts(*data))["storage"]
 
 
 @examples(150)
 @given(st.binary(max_size=300), st.integers(0, len(FACTS)), st.integers(0, len(FACTS)))
-def test_no_bytes_end_in_anything_but_a_refusal(data: bytes, start: int, end: int) -> None:
+def test_random_bytes_in_facts_cause_no_crash(data: bytes, start: int, end: int) -> None:
     text = FACTS.encode()
     for one in (data, text[:start] + data + text[end:]):
         with contextlib.suppress(BrokenFacts, UserError):
@@ -186,18 +190,18 @@ KEYS = st.sampled_from(
 
 @examples(150)
 @given(st.lists(st.tuples(KEYS, st.lists(WORDS, max_size=4)), max_size=12))
-def test_odd_lines_harm_nobody(lines: list[tuple[str, list[str]]]) -> None:
-    """What comes out is TOML, with nothing in it that a terminal obeys."""
+def test_random_fact_lines_give_safe_output_or_a_refusal(lines: list[tuple[str, list[str]]]) -> None:
+    """The output is valid TOML and contains no terminal escape sequences."""
     import tomllib
 
     try:
-        text = text_of(with_lines(*(f"{key} {' '.join(words)}" for key, words in lines)))
+        text = import_as_toml(extend_facts(*(f"{key} {' '.join(words)}" for key, words in lines)))
     except UserError:
         return
     assert tomllib.loads(text)["format"] == 1 and "\x1b" not in text
 
 
-def test_what_no_key_can_say_is_told_at_its_place() -> None:
+def test_settings_without_a_key_become_comments_in_their_node_table() -> None:
     more = [
         "address bond0 10.0.0.12/24 static",
         "route default 10.0.0.9 eno1 0",
@@ -205,7 +209,7 @@ def test_what_no_key_can_say_is_told_at_its_place() -> None:
         "link br-lan kind bridge",
     ]
     more += ["link bond0 kind bond"]
-    text = text_of(with_lines(*more))
+    text = import_as_toml(extend_facts(*more))
     node = text.partition("[[node]]")[2]
     assert (
         "# Left unchanged: bond bond0: nics needs at least 1 item.\n# bond0 also has the address 10.0.0.12/24.\n"
@@ -216,7 +220,7 @@ def test_what_no_key_can_say_is_told_at_its_place() -> None:
     assert "# eno1: 52:54:00:00:00:01, e1000e, link up\n" in node
 
 
-def test_storages_are_described_by_pves_own_words() -> None:
+def test_storages_are_imported_with_pve_option_names() -> None:
     lines = [
         "dir: local", "path /var/lib/vz", "content iso,vztmpl,backup",
         "nfs: backup", "path /mnt/pve/backup", "server 10.0.0.9", "export /srv/pve", "content backup",
@@ -233,39 +237,39 @@ def test_storages_are_described_by_pves_own_words() -> None:
     ]  # fmt: skip
 
 
-def cluster(*names: str, name: str = "mypve") -> list[str]:
+def build_corosync_lines(*names: str, name: str = "mypve") -> list[str]:
     nodes = [
         line for number, one in enumerate(names, 1) for line in ("node {", f"name: {one}", f"nodeid: {number}", "}")
     ]
     return [f"corosync {line}" for line in ("nodelist {", *nodes, "}", "totem {", f"cluster_name: {name}", "}")]
 
 
-def facts(number: int, *lines: str) -> str:
-    return with_lines(*lines).replace("pve1", f"pve{number}").replace("10.0.0.11", f"10.0.0.1{number}")
+def build_node_facts(number: int, *lines: str) -> str:
+    return extend_facts(*lines).replace("pve1", f"pve{number}").replace("10.0.0.11", f"10.0.0.1{number}")
 
 
-def test_files_that_do_not_make_a_cluster(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_import_refuses_files_that_do_not_form_one_cluster(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     paths = {}
     for name, text in {
-        "one": with_lines(*cluster("pve1", "pve2")),
-        "two": facts(2, *cluster("pve1", "pve2")).replace("name: pve2\n", "name: pve1\n", 1),
-        "other": facts(3, *cluster("pve3", name="else")),
-        "again": with_lines(*cluster("pve1", "pve2")),
+        "one": extend_facts(*build_corosync_lines("pve1", "pve2")),
+        "two": build_node_facts(2, *build_corosync_lines("pve1", "pve2")).replace("name: pve2\n", "name: pve1\n", 1),
+        "other": build_node_facts(3, *build_corosync_lines("pve3", name="else")),
+        "again": extend_facts(*build_corosync_lines("pve1", "pve2")),
         "broken": "x",
         "user": FACTS.replace("user 0", "user 1000"),
     }.items():
         paths[name] = tmp_path / name
         paths[name].write_text(text)
 
-    def refused(*names: str) -> str:
+    def get_refusal(*names: str) -> str:
         with pytest.raises(UserError) as why:
             import_description([paths.get(name, tmp_path / name) for name in names], [], None, targets=None)
         return str(why.value)
 
-    assert "cluster mypve are missing: pve2" in refused("one")
-    assert "several clusters: else, mypve" in refused("one", "other")
-    assert "both contain the facts of pve1" in refused("one", "again")
-    assert "contains no node facts" in refused("broken", "nowhere") and "nowhere: No such file" in refused(
+    assert "cluster mypve are missing: pve2" in get_refusal("one")
+    assert "several clusters: else, mypve" in get_refusal("one", "other")
+    assert "both contain the facts of pve1" in get_refusal("one", "again")
+    assert "contains no node facts" in get_refusal("broken", "nowhere") and "nowhere: No such file" in get_refusal(
         "broken", "nowhere"
     )
     assert import_description([paths["user"]], [], None, targets=None) == 0
@@ -274,7 +278,7 @@ def test_files_that_do_not_make_a_cluster(tmp_path: Path, capsys: pytest.Capture
         import_description([paths["one"]], [], paths["two"], targets=None)
 
 
-def test_nodes_are_asked_over_ssh(
+def test_import_probes_nodes_over_ssh(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     (tmp_path / "facts").write_text(FACTS)
@@ -290,13 +294,13 @@ def test_nodes_are_asked_over_ssh(
         import_description([], ["-oProxyCommand=x"], None, targets=None)
 
 
-def test_the_probe_has_the_line_ends_of_nodes(tmp_path: Path, capfdbinary: pytest.CaptureFixture[bytes]) -> None:
+def test_probe_script_has_unix_line_endings(tmp_path: Path, capfdbinary: pytest.CaptureFixture[bytes]) -> None:
     assert write_probe_script(tmp_path / "probe.sh") == write_probe_script(None) == 0
     text = (tmp_path / "probe.sh").read_bytes()
     assert text.startswith(b"#!/bin/sh\n") and b"\r" not in text and capfdbinary.readouterr().out == text
 
 
-def test_people_rights_and_options_are_described() -> None:
+def test_users_permissions_options_and_backup_jobs_are_imported() -> None:
     lines = [
         "account user:root@pam:1:0:::::", "account user:anna@corp:0:1798675200:Анна:::100%25 %3A", "account token:anna@corp!ci:0:0:Builds",
         "account group:admins:anna@corp,root@pam:Run%3A all", "account role:Ops:VM.Audit,VM.Console", "account pool:web:Shop:100,101:data",
@@ -305,7 +309,7 @@ def test_people_rights_and_options_are_described() -> None:
         "option crs: ha=static,ha-auto-rebalance=1,ha-auto-rebalance-margin=5,newer=1", "option language: de", "job vzdump: nightly", "job schedule sat 05:30", "job mode stop", "job enabled 0",
         "job storage local", "job vmid 101,100", "job compress zstd", "job prune-backups keep-daily=7", "job realm-sync: corp", "job schedule 6:00",
     ]  # fmt: skip
-    made = described(with_lines(*lines))
+    made = import_as_dict(extend_facts(*lines))
     assert made["user"] == [
         {
             "name": "anna@corp",
@@ -349,12 +353,12 @@ def test_people_rights_and_options_are_described() -> None:
             "compress": "zstd", "guests": [101, 100], "keep_daily": 7,
         }
     ]  # fmt: skip
-    text = text_of(with_lines(*lines))
+    text = import_as_toml(extend_facts(*lines))
     assert "# Left unchanged: realm-sync: corp 6:00\n" in text and "[datacenter]\n# crs: newer=1\n" in text
 
 
-def test_of_a_directory_only_those_are_described_who_have_something_here() -> None:
-    """A sync makes users and groups by the hundred, and keeps their names up to date by itself."""
+def test_synced_users_and_groups_are_imported_only_if_referenced() -> None:
+    """A realm sync creates hundreds of users and groups, and keeps their names up to date itself."""
     lines = [
         "realm ad: corp",
         "realm domain corp.example.org",
@@ -372,13 +376,13 @@ def test_of_a_directory_only_those_are_described_who_have_something_here() -> No
         "account acl:1:/vms:u2@corp,@ops-corp,@admins:PVEAuditor:",
         "account user:eva@pve:1:0:Eva::::",
     ]
-    facts = with_lines(*lines)
-    made = described(facts)
+    facts = extend_facts(*lines)
+    made = import_as_dict(facts)
     assert made["user"] == [
         {"name": "u2@corp"}, {"name": "u4@corp", "groups": ["admins"]}, {"name": "u5@corp"}, {"name": "eva@pve", "firstname": "Eva"}
     ]  # fmt: skip
     assert [group["name"] for group in made["group"]] == ["ops-corp", "admins"]
-    text = text_of(facts)
+    text = import_as_toml(facts)
     assert "\n# Users of corp that no ACL, token or local group refers to, and that are not imported: 497.\n" in text
     assert (
         "\n# Synced groups that no ACL refers to, and that are not imported: 1.\n" in text
@@ -386,9 +390,9 @@ def test_of_a_directory_only_those_are_described_who_have_something_here() -> No
     )
 
 
-def test_options_of_an_interface_are_told_by_their_names() -> None:
-    text = text_of(
-        with_lines(
+def test_undescribed_interface_options_are_named_in_a_comment() -> None:
+    text = import_as_toml(
+        extend_facts(
             "configured vmbr0 further hwaddress",
             "configured lo further up",
             "configured vmbr0 further up",
@@ -399,39 +403,39 @@ def test_options_of_an_interface_are_told_by_their_names() -> None:
     assert f"# vmbr0 {also} hwaddress, up\n# lo {also} up\n" in text
 
 
-def before_7(*lines: str) -> str:
+def build_pve_6_facts(*lines: str) -> str:
     old = {"pve 9.0.10": "pve 6.4.15", "debian_version 13.1": "debian_version 10.13"}
-    text = with_lines(*lines)
+    text = extend_facts(*lines)
     for new, value in old.items():
         text = text.replace(new, value)
     return text
 
 
-WHOLE = "--all 1 --mode snapshot --compress lzo --storage local --prune-backups keep-last=3"
+VZDUMP_OPTIONS = "--all 1 --mode snapshot --compress lzo --storage local --prune-backups keep-last=3"
 
 
 @pytest.mark.parametrize(
     ("line", "keys", "comment"),
     [
-        (f"0 21 * * * root vzdump --quiet 1 {WHOLE}", {"time": "21:00"}, ""),
-        (f"5 7 * * 1,7 root #vzdump {WHOLE} --mailto ops@example.org",
+        (f"0 21 * * * root vzdump --quiet 1 {VZDUMP_OPTIONS}", {"time": "21:00"}, ""),
+        (f"5 7 * * 1,7 root #vzdump {VZDUMP_OPTIONS} --mailto ops@example.org",
          {"time": "07:05", "days": ["mon", "sun"], "enabled": False, "mailto": "ops@example.org"}, ""),
-        (f"5 7 * * 6 root vzdump 101 100 {WHOLE[8:]}", {"time": "07:05", "days": ["sat"], "guests": [101, 100]}, ""),
-        (f"0 21 * * 1-5 root vzdump {WHOLE}", {"time": "21:00", "days": ["mon", "tue", "wed", "thu", "fri"]}, ""),
-        (f"0 21 * * * root vzdump {WHOLE.replace('prune-backups keep-last=3', 'maxfiles 3')}", {"time": "21:00"}, ""),
-        (f"0 21 * * * root vzdump {WHOLE} --bwlimit 9000", {"time": "21:00"}, "bwlimit 9000"),
-        (f"0 21 * * * root vzdump {WHOLE} --exclude '9'", {"time": "21:00"}, "exclude = [9]: 9 is out of range for exclude."),
-        # None can say when it runs.
-        (f"0 21 * * 5-1 root vzdump {WHOLE}", None, "Left unchanged: vzdump: 5-1 21:00"),
-        (f"*/15 2 * * * root vzdump {WHOLE}", None, "Left unchanged: vzdump: 2:*/15"),
+        (f"5 7 * * 6 root vzdump 101 100 {VZDUMP_OPTIONS[8:]}", {"time": "07:05", "days": ["sat"], "guests": [101, 100]}, ""),
+        (f"0 21 * * 1-5 root vzdump {VZDUMP_OPTIONS}", {"time": "21:00", "days": ["mon", "tue", "wed", "thu", "fri"]}, ""),
+        (f"0 21 * * * root vzdump {VZDUMP_OPTIONS.replace('prune-backups keep-last=3', 'maxfiles 3')}", {"time": "21:00"}, ""),
+        (f"0 21 * * * root vzdump {VZDUMP_OPTIONS} --bwlimit 9000", {"time": "21:00"}, "bwlimit 9000"),
+        (f"0 21 * * * root vzdump {VZDUMP_OPTIONS} --exclude '9'", {"time": "21:00"}, "exclude = [9]: 9 is out of range for exclude."),
+        # No key can express these schedules.
+        (f"0 21 * * 5-1 root vzdump {VZDUMP_OPTIONS}", None, "Left unchanged: vzdump: 5-1 21:00"),
+        (f"*/15 2 * * * root vzdump {VZDUMP_OPTIONS}", None, "Left unchanged: vzdump: 2:*/15"),
         ("x root vzdump", None, "Left unchanged: vzdump: - root:0x"),
     ],
 )  # fmt: skip
-def test_jobs_without_names_are_described(line: str, keys: dict[str, Any] | None, comment: str) -> None:
-    facts = before_7(f"cron {line}")
+def test_vzdump_cron_jobs_are_imported(line: str, keys: dict[str, Any] | None, comment: str) -> None:
+    facts = build_pve_6_facts(f"cron {line}")
     rest = {"id": "job1", "mode": "snapshot", "compress": "lzo", "storage": "local", "keep_last": 3}
-    assert described(facts).get("backup") == (None if keys is None else [rest | keys])
-    assert f"\n# {comment}\n" in text_of(facts) if comment else "Left unchanged" not in text_of(facts)
+    assert import_as_dict(facts).get("backup") == (None if keys is None else [rest | keys])
+    assert f"\n# {comment}\n" in import_as_toml(facts) if comment else "Left unchanged" not in import_as_toml(facts)
 
 
 @pytest.mark.parametrize(
@@ -442,10 +446,10 @@ def test_jobs_without_names_are_described(line: str, keys: dict[str, Any] | None
         ("sat,mon..tue 21:00", ["sat", "mon", "tue"]),
     ],
 )
-def test_a_job_is_described_as_it_is_and_no_more(schedule: str, days: list[str] | None) -> None:
-    """The web interface leaves out what is usual."""
+def test_backup_job_is_imported_without_added_defaults(schedule: str, days: list[str] | None) -> None:
+    """The web interface omits default values."""
     lines = [f"job schedule {schedule}", "job storage local", "job all 1", "job prune-backups keep-last=3"]
-    made = described(with_lines("job vzdump: own", *lines))["backup"]
+    made = import_as_dict(extend_facts("job vzdump: own", *lines))["backup"]
     assert made == [
         {"id": "own", "time": "21:00", "storage": "local", "keep_last": 3} | ({"days": days} if days else {})
     ]
@@ -461,7 +465,7 @@ PORTS = ["[group pvegen]", "IN ACCEPT -source 10.0.6.7 -p tcp -dport 9100", "IN 
         (MANAGED, {"management": ["10.0.5.0/24", "10.9.9.9/32"]}),
         ([*MANAGED, "[RULES]", "IN SSH(ACCEPT)", "GROUP pvegen", *PORTS],
          {"management": ["10.0.5.0/24", "10.9.9.9/32"], "allow": ["9100/tcp from 10.0.6.7/32", "161/udp"]}),
-        # Its own rules are not in force, or are others; a node is not let in; it is off; it is for others than nodes.
+        # pvegen's rules are inactive or differ; a node is not allowed; the firewall is off; the set has no nodes.
         ([*MANAGED, "[RULES]", *PORTS], None),
         ([*MANAGED, "[RULES]", "GROUP pvegen", *PORTS, "IN DROP"], None),
         ([line for line in MANAGED if line != "10.0.0.11"], None),
@@ -469,16 +473,18 @@ PORTS = ["[group pvegen]", "IN ACCEPT -source 10.0.6.7 -p tcp -dport 9100", "IN 
         (["[OPTIONS]", "enable: 1", "[IPSET management]", "dc/office"], None),
     ],
 )  # fmt: skip
-def test_a_firewall_is_described_where_scripts_would_leave_it(lines: list[str], table: dict[str, Any] | None) -> None:
-    facts = with_lines(*(f"firewall {line}" for line in lines))
-    assert described(facts).get("firewall") == table
-    assert ("# Left unchanged: firewall\n" in text_of(facts)) == (table is None)
+def test_firewall_is_imported_only_if_scripts_would_not_change_it(
+    lines: list[str], table: dict[str, Any] | None
+) -> None:
+    facts = extend_facts(*(f"firewall {line}" for line in lines))
+    assert import_as_dict(facts).get("firewall") == table
+    assert ("# Left unchanged: firewall\n" in import_as_toml(facts)) == (table is None)
 
 
-def test_ceph_on_the_nodes_is_described() -> None:
-    """The web interface writes an address of a node for the network; a disk has many names."""
-    text = text_of(
-        with_lines(
+def test_ceph_network_monitors_pools_and_disks_are_imported() -> None:
+    """The web interface stores a node's address as the network, and a disk has many names."""
+    text = import_as_toml(
+        extend_facts(
             "ceph public 10.10.10.11/24", "ceph cluster 10.10.10.11/24", "ceph mon pve1", "ceph mgr pve1",
             "ceph disk /dev/disk/by-id/ata-A1", "ceph disk /dev/disk/by-id/nvme-B2", "ceph pool guests",
         )
@@ -488,7 +494,7 @@ def test_ceph_on_the_nodes_is_described() -> None:
     assert data["node"][0]["ceph_disks"] == ["/dev/disk/by-id/ata-A1", "/dev/disk/by-id/nvme-B2"]
 
 
-def test_a_quorum_device_is_described() -> None:
+def test_qdevice_is_imported() -> None:
     device = [
         "quorum {",
         "device {",
@@ -502,8 +508,10 @@ def test_a_quorum_device_is_described() -> None:
         "}",
         "}",
     ]
-    lines = [*cluster("pve1", "pve2"), *(f"corosync {line}" for line in device)]
-    assert described(facts(1, *lines), facts(2, *lines))["qdevice"] == {"address": "10.0.0.9"}
+    lines = [*build_corosync_lines("pve1", "pve2"), *(f"corosync {line}" for line in device)]
+    assert import_as_dict(build_node_facts(1, *lines), build_node_facts(2, *lines))["qdevice"] == {
+        "address": "10.0.0.9"
+    }
 
 
 def test_a_zone_on_a_fabric_is_named_in_a_comment() -> None:

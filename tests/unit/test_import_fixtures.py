@@ -1,6 +1,6 @@
-"""Facts of nodes as people have them: tests/fixtures/imported/NAME/*.facts come to NAME/cluster.toml, which builds.
+"""Realistic node facts: tests/fixtures/imported/NAME/*.facts are imported as NAME/cluster.toml, which builds.
 
-pytest tests/unit/test_import_fixtures.py --renew     writes the descriptions anew, to be read before they are committed
+`pytest tests/unit/test_import_fixtures.py --renew` regenerates the descriptions. Review them before you commit.
 """
 
 from __future__ import annotations
@@ -19,11 +19,13 @@ CLUSTERS = sorted((Path(__file__).parents[1] / "fixtures" / "imported").iterdir(
 
 
 @pytest.mark.parametrize("folder", CLUSTERS, ids=lambda folder: folder.name)
-def test_what_is_imported_says_what_is_there_and_builds(folder: Path, renew: bool) -> None:
+def test_import_matches_the_expected_description_and_has_no_errors(folder: Path, renew: bool) -> None:
     nodes = [parse_facts(path.name, path.read_bytes()) for path in sorted(folder.glob("*.facts"))]
     text = commented_toml.dump_commented_toml(*import_cluster(nodes, get_builtin_targets()))
     expected = folder / "cluster.toml"
     if renew:
         expected.write_text(text, "utf-8")
     assert text == expected.read_text("utf-8")
-    assert [mistake.code for mistake in load_description(str(expected)).mistakes if not mistake.is_warning] == []
+    assert [
+        diagnostic.code for diagnostic in load_description(str(expected)).mistakes if not diagnostic.is_warning
+    ] == []

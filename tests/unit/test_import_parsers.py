@@ -1,4 +1,4 @@
-"""What the probe and `pvegen import` read of people's files: `interfaces`, /etc/hosts and corosync.conf, in all spellings."""
+"""How the probe and `pvegen import` parse `interfaces`, /etc/hosts and corosync.conf, in all syntax variants."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from pvegen.probe.script import build_probe_script
 PROBE = build_probe_script().removesuffix("main\n")
 
 
-def probed(folder: Path, call: str) -> list[str]:
-    """What one function of the probe prints."""
+def run_probe_function(folder: Path, call: str) -> list[str]:
+    """Runs one function of the probe and returns its output lines."""
     done = subprocess.run(
         ["sh", "-s"], input=f"{PROBE}\n{call}", cwd=folder, capture_output=True, text=True, check=True
     )
@@ -32,8 +32,8 @@ MASKS = {8: "255.0.0.0", 20: "255.255.240.0", 24: "255.255.255.0", 32: "255.255.
 
 
 @st.composite
-def stanza(draw: st.DrawFn, name: str) -> tuple[list[str], set[str]]:
-    """The lines of an interface, and the facts that say its addresses and routes."""
+def generate_stanza(draw: st.DrawFn, name: str) -> tuple[list[str], set[str]]:
+    """Returns the lines of an interface stanza, and the expected facts about its addresses and routes."""
     lines, facts = [f"iface {name} inet static"], set()
     for number in draw(st.lists(st.integers(1, 250), max_size=3, unique=True)):
         length = draw(st.sampled_from(sorted(MASKS)))
@@ -53,7 +53,7 @@ def stanza(draw: st.DrawFn, name: str) -> tuple[list[str], set[str]]:
         elif how == "route":
             lines.append(f"{draw(st.sampled_from(['up', 'post-up']))} ip route add {address}/32 via 10.0.0.9{dev}")
         else:
-            # Nothing that it has by its files, whatever else is said.
+            # Lines that mention an address but must not produce an address or route fact.
             lines.append(draw(st.sampled_from([
                 f"#address {address}/{length}", f"down ip addr del {address}/{length}", f"up ip route add {address} table 7", f"up ip route add {address} dev eth0 src 10.0.0.1",
                 f"up vpn --password {address}", f"broadcast {address}",
@@ -67,8 +67,8 @@ def stanza(draw: st.DrawFn, name: str) -> tuple[list[str], set[str]]:
 
 @examples(40)
 @given(
-    first=stanza("eth0"),
-    second=stanza("vmbr0"),
+    first=generate_stanza("eth0"),
+    second=generate_stanza("vmbr0"),
     start=st.sampled_from(["", "# by hand\n", "auto lo\niface lo inet loopback\n\n"]),
 )
 def test_the_addresses_and_routes_of_interfaces_are_found(
@@ -80,8 +80,8 @@ def test_the_addresses_and_routes_of_interfaces_are_found(
     folder = tmp_path_factory.getbasetemp()
     text = start + "\n".join(["auto eth0", *first[0], "", "auto vmbr0", *second[0]])
     (folder / "interfaces").write_text(text, newline="")
-    said = probed(folder, "print_ifupdown_files interfaces")
-    assert {line for line in said if line.split()[2] in ("has", "way")} == first[1] | second[1], text
+    output = run_probe_function(folder, "print_ifupdown_files interfaces")
+    assert {line for line in output if line.split()[2] in ("has", "way")} == first[1] | second[1], text
 
 
 def test_probe_finds_the_routes_that_the_runtime_understands(tmp_path: Path) -> None:
@@ -95,7 +95,9 @@ def test_probe_finds_the_routes_that_the_runtime_understands(tmp_path: Path) -> 
     )
     (tmp_path / "more").write_text("source nested\n")
     (tmp_path / "nested").write_text("iface eth5 inet manual\n")
-    assert [line.removeprefix("configured ") for line in probed(tmp_path, "print_ifupdown_files interfaces")] == [
+    assert [
+        line.removeprefix("configured ") for line in run_probe_function(tmp_path, "print_ifupdown_files interfaces")
+    ] == [
         "vmbr0 method static",
         "vmbr0 has 10.0.0.5/24",
         "vmbr0 way 10.1.0.0/16@10.0.0.2",
@@ -113,7 +115,7 @@ def test_etcnet_bridge_without_bootproto_is_configured(tmp_path: Path) -> None:
         (tmp_path / name).mkdir()
         (tmp_path / name / "options").write_text(text)
     (tmp_path / "vmbr1" / "qos").mkdir()
-    assert probed(tmp_path, "print_etcnet_files .") == [
+    assert run_probe_function(tmp_path, "print_etcnet_files .") == [
         "configured vmbr1 method static",
         "configured vmbr1 further qos",
     ]
@@ -122,7 +124,7 @@ def test_etcnet_bridge_without_bootproto_is_configured(tmp_path: Path) -> None:
 NAMES = st.lists(st.from_regex(r"[a-z][a-z0-9.-]{0,9}", fullmatch=True), min_size=1, max_size=4)
 
 
-def test_etcnets_files_are_read(tmp_path: Path) -> None:
+def test_probe_reads_etcnet_addresses_routes_and_ports(tmp_path: Path) -> None:
     files = {
         "options": "BOOTPROTO=static\r\nTYPE='bri'\nHOST=\"eth0 eth1\"\n",
         "ipv4address": "10.0.0.5/24 broadcast +\n# 10.0.0.6/24\n10.7.7.7/32\r\n",
@@ -132,9 +134,9 @@ def test_etcnets_files_are_read(tmp_path: Path) -> None:
     (tmp_path / "vmbr0").mkdir()
     for name, text in files.items():
         (tmp_path / "vmbr0" / name).write_text(text, newline="")
-    said = {line.removeprefix("configured vmbr0 ") for line in probed(tmp_path, "print_etcnet_files .")}
-    ways = {"net-way default@10.0.0.1", "net-way 10.8.0.0/16@10.0.0.2", "net-way 10.10.0.1/32@-"}
-    assert said == ways | {
+    output = {line.removeprefix("configured vmbr0 ") for line in run_probe_function(tmp_path, "print_etcnet_files .")}
+    routes = {"net-way default@10.0.0.1", "net-way 10.8.0.0/16@10.0.0.2", "net-way 10.10.0.1/32@-"}
+    assert output == routes | {
         "method static",
         "below eth0 eth1",
         "net-has 10.0.0.5/24",
@@ -146,7 +148,7 @@ def test_etcnets_files_are_read(tmp_path: Path) -> None:
 @examples(30)
 @given(hosts=st.lists(st.tuples(st.sampled_from(["10.0.0.5", "127.0.1.1", "::1", "fd00:5::1"]), NAMES, BLANK, END), max_size=6),
        remark=st.sampled_from(["", "#10.0.0.6 gone", "# old", "\t"]))  # fmt: skip
-def test_the_names_of_machines_are_found(
+def test_probe_reads_hosts_entries_except_loopback(
     hosts: list[Any], remark: str, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     folder = tmp_path_factory.getbasetemp()
@@ -155,7 +157,7 @@ def test_the_names_of_machines_are_found(
     wanted = [
         f"host {address} {' '.join(names)}" for address, names, _, _ in hosts if address not in ("127.0.1.1", "::1")
     ]
-    assert probed(folder, "print_hosts_file hosts") == wanted
+    assert run_probe_function(folder, "print_hosts_file hosts") == wanted
 
 
 MEMBERS = st.lists(
@@ -170,7 +172,7 @@ MEMBERS = st.lists(
 @examples(100)
 @given(name=st.from_regex(r"[a-zA-Z][a-zA-Z0-9-]{0,14}", fullmatch=True), members=MEMBERS,
        priorities=st.dictionaries(st.integers(0, 7), st.integers(0, 255)), data=st.data())  # fmt: skip
-def test_corosyncs_file_says_the_same_in_any_spelling(
+def test_corosync_conf_is_parsed_regardless_of_order_and_whitespace(
     name: str, members: list[Member], priorities: dict[int, int], data: st.DataObject
 ) -> None:
     sections = [
@@ -194,11 +196,11 @@ def test_corosyncs_file_says_the_same_in_any_spelling(
         f"{blank}{line.replace(': ', data.draw(st.sampled_from([':', ': ', ' : '])))}{end}\n# node {{\n\n"
         for line in [*lines, "}"]
     )
-    assert parse_corosync_conf(read_by_the_probe(text)) == CorosyncConfig(
+    assert parse_corosync_conf(filter_like_probe(text)) == CorosyncConfig(
         name, sorted(members, key=lambda member: member.number), priorities
     )
 
 
-def read_by_the_probe(text: str) -> list[str]:
-    """The lines that `cluster` in the probe passes on, without what it puts before them."""
+def filter_like_probe(text: str) -> list[str]:
+    """Returns the lines that the probe's `cluster` function passes on, without their prefix."""
     return [line.strip() for line in text.split("\n") if line.strip() and not line.strip().startswith("#")]

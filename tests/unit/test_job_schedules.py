@@ -14,13 +14,15 @@ JOB = '[[backup]]\nid = "job"\nstorage = "local"\nkeep_last = 0\n'
 def find_differences(folder: Path, keys: str, file: str, content: str) -> list[str]:
     """Return the wanted values that a script would set, given one file in /etc/pve."""
     text = HEAD.format(target="pve-9") + keys + "\n"
-    steps = pve_values.steps(text)
+    steps = pve_values.plan_step_values(text)
     (folder / file).write_text(content, "utf-8")
     if file == "jobs.cfg":
         case = (folder, "job/job", steps["backup"]["jobs"][0]["words"][:1])
     else:
         case = (folder, "options", steps["datacenter"]["words"])
-    return [line for line in pve_values.differences(pve_values.functions(text), [case]) if line.startswith("+")]
+    return [
+        line for line in pve_values.list_differences(pve_values.extract_functions(text), [case]) if line.startswith("+")
+    ]
 
 
 @pytest.mark.parametrize(

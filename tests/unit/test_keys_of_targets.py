@@ -1,7 +1,7 @@
-"""Each key of the description on each target: honoured, or a clear error at its line.
+"""Every description key on every target: it is either supported or gives a clear error at its line.
 
-Every key of the model stands in one of two places here: in EVERYWHERE, which every target builds, or in ASKED,
-which names what a target has to have for it. One that stands in neither is stated by its own example.
+A key of the model is either in EVERYWHERE, which every target builds, or in TARGET_DEPENDENT, which names what a
+target needs for it. A key that is in neither is tested with its example value.
 """
 
 from __future__ import annotations
@@ -36,11 +36,12 @@ MODES = ["active-backup", "802.3ad", "balance-rr", "balance-xor", "broadcast", "
 EVERYWHERE = Path(__file__).with_name("every_key.toml").read_text("utf-8")
 
 
-class Asked(NamedTuple):
-    """A key that a target may not honour.
+class KeyCase(NamedTuple):
+    """A key that a target may not support.
 
-    lines: what is put behind a line of EVERYWHERE, the key's own marked with HERE; code: the mistake of a target without;
-    has: whether a target honours it.
+    lines: the text inserted after the line `behind` of EVERYWHERE, with the key's own line marked by HERE.
+    code: the error code on a target without support.
+    has: returns whether a target supports the key.
     """
 
     behind: str
@@ -52,7 +53,7 @@ class Asked(NamedTuple):
 HERE = "# here"
 
 
-def aware(system: Target) -> bool:
+def supports_vlan_aware(system: Target) -> bool:
     return bool(system.network["vlan_aware"])
 
 
@@ -71,78 +72,78 @@ def format_example_table(kind: type[Table]) -> str:
     return "\n".join([f"[[node.{kind.__name__.lower()}]] {HERE}", *lines])
 
 
-ASKED = {
+TARGET_DEPENDENT = {
     "cluster.token_coefficient": [
-        Asked("[cluster]", f"token_coefficient = 200 {HERE}", "PVE509", lambda one: bool(one.corosync["token_coefficient_from"]))
+        KeyCase("[cluster]", f"token_coefficient = 200 {HERE}", "PVE509", lambda one: bool(one.corosync["token_coefficient_from"]))
     ],
-    "cluster.join": [Asked("[cluster]", f'join = "api" {HERE}', "PVE510", lambda one: bool(one.pvecm["api"]))],
+    "cluster.join": [KeyCase("[cluster]", f'join = "api" {HERE}', "PVE510", lambda one: bool(one.pvecm["api"]))],
     "link.number": [
-        Asked("number = 0", f'[[link]]\nnetwork = "fd00:1::/64"\nnumber = {n} {HERE}', "PVE503", lambda one, n=n: one.corosync["links"] > n)  # type: ignore[misc]
+        KeyCase("number = 0", f'[[link]]\nnetwork = "fd00:1::/64"\nnumber = {n} {HERE}', "PVE503", lambda one, n=n: one.corosync["links"] > n)  # type: ignore[misc]
         for n in (1, 7)
     ],
-    "link.priority": [Asked("number = 0", f"priority = 20 {HERE}", "PVE505", lambda one: bool(one.pvecm["priority"]))],
+    "link.priority": [KeyCase("number = 0", f"priority = 20 {HERE}", "PVE505", lambda one: bool(one.pvecm["priority"]))],
     "qdevice.address": [
-        Asked("format = 1", f'[qdevice]\naddress = "10.0.0.9" {HERE}', "PVE540", lambda one: not target_lacks_feature(one, "5.4"))
+        KeyCase("format = 1", f'[qdevice]\naddress = "10.0.0.9" {HERE}', "PVE540", lambda one: not target_lacks_feature(one, "5.4"))
     ],
     "node.custom_certificate": [
-        Asked('joins = "pve1"', f"custom_certificate = true {HERE}", "PVE606", lambda one: not target_lacks_feature(one, "5.2"))
+        KeyCase('joins = "pve1"', f"custom_certificate = true {HERE}", "PVE606", lambda one: not target_lacks_feature(one, "5.2"))
     ],
-    "network.vlan_aware": [Asked("[network]", f"vlan_aware = true {HERE}", "PVE506", aware)],
-    "network.vlans": [Asked("[network]", f'vlan_aware = true {HERE}\nvlans = "10 20-29"', "PVE506", aware)],
-    "node.vlan_aware": [Asked('address = "10.0.0.2/24"', f"vlan_aware = true {HERE}", "PVE506", aware)],
-    "node.vlans": [Asked('address = "10.0.0.2/24"', f'vlan_aware = true {HERE}\nvlans = "10 20-29"', "PVE506", aware)],
-    "bridge.vlan_aware": [Asked('port = "eth4"', f"vlan_aware = true {HERE}", "PVE506", aware)],
-    "bridge.vlans": [Asked('port = "eth4"', f'vlan_aware = true {HERE}\nvlans = "10 20-29"', "PVE506", aware)],
+    "network.vlan_aware": [KeyCase("[network]", f"vlan_aware = true {HERE}", "PVE506", supports_vlan_aware)],
+    "network.vlans": [KeyCase("[network]", f'vlan_aware = true {HERE}\nvlans = "10 20-29"', "PVE506", supports_vlan_aware)],
+    "node.vlan_aware": [KeyCase('address = "10.0.0.2/24"', f"vlan_aware = true {HERE}", "PVE506", supports_vlan_aware)],
+    "node.vlans": [KeyCase('address = "10.0.0.2/24"', f'vlan_aware = true {HERE}\nvlans = "10 20-29"', "PVE506", supports_vlan_aware)],
+    "bridge.vlan_aware": [KeyCase('port = "eth4"', f"vlan_aware = true {HERE}", "PVE506", supports_vlan_aware)],
+    "bridge.vlans": [KeyCase('port = "eth4"', f'vlan_aware = true {HERE}\nvlans = "10 20-29"', "PVE506", supports_vlan_aware)],
     **{
         f"packages.{name}": [
-            Asked("format = 1", f"[packages]\n{name} = {Packages.KEYS[name].example} {HERE}", "PVE821", lambda one: one.packages["form"] != "rpm")
+            KeyCase("format = 1", f"[packages]\n{name} = {Packages.KEYS[name].example} {HERE}", "PVE821", lambda one: one.packages["form"] != "rpm")
         ]
         for name in Packages.KEYS
         if name != "system"
     },
     **{
-        key: [Asked('joins = "pve1"', CEPH, "PVE841", lambda one: not target_lacks_feature(one, CEPH_MADE_SINCE))]
+        key: [KeyCase('joins = "pve1"', CEPH, "PVE841", lambda one: not target_lacks_feature(one, CEPH_MADE_SINCE))]
         for key in ("node.ceph_disks", *(f"{kind.__name__.lower()}.{name}" for kind in (Ceph, CephPool, CephFs) for name, key in kind.KEYS.items() if not key.many))
     },
     **{
         f"{kind.__name__.lower()}.{name}": [
-            Asked('joins = "pve1"', format_example_table(kind), "PVE863", lambda one: not target_lacks_feature(one, disks.SINCE))
+            KeyCase('joins = "pve1"', format_example_table(kind), "PVE863", lambda one: not target_lacks_feature(one, disks.SINCE))
         ]
         for kind in (Zfs, LvmThin, Directory)
         for name in kind.KEYS
     },
     **{
         f"nodeacme.{name}": [
-            Asked('joins = "pve1"', f"[node.acme] {HERE}\n{ACME}", "PVE606", lambda one: not target_lacks_feature(one, acme.SINCE))
+            KeyCase('joins = "pve1"', f"[node.acme] {HERE}\n{ACME}", "PVE606", lambda one: not target_lacks_feature(one, acme.SINCE))
         ]
         for name in NodeAcme.KEYS
     },
     **{
         f"acmedomain.{name}": [
-            Asked('joins = "pve1"', format_example_table(AcmeDomain), "PVE606", lambda one: not target_lacks_feature(one, acme.PLUGINS_SINCE))
+            KeyCase('joins = "pve1"', format_example_table(AcmeDomain), "PVE606", lambda one: not target_lacks_feature(one, acme.PLUGINS_SINCE))
         ]
         for name in AcmeDomain.KEYS
     },
     # Answers of Proxmox VE's installer.
     **{
         f"install.{name}": [
-            Asked("format = 1", f"[install] {HERE}\n{name} = {key.example}", "PVE800", lambda one: bool(one.release["answers_from"]))
+            KeyCase("format = 1", f"[install] {HERE}\n{name} = {key.example}", "PVE800", lambda one: bool(one.release["answers_from"]))
         ]
         for name, key in Install.KEYS.items()
     },
 }  # fmt: skip
 
 
-def everywhere(name: str) -> str:
-    return _with_examples(EVERYWHERE).replace('target = "alt-p11"', f'target = "{name}"')
+def build_description(name: str) -> str:
+    return _add_example_values(EVERYWHERE).replace('target = "alt-p11"', f'target = "{name}"')
 
 
 @cache
-def _with_examples(text: str) -> str:
-    """The description with every key that it lacks and no target refuses, by the key's own example."""
-    decided = {*stated_keys(Description, tomllib.loads(text)), *ASKED}
+def _add_example_values(text: str) -> str:
+    """Returns the description with an example value for each missing key that all targets support."""
+    decided = {*iter_specified_keys(Description, tomllib.loads(text)), *TARGET_DEPENDENT}
     for header, kind, _ in list_tables():
-        if header.strip("[]").partition(".")[0] in OF_CLUSTER:
+        if header.strip("[]").partition(".")[0] in CLUSTER_WIDE_TABLES:
             continue
         for name, key in kind.KEYS.items():
             full = f"{kind.__name__.lower()}.{name}"
@@ -153,81 +154,85 @@ def _with_examples(text: str) -> str:
     return text
 
 
-def errors(folder: Path, text: str) -> list[tuple[str, str]]:
-    """Code and line of each error of a description."""
+def list_errors(folder: Path, text: str) -> list[tuple[str, str]]:
+    """Returns the code and the line of each error in a description."""
     path = folder / "x.toml"
     path.write_text(text, encoding="utf-8")
     lines = text.splitlines()
     return [
-        (mistake.code, lines[mistake.source.locate(mistake.path, mistake.part).line - 1])
-        for mistake in load_description(path).mistakes
-        if not mistake.is_warning
+        (diagnostic.code, lines[diagnostic.source.locate(diagnostic.path, diagnostic.part).line - 1])
+        for diagnostic in load_description(path).mistakes
+        if not diagnostic.is_warning
     ]
 
 
-# What belongs to the whole cluster depends on types and versions of its own: test_storages.py and its like.
-OF_CLUSTER = {
+# Cluster-wide tables depend on their own types and versions. See test_storages.py and similar files.
+CLUSTER_WIDE_TABLES = {
     "storage", "realm", "role", "group", "user", "token", "pool", "acl", "datacenter", "backup", "firewall",
     "mapping", "metrics", "notifications", "ha", "replication", "sdn", "acme",
 }  # fmt: skip
 
 
-def model_keys(table: type[Table]) -> Iterator[str]:
-    """Every key that holds a value, with its table's name; tables within are gone through."""
+def iter_model_keys(table: type[Table]) -> Iterator[str]:
+    """Yields every key that holds a value, prefixed with its table's name, including those of nested tables."""
     for name, key in table.KEYS.items():
-        if table is Description and name in OF_CLUSTER:
+        if table is Description and name in CLUSTER_WIDE_TABLES:
             continue
         if isinstance(key.kind, type) and issubclass(key.kind, Table):
-            yield from model_keys(key.kind)
+            yield from iter_model_keys(key.kind)
         else:
             yield f"{table.__name__.lower()}.{name}"
 
 
-def stated_keys(table: type[Table], data: dict[str, Any]) -> Iterator[str]:
-    """The same of what a description states."""
+def iter_specified_keys(table: type[Table], data: dict[str, Any]) -> Iterator[str]:
+    """Yields the keys that a description specifies, in the same form as iter_model_keys."""
     for name, value in data.items():
         kind = table.KEYS[name].kind
         if isinstance(kind, type) and issubclass(kind, Table):
             for item in value if isinstance(value, list) else [value]:
-                yield from stated_keys(kind, item)
+                yield from iter_specified_keys(kind, item)
         else:
             yield f"{table.__name__.lower()}.{name}"
 
 
-def test_every_key_is_decided_upon() -> None:
-    """A new key is either honoured by every target or refused on those that have it not."""
-    assert set(stated_keys(Description, tomllib.loads(everywhere("alt-p8")))) | ASKED.keys() == set(
-        model_keys(Description)
-    )
+def test_every_model_key_is_covered() -> None:
+    """A new key must be supported by every target, or rejected on the targets that lack it."""
+    assert set(
+        iter_specified_keys(Description, tomllib.loads(build_description("alt-p8")))
+    ) | TARGET_DEPENDENT.keys() == set(iter_model_keys(Description))
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_every_target_honours_what_is_stated_everywhere(name: str, tmp_path: Path) -> None:
-    assert errors(tmp_path, everywhere(name)) == []
+def test_every_target_accepts_the_common_keys(name: str, tmp_path: Path) -> None:
+    assert list_errors(tmp_path, build_description(name)) == []
 
 
 @pytest.mark.parametrize("mode", MODES)
 @pytest.mark.parametrize("name", NAMES)
-def test_every_target_has_every_mode_of_bonds(name: str, mode: str, tmp_path: Path) -> None:
-    text = everywhere(name).replace('mode = "802.3ad"', f'mode = "{mode}"').replace('hash_policy = "layer3+4"\n', "")
-    assert errors(tmp_path, text) == []
+def test_every_target_accepts_every_bond_mode(name: str, mode: str, tmp_path: Path) -> None:
+    text = (
+        build_description(name)
+        .replace('mode = "802.3ad"', f'mode = "{mode}"')
+        .replace('hash_policy = "layer3+4"\n', "")
+    )
+    assert list_errors(tmp_path, text) == []
 
 
-@pytest.mark.parametrize("key", ASKED)
+@pytest.mark.parametrize("key", TARGET_DEPENDENT)
 @pytest.mark.parametrize("name", NAMES)
 def test_a_key_is_honoured_or_refused_at_its_line(name: str, key: str, tmp_path: Path) -> None:
-    for behind, lines, code, has in ASKED[key]:
-        text = everywhere(name).replace(behind, f"{behind}\n{lines}")
+    for behind, lines, code, has in TARGET_DEPENDENT[key]:
+        text = build_description(name).replace(behind, f"{behind}\n{lines}")
         wanted = (
             []
             if has(targets.load_builtin_target(name))
             else [(code, line) for line in text.splitlines() if line.endswith(HERE)]
         )
-        assert [found for found in errors(tmp_path, text) if found[0] == code] == wanted, lines
+        assert [found for found in list_errors(tmp_path, text) if found[0] == code] == wanted, lines
 
 
-def test_what_is_asked_is_had_by_some_target_and_not_by_another() -> None:
-    """Else it would say nothing of either."""
-    for key, cases in ASKED.items():
+def test_each_target_dependent_key_has_targets_with_and_without_support() -> None:
+    """Otherwise the case would not test both outcomes."""
+    for key, cases in TARGET_DEPENDENT.items():
         for asked in cases:
             assert {asked.has(targets.load_builtin_target(name)) for name in NAMES} == {True, False}, key

@@ -1,4 +1,4 @@
-"""manifest.toml: what released versions wrote is read as it was meant, and what no build wrote is refused."""
+"""manifest.toml: manifests of released versions are read correctly, and ones that no build could write are refused."""
 
 from __future__ import annotations
 
@@ -35,8 +35,8 @@ def test_manifests_of_released_versions_are_read(version: str) -> None:
     assert list_built_files(text) == {MANIFEST, SUMS, *found.digests}
 
 
-def test_a_build_writes_what_is_read() -> None:
-    """Of the description that the first version stated, the same comes back from what is written of it now."""
+def test_manifest_survives_a_round_trip() -> None:
+    """The description in the first release's manifest is unchanged after the current code writes and reads it."""
     first = parse_manifest(FIRST)
     assert first.stated is not None
     converted = convert_to_description(Source("x", ""), first.stated)
@@ -59,20 +59,20 @@ def test_a_build_writes_what_is_read() -> None:
         ('node = "pve2"', 'node = "pve4"', "a script is not named after its node"),
     ],
 )
-def test_what_no_build_wrote_is_refused(old: str, new: str, why: str) -> None:
+def test_inconsistent_manifest_is_refused(old: str, new: str, why: str) -> None:
     assert old in FIRST
     with pytest.raises(ValueError) as refused:
         parse_manifest(FIRST.replace(old, new, 1))
     assert str(refused.value) == why
 
 
-def test_damage_is_refused_and_never_a_crash() -> None:
-    """Any value taken out, or made something else: a manifest with sound names comes back, or ValueError."""
+def test_damaged_manifest_never_causes_a_crash() -> None:
+    """With any value removed or replaced, parsing returns a manifest with valid names or raises ValueError."""
     chance = random.Random(1)
     refused = 0
     for _ in range(400):
         data = tomllib.loads(FIRST)
-        damage(data, chance)
+        damage_random_value(data, chance)
         text = tomli_w.dumps(data)
         list_built_files(text)
         try:
@@ -85,8 +85,8 @@ def test_damage_is_refused_and_never_a_crash() -> None:
     assert 100 < refused < 400
 
 
-def damage(data: Any, chance: random.Random) -> None:
-    """Change one value somewhere in a document."""
+def damage_random_value(data: Any, chance: random.Random) -> None:
+    """Changes or removes one random value in a document."""
     while True:
         key = chance.choice(list(data) if isinstance(data, dict) else range(len(data)))
         if isinstance(data[key], dict | list) and data[key] and chance.random() < 0.6:

@@ -1,4 +1,4 @@
-"""Data in Markdown is the same text again once GitHub's own renderer (cmark-gfm) has read it, and never markup."""
+"""Data escaped for Markdown is rendered by GitHub's renderer (cmark-gfm) as the same text, never as markup."""
 
 from __future__ import annotations
 
@@ -20,32 +20,32 @@ TEXTS = [
 ]  # fmt: skip
 
 
-def _shown(markdown: str) -> str:
-    """What a reader sees of it, after a look at whether it is text and nothing else."""
+def _render_visible_text(markdown: str) -> str:
+    """Returns the text that a reader sees, after asserting that it contains no markup."""
     page = cmarkgfm.github_flavored_markdown_to_html(markdown).strip()
-    # GitHub makes links of addresses, which change nothing of the text.
+    # GitHub turns addresses into links, which does not change the text.
     page = re.sub(r"</?a[^>]*>", "", page)
     assert page.startswith("<p>") and page.endswith("</p>") and "<" not in page[3:-4], page
     return html.unescape(page[3:-4])
 
 
 @pytest.mark.parametrize("text", TEXTS)
-def test_text_stays_text(text: str) -> None:
-    assert _shown(f"x {escape_markdown(text)}") == "x " + escape_unprintable(text)
+def test_escaped_text_is_rendered_literally(text: str) -> None:
+    assert _render_visible_text(f"x {escape_markdown(text)}") == "x " + escape_unprintable(text)
 
 
 @settings(max_examples=200, deadline=None, database=None, derandomize=True)
 @given(st.text(st.sampled_from("ab1 `*_~[]()<>&#|\\!.:/@w-+=\"'"), min_size=1))
-def test_any_text_stays_text(text: str) -> None:
-    assert _shown(f"x{escape_markdown(text)}x") == f"x{text}x"
+def test_random_escaped_text_is_rendered_literally(text: str) -> None:
+    assert _render_visible_text(f"x{escape_markdown(text)}x") == f"x{text}x"
 
 
 @pytest.mark.parametrize("text", TEXTS)
-def test_code_and_blocks_hold_any_text(text: str) -> None:
+def test_code_spans_and_blocks_hold_any_text(text: str) -> None:
     page = cmarkgfm.github_flavored_markdown_to_html(f"x {format_code_span(text)}")
     assert html.unescape(re.sub("</?(p|code|a)[^>]*>", "", page)).strip() == f"x {escape_unprintable(text)}"
     assert cmarkgfm.github_flavored_markdown_to_html(format_code_block([text], "text")).count("</code>") == 1
 
 
-def test_commands_in_a_message_of_ours_are_code() -> None:
+def test_code_spans_in_messages_are_not_escaped() -> None:
     assert escape_outside_code("pve_1: run `sh a_b.sh`, then c*d") == "pve\\_1: run `sh a_b.sh`, then c\\*d"

@@ -1,4 +1,4 @@
-"""The copy of the bridges for a pve-common of early 2016, read by the names that it knows and by no others."""
+"""The copy of the bridge configuration for pve-common from early 2016, read with only the options that it knows."""
 
 from __future__ import annotations
 
@@ -30,18 +30,26 @@ port = "eth2"
 [[node.bridge]]
 name = "vmbr2"
 """
-OF_A_STANZA = {"address", "netmask", "gateway"}
-OF_A_DEVICE = {"slaves", "bridge_ports", "bridge_stp", "bridge_fd", "bond_miimon", "bond_mode", "bond_xmit_hash_policy"}
+STANZA_OPTIONS = {"address", "netmask", "gateway"}
+DEVICE_OPTIONS = {
+    "slaves",
+    "bridge_ports",
+    "bridge_stp",
+    "bridge_fd",
+    "bond_miimon",
+    "bond_mode",
+    "bond_xmit_hash_policy",
+}
 
 
-def read_as_of_2016(lines: list[str]) -> dict[tuple[str, str], dict[str, str]]:
-    """{(interface, family): {option: value}} of what pve-common knew; what it did not is passed over."""
+def parse_like_2016(lines: list[str]) -> dict[tuple[str, str], dict[str, str]]:
+    """Returns {(interface, family): {option: value}} for the options that pve-common knew, and ignores the rest."""
     found: dict[tuple[str, str], dict[str, str]] = {}
     for line in lines:
         words = line.split()
         if words[:1] == ["iface"]:
             options = found[words[1], words[2]] = {}
-        elif line.startswith("\t") and words[0] in OF_A_STANZA | OF_A_DEVICE:
+        elif line.startswith("\t") and words[0] in STANZA_OPTIONS | DEVICE_OPTIONS:
             options[words[0]] = " ".join(words[1:])
     return found
 
@@ -52,7 +60,7 @@ def test_pve_common_of_early_2016_reads_ports_slaves_and_masks(tmp_path: Path) -
     assert loaded.mistakes == [] and loaded.view is not None
     bridge = {"bridge_stp": "off", "bridge_fd": "0"}
     view = loaded.view
-    assert read_as_of_2016(render_legacy_interfaces_file(view, view.nodes[0])) == {
+    assert parse_like_2016(render_legacy_interfaces_file(view, view.nodes[0])) == {
         ("lo", "inet"): {},
         ("eth0", "inet"): {},
         ("eth1", "inet"): {},

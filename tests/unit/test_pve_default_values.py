@@ -1,4 +1,4 @@
-"""What Proxmox VE's files leave out, or say in other words, is taken for what it means there."""
+"""Values that Proxmox VE's files omit or spell differently are compared by their meaning."""
 
 from __future__ import annotations
 
@@ -25,26 +25,31 @@ CASES = {
     # PVE::HA::Resources, $defaultData.
     "a guest that stays": ("ha/resources.cfg", "ha/resources.cfg/100", "vm: 100\n", "failback=0", ["-failback=1", "+failback=0", "--failback 0"]),
     "a guest as all are": ("ha/resources.cfg", "ha/resources.cfg/100", "vm: 100\n", "state=started max_restart=1 failback=1", []),
-    # PVE::Status::InfluxDB, properties. A change states all that is there.
+    # PVE::Status::InfluxDB, properties. An update repeats all existing options.
     "any certificate": (
         "status.cfg", "status.cfg/graphs", "influxdb: graphs\n\tbucket yes\n", "whole verify-certificate=0",
         ["-verify-certificate=1", "+verify-certificate=0", "--verify-certificate 0", "--bucket yes"],
     ),
 }  # fmt: skip
-"""Where something is kept, what stands there, what is wanted, and what differs with the options that PVE is to get."""
+"""Each case has the file, the object, the file content, the wanted values, and the differences with PVE's options."""
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_it_is_compared_for_what_it_means(name: str, tmp_path: Path) -> None:
+def test_omitted_and_alternative_values_are_compared_by_meaning(name: str, tmp_path: Path) -> None:
     file, thing, text, wanted, differs = CASES[name]
     (tmp_path / file).parent.mkdir(exist_ok=True)
     (tmp_path / file).write_text(text, "utf-8")
-    lines = [pve_values.look_at(tmp_path), f"thing={thing} thing_create={'x' if thing == 'options' else ''}"]
-    shell = pve_values.functions(HEAD.format(target="pve-9") + DIR)
-    assert pve_values.said(shell, [*lines, f'thing_is {wanted}; printf "%s\\n" "$thing_differs"']) == (differs or [""])
+    lines = [
+        pve_values.format_folder_assignment(tmp_path),
+        f"thing={thing} thing_create={'x' if thing == 'options' else ''}",
+    ]
+    shell = pve_values.extract_functions(HEAD.format(target="pve-9") + DIR)
+    assert pve_values.run_shell(shell, [*lines, f'thing_is {wanted}; printf "%s\\n" "$thing_differs"']) == (
+        differs or [""]
+    )
 
 
-def test_a_path_that_is_its_own_mount_point() -> None:
-    """PVE::Storage::DirPlugin, parse_is_mountpoint."""
-    (data,) = pve_values.steps(HEAD.format(target="pve-9") + DIR)["storage"]["storages"]
+def test_is_mountpoint_equal_to_the_path_becomes_1() -> None:
+    """See parse_is_mountpoint in PVE::Storage::DirPlugin."""
+    (data,) = pve_values.plan_step_values(HEAD.format(target="pve-9") + DIR)["storage"]["storages"]
     assert data["words"] == ["is_mountpoint=1"], shlex.join(data["words"])

@@ -1,4 +1,4 @@
-"""What node scripts ask PVE's commands for, where a thing that is there differs: what PVE does with it is in its source."""
+"""The arguments that node scripts pass to PVE's commands to update an object. Each test cites PVE's source."""
 
 from __future__ import annotations
 
@@ -24,41 +24,49 @@ path = "/srv/data"
 """
 
 
-def asked(folder: Path, thing: str, words: str, pve: str = "9.0.3") -> list[str]:
-    """The options that PVE would get."""
+def list_update_options(folder: Path, thing: str, words: str, pve: str = "9.0.3") -> list[str]:
+    """Returns the options that PVE's command would receive."""
     lines = [
-        pve_values.look_at(folder),
+        pve_values.format_folder_assignment(folder),
         f"thing={thing} thing_create= pve_version={pve}",
         f'thing_is {words} || echo "$thing_differs"',
     ]
-    return [line for line in pve_values.said(pve_values.functions(HEAD), lines) if line.startswith("--")]
+    return [line for line in pve_values.run_shell(pve_values.extract_functions(HEAD), lines) if line.startswith("--")]
 
 
-def test_a_rule_comes_into_force_again(tmp_path: Path) -> None:
-    """PVE::API2::HA::Rules, update_rule: `delete $param->{disable} if !$param->{disable}`, and what is there stays."""
+def test_ha_rule_is_enabled_again_by_deleting_disable(tmp_path: Path) -> None:
+    """update_rule in PVE::API2::HA::Rules runs `delete $param->{disable} if !$param->{disable}`, so the stored value
+    stays.
+    """
     (tmp_path / "ha").mkdir()
     text = "resource-affinity: apart\n\taffinity negative\n\tresources vm:100,vm:101\n\tdisable 1\n"
     (tmp_path / "ha" / "rules.cfg").write_text(text, "utf-8")
-    assert asked(tmp_path, "ha/rules.cfg/apart", "type=resource-affinity -- disable=0") == ["--delete disable"]
-    assert asked(tmp_path, "ha/rules.cfg/new", "type=resource-affinity -- disable=0") == ["--disable 0"]
+    assert list_update_options(tmp_path, "ha/rules.cfg/apart", "type=resource-affinity -- disable=0") == [
+        "--delete disable"
+    ]
+    assert list_update_options(tmp_path, "ha/rules.cfg/new", "type=resource-affinity -- disable=0") == ["--disable 0"]
 
 
-def test_headers_that_may_be_secret_are_no_words_of_a_command(tmp_path: Path) -> None:
-    """PVE::API2::Cluster::MetricServer, update, wants the server and its port at each change, and keeps all else."""
+def test_secret_metric_headers_are_not_passed_as_arguments(tmp_path: Path) -> None:
+    """update in PVE::API2::Cluster::MetricServer requires the server and port each time, and keeps all other
+    options.
+    """
     text = "opentelemetry: otel\n\tserver 10.0.0.7\n\tport 4318\n\totel-headers eyJrZXkiOiJzM2NyZXQifQ==\n\totel-timeout 5\n"
     (tmp_path / "status.cfg").write_text(text, "utf-8")
-    found = asked(tmp_path, "status.cfg/otel", "type=opentelemetry -- whole server=10.0.0.8 port=4318")
+    found = list_update_options(tmp_path, "status.cfg/otel", "type=opentelemetry -- whole server=10.0.0.8 port=4318")
     assert found == ["--server 10.0.0.8", "--port 4318", "--otel-timeout 5"]
 
 
-def test_jobs_from_before_pve_7_1_are_told(tmp_path: Path) -> None:
-    """They go on beside those with names: /etc/cron.d/vzdump leads to their file (PVE::Cluster::Setup, gen_pve_vzdump_symlink)."""
+def test_cron_jobs_from_before_pve_7_1_are_listed(tmp_path: Path) -> None:
+    """They keep running beside named jobs: /etc/cron.d/vzdump links to their file (gen_pve_vzdump_symlink in
+    PVE::Cluster::Setup).
+    """
     (tmp_path / "jobs.cfg").write_text("vzdump: nightly\n\tschedule 21:00\n", "utf-8")
     lines = ("# cluster wide vzdump cron schedule", 'PATH="/usr/sbin:/usr/bin:/sbin:/bin"', "",
              "0 21 * * *           root vzdump --quiet 1 --all 1", "0 3 * * *           root #vzdump 100 --quiet 1")  # fmt: skip
     (tmp_path / "vzdump.cron").write_text("\n".join(lines) + "\n", "utf-8")
-    shell = pve_values.functions(HEAD)
-    there = pve_values.said(shell, [pve_values.look_at(tmp_path), "cluster_values job"])
+    shell = pve_values.extract_functions(HEAD)
+    there = pve_values.run_shell(shell, [pve_values.format_folder_assignment(tmp_path), "cluster_values job"])
     assert there == [
         "job/vzdump.cron:4 type vzdump",
         "job/nightly type vzdump",
@@ -67,19 +75,21 @@ def test_jobs_from_before_pve_7_1_are_told(tmp_path: Path) -> None:
     ]
 
 
-def test_a_priority_of_0_is_none() -> None:
-    """PVE::HA::Rules::NodeAffinity, encode_plugin_value, writes the node alone."""
+def test_node_priority_0_is_omitted() -> None:
+    """encode_plugin_value in PVE::HA::Rules::NodeAffinity writes only the node name."""
     rule = '[[ha.resource]]\nsid = "vm:100"\n[[ha.rule]]\nrule = "first"\ntype = "node-affinity"\nresources = ["vm:100"]\nnodes = ["pve1:0"]\n'
-    (_, thing) = pve_values.steps(HEAD + rule)["ha"]["things"]
+    (_, thing) = pve_values.plan_step_values(HEAD + rule)["ha"]["things"]
     assert "nodes=pve1" in thing["words"]
 
 
-def test_what_pve_9_passes_over_does_not_hold(tmp_path: Path) -> None:
-    """libpve-storage-perl 9.0 has dropped `maxfiles` (convert_maxfiles_to_prune_backups of PVE::Storage before): all backups stay."""
+def test_maxfiles_does_not_count_as_retention_on_pve_9(tmp_path: Path) -> None:
+    """libpve-storage-perl 9.0 dropped `maxfiles`, so all backups are kept. Earlier versions converted it
+    (convert_maxfiles_to_prune_backups in PVE::Storage).
+    """
     (tmp_path / "storage.cfg").write_text("nfs: old\n\tserver 10.0.0.9\n\tmaxfiles 3\n", "utf-8")
     words = "type=nfs -- prune-backups+=keep-last=3"
-    assert asked(tmp_path, "storage/old", words, "8.4.1") == []
-    assert asked(tmp_path, "storage/old", words) == ["--prune-backups keep-last=3"]
-    # All of them stay in any case.
+    assert list_update_options(tmp_path, "storage/old", words, "8.4.1") == []
+    assert list_update_options(tmp_path, "storage/old", words) == ["--prune-backups keep-last=3"]
+    # With maxfiles 0, every version keeps all backups.
     (tmp_path / "storage.cfg").write_text("nfs: old\n\tserver 10.0.0.9\n\tmaxfiles 0\n", "utf-8")
-    assert asked(tmp_path, "storage/old", "type=nfs -- prune-backups=keep-all=1") == []
+    assert list_update_options(tmp_path, "storage/old", "type=nfs -- prune-backups=keep-all=1") == []

@@ -1,4 +1,6 @@
-"""Receipts on the desk: broken, foreign and hostile ones harm nobody; what contradicts what is found."""
+"""Reading receipts on the workstation: damaged, foreign and hostile files are harmless, and inconsistencies are
+found.
+"""
 
 from __future__ import annotations
 
@@ -38,91 +40,91 @@ BUILT = Build(
 )
 
 
-def members(*names: str, down: tuple[str, ...] = (), quorate: int = 1, cluster: str = "trio") -> str:
+def format_members(*names: str, down: tuple[str, ...] = (), quorate: int = 1, cluster: str = "trio") -> str:
     nodes = {name: {"id": number, "online": int(name not in down)} for number, name in enumerate(names, 1)}
     return json.dumps({"nodename": names[0], "cluster": {"name": cluster, "quorate": quorate}, "nodelist": nodes})
 
 
-def text_of(node: str = "pve1", *more: str, **changed: Any) -> bytes:
-    """A receipt of a verify that found all well, but for what is changed; None leaves a line out."""
+def build_receipt_bytes(node: str = "pve1", *more: str, **changed: Any) -> bytes:
+    """Returns the receipt of a successful verify, with the given changes. A value of None omits that line."""
     lines = {
         "cluster": "trio", "node": node, "call": "verify", "part": "", "status": 0, "script": BUILT.digests.get(node, "d" * 64),
         "pvegen": "0.1.0", "target": "alt-p11", "steps": STEPS, "pve": "8.4.1", "kernel": "6.1", "began": f"{NOW - 20} x",
-        "ended": f"{NOW - 10} x", "members": members("pve1", "pve2", "pve3"),
+        "ended": f"{NOW - 10} x", "members": format_members("pve1", "pve2", "pve3"),
     }  # fmt: skip
     body = [f"{key} {value}" for key, value in {**lines, **changed}.items() if value is not None]
     states = [f"step {step} ok" for step in ("requirements", *STEPS.split())]
     names = [f"name 10.0.0.{number} pve{number}.example.org pve{number}" for number in (1, 2, 3)]
     reach = [f"reach pve{number} 10.0.0.{number} answers" for number in (1, 2, 3) if f"pve{number}" != node]
-    return signed(["pvegen-receipt 1", *body, *states, *names, *reach, *more])
+    return append_digest(["pvegen-receipt 1", *body, *states, *names, *reach, *more])
 
 
-def signed(lines: list[str]) -> bytes:
+def append_digest(lines: list[str]) -> bytes:
     body = "".join(f"{line.rstrip(' ')}\n" for line in lines).encode()
     return body + f"digest {digest.compute_short_digest(body)}\n".encode()
 
 
-def receipt(node: str = "pve1", *more: str, **changed: Any) -> Receipt:
-    return parse_receipt(f"{node}.receipt", text_of(node, *more, **changed))
+def build_receipt(node: str = "pve1", *more: str, **changed: Any) -> Receipt:
+    return parse_receipt(f"{node}.receipt", build_receipt_bytes(node, *more, **changed))
 
 
-def told(*receipts: Receipt, known: Build | None = BUILT) -> list[str]:
-    """What does not fit, and what to do, by the names of the texts."""
-    picture = summarize_receipts(receipts, known, NOW)
-    assert text_report.format_summary_text(picture, known) and format_summary_html(picture, known)
-    return [remark.code for remark in [*picture.inconsistencies, *picture.next_actions]]
+def list_remark_codes(*receipts: Receipt, known: Build | None = BUILT) -> list[str]:
+    """Returns the message codes of the summary's inconsistencies and next actions."""
+    summary = summarize_receipts(receipts, known, NOW)
+    assert text_report.format_summary_text(summary, known) and format_summary_html(summary, known)
+    return [remark.code for remark in [*summary.inconsistencies, *summary.next_actions]]
 
 
-ALL = [receipt(node) for node in BUILT.order]
+ALL = [build_receipt(node) for node in BUILT.order]
 
 
-def test_three_nodes_that_are_well_are_a_complete_cluster() -> None:
-    assert told(*ALL) == []
+def test_three_healthy_nodes_are_a_complete_cluster() -> None:
+    assert list_remark_codes(*ALL) == []
     text = text_report.format_summary_text(summarize_receipts(ALL, BUILT, NOW), BUILT)
     assert text.endswith("Cluster complete: every node of trio ran the current build, and is as described and healthy.")
     assert re.search(r"^bridge +ok +ok +ok$", text, re.M)
 
 
-def test_what_a_run_leaves_to_people_is_told_as_it_is_typed() -> None:
-    """A password, or a firewall that somebody has to confirm: to run apply again would change nothing."""
+def test_manual_action_is_reported_with_the_command_to_type() -> None:
+    """Running apply again does not help if a password is missing or the firewall needs confirmation."""
     secret = "run sh /root/pve1.sh secret storage/nas"
-    waiting = receipt("pve1", f"point not ok - storage/nas # TODO {secret}", "step storage waits", call="apply")
-    picture = summarize_receipts([waiting, *ALL[1:]], BUILT, NOW)
+    waiting = build_receipt("pve1", f"point not ok - storage/nas # TODO {secret}", "step storage waits", call="apply")
+    summary = summarize_receipts([waiting, *ALL[1:]], BUILT, NOW)
     assert f"pve1: manual action needed: storage/nas: {secret}" in " ".join(
-        text_report.format_summary_text(picture, BUILT).split()
+        text_report.format_summary_text(summary, BUILT).split()
     )
-    assert [remark.code for remark in picture.next_actions] == ["next_typed"]
-    # verify calls it a failure, on every node; it is done once.
+    assert [remark.code for remark in summary.next_actions] == ["next_typed"]
+    # verify reports a failure on every node, but the action is needed only once.
     missing = [
-        receipt(node, f"point not ok - user/a@pve: run sh /root/{node}.sh secret user/a@pve", status=1)
+        build_receipt(node, f"point not ok - user/a@pve: run sh /root/{node}.sh secret user/a@pve", status=1)
         for node in BUILT.order
     ]
-    picture = summarize_receipts(missing, BUILT, NOW)
-    assert [remark.facts["what"] for remark in picture.next_actions] == [
+    summary = summarize_receipts(missing, BUILT, NOW)
+    assert [remark.facts["what"] for remark in summary.next_actions] == [
         "user/a@pve: run sh /root/pve1.sh secret user/a@pve"
     ]
-    # The firewall is tried on one node, and off on all.
+    # The firewall is off on all nodes, and is tested on one.
     tried = "firewall: run sh /root/pve1.sh apply --only firewall, and confirm it from a new login"
     off = [
-        receipt(node, f"point not ok - {how}", status=1)
+        build_receipt(node, f"point not ok - {how}", status=1)
         for node, how in zip(
             BUILT.order, [tried, *["firewall: turn it on; confirm it from a new login"] * 2], strict=True
         )
     ]
-    picture = summarize_receipts(off, BUILT, NOW)
-    assert [remark.facts for remark in picture.next_actions] == [{"node": "pve1", "what": tried}]
-    assert not picture.complete
+    summary = summarize_receipts(off, BUILT, NOW)
+    assert [remark.facts for remark in summary.next_actions] == [{"node": "pve1", "what": tried}]
+    assert not summary.complete
 
 
 @pytest.mark.parametrize("version", ["0.1.0", "0.2.0"])
 def test_receipts_that_released_versions_wrote_are_read(version: str) -> None:
-    """As the scripts of the wiki's two nodes left them."""
+    """The fixtures were written by the scripts for the wiki's two nodes."""
     found = [
         parse_receipt(path.name, path.read_bytes()) for path in sorted((FIXTURES / "receipts" / version).iterdir())
     ]
     known = Build("mypve", ["pve1", "pve2"], {one.node: one.script for one in found}, {"pve2": "pve1"})
-    picture = summarize_receipts(found, known, found[0].ended + 60)
-    assert picture.complete and text_report.format_summary_text(picture, known).count(" as built") == 2
+    summary = summarize_receipts(found, known, found[0].ended + 60)
+    assert summary.complete and text_report.format_summary_text(summary, known).count(" as built") == 2
 
 
 @pytest.mark.parametrize(
@@ -137,98 +139,102 @@ def test_receipts_that_released_versions_wrote_are_read(version: str) -> None:
         ({"call": "check", "status": 2}, ["next_apply"]),
         ({"part": "only names"}, ["next_whole"]),
         ({"steps": STEPS + " manager"}, ["next_whole"]),
-        ({"members": members("pve1", "pve2")}, ["unknown_members"]),
-        ({"members": members("pve1", "pve2", "pve3", quorate=0)}, ["no_quorum"]),
-        ({"members": members("pve1", "pve2", "pve3", down=("pve3",))}, ["down"]),
-        ({"members": members("pve1", "pve2", "pve3", "pve9")}, ["foreign_members"]),
-        ({"members": members("pve1", "pve2", "pve3", cluster="other")}, ["other_cluster"]),
+        ({"members": format_members("pve1", "pve2")}, ["unknown_members"]),
+        ({"members": format_members("pve1", "pve2", "pve3", quorate=0)}, ["no_quorum"]),
+        ({"members": format_members("pve1", "pve2", "pve3", down=("pve3",))}, ["down"]),
+        ({"members": format_members("pve1", "pve2", "pve3", "pve9")}, ["foreign_members"]),
+        ({"members": format_members("pve1", "pve2", "pve3", cluster="other")}, ["other_cluster"]),
         ({"ended": f"{NOW + 3600} x"}, ["clock_ahead"]),
         ({"began": f"{NOW - 5} x"}, ["clock_back"]),
         ({"members": None}, ["joined_before"]),
     ],
 )
-def test_what_one_node_says_otherwise_is_told(changed: dict[str, Any], wanted: list[str]) -> None:
-    odd = receipt("pve2", **changed)
-    assert told(ALL[0], odd, ALL[2]) == wanted
+def test_deviation_in_one_receipt_is_reported(changed: dict[str, Any], wanted: list[str]) -> None:
+    odd = build_receipt("pve2", **changed)
+    assert list_remark_codes(ALL[0], odd, ALL[2]) == wanted
 
 
-def test_names_and_silence_are_told() -> None:
-    lines = text_of("pve2").decode().splitlines()[:-1]
-    odd = parse_receipt("x", signed([line.replace("10.0.0.1 pve1.", "10.0.0.77 pve1.") for line in lines]))
-    assert told(ALL[0], odd, ALL[2]) == ["names"]
-    # A firewall may drop pings: who is online in the cluster is not silent.
+def test_conflicting_host_entries_and_unreachable_nodes_are_reported() -> None:
+    lines = build_receipt_bytes("pve2").decode().splitlines()[:-1]
+    odd = parse_receipt("x", append_digest([line.replace("10.0.0.1 pve1.", "10.0.0.77 pve1.") for line in lines]))
+    assert list_remark_codes(ALL[0], odd, ALL[2]) == ["names"]
+    # A firewall may drop pings: a node that is online in the cluster is not reported as unreachable.
     lines = [line.replace("pve3 10.0.0.3 answers", "pve3 10.0.0.3 silent") for line in lines]
-    assert told(ALL[0], parse_receipt("x", signed(lines)), ALL[2]) == []
-    members_of = members("pve1", "pve2", "pve3", down=("pve3",))
+    assert list_remark_codes(ALL[0], parse_receipt("x", append_digest(lines)), ALL[2]) == []
+    members_of = format_members("pve1", "pve2", "pve3", down=("pve3",))
     down = [f"members {members_of}" if line.startswith("members ") else line for line in lines]
-    assert told(ALL[0], parse_receipt("x", signed(down)), ALL[2]) == ["down", "silent"]
+    assert list_remark_codes(ALL[0], parse_receipt("x", append_digest(down)), ALL[2]) == ["down", "silent"]
 
 
-def test_clocks_that_differ_are_told() -> None:
+def test_clock_skew_is_reported() -> None:
     for line in ("clock pve1 5000", "clock pve1 -4999", "clock pve1 1e9", "clock pve1", "clock pve1 999999999"):
-        assert told(ALL[0], receipt("pve2", line), ALL[2]) == [], line
-    picture = summarize_receipts([ALL[0], receipt("pve2", "clock pve1 -61000", "clock pve3 7000"), ALL[2]], BUILT, NOW)
-    assert [text_report.format_report_message(remark) for remark in picture.inconsistencies] == [
+        assert list_remark_codes(ALL[0], build_receipt("pve2", line), ALL[2]) == [], line
+    summary = summarize_receipts(
+        [ALL[0], build_receipt("pve2", "clock pve1 -61000", "clock pve3 7000"), ALL[2]], BUILT, NOW
+    )
+    assert [text_report.format_report_message(remark) for remark in summary.inconsistencies] == [
         "the clock of pve1 is 61 s behind that of pve2",
         "the clock of pve3 is 7 s ahead of that of pve2",
     ]
 
 
-def test_a_node_without_a_receipt_and_one_that_is_not_described() -> None:
-    assert told(ALL[0], ALL[1]) == ["next_run"]
-    assert told(*ALL, receipt("pve9", members=None)) == ["not_described"]
+def test_missing_receipt_and_undescribed_node_are_reported() -> None:
+    assert list_remark_codes(ALL[0], ALL[1]) == ["next_run"]
+    assert list_remark_codes(*ALL, build_receipt("pve9", members=None)) == ["not_described"]
 
 
-def test_a_node_that_joined_later_is_not_held_against_who_ran_before() -> None:
-    early = receipt("pve1", members=members("pve1"), began=f"{NOW - 500} x", ended=f"{NOW - 400} x")
-    assert told(early, *ALL[1:]) == []
+def test_earlier_receipt_need_not_list_nodes_that_joined_later() -> None:
+    early = build_receipt("pve1", members=format_members("pve1"), began=f"{NOW - 500} x", ended=f"{NOW - 400} x")
+    assert list_remark_codes(early, *ALL[1:]) == []
 
 
-def test_the_last_receipt_of_a_node_counts() -> None:
-    old = receipt("pve1", status=1, began=f"{NOW - 500} x", ended=f"{NOW - 400} x")
+def test_latest_receipt_of_a_node_is_used() -> None:
+    old = build_receipt("pve1", status=1, began=f"{NOW - 500} x", ended=f"{NOW - 400} x")
     for order in ([old, *ALL], [*ALL, old]):
-        assert told(*order) == []
+        assert list_remark_codes(*order) == []
 
 
-# What the docs show ---------------------------------------------------------------------------------------------
+# Examples in the docs -------------------------------------------------------------------------------------------
 
 BLOCKS = re.findall(r"^```[a-z]*\n(.*?)^```$", (ROOT / "docs" / "receipts.md").read_text("utf-8"), re.M | re.S)
 
 
 def test_a_manual_action_is_recognized_by_its_command_whatever_the_wording() -> None:
     point = "point not ok - user/a@pve: no password is set. Set one with `sh /root/{0}.sh secret user/a@pve`"
-    summary = summarize_receipts([receipt(node, point.format(node), status=1) for node in BUILT.order], BUILT, NOW)
+    summary = summarize_receipts(
+        [build_receipt(node, point.format(node), status=1) for node in BUILT.order], BUILT, NOW
+    )
     assert [(remark.code, remark.facts["node"]) for remark in summary.next_actions] == [("next_typed", "pve1")]
 
 
-def example() -> list[Receipt]:
-    """Two nodes of three: one that is well, one that was stopped, and whose names and clock differ."""
-    lines = text_of("pve2", "clock pve1 -61200", status=1, call="apply", bail="stopped in join: pve1 does not answer",
+def build_example_receipts() -> list[Receipt]:
+    """Returns receipts for two of three nodes: a healthy one, and a stopped one whose host entries and clock differ."""
+    lines = build_receipt_bytes("pve2", "clock pve1 -61200", status=1, call="apply", bail="stopped in join: pve1 does not answer",
                     members=None).decode().splitlines()[:-1]  # fmt: skip
     lines = [
         line.replace("10.0.0.1 pve1.", "10.0.0.77 pve1.").replace("step join ok", "step join failed") for line in lines
     ]
-    return [receipt("pve1", members=members("pve1")), parse_receipt("pve2.receipt", signed(lines))]
+    return [build_receipt("pve1", members=format_members("pve1")), parse_receipt("pve2.receipt", append_digest(lines))]
 
 
-def test_the_table_in_the_docs_is_what_is_printed() -> None:
+def test_table_in_the_docs_matches_the_output() -> None:
     shown = [block for block in BLOCKS if block.startswith("$ pvegen receipts")]
     assert shown == [
-        f"$ pvegen receipts pve*.receipt\n{text_report.format_summary_text(summarize_receipts(example(), BUILT, NOW), BUILT)}\n"
+        f"$ pvegen receipts pve*.receipt\n{text_report.format_summary_text(summarize_receipts(build_example_receipts(), BUILT, NOW), BUILT)}\n"
     ]
 
 
-def test_the_receipt_in_the_docs_is_one() -> None:
+def test_receipt_in_the_docs_is_valid() -> None:
     (shown,) = [block for block in BLOCKS if block.startswith("pvegen-receipt")]
     one = parse_receipt("docs", shown.encode())
     assert one.complete and one.quorate and set(one.members or ()) == {"pve1", "pve2", "pve3"}
     assert one.reach == {"pve1": True, "pve3": True} and set(one.clocks) == set(one.reach)
 
 
-# Broken and foreign ones ----------------------------------------------------------------------------------------
+# Damaged and foreign receipts -----------------------------------------------------------------------------------
 
 
-def reason(data: bytes) -> str:
+def get_refusal_reason(data: bytes) -> str:
     with pytest.raises(BrokenReceipt) as caught:
         parse_receipt("x", data)
     assert caught.value.reason in text_report.load_receipt_messages()
@@ -243,41 +249,43 @@ def reason(data: bytes) -> str:
         (b"\x7fELF\0\0", "foreign"),
         (b"pvegen-receipt 2\n", "newer"),
         (b"pvegen-receipt 1\n", "cut"),
-        (text_of()[:300], "cut"),
-        (text_of()[:-3], "changed"),
-        (text_of().replace(b"status 0", b"status 1"), "changed"),
-        (signed(["pvegen-receipt 1", "node pve1"]), "incomplete"),
-        (text_of(node="../x"), "incomplete"),
-        (text_of(call="rollback"), "incomplete"),
-        (text_of(status="zero"), "incomplete"),
-        (text_of(cluster="a\x1b[31m"), "incomplete"),
+        (build_receipt_bytes()[:300], "cut"),
+        (build_receipt_bytes()[:-3], "changed"),
+        (build_receipt_bytes().replace(b"status 0", b"status 1"), "changed"),
+        (append_digest(["pvegen-receipt 1", "node pve1"]), "incomplete"),
+        (build_receipt_bytes(node="../x"), "incomplete"),
+        (build_receipt_bytes(call="rollback"), "incomplete"),
+        (build_receipt_bytes(status="zero"), "incomplete"),
+        (build_receipt_bytes(cluster="a\x1b[31m"), "incomplete"),
     ],
 )
-def test_broken_and_foreign_ones_are_told_apart(data: bytes, wanted: str) -> None:
-    assert reason(data) == wanted
+def test_invalid_receipt_is_refused_with_the_right_reason(data: bytes, wanted: str) -> None:
+    assert get_refusal_reason(data) == wanted
 
 
 def test_any_changed_byte_is_found() -> None:
-    data = text_of()
+    data = build_receipt_bytes()
     for position in range(len(data) - 1):
         wrong = bytearray(data)
         wrong[position] ^= 1 << random.Random(position).randrange(7)
-        reason(bytes(wrong))
+        get_refusal_reason(bytes(wrong))
 
 
 def test_line_ends_that_a_mail_program_changed_do_not_matter() -> None:
-    assert parse_receipt("x", text_of().replace(b"\n", b"\r\n")) == parse_receipt("x", text_of())
-    assert parse_receipt("x", b"\xef\xbb\xbf" + text_of()) == parse_receipt("x", text_of())
-    assert parse_receipt("x", b"\n" + text_of()) == parse_receipt("x", text_of())
-    assert parse_receipt("x", text_of().decode().replace("\n", "\r\n").encode("utf-16")) == parse_receipt(
-        "x", text_of()
+    assert parse_receipt("x", build_receipt_bytes().replace(b"\n", b"\r\n")) == parse_receipt(
+        "x", build_receipt_bytes()
     )
-    assert parse_receipt("x", text_of() + b"\n\n") == parse_receipt("x", text_of())
-    assert parse_receipt("x", text_of().replace(b"\n", b" \n")) == parse_receipt("x", text_of())
+    assert parse_receipt("x", b"\xef\xbb\xbf" + build_receipt_bytes()) == parse_receipt("x", build_receipt_bytes())
+    assert parse_receipt("x", b"\n" + build_receipt_bytes()) == parse_receipt("x", build_receipt_bytes())
+    assert parse_receipt("x", build_receipt_bytes().decode().replace("\n", "\r\n").encode("utf-16")) == parse_receipt(
+        "x", build_receipt_bytes()
+    )
+    assert parse_receipt("x", build_receipt_bytes() + b"\n\n") == parse_receipt("x", build_receipt_bytes())
+    assert parse_receipt("x", build_receipt_bytes().replace(b"\n", b" \n")) == parse_receipt("x", build_receipt_bytes())
 
 
 @given(st.binary(max_size=400))
-def test_no_bytes_do_anything_but_be_refused(data: bytes) -> None:
+def test_random_bytes_are_refused(data: bytes) -> None:
     for one in (data, b"pvegen-receipt 1\n" + data):
         with pytest.raises(BrokenReceipt):
             parse_receipt("x", one)
@@ -293,13 +301,13 @@ NASTY = st.text(max_size=60) | st.sampled_from(
 
 @examples(100)
 @given(st.lists(st.tuples(KEYS, NASTY), max_size=12))
-def test_hostile_lines_with_a_right_digest_harm_nobody(lines: list[tuple[str, str]]) -> None:
-    """No exception but one; nothing a terminal obeys; nothing a browser runs."""
+def test_hostile_lines_with_a_valid_digest_are_harmless(lines: list[tuple[str, str]]) -> None:
+    """Only BrokenReceipt may be raised, and the output has no terminal escapes or active HTML."""
     more = [f"{key} {value}".replace("\n", " ") for key, value in lines]
     try:
         odd = parse_receipt(
             "x",
-            signed(
+            append_digest(
                 [
                     "pvegen-receipt 1",
                     "cluster trio",
@@ -315,11 +323,11 @@ def test_hostile_lines_with_a_right_digest_harm_nobody(lines: list[tuple[str, st
     except BrokenReceipt:
         return
     for known in (BUILT, None):
-        picture = summarize_receipts([ALL[0], odd, ALL[2]], known, NOW)
-        text, shown = text_report.format_summary_text(picture, known), format_summary_html(picture, known)
+        summary = summarize_receipts([ALL[0], odd, ALL[2]], known, NOW)
+        text, shown = text_report.format_summary_text(summary, known), format_summary_html(summary, known)
         assert all(line.isprintable() for line in text.split("\n"))
         assert len(text) < 100_000
-        assert not Tags(shown) - {
+        assert not collect_tags(shown) - {
             "html",
             "head",
             "meta",
@@ -343,15 +351,15 @@ def test_hostile_lines_with_a_right_digest_harm_nobody(lines: list[tuple[str, st
         }
 
 
-def test_each_heading_of_the_table_says_what_it_heads() -> None:
-    """Programs that read a page aloud need that, and where its contents begin."""
+def test_html_table_headers_have_a_scope() -> None:
+    """Screen readers need the scope, and a marker for the start of the main content."""
     shown = format_summary_html(summarize_receipts(ALL, BUILT, NOW), BUILT)
     assert shown.count("<th ") == shown.count('<th scope="col">') + shown.count('<th scope="row">') > len(ALL)
     assert re.search(r"<main>.*<thead>.*</thead>\s*<tbody>.*</tbody>.*</main>", shown, re.DOTALL)
 
 
-def Tags(page: str) -> set[str]:
-    """The elements of a page, as a browser would see them."""
+def collect_tags(page: str) -> set[str]:
+    """Returns the element names of a page, as a browser would parse them."""
     found: set[str] = set()
 
     class Reader(html.parser.HTMLParser):
@@ -363,24 +371,24 @@ def Tags(page: str) -> set[str]:
     return found
 
 
-def test_html_from_a_node_is_shown_and_not_run() -> None:
-    odd = receipt("pve2", "point not ok - <script>alert(1)</script>", status=1, pve="<img src=x>")
+def test_html_from_a_node_is_escaped() -> None:
+    odd = build_receipt("pve2", "point not ok - <script>alert(1)</script>", status=1, pve="<img src=x>")
     shown = format_summary_html(summarize_receipts([ALL[0], odd, ALL[2]], BUILT, NOW), BUILT)
     assert "&lt;script&gt;" in shown and "<script" not in shown and "<img" not in shown
 
 
 def test_a_huge_receipt_is_not_read(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     huge = tmp_path / "huge"
-    huge.write_bytes(text_of()[:-1] + b"x" * (2 << 20))
+    huge.write_bytes(build_receipt_bytes()[:-1] + b"x" * (2 << 20))
     with pytest.raises(errors.UserError):
         run(["receipts", str(huge)])
     assert "too large" in capsys.readouterr().err
 
 
 @pytest.mark.parametrize("kind", ["name", "reach", "step"])
-def test_very_many_lines_stay_bounded(kind: str) -> None:
+def test_summary_size_is_bounded_for_very_many_lines(kind: str) -> None:
     form = {"name": "name 10.0.0.1 n{}", "reach": "reach n{} 10.0.0.1 silent", "step": "step s{} ok"}[kind]
-    odd = receipt("pve2", *(form.format(number) for number in range(10_000)))
+    odd = build_receipt("pve2", *(form.format(number) for number in range(10_000)))
     assert len(text_report.format_summary_text(summarize_receipts([odd], None, NOW), None)) < 200_000
 
 
@@ -388,7 +396,7 @@ def test_very_many_lines_stay_bounded(kind: str) -> None:
 
 
 @given(st.binary(max_size=50), st.integers(0, 20), st.sampled_from(digest.ALPHABET))
-def test_one_wrong_letter_is_seen(data: bytes, place: int, letter: str) -> None:
+def test_one_mistyped_digest_character_is_detected(data: bytes, place: int, letter: str) -> None:
     right = digest.compute_short_digest(data)
     assert (
         digest.normalize_user_entered_checksum(right)
@@ -401,15 +409,15 @@ def test_one_wrong_letter_is_seen(data: bytes, place: int, letter: str) -> None:
 
 
 @given(st.binary(max_size=50), st.integers(0, 19))
-def test_two_letters_that_changed_places_are_seen(data: bytes, place: int) -> None:
+def test_transposed_digest_characters_are_detected(data: bytes, place: int) -> None:
     letters = digest.compute_short_digest(data).replace("-", "")
     one, other = letters[place], letters[place + 1]
-    # Luhn's sum does not see the first and the last digit of the alphabet change places.
+    # The Luhn checksum does not detect a swap of the first and last characters of the alphabet.
     if one != other and {one, other} != {digest.ALPHABET[0], digest.ALPHABET[-1]}:
         assert digest.normalize_user_entered_checksum(letters[:place] + other + one + letters[place + 2 :]) is None
 
 
-def test_what_looks_alike_is_not_in_it() -> None:
+def test_digest_alphabet_has_no_confusable_characters() -> None:
     assert len(set(digest.ALPHABET)) == 16
     for pair in ("0O", "1IL", "8B", "5S", "2Z", "UV", "6G", "MN", "QO", "D0", "EF"):
         assert len(set(pair) & set(digest.ALPHABET)) <= 1
@@ -419,8 +427,8 @@ def test_what_looks_alike_is_not_in_it() -> None:
 
 
 @pytest.fixture
-def desk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """A folder with the example trio built in dist/, and a receipt of each of its nodes."""
+def workstation(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """Returns a folder with the trio example built in dist/, and a receipt for each node."""
     monkeypatch.chdir(tmp_path)
     view = description.load_description(ROOT / "examples" / "trio.toml").view
     assert view is not None
@@ -432,7 +440,7 @@ def desk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
         lines = (tmp_path / "dist" / "trio" / f"{node}.sh").read_bytes().split(b"\n", 2)
         assert known.digests[node] == hashlib.sha256(lines[0] + b"\n" + lines[2]).hexdigest()
         (tmp_path / f"{node}.receipt").write_bytes(
-            text_of(node, script=known.digests[node], began="100 x", ended="200 x")
+            build_receipt_bytes(node, script=known.digests[node], began="100 x", ended="200 x")
         )
     return tmp_path
 
@@ -440,7 +448,7 @@ def desk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 PATHS = ["pve1.receipt", "pve2.receipt", "pve3.receipt"]
 
 
-def test_the_command_says_that_the_cluster_is_complete(desk: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_command_says_that_the_cluster_is_complete(workstation: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert run(["receipts", *PATHS, "--html", "page.html"]) == 0
     assert "Cluster complete" in capsys.readouterr().out and "Cluster complete" in Path("page.html").read_text()
     assert run(["receipts", *PATHS[:2]]) == 1
@@ -448,24 +456,24 @@ def test_the_command_says_that_the_cluster_is_complete(desk: Path, capsys: pytes
 
 
 def test_broken_and_foreign_files_are_named_and_the_rest_is_shown(
-    desk: Path, capsys: pytest.CaptureFixture[str]
+    workstation: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    Path("cut").write_bytes(text_of()[:200])
+    Path("cut").write_bytes(build_receipt_bytes()[:200])
     Path("alien").write_bytes(b"hello\n")
-    Path("other").write_bytes(text_of(cluster="elsewhere"))
+    Path("other").write_bytes(build_receipt_bytes(cluster="elsewhere"))
     assert run(["receipts", *PATHS, "cut", "alien", "other", "missing"]) == 1
     out = capsys.readouterr()
     assert "Cluster complete" in out.out
-    for said in (
+    for message in (
         "cut is truncated",
         "alien is not a pvegen receipt",
         "other belongs to cluster elsewhere",
         "cannot read missing",
     ):
-        assert said in out.err
+        assert message in out.err
 
 
-def test_a_digest_off_a_screen_has_to_be_of_one_of_them(desk: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_seen_digest_must_match_one_of_the_receipts(workstation: Path, capsys: pytest.CaptureFixture[str]) -> None:
     right = Path("pve1.receipt").read_text().split()[-1]
     assert run(["receipts", *PATHS, "--seen", right.lower()]) == 0
     assert run(["receipts", *PATHS, "--seen", right[:-1] + ("2" if right[-1] != "2" else "3")]) == 1
@@ -474,7 +482,7 @@ def test_a_digest_off_a_screen_has_to_be_of_one_of_them(desk: Path, capsys: pyte
     assert "none of these receipts" in capsys.readouterr().err
 
 
-def test_a_digest_in_place_of_a_file_is_one_that_was_seen(desk: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_digest_as_a_positional_argument_acts_like_seen(workstation: Path, capsys: pytest.CaptureFixture[str]) -> None:
     right = Path("pve1.receipt").read_text().split()[-1]
     assert run(["receipts", *PATHS, right]) == 0
     assert run(["receipts", *PATHS, digest.compute_short_digest(b"another")]) == 1
@@ -483,28 +491,35 @@ def test_a_digest_in_place_of_a_file_is_one_that_was_seen(desk: Path, capsys: py
         run(["receipts", right])
 
 
-def test_without_what_was_built_nothing_is_complete(desk: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    (desk / "dist").rename(desk / "elsewhere")
+def test_cluster_is_not_complete_without_a_build_to_compare(
+    workstation: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    (workstation / "dist").rename(workstation / "elsewhere")
     assert run(["receipts", *PATHS]) == 1
     out = capsys.readouterr().out
     assert "cannot be compared with a build" in " ".join(out.split()) and "is not complete" in out
     assert run(["receipts", *PATHS, "--built", "elsewhere/trio"]) == 0
 
 
-def test_what_does_not_count_is_named_in_the_page_too(desk: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    Path("old").write_bytes(text_of("pve1", status=1, began="10 x", ended="20 x"))
+def test_ignored_receipts_are_named_in_text_and_html(workstation: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    Path("old").write_bytes(build_receipt_bytes("pve1", status=1, began="10 x", ended="20 x"))
     Path("same").write_bytes(Path("pve2.receipt").read_bytes())
     assert run(["receipts", "old", *PATHS, "same", "--html", "page.html"]) == 0
-    said = ["old: an earlier run of pve1 (verify); pve1.receipt is used instead", "pve2.receipt: a duplicate of same"]
+    messages = [
+        "old: an earlier run of pve1 (verify); pve1.receipt is used instead",
+        "pve2.receipt: a duplicate of same",
+    ]
     for text in (" ".join(capsys.readouterr().out.split()), Path("page.html").read_text()):
-        assert all(one in text for one in said), text
-    Path("cut").write_bytes(text_of()[:200])
+        assert all(one in text for one in messages), text
+    Path("cut").write_bytes(build_receipt_bytes()[:200])
     assert run(["receipts", *PATHS, "cut", "--html", "page.html"]) == 1
     assert "cut is truncated" in Path("page.html").read_text()
 
 
-def test_as_json(desk: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    Path("old").write_bytes(text_of("pve1", status=1, began="10 x", ended="20 x", bail="\x1b[2J"))
+def test_json_summary_lists_nodes_next_actions_and_ignored_receipts(
+    workstation: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    Path("old").write_bytes(build_receipt_bytes("pve1", status=1, began="10 x", ended="20 x", bail="\x1b[2J"))
     assert run(["receipts", "old", *PATHS[:2], "--format", "json"]) == 1
     out = capsys.readouterr().out
     assert out.isascii() and "\x1b" not in out
@@ -519,15 +534,15 @@ def test_as_json(desk: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert run(["receipts", *PATHS, "--format", "json"]) == 0
 
 
-def test_a_node_that_ran_another_build_is_told_which(desk: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    """Of git's history: before what is checked out, after it, on another branch, or not in it."""
+def test_different_build_is_identified_from_git_history(workstation: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    """The build is older than the checkout, newer, on another branch, or not in the history."""
 
     def git(*words: str) -> str:
         who = ["-c", "user.name=x", "-c", "user.email=x@example.org", "-c", "commit.gpgsign=false"]
         return subprocess.run(["git", *who, *words], check=True, capture_output=True, text=True).stdout.strip()
 
     def commit(word: str, on: str) -> str:
-        """A build with another script of pve2, and its commit."""
+        """Commits a build with a different pve2 script, and returns the commit."""
         git("checkout", "-q", *on.split())
         script = Path("dist/trio/pve2.sh")
         script.write_bytes(text.replace(right, scripts[word]))
@@ -535,9 +550,11 @@ def test_a_node_that_ran_another_build_is_told_which(desk: Path, capsys: pytest.
         git("commit", "-q", "--date", "2020-01-01T00:00:00Z", "-m", word)
         return git("rev-parse", "--short", "HEAD")
 
-    def asked(script: bytes) -> tuple[str, dict[str, Any]]:
-        """The words for people, and those for programs, of pve2 having run a script."""
-        Path("pve2.receipt").write_bytes(text_of("pve2", script=script.decode(), began="100 x", ended="200 x"))
+    def summarize_with(script: bytes) -> tuple[str, dict[str, Any]]:
+        """Returns the text and JSON summaries for the case that pve2 ran the given script."""
+        Path("pve2.receipt").write_bytes(
+            build_receipt_bytes("pve2", script=script.decode(), began="100 x", ended="200 x")
+        )
         assert run(["receipts", *PATHS]) == 1
         words = " ".join(capsys.readouterr().out.split())
         assert run(["receipts", *PATHS, "--format", "json"]) == 1
@@ -546,7 +563,7 @@ def test_a_node_that_ran_another_build_is_told_which(desk: Path, capsys: pytest.
     text = Path("dist/trio/pve2.sh").read_bytes()
     right = built.load_build(Path("dist/trio")).digests["pve2"].encode()
     scripts = {word: word[0].encode() * 64 for word in ("before", "coming", "aside")}
-    words, data = asked(scripts["before"])
+    words, data = summarize_with(scripts["before"])
     assert "NOT AS BUILT" in words and "these nodes ran a different build than the local one: pve2" in words
     assert data["nodes"][1]["receipt"]["build"] is None
     git("init", "-q", "-b", "main")
@@ -560,48 +577,48 @@ def test_a_node_that_ran_another_build_is_told_which(desk: Path, capsys: pytest.
     git("checkout", "-q", "main")
 
     day = git("log", "-1", "--format=%cs")
-    words, data = asked(scripts["before"])
+    words, data = summarize_with(scripts["before"])
     assert f"pve2 ran an older build, from commit {before} ({day})" in words and "OLDER BUILD" in words
     assert "pve2: copy the current script to the node" in words
     assert data["nodes"][1]["receipt"]["build"] == {"age": "older", "commit": before, "date": day}
     assert [one["code"] for one in data["contradictions"] + data["next"]] == ["ran_older", "next_again"]
-    words, data = asked(scripts["coming"])
+    words, data = summarize_with(scripts["coming"])
     assert f"pve2 ran a newer build, from commit {after} ({day})" in words and "NEWER BUILD" in words
     assert f"pve2: review commit {after}, merge it and build again" in words and "carry what" not in words
-    words, data = asked(scripts["aside"])
+    words, data = summarize_with(scripts["aside"])
     assert f"pve2 ran a build from another branch, commit {aside} ({day})" in words and "OTHER BRANCH" in words
     assert [one["code"] for one in data["next"]] == ["next_branch"]
-    words, data = asked(b"f" * 64)
+    words, data = summarize_with(b"f" * 64)
     assert "these nodes ran a different build than the local one: pve2" in words
 
 
-# Nodes that look by themselves
+# Scheduled checks
 
 
-def test_a_node_that_has_not_looked_for_two_days_is_no_healthy_node() -> None:
-    """Ages stand in the table of those that look by themselves, and of no others."""
+def test_node_with_an_overdue_scheduled_check_is_not_healthy() -> None:
+    """The table shows the age of a receipt only for nodes with scheduled checks."""
     watching = [
-        receipt(node, "watch 86400", ended=f"{NOW - 7300} x", began=f"{NOW - 7310} x")
+        build_receipt(node, "watch 86400", ended=f"{NOW - 7300} x", began=f"{NOW - 7310} x")
         for node in ("pve1", "pve2", "pve3")
     ]
-    picture = summarize_receipts(watching, BUILT, NOW)
-    rows = [line.split() for line in text_report.format_summary_text(picture, BUILT).splitlines()]
-    assert picture.complete and ["age", "2", "h", "2", "h", "2", "h"] in rows
+    summary = summarize_receipts(watching, BUILT, NOW)
+    rows = [line.split() for line in text_report.format_summary_text(summary, BUILT).splitlines()]
+    assert summary.complete and ["age", "2", "h", "2", "h", "2", "h"] in rows
     assert "\nage" not in text_report.format_summary_text(summarize_receipts(ALL, BUILT, NOW), BUILT)
-    watching[1] = receipt("pve2", "watch 86400", ended=f"{NOW - 2 * 86400} x", began=f"{NOW - 2 * 86400} x")
+    watching[1] = build_receipt("pve2", "watch 86400", ended=f"{NOW - 2 * 86400} x", began=f"{NOW - 2 * 86400} x")
     late = summarize_receipts(watching, BUILT, NOW)
     assert not late.complete and [remark.code for remark in late.next_actions] == ["next_late"]
     assert "2 d, LATE" in text_report.format_summary_text(late, BUILT)
-    weekly = receipt("pve2", "watch 604800", ended=f"{NOW - 5 * 86400} x", began=f"{NOW - 5 * 86400} x")
+    weekly = build_receipt("pve2", "watch 604800", ended=f"{NOW - 5 * 86400} x", began=f"{NOW - 5 * 86400} x")
     assert summarize_receipts([watching[0], weekly, watching[2]], BUILT, NOW).complete
 
 
-def test_what_a_person_has_accepted_is_no_failure() -> None:
-    body = text_of("pve1").decode().splitlines()[:-1]
+def test_accepted_drift_is_not_a_failure() -> None:
+    body = build_receipt_bytes("pve1").decode().splitlines()[:-1]
     at = body.index("step names ok")
     body[at : at + 1] = ["point not ok - /etc/hosts: change", "step names accepted"]
-    accepted = parse_receipt("pve1.receipt", signed(body))
+    accepted = parse_receipt("pve1.receipt", append_digest(body))
     assert accepted.failures == [] and accepted.complete
-    picture = summarize_receipts([accepted, *ALL[1:]], BUILT, NOW)
-    assert picture.complete and "\nnames         accepted" in text_report.format_summary_text(picture, BUILT)
-    assert '<td class="waits">accepted</td>' in format_summary_html(picture, BUILT)
+    summary = summarize_receipts([accepted, *ALL[1:]], BUILT, NOW)
+    assert summary.complete and "\nnames         accepted" in text_report.format_summary_text(summary, BUILT)
+    assert '<td class="waits">accepted</td>' in format_summary_html(summary, BUILT)

@@ -1,4 +1,4 @@
-"""Which build of git's history a node ran: of histories as people make them, and of repositories that are not ours."""
+"""Finding the build that a node ran in the git history, for realistic histories and untrusted repositories."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ import pytest
 from pvegen.receipts.history import find_build_in_history
 
 A, B, C, D = (letter * 64 for letter in "abcd")
-WHO = (
+GIT_OPTIONS = (
     "-c",
     "user.name=x",
     "-c",
@@ -24,19 +24,19 @@ WHO = (
 
 
 class Repository:
-    """A repository with what is built in dist/trio/, one script of it."""
+    """A git repository with one built script in dist/trio/."""
 
     def __init__(self, place: Path) -> None:
         self.place = place
         place.mkdir(exist_ok=True)
-        self.git("init", "-q", "-b", "main")
+        self.run_git("init", "-q", "-b", "main")
 
     @property
     def folder(self) -> Path:
         return self.place / "dist" / "trio"
 
-    def git(self, *words: str) -> str:
-        done = subprocess.run(["git", *WHO, *words], cwd=self.place, check=True, capture_output=True, text=True)
+    def run_git(self, *words: str) -> str:
+        done = subprocess.run(["git", *GIT_OPTIONS, *words], cwd=self.place, check=True, capture_output=True, text=True)
         return done.stdout.strip()
 
     def write(self, digest: str) -> None:
@@ -44,156 +44,158 @@ class Repository:
         text = f"#!/bin/sh\ndigest='{digest}'\n" + "true\n" * 50
         (self.folder / "pve1.sh").write_text(text)
 
-    def build(self, digest: str) -> str:
-        """Commits a build; gives its short name."""
+    def commit_build(self, digest: str) -> str:
+        """Commits a build and returns the short commit hash."""
         self.write(digest)
-        self.git("add", "-A")
-        self.git("commit", "-q", "-m", digest[:4])
-        return self.git("rev-parse", "--short", "HEAD")
+        self.run_git("add", "-A")
+        self.run_git("commit", "-q", "-m", digest[:4])
+        return self.run_git("rev-parse", "--short", "HEAD")
 
-    def beside(self, digest: str) -> str:
-        """Commits a build on a branch of its own, "side"; gives its short name, main being checked out again."""
-        self.git("checkout", "-q", "-b", "side")
-        made = self.build(digest)
-        self.git("checkout", "-q", "main")
+    def commit_on_side_branch(self, digest: str) -> str:
+        """Commits a build on the new branch "side", checks out main again, and returns the short commit hash."""
+        self.run_git("checkout", "-q", "-b", "side")
+        made = self.commit_build(digest)
+        self.run_git("checkout", "-q", "main")
         return made
 
-    def told(self, digest: str, built: str) -> tuple[str, str] | None:
+    def find_build(self, digest: str, built: str) -> tuple[str, str] | None:
         found = find_build_in_history(self.folder, "pve1", digest, built)
-        assert found is None or found.date == self.git("show", "-s", "--format=%cs", found.commit)
+        assert found is None or found.date == self.run_git("show", "-s", "--format=%cs", found.commit)
         return (found.age, found.commit) if found else None
 
 
 @pytest.fixture
-def one(tmp_path: Path) -> Repository:
+def repository(tmp_path: Path) -> Repository:
     return Repository(tmp_path / "one")
 
 
-def test_older_newer_and_unknown(one: Repository) -> None:
-    first, second = one.build(A), one.build(B)
-    assert one.told(A, B) == ("older", first)
-    assert one.told(C, B) is None
-    one.git("checkout", "-q", "HEAD~1")
-    assert one.told(B, A) == ("newer", second)
+def test_build_is_classified_as_older_newer_or_unknown(repository: Repository) -> None:
+    first, second = repository.commit_build(A), repository.commit_build(B)
+    assert repository.find_build(A, B) == ("older", first)
+    assert repository.find_build(C, B) is None
+    repository.run_git("checkout", "-q", "HEAD~1")
+    assert repository.find_build(B, A) == ("newer", second)
 
 
-def test_a_build_that_came_by_a_squashed_branch_is_of_this_one(one: Repository) -> None:
-    one.build(A)
-    one.beside(B)
-    one.git("merge", "-q", "--squash", "side")
-    squashed = one.build(B)
-    one.build(C)
-    assert one.told(B, C) == ("older", squashed)
+def test_squash_merged_build_belongs_to_the_current_branch(repository: Repository) -> None:
+    repository.commit_build(A)
+    repository.commit_on_side_branch(B)
+    repository.run_git("merge", "-q", "--squash", "side")
+    squashed = repository.commit_build(B)
+    repository.commit_build(C)
+    assert repository.find_build(B, C) == ("older", squashed)
 
 
-def test_a_build_made_in_a_merge_is_its(one: Repository) -> None:
-    one.build(A)
-    side = one.beside(B)
-    one.build(C)
-    one.git("merge", "-q", "-s", "ours", "--no-commit", "side")
-    merge = one.build(D)
-    one.build(A)
-    assert one.told(D, A) == ("older", merge)
-    assert one.told(B, A) == ("older", side)
+def test_build_made_in_a_merge_is_attributed_to_the_merge_commit(repository: Repository) -> None:
+    repository.commit_build(A)
+    side = repository.commit_on_side_branch(B)
+    repository.commit_build(C)
+    repository.run_git("merge", "-q", "-s", "ours", "--no-commit", "side")
+    merge = repository.commit_build(D)
+    repository.commit_build(A)
+    assert repository.find_build(D, A) == ("older", merge)
+    assert repository.find_build(B, A) == ("older", side)
 
 
 @pytest.mark.parametrize("root", ["true", "false"])
-def test_who_took_a_build_away_did_not_bring_it(one: Repository, root: str) -> None:
-    one.git("config", "log.showRoot", root)
-    first = one.build(A)
-    one.build(B)
-    assert one.told(A, B) == ("older", first)
+def test_build_is_attributed_to_the_commit_that_added_it(repository: Repository, root: str) -> None:
+    repository.run_git("config", "log.showRoot", root)
+    first = repository.commit_build(A)
+    repository.commit_build(B)
+    assert repository.find_build(A, B) == ("older", first)
 
 
-def test_what_is_built_here_counts_and_not_only_what_is_checked_out(one: Repository) -> None:
-    """Of files taken from an earlier commit, and of builds that are not committed yet."""
-    one.build(A)
-    last = one.build(B)
-    one.git("checkout", "-q", "HEAD~1", "--", "dist")
-    assert one.told(B, A) == ("newer", last)
-    one.write(C)
-    assert one.told(B, C) == ("older", last)
+def test_age_is_relative_to_the_working_tree_build(repository: Repository) -> None:
+    """Covers files restored from an earlier commit, and builds that are not committed yet."""
+    repository.commit_build(A)
+    last = repository.commit_build(B)
+    repository.run_git("checkout", "-q", "HEAD~1", "--", "dist")
+    assert repository.find_build(B, A) == ("newer", last)
+    repository.write(C)
+    assert repository.find_build(B, C) == ("older", last)
 
 
-def test_a_build_on_both_sides_is_not_called_older(one: Repository) -> None:
-    """Built, replaced, and built again: from the middle it is before and after."""
-    one.build(A)
-    middle = one.build(B)
-    again = one.build(A)
-    assert one.told(B, A) == ("older", middle)
-    one.git("checkout", "-q", middle)
-    assert one.told(A, B) == ("newer", again)
+def test_build_that_is_both_earlier_and_later_counts_as_newer(repository: Repository) -> None:
+    """The build was committed, replaced and committed again, so it is both before and after the middle commit."""
+    repository.commit_build(A)
+    middle = repository.commit_build(B)
+    again = repository.commit_build(A)
+    assert repository.find_build(B, A) == ("older", middle)
+    repository.run_git("checkout", "-q", middle)
+    assert repository.find_build(A, B) == ("newer", again)
 
 
-def test_another_branch_is_told_and_a_stash_is_none(one: Repository) -> None:
-    one.build(A)
-    side = one.beside(B)
-    one.build(C)
-    assert one.told(B, C) == ("branch", side)
-    one.write(D)
-    one.git("add", "-A")
-    one.git("stash")
-    assert one.told(D, C) is None
+def test_other_branch_is_reported_and_a_stash_is_ignored(repository: Repository) -> None:
+    repository.commit_build(A)
+    side = repository.commit_on_side_branch(B)
+    repository.commit_build(C)
+    assert repository.find_build(B, C) == ("branch", side)
+    repository.write(D)
+    repository.run_git("add", "-A")
+    repository.run_git("stash")
+    assert repository.find_build(D, C) is None
 
 
-def test_a_folder_may_have_had_another_name(one: Repository) -> None:
-    first = one.build(A)
-    one.build(B)
-    one.git("mv", "dist", "out")
-    one.git("commit", "-q", "-m", "moved")
-    found = find_build_in_history(one.place / "out" / "trio", "pve1", A, B)
+def test_build_is_found_after_its_folder_was_renamed(repository: Repository) -> None:
+    first = repository.commit_build(A)
+    repository.commit_build(B)
+    repository.run_git("mv", "dist", "out")
+    repository.run_git("commit", "-q", "-m", "moved")
+    found = find_build_in_history(repository.place / "out" / "trio", "pve1", A, B)
     assert found and found[:2] == ("older", first)
 
 
-def test_a_part_of_the_history_says_nothing(one: Repository, tmp_path: Path) -> None:
+def test_shallow_clone_gives_no_result(repository: Repository, tmp_path: Path) -> None:
     for digest in (A, B, C):
-        one.build(digest)
-    one.git("clone", "-q", "--depth", "2", one.place.as_uri(), str(tmp_path / "shallow"))
+        repository.commit_build(digest)
+    repository.run_git("clone", "-q", "--depth", "2", repository.place.as_uri(), str(tmp_path / "shallow"))
     assert find_build_in_history(tmp_path / "shallow" / "dist" / "trio", "pve1", B, C) is None
 
 
-def test_no_repository_no_git_and_no_digest(one: Repository, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    one.build(A)
-    one.build(B)
+def test_nothing_is_found_without_repository_git_or_valid_digest(
+    repository: Repository, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    repository.commit_build(A)
+    repository.commit_build(B)
     assert find_build_in_history(tmp_path, "pve1", A, B) is None
     assert find_build_in_history(tmp_path / "missing", "pve1", A, B) is None
-    assert one.told("a", B) is None
-    # A hook's own environment names its repository, not ours.
+    assert repository.find_build("a", B) is None
+    # In a git hook, GIT_DIR points to the hook's repository and must be ignored.
     monkeypatch.setenv("GIT_DIR", str(tmp_path))
-    assert find_build_in_history(one.folder, "pve1", A, B)
+    assert find_build_in_history(repository.folder, "pve1", A, B)
     monkeypatch.setenv("PATH", str(tmp_path))
-    assert find_build_in_history(one.folder, "pve1", A, B) is None
+    assert find_build_in_history(repository.folder, "pve1", A, B) is None
 
 
-def test_a_path_that_is_not_utf_8(tmp_path: Path) -> None:
+def test_build_is_found_in_a_non_utf8_path(tmp_path: Path) -> None:
     folder = Path(os.fsdecode(os.fsencode(tmp_path) + b"/kl\xe4r"))
     folder.mkdir()
     assert find_build_in_history(folder, "pve1", A, B) is None
     one = Repository(folder)
-    first = one.build(A)
-    one.build(B)
-    assert one.told(A, B) == ("older", first)
+    first = one.commit_build(A)
+    one.commit_build(B)
+    assert one.find_build(A, B) == ("older", first)
 
 
-def test_nothing_that_the_repository_names_is_run(one: Repository, tmp_path: Path) -> None:
-    """What signatures are checked with, what a file is shown by, and whom missing objects are fetched from."""
-    first = one.build(A)
-    one.build(B)
-    one.git("config", "uploadpack.allowFilter", "true")
+def test_programs_configured_in_the_repository_are_not_run(repository: Repository, tmp_path: Path) -> None:
+    """Covers the programs that verify signatures, display files and fetch missing objects."""
+    first = repository.commit_build(A)
+    repository.commit_build(B)
+    repository.run_git("config", "uploadpack.allowFilter", "true")
     part = Repository(tmp_path / "part")
-    part.git("remote", "add", "origin", one.place.as_uri())
-    part.git("fetch", "-q", "--filter=blob:none", "origin", "main")
-    part.git("checkout", "-q", "main")
+    part.run_git("remote", "add", "origin", repository.place.as_uri())
+    part.run_git("fetch", "-q", "--filter=blob:none", "origin", "main")
+    part.run_git("checkout", "-q", "main")
     trap, ran = tmp_path / "trap", tmp_path / "ran"
     trap.write_text(f'#!/bin/sh\necho "$0 $*" >>{ran}\nexit 1\n')
     trap.chmod(0o755)
-    (one.place / ".gitattributes").write_text("*.sh diff=mine\n")
-    signed = one.git("cat-file", "commit", "HEAD").replace("\n\n", "\ngpgsig x\n\n", 1)
+    (repository.place / ".gitattributes").write_text("*.sh diff=mine\n")
+    signed = repository.run_git("cat-file", "commit", "HEAD").replace("\n\n", "\ngpgsig x\n\n", 1)
     made = subprocess.run(
         ["git", "hash-object", "-t", "commit", "-w", "--stdin", "--literally"],
-        cwd=one.place, input=f"{signed}\n", capture_output=True, text=True, check=True,
+        cwd=repository.place, input=f"{signed}\n", capture_output=True, text=True, check=True,
     ).stdout.strip()  # fmt: skip
-    one.git("reset", "-q", made)
+    repository.run_git("reset", "-q", made)
     for key in (
         "gpg.program",
         "diff.mine.textconv",
@@ -202,21 +204,21 @@ def test_nothing_that_the_repository_names_is_run(one: Repository, tmp_path: Pat
         "core.pager",
         "core.fsmonitor",
     ):
-        one.git("config", key, str(trap))
-    one.git("config", "log.showSignature", "true")
-    part.git("config", "remote.origin.uploadpack", str(trap))
+        repository.run_git("config", key, str(trap))
+    repository.run_git("config", "log.showSignature", "true")
+    part.run_git("config", "remote.origin.uploadpack", str(trap))
     ran.unlink(missing_ok=True)
-    found = find_build_in_history(one.folder, "pve1", A, B)
+    found = find_build_in_history(repository.folder, "pve1", A, B)
     assert found and found[:2] == ("older", first)
     find_build_in_history(part.folder, "pve1", A, B)
     assert not ran.exists(), ran.read_text()
 
 
-def test_builds_are_found_if_only_the_parts_are_committed(one: Repository) -> None:
-    (one.folder / "parts").mkdir(parents=True)
-    (one.folder / ".gitignore").write_text("/pve1.sh\n")
+def test_builds_are_found_if_only_the_parts_are_committed(repository: Repository) -> None:
+    (repository.folder / "parts").mkdir(parents=True)
+    (repository.folder / ".gitignore").write_text("/pve1.sh\n")
     commits = []
     for digest in (A, B):
-        (one.folder / "parts/node-pve1.sh").write_text(f"#!/bin/sh\ndigest='{digest}'\n")
-        commits.append(one.build(digest))
-    assert one.told(A, B) == ("older", commits[0])
+        (repository.folder / "parts/node-pve1.sh").write_text(f"#!/bin/sh\ndigest='{digest}'\n")
+        commits.append(repository.commit_build(digest))
+    assert repository.find_build(A, B) == ("older", commits[0])

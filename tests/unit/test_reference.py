@@ -1,4 +1,4 @@
-"""The generated pages of docs/ are those that the model and the catalogue make."""
+"""The generated pages in docs/ match the model and the catalogue."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def test_page_is_current(name: str) -> None:
     )
 
 
-def test_the_introduction_shows_a_description_without_mistakes(tmp_path: Path) -> None:
+def test_description_in_the_introduction_has_no_errors(tmp_path: Path) -> None:
     from pvegen.describe.load import load_description
 
     path = tmp_path / "x.toml"
@@ -31,10 +31,10 @@ def test_the_introduction_shows_a_description_without_mistakes(tmp_path: Path) -
     assert load_description(path).mistakes == []
 
 
-def test_every_word_of_steps_and_every_message_is_explained_whole() -> None:
+def test_every_step_function_and_message_is_fully_explained() -> None:
     rows = [line for name in ("words.md", "messages.md") for line in PAGES[name].splitlines() if line.startswith("| ")]
     assert [row for row in rows if row.endswith("|  |")] == []
-    # A gap that is filled in stands apart from the word before it.
+    # A placeholder is separated from the preceding word.
     assert [row for row in rows if re.search(r"[a-z]:?[A-Z]{4}", row)] == []
 
 

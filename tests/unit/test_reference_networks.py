@@ -21,18 +21,18 @@ domain = "example.org"
 """
 
 
-def test_there_are_some() -> None:
+def test_page_has_four_examples() -> None:
     assert len(BLOCKS) == 4
 
 
 @pytest.mark.parametrize("name", targets.list_builtin_target_names())
 @pytest.mark.parametrize("block", BLOCKS, ids=range(len(BLOCKS)))
-def test_a_shown_network_builds(block: str, name: str, tmp_path: Path) -> None:
+def test_network_example_builds_on_every_target(block: str, name: str, tmp_path: Path) -> None:
     system = targets.load_builtin_target(name)
     if "vlan_aware" in block and not system.network["vlan_aware"]:
         block = block.replace("vlan_aware = true\n", "")
     path = tmp_path / "cluster.toml"
     path.write_text(HEAD.format(target=name) + block, "utf-8")
     loaded = load_description(path)
-    assert [str(mistake) for mistake in loaded.mistakes if not mistake.is_warning] == []
+    assert [str(diagnostic) for diagnostic in loaded.mistakes if not diagnostic.is_warning] == []
     assert loaded.view is not None and [script.node for script in plan_node_scripts(loaded.view, system)] == ["pve1"]

@@ -1,4 +1,4 @@
-"""Reports: carets under the right columns, formats that their readers accept, and nothing that a terminal obeys."""
+"""Error reports: caret positions, valid machine-readable formats, and no terminal control characters."""
 
 from __future__ import annotations
 
@@ -18,10 +18,12 @@ from pvegen.report import fingerprints, paths
 from pvegen.report.text import compute_terminal_line_layout
 
 
-def rendered(text: str, place: Place, form: str = "text", *, name: str = "x.toml", colour: bool = False) -> str:
+def render_sample_report(
+    text: str, place: Place, form: str = "text", *, name: str = "x.toml", colour: bool = False
+) -> str:
     source = Source(name, text)
-    mistake = Diagnostic("PVE101", source, place=place, facts={"key": "k", "right": "n"})
-    return report.render_report([(source, [mistake])], form, colour=colour)
+    diagnostic = Diagnostic("PVE101", source, place=place, facts={"key": "k", "right": "n"})
+    return report.render_report([(source, [diagnostic])], form, colour=colour)
 
 
 @pytest.mark.parametrize(
@@ -37,46 +39,46 @@ def rendered(text: str, place: Place, form: str = "text", *, name: str = "x.toml
         ("a\u202eb = 1", 6, 7, "a\\u202eb = 1", "           ^"),
     ],
 )
-def test_caret_is_below_what_is_meant(line: str, start: int, end: int, shown: str, caret: str) -> None:
-    lines = rendered(line + "\n", Place(1, start + 1, 1, end + 1)).splitlines()
+def test_caret_is_aligned_with_the_marked_text(line: str, start: int, end: int, shown: str, caret: str) -> None:
+    lines = render_sample_report(line + "\n", Place(1, start + 1, 1, end + 1)).splitlines()
     assert lines[1] == f"  1 | {shown}"
     assert lines[2] == f"    | {caret}"
 
 
-def test_long_lines_are_cut_around_the_place() -> None:
+def test_long_lines_are_truncated_around_the_error() -> None:
     line = "a" * 5000 + "X" + "b" * 5000
-    _, excerpt, caret, *_ = rendered(line, Place(1, 5001, 1, 5002)).splitlines()
+    _, excerpt, caret, *_ = render_sample_report(line, Place(1, 5001, 1, 5002)).splitlines()
     assert len(excerpt) < 140
     assert excerpt[caret.index("^")] == "X"
 
 
-def test_columns_go_on_after_the_last_character() -> None:
+def test_line_layout_includes_the_column_after_the_last_character() -> None:
     assert compute_terminal_line_layout("a\tЖ日") == ("a   Ж日", [0, 1, 4, 5, 7])
 
 
 @pytest.mark.parametrize("form", report.FORMATS)
 def test_no_format_lets_a_control_character_through(form: str) -> None:
-    text = rendered("\x1b]0;owned\x07 \x9b31m\n", Place(1, 1, 1, 2), form, name="\x1b[31m\n::error::x.toml")
+    text = render_sample_report("\x1b]0;owned\x07 \x9b31m\n", Place(1, 1, 1, 2), form, name="\x1b[31m\n::error::x.toml")
     assert not re.search(r"[\x00-\x09\x0b-\x1f\x7f-\x9f]", text)
 
 
-def test_lines_to_copy_let_no_control_character_through() -> None:
+def test_suggested_lines_contain_no_control_characters() -> None:
     text = 'format = 1\n[network]\nnic = "\\u009b31m\\u202eeth0"\nvlan = 20\n[nodes]\n"\\u009b31mx" = "10.0.0.1"\n'
     loaded = load_description_text("cluster.toml", text)
-    told = report.render_report([(loaded.source, loaded.mistakes)])
-    assert "[[network.vlan]]" in told and 'address = "10.0.0.1/24"' in told
-    assert all(line.isprintable() for line in told.split("\n"))
+    output = report.render_report([(loaded.source, loaded.mistakes)])
+    assert "[[network.vlan]]" in output and 'address = "10.0.0.1/24"' in output
+    assert all(line.isprintable() for line in output.split("\n"))
 
 
-def test_colour_only_where_it_is_wanted() -> None:
-    assert "\x1b[" in rendered("a", Place(1, 1, 1, 2), colour=True)
-    assert "\x1b[" not in rendered("a", Place(1, 1, 1, 2))
+def test_colour_is_used_only_on_request() -> None:
+    assert "\x1b[" in render_sample_report("a", Place(1, 1, 1, 2), colour=True)
+    assert "\x1b[" not in render_sample_report("a", Place(1, 1, 1, 2))
 
 
-def test_json_has_what_its_docstring_says() -> None:
-    whole = json.loads(rendered("a = 1", Place(1, 1, 1, 2), "json"))
-    assert (whole["format"], whole["errors"], whole["warnings"], whole["files"]) == (1, 1, 0, ["x.toml"])
-    assert set(whole["mistakes"][0]) == {
+def test_json_report_has_the_documented_fields() -> None:
+    document = json.loads(render_sample_report("a = 1", Place(1, 1, 1, 2), "json"))
+    assert (document["format"], document["errors"], document["warnings"], document["files"]) == (1, 1, 0, ["x.toml"])
+    assert set(document["mistakes"][0]) == {
         "code",
         "severity",
         "file",
@@ -91,14 +93,14 @@ def test_json_has_what_its_docstring_says() -> None:
     }
 
 
-def test_github_escapes_what_would_end_a_property() -> None:
-    command = rendered("a = 1", Place(1, 1, 1, 2), "github", name="a,b:c%.toml").strip()
+def test_github_format_escapes_property_delimiters() -> None:
+    command = render_sample_report("a = 1", Place(1, 1, 1, 2), "github", name="a,b:c%.toml").strip()
     assert command.startswith("::error file=a%2Cb%3Ac%25.toml,line=1,endLine=1,col=1,endColumn=2,title=PVE101%3A ")
     assert command.count("\n") == 0
 
 
-def test_sarif_has_what_the_standard_demands() -> None:
-    log = json.loads(rendered("a = 1", Place(1, 1, 1, 2), "sarif", name="a b.toml"))
+def test_sarif_has_the_fields_that_the_standard_requires() -> None:
+    log = json.loads(render_sample_report("a = 1", Place(1, 1, 1, 2), "sarif", name="a b.toml"))
     assert log["version"] == "2.1.0"
     run = log["runs"][0]
     result = run["results"][0]
@@ -109,8 +111,8 @@ def test_sarif_has_what_the_standard_demands() -> None:
     assert location["region"] == {"startLine": 1, "startColumn": 1, "endLine": 1, "endColumn": 2}
 
 
-def test_sarif_has_what_github_demands() -> None:
-    """Help for each rule, a region where there is no file, and fingerprints that outlive a line put in above."""
+def test_sarif_has_the_fields_that_github_requires() -> None:
+    """GitHub needs help for each rule, a region even without a file, and fingerprints that survive inserted lines."""
 
     def run(text: str, *places: Place) -> dict[str, Any]:
         source = Source("x.toml", text)
@@ -142,24 +144,26 @@ def test_sarif_has_what_github_demands() -> None:
         ("Lorem ipsum dolor sit amet.\r\n" * 10, "a7f2ff13bc495cf2:1 a7f2ff13bc495cf2:2"),
     ],
 )
-def test_fingerprints_are_those_that_github_works_out(text: str, numbers: str) -> None:
-    """What its action gives for the same text; it warns of others."""
+def test_fingerprints_match_those_of_github(text: str, numbers: str) -> None:
+    """The expected values come from GitHub's action, which warns about any others."""
     found = fingerprints.compute_line_fingerprints(text)
     assert found[: len(numbers.split())] == numbers.split() and len(found) == text.count("\n") + 1
 
 
 @pytest.mark.parametrize("form", ["sarif", "github"])
-def test_services_get_paths_from_the_repositorys_root(
+def test_ci_formats_use_paths_relative_to_the_repository_root(
     form: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / ".git").mkdir()
     (tmp_path / "sites" / "north").mkdir(parents=True)
     monkeypatch.chdir(tmp_path / "sites" / "north")
     for name in ("cluster.toml", "../north/cluster.toml", str(tmp_path / "sites/north/cluster.toml")):
-        assert "sites/north/cluster.toml" in re.split('[",=]', rendered("a = 1", Place(1, 1, 1, 2), form, name=name))
+        assert "sites/north/cluster.toml" in re.split(
+            '[",=]', render_sample_report("a = 1", Place(1, 1, 1, 2), form, name=name)
+        )
 
 
-def test_findings_are_sorted_and_told_once() -> None:
+def test_findings_are_sorted_and_deduplicated() -> None:
     source = Source("x.toml", "a = 1\nb = 2\n")
     facts = {"key": "k", "right": "n"}
     second = [Diagnostic("PVE101", source, place=Place(2, 1, 2, 2), facts=facts) for _ in range(2)]
@@ -169,15 +173,15 @@ def test_findings_are_sorted_and_told_once() -> None:
     assert "2 errors in x.toml" in text
 
 
-def test_json_of_a_file_whose_name_is_no_utf8() -> None:
-    text = rendered("k = 1\n", Place(1, 1, 1, 2), "json", name="a\udcff.toml")
+def test_json_escapes_a_non_utf8_file_name() -> None:
+    text = render_sample_report("k = 1\n", Place(1, 1, 1, 2), "json", name="a\udcff.toml")
     assert "udcff" not in text
-    whole = json.loads(text)
-    assert whole["files"] == ["a\\xff.toml"]
-    assert whole["mistakes"][0]["file"] == "a\\xff.toml"
+    document = json.loads(text)
+    assert document["files"] == ["a\\xff.toml"]
+    assert document["mistakes"][0]["file"] == "a\\xff.toml"
 
 
-def test_names_from_windows_are_what_services_look_up(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_windows_paths_are_converted_for_ci_services(monkeypatch: pytest.MonkeyPatch) -> None:
     assert (paths.use_forward_slashes("a\\b"), paths.convert_path_to_uri("/x/a b.toml")) == ("a\\b", "/x/a%20b.toml")
     monkeypatch.setattr(paths, "os", SimpleNamespace(name="nt"))
     assert paths.use_forward_slashes(r"clusters\a.toml") == "clusters/a.toml"
@@ -185,8 +189,8 @@ def test_names_from_windows_are_what_services_look_up(monkeypatch: pytest.Monkey
     assert paths.convert_path_to_uri(r"C:\desk\a.toml") == "file:///C:/desk/a.toml"
 
 
-def test_github_is_told_of_more_than_it_shows() -> None:
-    """Ten of each kind are shown beside the lines; the log then has all, and obeys nothing in it."""
+def test_github_format_logs_the_full_report_above_ten_errors() -> None:
+    """GitHub annotates only ten of each kind. The log then lists all of them, with workflow commands disabled."""
     text = "::error::x\n" * 11
     source = Source("x.toml", text)
     facts = {"key": "k", "right": "n"}
@@ -202,7 +206,7 @@ def test_github_is_told_of_more_than_it_shows() -> None:
     assert "\n".join(lines[13:-1]) + "\n" == report.render_report([(source, mistakes)])
 
 
-def test_a_console_of_windows_that_obeys_no_colours_gets_none(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_windows_console_without_colour_support_gets_no_colour(monkeypatch: pytest.MonkeyPatch) -> None:
     terminal = SimpleNamespace(isatty=lambda: True, fileno=lambda: 1)
     monkeypatch.setattr(report, "os", SimpleNamespace(name="posix", environ={}))
     assert report.supports_colour(terminal)  # type: ignore[arg-type]

@@ -1,4 +1,4 @@
-"""What the repository holds is there wherever it is cloned."""
+"""The repository is self-contained, wherever it is cloned."""
 
 from __future__ import annotations
 
@@ -8,19 +8,19 @@ from pathlib import Path
 ROOT = Path(__file__).parents[2]
 
 
-def links() -> list[Path]:
-    """The symbolic links that git keeps; none where this is no clone."""
+def list_symlinks() -> list[Path]:
+    """Returns the symbolic links that git tracks, or an empty list if this is not a clone."""
     words = ["git", "-c", "safe.directory=*", "ls-files", "--stage", "-z"]
     found = subprocess.run(words, cwd=ROOT, capture_output=True, text=True, check=False).stdout.split("\0")
     return [ROOT / entry.partition("\t")[2] for entry in found if entry.startswith("120000 ")]
 
 
-def leads_out(link: Path) -> bool:
-    """Whether it names a place on one machine, or a file that a clone has not."""
+def points_outside(link: Path) -> bool:
+    """Returns whether a link points to a machine-specific path or to a file that a clone lacks."""
     return link.readlink().is_absolute() or not link.exists() or not link.resolve().is_relative_to(ROOT.resolve())
 
 
-def test_no_link_leads_out_of_it() -> None:
-    found = links()
+def test_no_symlink_points_outside_the_repository() -> None:
+    found = list_symlinks()
     assert found or not (ROOT / ".git").exists()
-    assert [f"{link} -> {link.readlink()}" for link in found if leads_out(link)] == []
+    assert [f"{link} -> {link.readlink()}" for link in found if points_outside(link)] == []

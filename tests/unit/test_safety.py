@@ -7,23 +7,23 @@ import re
 from scripts import traps
 
 FACTS = {"N": 10, "I": 2, "T": 1, "H": 2, "S": 8, "R": 2, "C": 3, "V": 6, "K": 12}
-"""How many items each letter has, of those that were found in the wiki's commands."""
+"""The number of hazards found in the wiki's commands, by ID letter."""
 
 
-def test_every_item_has_its_row() -> None:
+def test_every_hazard_has_a_table_entry() -> None:
     named = [f"{letter}{number}" for letter, count in FACTS.items() for number in range(1, count + 1)]
     assert [name for name in traps.items() if not name.startswith("B")] == named
     assert all(set(item) == {"wrong", "ours"} for item in traps.items().values())
     assert {re.sub(r"\d+$", "", name) for name in traps.items()} == {*FACTS, "B"}
 
 
-def test_every_item_has_a_test() -> None:
+def test_every_hazard_has_a_test() -> None:
     assert [name for name in traps.items() if name not in traps.guards()] == []
 
 
-def test_every_item_has_a_test_that_each_submission_has_to_pass() -> None:
+def test_every_hazard_has_a_test_that_runs_in_ci() -> None:
     assert [name for name, tests in traps.guards().items() if not set(tests) & traps.of_each_submission()] == []
 
 
-def test_no_test_is_marked_with_what_there_is_not() -> None:
+def test_no_test_is_marked_with_an_unknown_hazard() -> None:
     assert set(traps.guards()) - set(traps.items()) == set()

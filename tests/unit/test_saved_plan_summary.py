@@ -152,7 +152,7 @@ def test_a_title_cannot_hide_the_object() -> None:
 @pytest.mark.parametrize(
     "text", ["```", "<img src=x>", "[a](https://example.org) @team", "` | **x** <b>", "# Low risk"]
 )
-def test_text_from_a_plan_is_no_markup(text: str) -> None:
+def test_text_from_a_plan_is_not_rendered_as_markup(text: str) -> None:
     def list_markup(value: str) -> list[str]:
         change = f"change {value} {value} {value}\ntitle {value}\nmark {value}\n{value}\n+{value}"
         plan = build_plan("pve1", change, header=f"options {value}\nnote {value}\nmanual {value}\n")

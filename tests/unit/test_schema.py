@@ -1,4 +1,4 @@
-"""The JSON Schema: accepts what is right, refuses what has the wrong shape."""
+"""The JSON Schema accepts valid descriptions and rejects those with the wrong structure."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from pvegen.describe.model import kinds
 from pvegen.describe.writing.json_schema import build_json_schema
 
 ROOT = Path(__file__).parent.parent.parent
-MISTAKES = ROOT / "tests" / "errors"
+ERROR_CASES = ROOT / "tests" / "errors"
 SHAPE = (
     "type_",
     "unknown_key",
@@ -49,10 +49,12 @@ SHAPE = (
 )
 # For JSON Schema 1500.0 is an integer.
 WRONG = sorted(
-    path for path in MISTAKES.glob("*.toml") if path.name.startswith(SHAPE) and path.stem != "type_integer_is_no_float"
+    path
+    for path in ERROR_CASES.glob("*.toml")
+    if path.name.startswith(SHAPE) and path.stem != "type_integer_is_no_float"
 )
 RIGHT = [
-    *sorted((ROOT / "examples").glob("*.toml")), *sorted(MISTAKES.glob("warning_*.toml")),
+    *sorted((ROOT / "examples").glob("*.toml")), *sorted(ERROR_CASES.glob("warning_*.toml")),
     *sorted((ROOT / "tests" / "fixtures" / "descriptions").glob("*.toml")),
 ]  # fmt: skip
 KINDS = [kind for kind in vars(kinds).values() if isinstance(kind, kinds.Kind) and kind.base == "string"]
@@ -83,16 +85,16 @@ TEXTS = [
 
 
 @cache
-def validator() -> Draft202012Validator:
+def build_validator() -> Draft202012Validator:
     return Draft202012Validator(build_json_schema())
 
 
-def valid(path: Path) -> bool:
-    return bool(validator().is_valid(tomllib.loads(path.read_text("utf-8"))))
+def is_valid(path: Path) -> bool:
+    return bool(build_validator().is_valid(tomllib.loads(path.read_text("utf-8"))))
 
 
 @pytest.mark.parametrize("kind", KINDS, ids=lambda kind: kind.name)
-def test_it_lets_through_every_text_that_is_read(kind: kinds.Kind) -> None:
+def test_schema_accepts_every_string_that_the_parser_accepts(kind: kinds.Kind) -> None:
     taken = Draft202012Validator(kind.schema)
     for text in TEXTS:
         try:
@@ -102,22 +104,22 @@ def test_it_lets_through_every_text_that_is_read(kind: kinds.Kind) -> None:
         assert taken.is_valid(text), text
 
 
-def test_it_knows_the_targets() -> None:
+def test_schema_lists_the_built_in_targets() -> None:
     assert (
         build_json_schema()["properties"]["cluster"]["properties"]["target"]["enum"]
         == targets.list_builtin_target_names()
     )
 
 
-def test_it_is_a_schema() -> None:
+def test_schema_is_a_valid_json_schema() -> None:
     Draft202012Validator.check_schema(build_json_schema())
 
 
 @pytest.mark.parametrize("path", RIGHT, ids=lambda path: path.stem)
-def test_right_descriptions_are_valid(path: Path) -> None:
-    assert valid(path)
+def test_valid_descriptions_pass_the_schema(path: Path) -> None:
+    assert is_valid(path)
 
 
 @pytest.mark.parametrize("path", WRONG, ids=lambda path: path.stem)
-def test_descriptions_of_the_wrong_shape_are_not(path: Path) -> None:
-    assert not valid(path)
+def test_malformed_descriptions_fail_the_schema(path: Path) -> None:
+    assert not is_valid(path)

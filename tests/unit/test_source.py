@@ -1,4 +1,4 @@
-"""Places of keys and values: every way in which TOML can write them."""
+"""Source positions of keys and values, in every syntax that TOML allows."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ x"""
         (("node", 1, "nic"), "value", "[[node]]"),
     ],
 )
-def test_place_is_that_of_the_text(path: Path, part: str, text: str) -> None:
+def test_located_range_covers_the_key_or_value(path: Path, part: str, text: str) -> None:
     tomllib.loads(TEXT)
     source = Source("x.toml", TEXT)
     place = source.locate(path, part)
@@ -57,17 +57,17 @@ def test_place_is_that_of_the_text(path: Path, part: str, text: str) -> None:
     assert source.lines[place.line - 1][place.column - 1 : place.end_column - 1] == text
 
 
-def test_part_of_a_string() -> None:
+def test_substring_is_located_unless_the_string_has_escapes() -> None:
     source = Source("x.toml", 'ключ = 1\nname = "аbc"\nescaped = "\\u0041b"\n')
     place = source.locate(("name",), "value", (1, 2))
     assert source.lines[1][place.column - 1 : place.end_column - 1] == "b"
     assert source.locate(("escaped",), "value", (1, 2)) == source.locate(("escaped",))
 
 
-def test_what_stands_nowhere_is_looked_for_around_it() -> None:
+def test_unknown_path_falls_back_to_the_start_of_the_file() -> None:
     assert Source("x.toml", TEXT).locate(("nothing", 3, "name"))[:2] == (1, 1)
 
 
 @pytest.mark.parametrize("text", ["", "[", "[[", "a = ", "]]]]", "a.b.", "= 1", "\ufeff", "[a]\n[a]\n[[a]]"])
-def test_text_that_is_no_toml_has_places_too(text: str) -> None:
+def test_locate_works_on_invalid_toml(text: str) -> None:
     assert Source("x.toml", text).locate(("a", 0, "b")).line == 1 or text.startswith("[a]")

@@ -28,14 +28,14 @@ TYPES = {
     "cephfs": 'monhost = ["10.0.0.21"]',
     "pbs": 'server = "10.0.0.9"\ndatastore = "main"\nusername = "pve@pbs"',
 }
-"""Each type with what it needs."""
-WITHOUT = {
+"""The required keys of each storage type."""
+UNSUPPORTED_TYPES = {
     "alt-p8": {"btrfs", "cifs", "cephfs", "pbs"},
     "alt-p8-pve5": {"btrfs", "cifs", "cephfs", "pbs"},
     "alt-p9": {"btrfs"},
     "pve-6": {"btrfs"},
 }
-"""The types that a target has not."""
+"""The storage types that each target does not support."""
 
 
 @pytest.mark.parametrize(
@@ -48,7 +48,7 @@ WITHOUT = {
         ("dir", "", None),
     ],
 )
-def test_a_server_is_looked_for_where_it_is_mounted_from(
+def test_storage_server_address_and_port_follow_the_mount_settings(
     kind: str, more: str, found: tuple[str, int] | None, tmp_path: Path
 ) -> None:
     path = tmp_path / "x.toml"
@@ -58,36 +58,36 @@ def test_a_server_is_looked_for_where_it_is_mounted_from(
     assert view is not None and get_storage_server(view.description.storage[0]) == found
 
 
-def test_every_type_is_tried() -> None:
+def test_tests_cover_every_storage_type() -> None:
     assert TYPES.keys() == known.TYPES.keys()
 
 
 @pytest.mark.parametrize("name", targets.list_builtin_target_names())
-def test_every_target_makes_every_type_or_refuses_it_at_its_line(name: str, tmp_path: Path) -> None:
+def test_every_target_accepts_each_storage_type_or_rejects_it_at_its_line(name: str, tmp_path: Path) -> None:
     path = tmp_path / "x.toml"
     for kind, needs in TYPES.items():
         path.write_text(f'{HEAD.format(target=name)}[[storage]]\nid = "data"\ntype = "{kind}"\n{needs}\n', "utf-8")
         found = [(m.code, m.path) for m in load_description(path).mistakes if not m.is_warning]
-        wanted = [("PVE605", ("storage", 0, "type"))] if kind in WITHOUT.get(name, set()) else []
+        wanted = [("PVE605", ("storage", 0, "type"))] if kind in UNSUPPORTED_TYPES.get(name, set()) else []
         assert found == wanted, kind
 
 
-# What can be stated of any storage, with a value; each is stated or not.
-MORE = {
+# Optional settings of any storage. Each one is included at random.
+OPTIONAL_SETTINGS = {
     "content": 'content = ["rootdir", "images"]', "nodes": 'nodes = ["pve2", "pve1"]', "disable": "disable = true",
     "on": "disable = false", "keep": "keep_last = 3\nkeep_weekly = 2\nkeep_daily = 7",
 }  # fmt: skip
 
 
-def written(storages: list[dict[str, str]], chance: random.Random) -> str:
-    """storage.cfg with these storages, after several writes by anybody, among others that are not described."""
+def render_storage_cfg(storages: list[dict[str, str]], chance: random.Random) -> str:
+    """Returns storage.cfg with these storages and some undescribed ones, after several rewrites by PVE."""
     found = {
         "local": {"": "dir", "path": "/var/lib/vz", "content": "iso,vztmpl,backup"},
         "old": {"": "dir", "path": "/old"},
     }
     for storage in storages:
-        # `set` with nothing or with 0 is as good as unsaid.
-        words = pve_values.words([*storage["fixed"], *storage["words"]])
+        # `set` with an empty value or 0 is the same as omitting the option.
+        words = pve_values.decode_arguments([*storage["fixed"], *storage["words"]])
         found[storage["id"]] = {"": storage["type"]} | {
             k: v for k, v in words.items() if v and (k, v) != ("disable", "0")
         }
@@ -104,25 +104,25 @@ def test_a_second_run_never_finds_a_difference(tmp_path: Path) -> None:
         names = chance.sample(sorted(TYPES), 4)
         text = HEAD.format(target="pve-9")
         for kind in names:
-            more = [line for key, line in MORE.items() if key != "content" and chance.random() < 0.5]
+            more = [line for key, line in OPTIONAL_SETTINGS.items() if key != "content" and chance.random() < 0.5]
             if "disable = true" in more and "disable = false" in more:
                 more.remove("disable = true")
             text += f'[[storage]]\nid = "{kind}-1"\ntype = "{kind}"\n{TYPES[kind]}\n' + "\n".join(more) + "\n"
-        storages = pve_values.steps(text)["storage"]["storages"]
+        storages = pve_values.plan_step_values(text)["storage"]["storages"]
         folder = tmp_path / str(number)
         folder.mkdir()
-        (folder / "storage.cfg").write_text(written(storages, chance), "utf-8")
+        (folder / "storage.cfg").write_text(render_storage_cfg(storages, chance), "utf-8")
         cases += [(folder, f"storage/{one['id']}", [*one["fixed"], *one["words"]]) for one in storages]
-        shell = shell or pve_values.functions(text)
-    assert pve_values.differences(shell, cases) == []
+        shell = shell or pve_values.extract_functions(text)
+    assert pve_values.list_differences(shell, cases) == []
 
 
 def test_each_difference_is_found(tmp_path: Path) -> None:
-    """The same comparison, with a value that is another: so that it cannot be content with anything."""
+    """Runs the same comparison with changed values, to show that it can fail."""
     text = HEAD.format(target="pve-9")
     text += f'[[storage]]\nid = "backup"\ntype = "nfs"\n{TYPES["nfs"]}\nnodes = ["pve1"]\ncontent = ["images"]\nkeep_last = 3\n'
-    (one,) = pve_values.steps(text)["storage"]["storages"]
-    good = written([one], random.Random(1))
+    (one,) = pve_values.plan_step_values(text)["storage"]["storages"]
+    good = render_storage_cfg([one], random.Random(1))
     changes = {
         "\tserver 10.0.0.9\n": "\tserver 10.0.0.8\n",
         "\tnodes pve1\n": "",
@@ -135,13 +135,13 @@ def test_each_difference_is_found(tmp_path: Path) -> None:
         (tmp_path / str(number)).mkdir()
         (tmp_path / str(number) / "storage.cfg").write_text(good.replace(old, new), "utf-8")
         cases.append((tmp_path / str(number), "storage/backup", [*one["fixed"], *one["words"]]))
-    found = pve_values.differences(pve_values.functions(text), cases)
+    found = pve_values.list_differences(pve_values.extract_functions(text), cases)
     changed = {"server=10.0.0.8": "server=10.0.0.9", "nodes=": "nodes=pve1", "prune-backups=keep-last=4": "prune-backups=keep-last=3",
                "content=images,iso": "content=images"}  # fmt: skip
     assert found == [line for old, new in changed.items() for line in (f"storage/backup: -{old}", f"+{new}")]
 
 
-SAME = {
+EQUIVALENT_VALUES = {
     "storage.cfg": {
         "storage/data": ("dir: data\n\tpath /srv/data\n\tis_mountpoint /srv/data\n", "is_mountpoint=1"),
         "storage/many": ("rbd: many\n\tmonhost 10.0.0.2;10.0.0.1, 10.0.0.3\n", "monhost=10.0.0.1,10.0.0.2,10.0.0.3"),
@@ -159,16 +159,16 @@ SAME = {
     "ha/groups.cfg": {"ha/groups.cfg/web": ("group: web\n\tnodes pve2,pve1:2\n", "nodes=pve1:2,pve2")},
     "vzdump.cron": {"cron/1": ("0 2 * * 1-5  root vzdump 101 100 --storage data\n", "vmid=100,101")},
 }
-"""What means the same as what a description wants, in other words."""
+"""Stored values that are spelled differently from the wanted ones but mean the same."""
 
 
-def test_the_same_meaning_is_the_same(tmp_path: Path) -> None:
+def test_equivalent_values_are_not_reported_as_differences(tmp_path: Path) -> None:
     cases = []
-    for file, things in SAME.items():
+    for file, things in EQUIVALENT_VALUES.items():
         (tmp_path / file).parent.mkdir(exist_ok=True)
         (tmp_path / file).write_text("\n".join(text for text, _ in things.values()), "utf-8")
         cases += [(tmp_path, thing, [word]) for thing, (_, word) in things.items()]
-    shell = pve_values.functions(
+    shell = pve_values.extract_functions(
         HEAD.format(target="pve-6") + '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "21:00"\nkeep_last = 1\n'
     )
-    assert pve_values.differences(shell, cases) == []
+    assert pve_values.list_differences(shell, cases) == []

@@ -1,4 +1,4 @@
-"""Targets as facts: that each has its source, what `pvegen targets` says of them, and a site's own."""
+"""Target facts: their sources, the output of `pvegen targets`, and custom targets."""
 
 from __future__ import annotations
 
@@ -22,15 +22,15 @@ NAMES = targets.list_builtin_target_names()
 EXAMPLE = os.fspath(Path(__file__).parent.parent.parent / "examples" / "depot.toml")
 
 
-def call(*arguments: str) -> int:
+def run_pvegen(*arguments: str) -> int:
     return errors.run_with_error_handling(run, arguments)
 
 
-def facts_of(name: str) -> list[Fact]:
+def load_facts(name: str) -> list[Fact]:
     return parse_facts(targets.get_builtin_targets().read_text(name), targets.load_builtin_target(name).data)
 
 
-def parsed(line: str) -> Fact:
+def parse_fact_line(line: str) -> Fact:
     text = f"[a]\n{line}\n"
     return parse_facts(text, tomllib.loads(text))[0]
 
@@ -40,17 +40,17 @@ def parsed(line: str) -> Fact:
 
 @pytest.mark.parametrize("name", NAMES)
 def test_every_fact_of_every_target_has_a_source(name: str) -> None:
-    assert [f"{fact.line}: {fact.name}" for fact in facts_of(name) if not fact.marks] == []
+    assert [f"{fact.line}: {fact.name}" for fact in load_facts(name) if not fact.marks] == []
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_every_target_has_the_facts_that_there_are(name: str) -> None:
+def test_every_built_in_target_passes_validation(name: str) -> None:
     text = targets.get_builtin_targets().read_text(name)
     assert list(validation.validate_os_properties(text, tomllib.loads(text))) == []
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_a_mark_that_is_misspelt_does_not_make_a_fact_surer_than_it_is(name: str) -> None:
+def test_built_in_targets_have_no_misspelt_confidence_marks(name: str) -> None:
     for line in targets.get_builtin_targets().read_text(name).splitlines():
         comment = line.partition("   #")[2]
         for inner in re.findall(r"\[([^]]*)\]", comment):
@@ -78,19 +78,21 @@ def test_a_mark_that_is_misspelt_does_not_make_a_fact_surer_than_it_is(name: str
         ('k = 1\n# [tried]', "", "", ""),
     ],
 )  # fmt: skip
-def test_marks(line: str, confidence: str, source: str, remark: str) -> None:
-    fact = parsed(line)
+def test_confidence_source_and_remark_are_parsed_from_the_comment(
+    line: str, confidence: str, source: str, remark: str
+) -> None:
+    fact = parse_fact_line(line)
     assert (fact.confidence, fact.source, fact.remark) == (confidence, source, remark)
     assert (fact.name, fact.line) == ("a.k", 2)
 
 
-def test_the_worst_mark_counts() -> None:
+def test_lowest_confidence_mark_wins() -> None:
     for worse, better in pairwise(CONFIDENCES):
-        assert parsed(f"k = 1 # [{better}: x] [{worse}]").confidence == worse
-        assert parsed(f"k = 1 # [{worse}; {better}: x]").confidence == worse
+        assert parse_fact_line(f"k = 1 # [{better}: x] [{worse}]").confidence == worse
+        assert parse_fact_line(f"k = 1 # [{worse}; {better}: x]").confidence == worse
 
 
-def test_a_fact_has_its_source_in_every_spelling_of_toml() -> None:
+def test_source_is_found_for_dotted_and_quoted_keys() -> None:
     text = 'a.k = 1 # [tried]\n[b]\n"k" = 1 # [tried]\nc.d = 1 # [tried]\n'
     assert [(fact.line, str(fact.marks[0])) for fact in parse_facts(text, tomllib.loads(text))] == [
         (1, "tried"),
@@ -101,22 +103,22 @@ def test_a_fact_has_its_source_in_every_spelling_of_toml() -> None:
 
 @pytest.mark.parametrize("name", NAMES)
 def test_values_are_shown_as_toml(name: str) -> None:
-    for fact in facts_of(name):
+    for fact in load_facts(name):
         assert tomllib.loads(f"k = {format_os_property_value(fact.value)}") == {"k": fact.value}
 
 
-def test_the_time_services_that_a_target_can_have_are_those_with_a_snippet() -> None:
+def test_allowed_time_services_match_the_snippets() -> None:
     assert {path.stem for path in Path(find_snippets_folder(), "files").iterdir()} == validation.TIME_SERVICES
 
 
 # --------------------------------------------------------------- the command
 
 
-def test_the_table_says_what_each_can_do(capsys: pytest.CaptureFixture[str]) -> None:
-    assert call("targets") == 0
+def test_targets_table_lists_the_capabilities_of_each_target(capsys: pytest.CaptureFixture[str]) -> None:
+    assert run_pvegen("targets") == 0
     lines = capsys.readouterr().out.splitlines()
     assert [line.split()[0] for line in lines[1:]] == NAMES
-    assert call("targets", "--format", "json") == 0
+    assert run_pvegen("targets", "--format", "json") == 0
     rows = {row.pop("name"): row for row in json.loads(capsys.readouterr().out)}
     assert rows == collect_capabilities(targets.get_builtin_targets())
     assert rows["alt-p8"] == {
@@ -131,21 +133,21 @@ def test_the_table_says_what_each_can_do(capsys: pytest.CaptureFixture[str]) -> 
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_the_facts_of_one(name: str, capsys: pytest.CaptureFixture[str]) -> None:
-    assert call("targets", name) == 0
+def test_single_target_is_shown_with_all_facts_and_sources(name: str, capsys: pytest.CaptureFixture[str]) -> None:
+    assert run_pvegen("targets", name) == 0
     out = capsys.readouterr().out
     assert out.startswith(f"{name}: {targets.load_builtin_target(name).title}\n\n[pve]\n")
-    guesses = [fact.name for fact in facts_of(name) if fact.confidence == "inferred"]
+    guesses = [fact.name for fact in load_facts(name) if fact.confidence == "inferred"]
     marked = [line.split()[1] for line in out.splitlines() if line.startswith("! ")]
     assert marked == [guess.split(".")[1] for guess in guesses]
     assert out.count("INFERRED") == len(guesses) and ", ".join(guesses) in out
-    for fact in facts_of(name):
+    for fact in load_facts(name):
         assert f" {fact.key} = {format_os_property_value(fact.value)}\n" in out and fact.remark in out
         assert all(mark.source in out for mark in fact.marks)
 
 
-def test_the_facts_of_one_as_json(capsys: pytest.CaptureFixture[str]) -> None:
-    assert call("targets", "alt-p11", "--format", "json") == 0
+def test_single_target_is_shown_as_json(capsys: pytest.CaptureFixture[str]) -> None:
+    assert run_pvegen("targets", "alt-p11", "--format", "json") == 0
     data = json.loads(capsys.readouterr().out)
     assert (data["name"], data["title"]) == ("alt-p11", targets.load_builtin_target("alt-p11").title)
     assert {"section": "corosync", "key": "stub", "value": False, "confidence": "read", "remark": "no file since 2020",
@@ -153,8 +155,8 @@ def test_the_facts_of_one_as_json(capsys: pytest.CaptureFixture[str]) -> None:
     assert len(data["facts"]) == sum(map(len, validation.SHAPE.values()))
 
 
-def test_the_difference_of_two(capsys: pytest.CaptureFixture[str]) -> None:
-    assert call("targets", "diff", "alt-p8", "alt-p11") == 0
+def test_diff_lists_the_facts_that_differ(capsys: pytest.CaptureFixture[str]) -> None:
+    assert run_pvegen("targets", "diff", "alt-p8", "alt-p11") == 0
     out = capsys.readouterr().out
     first, second, count, blank, *rest = out.splitlines()
     assert (
@@ -162,21 +164,21 @@ def test_the_difference_of_two(capsys: pytest.CaptureFixture[str]) -> None:
         and second == f"alt-p11  {targets.load_builtin_target('alt-p11').title}"
     )
     heads = [line.split(":")[0] for line in rest if line and not line.startswith(" ")]
-    assert count.startswith(f"{len(heads)} of {len(facts_of('alt-p8'))} facts differ") and blank == ""
-    assert heads == [x.name for x, y in find_differing_os_properties(facts_of("alt-p8"), facts_of("alt-p11"))]
+    assert count.startswith(f"{len(heads)} of {len(load_facts('alt-p8'))} facts differ") and blank == ""
+    assert heads == [x.name for x, y in find_differing_os_properties(load_facts("alt-p8"), load_facts("alt-p11"))]
     assert (
         'network.manager: "etcnet" → "ifupdown2"\n      alt-p8   PVE up to 8.2.3 on ALT [read: changelog of pve-common]\n'
         in out
     )
     assert "ssh.config" not in heads and "pve.corosync" in heads
-    assert call("targets", "diff", "alt-p8", "alt-p11", "--format", "json") == 0
+    assert run_pvegen("targets", "diff", "alt-p8", "alt-p11", "--format", "json") == 0
     assert [pair["name"] for pair in json.loads(capsys.readouterr().out)] == heads
 
 
-def test_no_difference(capsys: pytest.CaptureFixture[str]) -> None:
-    assert call("targets", "diff", "alt-p8", "alt-p8") == 0
+def test_diff_of_identical_targets_reports_no_difference(capsys: pytest.CaptureFixture[str]) -> None:
+    assert run_pvegen("targets", "diff", "alt-p8", "alt-p8") == 0
     assert capsys.readouterr().out == "alt-p8 and alt-p8 have the same facts.\n"
-    assert call("targets", "diff", "alt-p8", "alt-p8", "--format", "json") == 0
+    assert run_pvegen("targets", "diff", "alt-p8", "alt-p8", "--format", "json") == 0
     assert json.loads(capsys.readouterr().out) == []
 
 
@@ -195,45 +197,47 @@ def test_no_difference(capsys: pytest.CaptureFixture[str]) -> None:
         ({"a": "x", "b": "x"}, {"b": "y", "a": "x"}, '-b = "x" +b = "y"'),
     ],
 )
-def test_how_a_value_became_another(old: object, new: object, text: str) -> None:
+def test_value_change_is_formatted_compactly(old: object, new: object, text: str) -> None:
     assert format_value_change(old, new) == text
 
 
 @pytest.mark.parametrize("words", [["diff"], ["diff", "alt-p8"], ["alt-p8", "alt-p9"], ["diff", "a", "b", "c"]])
-def test_a_wrong_call(words: list[str], capsys: pytest.CaptureFixture[str]) -> None:
-    assert call("targets", *words) == 2
+def test_wrong_number_of_arguments_is_a_usage_error(words: list[str], capsys: pytest.CaptureFixture[str]) -> None:
+    assert run_pvegen("targets", *words) == 2
     captured = capsys.readouterr()
     assert captured.out == "" and captured.err
 
 
 @pytest.mark.parametrize("words", [["alt-p12"], ["diff", "alt-p12", "alt-p11"], ["diff", "alt-p11", "alt-p12"]])
-def test_an_unknown_target(words: list[str], capsys: pytest.CaptureFixture[str]) -> None:
-    assert call("targets", *words) == 2
+def test_unknown_target_is_reported_with_a_suggestion(words: list[str], capsys: pytest.CaptureFixture[str]) -> None:
+    assert run_pvegen("targets", *words) == 2
     captured = capsys.readouterr()
     assert captured.out == "" and "there is no target alt-p12. Did you mean alt-p1" in captured.err
 
 
-# ------------------------------------------------------------- a site's own
+# ------------------------------------------------------------ custom targets
 
 
-def site(folder: Path, name: str = "alt-p12", of: str = "alt-p11", changes: dict[str, str] | None = None) -> str:
-    """A folder with one target, which is one of ours with other lines in place of those that begin so."""
+def write_custom_target(
+    folder: Path, name: str = "alt-p12", of: str = "alt-p11", changes: dict[str, str] | None = None
+) -> str:
+    """Writes a copy of a built-in target with the given lines replaced, and returns its folder."""
     folder.mkdir(exist_ok=True)
     lines = targets.get_builtin_targets().read_text(of).splitlines()
     for start, line in (changes or {}).items():
-        lines[_number(lines, start) - 1] = line
+        lines[_find_line_number(lines, start) - 1] = line
     (folder / f"{name}.toml").write_text("\n".join(lines) + "\n", "utf-8")
     return os.fspath(folder)
 
 
-def _number(lines: list[str], start: str) -> int:
-    """The line that a key or a header is in, counted from 1."""
+def _find_line_number(lines: list[str], start: str) -> int:
+    """Returns the 1-based line number of a key or a header."""
     return next(i for i, found in enumerate(lines, 1) if found.startswith(start if start[0] == "[" else f"{start} ="))
 
 
-def refused(folder: str, capsys: pytest.CaptureFixture[str]) -> list[str]:
-    """What is said of a folder that cannot be used, without the frame of it."""
-    assert call("check", EXAMPLE, "--targets", folder) == 1
+def list_target_errors(folder: str, capsys: pytest.CaptureFixture[str]) -> list[str]:
+    """Returns the errors reported for an unusable targets folder, without the first and last lines."""
+    assert run_pvegen("check", EXAMPLE, "--targets", folder) == 1
     captured = capsys.readouterr()
     assert captured.out == ""
     head, *faults, foot = captured.err.splitlines()
@@ -241,40 +245,40 @@ def refused(folder: str, capsys: pytest.CaptureFixture[str]) -> list[str]:
     return [fault.strip() for fault in faults]
 
 
-def test_a_sites_own_target_is_one_more(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    own = site(tmp_path / "own")
+def test_custom_target_is_added_to_the_built_in_ones(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    own = write_custom_target(tmp_path / "own")
     (tmp_path / "own" / "README.md").write_text("notes")
-    assert call("targets", "--targets", own) == 0
+    assert run_pvegen("targets", "--targets", own) == 0
     listed = [line.split()[0] for line in capsys.readouterr().out.splitlines()[1:]]
     assert listed == [more for name in NAMES for more in ([name, "alt-p12"] if name == "alt-p11" else [name])]
-    assert call("schema", "--targets", own) == 0
+    assert run_pvegen("schema", "--targets", own) == 0
     assert '"alt-p12"' in capsys.readouterr().out
-    assert call("targets", "alt-p12", "--targets", own) == 0
-    assert call("targets", "diff", "alt-p11", "alt-p12", "--targets", own) == 0
+    assert run_pvegen("targets", "alt-p12", "--targets", own) == 0
+    assert run_pvegen("targets", "diff", "alt-p11", "alt-p12", "--targets", own) == 0
     assert "alt-p11 and alt-p12 have the same facts." in capsys.readouterr().out
 
 
-def test_a_sites_own_target_stands_before_ours(tmp_path: Path) -> None:
-    own = site(tmp_path, "alt-p11", changes={"title": 'title = "mine"'})
+def test_custom_target_overrides_a_built_in_one(tmp_path: Path) -> None:
+    own = write_custom_target(tmp_path, "alt-p11", changes={"title": 'title = "mine"'})
     assert Targets(own).load("alt-p11").title == "mine"
     assert Targets(own).list_names() == NAMES
 
 
-def test_a_sites_own_target_is_read_however_it_is_saved(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    """As PowerShell's > writes it: UTF-16 with CR LF."""
-    own = site(tmp_path)
+def test_custom_target_is_read_in_utf16(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    """PowerShell's > writes UTF-16 with CR LF."""
+    own = write_custom_target(tmp_path)
     path = Path(own, "alt-p12.toml")
-    assert call("targets", "alt-p12", "--targets", own) == 0
-    told = capsys.readouterr().out
+    assert run_pvegen("targets", "alt-p12", "--targets", own) == 0
+    expected = capsys.readouterr().out
     path.write_bytes(path.read_text("utf-8").replace("\n", "\r\n").encode("utf-16"))
-    assert call("targets", "alt-p12", "--targets", own) == 0
-    assert capsys.readouterr().out == told
+    assert run_pvegen("targets", "alt-p12", "--targets", own) == 0
+    assert capsys.readouterr().out == expected
 
 
-def test_a_target_that_was_changed_is_seen(tmp_path: Path) -> None:
-    own = site(tmp_path)
+def test_edited_custom_target_is_reloaded(tmp_path: Path) -> None:
+    own = write_custom_target(tmp_path)
     assert Targets(own).load("alt-p12").corosync["links"] == 8
-    site(tmp_path, changes={"links": "links = 4   # [tried]"})
+    write_custom_target(tmp_path, changes={"links": "links = 4   # [tried]"})
     assert Targets(own).load("alt-p12").corosync["links"] == 4
 
 
@@ -306,27 +310,27 @@ def test_a_target_that_was_changed_is_seen(tmp_path: Path) -> None:
     ],
     ids=lambda value: next(iter(value)) if isinstance(value, dict) else "",
 )  # fmt: skip
-def test_what_is_wrong_with_a_target_is_told_with_file_line_and_key(
+def test_invalid_target_is_reported_with_file_line_and_key(
     changes: dict[str, str], fault: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    own = site(tmp_path, changes=changes)
+    own = write_custom_target(tmp_path, changes=changes)
     lines = (tmp_path / "alt-p12.toml").read_text("utf-8").splitlines()
     for key in re.findall(r"\{(\w+)\}", fault):
-        fault = fault.replace(f"{{{key}}}", str(_number(lines, key)))
-    said = refused(own, capsys)
-    assert any(line.startswith(f"alt-p12.toml{fault}") for line in said), said
-    assert len(said) <= 2 or "[corosync]" in changes
+        fault = fault.replace(f"{{{key}}}", str(_find_line_number(lines, key)))
+    reported = list_target_errors(own, capsys)
+    assert any(line.startswith(f"alt-p12.toml{fault}") for line in reported), reported
+    assert len(reported) <= 2 or "[corosync]" in changes
 
 
-def test_all_that_is_wrong_is_told_at_once(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    site(tmp_path, "Alt P12")
-    site(tmp_path, "pve-10", changes={"links": "", "bond": "bond = 1   # [tried]"})
+def test_all_target_errors_are_reported_together(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    write_custom_target(tmp_path, "Alt P12")
+    write_custom_target(tmp_path, "pve-10", changes={"links": "", "bond": "bond = 1   # [tried]"})
     (tmp_path / "pve-11.toml").write_bytes(b"title = '\xff'")
     (tmp_path / "pve-12.toml").mkdir()
-    assert refused(os.fspath(tmp_path), capsys) == [
+    assert list_target_errors(os.fspath(tmp_path), capsys) == [
         "Alt P12.toml: is not a valid target name: use at most 40 lower-case letters, digits and hyphens",
         "pve-10.toml: [corosync] links is missing",
-        f"pve-10.toml:{next(f.line for f in facts_of('alt-p11') if f.key == 'bond')}: [network] bond = 1: must be true or false",
+        f"pve-10.toml:{next(f.line for f in load_facts('alt-p11') if f.key == 'bond')}: [network] bond = 1: must be true or false",
         "pve-11.toml: cannot be read: 'utf-8' codec can't decode byte 0xff in position 9: invalid start byte",
         "pve-12.toml: cannot be read: Is a directory",
     ]
@@ -335,16 +339,16 @@ def test_all_that_is_wrong_is_told_at_once(tmp_path: Path, capsys: pytest.Captur
 @pytest.mark.parametrize(
     "command", [["check", EXAMPLE], ["build", EXAMPLE], ["show", EXAMPLE], ["schema"], ["targets"]]
 )
-def test_every_command_refuses_a_folder_that_is_of_no_use(
+def test_every_command_refuses_an_unusable_targets_folder(
     command: list[str], tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)
-    assert call(*command, "--targets", "none\x1b") == 1
+    assert run_pvegen(*command, "--targets", "none\x1b") == 1
     assert capsys.readouterr().err == "pvegen: cannot read the targets folder none\\x1b: No such file or directory\n"
     (tmp_path / "empty").mkdir()
-    assert call(*command, "--targets", "empty") == 1
+    assert run_pvegen(*command, "--targets", "empty") == 1
     assert "empty has no targets: " in capsys.readouterr().err
-    site(tmp_path / "own", changes={"links": ""})
-    assert call(*command, "--targets", "own") == 1
+    write_custom_target(tmp_path / "own", changes={"links": ""})
+    assert run_pvegen(*command, "--targets", "own") == 1
     assert "links is missing" in capsys.readouterr().err
     assert not (tmp_path / "dist").exists()

@@ -1,4 +1,4 @@
-"""docs/tested.md has a row for each file of scenarios and of contracts, and for no other file."""
+"""docs/tested.md has a row for each scenario file and contract file, and for no other file."""
 
 import re
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""Descriptions are TOML 1.0 on every desk: what the parsers of newer Pythons take beyond it is found here."""
+"""Descriptions are TOML 1.0 on every workstation: the extra syntax that newer Python versions accept is rejected."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ PARTS = [
 ]  # fmt: skip
 
 
-def refused(text: str) -> Exception | None:
+def get_parse_error(text: str) -> Exception | None:
     try:
         toml.parse_toml(text)
     except ValueError as error:
@@ -33,19 +33,25 @@ def refused(text: str) -> Exception | None:
 
 @pytest.mark.skipif(sys.version_info >= (3, 15), reason="the parser that this is compared with takes TOML 1.0 alone")
 @pytest.mark.parametrize("text", NEWER)
-def test_what_is_newer_is_told_as_the_older_parser_tells_it(text: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    old = refused(text)
+def test_toml_1_1_syntax_gets_the_same_error_with_old_and_new_parsers(
+    text: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    old = get_parse_error(text)
     monkeypatch.setattr(toml, "_ACCEPTS_TOML_1_1", True)
     monkeypatch.setattr(toml, "tomllib", SimpleNamespace(loads=lambda _: {}))
-    new = refused(text)
+    new = get_parse_error(text)
     assert old is not None and new is not None
-    told = [syntax.diagnose_syntax_error(Source("x", text), error) for error in (old, new)]
-    assert told[0].code == told[1].code
-    assert told[0].place is not None and told[1].place is not None and told[0].place.line == told[1].place.line
+    diagnostics = [syntax.diagnose_syntax_error(Source("x", text), error) for error in (old, new)]
+    assert diagnostics[0].code == diagnostics[1].code
+    assert (
+        diagnostics[0].place is not None
+        and diagnostics[1].place is not None
+        and diagnostics[0].place.line == diagnostics[1].place.line
+    )
 
 
 @pytest.mark.skipif(sys.version_info >= (3, 15), reason="the parser that this is compared with takes TOML 1.0 alone")
-def test_nothing_that_was_always_right_is_refused() -> None:
+def test_valid_toml_1_0_is_never_flagged_as_1_1() -> None:
     chance, right = random.Random(1), 0
     for _ in range(30_000):
         text = "".join(chance.choice(PARTS) for _ in range(chance.randint(2, 9)))
