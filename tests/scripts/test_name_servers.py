@@ -1,4 +1,4 @@
-"""Name servers on a system where nothing carries them from /etc/network/interfaces into /etc/resolv.conf."""
+"""Tests DNS servers on a system where nothing copies them from /etc/network/interfaces to /etc/resolv.conf."""
 
 from __future__ import annotations
 
@@ -11,16 +11,16 @@ pytestmark = pytest.mark.sandbox
 
 HELD = ["pve-cluster", "pveproxy"]
 SERVERS = ("[network]", '[network]\nnameservers = ["10.0.0.53"]')
-TAKES = "nothing on this node would write the described DNS servers to /etc/resolv.conf"
+NO_RESOLVCONF_FAILURE = "nothing on this node would write the described DNS servers to /etc/resolv.conf"
 
 
 @pytest.mark.parametrize("name", ["pve-6", "pve-9"])
-def test_they_are_refused_before_anything_changes(make: Make, name: str) -> None:
+def test_dns_servers_without_resolvconf_are_refused_before_any_change(make: Make, name: str) -> None:
     text = support.changed(support.ONE.format(target=name), SERVERS)
     box = make(text, system=name, held=HELD)
     before = support.picture(box)
     run = support.apply(box)
-    assert run.status == 78 and run.failures == [f"bridge: {TAKES}"], run
+    assert run.status == 78 and run.failures == [f"bridge: {NO_RESOLVCONF_FAILURE}"], run
     assert "apt-get install resolvconf" in run.tap.failures()[0].yaml["help"]
     assert support.untouched(before, support.picture(box, skip=[support.LOG])) == []
     box.put("/etc/resolv.conf", "nameserver 10.0.0.53\n")
@@ -28,7 +28,7 @@ def test_they_are_refused_before_anything_changes(make: Make, name: str) -> None
     support.verify(box).expect(0)
 
 
-def test_resolvconf_takes_them(make: Make) -> None:
+def test_resolvconf_writes_the_dns_servers_to_resolv_conf(make: Make) -> None:
     box = make(support.changed(support.ONE.format(target="alt-p11"), SERVERS), held=HELD)
     assert box.exists("/usr/sbin/resolvconf") or box.exists("/sbin/resolvconf")
     support.apply(box).expect(0)
@@ -42,10 +42,10 @@ case "$ADDRFAM" in
 esac
 for server in $IF_DNS_NAMESERVERS; do echo "nameserver $server"; done | resolvconf -a "$IFACE.$ADDRFAM"
 """
-"""As the hook of Debian's openresolv 3.12 does: ifupdown2 calls it once, for "inet,inet6"."""
+"""Behaves like the hook of Debian's openresolv 3.12. ifupdown2 calls it once, with "inet,inet6"."""
 
 
-def test_a_hook_that_passes_over_two_families_is_noticed(make: Make) -> None:
+def test_a_resolvconf_hook_that_skips_dual_stack_interfaces_is_detected(make: Make) -> None:
     hook = "/etc/network/if-up.d/resolvconf"
     text = support.changed(support.ONE.format(target="alt-p11"), SERVERS)
     box = make(text, held=HELD)
@@ -58,4 +58,4 @@ def test_a_hook_that_passes_over_two_families_is_noticed(make: Make) -> None:
     ]
     box.remove(hook)
     box.run("sed -i 's/10.0.0.53/10.0.0.1/' /etc/resolv.conf").check()
-    assert support.apply(box).expect(78).failures == [f"bridge: {TAKES}"]
+    assert support.apply(box).expect(78).failures == [f"bridge: {NO_RESOLVCONF_FAILURE}"]

@@ -18,7 +18,7 @@ INSTALLER_HOSTS = f"127.0.0.1 localhost\n{address(1)} pve1.example.org pve1\n"
 
 @pytest.fixture
 def member() -> Iterator[Nodes]:
-    """pve1 has created the cluster; its /etc/hosts is the installer's, and there is no DNS."""
+    """Yields the nodes after pve1 has created the cluster. It has the installer's /etc/hosts and no DNS."""
     with Nodes(description("pve-9", 2), ["pve1"]) as nodes:
         nodes.apply("pve1").expect(0)
         nodes["pve1"].put("/etc/hosts", INSTALLER_HOSTS)
@@ -90,7 +90,7 @@ def test_a_second_wrong_answer_from_dns_fails(member: Nodes) -> None:
     ]
 
 
-def test_addresses_that_can_be_the_nodes_own_stay(member: Nodes) -> None:
+def test_verify_accepts_hosts_entries_that_may_be_a_nodes_own_address(member: Nodes) -> None:
     """One is described for pve2, one is in a network that the description does not cover, one is on this node."""
     member.rebuild(description("pve-9", ["", 'addresses = ["10.0.0.60/24"]']))
     box = member["pve1"]

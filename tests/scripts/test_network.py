@@ -1,4 +1,4 @@
-"""The network as the description has it: files, the running kernel, and the same after a reboot."""
+"""Tests that the network files and the running kernel match the description, also after a reboot."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ pytestmark = pytest.mark.sandbox
 
 NICS = {"eth0": ["10.0.0.251/24"], "eth1": [], "eth2": []}
 # Several bridges, one of them without a port; IPv6 beside IPv4; a larger MTU; a plain NIC for a second link.
-RICH = """
+COMPLEX_NETWORK = """
 address6 = "fd00::251/64"
 [[node.bridge]]
 name = "vmbr1"
@@ -33,13 +33,13 @@ address = "10.2.0.251/24"
 
 
 @contextmanager
-def node(target: str, text: str, nics: dict[str, Sequence[str]] | None = None) -> Iterator[Nodes]:
-    """pve1 with its script and further NICs; only the network's step is of interest."""
+def open_node(target: str, text: str, nics: dict[str, Sequence[str]] | None = None) -> Iterator[Nodes]:
+    """Yields pve1 with its script and additional NICs, for tests of the network step only."""
     with Nodes(text, ["pve1"], nics=nics or NICS, key=False) as nodes:
         yield nodes
 
 
-def rich_state(box: Sandbox) -> None:
+def assert_complex_network(box: Sandbox) -> None:
     assert addresses(box) == {
         "eth0": [],
         "eth1": [],
@@ -55,19 +55,19 @@ def rich_state(box: Sandbox) -> None:
 
 
 def test_bridges_mtu_ipv6_and_a_plain_nic_are_as_described_also_after_a_reboot() -> None:
-    with node("alt-p11", one("alt-p11", RICH)) as nodes:
+    with open_node("alt-p11", one("alt-p11", COMPLEX_NETWORK)) as nodes:
         box = nodes["pve1"]
         bridge(nodes).expect(0)
-        rich_state(box)
+        assert_complex_network(box)
         assert bridge(nodes).expect(0).changes == 0
         box.reboot()
-        rich_state(box)
+        assert_complex_network(box)
         bridge(nodes, "verify").expect(0)
         assert bridge(nodes).expect(0).changes == 0
 
 
 def test_an_address_that_changes_in_the_description_changes_on_the_node() -> None:
-    with node("alt-p8", one("alt-p8")) as nodes:
+    with open_node("alt-p8", one("alt-p8")) as nodes:
         box = nodes["pve1"]
         bridge(nodes).expect(0)
         nodes.rebuild(one("alt-p8", 'address = "10.0.0.77/24"'))
@@ -81,15 +81,15 @@ def test_an_address_that_changes_in_the_description_changes_on_the_node() -> Non
         assert addresses(box)["vmbr0"] == ["10.0.0.77/24"]
 
 
-def test_ipv6_beside_a_main_bridge_without_it_is_no_reason_to_refuse() -> None:
-    """What the description itself has written for another interface is not somebody else's."""
+def test_ipv6_on_another_interface_is_accepted_when_the_main_bridge_has_none() -> None:
+    """An address that an earlier apply wrote for another interface does not count as unmanaged configuration."""
     own = """
 [[node.interface]]
 name = "eth2"
 address = "10.2.0.251/24"
 address6 = "fd00:2::NN/64"
 """
-    with node("alt-p8", one("alt-p8", own.replace("NN", "251"))) as nodes:
+    with open_node("alt-p8", one("alt-p8", own.replace("NN", "251"))) as nodes:
         bridge(nodes).expect(0)
         nodes.rebuild(one("alt-p8", own.replace("NN", "252")))
         assert bridge(nodes, "check").expect(2).changes > 0
@@ -98,7 +98,7 @@ address6 = "fd00:2::NN/64"
 @pytest.mark.trap("B12")
 @pytest.mark.parametrize(("target", "port"), [("alt-p8", "veth101i0")])
 def test_a_bridge_with_guests_on_it_is_not_taken_down(target: str, port: str) -> None:
-    with node(target, one(target)) as nodes:
+    with open_node(target, one(target)) as nodes:
         box = nodes["pve1"]
         bridge(nodes).expect(0)
         box.run(f"ip link add {port} type veth peer name peer0 && ip link set {port} master vmbr0 up").check()
@@ -112,10 +112,10 @@ def test_a_bridge_with_guests_on_it_is_not_taken_down(target: str, port: str) ->
         assert addresses(box)["vmbr0"] == ["10.0.0.251/24"] and links(box)[port][0] == "vmbr0"
 
 
-def test_a_gateway_with_a_link_local_address_is_asked_on_the_bridge() -> None:
-    """As a router of IPv6 has it; on another interface that address would be another machine's."""
-    text = one("alt-p11", RICH.replace("[[", 'gateway6 = "fe80::1"\n[[', 1))
-    with node("alt-p11", text) as nodes:
+def test_a_link_local_gateway_is_pinged_on_the_bridge() -> None:
+    """IPv6 routers use such addresses. On another interface, the same address would belong to another machine."""
+    text = one("alt-p11", COMPLEX_NETWORK.replace("[[", 'gateway6 = "fe80::1"\n[[', 1))
+    with open_node("alt-p11", text) as nodes:
         nodes.switch.ip("address add fe80::1/64 dev sw0 nodad")
         bridge(nodes).expect(0)
         bridge(nodes, "verify").expect(0)
@@ -124,8 +124,8 @@ def test_a_gateway_with_a_link_local_address_is_asked_on_the_bridge() -> None:
         assert "gateway fe80::1 does not respond" in bridge(nodes, "verify").expect(1).failures
 
 
-def test_a_bridge_that_was_taken_down_by_hand_is_brought_up_again() -> None:
-    with node("alt-p11", one("alt-p11")) as nodes:
+def test_apply_restores_a_bridge_address_that_was_removed_manually() -> None:
+    with open_node("alt-p11", one("alt-p11")) as nodes:
         box = nodes["pve1"]
         bridge(nodes).expect(0)
         box.run("ip addr flush dev vmbr0").check()
@@ -135,9 +135,9 @@ def test_a_bridge_that_was_taken_down_by_hand_is_brought_up_again() -> None:
         assert addresses(box)["vmbr0"] == ["10.0.0.251/24"]
 
 
-def test_an_address_left_on_the_port_is_taken_off() -> None:
-    """Both would answer for the same network, and the node would reach nobody."""
-    with node("alt-p8", one("alt-p8")) as nodes:
+def test_apply_removes_an_address_left_on_the_bridge_port() -> None:
+    """Otherwise the port and the bridge would both serve the same network, and the node could reach no other host."""
+    with open_node("alt-p8", one("alt-p8")) as nodes:
         box = nodes["pve1"]
         bridge(nodes).expect(0)
         box.run("ip addr add 10.0.0.251/24 dev eth0").check()
@@ -146,9 +146,9 @@ def test_an_address_left_on_the_port_is_taken_off() -> None:
         assert addresses(box)["eth0"] == [], "the port still has an address"
 
 
-def test_an_interface_of_somebody_elses_stays() -> None:
+def test_an_unmanaged_interface_is_left_unchanged() -> None:
     """A NIC that the description does not name keeps its configuration and its address."""
-    with node("alt-p8", one("alt-p8"), {"eth0": ["10.0.0.251/24"], "eth1": ["10.9.0.1/24"]}) as nodes:
+    with open_node("alt-p8", one("alt-p8"), {"eth0": ["10.0.0.251/24"], "eth1": ["10.9.0.1/24"]}) as nodes:
         box = nodes["pve1"]
         assert addresses(box)["eth1"] == ["10.9.0.1/24"]
         bridge(nodes).expect(0)
@@ -157,7 +157,7 @@ def test_an_interface_of_somebody_elses_stays() -> None:
         assert addresses(box)["eth1"] == ["10.9.0.1/24"]
 
 
-# What this kernel has not: compared as text ---------------------------------------------------------------------------
+# Features this kernel lacks: text comparison --------------------------------------------------------------------------
 
 BOND = """
 nic = "bond0"
@@ -194,9 +194,9 @@ iface bond0 inet manual
 """
 
 
-def test_bond_and_vlan_of_etcnet_as_files() -> None:
-    with node("alt-p8", one("alt-p8", BOND)) as nodes:
-        # Else the address of the description would be on two interfaces: eth0 is none of its own.
+def test_check_shows_the_etcnet_files_for_a_bond_and_a_vlan() -> None:
+    with open_node("alt-p8", one("alt-p8", BOND)) as nodes:
+        # eth0 is not in the description, so the described address would otherwise be on two interfaces.
         nodes["pve1"].run("ip address flush dev eth0").check()
         shown = bridge(nodes, "check", "--overwrite")  # eth1 and eth2 are down
         assert shown.status == 2
@@ -205,9 +205,9 @@ def test_bond_and_vlan_of_etcnet_as_files() -> None:
             assert "".join(line[1:] + "\n" for line in point.yaml["diff"].splitlines() if line[:1] == "+") == text, path
 
 
-def test_bond_vlan_and_vlan_aware_bridge_of_ifupdown2_as_a_file() -> None:
+def test_check_shows_the_ifupdown2_stanzas_for_a_bond_a_vlan_and_a_vlan_aware_bridge() -> None:
     text = one("alt-p11", BOND, network='vlan_aware = true\nvlans = "2-100 200"')
-    with node("alt-p11", text) as nodes:
+    with open_node("alt-p11", text) as nodes:
         assert "bond0" not in bridge(nodes, "check").tap.failures()[0].description
         shown = bridge(nodes, "check", "--overwrite")  # eth1 and eth2 are down
         assert shown.status == 2
@@ -219,7 +219,7 @@ def test_bond_vlan_and_vlan_aware_bridge_of_ifupdown2_as_a_file() -> None:
         assert "iface bond0.50 inet static\n\taddress 10.5.0.251/24\n\tvlan-raw-device bond0\n\tvlan-id 50\n" in made
 
 
-SEVERAL = """
+TWO_VLAN_AWARE_BRIDGES = """
 vlan_aware = true
 [[node.bridge]]
 name = "vmbr1"
@@ -233,10 +233,10 @@ vlan_aware = true
     [("0", False), (" = 1", True)],
     ids=["as Debian has it", "set with blanks"],
 )
-def test_several_vlan_aware_bridges_only_where_ifupdown2_takes_them(setting: str, takes: bool) -> None:
-    """By itself ifupdown2 passes over all but one, and ends with status 0."""
+def test_several_vlan_aware_bridges_are_refused_unless_ifupdown2_allows_them(setting: str, takes: bool) -> None:
+    """By default ifupdown2 skips all but one of them and still exits with status 0."""
     conf, name = "/etc/network/ifupdown2/ifupdown2.conf", "multiple_vlan_aware_bridge_support"
-    with node("alt-p11", one("alt-p11", SEVERAL)) as nodes:
+    with open_node("alt-p11", one("alt-p11", TWO_VLAN_AWARE_BRIDGES)) as nodes:
         line = f"{name}{setting if '=' in setting else f'={setting}'}"
         nodes["pve1"].run(["sed", "-i", f"s/^{name}=.*/{line}/", conf]).check()
         seen = bridge(nodes, "check")

@@ -1,4 +1,4 @@
-"""What a description can say of the network beyond one bridge: proved by what arrives, on each network manager."""
+"""Tests network settings beyond a single bridge on each network manager, by checking that packets arrive."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ pytestmark = pytest.mark.sandbox
 MANAGERS = ("alt-p8", "pve-9", "pve-6")
 """A target with etcnet, one with ifupdown2, and one with classic ifupdown."""
 
-RENTED = """
+RENTED_SERVER = """
 address = "10.0.0.251/32"
 address6 = "fd00::251/128"
 gateway6 = "fe80::1"
@@ -34,7 +34,7 @@ metric = 50
 to = "10.0.0.99/32"
 via = "vmbr1"
 """
-"""A rented server: its one address stays on the NIC, guests are behind bridges of their own."""
+"""A rented server: its main address stays on the NIC, and the guests are behind separate bridges."""
 
 GUEST = """
 ip netns add {bridge}g && ip link add tap{bridge} type veth peer name e0 netns {bridge}g || exit 1
@@ -44,17 +44,17 @@ ip -n {bridge}g route add default via {gateway}
 """
 
 
-def guest(box: Sandbox, bridge: str, address: str, gateway: str) -> None:
-    """A guest on a bridge: a network of its own, with the bridge's address for its gateway."""
+def add_guest(box: Sandbox, bridge: str, address: str, gateway: str) -> None:
+    """Attaches a guest to a bridge: a network namespace that uses the bridge's address as its gateway."""
     box.run(GUEST.format(bridge=bridge, address=address, gateway=gateway)).check()
 
 
-def reaches(box: Sandbox, bridge: str, address: str) -> bool:
+def can_guest_reach(box: Sandbox, bridge: str, address: str) -> bool:
     return box.run(f"ip netns exec {bridge}g ping -c 1 -W 3 {address}").status == 0
 
 
-def rented_state(box: Sandbox) -> None:
-    """The rented server's addresses and routes, and that both kinds of guests get out."""
+def assert_rented_server_network(box: Sandbox) -> None:
+    """Asserts the rented server's addresses and routes, and that masqueraded and routed guests reach the gateway."""
     found = {name: set(found) for name, found in addresses(box).items()}
     assert found["eth0"] == {"10.0.0.251/32", "10.0.0.7/32", "fd00::251/128", "fd00::7/128"}
     assert found["vmbr0"] == {"10.10.10.1/24"} and found["vmbr1"] == {"10.0.0.65/28"}
@@ -62,26 +62,26 @@ def rented_state(box: Sandbox) -> None:
     assert links(box)["eth0"][0] is None and default_routes(box) == [("10.0.0.1", "eth0")]
     assert "via 10.0.0.2 dev eth0" in box.run("ip route show 10.8.0.0/16").stdout
     assert "dev vmbr1" in box.run("ip route show 10.0.0.99").stdout
-    guest(box, "vmbr0", "10.10.10.5/24", "10.10.10.1")
-    guest(box, "vmbr1", "10.0.0.66/28", "10.0.0.65")
-    # The switch has no way back to the first one, and takes the second for a neighbour.
-    assert reaches(box, "vmbr0", "10.0.0.1") and reaches(box, "vmbr1", "10.0.0.1")
+    add_guest(box, "vmbr0", "10.10.10.5/24", "10.10.10.1")
+    add_guest(box, "vmbr1", "10.0.0.66/28", "10.0.0.65")
+    # The switch has no route back to the first guest, and treats the second as a neighbour.
+    assert can_guest_reach(box, "vmbr0", "10.0.0.1") and can_guest_reach(box, "vmbr1", "10.0.0.1")
 
 
 @pytest.mark.needs("iptables")
 @pytest.mark.parametrize("target", MANAGERS)
 def test_address_stays_on_the_nic_and_guests_are_masqueraded_or_routed(target: str) -> None:
-    text = one(target, RENTED, network='address_on = "nic"')
+    text = one(target, RENTED_SERVER, network='address_on = "nic"')
     switch = Switch("10.0.0.1/24", "fe80::1/64")
     with Nodes(text, ["pve1"], key=False, switch=switch) as nodes:
         box = nodes["pve1"]
         bridge(nodes).expect(0)
         assert bridge(nodes).expect(0).changes == 0
-        rented_state(box)
+        assert_rented_server_network(box)
         box.reboot()
-        rented_state(box)
+        assert_rented_server_network(box)
         bridge(nodes, "verify").expect(0)
-        # What is not described any more stays as it is.
+        # Settings that are removed from the description are left unchanged.
         box.run("ip link delete tapvmbr0 && ip link delete tapvmbr1").check()
         nodes.rebuild(text.partition('[[node.bridge]]\nname = "vmbr1"')[0].replace("masquerade = true\n", ""))
         bridge(nodes).expect(0)
@@ -103,7 +103,7 @@ def test_a_bridge_has_all_of_its_ports(target: str) -> None:
     nics = {"eth1": [], "eth2": [], "eth3": []}
     with Nodes(one(target, PORTS), ["pve1"], key=False, more_nics=nics) as nodes:
         box = nodes["pve1"]
-        # Else the switch and the bridge were a loop.
+        # Otherwise the switch and the bridge would form a loop.
         for nic in nics:
             nodes.switch.cable("pve1", nic, plugged=False)
         bridge(nodes).expect(0)
@@ -114,7 +114,7 @@ def test_a_bridge_has_all_of_its_ports(target: str) -> None:
 
 @pytest.mark.parametrize("target", MANAGERS[:1])
 def test_a_nic_is_found_by_its_mac_address_whatever_it_is_called(target: str) -> None:
-    """Called lan0 by now; the description has never known its name."""
+    """The NIC has been renamed to lan0, a name that the description never contained."""
     with Nodes(one(target), ["pve1"], key=False) as nodes:
         box = nodes["pve1"]
         mac = box.read("/sys/class/net/eth0/address").strip()

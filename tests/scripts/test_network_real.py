@@ -1,8 +1,8 @@
-"""The network of each target, brought up by what brings it up there, compared with the description's own text.
+"""Brings up the network of each target with that target's own tools and compares it with the description.
 
-ifupdown2 and, on PVE 6, classic ifupdown are Debian's packages; etcnet is its stand-in. What the description states is
-read from its text by `lab.inside.wanted`, which knows nothing of templates; the kernel is asked by `ip -j` and
-`bridge -j`. Bonds, VLANs and VLAN-aware bridges need another kernel: tests/lab/inside.
+ifupdown2 and, on PVE 6, classic ifupdown are Debian's packages; etcnet is a mock. `lab.inside.wanted` reads the
+expected state from the description's text, independently of the templates. The kernel is queried with `ip -j` and
+`bridge -j`. Bonds, VLANs and VLAN-aware bridges need another kernel: see tests/lab/inside.
 """
 
 from __future__ import annotations
@@ -53,60 +53,60 @@ mtu = 9000
 name = "eth4"
 """,
 }
-"""What the node's table says beside its address and NIC."""
-# Each way in which networks are described and brought up: etcnet with brctl and without, ifupdown2, classic ifupdown.
-TRIED = [(target, "several") for target in ("alt-p8", "alt-p10", "pve-6", "pve-9")]
-TRIED += [("pve-9", "IPv6 and large frames")]
+"""The settings in the node's table, in addition to its address and NIC."""
+# One target for each network manager: etcnet with brctl and without, ifupdown2, classic ifupdown.
+CASES = [(target, "several") for target in ("alt-p8", "alt-p10", "pve-6", "pve-9")]
+CASES += [("pve-9", "IPv6 and large frames")]
 if EVERY:
-    TRIED = [(target, network) for target in TARGETS for network in NETWORKS]
+    CASES = [(target, network) for target in TARGETS for network in NETWORKS]
 NICS = {"eth0": ["10.0.0.251/24"], "eth1": [], "eth2": [], "eth3": [], "eth4": []}
 
 
-def alone(target: str, text: str) -> Sandbox:
-    """pve1, not yet booted, where nothing but the network runs; what its system has for the network does the first boot."""
+def create_network_only_node(target: str, text: str) -> Sandbox:
+    """Returns pve1, not yet booted, with only the network enabled. The system's own network tools do the first boot."""
     held = [unit for unit in load_system(target).units if unit not in ("network", "networking")]
     return Sandbox(target, "pve1", NICS, held=held, real_network=True)
 
 
-def call(box: Sandbox, word: str) -> support.Run:
+def run_bridge_step(box: Sandbox, word: str) -> support.Run:
     return support.run(box, word, "--only", "bridge")
 
 
-@pytest.mark.parametrize(("target", "network"), TRIED)
+@pytest.mark.parametrize(("target", "network"), CASES)
 def test_network_is_as_described_when_applied_and_after_a_reboot(target: str, network: str) -> None:
     text = description(target, [NETWORKS[network]])
-    with alone(target, text) as box:
+    with create_network_only_node(target, text) as box:
         box.switch.ip("address add fd00::1/64 dev sw0 nodad")
         box.put(support.PLACE, support.build(text)["pve1"])
         assert not_as_described(box, text, "pve1") != []
-        call(box, "apply").expect(0)
+        run_bridge_step(box, "apply").expect(0)
         assert not_as_described(box, text, "pve1") == []
-        assert call(box, "apply").expect(0).changes == 0
+        assert run_bridge_step(box, "apply").expect(0).changes == 0
         box.reboot()
         assert not_as_described(box, text, "pve1") == []
-        call(box, "verify").expect(0)
+        run_bridge_step(box, "verify").expect(0)
 
 
-# As that of Proxmox VE has it; Debian's has no default there.
-LEAVES_GUESTS = """
+# Makes ifupdown2 keep guest ports, like the Proxmox VE build. Debian's build has no such default.
+KEEP_GUEST_PORTS = """
 file=/usr/share/ifupdown2/addons/bridge.py
 sed -i "/condone_regex)$/{n;s/return None/return re.compile('^(tap|veth|fwpr)')/}" $file && grep -q 'tap|veth' $file
 """
 
 
-def test_guests_stay_on_a_bridge_beside_which_something_changes() -> None:
-    """Where ifreload would take them off it the change is refused."""
+def test_guests_stay_on_their_bridge_when_another_interface_changes() -> None:
+    """The change is refused if ifreload would detach them."""
     text = description("pve-9", [""])
     more = description("pve-9", ['[[node.interface]]\nname = "eth1"\naddress = "10.1.0.251/24"'])
-    with alone("pve-9", text) as box:
+    with create_network_only_node("pve-9", text) as box:
         box.put(support.PLACE, support.build(text)["pve1"])
-        call(box, "apply").expect(0)
+        run_bridge_step(box, "apply").expect(0)
         box.run("ip link add tap100i0 type veth peer name x && ip link set tap100i0 master vmbr0 up").check()
         box.put(support.PLACE, support.build(more)["pve1"])
         assert "the network change would disconnect guests: tap100i0 on vmbr0" in str(
-            call(box, "apply").expect(78).failures
+            run_bridge_step(box, "apply").expect(78).failures
         )
-        box.run(LEAVES_GUESTS).check()
-        call(box, "apply").expect(0)
+        box.run(KEEP_GUEST_PORTS).check()
+        run_bridge_step(box, "apply").expect(0)
         assert "10.1.0.251" in box.run("ip address show eth1").stdout
         assert "master vmbr0" in box.run("ip link show tap100i0").stdout

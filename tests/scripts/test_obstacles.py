@@ -1,4 +1,4 @@
-"""What keeps a run from writing, asking or going on is found first and named; nothing stops half way, or waits in silence."""
+"""Tests that a run detects and reports obstacles up front, instead of stopping halfway or waiting silently."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ pytestmark = pytest.mark.sandbox
 HELD = ["pve-cluster", "pveproxy"]
 ALONE = support.ONE.format(target="alt-p8")
 HOSTS = "127.0.0.1 localhost.localdomain localhost\n"
-# The file system of these tests has no attributes: lsattr tells of one.
+# The file system of these tests has no attributes, so a mock lsattr reports one.
 PROTECT = """cat >/usr/sbin/lsattr <<'END' && chmod 755 /usr/sbin/lsattr
 #!/bin/sh
 shift
@@ -27,7 +27,7 @@ OBSTACLES = {
 
 @pytest.mark.parametrize("obstacle", OBSTACLES)
 def test_rollback_names_what_it_cannot_restore_and_restores_all_else(make: Make, obstacle: str) -> None:
-    begins, ends, said = (text.replace("{path}", "/etc/hosts") for text in OBSTACLES[obstacle])
+    begins, ends, message = (text.replace("{path}", "/etc/hosts") for text in OBSTACLES[obstacle])
     box = make(ALONE, held=HELD)
     box.put("/etc/hosts", HOSTS)
     zone = box.read("/etc/sysconfig/clock")
@@ -37,7 +37,7 @@ def test_rollback_names_what_it_cannot_restore_and_restores_all_else(make: Make,
     box.run(begins).check()
     for _ in range(2):
         done = support.run(box, "rollback")
-        assert done.status == 1 and [text for text in done.failures if said in text] == done.failures, done
+        assert done.status == 1 and [text for text in done.failures if message in text] == done.failures, done
         assert all(point.yaml.get("help") for point in done.tap.failures())
         assert (box.read("/etc/hosts"), box.read("/etc/sysconfig/clock")) == (ours, zone)
     box.run(ends).check()
@@ -45,7 +45,7 @@ def test_rollback_names_what_it_cannot_restore_and_restores_all_else(make: Make,
     assert box.read("/etc/hosts") == HOSTS and not box.exists(support.STATE)
 
 
-def test_a_network_whose_files_cannot_be_restored_is_not_switched(make: Make) -> None:
+def test_rollback_leaves_the_network_running_if_its_files_cannot_be_restored(make: Make) -> None:
     box = make(ALONE, held=HELD)
     support.apply(box, "--only", "bridge").expect(0)
     options = "/etc/net/ifaces/vmbr0/options"
@@ -58,32 +58,32 @@ def test_a_network_whose_files_cannot_be_restored_is_not_switched(make: Make) ->
     support.run(box, "rollback").expect(0)
 
 
-def test_a_file_that_is_mounted_by_itself_is_refused(make: Make) -> None:
+def test_a_file_that_is_a_mount_point_is_refused(make: Make) -> None:
     box = make(ALONE, held=HELD)
     box.run("mount --bind /etc/hosts /etc/hosts").check()
     done = support.apply(box, "--only", "names").expect(78)
     assert "/etc/hosts is a mount point" in "".join(done.failures)
 
 
-def hang(box: Sandbox, *, on: bool = True) -> None:
-    """Stops the server of /etc/pve, as a dead cluster file system is; or has it go on."""
+def suspend_pmxcfs(box: Sandbox, *, on: bool = True) -> None:
+    """Suspends the server of /etc/pve to simulate a hung cluster file system, or resumes it."""
     box.run(f"kill -{'STOP' if on else 'CONT'} $(pgrep -f '[p]mxcfs')").check()
 
 
-def test_a_cluster_file_system_that_hangs_is_told(make: Make) -> None:
-    """Who asks it waits for ever, and may not even be killed."""
+def test_a_hung_cluster_file_system_is_reported(make: Make) -> None:
+    """A process that accesses it blocks forever, and may not even be killable."""
     box = make(support.ONE.format(target="pve-9"))
     for step in ("names", "services"):
         support.apply(box, "--only", step).expect(0)
-    hang(box)
+    suspend_pmxcfs(box)
     for call, status in (("check", 78), ("apply", 78), ("verify", 1)):
         done = support.run(box, call)
         assert done.status == status and "/etc/pve does not respond" in done.stdout, done
-    hang(box, on=False)
+    suspend_pmxcfs(box, on=False)
     support.check(box).expect(2)
 
 
-def test_room_in_run_is_a_requirement(make: Make) -> None:
+def test_check_refuses_when_run_has_too_little_free_space(make: Make) -> None:
     box = make(ALONE, held=HELD)
     box.run(
         "mkdir /root/run && cp -a /run/. /root/run && mount -t tmpfs -o size=900k none /run && cp -a /root/run/. /run"
@@ -92,7 +92,7 @@ def test_room_in_run_is_a_requirement(make: Make) -> None:
     assert "Full or read-only: /run" in done.stdout, done
 
 
-def test_of_a_start_that_fails_nobody_says_that_it_is_done(make: Make) -> None:
+def test_a_failed_service_start_is_not_reported_as_a_change(make: Make) -> None:
     box = make(ALONE, held=HELD)
     box.set_unit("lxcfs", ExecStart="false")
     box.run("systemctl daemon-reload; systemctl stop lxcfs")
@@ -101,13 +101,13 @@ def test_of_a_start_that_fails_nobody_says_that_it_is_done(make: Make) -> None:
 
 
 @pytest.mark.parametrize("seconds", ["1000000", "999999999999999"])
-def test_a_limit_that_systemd_could_not_keep(make: Make, seconds: str) -> None:
+def test_a_confirm_timeout_too_large_for_systemd_is_a_usage_error(make: Make, seconds: str) -> None:
     box = make(ALONE, held=HELD)
     done = support.run(box, "apply", "--confirm-within", seconds, tap=False)
     assert done.status == 64 and "at most 999999" in done.stderr, done
 
 
-def test_close_says_whom_it_waits_for(make: Make) -> None:
+def test_close_names_the_process_that_holds_the_lock(make: Make) -> None:
     box = make(held=HELD)
     box.run(
         "mkdir -p /run/pvegen; flock /run/pvegen/lock sleep 4 >/dev/null 2>&1 & while flock -n /run/pvegen/lock true; do :; done"
@@ -119,15 +119,15 @@ def test_close_says_whom_it_waits_for(make: Make) -> None:
     assert "flock /run/pvegen/lock sleep 4" in " ".join(done.stdout.split())
 
 
-def test_flock_is_missing(make: Make) -> None:
+def test_apply_refuses_when_flock_is_missing(make: Make) -> None:
     box = make(ALONE, held=HELD)
     box.run("mv $(command -v flock) /root").check()
     done = support.apply(box).expect(78)
     assert "the flock command is missing" in done.stdout
 
 
-def test_a_command_that_takes_long_is_shown_to_people(make: Make) -> None:
-    """It ends only when that was said: the script's other child is what says it."""
+def test_a_slow_command_is_shown_on_the_terminal(make: Make) -> None:
+    """The mock command exits only after the script's other child process has printed the progress line."""
     box = make(ALONE, held=HELD)
     waits = (
         'if [ "$1" = restart ] || [ "$1" = start ]; then while pgrep -P "$PPID" -f pve1.sh >/dev/null; do :; done; fi\n'

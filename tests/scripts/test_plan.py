@@ -30,8 +30,8 @@ email = "anna@example.org"
 
 
 @pytest.fixture(scope="module")
-def planned() -> Iterator[Sandbox]:
-    """A node with a saved plan. The tests that share it do not apply it."""
+def planned_node() -> Iterator[Sandbox]:
+    """Yields a node with a saved plan. The tests that share it do not apply the plan."""
     with Sandbox("pve-9:iso", "pve1") as box:
         box.put(support.PLACE, support.build(ONE + OBJECTS)["pve1"])
         box.run("pveum groupadd admins --comment old").check()
@@ -53,74 +53,74 @@ def add_to_step(box: Sandbox, step: str, lines: str) -> None:
 
 
 @pytest.mark.ci
-def test_the_same_state_gives_the_same_bytes(planned: Sandbox) -> None:
-    planned.put("/root/other name.sh", planned.read(support.PLACE))
-    done = support.run(planned, "plan", "again.plan", path="/root/other name.sh", cwd="/tmp", shell="bash-posix")
-    plan = planned.read(PLAN)
-    assert planned.read("/tmp/again.plan") == plan
+def test_the_same_state_produces_an_identical_plan_file(planned_node: Sandbox) -> None:
+    planned_node.put("/root/other name.sh", planned_node.read(support.PLACE))
+    done = support.run(planned_node, "plan", "again.plan", path="/root/other name.sh", cwd="/tmp", shell="bash-posix")
+    plan = planned_node.read(PLAN)
+    assert planned_node.read("/tmp/again.plan") == plan
     assert f"Its code: {plan.split()[-1]}\n" in done.expect(2).stdout and "apply --plan /tmp/again.plan" in done.stdout
     [hosts] = [change for change in parse_changes(plan) if change.name == "/etc/hosts"]
-    assert f"before {hashlib.sha256(planned.read('/etc/hosts').encode()).hexdigest()}" in hosts.lines
+    assert f"before {hashlib.sha256(planned_node.read('/etc/hosts').encode()).hexdigest()}" in hosts.lines
     assert "+10.0.0.251 pve1.example.net pve1" in hosts.lines
     assert "\nrun pveum groupmod admins --comment described\n-comment=old\n+comment=described\n" in plan
 
 
 @pytest.mark.ci
-def test_an_edit_of_a_planned_file_is_refused(planned: Sandbox) -> None:
-    hosts = planned.read("/etc/hosts")
-    planned.put("/etc/hosts", hosts + "10.0.0.77 printer\n")
+def test_an_edit_of_a_planned_file_is_refused(planned_node: Sandbox) -> None:
+    hosts = planned_node.read("/etc/hosts")
+    planned_node.put("/etc/hosts", hosts + "10.0.0.77 printer\n")
     try:
-        assert list_refusals(planned) == ["plan: /etc/hosts has been modified since the plan was made"]
+        assert list_refusals(planned_node) == ["plan: /etc/hosts has been modified since the plan was made"]
     finally:
-        planned.put("/etc/hosts", hosts)
+        planned_node.put("/etc/hosts", hosts)
 
 
-def test_an_edit_of_a_planned_object_is_refused(planned: Sandbox) -> None:
-    planned.run("pveum groupmod admins --comment newer").check()
+def test_an_edit_of_a_planned_object_is_refused(planned_node: Sandbox) -> None:
+    planned_node.run("pveum groupmod admins --comment newer").check()
     try:
-        [failure] = apply_plan(planned).expect(78).tap.failures()
+        [failure] = apply_plan(planned_node).expect(78).tap.failures()
         assert failure.yaml["diff"].split() == ["--comment=old", "+-comment=newer"]
     finally:
-        planned.run("pveum groupmod admins --comment old").check()
+        planned_node.run("pveum groupmod admins --comment old").check()
 
 
-def test_a_new_change_is_refused(planned: Sandbox) -> None:
-    planned.run("systemctl stop cron").check()
+def test_a_new_change_is_refused(planned_node: Sandbox) -> None:
+    planned_node.run("systemctl stop cron").check()
     try:
-        assert list_refusals(planned) == ["plan: this change is not in the plan: cron: start"]
+        assert list_refusals(planned_node) == ["plan: this change is not in the plan: cron: start"]
     finally:
-        planned.run("systemctl start cron").check()
+        planned_node.run("systemctl start cron").check()
 
 
-def test_the_plan_of_another_script_is_refused(planned: Sandbox) -> None:
-    planned.put("/root/new.sh", support.build(ONE + OBJECTS.replace('"Anna"', '"Anna K."'))["pve1"])
-    script, user = list_refusals(planned, path="/root/new.sh")
+def test_the_plan_of_another_script_is_refused(planned_node: Sandbox) -> None:
+    planned_node.put("/root/new.sh", support.build(ONE + OBJECTS.replace('"Anna"', '"Anna K."'))["pve1"])
+    script, user = list_refusals(planned_node, path="/root/new.sh")
     assert "different checksum" in script and "user/anna@pam" in user
 
 
-def test_a_plan_from_a_windows_editor_is_accepted(planned: Sandbox) -> None:
-    planned.put("/root/windows.plan", "\ufeff" + planned.read(PLAN).replace("\n", "\r\n") + "\r\n")
+def test_a_plan_from_a_windows_editor_is_accepted(planned_node: Sandbox) -> None:
+    planned_node.put("/root/windows.plan", "\ufeff" + planned_node.read(PLAN).replace("\n", "\r\n") + "\r\n")
     assert (
         "all pending changes are in the plan"
-        in support.run(planned, "check", "--plan", "/root/windows.plan").expect(2).stdout
+        in support.run(planned_node, "check", "--plan", "/root/windows.plan").expect(2).stdout
     )
 
 
-def test_a_damaged_plan_is_refused(planned: Sandbox) -> None:
-    plan = planned.read(PLAN)
+def test_a_damaged_plan_is_refused(planned_node: Sandbox) -> None:
+    plan = planned_node.read(PLAN)
     for damaged in (plan.replace("Anna", "Anne").encode(), plan[:-30].encode(), plan.encode("utf-16"), b""):
-        planned.put("/root/bad.plan", damaged)
-        assert list_refusals(planned, "/root/bad.plan") == [
+        planned_node.put("/root/bad.plan", damaged)
+        assert list_refusals(planned_node, "/root/bad.plan") == [
             "plan: /root/bad.plan is damaged, has been edited, or is not a plan"
         ]
-    assert list_refusals(planned, "/root") == ["plan: cannot read the plan /root"]
+    assert list_refusals(planned_node, "/root") == ["plan: cannot read the plan /root"]
 
 
-def test_plan_overwrites_only_a_plan(planned: Sandbox) -> None:
-    script = planned.read(support.PLACE)
-    assert "is not a plan" in support.run(planned, "plan", support.PLACE).expect(78).stdout
-    assert planned.read(support.PLACE) == script
-    assert "Cannot write the plan" in support.run(planned, "plan", "/no/such/file").expect(78).stdout
+def test_plan_overwrites_only_a_plan(planned_node: Sandbox) -> None:
+    script = planned_node.read(support.PLACE)
+    assert "is not a plan" in support.run(planned_node, "plan", support.PLACE).expect(78).stdout
+    assert planned_node.read(support.PLACE) == script
+    assert "Cannot write the plan" in support.run(planned_node, "plan", "/no/such/file").expect(78).stdout
     for words in (
         ["plan"],
         ["plan", "--text"],
@@ -128,7 +128,7 @@ def test_plan_overwrites_only_a_plan(planned: Sandbox) -> None:
         ["verify", "--plan", PLAN],
         ["rollback", "--plan", PLAN],
     ):
-        assert support.run(planned, *words, tap=False).status == 64, words
+        assert support.run(planned_node, *words, tap=False).status == 64, words
 
 
 def test_a_plan_survives_other_edits_finished_changes_and_a_reboot(make: Make) -> None:
@@ -163,7 +163,7 @@ def test_a_change_that_turns_up_during_the_run_is_not_made(make: Make) -> None:
     assert box.read("/etc/hosts") == hosts + "10.0.0.77 printer\n"
 
 
-def test_the_steps_of_a_site_are_planned(make: Make) -> None:
+def test_changes_made_by_site_snippets_are_bound_to_the_plan(make: Make) -> None:
     box = make(ONE)
     step = """
     if [ "$phase" = want ] && [ ! -e /srv/first ]; then irreversible differs first create '' run first touch /srv/first; fi

@@ -37,7 +37,7 @@ def apply_all(nodes: Nodes) -> None:
 
 
 @pytest.mark.parametrize("target", ["pve-9", "pve-6", "alt-p11", "alt-p10", "alt-p8"])
-def test_two_fresh_nodes(target: str) -> None:
+def test_two_fresh_nodes_form_a_cluster_as_planned(target: str) -> None:
     require_system(target)
     text = description(target, 2, tables=OBJECTS + '[ssh]\nroot_login = "prohibit-password"\n')
     with Nodes(text, key=target != "alt-p11") as nodes:
@@ -49,7 +49,7 @@ def test_two_fresh_nodes(target: str) -> None:
         apply_all(nodes)
 
 
-def test_ceph_and_a_fourth_node_with_a_qdevice() -> None:
+def test_ceph_and_a_fourth_node_with_a_qdevice_are_applied_as_planned() -> None:
     own = f'ceph_disks = ["{DISK}"]'
     with Nodes(description("pve-9", [own] * 3, tables=CEPH)) as nodes:
         for box in nodes.node.values():
@@ -70,7 +70,7 @@ def test_ceph_and_a_fourth_node_with_a_qdevice() -> None:
         assert nodes["pve4"].read("/tmp/qdevice") == "qdevice setup 10.0.0.9\n"
 
 
-def test_a_join_through_the_api_and_a_job_that_waits_for_it() -> None:
+def test_an_api_join_and_a_job_that_depends_on_it_are_applied_as_planned() -> None:
     """The member has no fingerprint yet when the plans are made, and the replication job needs a second run on pve1."""
     job = '[[replication]]\nid = "100-0"\ntarget = "pve2"\n'
     with Nodes(description("pve-9", 2, tables=job, cluster=BY_API), system="pve-9:iso") as nodes:
@@ -84,7 +84,7 @@ def test_a_join_through_the_api_and_a_job_that_waits_for_it() -> None:
         assert "100-0" in nodes["pve1"].read("/etc/pve/replication.cfg")
 
 
-def test_trust_by_keys() -> None:
+def test_a_cluster_with_key_based_trust_is_formed_from_plans() -> None:
     """Starting pve-cluster turns root's authorized_keys into a link between the plan and the step that adds keys."""
     trust = '[ssh]\ntrust = "keys"'
     with Nodes(description("alt-p8", 2, tables=trust)) as nodes:

@@ -1,4 +1,4 @@
-"""What is in /etc/pve, as the web interface, earlier versions and people write it: nothing of it is lost or changed."""
+"""Tests that /etc/pve content from the web interface, earlier versions or manual edits is not lost or changed."""
 
 from __future__ import annotations
 
@@ -17,21 +17,21 @@ pytestmark = pytest.mark.sandbox
 PROBE = build_probe_script()
 
 
-def imported(box: Sandbox) -> str:
+def import_description(box: Sandbox) -> str:
     done = box.run(PROBE).check()
     return commented_toml.dump_commented_toml(
         *import_cluster([parse_facts("pve1", done.stdout.encode())], get_builtin_targets())
     )
 
 
-def bare(make: Make, target: str) -> Sandbox:
-    """A node whose own script has run, with nothing of the cluster's described."""
+def make_applied_node(make: Make, target: str) -> Sandbox:
+    """Returns a node on which a script without cluster-wide objects has been applied."""
     box = make(support.ONE.format(target=target))
     support.apply(box).expect(0)
     return box
 
 
-def now(box: Sandbox, text: str) -> None:
+def install_script(box: Sandbox, text: str) -> None:
     box.put("/root/pve1.sh", support.build(text)["pve1"], 0o755)
     box.forget_calls()
 
@@ -39,54 +39,54 @@ def now(box: Sandbox, text: str) -> None:
 ONE = support.ONE.format(target="pve-9")
 
 
-def check_of_import(box: Sandbox, step: str) -> support.Run:
-    now(box, imported(box))
+def check_imported_description(box: Sandbox, step: str) -> support.Run:
+    install_script(box, import_description(box))
     return support.run(box, "check", "--only", step)
 
 
-def test_a_right_whose_role_cannot_be_described_stays(make: Make) -> None:
-    box = bare(make, "pve-9")
+def test_an_acl_entry_whose_role_cannot_be_described_is_kept(make: Make) -> None:
+    box = make_applied_node(make, "pve-9")
     box.put(
         "/etc/pve/user.cfg",
         "user:root@pam:1:0::::::\nuser:anna@pam:1:0::::::\n\n\n\nrole:TerraformProv:VM.Allocate,VM.Audit,VM.Monitor:\n\n"
         "acl:0:/:anna@pam:TerraformProv:\nacl:1:/:anna@pam:PVEAuditor:\n",
     )
-    assert "acldel" not in check_of_import(box, "access").stdout
+    assert "acldel" not in check_imported_description(box, "access").stdout
 
 
-def test_realms_of_pve_6_and_7(make: Make) -> None:
-    box = bare(make, "pve-9")
+def test_an_imported_realm_in_the_pve_6_and_7_format_needs_no_change(make: Make) -> None:
+    box = make_applied_node(make, "pve-9")
     box.put("/etc/pve/domains.cfg", "ad: corp\n\tdomain corp.example.org\n\tserver1 10.0.0.5\n\tsecure 1\n\n")
-    assert check_of_import(box, "access").expect(0).changes == 0
+    assert check_imported_description(box, "access").expect(0).changes == 0
 
 
-def test_metric_servers_without_a_name(make: Make) -> None:
-    box = bare(make, "pve-9")
+def test_an_imported_metric_server_without_a_name_needs_no_change(make: Make) -> None:
+    box = make_applied_node(make, "pve-9")
     box.put(
         "/etc/pve/status.cfg",
         "influxdb: inf\n\tserver 127.0.0.1\n\tport 8086\n\ngraphite:\n\tserver 127.0.0.2\n\tport 2003\n\n",
     )
-    assert check_of_import(box, "metrics").expect(0).changes == 0
+    assert check_imported_description(box, "metrics").expect(0).changes == 0
 
 
-def test_a_path_that_ends_with_a_slash(make: Make) -> None:
-    box = bare(make, "pve-9")
+def test_a_trailing_slash_in_a_storage_path_is_not_a_difference(make: Make) -> None:
+    box = make_applied_node(make, "pve-9")
     box.put(
         "/etc/pve/storage.cfg",
         "dir: local\n\tpath /var/lib/vz\n\tcontent iso\n\ndir: backup\n\tpath /mnt/backup/\n\tcontent backup\n\n",
     )
-    now(box, ONE + '[[storage]]\nid = "backup"\ntype = "dir"\npath = "/mnt/backup"\n')
+    install_script(box, ONE + '[[storage]]\nid = "backup"\ntype = "dir"\npath = "/mnt/backup"\n')
     assert support.check(box).expect(0).changes == 0
 
 
-def test_the_firewall_as_people_have_it(make: Make) -> None:
-    box = bare(make, "pve-9")
+def test_existing_firewall_aliases_and_group_rules_are_not_added_again(make: Make) -> None:
+    box = make_applied_node(make, "pve-9")
     box.put(
         "/etc/pve/firewall/cluster.fw",
         "[OPTIONS]\n\nenable: 1\n\n[ALIASES]\n\noffice 10.0.5.7/24\n\n[IPSET management]\n\n10.0.0.251\ndc/office\n\n"
         "[RULES]\n\nGROUP pvegen -i vmbr0\n\n[group pvegen]\n\nIN ACCEPT -p tcp -dport 9100\n\n",
     )
-    now(box, ONE + '[firewall]\nmanagement = ["10.0.5.0/24"]\nallow = ["9100/tcp"]\n')
+    install_script(box, ONE + '[firewall]\nmanagement = ["10.0.5.0/24"]\nallow = ["9100/tcp"]\n')
     seen = support.run(box, "check", "--only", "firewall").stdout
     assert "--cidr 10.0.5.0/24" not in seen
     assert "--type group" not in seen
@@ -96,15 +96,17 @@ HEAD = "# Automatically generated file - do not edit\n\n"
 NIGHTLY = "0 21 * * *           root vzdump --quiet 1 --mode snapshot --all 1 --compress lzo --storage local\n"
 
 
-def test_lines_of_vzdump_cron_by_hand(make: Make) -> None:
-    box = bare(make, "pve-6")
+def test_manually_written_vzdump_cron_lines_are_numbered_and_compared_correctly(make: Make) -> None:
+    box = make_applied_node(make, "pve-6")
     other = "0 3 * * 1,2           root vzdump 100 --quiet 1 --storage local\n"
     box.put("/etc/pve/vzdump.cron", HEAD + "0 1  * * 6 root vzdump 200 --quiet 1 --storage local\n" + NIGHTLY + other)
-    now(box, support.ONE.format(target="pve-6") + '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "21:00"\n')
+    install_script(
+        box, support.ONE.format(target="pve-6") + '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "21:00"\n'
+    )
     seen = support.run(box, "check", "--only", "backup").stdout + support.run(box, "verify", "--only", "backup").stdout
     # PVE counts the first line, too: 2 is the nightly job.
     assert ":2" not in seen.partition("pvesh delete")[2], seen
     # Once a month is not every night.
     box.put("/etc/pve/vzdump.cron", HEAD + NIGHTLY.replace("0 21 * *", "0 21 1 *"))
     assert support.run(box, "check", "--only", "backup").changes == 1
-    assert 'time = "21:00"' not in imported(box)
+    assert 'time = "21:00"' not in import_description(box)

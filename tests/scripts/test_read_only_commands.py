@@ -29,7 +29,7 @@ def fresh() -> Iterator[Sandbox]:
 
 
 @pytest.mark.ci
-def test_plan_on_a_fresh_node(fresh: Sandbox) -> None:
+def test_plan_is_read_only_on_a_fresh_node(fresh: Sandbox) -> None:
     assert_read_only(fresh, support.PLACE, "plan", MOCK_LOG)
 
 
@@ -53,7 +53,7 @@ def test_a_hidden_change_in_a_step_is_noticed(fresh: Sandbox, command: str) -> N
 
 
 @pytest.mark.parametrize("target", ["pve-9", "alt-p10"])
-def test_all_three_commands_before_and_after_apply(target: str) -> None:
+def test_check_plan_and_verify_are_read_only_before_and_after_apply(target: str) -> None:
     require_system(target)
     has_ceph = target == "pve-9"
     own = [f'ceph_disks = ["{DISK}"]' if has_ceph else "", ""]

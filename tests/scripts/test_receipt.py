@@ -1,4 +1,4 @@
-"""Receipts: what a run leaves behind, in every shell; and that they never change what a run does or how it ends."""
+"""Tests the receipts that runs write in every shell, and that they never affect a run's actions or exit status."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ VERIFIED = "/var/log/pvegen/alone.verify.receipt"
 
 
 @pytest.mark.parametrize(("target", "shell"), [("alt-p8", "dash"), ("alt-p11", "busybox")])
-def test_apply_leaves_a_receipt_of_what_it_found(make: Make, target: str, shell: str) -> None:
+def test_apply_writes_a_receipt_with_its_results(make: Make, target: str, shell: str) -> None:
     box = make(ALONE[target], held=HELD)
     run = support.apply(box, "--only", "names", shell=shell).expect(0)
     found = lines(box)
@@ -44,7 +44,7 @@ def test_apply_leaves_a_receipt_of_what_it_found(make: Make, target: str, shell:
     assert box.run(["stat", "-c", "%a %u", APPLIED]).stdout == "600 0\n"
 
 
-def test_verify_and_failures_leave_one_too(make: Make) -> None:
+def test_a_failed_verify_and_a_refused_apply_write_receipts(make: Make) -> None:
     box = make(ALONE["alt-p11"], held=HELD)
     run = support.verify(box)
     assert run.status == 1
@@ -68,8 +68,10 @@ def test_verify_and_failures_leave_one_too(make: Make) -> None:
         ("check", "TERM", 0, "dash"),
     ],
 )
-def test_a_look_that_a_signal_ends_leaves_one(make: Make, call: str, signal: str, status: int, shell: str) -> None:
-    """In the place of an earlier one, which said that all is well: verify in a step, check while it writes its own."""
+def test_a_read_only_run_that_receives_a_signal_writes_a_receipt(
+    make: Make, call: str, signal: str, status: int, shell: str
+) -> None:
+    """It replaces an earlier, successful receipt. verify is signalled in a step, check while it writes the receipt."""
     box, place = make(ALONE["alt-p11"], held=HELD), VERIFIED if call == "verify" else "/root/r"
     support.apply(box, "--only", "names").expect(0)
     words = [call, "--only", "names", *(["--receipt", place] if call == "check" else [])]
@@ -83,7 +85,7 @@ def test_a_look_that_a_signal_ends_leaves_one(make: Make, call: str, signal: str
     )
     run = support.run(box, *words, shell=shell, tap=False)
     found = lines(box, place)
-    if call == "check":  # all was done and said by then
+    if call == "check":  # the run had finished and printed everything by then
         assert (run.status, value(found, "status")) == (0, "0") and "step names ok" in found, str(run)
     else:
         interrupted = "INTERRUPTED in step names; no file is partly written"
@@ -93,8 +95,8 @@ def test_a_look_that_a_signal_ends_leaves_one(make: Make, call: str, signal: str
 
 
 @pytest.mark.parametrize("shell", ["dash", "busybox"])
-def test_whoever_reads_a_look_may_go_away_or_be_ended_with_it(make: Make, shell: str) -> None:
-    """verify | head, and ^C on verify | tee: the receipt is there, and says how the run has ended."""
+def test_verify_writes_a_receipt_when_its_pipe_is_closed_or_interrupted(make: Make, shell: str) -> None:
+    """After `verify | head`, and after ^C on `verify | tee`, the receipt exists and records how the run ended."""
     box = make(ALONE["alt-p11"], held=HELD)
     support.apply(box, "--only", "names").expect(0)
     words = " ".join([*SHELLS[shell], support.PLACE, "verify", "--only", "names"])
@@ -113,7 +115,7 @@ def test_whoever_reads_a_look_may_go_away_or_be_ended_with_it(make: Make, shell:
     assert box.read("/tmp/said") == ""
 
 
-def test_a_look_that_is_killed_leaves_none(make: Make) -> None:
+def test_a_killed_verify_leaves_no_receipt(make: Make) -> None:
     box = make(ALONE["alt-p11"], held=HELD)
     support.apply(box, "--only", "names").expect(0)
     support.verify(box)
@@ -123,7 +125,7 @@ def test_a_look_that_is_killed_leaves_none(make: Make) -> None:
     assert not box.exists(VERIFIED)
 
 
-def test_the_last_run_has_the_only_receipt(make: Make) -> None:
+def test_only_the_latest_receipt_is_kept_and_rollback_removes_it(make: Make) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     for _ in range(3):
         support.apply(box, "--only", "names").expect(0)
@@ -132,11 +134,11 @@ def test_the_last_run_has_the_only_receipt(make: Make) -> None:
     assert "receipt" not in box.run("ls /var/log/pvegen").stdout
 
 
-def test_a_run_that_is_killed_leaves_no_receipt_of_an_earlier_one(make: Make) -> None:
+def test_a_killed_apply_leaves_no_receipts_from_earlier_runs(make: Make) -> None:
     box = make(ALONE["alt-p11"], held=HELD)
     support.apply(box, "--only", "names").expect(0)
     support.run(box, "verify", "--only", "names").expect(0)
-    # What a run that was killed while it wrote one has left.
+    # The temporary file of a run that was killed while it wrote its receipt.
     box.run(f"cp {APPLIED} {APPLIED}.new.1").check()
     box.put(
         "/usr/sbin/mv", '#!/bin/sh\ncase $* in */etc/hosts) kill -KILL $PPID ;; esac\nexec /usr/bin/mv "$@"\n', 0o755
@@ -146,7 +148,7 @@ def test_a_run_that_is_killed_leaves_no_receipt_of_an_earlier_one(make: Make) ->
     assert [name for name in box.run("ls /var/log/pvegen").stdout.split() if "receipt" in name] == []
 
 
-def test_check_leaves_one_where_it_is_told_to(make: Make) -> None:
+def test_check_writes_a_receipt_only_to_the_requested_path(make: Make) -> None:
     box = make(ALONE["alt-p11"], held=HELD)
     before = support.picture(box)
     plain = support.check(box).expect(2)
@@ -155,7 +157,7 @@ def test_check_leaves_one_where_it_is_told_to(make: Make) -> None:
     assert run.stdout.startswith(plain.stdout) and "/root/of pve1" in run.stdout
     found = lines(box, "/root/of pve1")
     assert value(found, "call") == "check" and "step names waits" in found
-    # Beside the one that was asked for there is nothing.
+    # The requested receipt is the only new file.
     assert [str(change.path) for change in support.untouched(before, support.picture(box))] == ["/root/of pve1"]
     box.run("cd /root && sh pve1.sh check --quiet --receipt here")
     assert value(lines(box, "/root/here"), "call") == "check"
@@ -165,7 +167,7 @@ def test_check_leaves_one_where_it_is_told_to(make: Make) -> None:
     ("call", "plant"),
     [("check", "ln -s /etc/passwd /root/r"), ("verify", "mkfifo /root/r"), ("apply", "chmod 777 /root")],
 )
-def test_a_planted_path_is_refused_before_anything_is_done(make: Make, call: str, plant: str) -> None:
+def test_an_unsafe_receipt_path_is_refused_before_any_change(make: Make, call: str, plant: str) -> None:
     box = make(ALONE["alt-p11"], held=HELD)
     box.run(plant).check()
     before = support.picture(box)
@@ -176,25 +178,25 @@ def test_a_planted_path_is_refused_before_anything_is_done(make: Make, call: str
 
 
 @pytest.mark.parametrize("plant", ["ln -s /root/bait {0}", "mkdir {0}"])
-def test_what_stands_in_the_usual_place_changes_no_run(make: Make, plant: str) -> None:
+def test_a_link_or_directory_at_the_default_receipt_path_does_not_affect_the_run(make: Make, plant: str) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     box.run(f"mkdir -p -m 700 /var/log/pvegen; {plant.format(APPLIED)}; {plant.format(VERIFIED)}").check()
     for call, status in (("verify", 1), ("apply", 0)):
         run = support.run(box, call, "--only", "names").expect(status)
-        # A link there goes with what earlier runs have left.
+        # A link at that path is removed together with the receipts of earlier runs.
         assert ("No receipt" in run.stdout) == plant.startswith("mkdir"), str(run)
     assert "pve1" in box.read("/etc/hosts")
     assert not box.exists("/root/bait")
 
 
 @pytest.mark.parametrize("broken", ["mv", "awk"])
-def test_a_receipt_that_cannot_be_made_changes_no_run(make: Make, broken: str) -> None:
-    """Each of its commands fails once the changes are made, as where the disk has filled up."""
+def test_a_failure_to_write_the_receipt_does_not_fail_the_run(make: Make, broken: str) -> None:
+    """Each command that writes the receipt fails after the changes are made, as on a disk that has filled up."""
     box = make(ALONE["alt-p8"], held=HELD)
     support.apply(box, "--only", "names").expect(0)
     real = box.run(f"command -v {broken}").stdout.strip()
     box.run(f"cp $(readlink -f {real}) /root/real.{broken}").check()
-    # Each is known by what only the receipt's own call has.
+    # The mock recognizes arguments that occur only when the receipt is written.
     text = f'#!/bin/sh\ncase "$*" in *receipt*|*2345679ACF*) exit 1;; esac\nexec /root/real.{broken} "$@"\n'
     box.put(f"/usr/sbin/{broken}", text, 0o755)
     run = support.apply(box, "--only", "names").expect(0)
@@ -202,7 +204,7 @@ def test_a_receipt_that_cannot_be_made_changes_no_run(make: Make, broken: str) -
     assert "receipt" not in box.run("ls /var/log/pvegen").stdout
 
 
-def test_a_full_disk_keeps_what_stood_there(make: Make) -> None:
+def test_an_existing_receipt_file_is_kept_when_the_disk_is_full(make: Make) -> None:
     box = make(ALONE["alt-p11"], held=HELD)
     box.run("mkdir /root/stick && mount -t tmpfs -o size=8k,mode=755 none /root/stick").check()
     box.run("echo kept >/root/stick/r; head -c 64k /dev/zero >/root/stick/fill; true").check()
@@ -213,29 +215,29 @@ def test_a_full_disk_keeps_what_stood_there(make: Make) -> None:
         assert sorted(box.run("ls /root/stick").stdout.split()) == ["fill", "r"]
 
 
-def test_an_earlier_file_is_replaced_at_once(make: Make) -> None:
-    """By another: who has the old one open, or a second name for it, keeps what it was."""
+def test_an_existing_receipt_file_is_replaced_atomically(make: Make) -> None:
+    """The receipt is a new file, so an open descriptor or a hard link to the old one keeps the old content."""
     box = make(ALONE["alt-p11"], held=HELD)
     box.run("echo old >/root/r; ln /root/r /root/kept").check()
     support.run(box, "check", "--receipt", "/root/r").expect(2)
     assert value(lines(box, "/root/r"), "call") == "check" and box.read("/root/kept") == "old\n"
 
 
-def test_wrong_calls(make: Make) -> None:
+def test_invalid_receipt_options_are_usage_errors(make: Make) -> None:
     box = make(ALONE["alt-p11"], held=HELD)
     for words in (["--receipt"], ["--receipt", ""], ["--receipt", "x/"], ["--receipt", "--quiet"]):
         assert support.run(box, "apply", *words, tap=False).status == 64, words
     assert support.run(box, "rollback", "--receipt", "/root/r", tap=False).status == 64
 
 
-def test_no_secret_and_no_content_of_a_file_is_in_it(make: Make) -> None:
+def test_a_receipt_contains_no_file_contents(make: Make) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     box.put("/etc/hosts", "127.0.0.1 localhost\n10.9.9.9 private-thing\n")
     support.run(box, "check", "--receipt", "/root/r").expect(2)
     assert "private-thing" not in box.read("/root/r")
 
 
-SILENT = """
+SILENT_DNS_SERVER = """
 import socket
 wire = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
 wire.bind(("127.0.0.1", 53))
@@ -246,13 +248,17 @@ while True:
 """
 
 
-def test_a_name_server_that_is_silent_is_not_waited_for(make: Make) -> None:
-    """The nodes' names are in /etc/hosts: "getent hosts" asks DNS for their IPv6 all the same, and waits."""
+def test_verify_does_not_query_an_unresponsive_dns_server(make: Make) -> None:
+    """The node names are in /etc/hosts, but "getent hosts" would still ask DNS for their IPv6 addresses and wait."""
     box = make(support.P11, held=HELD)
     support.apply(box, "--only", "names").expect(0)
     box.put("/etc/resolv.conf", "nameserver 127.0.0.1\n")
     box.run(
-        ["python3", "-c", f"import os\nif os.fork(): os._exit(0)\nos.setsid(); os.close(1); os.close(2)\n{SILENT}"]
+        [
+            "python3",
+            "-c",
+            f"import os\nif os.fork(): os._exit(0)\nos.setsid(); os.close(1); os.close(2)\n{SILENT_DNS_SERVER}",
+        ]
     ).check()
     box.run("until [ -e /tmp/asked ]; do sleep 0.05; done").check()
     support.run(box, "verify", "--only", "names").expect(0)

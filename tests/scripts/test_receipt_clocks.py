@@ -1,4 +1,4 @@
-"""How far the clocks of other nodes are ahead, as a receipt has it."""
+"""Tests the clock offsets of other nodes that a receipt records."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from scripts.nodes import Nodes, address, description
 pytestmark = pytest.mark.sandbox
 
 
-# What ping prints of its timestamps: ours, then the other's and the rest, each less the one before it.
+# ping prints the local timestamp, then the remote one and the rest, each relative to the previous one.
 CLOCKS = [
     ("59299117 absolute", "61000", "clock pve2 61000"),
     ("59299117 absolute", "-61000", "clock pve2 -61000"),
@@ -22,12 +22,12 @@ CLOCKS = [
 ]
 
 
-def test_how_far_another_nodes_clock_is_ahead() -> None:
+def test_a_receipt_records_the_clock_offset_of_another_node() -> None:
     with Nodes(description("alt-p11", 2)) as nodes:
         box = nodes["pve1"]
         for (first, second, wanted), shell in itertools.product(CLOCKS, ("dash", "busybox")):
-            said = f"PING\\n64 bytes\\nTS: \\t{first}\\n\\t{second}\\n\\t0\\n\\t0\\n"
-            box.put("/usr/sbin/ping", f"#!/bin/sh\nprintf '{said}'\n", 0o755)
+            output = f"PING\\n64 bytes\\nTS: \\t{first}\\n\\t{second}\\n\\t0\\n\\t0\\n"
+            box.put("/usr/sbin/ping", f"#!/bin/sh\nprintf '{output}'\n", 0o755)
             nodes.call("pve1", "check", "--only", "time", "--receipt", "/root/r", shell=shell)
             lines = box.read("/root/r").splitlines()
             assert [line for line in lines if line.startswith("clock ")] == [wanted] * bool(wanted)

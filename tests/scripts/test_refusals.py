@@ -1,4 +1,4 @@
-"""Where a script refuses: status 78, the node untouched, and all reasons in one go; and where it does not mind."""
+"""Tests when a script refuses to run (status 78, node unchanged, all reasons at once) and what it tolerates."""
 
 from __future__ import annotations
 
@@ -19,10 +19,10 @@ HELD = ["pve-cluster", "pveproxy"]
 ALONE = {system: support.ONE.format(target=system) for system in support.TEXTS}
 
 
-def refused(box: Sandbox, *reasons: str, script: str = PLACE, noisy: bool = False, **more: Any) -> Run:
-    """Runs check and apply; both have to refuse for just these reasons (parts of descriptions) and touch nothing.
+def assert_refused(box: Sandbox, *reasons: str, script: str = PLACE, noisy: bool = False, **more: Any) -> Run:
+    """Asserts that check and apply refuse for exactly these reasons and change nothing. Returns the apply run.
 
-    noisy: the programs that look may complain beside that. Gives the run of apply.
+    Each reason is a substring of a failure. With noisy, the programs that gather state may also write to stderr.
     """
     before = support.picture(box)
     box.forget_calls()
@@ -41,33 +41,33 @@ def refused(box: Sandbox, *reasons: str, script: str = PLACE, noisy: bool = Fals
     return run
 
 
-def advice(run: Run, part: str) -> str:
-    """What the run says is to be done about the one failure with PART in it."""
+def get_help(run: Run, part: str) -> str:
+    """Returns the help text of the one failure that contains PART."""
     return run.tap.find(part).yaml["help"]
 
 
 def add_unit(box: Sandbox, name: str, **keys: str) -> None:
-    """A native unit, enabled and running."""
+    """Adds a native systemd unit, then enables and starts it."""
     lines = ["[Unit]", f"Description={name}", "[Service]", "Type=simple", *(f"{k}={v}" for k, v in keys.items())]
     text = "\n".join([*lines, "[Install]", "WantedBy=multi-user.target", ""])
     box.put(f"/usr/lib/systemd/system/{name}.service", text)
     box.run(f"systemctl enable {name} && systemctl start {name}").check()
 
 
-def without_package(box: Sandbox, *names: str) -> None:
+def remove_packages(box: Sandbox, *names: str) -> None:
     kept = [line for line in box.read("/var/lib/standin/packages").splitlines() if line.split()[0] not in names]
     box.put("/var/lib/standin/packages", "".join(f"{line}\n" for line in kept))
 
 
-# The wrong place ------------------------------------------------------------------------------------------------
+# The wrong machine -----------------------------------------------------------------------------------------------
 
 
 @pytest.mark.ci("pve9")
 @pytest.mark.trap("B1")
 @pytest.mark.parametrize("hostname", ["pve9"])
-def test_another_host(make: Make, hostname: str) -> None:
+def test_a_different_hostname_is_refused(make: Make, hostname: str) -> None:
     box = make(hostname=hostname, held=HELD)
-    run = refused(box, f"this script is for pve1, but this host is {hostname.split('.')[0]}")
+    run = assert_refused(box, f"this script is for pve1, but this host is {hostname.split('.')[0]}")
     assert run.tap.bail is not None and "pve1" in run.tap.bail
 
 
@@ -77,33 +77,33 @@ MACHINE = support.changed(
 )
 
 
-def be_machine(box: Sandbox, mac: str = MAC, machine_id: str = f"{ID}\n", nic: str = "eth0") -> None:
+def set_machine_identity(box: Sandbox, mac: str = MAC, machine_id: str = f"{ID}\n", nic: str = "eth0") -> None:
     box.put("/etc/machine-id", machine_id)
     box.run(["ip", "link", "set", nic, "address", mac]).check()
 
 
-def test_the_described_machine(make: Make) -> None:
+def test_a_matching_mac_address_and_machine_id_are_accepted(make: Make) -> None:
     box = make(MACHINE, held=HELD)
-    be_machine(box)
+    set_machine_identity(box)
     run = support.check(box).expect(2)
     assert run.tap.find(f"the MAC address of eth0 is {MAC}").ok and run.tap.find(f"the machine ID is {ID}").ok
 
 
-def test_the_described_machine_with_its_bridge(make: Make) -> None:
-    """The bridge takes the NIC's address, and may be given another; the NIC's own is what counts."""
+def test_the_mac_address_is_read_from_the_nic_and_not_from_its_bridge(make: Make) -> None:
+    """The bridge inherits the NIC's MAC address but can be given another one. Only the NIC's address counts."""
     box = make(MACHINE, held=HELD)
-    be_machine(box)
+    set_machine_identity(box)
     support.apply(box, "--only", "bridge").expect(0)
     box.run("ip link set vmbr0 address 52:54:00:99:99:99").check()
     assert support.check(box).tap.find("the MAC address of eth0 is").ok
 
 
-def test_a_nic_in_a_bond_has_its_own_address_still(make: Make) -> None:
-    """In a bond all NICs show the bond's address; the kernel keeps each one's own beside it."""
+def test_a_bonded_nic_is_identified_by_its_permanent_mac_address(make: Make) -> None:
+    """All NICs in a bond show the bond's address. The kernel keeps the permanent address of each one separately."""
     bonds = 'nic = "bond0"\n[[node.bond]]\nname = "bond0"\nnics = ["eth0", "eth1"]\n'
     text = support.changed(MACHINE, ('nic = "eth0"', bonds))
     box = make(text, nics={"eth0": ["10.0.0.251/24"], "eth1": []}, held=HELD)
-    be_machine(box, "52:54:00:00:00:01")
+    set_machine_identity(box, "52:54:00:00:00:01")
     box.run("mkdir /run/net && cp -a /sys/class/net/. /run/net/ && mount --bind /run/net /sys/class/net").check()
     box.run("for n in eth0 eth1; do rm /run/net/$n; mkdir -p /run/net/$n/bonding_slave; done").check()
     box.run("for n in eth0 eth1; do echo 52:54:00:00:00:01 >/run/net/$n/address; done").check()
@@ -112,38 +112,38 @@ def test_a_nic_in_a_bond_has_its_own_address_still(make: Make) -> None:
     box.put("/etc/machine-id", ID)
     assert support.check(box).tap.find(f"the MAC address of eth0 eth1 is {MAC}").ok
     box.put("/run/net/eth1/bonding_slave/perm_hwaddr", "52:54:00:00:00:02\n")
-    refused(box, f"is 52:54:00:00:00:01 52:54:00:00:00:02, but the description says {MAC}")
+    assert_refused(box, f"is 52:54:00:00:00:01 52:54:00:00:00:02, but the description says {MAC}")
 
 
 @pytest.mark.trap("B1")
-def test_another_machine_of_the_same_name(make: Make) -> None:
+def test_another_machine_with_the_same_hostname_is_refused(make: Make) -> None:
     box = make(MACHINE, held=HELD, nics={"eth0": ["10.0.0.251/24"], "eth1": []})
-    be_machine(box, "52:54:00:aa:bb:cc", f"{ID[::-1]}\n")
+    set_machine_identity(box, "52:54:00:aa:bb:cc", f"{ID[::-1]}\n")
     box.run(["ip", "link", "set", "eth1", "address", MAC]).check()
-    run = refused(
+    run = assert_refused(
         box, f"is 52:54:00:aa:bb:cc, but the description says {MAC}", f"the machine ID is {ID[::-1]}, but the description says {ID}"
     )  # fmt: skip
-    assert f"ip link | grep -B 1 {MAC}" in advice(run, "MAC address")
-    assert "and not a clone?" in advice(run, "machine ID")
+    assert f"ip link | grep -B 1 {MAC}" in get_help(run, "MAC address")
+    assert "and not a clone?" in get_help(run, "machine ID")
 
 
 @pytest.mark.trap("B1")
-def test_a_machine_without_an_id(make: Make) -> None:
+def test_an_uninitialized_machine_id_is_refused(make: Make) -> None:
     box = make(MACHINE, held=HELD)
-    be_machine(box)
+    set_machine_identity(box)
     box.put("/etc/machine-id", "uninitialized\n")
-    refused(box, f"the machine ID is uninitialized, but the description says {ID}")
+    assert_refused(box, f"the machine ID is uninitialized, but the description says {ID}")
 
 
-def test_the_nic_of_the_described_machine_is_missing(make: Make) -> None:
+def test_a_missing_nic_also_fails_the_mac_address_check(make: Make) -> None:
     box = make(MACHINE, nics={"enp1s0": []}, held=HELD)
-    be_machine(box, nic="enp1s0")
-    refused(
+    set_machine_identity(box, nic="enp1s0")
+    assert_refused(
         box, "the MAC address of eth0 is -, but the description says 52:54:00:12:34:56", "interface eth0 does not exist"
     )
 
 
-def test_another_user(make: Make) -> None:
+def test_a_user_other_than_root_is_refused(make: Make) -> None:
     box = make(held=HELD)
     box.put("/srv/pve1.sh", box.read(PLACE), 0o755)
     before = support.picture(box)
@@ -151,7 +151,7 @@ def test_another_user(make: Make) -> None:
         run = support.run(box, call, path="/srv/pve1.sh", user="nobody")
         assert run.status == 78, run
         assert run.tap.bail is not None
-    # Who cannot read the files is told of no faults in them, and given no advice to mend those.
+    # A user who cannot read the files gets no failures about them, and no advice to fix them.
     for call, status in (("check", 78), ("verify", 1)):
         run = support.run(box, call, path="/srv/pve1.sh", user="nobody")
         assert (run.status, run.failures, run.stderr) == (
@@ -164,57 +164,57 @@ def test_another_user(make: Make) -> None:
 
 @pytest.mark.ci
 @pytest.mark.trap("S6", "B10")
-def test_another_release(make: Make) -> None:
+def test_a_different_distribution_is_refused(make: Make) -> None:
     box = make(held=HELD, files={"/etc/altlinux-release": "Debian GNU/Linux 12\n"})
-    run = refused(box, "in /etc/altlinux-release; found: Debian")
-    assert "built for alt-p8" in advice(run, "altlinux-release")
+    run = assert_refused(box, "in /etc/altlinux-release; found: Debian")
+    assert "built for alt-p8" in get_help(run, "altlinux-release")
 
 
 @pytest.mark.trap("B10")
 @pytest.mark.parametrize("version", ["5.1-35/722cc488", "44.1/0"])
-def test_another_series(make: Make, version: str) -> None:
+def test_a_different_pve_major_version_is_refused(make: Make, version: str) -> None:
     box = make(held=HELD, settings={"pve-version": version})
-    run = refused(
+    run = assert_refused(
         box,
         f"needs Proxmox VE 4 and ALT * in /etc/altlinux-release; found: ALT Linux Server V 8.0 (p8), {version.split('/')[0]}",
     )
-    assert "pvegen targets" in advice(run, "Proxmox VE")
+    assert "pvegen targets" in get_help(run, "Proxmox VE")
 
 
-def test_no_pve(make: Make) -> None:
+def test_a_node_without_pve_is_refused(make: Make) -> None:
     box = make(held=HELD)
     box.run("rm /usr/bin/pveversion /usr/bin/pvecm").check()
-    without_package(box, "pve-manager", "pve-cluster")
+    remove_packages(box, "pve-manager", "pve-cluster")
     box.run("rm /usr/lib/systemd/system/pve-cluster.service").check()
-    run = refused(
+    run = assert_refused(
         box, "needs Proxmox VE 4 and ALT * in /etc/altlinux-release; found: ", "packages are not installed: ",
         "unit pve-cluster does not exist",
     )  # fmt: skip
-    assert "is not installed yet" in advice(run, "needs Proxmox VE 4")
-    assert "apt-get install pve-manager pve-cluster" in advice(run, "packages are not installed")
+    assert "is not installed yet" in get_help(run, "needs Proxmox VE 4")
+    assert "apt-get install pve-manager pve-cluster" in get_help(run, "packages are not installed")
 
 
 @pytest.mark.ci
 @pytest.mark.trap("B10")
 @pytest.mark.parametrize("system", support.TEXTS)
-def test_a_package_is_missing(make: Make, system: str) -> None:
+def test_a_missing_package_is_refused_with_the_install_command(make: Make, system: str) -> None:
     box = make(support.TEXTS[system], held=HELD)
-    without_package(box, "openssh-server")
-    run = refused(box, "packages are not installed")
-    assert "apt-get install openssh-server." in advice(run, "packages are not installed")
+    remove_packages(box, "openssh-server")
+    run = assert_refused(box, "packages are not installed")
+    assert "apt-get install openssh-server." in get_help(run, "packages are not installed")
 
 
 @pytest.mark.trap("N9")
-def test_brctl_is_missing(make: Make) -> None:
+def test_a_node_without_brctl_is_refused(make: Make) -> None:
     box = make(support.TEXTS["alt-p8"], held=HELD)
     box.run("rm /usr/sbin/brctl").check()
-    refused(box, "commands are missing: brctl")
+    assert_refused(box, "commands are missing: brctl")
 
 
-def test_rpm_is_missing(make: Make) -> None:
+def test_packages_count_as_missing_when_rpm_is_missing(make: Make) -> None:
     box = make(support.TEXTS["alt-p11"], held=HELD)
     box.run("rm /usr/bin/rpm").check()
-    refused(box, "packages are not installed")
+    assert_refused(box, "packages are not installed")
 
 
 @pytest.mark.ci("alt-p11-NetworkManager")
@@ -225,43 +225,43 @@ def test_rpm_is_missing(make: Make) -> None:
         ("alt-p8", "systemd-networkd"), ("alt-p11", "NetworkManager"), ("alt-p11", "network"),
     ],
 )  # fmt: skip
-def test_a_second_network_manager(make: Make, system: str, unit: str) -> None:
+def test_a_second_network_manager_is_refused_while_active_or_enabled(make: Make, system: str, unit: str) -> None:
     box = make(support.TEXTS[system], held=HELD)
     add_unit(box, unit)
-    run = refused(box, "another network manager is active")
-    assert f"systemctl mask {unit}; reboot" in advice(run, "another network manager")
+    run = assert_refused(box, "another network manager is active")
+    assert f"systemctl mask {unit}; reboot" in get_help(run, "another network manager")
     box.run(["systemctl", "stop", unit]).check()
     if box.run(["systemctl", "is-enabled", unit]).status == 0:
-        refused(box, "another network manager is active")  # it would take over at the next boot
+        assert_refused(box, "another network manager is active")  # it would take over at the next boot
         box.run(["systemctl", "disable", unit]).check()
     support.check(box).expect(2)
 
 
 @pytest.mark.ci
 @pytest.mark.trap("N7")
-def test_the_nic_is_missing(make: Make) -> None:
-    run = refused(make(nics={"enp1s0": []}, held=HELD), "interface eth0 does not exist")
-    assert "This node has: " in advice(run, "interface eth0") and "enp1s0" in advice(run, "interface eth0")
+def test_a_missing_nic_is_refused_with_a_list_of_the_existing_ones(make: Make) -> None:
+    run = assert_refused(make(nics={"enp1s0": []}, held=HELD), "interface eth0 does not exist")
+    assert "This node has: " in get_help(run, "interface eth0") and "enp1s0" in get_help(run, "interface eth0")
 
 
 @pytest.mark.trap("N7")
-def test_the_nic_is_wireless(make: Make) -> None:
+def test_a_wireless_nic_is_refused(make: Make) -> None:
     box = make(held=HELD)
     box.run("mount -t tmpfs nics /sys/class/net && mkdir -p /sys/class/net/eth0/wireless").check()
-    refused(box, "interface eth0 is wireless")
+    assert_refused(box, "interface eth0 is wireless")
 
 
 @pytest.mark.trap("N7")
 @pytest.mark.parametrize("system", support.TEXTS)
-def test_the_nic_is_in_another_bridge(make: Make, system: str) -> None:
+def test_a_nic_in_another_bridge_is_refused(make: Make, system: str) -> None:
     box = make(support.TEXTS[system], held=HELD)
     box.run("ip link add br9 type bridge && ip link set eth0 master br9").check()
-    refused(box, "interface eth0 belongs to another bridge or bond")
+    assert_refused(box, "interface eth0 belongs to another bridge or bond")
 
 
 @pytest.mark.trap("N8")
-def test_etcnet_s_defaults_turn_interfaces_off(make: Make) -> None:
-    """As NetworkManager's package writes them: the network would not come up again, but for what ours say."""
+def test_etcnet_defaults_that_disable_ethernet_interfaces_are_overridden(make: Make) -> None:
+    """The NetworkManager package writes these defaults. Without the override, the network would not come up again."""
     box = make(held=HELD)
     box.run("echo DISABLED=yes >>/etc/net/ifaces/default/options-eth").check()
     support.apply(box, "--only", "bridge").expect(0)
@@ -271,14 +271,14 @@ def test_etcnet_s_defaults_turn_interfaces_off(make: Make) -> None:
     assert "Changes: 0" in support.apply(box, "--only", "bridge").expect(0).stdout
 
 
-def test_etcnet_s_defaults_for_what_no_bridge_is_made_of(make: Make) -> None:
+def test_etcnet_defaults_that_disable_wireless_interfaces_are_accepted(make: Make) -> None:
     box = make(held=HELD)
     box.run("echo DISABLED=yes >>/etc/net/ifaces/default/options-wlan").check()
     support.check(box).expect(2)
 
 
-def test_a_further_address_is_not_lost(make: Make) -> None:
-    """It is not described, and so it stays, also where another one changes."""
+def test_an_additional_address_on_the_bridge_is_kept(make: Make) -> None:
+    """The address is not described, so it stays even when another address changes."""
     box = make(ALONE["alt-p11"], held=HELD)
     more = "sed -i -e 's|^[[:blank:]]*address .*|&\\n\\taddress 10.7.7.1/24|' -e s/[.]251/.250/ /etc/network/interfaces && ifreload -a"
     box.run(more).check()
@@ -288,21 +288,21 @@ def test_a_further_address_is_not_lost(make: Make) -> None:
 
 
 @pytest.mark.trap("S7")
-def test_a_broken_sshd_config_is_no_policy(make: Make) -> None:
+def test_an_invalid_sshd_config_is_refused_by_both_ssh_steps(make: Make) -> None:
     box = make(held=HELD)
     box.run("echo NoSuchOption yes >>/etc/openssh/sshd_config").check()
-    run = refused(box, *["the sshd configuration is invalid"] * 2)  # the steps ssh and root-login
+    run = assert_refused(box, *["the sshd configuration is invalid"] * 2)  # the steps ssh and root-login
     assert "NoSuchOption" in run.stdout
 
 
-def test_files_that_nothing_is_written_to_may_be_links(make: Make) -> None:
+def test_files_that_the_script_does_not_write_may_be_symlinks(make: Make) -> None:
     box = make(held=HELD)
     box.run("mkdir -p /root/.ssh; touch /root/kept; ln -s /root/kept /root/.ssh/known_hosts").check()
     box.run("rm -f /etc/ntpd.conf; ln -s /root/kept /etc/ntpd.conf").check()
     support.check(box).expect(2)
 
 
-def test_options_that_would_do_nothing(make: Make) -> None:
+def test_options_that_would_have_no_effect_are_usage_errors(make: Make) -> None:
     box = make(held=HELD)
     for words in (
         ("check", "--only", "host", "--from", "time"), ("apply", "--only", "host", "--only", "time"),
@@ -314,12 +314,12 @@ def test_options_that_would_do_nothing(make: Make) -> None:
     assert support.run(box, "-h", "apply", tap=False).expect(0).stdout == support.run(box, "help", tap=False).stdout
 
 
-def test_a_script_that_is_read_from_a_pipe_or_has_blanks_in_its_name(make: Make) -> None:
+def test_a_script_runs_from_a_pipe_or_a_path_with_spaces_unless_it_is_damaged(make: Make) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     box.put("/root/my scripts/pve 1.sh", box.read(PLACE))
     run = support.run(box, "apply", "--only", "time", path="/root/my scripts/pve 1.sh").expect(0)
     assert run.tap.said("Now verify the node: sh '/root/my scripts/pve 1.sh' verify")
-    # Between two functions nothing is wrong for the shell itself.
+    # A script that is truncated between two functions is still valid shell syntax.
     for shell in ("dash", "bash", "busybox sh"):
         cut = box.run(f"sed '/^subtest() {{/,$d' {PLACE} | {shell} -s apply")
         assert (cut.status, cut.stdout, cut.stderr) == (
@@ -333,12 +333,12 @@ def test_a_script_that_is_read_from_a_pipe_or_has_blanks_in_its_name(make: Make)
     assert piped.status == 0 and "Now verify the node: sh pve1.sh verify" in piped.stdout, piped
 
 
-def test_all_reasons_in_one_go(make: Make) -> None:
+def test_all_reasons_for_a_refusal_are_reported_in_one_run(make: Make) -> None:
     box = make(held=HELD, settings={"pve-version": "5.1-35/722cc488"}, nics={"eth1": []})
-    without_package(box, "pve-manager")
+    remove_packages(box, "pve-manager")
     add_unit(box, "NetworkManager")
     box.run("rm /usr/sbin/brctl; ln -s /tmp/hosts /etc/hosts.new; mv /etc/hosts.new /etc/hosts").check()
-    refused(
+    assert_refused(
         box, ", 5.1-35", "packages are not installed", "another network manager", "interface eth0 does not exist",
         "commands are missing: brctl", "/etc/hosts is a symbolic link",
     )  # fmt: skip
@@ -347,23 +347,23 @@ def test_all_reasons_in_one_go(make: Make) -> None:
 @pytest.mark.ci
 @pytest.mark.trap("B9")
 @pytest.mark.parametrize("text", ["wiki", "alone"])
-def test_files_below_the_mount_point_of_pmxcfs(make: Make, text: str) -> None:
+def test_files_below_the_pmxcfs_mount_point_are_refused_with_a_working_fix(make: Make, text: str) -> None:
     box = make(ALONE["alt-p8"] if text == "alone" else support.WIKI, held=HELD)
     box.run("mkdir -p /etc/pve/qemu-server && echo mine >/etc/pve/storage.cfg && touch /etc/pve/.hidden").check()
-    said = "the pmxcfs mount point /etc/pve is not empty; found: .hidden qemu-server storage.cfg"
-    run = refused(box, said)
-    box.run(advice(run, "mount point").partition("once it is running: ")[2]).check()
+    message = "the pmxcfs mount point /etc/pve is not empty; found: .hidden qemu-server storage.cfg"
+    run = assert_refused(box, message)
+    box.run(get_help(run, "mount point").partition("once it is running: ")[2]).check()
     assert box.read("/root/etc-pve/storage.cfg") == "mine\n"
     support.check(box).expect(2)
 
 
-# A copy that is not whole ---------------------------------------------------------------------------------------
+# Damaged copies -------------------------------------------------------------------------------------------------
 
 
 @pytest.mark.ci
 @pytest.mark.trap("B13")
 @pytest.mark.parametrize("shell", KINDS)
-def test_a_copy_with_windows_line_ends(make: Make, shell: str) -> None:
+def test_a_script_with_windows_line_endings_is_refused(make: Make, shell: str) -> None:
     box = make(held=HELD)
     box.put(PLACE, box.read(PLACE).replace("\n", "\r\n"))
     before = support.picture(box)
@@ -376,7 +376,7 @@ def test_a_copy_with_windows_line_ends(make: Make, shell: str) -> None:
     assert box.calls() == []
 
 
-def test_a_copy_with_a_byte_order_mark_is_a_damaged_one(make: Make) -> None:
+def test_a_script_with_a_byte_order_mark_is_refused_as_damaged(make: Make) -> None:
     box = make(held=HELD)
     box.put(PLACE, "\ufeff" + box.read(PLACE))
     run = support.run(box, "check", tap=False)
@@ -384,10 +384,10 @@ def test_a_copy_with_a_byte_order_mark_is_a_damaged_one(make: Make) -> None:
     assert "This script is damaged" in run.stderr
 
 
-# How it is called -----------------------------------------------------------------------------------------------
+# Script locations -----------------------------------------------------------------------------------------------
 
 
-NAMES = [
+SCRIPT_PATHS = [
     ("/root/a copy of mine/pve1.sh", "/", "/root/a copy of mine/pve1.sh"),
     ("/root/pve1.sh", "/usr", "../root/./pve1.sh"),
     ("/root/what is 'that' $HOME `id`; ", "/root", "what is 'that' $HOME `id`; "),
@@ -396,19 +396,19 @@ NAMES = [
 ]
 
 
-def test_wherever_it_stands_and_whatever_it_is_called(make: Make) -> None:
-    """Each in another shell."""
+def test_check_output_does_not_depend_on_the_script_path(make: Make) -> None:
+    """Each path is tested in a different shell."""
     box = make(ALONE["alt-p8"], held=HELD)
     usual = support.check(box).expect(2)
-    for (place, cwd, given), shell in zip(NAMES, itertools.cycle(SHELLS), strict=False):
+    for (place, cwd, given), shell in zip(SCRIPT_PATHS, itertools.cycle(SHELLS), strict=False):
         box.put(place, box.read(PLACE))
         run = support.check(box, path=given, cwd=cwd, shell=shell, env={"LC_ALL": "C.UTF-8"}).expect(2)
-        # The last line has the call that makes the changes.
+        # The last line contains the command that makes the changes.
         assert run.stdout.splitlines()[:-1] == usual.stdout.splitlines()[:-1]
         assert "/./" in given or "/./" not in run.stdout
 
 
-def test_from_a_directory_that_is_gone(make: Make) -> None:
+def test_check_works_in_a_deleted_working_directory(make: Make) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     usual = support.check(box).expect(2)
     for shell, words in SHELLS.items():
@@ -417,11 +417,11 @@ def test_from_a_directory_that_is_gone(make: Make) -> None:
         assert (done.status, done.stdout) == (2, usual.stdout), f"{shell}: {done}"
 
 
-# What others have open or set -----------------------------------------------------------------------------------
+# The caller's environment ---------------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize("shell", KINDS)
-def test_streams_that_are_closed(make: Make, shell: str) -> None:
+def test_check_works_with_closed_standard_streams(make: Make, shell: str) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     usual = support.check(box).expect(2)
     before = support.picture(box)
@@ -433,7 +433,7 @@ def test_streams_that_are_closed(make: Make, shell: str) -> None:
     assert support.untouched(before, support.picture(box)) == []
 
 
-def test_apply_with_nobody_listening(make: Make) -> None:
+def test_apply_completes_with_all_standard_streams_closed(make: Make) -> None:
     box = make(ALONE["alt-p8"])
     done = box.run(f"sh {PLACE} apply <&- >&- 2>&-", timeout=120)
     assert done.status == 0, box.read(f"{support.LOG}/alone.log")
@@ -441,7 +441,7 @@ def test_apply_with_nobody_listening(make: Make) -> None:
     assert "# Done. " in box.read(f"{support.LOG}/alone.log")
 
 
-def test_apply_whose_reader_goes_away(make: Make) -> None:
+def test_apply_completes_when_its_output_pipe_is_closed(make: Make) -> None:
     box = make(ALONE["alt-p8"])
     script = f"{{ sh {PLACE} apply; printf '%s' \"$?\" >/root/status; }} 2>&1 | head -n 3"
     box.run(script, timeout=120).check()
@@ -450,7 +450,7 @@ def test_apply_whose_reader_goes_away(make: Make) -> None:
     support.check(box).expect(0)
 
 
-def test_descriptors_of_the_caller(make: Make) -> None:
+def test_apply_does_not_write_to_inherited_file_descriptors(make: Make) -> None:
     box = make(ALONE["alt-p8"])
     numbers = range(3, 10)
     opened = " ".join(f"{n}>/root/fd{n}" for n in numbers)
@@ -482,8 +482,8 @@ ENVIRONMENTS = {
 }  # fmt: skip
 
 
-def test_a_strange_environment(make: Make) -> None:
-    """Each in another shell; all at once, and a whole apply, are in test_hostile.py."""
+def test_check_is_not_affected_by_environment_variables(make: Make) -> None:
+    """Each environment is tested in a different shell. test_hostile.py tests all at once, with a complete apply."""
     box = make(ALONE["alt-p8"], held=HELD)
     usual = support.check(box).expect(2)
     box.put("/root/evil-env", f"{EVIL}; alias printf='printf evil; :'; set -f -C; IFS=0\n")
@@ -495,7 +495,7 @@ def test_a_strange_environment(make: Make) -> None:
         settings = [f"{key}={value}" for key, value in ENVIRONMENTS[name].items()]
         done = box.run(["env", *settings, *SHELLS[shell], PLACE, "check"])
         assert (done.status, done.stdout) == (2, usual.stdout), f"{name}, {shell}: {done}"
-        # That a locale is not installed, bash says before it reads a script.
+        # bash warns about a missing locale before it reads the script.
         assert [
             line
             for line in done.stderr.splitlines()
@@ -505,7 +505,7 @@ def test_a_strange_environment(make: Make) -> None:
     assert support.untouched(before, support.picture(box)) == []
 
 
-def test_options_of_the_shell(make: Make) -> None:
+def test_check_is_not_affected_by_shell_options(make: Make) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     usual = support.check(box).expect(2)
     before = support.picture(box)
@@ -517,15 +517,15 @@ def test_options_of_the_shell(make: Make) -> None:
     assert support.untouched(before, support.picture(box)) == []
 
 
-def test_what_is_written_does_not_depend_on_the_umask(make: Make) -> None:
-    pictures = []
+def test_file_modes_do_not_depend_on_the_umask(make: Make) -> None:
+    snapshots = []
     for mask in ("022", "077"):
         box = make(ALONE["alt-p8"])
         done = box.run(f"umask {mask}; exec sh -eufC {PLACE} apply", timeout=120, env=ENVIRONMENTS["names of ours"])
         assert (done.status, done.stderr) == (0, ""), done
         tree = support.picture(box, skip=[support.LOG, "/run", "/var/lib/pve-cluster", "/root", "/etc/pve"])
-        pictures.append({path: (entry.kind, entry.mode, entry.uid, entry.gid) for path, entry in tree.items()})
-    assert pictures[0] == pictures[1]
+        snapshots.append({path: (entry.kind, entry.mode, entry.uid, entry.gid) for path, entry in tree.items()})
+    assert snapshots[0] == snapshots[1]
 
 
 # Another run ----------------------------------------------------------------------------------------------------
@@ -533,7 +533,7 @@ def test_what_is_written_does_not_depend_on_the_umask(make: Make) -> None:
 
 @pytest.mark.ci
 @pytest.mark.trap("B2")
-def test_while_another_run_holds_the_lock(make: Make) -> None:
+def test_apply_is_refused_but_check_works_while_another_run_holds_the_lock(make: Make) -> None:
     box = make(held=HELD)
     box.run(
         "mkdir -p /run/pvegen; flock /run/pvegen/lock sh -c 'echo >/run/held; exec sleep 60' >/dev/null 2>&1 &"
@@ -550,8 +550,8 @@ LOCKFILE = "/run/pvegen/lock"
 
 
 @pytest.mark.parametrize("shell", KINDS)
-def test_a_lock_or_a_log_that_cannot_be_opened(make: Make, shell: str) -> None:
-    """In some shells a redirection that fails would end the script, with the status of that."""
+def test_apply_refuses_when_the_lock_or_the_log_cannot_be_opened(make: Make, shell: str) -> None:
+    """In some shells, a failed redirection would end the script with the redirection's exit status."""
     box = make(ALONE["alt-p8"], held=HELD)
     for path in (LOCKFILE, "/var/log/pvegen/alone.log"):
         box.run(f"mkdir -p {path}").check()
@@ -562,7 +562,7 @@ def test_a_lock_or_a_log_that_cannot_be_opened(make: Make, shell: str) -> None:
         box.run(f"rmdir {path}").check()
 
 
-def test_nobody_else_holds_the_lock(make: Make) -> None:
+def test_an_unprivileged_user_cannot_take_the_lock(make: Make) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     support.apply(box, "--only", "time").expect(0)
     assert box.run("flock /run/pvegen/lock true", user="nobody").status != 0
@@ -570,16 +570,16 @@ def test_nobody_else_holds_the_lock(make: Make) -> None:
 
 # Where a shell keeps here-documents in files ----------------------------------------------------------------------
 
-# bash keeps them in files as versions before 5.1 do where it is told to be like one of them.
-WITH_FILES = {"BASH_COMPAT": "50", "pvegen": "clean"}
+# In this compatibility mode, bash stores here-documents in files, as versions before 5.1 do.
+HEREDOCS_IN_FILES = {"BASH_COMPAT": "50", "pvegen": "clean"}
 
 
 def test_check_writes_nothing_to_the_disk(make: Make) -> None:
     box = make(support.TEXTS["alt-p8"], held=HELD)
     opens = "open,openat,creat,mkdir,mkdirat,rename,renameat,renameat2,unlink,unlinkat,link,linkat,symlink,symlinkat"
-    # A file for each process: in one the end of a call may stand far from its beginning.
+    # One trace file per process: in a shared file, the end of a system call can be far from its start.
     words = ["strace", "-ff", "-qq", "-y", "-o", "/run/trace", "-e", f"trace={opens}", "-e", "signal=none"]
-    done = box.run([*words, *SHELLS["bash-posix"], PLACE, "check"], env=WITH_FILES, timeout=120)
+    done = box.run([*words, *SHELLS["bash-posix"], PLACE, "check"], env=HEREDOCS_IN_FILES, timeout=120)
     assert done.status == 2, done
     written = [
         line for line in box.run("cat /run/trace.*").check().stdout.splitlines()
@@ -589,8 +589,8 @@ def test_check_writes_nothing_to_the_disk(make: Make) -> None:
     assert written == []
 
 
-def test_an_older_bash_without_room_for_text_passes_over_nothing(make: Make) -> None:
-    """Before 5.1 it keeps here-documents in files, and runs no command whose file it cannot write."""
+def test_an_older_bash_without_space_for_here_documents_is_refused(make: Make) -> None:
+    """Before 5.1, bash stores here-documents in files and skips any command whose file it cannot write."""
     box = make(ALONE["alt-p8"], held=HELD)
     full = "mount -t tmpfs -o size=4k full /{0} && head -c 64k /dev/zero >/{0}/fill"
     box.run("; ".join(full.format(path) for path in ("run", "dev/shm", "tmp")))
@@ -600,18 +600,18 @@ def test_an_older_bash_without_room_for_text_passes_over_nothing(make: Make) -> 
     )
 
 
-def test_a_full_disk_changes_nothing_of_what_check_sees(make: Make) -> None:
+def test_check_output_is_the_same_on_a_full_disk(make: Make) -> None:
     box = make(support.TEXTS["alt-p8"], held=HELD)
     support.says_room(box)
-    usual = support.check(box, shell="bash-posix", env=WITH_FILES).expect(2)
+    usual = support.check(box, shell="bash-posix", env=HEREDOCS_IN_FILES).expect(2)
     box.fill_disk()
-    full = support.check(box, shell="bash-posix", env=WITH_FILES)
+    full = support.check(box, shell="bash-posix", env=HEREDOCS_IN_FILES)
     assert (full.status, full.stdout) == (2, usual.stdout), full
 
 
-# What stands where something is to be written -------------------------------------------------------------------
+# Paths that are not regular files -------------------------------------------------------------------------------
 
-IN_THE_WAY = [
+IRREGULAR_FILES = [
     ("link", "/etc/hosts"), ("link", "/etc/openssh/sshd_config"), ("dangling link", "/etc/timezone"),
     ("directory", "/etc/sysconfig/rrdcached"), ("fifo", "/etc/timezone"),
 ]  # fmt: skip
@@ -620,8 +620,8 @@ IN_THE_WAY = [
 @pytest.mark.ci("link-/etc/hosts")
 @pytest.mark.ci("sshd_config")
 @pytest.mark.trap("S5", "B11")
-@pytest.mark.parametrize(("what", "path"), IN_THE_WAY)
-def test_something_else_stands_where_a_file_is_to_be(make: Make, path: str, what: str) -> None:
+@pytest.mark.parametrize(("what", "path"), IRREGULAR_FILES)
+def test_a_managed_path_that_is_not_a_regular_file_is_refused(make: Make, path: str, what: str) -> None:
     box = make(held=HELD)
     box.run(f"mkdir -p {path.rpartition('/')[0]}; [ ! -e {path} ] || cp -a {path} /root/kept; rm -f {path}").check()
     box.run(
@@ -634,9 +634,9 @@ def test_something_else_stands_where_a_file_is_to_be(make: Make, path: str, what
     ).check()
     reason = f"{path} is a {'symbolic link' if 'link' in what else what}"
     if not path.endswith("sshd_config"):
-        refused(box, reason)
+        assert_refused(box, reason)
         return
-    refused(box, reason, "root-login: ")  # two steps write to that
+    assert_refused(box, reason, "root-login: ")  # two steps write to that
 
 
 # Where nothing can be written -------------------------------------------------------------------------------------
@@ -645,14 +645,14 @@ def test_something_else_stands_where_a_file_is_to_be(make: Make, path: str, what
 @pytest.mark.ci
 @pytest.mark.trap("B3")
 @pytest.mark.parametrize("system", support.TEXTS)
-def test_a_read_only_root(make: Make, system: str) -> None:
-    """As a kernel leaves it that met a broken disk."""
+def test_a_read_only_root_file_system_is_refused(make: Make, system: str) -> None:
+    """The kernel remounts it read-only after a disk error."""
     box = make(ALONE[system])
     before = support.picture(box)
     box.run("mount -o remount,ro /").check()
     run = support.apply(box).expect(78)
     assert len(run.failures) == 1 and "a file system is read-only" in run.failures[0]
-    assert "dmesg" in advice(run, "read-only")
+    assert "dmesg" in get_help(run, "read-only")
     assert support.untouched(before, support.picture(box)) == []
     box.run("mount -o remount,rw /").check()
     support.apply(box).expect(0)
@@ -660,30 +660,30 @@ def test_a_read_only_root(make: Make, system: str) -> None:
 
 
 @pytest.mark.trap("B3")
-def test_parts_of_the_tree_that_are_read_only(make: Make) -> None:
-    """What lies on top counts: something writable over it is no fault, nor what is written to by nobody."""
+def test_read_only_mounts_are_refused_only_where_the_script_writes(make: Make) -> None:
+    """The topmost mount counts. A read-only mount is accepted if a writable one covers it or nothing writes to it."""
     box = make(ALONE["alt-p8"], held=HELD)
     box.run("mkdir -p /srv/x && mount -t tmpfs -o ro none /srv/x && mount -t tmpfs -o ro none /var/spool").check()
     support.check(box).expect(2)
     box.run("mount --bind /etc /etc && mount -o remount,bind,ro /etc").check()
     box.run("mount --bind /var/log /var/log && mount -o remount,bind,ro /var/log").check()
-    run = refused(box, "a file system is read-only")
-    assert advice(run, "read-only").startswith("Full or read-only: /etc /var/log.")
+    run = assert_refused(box, "a file system is read-only")
+    assert get_help(run, "read-only").startswith("Full or read-only: /etc /var/log.")
     box.run("mount --bind /var/log /var/log && mount -o remount,bind,rw /var/log; umount /etc").check()
     support.check(box).expect(2)
 
 
 @pytest.mark.ci
 @pytest.mark.trap("B4")
-def test_less_room_than_a_run_may_need(make: Make) -> None:
+def test_less_than_32_mb_of_free_space_is_refused(make: Make) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     box.run("mount -t tmpfs -o size=30m none /var/log").check()
-    run = refused(box, "has less than 32 MB free")
-    assert "du -xm /var/log" in advice(run, "32 MB")
+    run = assert_refused(box, "has less than 32 MB free")
+    assert "du -xm /var/log" in get_help(run, "32 MB")
     box.run("umount /var/log && mount -t tmpfs -o size=40m none /var/log").check()
     support.check(box).expect(2)
     box.fill_disk(1 << 20)
-    assert "du -xm / " in advice(refused(box, "less than 32 MB"), "32 MB")
+    assert "du -xm / " in get_help(assert_refused(box, "less than 32 MB"), "32 MB")
 
 
 DF = """Filesystem                  1024-blocks      Used Available Capacity Mounted on
@@ -694,12 +694,12 @@ DF = """Filesystem                  1024-blocks      Used Available Capacity Mou
 
 
 @pytest.mark.trap("B4")
-def test_what_df_may_say(make: Make) -> None:
-    """Blanks in the name of a device, long names, the same file system twice; and no answer is no reason to refuse."""
+def test_unusual_df_output_is_parsed_or_ignored(make: Make) -> None:
+    """Covers spaces in a device name, long names and a repeated file system. Unusable output causes no refusal."""
     box = make(ALONE["alt-p8"], held=HELD)
     box.put("/root/df", DF)
     box.put("/usr/sbin/df", "#!/bin/sh\nexec cat /root/df\n", 0o755)
-    refused(box, "less than 32 MB")
+    assert_refused(box, "less than 32 MB")
     for nothing in ("", "df: nonsense\n-\n% %\n", DF.splitlines()[0] + "\nnone - - - - /\n"):
         box.put("/root/df", nothing)
         support.check(box).expect(2)
@@ -710,31 +710,31 @@ CLOCK = f"{support.LOG}/alone.log"
 
 @pytest.mark.ci
 @pytest.mark.trap("B5")
-def test_a_clock_that_was_set_back(make: Make) -> None:
-    """By less than a day it is a matter of summers and time zones; the way out for a clock that was ahead is named."""
+def test_a_clock_that_was_set_back_by_more_than_a_day_is_refused(make: Make) -> None:
+    """Daylight saving time or time zones explain smaller differences. The help has a fix for a clock that was ahead."""
     box = make(ALONE["alt-p8"], held=HELD)
     support.apply(box, "--only", "time").expect(0)
     box.run(f"touch -d '+22 hours' {CLOCK}").check()
     support.check(box).expect(2)
     box.run(f"touch -d '+10 days' {CLOCK}").check()
-    run = refused(box, "the system clock is set to a date in the past")
+    run = assert_refused(box, "the system clock is set to a date in the past")
     assert support.verify(box).status == 1
-    box.run(advice(run, "the system clock").rpartition(": ")[2]).check()
+    box.run(get_help(run, "the system clock").rpartition(": ")[2]).check()
     support.check(box).expect(2)
 
 
 @pytest.mark.ci("1000000000")
 @pytest.mark.trap("K9", "B5")
-@pytest.mark.parametrize("said", ["1000000000", "nonsense"])
-def test_a_clock_of_before_this_pve(make: Make, said: str) -> None:
+@pytest.mark.parametrize("date_output", ["1000000000", "nonsense"])
+def test_a_clock_earlier_than_the_pve_release_is_refused(make: Make, date_output: str) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
-    box.put("/usr/sbin/date", f"#!/bin/sh\necho {said}\n", 0o755)
-    run = refused(box, "the system clock is set to a date in the past")
-    assert "hwclock --systohc" in advice(run, "the system clock")
+    box.put("/usr/sbin/date", f"#!/bin/sh\necho {date_output}\n", 0o755)
+    run = assert_refused(box, "the system clock is set to a date in the past")
+    assert "hwclock --systohc" in get_help(run, "the system clock")
 
 
 @pytest.mark.parametrize(("shell", "built"), [("bash", "Debian's"), ("bash-posix", "ALT's")])
-def test_functions_that_the_caller_exports(make: Make, shell: str, built: str) -> None:
+def test_check_ignores_exported_bash_functions(make: Make, shell: str, built: str) -> None:
     """ALT's /bin/sh is a bash without programmable completion."""
     box = make(ALONE["alt-p8"], held=HELD)
     usual = support.check(box).expect(2)
@@ -745,8 +745,8 @@ def test_functions_that_the_caller_exports(make: Make, shell: str, built: str) -
     assert (done.status, done.stdout, done.stderr) == (2, usual.stdout, ""), done
 
 
-def test_a_login_that_ends_idle_shells_does_not_cut_off_what_is_read(make: Make) -> None:
-    """TMOUT, which hardened systems export, is a limit for every read too."""
+def test_tmout_does_not_truncate_the_output_of_a_slow_command(make: Make) -> None:
+    """Hardened systems export TMOUT, which is also the timeout of every `read`."""
     box = make(ALONE["alt-p8"], held=HELD)
     slow = "[ $1 != restart ] || { sleep 2; echo late; }"
     box.put("/usr/sbin/systemctl", f'#!/bin/sh\n{slow}\nexec /usr/bin/systemctl "$@"\n', 0o755)
@@ -754,11 +754,11 @@ def test_a_login_that_ends_idle_shells_does_not_cut_off_what_is_read(make: Make)
     assert "#   late\n" in done.stdout and "exit status" not in done.stdout, str(done)
 
 
-def test_a_bridge_that_would_take_the_port_at_a_boot_is_no_change_and_not_healthy(make: Make) -> None:
+def test_another_bridge_that_would_take_the_port_at_boot_fails_verify_but_not_check(make: Make) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     support.apply(box, "--only", "bridge").expect(0)
     box.run("cp -r /etc/net/ifaces/vmbr0 /etc/net/ifaces/vmbr0.bak").check()
-    said = "vmbr0.bak is configured to take over eth0"
-    assert f"# also: {said}" in support.run(box, "check", "--only", "bridge").expect(0).stdout
-    assert said in support.run(box, "verify", "--only", "bridge").expect(1).failures[0]
-    assert said in support.run(box, "rollback").expect(1).failures[0]
+    message = "vmbr0.bak is configured to take over eth0"
+    assert f"# also: {message}" in support.run(box, "check", "--only", "bridge").expect(0).stdout
+    assert message in support.run(box, "verify", "--only", "bridge").expect(1).failures[0]
+    assert message in support.run(box, "rollback").expect(1).failures[0]

@@ -1,6 +1,6 @@
-"""What each release has otherwise than its neighbours, seen on the node after the script was applied there.
+"""Tests the differences between releases by inspecting the node after apply.
 
-What is wanted stands here once more, by hand: with a wrong fact in a target's file, a test here fails.
+The expected values are repeated here manually, so that a wrong fact in a target's file makes a test fail.
 """
 
 from __future__ import annotations
@@ -30,8 +30,11 @@ TIME = {
 """{target: (the file of its time service, the line for a server)}."""
 
 
-class First:
-    """The first node of two, applied; before: {path: text} of files as they were; creates, units: what was called."""
+class FirstNode:
+    """The first of two nodes, after apply.
+
+    `before` maps paths to their original text. `creates` and `units` are the recorded pvecm and systemctl calls.
+    """
 
     def __init__(self, target: str, box: Sandbox, before: Mapping[str, str]) -> None:
         self.target, self.box, self.before = target, box, before
@@ -45,17 +48,17 @@ class First:
 
 
 @pytest.fixture(scope="module", params=NAMES)
-def first(request: pytest.FixtureRequest) -> Iterator[First]:
+def first(request: pytest.FixtureRequest) -> Iterator[FirstNode]:
     require_system(request.param)
     text = description(request.param, 2, tables='[time]\nservers = ["10.0.0.1"]\n')
     with Nodes(text, ["pve1"]) as nodes:
         before = {path: nodes["pve1"].read(path) for path in ("/etc/hosts", "/etc/nsswitch.conf")}
         nodes.apply("pve1").expect(0)
-        yield First(request.param, nodes["pve1"], before)
+        yield FirstNode(request.param, nodes["pve1"], before)
 
 
-def test_guests_are_started_by_hand_where_systemd_lets_one(first: First) -> None:
-    """pve-manager on PVE 4; since 5.0-32 it is pve-guests, which is for boots alone."""
+def test_the_guests_unit_is_started_only_where_systemd_allows_a_manual_start(first: FirstNode) -> None:
+    """The unit is pve-manager on PVE 4. Since 5.0-32 it is pve-guests, which may only be started at boot."""
     started = {unit.removesuffix(".service") for words in first.units if words[1] == "start" for unit in words[2:]}
     if first.target == "alt-p8":
         assert "pve-manager" in started
@@ -67,7 +70,7 @@ def test_guests_are_started_by_hand_where_systemd_lets_one(first: First) -> None
         assert refused.status != 0 and "may be requested by dependency only" in refused.stderr
 
 
-def test_rrdcached_s_file_is_of_p8_alone(first: First) -> None:
+def test_the_rrdcached_configuration_is_written_only_on_p8(first: FirstNode) -> None:
     old = first.target in ("alt-p8", "alt-p8-pve5")
     assert any(path.startswith(("/etc/sysconfig/rrdcached", "/etc/default/rrdcached")) for path in first.changes) == old
     if old:
@@ -76,33 +79,33 @@ def test_rrdcached_s_file_is_of_p8_alone(first: First) -> None:
         assert first.box.run("ls -d /var/lib/rrdcached/db /var/lib/rrdcached/journal").status == 0
 
 
-def test_corosync_3_is_given_its_address_as_a_link(first: First) -> None:
-    """Corosync 2 takes the address from the node's name, as PVE 4 and 5 have it."""
+def test_corosync_3_is_given_its_address_as_a_link(first: FirstNode) -> None:
+    """Corosync 2, in PVE 4 and 5, takes the address from the node's name."""
     links = [] if first.target in ("alt-p8", "alt-p8-pve5") else ["--link0", "10.0.0.251"]
     assert first.creates == [["create", "mypve", *links]]
     conf = first.box.read("/etc/pve/corosync.conf")
     assert ("linknumber: 0" in conf) == bool(links) and ("bindnetaddr" in conf) != bool(links)
 
 
-def test_the_time_service_of_the_release_is_told_the_servers(first: First) -> None:
+def test_time_servers_are_written_only_to_the_time_service_of_the_release(first: FirstNode) -> None:
     path, line = TIME[first.target]
     assert line in first.box.read(path).splitlines()
     assert {other for other, _ in TIME.values() if other in first.changes} == {path}
 
 
-def test_ssh_is_where_the_release_has_it(first: First) -> None:
+def test_the_ssh_step_uses_the_directory_and_unit_of_the_release(first: FirstNode) -> None:
     folder, unit = ("/etc/ssh", "ssh") if first.debian else ("/etc/openssh", "sshd")
     assert f"{folder}/sshd_config" in first.changes
     # pvecm itself reloads sshd, by that name.
-    told = {words[2] for words in first.units if words[1] == "reload-or-restart"}
-    assert told == {unit, "sshd"}
+    reloaded = {words[2] for words in first.units if words[1] == "reload-or-restart"}
+    assert reloaded == {unit, "sshd"}
     # Debian's own configuration passes LC_* on.
     accepts = "AcceptEnv LC_PVE_TICKET" in first.box.read(f"{folder}/sshd_config")
     assert accepts != first.debian
 
 
-def test_the_own_name_is_the_node_s_address_and_no_loopback(first: First) -> None:
-    """127.0.1.1 is Debian's, the node's own entry with another domain is of ALT's installer from p9 on."""
+def test_the_hostname_resolves_to_the_node_address_and_not_to_loopback(first: FirstNode) -> None:
+    """Debian adds 127.0.1.1. From p9 on, ALT's installer adds an entry for the node with another domain."""
     was, now = first.before["/etc/hosts"], first.box.read("/etc/hosts")
     assert ("127.0.1.1\tpve1" in was) == first.debian
     assert ("pve1.localdomain" in was) == (first.target in ("alt-p9", "alt-p10"))
@@ -112,13 +115,13 @@ def test_the_own_name_is_the_node_s_address_and_no_loopback(first: First) -> Non
     assert first.box.run("getent hosts pve1").stdout.split()[1] == "pve1.example.org"
 
 
-def test_nsswitch_is_left_as_it_is(first: First) -> None:
-    """p11's asks myhostname after files: with the name in /etc/hosts it is not reached."""
+def test_nsswitch_is_left_as_it_is(first: FirstNode) -> None:
+    """On p11 it lists myhostname after files, so myhostname is not reached once the name is in /etc/hosts."""
     assert ("myhostname" in first.before["/etc/nsswitch.conf"]) == (first.target == "alt-p11")
     assert first.box.read("/etc/nsswitch.conf") == first.before["/etc/nsswitch.conf"]
 
 
-def test_the_bridge_is_in_the_files_that_the_release_reads(first: First) -> None:
+def test_the_bridge_is_in_the_files_that_the_release_reads(first: FirstNode) -> None:
     ours = {path for path in first.changes if re.match("/etc/net/ifaces/vmbr0/|/etc/network/interfaces$", path)}
     if first.target not in ETCNET:
         assert ours <= {"/etc/network/interfaces"}
@@ -141,8 +144,8 @@ def test_the_bridge_is_in_the_files_that_the_release_reads(first: First) -> None
 COEFFICIENT = "token_coefficient = 200"
 
 
-def coefficients(box: Sandbox) -> list[str]:
-    """What corosync's configuration says of token_coefficient, in all its lines."""
+def list_token_coefficients(box: Sandbox) -> list[str]:
+    """Returns every token_coefficient value in corosync.conf."""
     return re.findall(r"^\s*token_coefficient: (.*)$", box.read("/etc/pve/corosync.conf"), re.MULTILINE)
 
 
@@ -154,14 +157,14 @@ def test_token_coefficient_is_given_where_pvecm_takes_it() -> None:
         assert [words[-2:] for words in creates] == [["--token-coefficient", "200"]]
 
 
-def restate(box: Sandbox, text: str) -> None:
-    """Another corosync.conf in the cluster, with the copy that pmxcfs then keeps for corosync."""
+def write_corosync_conf(box: Sandbox, text: str) -> None:
+    """Replaces the cluster's corosync.conf and the copy that pmxcfs maintains for corosync."""
     for folder in ("/etc/pve", "/etc/corosync"):
         box.put(f"{folder}/corosync.conf", text)
 
 
-def test_token_coefficient_that_was_changed_later_is_told() -> None:
-    """verify compares it with the description; apply leaves it to people, for it is the running cluster's."""
+def test_a_token_coefficient_that_was_changed_later_is_reported() -> None:
+    """verify compares it with the description. apply lists it as a manual task, because the cluster is running."""
     with Nodes(description("pve-9", 2, cluster=COEFFICIENT), ["pve1"], system="pve-9") as nodes:
         box = nodes["pve1"]
         nodes.apply("pve1").expect(0)
@@ -172,13 +175,13 @@ def test_token_coefficient_that_was_changed_later_is_told() -> None:
             (raised.replace("token_coefficient: 200", "token_coefficient: 650"), False),
             (re.sub(r".*token_coefficient.*\n", "", raised), True),
         ):
-            restate(box, text)
-            assert coefficients(box) == ([] if missing else ["650"])
+            write_corosync_conf(box, text)
+            assert list_token_coefficients(box) == ([] if missing else ["650"])
             wanted = "corosync.conf does not have token_coefficient 200"
             assert nodes.verify("pve1").expect(1).failures == [wanted]
             assert nodes.apply("pve1").expect(0).tap.find(wanted).directive == "TODO"
             assert box.read("/etc/pve/corosync.conf") == text
-        restate(box, re.sub(r"config_version: \d+", "config_version: 9", stated))
+        write_corosync_conf(box, re.sub(r"config_version: \d+", "config_version: 9", stated))
         nodes.verify("pve1").expect(0)
 
 

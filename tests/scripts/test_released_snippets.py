@@ -1,4 +1,4 @@
-"""A site's own copy of a snippet that was released, whole, goes on building scripts that work."""
+"""Tests that a site's complete copy of a released snippet still builds working scripts."""
 
 from __future__ import annotations
 
@@ -14,9 +14,11 @@ from .conftest import Make
 pytestmark = pytest.mark.sandbox
 
 
-# A fresh node of the second target has its network switched.
+# A fresh node of the second target needs a network change.
 @pytest.mark.parametrize(("name", "target"), [("10-main.sh", "pve-9"), ("62-switch.sh", "alt-p8")])
-def test_a_released_file_of_the_runtime(make: Make, tmp_path: Path, name: str, target: str) -> None:
+def test_a_script_built_with_a_released_runtime_snippet_still_works(
+    make: Make, tmp_path: Path, name: str, target: str
+) -> None:
     text = support.ONE.format(target=target)
     box = make(text)
     copied(box, text, tmp_path / "site", name)

@@ -1,4 +1,4 @@
-"""The store below /var/lib/pvegen as released scripts have written it: later ones read it, and go back as far."""
+"""Tests that later scripts can read and roll back a store in /var/lib/pvegen that a released script wrote."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ pytestmark = pytest.mark.sandbox
 RELEASED = "/root/released.sh"
 
 
-def both(box: Sandbox, target: str, site: Path) -> None:
-    """Puts a released script of the node beside today's."""
+def install_released_and_current_scripts(box: Sandbox, target: str, site: Path) -> None:
+    """Installs a released script for the node next to the current one."""
     copied(box, support.ONE.format(target=target), site, "10-main.sh")
     box.put(RELEASED, box.read(support.PLACE), 0o755)
     box.put(support.PLACE, local(target))
@@ -27,13 +27,13 @@ def both(box: Sandbox, target: str, site: Path) -> None:
 
 @pytest.mark.ci("pve-9")
 @pytest.mark.parametrize("target", ["alt-p8", "pve-9"])
-def test_a_store_that_a_released_script_wrote(target: str, tmp_path: Path) -> None:
+def test_rollback_restores_the_node_from_the_store_of_a_released_script(target: str, tmp_path: Path) -> None:
     with fresh(target) as box:
-        both(box, target, tmp_path / "site")
-        before, stood, net = disk(box), units(box), addresses(box)
+        install_released_and_current_scripts(box, target, tmp_path / "site")
+        before, units_before, net = disk(box), units(box), addresses(box)
         support.apply(box, path=RELEASED).expect(0)
         assert box.read(f"{STORE}/index").startswith("# steps ")
-        # What somebody has changed since is still seen as such, and stays.
+        # Later manual edits are still detected and kept.
         box.run("echo '10.0.0.77 nas' >>/etc/hosts").check()
         if target == "alt-p8":
             box.run("echo Asia/Omsk >/etc/timezone").check()
@@ -43,13 +43,13 @@ def test_a_store_that_a_released_script_wrote(target: str, tmp_path: Path) -> No
         assert box.read("/etc/hosts").endswith("\n10.0.0.77 nas\n")
         box.run("sed -i '/ nas$/d' /etc/hosts").check()
         same(before, box)
-        assert (units(box), addresses(box)) == (stood, net)
+        assert (units(box), addresses(box)) == (units_before, net)
         assert trash(box) == [] and not box.exists(support.STATE)
 
 
-def test_a_released_script_harms_nothing_after_a_later_one(tmp_path: Path) -> None:
+def test_a_released_script_refuses_the_store_of_a_later_one_and_changes_nothing(tmp_path: Path) -> None:
     with fresh("alt-p8") as box:
-        both(box, "alt-p8", tmp_path / "site")
+        install_released_and_current_scripts(box, "alt-p8", tmp_path / "site")
         before = disk(box)
         support.apply(box).expect(0)
         box.run("sed -i '/BEGIN pvegen/,/END pvegen/d' /etc/hosts").check()

@@ -1,4 +1,4 @@
-"""rollback: the node is as the first apply found it; what others changed since, and what a cluster stands on, stays."""
+"""Tests that rollback restores the state before the first apply, but keeps later edits and what a cluster needs."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ SSHD = "/etc/openssh/sshd_config"
 @pytest.mark.ci
 @pytest.mark.trap("B19")
 @pytest.mark.parametrize("target", TARGETS)
-def test_all_is_as_it_was_first_and_apply_works_again(target: str) -> None:
+def test_rollback_restores_the_original_state_and_apply_works_again(target: str) -> None:
     with fresh(target) as box:
         box.put(support.PLACE, local(target))
         box.run(FIRST_START).check()
@@ -33,13 +33,13 @@ def test_all_is_as_it_was_first_and_apply_works_again(target: str) -> None:
             "chmod 640 /etc/hosts; chown 7:8 /etc/hosts; setfattr -n user.mine -v yes /etc/hosts; setfacl -m u:9:r /etc/hosts"
         )
         marks = box.run("getfacl -p /etc/hosts; getfattr -d /etc/hosts").stdout
-        before, stood, net = disk(box), units(box), addresses(box)
+        before, units_before, net = disk(box), units(box), addresses(box)
         support.apply(box).expect(0)
         first = disk(box)
         assert box.run(f"stat -c %a {STORE}").stdout == "700\n"
         rollback(box).expect(0)
         same(before, box)
-        assert units(box) == stood
+        assert units(box) == units_before
         assert addresses(box) == net
         assert box.run("getfacl -p /etc/hosts; getfattr -d /etc/hosts").stdout == marks
         assert not box.exists(support.STATE)
@@ -52,23 +52,23 @@ def test_all_is_as_it_was_first_and_apply_works_again(target: str) -> None:
 
 
 @pytest.mark.parametrize(("target", "shell"), [("alt-p11", "busybox")])
-def test_in_every_shell(target: str, shell: str) -> None:
+def test_rollback_restores_the_original_state_in_another_shell(target: str, shell: str) -> None:
     with fresh(target) as box:
         box.put(support.PLACE, local(target))
         box.run(FIRST_START).check()
-        before, stood, net = disk(box), units(box), addresses(box)
+        before, units_before, net = disk(box), units(box), addresses(box)
         support.apply(box, shell=shell).expect(0)
         box.run("echo '10.0.0.77 nas' >>/etc/hosts").check()
         rollback(box, shell=shell).expect(0)
         assert box.read("/etc/hosts") == ADMINS["/etc/hosts"] + "10.0.0.77 nas\n"
         box.put("/etc/hosts", ADMINS["/etc/hosts"])
         same(before, box)
-        assert (units(box), addresses(box)) == (stood, net)
+        assert (units(box), addresses(box)) == (units_before, net)
 
 
 @pytest.mark.ci
-def test_who_got_in_by_key_still_does() -> None:
-    """PVE's services move root's keys into /etc/pve as soon as they run, and rollback stops them where none did."""
+def test_rollback_keeps_the_authorized_keys_of_root() -> None:
+    """PVE's services move root's keys into /etc/pve when they start. Rollback stops them if they did not run before."""
     key = root_key("an administrator")[1]
     with fresh("alt-p8") as box:
         box.put(support.PLACE, local("alt-p8"))
@@ -79,8 +79,8 @@ def test_who_got_in_by_key_still_does() -> None:
         assert not box.exists("/etc/pve/priv") and key in box.read("/root/.ssh/authorized_keys")
 
 
-def test_a_key_that_was_being_made_does_not_stay() -> None:
-    """ssh-keygen takes its time: a run that is killed meanwhile leaves a pair that the store does not know."""
+def test_rollback_removes_a_key_pair_left_by_a_killed_run() -> None:
+    """ssh-keygen is slow. A run that is killed meanwhile leaves a key pair that is not recorded in the store."""
     with fresh("pve-9") as box:
         box.put(support.PLACE, support.build(description("pve-9", tables='[ssh]\ntrust = "keys"'))["pve1"])
         before = disk(box)
@@ -92,8 +92,8 @@ def test_a_key_that_was_being_made_does_not_stay() -> None:
         same(before, box)
 
 
-def test_what_a_daemon_wrote_into_a_directory_of_ours_is_no_failure() -> None:
-    """As rrdcached with its journal: the directory stays with what is in it, and all else goes back."""
+def test_rollback_keeps_a_created_directory_that_a_daemon_has_written_to() -> None:
+    """rrdcached writes its journal there. The directory and its contents stay, and everything else is restored."""
     with fresh("alt-p8") as box:
         box.put(support.PLACE, local("alt-p8"))
         support.apply(box, "--only", "rrdcached").expect(0)
@@ -104,7 +104,7 @@ def test_what_a_daemon_wrote_into_a_directory_of_ours_is_no_failure() -> None:
         assert not box.exists("/var/lib/rrdcached/db") and not box.exists(support.STATE)
 
 
-def test_wrong_calls_of_rollback() -> None:
+def test_rollback_rejects_invalid_options_and_the_wrong_host() -> None:
     with Sandbox("alt-p8", "pve1", start=True) as box:
         box.put(support.PLACE, local("alt-p8"))
         for words in (["--overwrite"], ["--from", "time"], ["--only", "nosuch"]):
@@ -113,11 +113,11 @@ def test_wrong_calls_of_rollback() -> None:
         assert rollback(box).status == 78
 
 
-# Changed since by others --------------------------------------------------------------------------------------------
+# Later manual edits -------------------------------------------------------------------------------------------------
 
 
 @pytest.mark.trap("B19")
-def test_what_others_changed_is_left_and_said() -> None:
+def test_rollback_keeps_and_reports_manually_edited_files() -> None:
     with fresh("alt-p8") as box:
         box.put(support.PLACE, local("alt-p8"))
         before = disk(box)
@@ -135,21 +135,21 @@ def test_what_others_changed_is_left_and_said() -> None:
         kept = f"{STORE}/first/etc/sysconfig/clock"
         assert "+ZONE=Asia/Tomsk" in point.yaml["diff"] and kept in point.yaml["help"]
         assert box.read(kept) == ADMINS["/etc/sysconfig/clock"]
-        # Of a file that was edited, what was ours is out and the rest stays.
+        # In an edited file, the managed lines are removed and the rest stays.
         assert box.read("/etc/hosts") == ADMINS["/etc/hosts"] + "10.0.0.77 nas\n"
         changed = {c.path for c in diff_trees(before, disk(box)) if not c.path.startswith(support.STATE)}
-        # PVE's own services make root's keys and their place.
+        # PVE's own services create root's keys and their directory.
         changed = {path for path in changed if not path.startswith("/root/.ssh") and not path.endswith("/sshd_config")}
         assert changed == {"/etc/hosts", "/etc/timezone", "/etc/sysconfig/clock"}
-        # Once they are as they were, nothing is left to say.
+        # Once the files are restored manually, there is nothing left to report.
         box.run(f"cp -a {kept} /etc/sysconfig/clock; rm /etc/timezone").check()
         rollback(box).expect(0)
         assert not box.exists(support.STATE)
 
 
 @pytest.mark.trap("B19")
-def test_a_change_by_others_that_we_wrote_over_is_not_lost() -> None:
-    """The block is written anew into a file that somebody else has edited meanwhile."""
+def test_rollback_keeps_a_manual_edit_made_between_two_applies() -> None:
+    """The second apply writes the managed block again, into a file that was edited in the meantime."""
     with fresh("alt-p8") as box:
         box.put(support.PLACE, local("alt-p8"))
         support.apply(box, "--only", "names").expect(0)
@@ -159,7 +159,7 @@ def test_a_change_by_others_that_we_wrote_over_is_not_lost() -> None:
         assert box.read("/etc/hosts") == ADMINS["/etc/hosts"] + "10.0.0.77 nas\n"
 
 
-def test_a_line_that_we_took_the_place_of_is_named() -> None:
+def test_rollback_reports_a_replaced_line_that_it_cannot_restore() -> None:
     hosts = "127.0.0.1 localhost pve1\n"
     with Sandbox("alt-p8", "pve1", files={"/etc/hosts": hosts}) as box:
         box.put(support.PLACE, local("alt-p8"))
@@ -169,7 +169,7 @@ def test_a_line_that_we_took_the_place_of_is_named() -> None:
         assert done.status == 1 and f"-{hosts}" in done.tap.failures()[-1].yaml["diff"], str(done)
 
 
-def test_a_line_that_others_add_beside_ours_stays_with_the_first_ones() -> None:
+def test_rollback_restores_the_original_lines_and_keeps_one_added_after_the_block() -> None:
     hosts = "127.0.0.1 localhost\n127.0.1.1 pve1.example.org pve1\n10.0.0.9 nas\n=======\n"
     with Sandbox("pve-9", "pve1", files={"/etc/hosts": hosts}) as box:
         box.put(support.PLACE, local("pve-9"))
@@ -180,7 +180,7 @@ def test_a_line_that_others_add_beside_ours_stays_with_the_first_ones() -> None:
         assert sorted(box.read("/etc/hosts").splitlines()) == sorted([*hosts.splitlines(), "10.0.0.8 printer"])
 
 
-def test_what_somebody_has_put_back_already_does_not_come_twice() -> None:
+def test_rollback_does_not_duplicate_a_line_that_was_restored_manually() -> None:
     first = "127.0.0.1 localhost\n10.0.0.9 pve1.example.org pve1 mail\n10.0.0.8 nas\n"
     with Sandbox("pve-9", "pve1", files={"/etc/hosts": first}) as box:
         box.put(support.PLACE, local("pve-9"))
@@ -193,20 +193,20 @@ def test_what_somebody_has_put_back_already_does_not_come_twice() -> None:
         assert box.read("/etc/hosts") == first + "10.0.0.7 printer\n"
 
 
-def test_somebody_s_own_rule_for_root_is_not_taken_for_pvecm_s() -> None:
-    """Where "PermitRootLogin yes" stands already, also in a Match block, pvecm changes nothing."""
-    whole = "Port 22\nPermitRootLogin prohibit-password\nMatch Address 10.0.0.0/24\nPermitRootLogin yes\n"
+def test_rollback_does_not_attribute_an_existing_permit_root_login_line_to_pvecm() -> None:
+    """pvecm changes nothing if the file already contains "PermitRootLogin yes", even in a Match block."""
+    original = "Port 22\nPermitRootLogin prohibit-password\nMatch Address 10.0.0.0/24\nPermitRootLogin yes\n"
     with fresh("pve-9") as box:
-        box.put("/etc/ssh/sshd_config", whole)
+        box.put("/etc/ssh/sshd_config", original)
         two = description("pve-9", 2)
         box.put(support.PLACE, support.build(two)["pve1"])
         support.apply(box, "--only", "root-login").expect(0)
         box.run("sed -i 's/^Port 22/Port 22\\nUseDNS no/' /etc/ssh/sshd_config").check()
         rollback(box).expect(0)
-        assert box.read("/etc/ssh/sshd_config") == whole.replace("Port 22", "Port 22\nUseDNS no")
+        assert box.read("/etc/ssh/sshd_config") == original.replace("Port 22", "Port 22\nUseDNS no")
 
 
-def test_a_service_learns_of_a_rollback_though_a_killed_run_had_not_told_it() -> None:
+def test_rollback_reloads_a_service_that_a_killed_run_had_not_restarted() -> None:
     with fresh("pve-9") as box:
         box.put(
             support.PLACE,
@@ -215,14 +215,14 @@ def test_a_service_learns_of_a_rollback_though_a_killed_run_had_not_told_it() ->
             )["pve1"],
         )
         support.apply(box, "--only", "time").expect(0)
-        # As it is after a run that was killed before the restart, and a boot since.
+        # Simulates a run that was killed before the restart, followed by a reboot.
         box.run(f"sed -i '/ tell$/d' {STORE}/units && touch {STORE}/pending/chrony && systemctl restart chrony").check()
         box.forget_calls()
         rollback(box).expect(0)
         assert ["reload-or-try-restart", "chrony"] in [list(words[-2:]) for words in support.unit_calls(box)]
 
 
-def test_a_service_learns_of_a_file_that_only_a_second_rollback_restores() -> None:
+def test_a_service_is_reloaded_when_only_a_second_rollback_restores_its_file() -> None:
     with fresh("pve-9") as box:
         box.run("systemctl start chrony").check()
         box.put(
@@ -241,7 +241,7 @@ def test_a_service_learns_of_a_file_that_only_a_second_rollback_restores() -> No
         assert not box.exists(STORE)
 
 
-def test_a_network_that_others_changed_is_not_put_back_by_half() -> None:
+def test_rollback_does_not_partly_restore_a_manually_edited_network() -> None:
     with fresh("alt-p8") as box:
         box.put(support.PLACE, local("alt-p8"))
         support.apply(box).expect(0)
@@ -258,7 +258,7 @@ def test_a_network_that_others_changed_is_not_put_back_by_half() -> None:
         ]
 
 
-def test_a_service_that_ran_before_our_first_change_runs_after_it() -> None:
+def test_a_service_that_ran_before_the_first_apply_runs_after_rollback() -> None:
     with fresh("pve-9") as box:
         text = support.changed(support.ONE, ("{target}", "pve-9")) + LIMITS
         box.run("systemctl start chrony").check()
@@ -270,19 +270,19 @@ def test_a_service_that_ran_before_our_first_change_runs_after_it() -> None:
         assert box.run("systemctl is-active chrony").stdout == "active\n"
 
 
-def at(address: str) -> str:
-    """The script for that address."""
+def build_script_for_address(address: str) -> str:
+    """Returns the script for a node with that address."""
     return support.build(support.changed(support.ONE, ("{target}", "pve-9"), ("10.0.0.251", address)) + LIMITS)["pve1"]
 
 
-def test_a_line_of_others_beside_ours_is_theirs_after_a_second_switch_too() -> None:
+def test_a_manual_line_in_a_managed_stanza_survives_a_second_change_and_rollback() -> None:
     with fresh("pve-9") as box:
-        box.put(support.PLACE, at("10.0.0.77"))
+        box.put(support.PLACE, build_script_for_address("10.0.0.77"))
         support.apply(box, "--only", "bridge").expect(0)
         box.run(
             "sed -i '/address 10.0.0.77/a \\\\tmtu 1400' /etc/network/interfaces && ip link set vmbr0 mtu 1400"
         ).check()
-        box.put(support.PLACE, at("10.0.0.78"))
+        box.put(support.PLACE, build_script_for_address("10.0.0.78"))
         support.apply(box, "--only", "bridge").expect(0)
         assert "\tmtu 1400" in box.read("/etc/network/interfaces").splitlines()
         done = rollback(box)
@@ -292,10 +292,10 @@ def test_a_line_of_others_beside_ours_is_theirs_after_a_second_switch_too() -> N
         assert "\tmtu 1400" in box.read("/etc/network/interfaces").splitlines()
 
 
-def test_a_line_that_others_add_before_a_run_has_seen_the_new_network_is_theirs() -> None:
+def test_rollback_keeps_a_line_added_after_a_network_change_at_boot() -> None:
     with fresh("pve-9") as box:
         first = box.read("/etc/network/interfaces")
-        box.put(support.PLACE, at("10.0.0.77"))
+        box.put(support.PLACE, build_script_for_address("10.0.0.77"))
         support.apply(box, "--only", "bridge", "--activate", "reboot").expect(1)
         box.reboot()
         box.run("until [ -e /etc/pvegen-switch/is-kept ]; do sleep 0.1; done", timeout=60).check()
@@ -304,21 +304,21 @@ def test_a_line_that_others_add_before_a_run_has_seen_the_new_network_is_theirs(
         assert box.read("/etc/network/interfaces") == f"{first}\niface eth9 inet manual\n"
 
 
-def test_name_servers_that_somebody_has_set_between_two_switches_stay() -> None:
+def test_rollback_keeps_dns_servers_set_manually_between_two_network_changes() -> None:
     with fresh("pve-9") as box:
         box.put("/etc/resolv.conf", "nameserver 10.0.0.53\n")
-        box.put(support.PLACE, at("10.0.0.77"))
+        box.put(support.PLACE, build_script_for_address("10.0.0.77"))
         support.apply(box, "--only", "bridge").expect(0)
         box.put("/etc/resolv.conf", "nameserver 10.0.0.54\n")
-        box.put(support.PLACE, at("10.0.0.78"))
+        box.put(support.PLACE, build_script_for_address("10.0.0.78"))
         support.apply(box, "--only", "bridge").expect(0)
         rollback(box).expect(0)
         assert box.read("/etc/resolv.conf") == "nameserver 10.0.0.54\n"
 
 
 @pytest.mark.parametrize("set_since", ["", "nameserver 10.0.0.54\n"])
-def test_name_servers_of_before_come_back_whoever_has_ended_the_switch(set_since: str) -> None:
-    """After a boot that is systemd, with no run of the script beside it. What somebody sets after that is not ours."""
+def test_rollback_restores_the_dns_servers_after_a_network_change_at_boot(set_since: str) -> None:
+    """systemd completes the change at boot, without a script run. DNS servers that are set manually later are kept."""
     text = support.changed(
         support.ONE, ("{target}", "alt-p11"), ("[network]", '[network]\nnameservers = ["10.0.0.53"]')
     )
@@ -336,7 +336,7 @@ def test_name_servers_of_before_come_back_whoever_has_ended_the_switch(set_since
         assert box.read("/etc/resolv.conf") == (set_since or "nameserver 10.0.0.99\n")
 
 
-def test_stanzas_that_our_block_replaced_come_back() -> None:
+def test_rollback_restores_the_interface_stanzas_that_apply_replaced() -> None:
     """Without them the node would have no network at its next boot."""
     with fresh("alt-p11") as box:
         box.put(support.PLACE, local("alt-p11"))
@@ -356,7 +356,7 @@ def test_stanzas_that_our_block_replaced_come_back() -> None:
         assert addresses(box) == net
 
 
-def test_a_bridge_with_guests_is_not_taken_down() -> None:
+def test_rollback_does_not_take_down_a_bridge_with_guests() -> None:
     with fresh("alt-p8") as box:
         box.put(support.PLACE, local("alt-p8"))
         support.apply(box).expect(0)
@@ -372,12 +372,12 @@ def test_a_bridge_with_guests_is_not_taken_down() -> None:
 STEPS = ("time", "bridge", "names", "rrdcached", "stub", "services", "manager")
 
 
-def test_one_step_after_the_other() -> None:
-    """Each goes alone; when all are gone, nothing of ours is left."""
+def test_rolling_back_one_step_at_a_time_restores_the_original_state() -> None:
+    """Each rollback affects only its own step. After the last one, no change remains."""
     with fresh("alt-p8") as box:
         box.put(support.PLACE, local("alt-p8"))
         box.run(FIRST_START).check()
-        before, stood = disk(box), units(box)
+        before, units_before = disk(box), units(box)
         support.apply(box).expect(0)
         for step in reversed(STEPS):
             others = {s for s in STEPS if s != step}
@@ -385,10 +385,10 @@ def test_one_step_after_the_other() -> None:
             assert not any(re.search(rf"^# Subtest: {other}$", done.stdout, re.M) for other in others)
             assert not re.search(rf"^{step} ", box.run(f"cat {STORE}/paths").stdout, re.M)
         same(before, box)
-        assert units(box) == stood
+        assert units(box) == units_before
 
 
-def test_a_file_of_two_steps_waits_for_both() -> None:
+def test_a_file_shared_by_two_steps_is_restored_only_by_a_full_rollback() -> None:
     with Nodes(description("alt-p11", 2, tables='[ssh]\nroot_login = "prohibit-password"'), ["pve1"]) as nodes:
         box = nodes["pve1"]
         first = box.read(SSHD)
@@ -401,7 +401,7 @@ def test_a_file_of_two_steps_waits_for_both() -> None:
         assert box.read(SSHD) == first and not box.exists(support.STATE)
 
 
-def test_a_file_that_sshd_does_not_take_is_not_put_back() -> None:
+def test_rollback_does_not_restore_a_file_that_sshd_rejects() -> None:
     with Nodes(description("alt-p8", 2), ["pve1"]) as nodes:
         box = nodes["pve1"]
         nodes.apply("pve1", "--only", "ssh").expect(0)
@@ -419,7 +419,7 @@ def test_a_file_that_sshd_does_not_take_is_not_put_back() -> None:
 @pytest.mark.ci("alt-p11")
 @pytest.mark.trap("B20")
 @pytest.mark.parametrize("target", TARGETS)
-def test_a_member_stays_a_member(target: str) -> None:
+def test_rollback_keeps_everything_that_a_cluster_member_needs(target: str) -> None:
     with ready(target) as nodes:
         nodes.apply("pve2").expect(0)
         for name in ("pve2", "pve1"):
@@ -451,7 +451,7 @@ def test_a_member_stays_a_member(target: str) -> None:
             nodes.verify(name).expect(0)
 
 
-def test_what_admit_opened_is_closed_first() -> None:
+def test_rollback_closes_the_root_login_that_admit_opened() -> None:
     with ready("alt-p11") as nodes:
         box = nodes["pve1"]
         before = login(box)
@@ -461,12 +461,12 @@ def test_what_admit_opened_is_closed_first() -> None:
         assert login(box) == before
 
 
-# Runs that die ------------------------------------------------------------------------------------------------------
+# Killed runs --------------------------------------------------------------------------------------------------------
 
 
 @dataclass(frozen=True)
-class Applied:
-    """A node to which all is applied, switched off; what it was before; how many commands and subshells a rollback makes."""
+class AppliedNode:
+    """A saved node after a complete apply, its original state, and the number of processes that a rollback starts."""
 
     saved: Saved
     before: Tree
@@ -475,15 +475,15 @@ class Applied:
     commands: dict[str, int]
 
 
-def applied(target: str) -> Applied:
-    return made_once(f"applied {target}", functools.partial(_applied, target))
+def get_applied_node(target: str) -> AppliedNode:
+    return made_once(f"applied {target}", functools.partial(_create_applied_node, target))
 
 
-def _applied(target: str) -> Applied:
+def _create_applied_node(target: str) -> AppliedNode:
     with fresh(target) as box:
         box.put(support.PLACE, local(target))
         box.run(FIRST_START).check()
-        before, stood, net = disk(box), units(box), addresses(box)
+        before, units_before, net = disk(box), units(box), addresses(box)
         support.apply(box).expect(0)
         saved = box.save()
     with Sandbox(target, "pve1", saved=saved) as box:
@@ -491,10 +491,10 @@ def _applied(target: str) -> Applied:
         box.run([*words, "dash", support.PLACE, "rollback"], timeout=120).check()
         text = box.read("/tmp/calls")
         counts = {call: len(re.findall(rf"^{call}\(", text, re.M)) for call in ("vfork", "clone")}
-    return Applied(saved, before, stood, net, counts)
+    return AppliedNode(saved, before, units_before, net, counts)
 
 
-def die(box: Sandbox, call: str, kind: str, n: int) -> int:
+def run_and_kill(box: Sandbox, call: str, kind: str, n: int) -> int:
     words = ["strace", "-qq", "-o", "/dev/null", "-e", f"inject={kind}:signal=KILL:when={n}"]
     status = box.run([*words, "dash", support.PLACE, call], timeout=120).status
     support.until_free(box)
@@ -503,13 +503,13 @@ def die(box: Sandbox, call: str, kind: str, n: int) -> int:
 
 @pytest.mark.trap("B19")
 @pytest.mark.parametrize("kind", ["vfork", "clone"])
-def test_a_rollback_that_dies_anywhere_is_ended_by_the_next(kind: str) -> None:
-    node = applied("alt-p8")
+def test_a_rollback_killed_at_any_point_is_completed_by_the_next(kind: str) -> None:
+    node = get_applied_node("alt-p8")
     count = node.commands[kind]
     for n in range(3, count + 1, 1 if EVERY else max(1, count // 3)):
         with Sandbox("alt-p8", "pve1", saved=node.saved) as box:
-            # How often it looks for the end of the switch is another thing each time.
-            assert die(box, "rollback", kind, n) in ((137,) if n < count * 0.7 else (0, 137)), n
+            # The number of polls for the end of the network change varies between runs.
+            assert run_and_kill(box, "rollback", kind, n) in ((137,) if n < count * 0.7 else (0, 137)), n
             rollback(box).expect(0)
             same(node.before, box)
             assert units(box) == node.units, n
@@ -517,25 +517,25 @@ def test_a_rollback_that_dies_anywhere_is_ended_by_the_next(kind: str) -> None:
             assert trash(box) == [] and not box.exists(support.STATE), n
 
 
-def test_an_apply_that_died_part_way_is_rolled_back() -> None:
+def test_an_apply_killed_at_any_point_can_be_rolled_back() -> None:
     for n in range(20, 500, 1 if EVERY else 120):
         with fresh("alt-p11") as box:
             box.put(support.PLACE, local("alt-p11"))
             box.run(FIRST_START).check()
-            before, stood, net = disk(box), units(box), addresses(box)
-            if die(box, "apply", "clone", n) != 137:
+            before, units_before, net = disk(box), units(box), addresses(box)
+            if run_and_kill(box, "apply", "clone", n) != 137:
                 break
             rollback(box).expect(0)
             same(before, box)
-            assert (units(box), addresses(box)) == (stood, net), n
+            assert (units(box), addresses(box)) == (units_before, net), n
             assert trash(box) == [], n
 
 
-# A store that lost its lists ----------------------------------------------------------------------------------------
+# A store without its index ------------------------------------------------------------------------------------------
 
 
-def test_a_store_without_its_lists_is_refused() -> None:
-    """What was there first could not be told any more from what the script has made."""
+def test_rollback_refuses_a_store_without_its_index() -> None:
+    """Without the index, original files cannot be distinguished from files that the script created."""
     with fresh("alt-p8") as box:
         box.put(support.PLACE, local("alt-p8"))
         support.apply(box).expect(0)

@@ -1,4 +1,4 @@
-"""A rollback to a first network that is another one than today's: it has to work, or the present one stays, with its names."""
+"""Tests rollback to a different original network. If that fails, the current network and its host entries stay."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ PLANNED = support.changed(
 
 
 @pytest.fixture
-def moved() -> Iterator[Sandbox]:
-    """A node that the installer had put into another network than the one that is described."""
+def moved_node() -> Iterator[Sandbox]:
+    """Yields a node that apply has moved from the installer's network to the described one."""
     with Sandbox(
         "pve-9", "pve1", nics={"eth0": ["10.0.0.251/24"]}, gateway="10.0.0.1", held=["pve-cluster", "pveproxy"]
     ) as box:
@@ -33,21 +33,22 @@ def moved() -> Iterator[Sandbox]:
         yield box
 
 
-def test_its_gateway_is_asked_and_not_todays(moved: Sandbox) -> None:
-    support.run(moved, "rollback").expect(0)
-    assert "10.0.0.251/24" in moved.run("ip -o -4 address show").stdout
-    # The original file had no end of its last line, and somebody has added one since.
+def test_rollback_tests_the_original_network_with_the_original_gateway(moved_node: Sandbox) -> None:
+    support.run(moved_node, "rollback").expect(0)
+    assert "10.0.0.251/24" in moved_node.run("ip -o -4 address show").stdout
+    # The original file had no final newline, and a line has been appended since.
     assert (
-        moved.read("/etc/hosts") == "10.0.0.251 pve1.example.org pve1\n10.3.3.3 printer\n10.3.3.4 fax\n10.9.9.9 nas\n"
+        moved_node.read("/etc/hosts")
+        == "10.0.0.251 pve1.example.org pve1\n10.3.3.3 printer\n10.3.3.4 fax\n10.9.9.9 nas\n"
     )
-    assert "Nothing to restore" in support.run(moved, "rollback").expect(0).stdout
+    assert "Nothing to restore" in support.run(moved_node, "rollback").expect(0).stdout
 
 
-def test_where_it_does_not_work_any_more_the_present_one_stays_with_its_names(moved: Sandbox) -> None:
-    moved.switch.ip("address del 10.0.0.1/24 dev sw0")
-    zone = moved.run("readlink /etc/localtime").stdout
-    done = support.run(moved, "rollback", "--confirm-within", "5").expect(1)
+def test_the_current_network_and_host_entries_stay_if_the_original_network_fails(moved_node: Sandbox) -> None:
+    moved_node.switch.ip("address del 10.0.0.1/24 dev sw0")
+    zone = moved_node.run("readlink /etc/localtime").stdout
+    done = support.run(moved_node, "rollback", "--confirm-within", "5").expect(1)
     assert done.failures == ["the original network did not pass its test within 5 s, so the current one is kept"]
-    assert "10.9.0.11/24" in moved.run("ip -o -4 address show dev vmbr0").stdout
-    assert "10.9.0.11 pve1.example.org pve1" in moved.read("/etc/hosts")
-    assert moved.run("readlink /etc/localtime").stdout != zone, "all else is as it was first"
+    assert "10.9.0.11/24" in moved_node.run("ip -o -4 address show dev vmbr0").stdout
+    assert "10.9.0.11 pve1.example.org pve1" in moved_node.read("/etc/hosts")
+    assert moved_node.run("readlink /etc/localtime").stdout != zone, "all else is as it was first"

@@ -1,6 +1,6 @@
-"""Root of the other nodes gets in by key, or the script refuses with all that is in the way, and with what is enough.
+"""Tests that root can log in by key from the other nodes, or the script refuses with all causes and a working fix.
 
-sshd itself is asked, and here it says whether the script was right: another node logs in.
+The real sshd decides whether the script was right: another node tries to log in.
 """
 
 from __future__ import annotations
@@ -19,24 +19,24 @@ SSHD = "/etc/ssh/sshd_config"
 
 @pytest.fixture(scope="module")
 def two() -> Iterator[tuple[Nodes, str]]:
-    """Two nodes that are in no cluster yet, where pve1 has pve2's key; and what its sshd_config says at first."""
+    """Yields two unclustered nodes, where pve1 has pve2's key, and the original sshd_config of pve1."""
     with Nodes(description("pve-9", 2, tables="[ssh]\nroot_login = 'keep'"), ["pve1", "pve2"]) as nodes:
         nodes["pve1"].put("/root/.ssh/authorized_keys", root_key("pve2")[1], 0o600)
         yield nodes, nodes["pve1"].read(SSHD)
 
 
-def gets_in(nodes: Nodes) -> bool:
+def can_log_in(nodes: Nodes) -> bool:
     words = ["ssh", "-o", "BatchMode=yes", "-o", "StrictHostKeyChecking=no", "root@10.0.0.251", "true"]
     return nodes["pve2"].run(words).status == 0
 
 
-def configure(box: Sandbox, text: str) -> None:
+def configure_sshd(box: Sandbox, text: str) -> None:
     box.put(SSHD, text)
     box.run("sshd -t && systemctl reload-or-restart ssh").check()
 
 
-def refusals(nodes: Nodes) -> dict[str, str]:
-    """{what is wrong: what to do}"""
+def get_refusals(nodes: Nodes) -> dict[str, str]:
+    """Returns the failures of the root-login step, each mapped to its help text."""
     done = nodes.call("pve1", "check", "--only", "root-login")
     return (
         {
@@ -78,18 +78,18 @@ CASES = {
 @pytest.mark.ci("all-at-once")
 @pytest.mark.trap("S8")
 @pytest.mark.parametrize("lines", [pytest.param(lines, id=name) for name, lines in CASES.items()])
-def test_the_script_and_sshd_agree_and_the_advice_is_enough(two: tuple[Nodes, str], lines: str) -> None:
+def test_the_script_refuses_exactly_when_sshd_denies_root_and_its_fix_works(two: tuple[Nodes, str], lines: str) -> None:
     nodes, stock = two
     box = nodes["pve1"]
-    configure(box, f"{lines}\n" if "Match" in lines else f"{lines}\n{stock}")
-    wrong = refusals(nodes)
-    assert gets_in(nodes) == (not wrong), wrong
+    configure_sshd(box, f"{lines}\n" if "Match" in lines else f"{lines}\n{stock}")
+    wrong = get_refusals(nodes)
+    assert can_log_in(nodes) == (not wrong), wrong
     if not wrong:
         return
     ((what, advice),) = wrong.items()
     for word in (line.split()[0] for line in lines.splitlines() if "PasswordAuth" not in line):
         assert "does not allow" in what and word.lower() in advice.partition("Match")[0]
-    # As it says: a block at the end of sshd's file.
-    configure(box, box.read(SSHD) + advice[advice.index("\nMatch ") :] + "\n")
-    assert refusals(nodes) == {}
-    assert gets_in(nodes)
+    # Follow the advice: append its Match block to sshd_config.
+    configure_sshd(box, box.read(SSHD) + advice[advice.index("\nMatch ") :] + "\n")
+    assert get_refusals(nodes) == {}
+    assert can_log_in(nodes)

@@ -1,4 +1,4 @@
-"""`pvegen run` on real sshds: fresh nodes that the desk gets into by key become a cluster, and no way in is left."""
+"""Tests `pvegen run` with real sshds: fresh nodes reached by key form a cluster, and no temporary access remains."""
 
 from __future__ import annotations
 
@@ -18,22 +18,22 @@ pytestmark = pytest.mark.sandbox
 
 
 @pytest.mark.parametrize(("target", "count"), [("alt-p11", 3), pytest.param("alt-p8", 2, marks=pytest.mark.ci)])
-def test_fresh_nodes_become_a_cluster_by_one_command(tmp_path: Path, target: str, count: int) -> None:
+def test_one_command_forms_a_cluster_from_fresh_nodes(tmp_path: Path, target: str, count: int) -> None:
     with Nodes(description(target, count), key=target == "alt-p8") as nodes:
-        desk = Desk(nodes, tmp_path)
-        done = desk.pvegen("run", "apply")
-        # That the others are up and in no cluster yet alarms nobody.
+        workstation = Desk(nodes, tmp_path)
+        done = workstation.pvegen("run", "apply")
+        # Nodes that are up but have not joined yet cause no warning.
         assert done.returncode == 0 and "What to do next" not in done.stdout, done.stdout + done.stderr
         nodes.agree()
         for box in nodes.node.values():
             assert " pvegen " not in box.read("/root/.ssh/authorized_keys")
             assert box.run("ls /run/pvegen/desk").stdout == ""
-        proved = desk.pvegen("run", "verify", "--jobs", "3")
+        proved = workstation.pvegen("run", "verify", "--jobs", "3")
         assert proved.returncode == 0 and "Cluster complete" in proved.stdout, proved.stdout + proved.stderr
 
 
 @pytest.mark.parametrize("target", ["alt-p11", pytest.param("pve-9", marks=pytest.mark.ci)])
-def test_what_lets_root_in_by_password_for_a_key_can_be_typed_and_taken_back(target: str) -> None:
+def test_the_suggested_commands_enable_and_then_disable_root_password_login(target: str) -> None:
     allow, end = re.findall(r"sed -i .*$", run_message("password_refused"), re.MULTILINE)
     with Sandbox(target, root_password=PASSWORD) as box:
         before = login(box)
@@ -44,22 +44,22 @@ def test_what_lets_root_in_by_password_for_a_key_can_be_typed_and_taken_back(tar
         assert login(box) == before
 
 
-def test_a_node_is_found_again_at_the_address_that_it_has_got(tmp_path: Path) -> None:
-    """ssh knows the host key under the old address alone; the login over the old one dies with it."""
+def test_run_reconnects_to_a_node_at_its_new_address(tmp_path: Path) -> None:
+    """ssh knows the host key only under the old address, and the session ends when that address is removed."""
     text = description("alt-p11", 1)
     with Nodes(text, nics={"eth0": ["10.0.0.99/24"]}) as nodes:
-        desk = Desk(nodes, tmp_path)
+        workstation = Desk(nodes, tmp_path)
         known = (tmp_path / "known").read_text()
         (tmp_path / "known").write_text(known.replace("10.0.0.251", "10.0.0.99"))
-        done = desk.pvegen("run", "apply", "--host", "pve1=10.0.0.99", "--", "--overwrite")
+        done = workstation.pvegen("run", "apply", "--host", "pve1=10.0.0.99", "--", "--overwrite")
         assert done.returncode == 0, done.stdout + done.stderr
         assert "connection lost" in done.stdout
         assert "10.0.0.251/24" in nodes["pve1"].run("ip -o addr show dev vmbr0").stdout
         (tmp_path / "known").write_text(known)
-        assert "Cluster complete" in desk.pvegen("run", "verify").stdout
+        assert "Cluster complete" in workstation.pvegen("run", "verify").stdout
 
 
-FOR_PEOPLE = """
+TABLES_WITH_MANUAL_TASKS = """
 [[user]]
 name = "petr@pve"
 
@@ -69,21 +69,21 @@ management = ["10.0.0.0/24"]
 
 
 @pytest.mark.ci
-def test_with_a_password_and_the_firewall_the_desk_names_each_call_until_the_cluster_is_complete(
+def test_run_lists_the_manual_password_and_firewall_commands_until_they_are_done(
     tmp_path: Path,
 ) -> None:
-    with Nodes(description("pve-9", 2, tables=FOR_PEOPLE), key=False) as nodes:
-        desk, first = Desk(nodes, tmp_path), nodes["pve1"]
-        desk.pvegen("run", "apply", "--node", "pve1").check_returncode()
+    with Nodes(description("pve-9", 2, tables=TABLES_WITH_MANUAL_TASKS), key=False) as nodes:
+        workstation, first = Desk(nodes, tmp_path), nodes["pve1"]
+        workstation.pvegen("run", "apply", "--node", "pve1").check_returncode()
         # pve2 is up, and has not joined yet.
-        assert "down" not in desk.pvegen("run", "verify", "--node", "pve1").stdout
-        done = desk.pvegen("run", "apply")
+        assert "down" not in workstation.pvegen("run", "verify", "--node", "pve1").stdout
+        done = workstation.pvegen("run", "apply")
         assert done.returncode == 0, done.stdout + done.stderr
-        told = " ".join(done.stdout.split("What to do next:")[1].split())
+        next_steps = " ".join(done.stdout.split("What to do next:")[1].split())
         password, firewall = "sh /root/pve1.sh secret user/petr@pve", "sh /root/pve1.sh apply --only firewall"
-        assert f"run {password}" in told and f"run {firewall}, and confirm it from a new login" in told
-        # Until that is done, these two calls are all that is told, whatever is typed.
-        waits = desk.pvegen("run", "verify")
+        assert f"run {password}" in next_steps and f"run {firewall}, and confirm it from a new login" in next_steps
+        # Until that is done, every action lists only these two commands.
+        waits = workstation.pvegen("run", "verify")
         assert waits.returncode == 1 and waits.stdout.split("What to do next:")[1].count("\n  - ") == 2, waits.stdout
         first.run(f"echo Sekret12 | {password} --password-fd 0").check()
         with ThreadPoolExecutor() as pool:
@@ -91,5 +91,5 @@ def test_with_a_password_and_the_firewall_the_desk_names_each_call_until_the_clu
             first.run(ON_TRIAL, timeout=90).check()
             nodes.call("pve1", "confirm", tap=False).expect(0)
             trial.result().expect(0)
-        proved = desk.pvegen("run", "verify")
+        proved = workstation.pvegen("run", "verify")
         assert proved.returncode == 0 and "Cluster complete" in proved.stdout, proved.stdout + proved.stderr

@@ -1,16 +1,16 @@
-"""Running nodes as people have them: what `pvegen import` writes of one leads to "nothing to do" there.
+"""Tests that the description that `pvegen import` writes for a typical running node needs no change on that node.
 
 Each file of tests/fixtures/running is one node:
 
-    about      what people have there
+    about      a summary of the node's setup
     target     the system (pve-9)
-    [nics]     NAME = addresses; eth0 with 10.0.0.251/24 where there are none
-    [files]    laid over the node's own before it boots; [late]: once it is up
+    [nics]     NAME = addresses; the default is eth0 with 10.0.0.251/24
+    [files]    files written before the node boots; [late]: files written once it is up
     [pve]      the same below /etc/pve
     before     shell, run on the node once it is up
-    links      facts of links, addresses and routes in place of the sandbox's own, whose kernel knows neither bonds nor VLANs
-    says       what the description has to say
-    change     old and new text: what somebody changes in the description later; then `apply`
+    links      link, address and route facts that replace the sandbox's, whose kernel has no bonds or VLANs
+    says       text that the imported description must contain
+    change     old and new text: a later edit of the description, which is then applied
     right      shell that succeeds after that
 """
 
@@ -36,12 +36,12 @@ pytestmark = pytest.mark.sandbox
 NODES = sorted((support.ROOT / "tests" / "fixtures" / "running").glob("*.toml"))
 PROBE = build_probe_script()
 CI = {"storage-below-a-mount-point", "way-to-its-own-network"}
-"""Those that each submission runs."""
+"""The cases that CI runs on every submission."""
 HOSTS = "127.0.0.1 localhost.localdomain localhost\n10.0.0.251 pve1.example.org pve1\n"
 
 
 @pytest.mark.parametrize("path", [pytest.param(p, id=p.stem, marks=[pytest.mark.ci] * (p.stem in CI)) for p in NODES])
-def test_what_is_imported_changes_nothing(path: Path) -> None:
+def test_an_imported_description_matches_the_running_node(path: Path) -> None:
     case = tomllib.loads(path.read_text("utf-8"))
     files = {name: text.encode() for name, text in ({"/etc/hosts": HOSTS} | case.get("files", {})).items()}
     nics = case.get("nics", {"eth0": ["10.0.0.251/24"]})

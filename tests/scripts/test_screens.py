@@ -1,4 +1,4 @@
-"""What goes well is read at a glance: the first node of an example, on a console of 24 lines that never scrolls back."""
+"""Tests that successful runs on the first node of each example fit on a 24-line console without scrollback."""
 
 from __future__ import annotations
 
@@ -19,26 +19,26 @@ pytestmark = pytest.mark.sandbox
 
 EXAMPLES = ("company", "local", "mypve")
 ON_TRIAL = "until grep -q '^enable: ....' /etc/pve/firewall/cluster.fw; do sleep 0.2; done"
-"""The time at which it was turned on."""
+"""Waits for the firewall trial, during which `enable` holds the time at which the firewall was turned on."""
 PROGRAMS = ("/usr/sbin/mount.nfs", "/usr/sbin/proxmox-backup-client")
 
 
-def adapted(name: str) -> str:
-    """The example for a kernel without bonds and VLANs on bridges, and with the limits of tests."""
+def adapt_example(name: str) -> str:
+    """Returns the example, adapted to a kernel without bonds and VLAN-aware bridges, with the test limits."""
     text = (support.EXAMPLES / f"{name}.toml").read_text("utf-8")
     text = re.sub(r"\[\[network.bond\]\].*?\n\n", "", text, flags=re.DOTALL).replace('"bond0"', '"eno1"')
     text = re.sub(r"^(vlan_aware|vlans|mtu) = .*\n", "", text, flags=re.MULTILINE)
     return text + "\n[limits]\n" + "".join(f"{name} = {value}\n" for name, value in LIMITS.items())
 
 
-def confirms(box: Sandbox, script: str) -> None:
-    """Somebody logs in once the firewall is on trial, and says so."""
+def confirm_firewall(box: Sandbox, script: str) -> None:
+    """Waits until the firewall is on trial, then confirms it from a new login."""
     box.run(ON_TRIAL, timeout=90).check()
     box.run(["sh", script, "confirm"]).check()
 
 
-def reads(box: Sandbox, script: str, call: str, status: int = 0) -> str:
-    """What somebody sees of a call on a terminal, all of it on one screen."""
+def run_on_one_screen(box: Sandbox, script: str, call: str, status: int = 0) -> str:
+    """Runs a command on a terminal, asserts that its output fits on one screen, and returns the output."""
     done = box.run(["sh", script, call], tty=True, timeout=120)
     lines = done.stdout.splitlines()
     assert done.status == status, done.stdout
@@ -49,8 +49,8 @@ def reads(box: Sandbox, script: str, call: str, status: int = 0) -> str:
 @pytest.mark.parametrize(
     "name", [pytest.param(name, marks=pytest.mark.ci) if name == "company" else name for name in EXAMPLES]
 )
-def test_each_call_fits_on_one_screen(make: Make, name: str) -> None:
-    text = adapted(name)
+def test_the_output_of_each_command_fits_on_one_screen(make: Make, name: str) -> None:
+    text = adapt_example(name)
     described = tomllib.loads(text)
     network, node = described["network"], described["node"][0]
     gateway = network.get("gateway") or node["gateway"]
@@ -66,16 +66,16 @@ def test_each_call_fits_on_one_screen(make: Make, name: str) -> None:
         servers = "".join(f"nameserver {one}\n" for one in network.get("nameservers", []))
         box.put("/etc/resolv.conf", servers)
         script = f"/root/{node['name']}.sh"
-        assert "\nPending changes: " in reads(box, script, "check", 2)
+        assert "\nPending changes: " in run_on_one_screen(box, script, "check", 2)
         with ThreadPoolExecutor() as pool:
             if "firewall" in described:
-                pool.submit(confirms, box, script)
-            first = reads(box, script, "apply")
+                pool.submit(confirm_firewall, box, script)
+            first = run_on_one_screen(box, script, "apply")
         assert "\nDone. Changes: " in first and f"sh {script} verify" in first
         assert (f"join: sh {script} admit\n" in first) == (len(described["node"]) > 1)
         for wanted in re.findall(rf"(?<=sh {script} )secret \S+", first):
             options = "--token-file /root/token" if "token/" in wanted else "--password-fd 0"
             box.run(f"sh {script} {wanted} {options}", stdin="secret\n").check()
-        assert "\nDone. Changes: 0. " in reads(box, script, "apply")
-        assert "\nThe node is as described and healthy.\n" in reads(box, script, "verify")
-        assert "\nNothing to do: " in reads(box, script, "check")
+        assert "\nDone. Changes: 0. " in run_on_one_screen(box, script, "apply")
+        assert "\nThe node is as described and healthy.\n" in run_on_one_screen(box, script, "verify")
+        assert "\nNothing to do: " in run_on_one_screen(box, script, "check")

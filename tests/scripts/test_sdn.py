@@ -1,4 +1,4 @@
-"""Software-defined networks begin to run on all nodes at once: refused where another change waits, proved on each node."""
+"""Tests SDN activation on all nodes at once. It is refused if another change is pending, and verified per node."""
 
 from __future__ import annotations
 
@@ -25,12 +25,12 @@ COMMIT_AT_BOOT = (
 
 
 @pytest.mark.ci
-def test_networks_run_on_all_nodes_where_no_other_change_waits() -> None:
+def test_sdn_is_activated_on_all_nodes_unless_another_network_change_is_pending() -> None:
     with Nodes(description("pve-9", 2)) as nodes:
         nodes.form()
         nodes.rebuild(description("pve-9", 2, tables=PLAN))
         box, other = nodes["pve1"], nodes["pve2"]
-        # All nodes reload their network: who reads what is to come has to know.
+        # All nodes will reload their network, so check must announce it.
         assert "TODO run pvesh set /cluster/sdn" in nodes.call("pve1", "check").expect(2).stdout
         nodes.apply("pve1", "--only", "sdn").expect(0)
 
@@ -41,7 +41,7 @@ def test_networks_run_on_all_nodes_where_no_other_change_waits() -> None:
         assert box.calls("pvesh") == [] and other.read("/etc/network/interfaces.new") == "somebody's plan\n"
 
         other.remove("/etc/network/interfaces.new")
-        # ifupdown2 knows no other word for it, and takes this one for an option of the interface above.
+        # ifupdown2 knows only "source", and parses this keyword as an option of the preceding interface.
         other.run("sed -i 's/^source /source-directory /' /etc/network/interfaces").check()
         assert "not ready to reload their network: pve2" in nodes.apply("pve1", "--only", "sdn-running").stdout
         other.run("sed -i 's/^source-directory /source /' /etc/network/interfaces").check()
@@ -54,7 +54,7 @@ def test_networks_run_on_all_nodes_where_no_other_change_waits() -> None:
         )
 
         other.fail("network-reload", on=False)
-        # A reload that ends half way has written down the version by then.
+        # A reload that fails halfway has already recorded the version.
         packages = "/var/lib/standin/packages"
         other.run(f"cp {packages} /root/ && sed -i '/^dnsmasq /d' {packages}").check()
         box.run("pvesh set /cluster/sdn").check()
@@ -67,7 +67,7 @@ def test_networks_run_on_all_nodes_where_no_other_change_waits() -> None:
         nodes.verify("pve2").expect(0)
 
 
-def test_another_nodes_boot_raises_the_version() -> None:
+def test_a_version_raised_by_another_nodes_boot_fails_verify_only_if_sdn_changed() -> None:
     with Nodes(description("pve-9", 2)) as nodes:
         nodes.form()
         nodes.rebuild(description("pve-9", 2, tables=PLAN))

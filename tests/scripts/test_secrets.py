@@ -1,4 +1,4 @@
-"""Passwords, keys and tokens: they get to PVE, and nowhere else. The firewall stays on only after a new login."""
+"""Tests that passwords, keys and tokens are passed to PVE and stored nowhere else."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ tokens = ["monitor@pve!prometheus"]
 roles = ["PVEAuditor"]
 """
 )
-KEPT = {
+STORED_SECRETS = {
     "storage/pbs": ("/etc/pve/priv/storage/pbs.pw", PASSWORD),
     "storage/ceph": ("/etc/pve/priv/ceph/ceph.keyring", f"[client.pve]\n\tkey = {PASSWORD}"),
     "storage/files": ("/etc/pve/priv/ceph/files.secret", PASSWORD),
@@ -72,32 +72,32 @@ KEPT = {
 TOKEN = "token/monitor@pve!prometheus"
 
 
-def secret(box: Sandbox, *words: str, **more: object) -> support.Run:
+def run_secret(box: Sandbox, *words: str, **more: object) -> support.Run:
     return support.run(box, "secret", *words, **more)
 
 
 @pytest.fixture
 def box(make: Make) -> Sandbox:
-    """A node with all that needs no secret."""
+    """Returns a node on which everything that needs no secret has been applied."""
     node = make(SECRETS)
     for name in ("proxmox-backup-client", "rbd", "mount.ceph"):
         node.put(f"/usr/bin/{name}", "#!/bin/sh\n", 0o755)
     done = support.apply(node).expect(0)
-    assert all(f"run sh /root/pve1.sh secret {name}" in done.stdout for name in KEPT)
+    assert all(f"run sh /root/pve1.sh secret {name}" in done.stdout for name in STORED_SECRETS)
     assert support.check(node).status == 2
     return node
 
 
 @pytest.mark.ci
-def test_each_is_handed_to_pve_and_stands_nowhere_else(box: Sandbox) -> None:
-    for name, (path, text) in KEPT.items():
-        secret(box, name, "--password-fd", "0", stdin=f"{PASSWORD}\n").expect(0)
+def test_each_secret_is_passed_to_pve_and_stored_nowhere_else(box: Sandbox) -> None:
+    for name, (path, text) in STORED_SECRETS.items():
+        run_secret(box, name, "--password-fd", "0", stdin=f"{PASSWORD}\n").expect(0)
         assert box.read(path).strip() == text
-    secret(box, TOKEN, "--token-file", "/root/token").expect(0)
+    run_secret(box, TOKEN, "--token-file", "/root/token").expect(0)
     value = box.read("/root/token")
     assert value.startswith("monitor@pve!prometheus=")
     assert box.run("stat -c %a /root/token").stdout.strip() == "600"
-    assert secret(box, TOKEN, "--token-file", "/root/token").expect(0).changes == 0
+    assert run_secret(box, TOKEN, "--token-file", "/root/token").expect(0).changes == 0
     support.verify(box).expect(0)
     assert support.apply(box).expect(0).changes == 0
     elsewhere = "/var/log /var/lib/pvegen /run/pvegen /var/lib/standin /root/pve1.sh"
@@ -123,8 +123,8 @@ username = "pve@pbs"
 
 
 @pytest.mark.parametrize("target", ["alt-p9", "alt-p10", "alt-p11", "pve-6", "pve-7", "pve-8", "pve-9"])
-def test_letters_of_every_language_are_stored_as_the_server_knows_them(make: Make, target: str) -> None:
-    """PVE writes those of Western Europe as one byte each, unless others are among them; servers know them in UTF-8."""
+def test_non_ascii_passwords_are_stored_as_utf_8(make: Make, target: str) -> None:
+    """PVE writes Western European letters as one byte each, unless other letters are present. Servers expect UTF-8."""
     box = make(support.ONE.format(target=target) + SERVERS)
     for name in ("mount.cifs", "proxmox-backup-client"):
         box.put(f"/usr/bin/{name}", "#!/bin/sh\n", 0o755)
@@ -132,43 +132,43 @@ def test_letters_of_every_language_are_stored_as_the_server_knows_them(make: Mak
     # The second time the storage is there.
     for password in ("Müller*ñ", "grün-Я", "plain-1"):
         for name, kept in (("share", f"password={password}\n"), ("backups", f"{password}\n")):
-            secret(box, f"storage/{name}", "--password-fd", "0", stdin=f"{password}\n").expect(0)
+            run_secret(box, f"storage/{name}", "--password-fd", "0", stdin=f"{password}\n").expect(0)
             stored = box.run(["base64", "-w", "0", f"/etc/pve/priv/storage/{name}.pw"]).check().stdout
             assert base64.b64decode(stored) == kept.encode(), name
 
 
-def test_a_token_that_nobody_could_read_is_not_made(box: Sandbox) -> None:
+def test_a_token_is_not_created_if_its_value_cannot_be_saved(box: Sandbox) -> None:
     box.run(
         "mkdir /mnt/full && mount -t tmpfs -o size=4k tmpfs /mnt/full && head -c 4096 /dev/zero >/mnt/full/all"
     ).check()
     box.run("ln -s /root/elsewhere /root/link; touch /root/there").check()
     for path in ("/mnt/full/token", "/dev/full", "/root/link", "/root/there", "/nowhere/token"):
-        done = secret(box, TOKEN, "--token-file", path).expect(1)
+        done = run_secret(box, TOKEN, "--token-file", path).expect(1)
         assert f"{path} already exists, or cannot be created" in done.stdout, done
         assert f"run again: sh /root/pve1.sh secret '{TOKEN}'" in done.stdout
     assert "token:" not in box.read("/etc/pve/user.cfg")
     assert not box.exists("/mnt/full/token") and not box.exists("/root/elsewhere")
-    # Nor is its value there a second time.
-    secret(box, TOKEN, "--token-file", "/root/token").expect(0)
-    again = secret(box, TOKEN, "--token-file", "/root/another").expect(1)
+    # The value of an existing token cannot be retrieved again.
+    run_secret(box, TOKEN, "--token-file", "/root/token").expect(0)
+    again = run_secret(box, TOKEN, "--token-file", "/root/another").expect(1)
     assert "pveum user token remove monitor@pve prometheus" in again.stdout and not box.exists("/root/another")
 
 
-def test_what_is_left_to_people_is_nothing_that_apply_does(box: Sandbox) -> None:
+def test_missing_secrets_are_listed_as_manual_tasks_and_not_as_changes(box: Sandbox) -> None:
     seen = support.run(box, "check", "--text", tap=False)
     assert seen.status == 2 and "Pending changes" not in seen.stdout and "CHANGE" not in seen.stdout
     assert "TO DO   storage       sh /root/pve1.sh secret storage/pbs" in seen.stdout
     assert "\nManual tasks: 6. " in seen.stdout
     assert "# Manual tasks: 6. " in support.check(box).expect(2).stdout
-    # What an "add" of PVE's that failed has left behind is no password of a storage.
+    # A file left behind by a failed "add" in PVE does not count as the storage's password.
     box.put("/etc/pve/priv/storage/pbs.pw", "old")
     assert "secret storage/pbs" in support.check(box).expect(2).stdout
-    # PVE's own words tell what is wrong with a password.
-    short = secret(box, "user/anna@pve", "--password-fd", "0", stdin="abc\n").expect(1)
+    # PVE's own message explains why a password is rejected.
+    short = run_secret(box, "user/anna@pve", "--password-fd", "0", stdin="abc\n").expect(1)
     assert "at least" in str(next(point.yaml for point in short.tap.failures()))
 
 
-def test_wrong_calls(box: Sandbox) -> None:
+def test_invalid_secret_commands_are_rejected(box: Sandbox) -> None:
     for words in (
         ["secret"],
         ["secret", "storage/other"],
@@ -177,6 +177,6 @@ def test_wrong_calls(box: Sandbox) -> None:
     ):
         assert support.run(box, *words, tap=False).status == 64, words
     # Without a terminal a token would be made whose value nobody sees.
-    done = secret(box, TOKEN)
+    done = run_secret(box, TOKEN)
     assert done.status == 1 and "there is no terminal" in done.stdout
     assert "token:" not in box.read("/etc/pve/user.cfg")

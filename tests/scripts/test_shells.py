@@ -1,4 +1,4 @@
-"""One node's life in each shell: look, apply, apply again, look, verify; and the calls that only tell."""
+"""Runs check, apply, a second apply, check and verify in each shell, and tests the informational commands."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from .support import Run
 
 pytestmark = pytest.mark.sandbox
 
-WRONG_CALLS = [["aply"], ["check", "apply"], ["--only"], ["--only", "nosuch"], ["--from", "BRIDGE"], ["--force"], [""]]
+USAGE_ERRORS = [["aply"], ["check", "apply"], ["--only"], ["--only", "nosuch"], ["--from", "BRIDGE"], ["--force"], [""]]
 STEPS = {
     "alt-p8": "host time bridge mirror names ssh root-login rrdcached stub services trust create manager",
     "alt-p11": "host time bridge names ssh root-login services trust create manager",
@@ -31,9 +31,9 @@ Compare = Callable[[str, Run], None]
 
 @pytest.fixture
 def same_in_all_shells(system: str, tmp_path_factory: pytest.TempPathFactory, worker_id: str) -> Compare:
-    """compare(call, run): fails where an earlier shell had another exit status or output; times do not count.
+    """Returns compare(call, run), which fails if an earlier shell had another exit status or output, ignoring times.
 
-    The first shell's output stands in a folder that all workers of pytest share.
+    The first shell's output is stored in a directory that all pytest workers share.
     """
     base = tmp_path_factory.getbasetemp()
     folder = base if worker_id == "master" else base.parent
@@ -49,8 +49,8 @@ def same_in_all_shells(system: str, tmp_path_factory: pytest.TempPathFactory, wo
     return compare
 
 
-def with_applets_first(box: Sandbox) -> str:
-    """The node's busybox is one whose shell takes its own "rpm", "ip" and others before the system's; its name."""
+def install_standalone_busybox(box: Sandbox) -> str:
+    """Installs a busybox whose shell prefers its own applets, such as "rpm" and "ip", and returns the shell's name."""
     path = UNPACKED / "busybox-static/bin/busybox"
     unpacked = "busybox-static has to be unpacked below .debian, as .ci/install does it"
     require("tests of a busybox with its own commands", None if path.exists() else unpacked)
@@ -60,11 +60,13 @@ def with_applets_first(box: Sandbox) -> str:
 
 
 @pytest.mark.parametrize(("system", "shell"), [("alt-p8", shell) for shell in ("dash", "bash-posix", "busybox-static")])
-def test_life_of_a_node(make: Make, system: str, shell: str, same_in_all_shells: Compare) -> None:
+def test_check_apply_and_verify_behave_the_same_in_every_shell(
+    make: Make, system: str, shell: str, same_in_all_shells: Compare
+) -> None:
     # Whether p11's pveproxy has failed yet, without a name for its node, is a matter of milliseconds.
     box = make(support.TEXTS[system], held=["pveproxy"])
     if shell == "busybox-static":
-        shell = with_applets_first(box)
+        shell = install_standalone_busybox(box)
     before = support.picture(box)
 
     box.forget_calls()
@@ -93,13 +95,15 @@ def test_life_of_a_node(make: Make, system: str, shell: str, same_in_all_shells:
     before = support.picture(box, skip=[support.LOG])
     same_in_all_shells("check again", support.check(box, shell=shell).expect(0))
     same_in_all_shells("verify", support.verify(box, shell=shell).expect(0))
-    # Beside its receipt.
+    # verify writes only its receipt.
     assert support.untouched(before, support.picture(box, skip=[support.LOG])) == []
     assert support.unit_calls(box) == []
 
 
 @pytest.mark.parametrize(("system", "shell"), [("alt-p11", "dash"), ("alt-p8", "dash"), ("alt-p8", "busybox")])
-def test_calls_that_only_tell(make: Make, system: str, shell: str, same_in_all_shells: Compare) -> None:
+def test_steps_help_and_usage_errors_change_nothing_and_match_in_every_shell(
+    make: Make, system: str, shell: str, same_in_all_shells: Compare
+) -> None:
     box = make(support.TEXTS[system], held=["pve-cluster", "pveproxy"])
     before = support.picture(box)
     box.forget_calls()
@@ -113,7 +117,7 @@ def test_calls_that_only_tell(make: Make, system: str, shell: str, same_in_all_s
     assert support.run(box, "--help", shell=shell, tap=False).expect(0).stdout == usage.stdout
     assert all(f"\n  {call} " in usage.stdout for call in ("check", "apply", "verify", "steps", "help"))
 
-    for words in WRONG_CALLS:
+    for words in USAGE_ERRORS:
         wrong = support.run(box, *words, shell=shell, tap=False)
         assert (wrong.status, wrong.stdout) == (64, ""), f"{words}: {wrong}"
         assert wrong.stderr.endswith(
@@ -125,19 +129,19 @@ def test_calls_that_only_tell(make: Make, system: str, shell: str, same_in_all_s
     assert box.calls() == []
 
 
-def test_no_call_at_all_is_check(make: Make) -> None:
+def test_the_default_command_is_check(make: Make) -> None:
     box = make(support.TEXTS["alt-p8"], held=["pve-cluster", "pveproxy"])
     assert support.run(box).expect(2).stdout == support.check(box).expect(2).stdout
 
 
-# Disturbed, in the shells that tests/faults, where it is dash's turn, leave out -------------------------------------
+# Fault injection in the shells that tests/faults omits (it uses dash) -----------------------------------------------
 
 FORKS = "clone,clone3,fork,vfork"
 STATUS = {"HUP": 129, "INT": 130, "TERM": 143}
 
 
-def death(tried: Trial, n: int, signal: str = "KILL") -> int:
-    """Sends the signal when the shell makes its N-th process of a kind; gives the exit status of the run."""
+def apply_with_signal(tried: Trial, n: int, signal: str = "KILL") -> int:
+    """Runs apply, sends the signal at the shell's N-th fork of one kind, and returns the exit status."""
     words = ["strace", "-qq", "-o", "/dev/null", "-e", f"inject={FORKS}:signal={signal}:when={n}"]
     done = tried.apply(*words)
     status = STATUS.get(signal, 137)
@@ -148,11 +152,11 @@ def death(tried: Trial, n: int, signal: str = "KILL") -> int:
 
 
 def killed(tried: Trial, n: int) -> None:
-    death(tried, n)
+    apply_with_signal(tried, n)
 
 
 def signalled(tried: Trial, n: int) -> None:
-    death(tried, n, sorted(STATUS)[n % 3])
+    apply_with_signal(tried, n, sorted(STATUS)[n % 3])
 
 
 def on_a_full_disk(tried: Trial, n: int) -> None:
@@ -163,12 +167,14 @@ def on_a_full_disk(tried: Trial, n: int) -> None:
     assert done.status == 0 or re.search("^Bail out! .", done.stdout, re.M), done
 
 
-DISTURBED = [(killed, "busybox"), (signalled, "bash-posix"), (on_a_full_disk, "busybox")]
+FAULTS = [(killed, "busybox"), (signalled, "bash-posix"), (on_a_full_disk, "busybox")]
 
 
-@pytest.mark.parametrize(("disturb", "shell"), DISTURBED, ids=["killed", "signalled", "full"])
-def test_a_disturbed_run(disturb: Callable[[Trial, int], None], shell: str) -> None:
-    """Once, or more often where every point is wanted; the end is that of dash, undisturbed."""
+@pytest.mark.parametrize(("disturb", "shell"), FAULTS, ids=["killed", "signalled", "full"])
+def test_the_next_run_recovers_from_a_kill_a_signal_or_a_full_disk(
+    disturb: Callable[[Trial, int], None], shell: str
+) -> None:
+    """Injects one fault, or more in an exhaustive run. The end state must match a fault-free run in dash."""
     chance = sample.chance("shells", shell, disturb.__name__)
     for _ in range(12 if sample.EVERY else 1):
         with trial("alone", chance.choice(sorted(support.TEXTS))) as tried:

@@ -1,4 +1,4 @@
-"""A step that is run alone, a member that was damaged since, a node that was set up anew: nothing is taken for granted."""
+"""Tests that a script checks its assumptions for a single step, a damaged member and a reinstalled node."""
 
 from __future__ import annotations
 
@@ -18,13 +18,13 @@ SSHD = "/etc/openssh/sshd_config"
 BEFORE = ("time", "bridge", "mirror", "names", "ssh", "trust", "rrdcached", "stub")
 
 
-def made(box: Sandbox) -> list[list[str]]:
-    """The calls of pvecm that form a cluster."""
+def list_create_and_add_calls(box: Sandbox) -> list[list[str]]:
+    """Returns the pvecm calls that create or join a cluster."""
     return [words for words in box.calls("pvecm") if words[1] in ("create", "add")]
 
 
-def test_creating_alone_does_not_open_root_s_login() -> None:
-    """pvecm would set PermitRootLogin to yes, and what it was before would be forgotten."""
+def test_create_is_refused_until_the_root_login_step_has_run() -> None:
+    """pvecm would set PermitRootLogin to yes, and the previous value would be lost."""
     with Nodes(description("alt-p8", 2), ["pve1"]) as nodes:
         box = nodes["pve1"]
         box.put(SSHD, "Port 22\nPermitRootLogin without-password\n", 0o600)
@@ -33,13 +33,13 @@ def test_creating_alone_does_not_open_root_s_login() -> None:
         refused = nodes.apply("pve1", "--from", "create").expect(78)
         assert refused.failures == ["create: PermitRootLogin is not configured yet; pvecm would set it to yes"]
         assert "sh /root/pve1.sh apply, without" in refused.tap.failures()[0].yaml["help"]
-        assert made(box) == []
+        assert list_create_and_add_calls(box) == []
         nodes.apply("pve1").expect(0)
         assert login(box)[0] == "prohibit-password"
 
 
-def test_creating_alone_does_not_take_the_address_of_another_network_for_good() -> None:
-    """The node's name means its address in the storage network."""
+def test_create_is_refused_if_the_hostname_resolves_to_another_local_address() -> None:
+    """The node's name resolves to its address in the storage network."""
     with Nodes(description("alt-p11", 2), ["pve1"]) as nodes:
         box = nodes["pve1"]
         box.run(
@@ -49,10 +49,10 @@ def test_creating_alone_does_not_take_the_address_of_another_network_for_good() 
         nodes.apply("pve1", "--only", "root-login").expect(0)
         refused = nodes.apply("pve1", "--only", "create").expect(78)
         assert 'pve1 resolves to "192.168.5.10", which is not its address' in refused.failures[0]
-        assert made(box) == []
+        assert list_create_and_add_calls(box) == []
 
 
-def test_creating_alone_does_not_take_a_wrong_address_for_good() -> None:
+def test_create_is_refused_if_the_hostname_resolves_to_a_wrong_address() -> None:
     with Nodes(description("alt-p11", 2), ["pve1"]) as nodes:
         box = nodes["pve1"]
         box.run("rm -f /etc/corosync/corosync.conf; echo '10.9.9.9 pve1.example.org pve1' >>/etc/hosts").check()
@@ -62,16 +62,16 @@ def test_creating_alone_does_not_take_a_wrong_address_for_good() -> None:
         assert refused.failures == [
             'create: pve1 resolves to "10.9.9.9", which is not its address; pvecm would record that permanently'
         ]
-        assert made(box) == []
+        assert list_create_and_add_calls(box) == []
         nodes.apply("pve1").expect(0)
         nodes.verify("pve1").expect(0)
 
 
-# What was damaged since ---------------------------------------------------------------------------------------------
+# Later damage -------------------------------------------------------------------------------------------------------
 
 
 @pytest.mark.trap("K1")
-def test_a_first_node_that_was_set_up_anew_makes_no_second_cluster() -> None:
+def test_a_reinstalled_first_node_does_not_create_a_second_cluster() -> None:
     with ready("alt-p11") as nodes:
         nodes.apply("pve2").expect(0)
         nodes["pve1"].close()
@@ -79,17 +79,17 @@ def test_a_first_node_that_was_set_up_anew_makes_no_second_cluster() -> None:
         public = fresh.read("/root/.ssh/id_rsa.pub")
         nodes["pve2"].run("pvecm expected 1").check()
         wait(nodes["pve2"], "grep -q '\"quorate\": 1' /etc/pve/.members")
-        # Root's key here is the one that the cluster knows, as one that was saved and put back.
+        # Root's key here is the one that the cluster knows, as if it had been restored from a backup.
         assert public.split()[1] in nodes["pve2"].read("/etc/pve/priv/authorized_keys")
         fresh.run("ssh-keyscan 10.0.0.252 2>/dev/null >/root/.ssh/known_hosts").check()
         stopped = nodes.apply("pve1").expect(1)
         assert "already in a cluster: pve2" in bail(stopped)
         assert "pvecm delnode pve1" in stopped.tap.failures()[-1].yaml["help"]
-        assert made(fresh) == []
+        assert list_create_and_add_calls(fresh) == []
 
 
-def test_a_node_that_cannot_be_asked_is_named() -> None:
-    """With another key, a first node that was set up anew is like one that is new."""
+def test_a_node_whose_membership_cannot_be_queried_is_reported() -> None:
+    """A first node that was reinstalled with another key cannot be distinguished from a new one."""
     with Nodes(description("alt-p8", 2)) as nodes:
         done = nodes.apply("pve1").expect(0)
         assert (
@@ -100,8 +100,8 @@ def test_a_node_that_cannot_be_asked_is_named() -> None:
         assert "cannot tell whether" not in nodes.apply("pve1").expect(0).stdout
 
 
-def test_a_node_by_itself_whose_certificate_was_renewed_is_in_no_cluster() -> None:
-    """Its web interface shows the second certificate of its authority, as that of a cluster's member does; root gets in by key."""
+def test_a_standalone_node_with_a_renewed_certificate_does_not_count_as_a_member() -> None:
+    """Like a cluster member, it serves the second certificate issued by its CA. Root can log in by key."""
     with Nodes(description("alt-p11", 2)) as nodes:
         first, other = nodes["pve1"], nodes["pve2"]
         other.put("/root/.ssh/authorized_keys", first.read("/root/.ssh/id_rsa.pub"), 0o600)
@@ -117,13 +117,13 @@ def test_a_node_by_itself_whose_certificate_was_renewed_is_in_no_cluster() -> No
 
 @pytest.fixture(scope="module")
 def member() -> Iterator[Nodes]:
-    """pve1 with its cluster; every test mends what it damages."""
+    """Yields the nodes after pve1 has created its cluster. Every test repairs what it damages."""
     with Nodes(description("alt-p11", 2), ["pve1"]) as nodes:
         nodes.apply("pve1").expect(0)
         yield nodes
 
 
-def test_a_member_that_was_not_made_by_a_script_has_nothing_to_keep(member: Nodes) -> None:
+def test_the_create_step_changes_nothing_on_a_member_without_pvegen_state(member: Nodes) -> None:
     box = member["pve1"]
     box.run("mv /var/lib/pvegen/mypve /root/state").check()
     assert member.call("pve1", "apply", "--only", "create").expect(0).changes == 0
@@ -148,16 +148,16 @@ DAMAGES = {
 @pytest.mark.ci("no configuration")
 @pytest.mark.trap("C3")
 @pytest.mark.parametrize("name", DAMAGES)
-def test_verify_of_one_step_sees_it(member: Nodes, name: str) -> None:
-    damage, mend, said = DAMAGES[name]
+def test_verify_of_the_create_step_detects_missing_corosync_files(member: Nodes, name: str) -> None:
+    damage, repair, message = DAMAGES[name]
     member.call("pve1", "verify", "--only", "create").expect(0)
     member["pve1"].run(damage).check()
-    assert member.call("pve1", "verify", "--only", "create").expect(1).failures == [said]
-    member["pve1"].run(mend).check()
+    assert member.call("pve1", "verify", "--only", "create").expect(1).failures == [message]
+    member["pve1"].run(repair).check()
     member.verify("pve1").expect(0)
 
 
-def test_an_sshd_that_does_not_come_up_at_boot_is_seen_and_mended(member: Nodes) -> None:
+def test_a_disabled_sshd_is_detected_and_enabled(member: Nodes) -> None:
     box = member["pve1"]
     box.run("systemctl disable sshd; systemctl stop sshd").check()
     assert "sshd" in str(member.call("pve1", "verify", "--only", "ssh").expect(1).failures)
@@ -169,15 +169,15 @@ def test_an_sshd_that_does_not_come_up_at_boot_is_seen_and_mended(member: Nodes)
 KILL = "pkill -KILL -f '^[^ ]*sh /root/pve1.sh apply'; sleep 1"
 
 
-def test_half_a_key_pair_does_not_stay() -> None:
-    """ssh-keygen writes one half after the other; a run that dies between leaves none."""
+def test_a_killed_run_leaves_no_incomplete_key_pair() -> None:
+    """ssh-keygen writes the two files one after the other. A run that is killed in between leaves neither."""
     with Nodes(description("alt-p11", 2, tables='[ssh]\ntrust = "keys"'), ["pve1"], key=False) as nodes:
         box = nodes["pve1"]
         box.put("/usr/sbin/ssh-keygen", f'#!/bin/sh\n/usr/bin/ssh-keygen "$@"\n{KILL}\n', 0o755)
         assert nodes.apply("pve1", "--only", "trust", tap=False).status == 137
         assert not box.exists("/root/.ssh/id_rsa")
         box.remove("/usr/sbin/ssh-keygen")
-        # What the killed run has left at work keeps its lock until it ends.
+        # The child processes of the killed run hold its lock until they exit.
         box.run("flock /run/pvegen/lock true").check()
         nodes.apply("pve1", "--only", "trust").expect(0)
         assert box.run("ssh-keygen -y -f /root/.ssh/id_rsa").check().stdout.split()[1] in box.read(
@@ -195,7 +195,7 @@ def test_a_unit_that_a_change_has_started_is_not_started_again(alone: Sandbox) -
     assert re.search(r"^rrdcached \w+ inactive rrdcached tell$", alone.read("/var/lib/pvegen/alone/units"), re.M)
 
 
-def test_no_time_service_is_one_failure(alone: Sandbox) -> None:
+def test_a_missing_time_service_is_reported_as_one_failure(alone: Sandbox) -> None:
     support.apply(alone).expect(0)
     alone.run("rm -f /usr/lib/systemd/system/ntpd.service /usr/lib/systemd/system/chronyd.service "
               "/usr/lib/systemd/system/openntpd.service /usr/lib/systemd/system/systemd-timesyncd.service")  # fmt: skip
@@ -204,8 +204,8 @@ def test_no_time_service_is_one_failure(alone: Sandbox) -> None:
     assert len(failures) == 1 and "no time service is available" in failures[0]
 
 
-def test_a_bridge_that_runs_with_stp_goes_on_with_it() -> None:
-    """Nobody describes it: there is no key."""
+def test_a_bridge_with_stp_enabled_keeps_it() -> None:
+    """The description has no key for STP."""
     with Nodes(description("alt-p11", 1, network="mtu = 1400"), ["pve1"], key=False) as nodes:
         box = nodes["pve1"]
         box.run("sed -i 's/bridge-stp off/bridge-stp on/; s/bridge-fd 0/bridge-fd 2/' /etc/network/interfaces").check()
@@ -217,11 +217,11 @@ def test_a_bridge_that_runs_with_stp_goes_on_with_it() -> None:
         nodes.call("pve1", "verify", "--only", "bridge").expect(0)
 
 
-def test_an_example_that_was_taken_for_a_cluster_on_a_local_node(alone: Sandbox) -> None:
+def test_the_suggested_reset_fixes_a_node_that_loaded_the_example_corosync_conf(alone: Sandbox) -> None:
     alone.run("echo '10.0.0.251 pve1' >>/etc/hosts; systemctl start pve-cluster").check()
     refused = support.apply(alone).expect(78)
-    way_out = refused.tap.find("this node belongs to cluster - (members: -)").yaml["help"]
-    alone.run(way_out.partition("then reset this node: ")[2].partition("; then run apply again")[0]).check()
+    help_text = refused.tap.find("this node belongs to cluster - (members: -)").yaml["help"]
+    alone.run(help_text.partition("then reset this node: ")[2].partition("; then run apply again")[0]).check()
     support.apply(alone).expect(0)
     support.verify(alone).expect(0)
 

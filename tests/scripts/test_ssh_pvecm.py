@@ -1,4 +1,4 @@
-"""pvecm of every series sets PermitRootLogin to yes: in the file, and never in force."""
+"""Tests that "PermitRootLogin yes", which pvecm writes in every major version, never takes effect."""
 
 from __future__ import annotations
 
@@ -13,31 +13,31 @@ from .nodes import ANSWERS, Nodes, description, login
 pytestmark = pytest.mark.sandbox
 
 
-def sshd_config(box: Sandbox) -> str:
+def get_sshd_config_path(box: Sandbox) -> str:
     return "/etc/ssh/sshd_config" if box.exists("/etc/debian_version") else "/etc/openssh/sshd_config"
 
 
-def of_pvecm(box: Sandbox) -> int:
-    """How many lines are as pvecm writes them; ours are indented."""
-    return len(re.findall(r"^PermitRootLogin yes$", box.read(sshd_config(box)), re.MULTILINE))
+def count_pvecm_lines(box: Sandbox) -> int:
+    """Returns the number of PermitRootLogin lines in pvecm's format. The lines that pvegen writes are indented."""
+    return len(re.findall(r"^PermitRootLogin yes$", box.read(get_sshd_config_path(box)), re.MULTILINE))
 
 
 @pytest.mark.parametrize("target", ["pve-9"])
-def test_what_pvecm_writes_into_sshd_s_file_never_comes_into_force(target: str) -> None:
+def test_the_permit_root_login_line_from_pvecm_never_takes_effect(target: str) -> None:
     require_system(target)
     with Nodes(description(target), system=target) as nodes:
         first = nodes["pve1"]
-        path = sshd_config(first)
+        path = get_sshd_config_path(first)
         own = re.sub(r"(?m)^#PermitRootLogin", "PermitRootLogin", first.read(path))
         first.put(path, own)
         second = nodes["pve2"]
         without = re.sub(r"(?m)^#PermitRootLogin.*\n", "", second.read(path))
         second.put(path, without)
-        assert own != without and [of_pvecm(box) for box in (first, second)] == [0, 0]
+        assert own != without and [count_pvecm_lines(box) for box in (first, second)] == [0, 0]
         nodes.form()
         nodes.call("pve1", "close").expect(0)
         # Create has replaced a line, and add has appended one where there was none.
-        assert [of_pvecm(box) for box in (first, second)] == [1, 1]
+        assert [count_pvecm_lines(box) for box in (first, second)] == [1, 1]
         for name, box in nodes.node.items():
             assert login(box)[0] == "prohibit-password"
             nodes.verify(name).expect(0)
@@ -45,15 +45,15 @@ def test_what_pvecm_writes_into_sshd_s_file_never_comes_into_force(target: str) 
 
 
 @pytest.mark.parametrize("target", ["alt-p8"])
-def test_pvecm_that_writes_once_more_changes_nothing_in_force(target: str) -> None:
-    """As it does when a node is taken out by hand and joins again: every line of the file that it knows is yes."""
+def test_a_later_pvecm_edit_does_not_change_the_effective_root_login(target: str) -> None:
+    """When a node is removed manually and joins again, pvecm sets every line that it recognizes to yes."""
     require_system(target)
     with Nodes(
         description(target, tables='[ssh]\nroot_login = "prohibit-password"\n'), ["pve1"], system=target
     ) as nodes:
         box = nodes["pve1"]
         nodes.apply("pve1").expect(0)
-        path = sshd_config(box)
+        path = get_sshd_config_path(box)
         box.put(
             path, re.sub(r"(?m)^#?PermitRootLogin.*", "PermitRootLogin yes", box.read(path)) + "\nPermitRootLogin yes\n"
         )
@@ -66,36 +66,36 @@ def test_pvecm_that_writes_once_more_changes_nothing_in_force(target: str) -> No
 
 @pytest.mark.ci
 @pytest.mark.parametrize("target", ["alt-p11"])
-def test_who_leaves_a_cluster_of_one_gets_all_back(target: str) -> None:
-    """By the commands that rollback prints. What pvecm has written into sshd's file goes with the rest."""
+def test_rollback_restores_sshd_config_after_leaving_a_single_node_cluster(target: str) -> None:
+    """The node leaves with the commands that rollback prints. The edit by pvecm is then reverted with the rest."""
     require_system(target)
     with Nodes(description(target, 2), ["pve1"], system=target) as nodes:
         box = nodes["pve1"]
-        before, was = box.read(sshd_config(box)), login(box)
+        before, was = box.read(get_sshd_config_path(box)), login(box)
         nodes.apply("pve1").expect(0)
-        told = nodes.call("pve1", "rollback").expect(0).stdout
-        commands = re.findall(r"^# ((?:systemctl|pmxcfs|rm|killall) .*)$", told, re.MULTILINE)
-        assert len(commands) == 6, told
+        output = nodes.call("pve1", "rollback").expect(0).stdout
+        commands = re.findall(r"^# ((?:systemctl|pmxcfs|rm|killall) .*)$", output, re.MULTILINE)
+        assert len(commands) == 6, output
         for command in commands:
             box.run(command).check()
         nodes.call("pve1", "rollback").expect(0)
-        assert (box.read(sshd_config(box)), login(box)) == (before, was)
+        assert (box.read(get_sshd_config_path(box)), login(box)) == (before, was)
         # The copies of the cluster's state may be all that is left of it.
         assert box.run("ls -A /var/lib/pvegen/*").stdout.split() == ["copies"]
 
 
-def test_a_join_that_failed_is_rolled_back_as_a_whole() -> None:
-    """pvecm add has written into sshd's file before it failed."""
+def test_a_failed_join_is_rolled_back_completely() -> None:
+    """`pvecm add` edited sshd_config before it failed."""
     with Nodes(description("alt-p11", 2)) as nodes:
         nodes.apply("pve1").expect(0)
         box = nodes["pve2"]
-        before = box.read(sshd_config(box))
+        before = box.read(get_sshd_config_path(box))
         nodes.prepare("pve2")
         nodes["pve1"].fail("pvecm-addnode")
         nodes.call("pve1", "admit").expect(0)
         assert nodes.apply("pve2", answers=ANSWERS).status == 1
-        assert of_pvecm(box) == 1
+        assert count_pvecm_lines(box) == 1
         nodes.call("pve2", "rollback").expect(0)
-        assert box.read(sshd_config(box)) == before
+        assert box.read(get_sshd_config_path(box)) == before
         # The copies of the cluster's state may be all that is left of it.
         assert box.run("ls -A /var/lib/pvegen/*").stdout.split() == ["copies"]

@@ -1,4 +1,4 @@
-"""What sshd and ssh themselves say after the ssh step, on stock files with hostile ends: one target of each OpenSSH."""
+"""Queries the real sshd and ssh after the ssh step, on stock files with tricky endings, for each OpenSSH version."""
 
 from __future__ import annotations
 
@@ -22,14 +22,14 @@ ENDS = (
 )
 
 
-def values(box: Sandbox, command: str, key: str) -> list[str]:
-    """All words of KEY in what sshd -T or ssh -G prints."""
+def query_setting(box: Sandbox, command: str, key: str) -> list[str]:
+    """Returns all values of KEY in the output of `sshd -T` or `ssh -G`."""
     lines = [line.split() for line in box.run(command).check().stdout.splitlines()]
     return [word for words in lines if words[:1] == [key] for word in words[1:]]
 
 
 @pytest.mark.parametrize("target", NAMES)
-def test_ticket_passes_both_ways_by_the_words_of_sshd_and_ssh(target: str) -> None:
+def test_sshd_accepts_and_ssh_sends_the_ticket_variable(target: str) -> None:
     require_system(target)
     with Nodes(description(target), ["pve1"], system=target) as nodes:
         box = nodes["pve1"]
@@ -39,13 +39,17 @@ def test_ticket_passes_both_ways_by_the_words_of_sshd_and_ssh(target: str) -> No
         bring_nearest(box, target, folder)
         sshd, where = box.run("command -v sshd").stdout.strip(), "user=root,host=pve2,addr=10.0.0.252"
         if not target.startswith("pve-"):  # Debian's own files have LC_* already
-            assert not any(fnmatchcase(TICKET, word) for word in values(box, f"{sshd} -T -C {where}", "acceptenv"))
-            assert not any(fnmatchcase(TICKET, word) for word in values(box, "ssh -G root@10.0.0.252", "sendenv"))
+            assert not any(
+                fnmatchcase(TICKET, word) for word in query_setting(box, f"{sshd} -T -C {where}", "acceptenv")
+            )
+            assert not any(
+                fnmatchcase(TICKET, word) for word in query_setting(box, "ssh -G root@10.0.0.252", "sendenv")
+            )
         nodes.call("pve1", "apply", "--only", "ssh").expect(0)
-        assert any(fnmatchcase(TICKET, word) for word in values(box, f"{sshd} -T -C {where}", "acceptenv"))
-        assert any(fnmatchcase(TICKET, word) for word in values(box, "ssh -G root@10.0.0.252", "sendenv"))
+        assert any(fnmatchcase(TICKET, word) for word in query_setting(box, f"{sshd} -T -C {where}", "acceptenv"))
+        assert any(fnmatchcase(TICKET, word) for word in query_setting(box, "ssh -G root@10.0.0.252", "sendenv"))
         assert nodes.call("pve1", "apply", "--only", "ssh").expect(0).changes == 0
-        # What stood there goes on to mean what it meant.
+        # The existing settings keep their effect.
         other = "user=root,host=other,addr=10.99.0.1"
-        assert values(box, f"{sshd} -T -C {other}", "permitrootlogin") == ["no"]
-        assert values(box, "ssh -G other", "port") == ["2222"]
+        assert query_setting(box, f"{sshd} -T -C {other}", "permitrootlogin") == ["no"]
+        assert query_setting(box, "ssh -G other", "port") == ["2222"]

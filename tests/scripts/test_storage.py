@@ -1,4 +1,4 @@
-"""Storages of the cluster: made once, compared as values, told where a person has to decide; each node proves its own."""
+"""Tests storages: they are created once and compared by value, conflicts are reported, and each node verifies them."""
 
 from __future__ import annotations
 
@@ -34,13 +34,13 @@ keep_daily = 7
 ONE = support.ONE.format(target="alt-p11") + STORAGES
 
 
-def storages(box: Sandbox) -> list[list[str]]:
-    """The calls that change storages, since `forget_calls`."""
+def list_storage_changes(box: Sandbox) -> list[list[str]]:
+    """Returns the pvesm calls that changed storages since `forget_calls`."""
     return [words for words in box.calls("pvesm") if words[1] != "status"]
 
 
 @pytest.mark.ci
-def test_made_compared_as_values_and_never_anew(make: Make) -> None:
+def test_storages_are_created_once_compared_by_value_and_never_recreated(make: Make) -> None:
     box = make(ONE)
     assert "mount.nfs is not installed, but storage backup needs it" in str(support.check(box).failures)
     box.put("/usr/sbin/mount.nfs", "", 0o755)
@@ -54,35 +54,35 @@ def test_made_compared_as_values_and_never_anew(make: Make) -> None:
     # The next run finishes.
     box.forget_calls()
     support.apply(box).expect(0)
-    assert [words[1:4] for words in storages(box)] == [["add", "nfs", "backup"]]
+    assert [words[1:4] for words in list_storage_changes(box)] == [["add", "nfs", "backup"]]
     assert "prune-backups" in box.read("/etc/pve/storage.cfg")
 
-    # Whatever PVE writes anew, in another order: there is nothing to do.
+    # There is nothing to do when PVE rewrites the file in another order.
     for _ in range(5):
         box.run("pvesm set data --disable 0").check()
         assert support.check(box).expect(0).changes == 0
 
-    # What somebody changed is put right, and only that; no change waits for what a storage that is there lacks.
+    # Only the manually changed setting is corrected. A missing mount helper does not block an existing storage.
     box.run("rm /usr/sbin/mount.nfs").check()
     box.run("pvesm set backup --content iso; pvesm add dir own --path /srv/own").check()
     box.forget_calls()
     assert "content=iso" in support.check(box).expect(2).stdout
     support.apply(box).expect(0)
-    assert storages(box) == [["pvesm", "set", "backup", "--content", "backup,iso"]]
+    assert list_storage_changes(box) == [["pvesm", "set", "backup", "--content", "backup,iso"]]
     assert "dir: own" in box.read("/etc/pve/storage.cfg")
 
-    # Another storage of that name is a person's affair.
+    # A different storage with the same name must be resolved manually.
     box.run("pvesm remove backup; pvesm add dir backup --path /srv/other").check()
     box.forget_calls()
     refused = support.apply(box)
     assert refused.status == 78
     assert "storage/backup already exists with settings that cannot be changed: type=dir" in refused.stdout
     assert "pvesm remove backup" in refused.stdout
-    assert storages(box) == []
+    assert list_storage_changes(box) == []
 
 
-def test_all_storages_are_tried_in_one_call(make: Make) -> None:
-    """PVE tries all of them whichever it is asked for, and waits for each whose server is down."""
+def test_verify_checks_all_storages_with_one_pvesm_call(make: Make) -> None:
+    """PVE tries all storages even when asked for one, and waits for each one whose server is down."""
     backup = STORAGES[STORAGES.index('id = "backup"') :]
     more = support.changed(backup, ('"backup"\n', '"more"\n'), ("/srv/pve", "/srv/more"))
     box = make(f"{ONE}[[storage]]\n{more}")
@@ -91,17 +91,18 @@ def test_all_storages_are_tried_in_one_call(make: Make) -> None:
     for name in ("backup", "more"):
         box.fail(f"storage-{name}")
     box.forget_calls()
-    told = support.verify(box)
-    assert told.failures == ["storage backup is not active on this node", "storage more is not active on this node"], (
-        str(told)
-    )
+    result = support.verify(box)
+    assert result.failures == [
+        "storage backup is not active on this node",
+        "storage more is not active on this node",
+    ], str(result)
     assert box.calls("pvesm") == [["pvesm", "status"]]
-    of_backup, of_more = (point.yaml["found"] for point in told.tap.failures())
+    of_backup, of_more = (point.yaml["found"] for point in result.tap.failures())
     assert "storage 'backup' is not online" in of_backup and "more" not in of_backup
     assert "storage 'more' is not online" in of_more and "backup" not in of_more
-    # What this node does not use nobody misses.
+    # A storage that this node does not use is not reported.
     box.run("pvesm set more --disable 1").check()
     assert support.verify(box).failures == ["storage backup is not active on this node"]
-    # Where PVE itself says nothing, none counts as active.
+    # If pvesm prints nothing, no storage counts as active.
     box.put("/usr/sbin/pvesm", "#!/bin/sh\nexit 1\n", 0o755)
     assert len(support.verify(box).failures) == 4

@@ -22,14 +22,14 @@ def mount_share(box: Sandbox, mode: str) -> None:
     box.run(f"{{ mountpoint -q /mnt/pve/nas || {{ {first}; }}; }} && mount -o remount,{mode} /mnt/pve/nas").check()
 
 
-def describe(box: Sandbox, tables: str) -> None:
+def install_script(box: Sandbox, tables: str) -> None:
     box.put("/usr/sbin/mount.nfs", "", 0o755)
     box.put(support.PLACE, support.build(ONE + tables)["pve1"])
 
 
 def test_a_read_only_backup_storage_fails(make: Make) -> None:
     box = make(ONE)
-    describe(box, f'{NFS}content = ["backup"]\n{JOB}')
+    install_script(box, f'{NFS}content = ["backup"]\n{JOB}')
     mount_share(box, "ro")
     assert f"{READ_ONLY} # TODO" in support.apply(box).expect(0).stdout
     [failure] = support.verify(box).expect(1).tap.failures()
@@ -45,12 +45,12 @@ def test_a_read_only_storage_passes_if_nothing_writes_to_it(make: Make) -> None:
     box = make(ONE)
     mount_share(box, "ro")
     for options in ('content = ["iso"]\n', 'content = ["backup"]\noptions = "vers=4,ro"\n'):
-        describe(box, NFS + options)
+        install_script(box, NFS + options)
         support.apply(box).expect(0)
         support.verify(box).expect(0)
     # A described job needs its storage, whether that is described or not.
     for tables in (f"{NFS}{options}{JOB}", JOB):
-        describe(box, tables)
+        install_script(box, tables)
         support.apply(box).expect(0)
         assert support.verify(box).expect(1).failures == [READ_ONLY]
     box.fail("storage-nas")
@@ -61,10 +61,10 @@ def test_a_read_only_storage_passes_if_nothing_writes_to_it(make: Make) -> None:
     assert support.verify(box).expect(1).failures == ["a backup job writes to storage nas, which does not exist"]
 
 
-def test_a_network_file_system_is_asked_by_a_file_that_does_not_stay(make: Make) -> None:
+def test_a_network_file_system_is_tested_with_a_temporary_file(make: Make) -> None:
     """Only the server knows that it refuses writes. Here a file system without free inodes refuses them."""
     box = make(ONE)
-    describe(box, f'{NFS}content = ["backup"]\n')
+    install_script(box, f'{NFS}content = ["backup"]\n')
     mount_share(box, "rw")
     box.put("/usr/sbin/stat", '#!/bin/sh\n[ "$1" != -f ] || exec echo nfs\nexec /usr/bin/stat "$@"\n', 0o755)
     support.apply(box).expect(0)

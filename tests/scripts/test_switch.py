@@ -1,4 +1,4 @@
-"""The switch of the network: proved and kept, or taken back; killed, rebooted or cut off at any point of it."""
+"""Tests network changes: they are tested, then kept or reverted, even after a kill, reboot or power cut."""
 
 from __future__ import annotations
 
@@ -38,8 +38,8 @@ pytestmark = pytest.mark.sandbox
 EVERY = os.environ.get("PVEGEN_EVERY") == "1"
 
 
-def is_new(box: Sandbox, manner: str) -> bool:
-    """Whether the node has the new network, whole; AssertionError where it is neither that nor the old one."""
+def has_new_network(box: Sandbox, manner: str) -> bool:
+    """Returns whether the node has the complete new network. Fails if it has neither that nor the old one."""
     found = addresses(box)
     if manner in BRIDGED:
         assert found["vmbr0"] in (["10.0.0.251/24"], ["10.0.0.77/24"]) and found["eth0"] == [], found
@@ -56,61 +56,61 @@ def is_new(box: Sandbox, manner: str) -> bool:
 @pytest.mark.ci("etcnet")
 @pytest.mark.trap("B14")
 @pytest.mark.parametrize("manner", MANNERS)
-def test_a_proved_network_is_kept(manner: str) -> None:
+def test_a_new_network_that_passes_its_test_is_kept(manner: str) -> None:
     with node(manner) as nodes:
         box = nodes["pve1"]
         box.forget_calls()
         done = bridge(nodes).expect(0)
         assert "systemd restores the old one after 180 s unless the new one passes its test" in done.stdout
         calls = [" ".join(words) for words in box.calls() if words[0] in ("systemd-run", "network", "systemctl")]
-        # What would restore it at a boot is seen before anything is tried, and what is tried is this system's own way.
+        # The unit that reverts at boot is loaded first. The change then uses this system's own network commands.
         armed, tried = (calls.index(f"systemctl {verb}") for verb in ("daemon-reload", "start pvegen-switch"))
         own = {"etcnet": "start network", "reload": "ifreload -a", "restart": "ifup -a"}[manner]
         assert armed < tried < max(n for n, call in enumerate(calls) if own in call), calls
         assert [n for n, call in enumerate(calls) if own in call and n < tried] == [], calls
-        assert is_new(box, manner)
+        assert has_new_network(box, manner)
         clean(box)
         assert bridge(nodes).expect(0).changes == 0
         box.power_cut()
-        assert is_new(box, manner)
+        assert has_new_network(box, manner)
 
 
 @pytest.mark.ci
 @pytest.mark.trap("B14")
 @pytest.mark.parametrize("manner", MANNERS)
-def test_a_network_that_is_not_proved_is_taken_back(manner: str) -> None:
-    """Files and what runs are as they were; the message says what was seen; a better description goes on from there."""
+def test_a_new_network_that_fails_its_test_is_reverted(manner: str) -> None:
+    """Files and running state are restored, the message names the cause, and a corrected description then applies."""
     with node(manner, silent=True) as nodes:
         box = nodes["pve1"]
         before, disk = network(box), files(box)
-        said = taken_back(nodes, "a response from 10.0.0.9")
-        assert "the new network did not pass its test within 600 s; the old one is restored" in said
+        output = taken_back(nodes, "a response from 10.0.0.9")
+        assert "the new network did not pass its test within 600 s; the old one is restored" in output
         assert (
-            "Still missing when the network test ended: a response from 10.0.0.9." in said
-            and "--confirm manual" in said
+            "Still missing when the network test ended: a response from 10.0.0.9." in output
+            and "--confirm manual" in output
         )
         assert network(box) == before
         assert [str(c) for c in diff_trees(disk, files(box))] == []
         clean(box)
         nodes.rebuild(support.changed(nodes.text, SILENT[::-1]))
         bridge(nodes).expect(0)
-        assert is_new(box, manner)
+        assert has_new_network(box, manner)
 
 
-def test_what_the_networks_commands_say_is_shown() -> None:
+def test_the_output_of_the_network_commands_is_shown() -> None:
     with node("reload", silent=True) as nodes:
         box = nodes["pve1"]
-        # It goes by the name that it is called by.
+        # The program's behaviour depends on the name under which it is called.
         box.run(
             'mkdir /opt/real && ln -s "$(readlink -f /usr/sbin/ifreload)" /opt/real/ifreload && rm /usr/sbin/ifreload'
         ).check()
         complains = 'echo "error: no such table"'
         box.put("/usr/sbin/ifreload", f'#!/bin/sh\n{complains}\nexec /opt/real/ifreload "$@"\n', 0o755)
-        said = taken_back(nodes, "a response from 10.0.0.9")
-        assert "# error: no such table" in said
+        output = taken_back(nodes, "a response from 10.0.0.9")
+        assert "# error: no such table" in output
 
 
-BY_HAND = """
+RUNTIME_CONFIGURATION = """
 ip address add 10.0.0.98/24 brd 10.0.0.255 dev {nic}
 ip route add 10.77.0.0/16 via 10.0.0.1 dev {nic} proto bgp metric 50
 ip nexthop add id 12 via 10.0.0.1 dev {nic}
@@ -122,15 +122,15 @@ ip route replace default via 10.99.9.1 dev {nic}
 ip -6 address add fd00:7::1/64 dev {nic} valid_lft 5000 preferred_lft 4000 nodad
 ip -6 route add fd00:77::/64 via fd00:7::2 dev {nic} expires 500
 """
-"""As people, hosters (a gateway that needs a route of its own), FRR (next hops by number) and router advertisements (routes
-that expire) leave a network.
+"""State left by administrators, hosting providers (a gateway that needs its own route), FRR (next hops by ID) and
+router advertisements (routes that expire).
 """
 
 
 @pytest.mark.ci
 @pytest.mark.parametrize("manner", ["etcnet", "reload"])
-def test_an_address_of_keepalived_is_not_put_back(manner: str) -> None:
-    """Another node may have it by then; one that somebody has set by hand comes back."""
+def test_a_revert_does_not_restore_a_keepalived_address(manner: str) -> None:
+    """Another node may hold the address by then. An address that was added manually is restored."""
     with node(manner, silent=True) as nodes:
         box, nic = nodes["pve1"], "vmbr0" if manner in BRIDGED else "eth0"
         box.run(
@@ -141,14 +141,14 @@ def test_an_address_of_keepalived_is_not_put_back(manner: str) -> None:
         assert sorted(addresses(box)[nic]) == ["10.0.0.201/32", "10.0.0.251/24"]
 
 
-def test_all_that_ip_prints_comes_back() -> None:
+def test_a_revert_restores_all_addresses_routes_and_rules() -> None:
     shown = (
         "{ ip -o address; ip route show table all; ip -6 route show table 100; ip rule; } | grep -v -E 'fe80:|ff00:|table local' |"
         " sed -E 's/ (nhid|expires|valid_lft|preferred_lft) [0-9a-z]+//g; s/^[0-9]+: ([a-z])/\\1/; s/ +$//' | sort"
     )
     with node("reload", silent=True) as nodes:
         box = nodes["pve1"]
-        box.run(BY_HAND.format(nic="vmbr0")).check()
+        box.run(RUNTIME_CONFIGURATION.format(nic="vmbr0")).check()
         before = box.run(shown).check().stdout
         assert "10.78.0.0/16" in before and "fd00:77::/64" in before
         bridge(nodes, *within(3)).expect(1)
@@ -159,7 +159,7 @@ def test_all_that_ip_prints_comes_back() -> None:
 @pytest.mark.ci("restart")
 @pytest.mark.trap("B16")
 @pytest.mark.parametrize("manner", MANNERS)
-def test_a_power_cut_before_the_proof_is_back_on_the_old_network(manner: str) -> None:
+def test_a_power_cut_during_the_network_test_restores_the_old_network(manner: str) -> None:
     with node(manner, silent=True) as nodes:
         box = nodes["pve1"]
         before, disk = network(box), files(box)
@@ -173,40 +173,42 @@ def test_a_power_cut_before_the_proof_is_back_on_the_old_network(manner: str) ->
         assert seen.status == 2 and "tried to change the network: the old one is restored" in seen.stdout, seen.stdout
         done = bridge(nodes).expect(0)
         assert "tried to change the network" in done.stdout
-        assert is_new(box, manner)
+        assert has_new_network(box, manner)
         clean(box)
         assert disk.keys() - files(box).keys() <= {f"{IFACES}/eth0/ipv4address", f"{IFACES}/eth0/ipv4route"} | {
             f"{IFACES}/eth0/resolv.conf"
         }
 
 
-HELD = '#!/bin/sh\nuntil [ -e /run/go ]; do sleep 0.05; done\nexec /usr/bin/ping "$@"\n'
-"""Nothing is proved before the test says so."""
+BLOCKING_PING = '#!/bin/sh\nuntil [ -e /run/go ]; do sleep 0.05; done\nexec /usr/bin/ping "$@"\n'
+"""A mock ping that keeps the network test from passing until /run/go exists."""
 
 
 @pytest.mark.trap("B16")
-def test_a_killed_run_does_not_hold_up_what_decides() -> None:
-    """The login died with the script: the detached part proves and keeps; the next run says so and tidies up."""
+def test_the_network_change_completes_after_the_script_is_killed() -> None:
+    """The script dies with its login. The detached unit tests and keeps the network; the next run reports and cleans
+    up.
+    """
     with node("restart") as nodes:
         box = nodes["pve1"]
-        box.put("/usr/sbin/ping", HELD, 0o755)
+        box.put("/usr/sbin/ping", BLOCKING_PING, 0o755)
         with under_way(nodes, "--confirm-within", "60"):
             box.run("pkill -KILL -f '^/bin/sh /root/pve1.sh apply'")
         box.put("/run/go", "")
         wait(box, f"[ -e {DIRECTORY}/is-kept ]", 30)
         box.remove("/usr/sbin/ping")
-        assert is_new(box, "restart")
+        assert has_new_network(box, "restart")
         support.until_free(box)
         done = bridge(nodes).expect(0)
         assert "An earlier run changed the network" in done.stdout
-        assert is_new(box, "restart")
+        assert has_new_network(box, "restart")
         clean(box)
         box.reboot()
-        assert is_new(box, "restart")
+        assert has_new_network(box, "restart")
         assert bridge(nodes).expect(0).changes == 0
 
 
-def test_with_its_main_process_killed_the_old_network_comes_back() -> None:
+def test_the_old_network_is_restored_when_the_testing_process_is_killed() -> None:
     with node("restart", silent=True) as nodes:
         box = nodes["pve1"]
         before = network(box)
@@ -219,7 +221,7 @@ def test_with_its_main_process_killed_the_old_network_comes_back() -> None:
 
 
 @pytest.mark.trap("B14")
-def test_nothing_is_switched_that_a_boot_could_not_restore() -> None:
+def test_the_network_is_not_changed_if_the_revert_unit_cannot_be_enabled() -> None:
     with node("etcnet") as nodes:
         box = nodes["pve1"]
         before, disk = network(box), files(box)
@@ -234,20 +236,18 @@ def test_nothing_is_switched_that_a_boot_could_not_restore() -> None:
         assert [str(c) for c in diff_trees(disk, files(box))] == []
 
 
-REFUSES = "Failed to start pvegen-switch.service: Unit pvegen-switch.service is masked."
+START_FAILURE = "Failed to start pvegen-switch.service: Unit pvegen-switch.service is masked."
 
 
 @pytest.mark.trap("B14")
 @pytest.mark.parametrize("has_begun", [False, True])
-def test_where_systemd_fails_the_old_network_is_there(has_begun: bool) -> None:
-    """It refuses to start the switch; or all that it starts dies, also what restores: then the run itself does that."""
+def test_the_old_network_is_kept_or_restored_when_systemd_fails(has_begun: bool) -> None:
+    """Either systemd refuses to start the unit, or all of the unit's processes die and the run itself must revert."""
     with node("etcnet", silent=True) as nodes:
         box = nodes["pve1"]
         before, disk = network(box), files(box)
         nodes.rebuild(re.sub("unit = .*", "unit = 1", nodes.text))
-        refuses = (
-            f"""[ "$*" != 'start pvegen-switch' ] || [ ! -e /run/refuses ] || {{ echo '{REFUSES}' >&2; exit 1; }}"""
-        )
+        refuses = f"""[ "$*" != 'start pvegen-switch' ] || [ ! -e /run/refuses ] || {{ echo '{START_FAILURE}' >&2; exit 1; }}"""
         box.put("/usr/sbin/systemctl", f'#!/bin/sh\n{refuses}\nexec /usr/bin/systemctl "$@"\n', 0o755)
         if has_begun:
             with under_way(nodes, *within(30)) as runs:
@@ -257,7 +257,7 @@ def test_where_systemd_fails_the_old_network_is_there(has_begun: bool) -> None:
         else:
             box.put("/run/refuses", "")
             done = bridge(nodes).expect(1)
-            assert "systemd did not start the unit" in str(done.failures) and REFUSES in done.stdout
+            assert "systemd did not start the unit" in str(done.failures) and START_FAILURE in done.stdout
         box.remove("/usr/sbin/systemctl")
         assert network(box) == before
         assert box.read(f"{support.STATE}/mypve/paths").count("\n") == 1, "the store has files that nobody wrote"
@@ -265,8 +265,8 @@ def test_where_systemd_fails_the_old_network_is_there(has_begun: bool) -> None:
         clean(box)
 
 
-def test_a_confirmation_is_not_too_late_where_the_run_has_gone_on() -> None:
-    """It has cleared away all that says how the switch has ended, and the confirmed network lacks something."""
+def test_confirm_succeeds_when_the_run_has_already_cleaned_up() -> None:
+    """The run has removed every record of how the change ended, and the confirmed network lacks its default route."""
     with node("etcnet") as nodes:
         box = nodes["pve1"]
         nodes.rebuild(re.sub("(?m)^network = .*", "network = 1", nodes.text))
@@ -278,11 +278,11 @@ def test_a_confirmation_is_not_too_late_where_the_run_has_gone_on() -> None:
             box.run("ip route del default").check()
             wait(box, f"grep -q default {DIRECTORY}/missing", 30)
             box.put("/usr/sbin/sleep", f'#!/bin/sh\n{slow}\nexec /usr/bin/sleep "$@"\n', 0o755)
-            said = nodes.call("pve1", "confirm")
-        assert said.status == 0 and "The new network is kept" in said.stdout, said
+            confirmation = nodes.call("pve1", "confirm")
+        assert confirmation.status == 0 and "The new network is kept" in confirmation.stdout, confirmation
 
 
-def test_confirm_manual_keeps_what_a_person_confirms() -> None:
+def test_a_manually_confirmed_network_is_kept_although_its_test_fails() -> None:
     with node("etcnet", silent=True) as nodes:
         box = nodes["pve1"]
         nodes.rebuild(re.sub("(?m)^network = .*", "network = 1", nodes.text))
@@ -290,9 +290,9 @@ def test_confirm_manual_keeps_what_a_person_confirms() -> None:
             again = bridge(nodes)
             assert again.status == 78 and "another pvegen script is running" in again.stdout
             wait(box, f"[ -s {DIRECTORY}/missing ] && ip route show default | grep -q 10.0.0.9", 10)
-            said = nodes.call("pve1", "confirm").expect(0)
-            assert "Still missing when the network test ended: a response from 10.0.0.9." in said.stdout
-        # The description's gateway is still not there, which the run goes on to say.
+            confirmation = nodes.call("pve1", "confirm").expect(0)
+            assert "Still missing when the network test ended: a response from 10.0.0.9." in confirmation.stdout
+        # The description's gateway still does not respond, and the run reports that next.
         assert done[0].status == 1 and "gateway 10.0.0.9 does not respond (waited" in done[0].stdout, done
         assert "vmbr0" in addresses(box) and default_routes(box) == [("10.0.0.9", "vmbr0")]
         clean(box)
@@ -302,7 +302,7 @@ def test_confirm_manual_keeps_what_a_person_confirms() -> None:
         assert late.status == 1 and "no network change is waiting for confirmation" in late.stderr
 
 
-def test_activate_reboot_changes_files_and_the_next_boot_proves() -> None:
+def test_activate_reboot_defers_the_network_change_and_its_test_to_the_next_boot() -> None:
     with node("etcnet") as nodes:
         box = nodes["pve1"]
         before = network(box)
@@ -327,7 +327,7 @@ def test_activate_reboot_changes_files_and_the_next_boot_proves() -> None:
         assert "is still testing" not in shown
         nodes.call("pve1", "rollback", "--only", "names").expect(0)
         assert box.exists(f"{DIRECTORY}/is-for-reboot"), "that has nothing to do with the network"
-        # A script that was built anew takes its place; an older one does not.
+        # A newer script replaces the scheduled change; an older one does not.
         first = nodes.text
         nodes.rebuild(support.changed(first, SILENT))
         assert "scheduled for the next boot is cancelled" in bridge(nodes, "--activate", "reboot").expect(1).stdout
@@ -337,19 +337,19 @@ def test_activate_reboot_changes_files_and_the_next_boot_proves() -> None:
         assert "scheduled for the next boot is cancelled" in again.stdout and network(box) == before
         box.reboot()
         wait(box, f"[ -e {DIRECTORY}/is-kept ]", 30)
-        assert is_new(box, "etcnet")
-        # That boot has started the network, and nobody is switching it any more.
+        assert has_new_network(box, "etcnet")
+        # That boot has started the network, and no change is in progress any more.
         shown = bridge(nodes, call="verify").expect(0).stdout
         assert "is still testing a new network" not in shown
         assert "is changing the network" not in bridge(nodes).expect(0).stdout
         clean(box)
         box.power_cut()
-        assert is_new(box, "etcnet")
+        assert has_new_network(box, "etcnet")
 
 
 @pytest.mark.ci
-def test_after_a_boot_has_taken_a_change_back_the_former_description_holds() -> None:
-    """The old network is there in its files and in what runs: there is nothing to restart, and nobody is at work."""
+def test_the_previous_description_verifies_after_a_boot_has_reverted_the_change() -> None:
+    """The files and the running state have the old network. Nothing needs a restart, and no change is in progress."""
     with node("reload") as nodes:
         box = nodes["pve1"]
         bridge(nodes).expect(0)
@@ -362,17 +362,17 @@ def test_after_a_boot_has_taken_a_change_back_the_former_description_holds() -> 
         shown = bridge(nodes, call="verify").expect(0).stdout
         assert "tried to change the network: the old one is restored" in shown
         bridge(nodes, call="check").expect(0)
-        assert is_new(box, "reload")
+        assert has_new_network(box, "reload")
 
 
 @pytest.mark.ci
 @pytest.mark.trap("B15")
-def test_the_administrators_own_address_is_a_part_of_the_proof() -> None:
-    """It does not answer any more: the old network comes back."""
+def test_the_network_test_includes_the_administrators_ssh_client_address() -> None:
+    """If that address stops responding, the old network is restored."""
     with node("etcnet") as nodes:
         box = nodes["pve1"]
         before = network(box)
-        box.put("/usr/sbin/ping", HELD.replace("until", f"until [ ! -e {DIRECTORY}/is-trying ] ||"), 0o755)
+        box.put("/usr/sbin/ping", BLOCKING_PING.replace("until", f"until [ ! -e {DIRECTORY}/is-trying ] ||"), 0o755)
         login = {"SSH_CONNECTION": "10.0.0.5 50022 10.0.0.251 22"}
         # Under sudo the variable is gone, but not from the login's own shell.
         for sudo in ("", "env -u SSH_CONNECTION "):
@@ -393,7 +393,7 @@ def test_the_administrators_own_address_is_a_part_of_the_proof() -> None:
         assert "10.7.7.7, from which you are logged in, does not respond to ping" in done.stdout
 
 
-def test_a_script_from_a_pipe_does_not_switch() -> None:
+def test_a_script_read_from_a_pipe_refuses_to_change_the_network() -> None:
     with node("etcnet") as nodes:
         box = nodes["pve1"]
         piped = "cat /root/pve1.sh | dash -s apply --only bridge"
@@ -403,16 +403,16 @@ def test_a_script_from_a_pipe_does_not_switch() -> None:
         assert box.run(piped).status == 0
         done = box.run(piped.replace("apply", "rollback"))
         assert done.status == 1 and "the network cannot be changed by a script that is read from a pipe" in done.stdout
-        assert is_new(box, "etcnet")
+        assert has_new_network(box, "etcnet")
 
 
-def test_somebody_elses_profile_is_refused() -> None:
+def test_an_etcnet_profile_is_refused() -> None:
     with node("etcnet") as nodes:
         nodes["pve1"].put("/etc/net/profile", "office\n")
         assert "etcnet uses a profile" in str(bridge(nodes).expect(78).failures)
 
 
-def test_an_interrupt_brings_the_old_network_back() -> None:
+def test_an_interrupt_restores_the_old_network() -> None:
     with node("etcnet", silent=True) as nodes:
         box = nodes["pve1"]
         before = network(box)
@@ -421,12 +421,12 @@ def test_an_interrupt_brings_the_old_network_back() -> None:
         assert done[0].status == 130
         assert network(box) == before
         clean(box)
-        # What was never put in place is no work of the script: it may be edited, and a rollback leaves it.
+        # Files that were never installed are not recorded: they may be edited, and rollback leaves them unchanged.
         assert "bridge" not in box.read(f"{support.STATE}/mypve/paths")
 
 
 @pytest.mark.ci
-def test_an_old_file_that_cannot_come_back_is_named_and_kept() -> None:
+def test_an_old_file_that_cannot_be_restored_is_reported_and_saved() -> None:
     """The next boot would bring up the network that has just failed."""
     path, kept = "/etc/network/interfaces", f"{support.STATE}/mypve/old-network"
     with node("reload", silent=True) as nodes:
@@ -441,7 +441,7 @@ def test_an_old_file_that_cannot_come_back_is_named_and_kept() -> None:
 
 
 @pytest.mark.ci
-def test_name_servers_come_back_after_a_boot_in_the_midst_of_a_trial() -> None:
+def test_dns_servers_are_restored_after_a_reboot_during_the_network_test() -> None:
     with node("restart", silent=True) as nodes:
         box = nodes["pve1"]
         box.run("rm -f /etc/resolv.conf && echo nameserver 10.0.0.53 >/etc/resolv.conf").check()
@@ -453,8 +453,8 @@ def test_name_servers_come_back_after_a_boot_in_the_midst_of_a_trial() -> None:
 
 
 @pytest.mark.ci
-def test_a_bridge_that_was_half_made_goes_with_the_new_network() -> None:
-    """The start of etcnet is cut short between making the bridge and bringing it up; its stop knows nothing of that."""
+def test_a_revert_removes_a_partly_created_bridge() -> None:
+    """etcnet is interrupted between creating the bridge and bringing it up, so stopping etcnet does not remove it."""
     with node("etcnet") as nodes:
         box = nodes["pve1"]
         before = network(box)
@@ -471,8 +471,8 @@ def test_a_bridge_that_was_half_made_goes_with_the_new_network() -> None:
 
 
 @pytest.mark.ci
-def test_killed_while_a_new_file_is_copied() -> None:
-    """Neither the copy nor the interface's new folder stays."""
+def test_a_kill_while_a_new_file_is_copied_leaves_the_old_network() -> None:
+    """Neither the copy nor the interface's new directory remains."""
     with node("etcnet") as nodes:
         box = nodes["pve1"]
         before = network(box)
@@ -486,8 +486,8 @@ def test_killed_while_a_new_file_is_copied() -> None:
 
 @pytest.mark.trap("B14")
 @pytest.mark.parametrize("manner", ["etcnet", "reload"])
-def test_commands_of_the_network_that_hang_do_not_hold_up_the_timer(manner: str) -> None:
-    """The new network's command never ends: the timer puts the old one back."""
+def test_a_hung_network_command_does_not_block_the_timed_revert(manner: str) -> None:
+    """The command that starts the new network never exits, and the timer restores the old network."""
     with node(manner) as nodes:
         box = nodes["pve1"]
         before = network(box)
@@ -504,8 +504,8 @@ def test_commands_of_the_network_that_hang_do_not_hold_up_the_timer(manner: str)
 
 
 @pytest.mark.parametrize("shell", ["busybox"])
-def test_in_every_shell(shell: str) -> None:
-    """Kept and taken back, also by the parts that /bin/sh runs."""
+def test_a_network_change_is_reverted_and_kept_in_another_shell(shell: str) -> None:
+    """The parts that /bin/sh runs use that shell too."""
     with node("etcnet", silent=True, sh=shell) as nodes:
         box = nodes["pve1"]
         before = network(box)
@@ -514,12 +514,12 @@ def test_in_every_shell(shell: str) -> None:
         assert network(box) == before
         nodes.rebuild(support.changed(nodes.text, SILENT[::-1]))
         nodes.call("pve1", *words[:3], shell=shell).expect(0)
-        assert is_new(box, "etcnet")
+        assert has_new_network(box, "etcnet")
         clean(box)
 
 
-def test_what_a_released_script_has_begun_comes_to_its_end(tmp_path: Path) -> None:
-    """It was killed in the middle of the switch, with all that it had detached: its own copy of itself restores the old one."""
+def test_a_network_change_left_unfinished_by_a_released_script_is_cleaned_up(tmp_path: Path) -> None:
+    """The script and its detached units were killed during the change. Its saved copy restores the old network."""
     with node("reload", silent=True) as nodes:
         box = nodes["pve1"]
         box.put("/root/released.sh", built(nodes.text, tmp_path))
@@ -532,7 +532,7 @@ def test_what_a_released_script_has_begun_comes_to_its_end(tmp_path: Path) -> No
         nodes.rebuild(support.changed(nodes.text, SILENT[::-1]))
         # The released script has recorded this text.
         assert "tried to switch the network" in bridge(nodes, tap=False).expect(0).stdout
-        assert is_new(box, "reload") and not box.exists(f"{support.STATE}/mypve/network")
+        assert has_new_network(box, "reload") and not box.exists(f"{support.STATE}/mypve/network")
         clean(box)
 
 
@@ -541,37 +541,37 @@ def test_what_a_released_script_has_begun_comes_to_its_end(tmp_path: Path) -> No
 
 @pytest.mark.trap("N6", "B16")
 @pytest.mark.parametrize("manner", MANNERS)
-def test_killed_anywhere_there_is_one_network_or_the_other(manner: str) -> None:
-    """Whatever dies at whatever point: one of the two networks works, and the next run ends where it was to end."""
-    wanted, count = undisturbed(manner)
+def test_a_kill_at_any_point_leaves_either_the_old_or_the_new_network(manner: str) -> None:
+    """One of the two networks works, and the next run reaches the same end state as an uninterrupted run."""
+    wanted, count = record_reference_run(manner)
     points = range(1 + 4 * MANNERS.index(manner), count + 1, 1 if EVERY else count // 3)
     for n, is_cut in zip(points, itertools.cycle((False, True)), strict=False):
         with node(manner, sh="dash") as nodes:
             box = nodes["pve1"]
-            box.run(traced(f"inject=vfork:signal=KILL:when={n}"), timeout=120)
+            box.run(build_strace_command(f"inject=vfork:signal=KILL:when={n}"), timeout=120)
             if is_cut:
                 box.power_cut()
-                is_new(box, manner)
+                has_new_network(box, manner)
             support.until_free(box)
             bridge(nodes).expect(0)
-            assert is_new(box, manner), n
+            assert has_new_network(box, manner), n
             changes = diff_trees(wanted, end_state(box))
             assert changes == [], f"killed at {n}: {[(str(c), c.before, c.after) for c in changes]}"
             clean(box)
 
 
-def traced(expression: str) -> list[str]:
-    """The command that applies the network's step under strace."""
+def build_strace_command(expression: str) -> list[str]:
+    """Returns the command that applies the network step under strace."""
     words = ["strace", "-qq", "-o", "/run/calls", "-e", expression, "-e", "signal=none"]
     return [*words, "dash", "/root/pve1.sh", "apply", "--only", "bridge"]
 
 
 @functools.cache
-def undisturbed(manner: str) -> tuple[Tree, int]:
-    """The end state of a run that nothing disturbs, and how many commands it makes, each by a vfork of dash."""
+def record_reference_run(manner: str) -> tuple[Tree, int]:
+    """Returns the end state of an uninterrupted run and its number of commands, each of which is a vfork of dash."""
     with node(manner, sh="dash") as nodes:
         box = nodes["pve1"]
-        box.run(traced("trace=vfork"), timeout=120).check()
+        box.run(build_strace_command("trace=vfork"), timeout=120).check()
         count = box.read("/run/calls").count("vfork(")
         box.remove("/run/calls")
         return end_state(box), count

@@ -1,4 +1,4 @@
-"""The reader of TAP itself: what it gives, and what it does not let pass."""
+"""Tests the TAP parser itself: what it returns and what it rejects."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ not ok 1 - one: the first
 """
 
 
-def test_what_it_gives() -> None:
+def test_valid_tap_is_parsed_into_points_subtests_and_directives() -> None:
     tap = parse(GOOD)
     (one,) = tap.points
     assert one.subtest is not None and one.failed and tap.plan == 1 and tap.bail is None
@@ -42,7 +42,7 @@ def test_what_it_gives() -> None:
     assert tap.said("+ a command") and tap.step("one") is one
 
 
-def test_bailing_out() -> None:
+def test_a_bail_out_is_parsed_without_a_plan() -> None:
     tap = parse("TAP version 14\nok 1 - one\nBail out! no more\n# what to do\n")
     assert tap.bail == "no more" and tap.plan is None
 
@@ -72,7 +72,7 @@ BAD = {
 
 
 @pytest.mark.parametrize("name", BAD)
-def test_what_it_does_not_let_pass(name: str) -> None:
+def test_invalid_tap_is_rejected(name: str) -> None:
     assert BAD[name] != GOOD
     with pytest.raises(InvalidTap):
         parse(BAD[name])

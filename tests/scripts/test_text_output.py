@@ -1,4 +1,4 @@
-"""What a run says to people on a terminal; programs, pipes and the log get TAP as ever."""
+"""Tests the human-readable output on a terminal. Programs, pipes and the log still get TAP."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ pytestmark = pytest.mark.sandbox
 LOG = "/var/log/pvegen/mypve.log"
 
 
-def slow(box: Sandbox, program: str, seconds: int, then: str = 'exec "$0.real" "$@"') -> None:
-    """A command of the node takes its time, then goes on."""
+def delay_program(box: Sandbox, program: str, seconds: int, then: str = 'exec "$0.real" "$@"') -> None:
+    """Wraps a program on the node so that it sleeps before it continues."""
     box.run(f"mv {program} {program}.real").check()
     box.put(
         program, f'#!/bin/sh\ncase $* in *create*|-a) sleep {seconds}; {then} ;; esac\nexec "$0.real" "$@"\n', 0o755
@@ -26,7 +26,7 @@ def slow(box: Sandbox, program: str, seconds: int, then: str = 'exec "$0.real" "
 
 
 @pytest.mark.ci
-def test_a_first_node_from_check_to_rollback() -> None:
+def test_check_apply_verify_and_rollback_print_readable_text_on_a_terminal() -> None:
     with Nodes(description("pve-8"), ["pve1"]) as nodes:
         box = nodes["pve1"]
         done = said(box, "check")
@@ -39,8 +39,8 @@ def test_a_first_node_from_check_to_rollback() -> None:
         )
         assert not box.exists(LOG)
 
-        # What takes its time is told; what fails is told with what stays, on one screen.
-        slow(box, "/usr/bin/pvecm", 3, "echo no space; exit 1")
+        # A slow command is announced. A failure is reported with the changes already made, on one screen.
+        delay_program(box, "/usr/bin/pvecm", 3, "echo no space; exit 1")
         done = said(box, "apply")
         assert done.status == 1 and done.stdout.count("\n") + PROMPT <= SCREEN, done.stdout
         assert re.search(r"\n  \.\.\.     create        timeout -k 10 \d+ pvecm create mypve", done.stdout)
@@ -63,7 +63,7 @@ def test_a_first_node_from_check_to_rollback() -> None:
         done = said(box, "verify")
         assert done.status == 0 and "\nThe node is as described and healthy.\n" in done.stdout
 
-        # Who asks gets the other form, wherever the output goes.
+        # --tap and --text select the format, wherever the output goes.
         assert parse(box.run("sh /root/pve1.sh verify --tap", tty=True).stdout).bail is None
         assert parse(box.run("sh /root/pve1.sh verify").stdout).bail is None
         assert said(box, "check --text | cat", tty=False).stdout.startswith("Node pve1, cluster mypve: ")
@@ -71,11 +71,11 @@ def test_a_first_node_from_check_to_rollback() -> None:
         assert done.status == 0 and "\n  kept    names         /etc/hosts: the cluster needs it" in done.stdout
 
 
-def test_c_says_what_becomes_of_the_network() -> None:
+def test_ctrl_c_reports_that_the_old_network_is_being_restored() -> None:
     with Nodes(description("pve-8", nodes=1, network="vlan_aware = true"), ["pve1"]) as nodes:
         box = nodes["pve1"]
-        slow(box, "/usr/sbin/ifreload", 30)
-        # It is broken off when the new network is being brought up.
+        delay_program(box, "/usr/sbin/ifreload", 30)
+        # The run is interrupted while the new network is being brought up.
         box.put("/root/first.sh", "echo $$ >/root/pid; exec sh /root/pve1.sh apply\n")
         broken = "until [ -e /etc/pvegen-switch/is-trying ]; do sleep 0.1; done; kill -INT $(cat /root/pid)"
         done = box.run(f"({broken}) >/dev/null 2>&1 & sh /root/first.sh", tty=True)
@@ -86,14 +86,14 @@ def test_c_says_what_becomes_of_the_network() -> None:
 
 
 def test_a_refusal_says_what_to_do() -> None:
-    """However long the first sentence of the advice is, it is there."""
+    """The first sentence of the help is shown, however long it is."""
     with Nodes(description("pve-9", nodes=1, network='nameservers = ["10.0.0.5"]'), ["pve1"]) as nodes:
         done = said(nodes["pve1"], "check")
         assert done.status == 78 and "apt-get install resolvconf" in " ".join(done.stdout.split()), done.stdout
 
 
-def test_foreign_text_stays_text() -> None:
-    """What somebody has in a file is shown, and obeyed by no terminal."""
+def test_control_characters_in_file_contents_do_not_reach_the_terminal() -> None:
+    """File contents are shown, but the terminal must not interpret them."""
     with Nodes(description("pve-8", nodes=1), ["pve1"]) as nodes:
         box = nodes["pve1"]
         box.put("/etc/timezone", "\x1b]0;title\x07Время\n" + "x" * 200 + "\n")
@@ -102,15 +102,15 @@ def test_foreign_text_stays_text() -> None:
         assert max(map(len, shown.split("\n"))) < 80, shown
 
 
-def test_every_shell_says_the_same() -> None:
+def test_text_output_is_the_same_in_every_shell() -> None:
     with Nodes(description("alt-p8", nodes=1), ["pve1"]) as nodes:
         box = nodes["pve1"]
-        said_by = {name: box.run_file("/root/pve1.sh", "check", "--text", shell=name).stdout for name in SHELLS}
-        assert "\n  CHANGE  bridge " in said_by["dash"] and len(set(said_by.values())) == 1, said_by
-        # A screen has room for less, and says how to read all; in a pipe it is all.
+        outputs = {name: box.run_file("/root/pve1.sh", "check", "--text", shell=name).stdout for name in SHELLS}
+        assert "\n  CHANGE  bridge " in outputs["dash"] and len(set(outputs.values())) == 1, outputs
+        # A terminal gets a summary and the command for the full output. A pipe gets the full output.
         paged = "\nFull details:  sh /root/pve1.sh check --text | more\n"
-        assert paged in said(box, "check").stdout and paged not in said_by["dash"]
-        assert re.sub(r"\n  \.\.\. .*", "", said(box, "check --text").stdout) == said_by["dash"]
+        assert paged in said(box, "check").stdout and paged not in outputs["dash"]
+        assert re.sub(r"\n  \.\.\. .*", "", said(box, "check --text").stdout) == outputs["dash"]
         for name in SHELLS:
             box.run("rm -f /etc/timezone").check()
             done = box.run_file("/root/pve1.sh", "apply", "--text", "--only", "time", shell=name)

@@ -1,4 +1,4 @@
-"""What a description does not say of the cluster's storages, jobs and options is neither compared nor changed."""
+"""Tests that unspecified settings of storages, jobs and cluster options are neither compared nor changed."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ id = "nightly"
 storage = "local"
 time = "21:05"
 """
-BY_HAND = """
+MANUAL_CHANGES = """
 pvesm set local --content iso,vztmpl,backup --prune-backups keep-last=3,keep-weekly=2
 pvesm set data --content snippets --nodes pve2 --disable 1 --prune-backups keep-daily=7
 pvesh set /cluster/options --migration type=insecure,network=10.0.0.0/24
@@ -38,16 +38,16 @@ pvesh set /cluster/backup/nightly --schedule 'mon..fri 21:05' --vmid 100 --mode 
 
 
 @pytest.mark.ci
-def test_what_nobody_states_stays(make: Make) -> None:
+def test_unspecified_storage_job_and_datacenter_settings_are_left_unchanged(make: Make) -> None:
     box = make(support.ONE.format(target="alt-p11") + TABLES)
     support.apply(box).expect(0)
-    for command in BY_HAND.split("\n"):
+    for command in MANUAL_CHANGES.split("\n"):
         box.run(command).check()
     box.forget_calls()
     assert support.check(box).expect(0).changes == 0
     support.verify(box).expect(0)
 
-    # Of what differs only that is changed, although PVE replaces such options as a whole.
+    # Only the differing part is changed, although PVE replaces the entire value of such options.
     box.run("pvesm set local --prune-backups keep-all=1; pvesm set data --prune-backups keep-last=9").check()
     box.run(
         "pvesh set /cluster/options --migration type=insecure; pvesh set /cluster/backup/nightly --schedule 'sat 3:00'"

@@ -60,7 +60,7 @@ def run(box: Sandbox, shell: str) -> Result:
 
 
 def start_upgrade(box: Sandbox) -> None:
-    """Create the state after `guests`."""
+    """Creates the state after the `guests` command."""
     reset_repositories(box)
     run(box, f"mkdir -p {STAGED} {LOCK}; touch {LOCK}/pve1; stage_sources").check()
 
@@ -80,7 +80,7 @@ def test_only_the_kernel_update_uses_the_temporary_sources(box: Sandbox, sources
     assert f'"{sources}/"' in box.read("/run/kernel-sources") and box.read("/mnt/medium/update.list") == medium
 
 
-def test_back_completes_a_switch_that_was_killed_at_any_command(box: Sandbox) -> None:
+def test_back_completes_a_repository_change_that_was_killed_at_any_command(box: Sandbox) -> None:
     killer = "".join(
         f'{name}() {{ echo >>/run/count; [ "$(wc -l </run/count)" -ne "$limit" ] || kill -KILL $$; command {name} "$@"; }}\n'
         for name in ("mv", "rm", "sync", "mkdir", "run")
@@ -105,7 +105,7 @@ EARLIER_STATES = {
 
 @pytest.mark.ci("after-back")
 @pytest.mark.parametrize("state", ["after-packages", "after-back"])
-def test_back_repairs_what_an_earlier_version_left(box: Sandbox, state: str) -> None:
+def test_back_repairs_the_repositories_that_an_earlier_version_left(box: Sandbox, state: str) -> None:
     box.run(EARLIER_STATES[state]).check()
     assert run(box, "describe_packages").stdout.split()[0] != "repair"
     run(box, "finish_staged_sources").check()
@@ -113,7 +113,7 @@ def test_back_repairs_what_an_earlier_version_left(box: Sandbox, state: str) -> 
 
 
 @pytest.mark.parametrize("state", EARLIER_STATES)
-def test_without_the_lock_packages_repairs_it_and_installs_nothing(box: Sandbox, state: str) -> None:
+def test_without_the_lock_packages_repairs_the_repositories_and_installs_nothing(box: Sandbox, state: str) -> None:
     box.run(f"{EARLIER_STATES[state]}; rm -r {LOCK}").check()
     assert run(box, "describe_packages").stdout.startswith("repair its APT repositories")
     run(box, "call_apt() { exit 9; }; install_packages").check()

@@ -1,4 +1,4 @@
-"""A node that watches itself: what is not as described is told once, and so is that all is well again."""
+"""Tests drift detection on a single node: a fault is reported once, and so is the recovery."""
 
 from __future__ import annotations
 
@@ -17,19 +17,19 @@ from .watching import WATCH, broken, look, mails, told
 pytestmark = pytest.mark.sandbox
 
 NEWEST = "/var/lib/pvegen/alone/newest.sh"
-"""The script that apply has run last."""
+"""The script that was applied last."""
 JOURNAL = "journalctl -u pvegen-watch"
 
 
-def text(target: str = "pve-8", watch: str = WATCH) -> str:
+def build_description(target: str = "pve-8", watch: str = WATCH) -> str:
     return support.ONE.format(target=target) + watch
 
 
 @pytest.fixture(scope="module")
 def alone() -> Iterator[Sandbox]:
-    """One node that is as described, and watches itself."""
+    """Yields a single node that is as described and has drift detection enabled."""
     with Sandbox("pve-8") as box:
-        box.put(support.PLACE, support.build(text())["pve1"])
+        box.put(support.PLACE, support.build(build_description())["pve1"])
         support.apply(box).expect(0)
         assert (look(box).status, mails(box)) == (0, [])
         yield box
@@ -53,9 +53,9 @@ FAULTS = {
 
 @pytest.mark.ci("edited")
 @pytest.mark.parametrize("fault", FAULTS)
-def test_a_fault_is_told_once_and_so_is_its_end(alone: Sandbox, fault: str) -> None:
-    breaks, mends, words = FAULTS[fault]
-    with broken(alone, breaks, mends):
+def test_a_fault_and_its_recovery_are_each_reported_once(alone: Sandbox, fault: str) -> None:
+    breaks, repairs, words = FAULTS[fault]
+    with broken(alone, breaks, repairs):
         assert look(alone).status == 1, "systemctl --failed shows the unit"
         (mail,) = mails(alone)
         assert f"Subject: pve1 (alone): not as described: {words[0]}\n" in mail
@@ -68,26 +68,26 @@ def test_a_fault_is_told_once_and_so_is_its_end(alone: Sandbox, fault: str) -> N
     assert (look(alone).status, mails(alone)) == (0, [])
 
 
-def test_a_full_disk_is_told_once_and_what_could_not_be_sent_comes_later(alone: Sandbox) -> None:
-    """What was found is kept in memory meanwhile, and the mail with it."""
+def test_a_full_disk_is_shown_locally_and_mail_resumes_after_it_is_freed(alone: Sandbox) -> None:
+    """The findings and the mail are kept in memory in the meantime."""
     alone.fill_disk()
     assert (look(alone).status, mails(alone)) == (1, [])
-    for said in alone.run(f"{JOURNAL} | tail -n 40"), support.run(alone, "watch", tap=False).expect(1):
-        assert "less than 32 MB free" in " ".join(said.stdout.split())
+    for result in alone.run(f"{JOURNAL} | tail -n 40"), support.run(alone, "watch", tap=False).expect(1):
+        assert "less than 32 MB free" in " ".join(result.stdout.split())
     assert (look(alone).status, mails(alone)) == (1, [])
     alone.empty_disk()
     assert told(alone) == ["pve1 (alone): as described again"]
     assert (look(alone).status, mails(alone)) == (0, [])
 
 
-def test_a_mail_that_cannot_be_sent_is_told_and_sent_later(alone: Sandbox) -> None:
+def test_a_mail_that_cannot_be_sent_is_reported_and_sent_later(alone: Sandbox) -> None:
     with broken(alone, "systemctl stop cron", "systemctl start cron"):
         alone.fail("mail")
         assert (look(alone).status, mails(alone)) == (1, [])
-        said = " ".join(support.run(alone, "watch", tap=False).expect(1).stdout.split())
+        output = " ".join(support.run(alone, "watch", tap=False).expect(1).stdout.split())
         assert (
             "The mail to root was not sent: postdrop: warning: mail_queue_enter: create file maildrop/1.2: Permission denied. See: mailq"
-            in said
+            in output
         )
         alone.fail("mail", on=False)
         assert told(alone) == ["pve1 (alone): not as described: services"]
@@ -95,8 +95,8 @@ def test_a_mail_that_cannot_be_sent_is_told_and_sent_later(alone: Sandbox) -> No
     assert told(alone) == ["pve1 (alone): as described again"]
 
 
-def test_a_postfix_that_does_not_run_is_told_until_it_does(alone: Sandbox) -> None:
-    """It has taken the mail, and sends it once it runs again: one more of ours would come twice."""
+def test_a_stopped_postfix_is_reported_until_it_runs_again(alone: Sandbox) -> None:
+    """Postfix has queued the mail and delivers it once it runs, so sending it again would create a duplicate."""
     with broken(alone, "systemctl stop cron", "systemctl start cron"):
         alone.fail("mail-stopped")
         assert (look(alone).status, mails(alone)) == (1, [])
@@ -109,8 +109,8 @@ def test_a_postfix_that_does_not_run_is_told_until_it_does(alone: Sandbox) -> No
     assert told(alone) == ["pve1 (alone): as described again"]
 
 
-def test_what_hangs_is_told_and_what_was_accepted_stays_so(alone: Sandbox) -> None:
-    """Of a look that was cut off nobody knows what it would have found of the rest."""
+def test_a_hung_check_is_reported_and_accepted_findings_stay_accepted(alone: Sandbox) -> None:
+    """An aborted check gives no information about the steps that it did not reach."""
     limit = "timeout -k 60 30m"
     with broken(alone, "echo Europe/Berlin >/etc/timezone", "echo Europe/Moscow >/etc/timezone"):
         assert told(alone) == ["pve1 (alone): not as described: time"]
@@ -124,7 +124,7 @@ def test_what_hangs_is_told_and_what_was_accepted_stays_so(alone: Sandbox) -> No
                 mail.split()
             )
         assert told(alone) == ["pve1 (alone): as described again"]
-        whole = alone.read(NEWEST)
+        original = alone.read(NEWEST)
         support.edit(alone, (limit, "timeout -k 60 20s"), path=NEWEST)
         with broken(
             alone,
@@ -134,12 +134,12 @@ def test_what_hangs_is_told_and_what_was_accepted_stays_so(alone: Sandbox) -> No
             look(alone)
             (mail,) = mails(alone)
             assert "not as described: watch\n" in mail and "INTERRUPTED in step bridge" in mail
-        alone.put(NEWEST, whole)
+        alone.put(NEWEST, original)
         assert told(alone) == ["pve1 (alone): as described again"]
     assert (look(alone).status, mails(alone)) == (0, [])
 
 
-def test_what_a_person_accepts_is_told_when_it_changes_again(alone: Sandbox) -> None:
+def test_an_accepted_finding_is_reported_when_it_changes_again(alone: Sandbox) -> None:
     with broken(
         alone,
         "echo '# ours' >>/etc/chrony/chrony.conf; echo Europe/Berlin >/etc/timezone",
@@ -152,12 +152,12 @@ def test_what_a_person_accepts_is_told_when_it_changes_again(alone: Sandbox) -> 
         alone.run("echo Asia/Omsk >/etc/timezone").check()
         assert told(alone) == ["pve1 (alone): not as described: time"]
     assert told(alone) == ["pve1 (alone): as described again"]
-    said = support.run(alone, "watch", "accept", "time", tap=False).expect(0).stdout
-    assert said == "Nothing to accept: time is as described.\n"
+    output = support.run(alone, "watch", "accept", "time", tap=False).expect(0).stdout
+    assert output == "Nothing to accept: time is as described.\n"
 
 
-def test_a_second_fault_of_an_accepted_step_is_told(alone: Sandbox) -> None:
-    """What was accepted stays so: it is told neither with the second fault nor after it."""
+def test_a_second_fault_in_an_accepted_step_is_reported(alone: Sandbox) -> None:
+    """The accepted finding is reported neither with the second fault nor after it."""
     with broken(alone, "echo Europe/Berlin >/etc/timezone", "echo Europe/Moscow >/etc/timezone"):
         assert told(alone) == ["pve1 (alone): not as described: time"]
         support.run(alone, "watch", "accept", "time", tap=False).expect(0)
@@ -168,26 +168,26 @@ def test_a_second_fault_of_an_accepted_step_is_told(alone: Sandbox) -> None:
                 "not as described: time\n" in mail and "chrony is not running" in mail and "/etc/timezone" not in mail
             )
         assert told(alone) == ["pve1 (alone): as described again"]
-        said = support.run(alone, "watch", tap=False).expect(0).stdout
-        assert "accepted" in said and "/etc/timezone" in said
+        output = support.run(alone, "watch", tap=False).expect(0).stdout
+        assert "accepted" in output and "/etc/timezone" in output
     assert (look(alone).status, mails(alone)) == (0, [])
 
 
-def test_a_look_changes_nothing_and_takes_no_more_than_a_verify(alone: Sandbox) -> None:
+def test_a_scheduled_check_changes_nothing_and_runs_no_more_commands_than_verify(alone: Sandbox) -> None:
     def calls(run: Callable[[], object]) -> Counter[str]:
         alone.forget_calls()
         run()
         return Counter(" ".join(words) for words in alone.calls())
 
     before = support.picture(alone, skip=[support.LOG])
-    looked = calls(lambda: look(alone))
+    scheduled = calls(lambda: look(alone))
     assert support.untouched(before, support.picture(alone, skip=[support.LOG])) == []
     own = calls(lambda: support.verify(alone).expect(0))
-    assert [call for call in looked - own if "pvegen-watch" not in call] == []
+    assert [call for call in scheduled - own if "pvegen-watch" not in call] == []
 
 
-def test_a_look_waits_for_whoever_changes_the_node(alone: Sandbox) -> None:
-    """And leaves a receipt of its own, with the time of the next look."""
+def test_a_scheduled_check_waits_for_a_run_that_holds_the_lock(alone: Sandbox) -> None:
+    """It then writes its own receipt, which records the interval until the next check."""
     receipt = "/var/log/pvegen/alone.watch.receipt"
     alone.run(f"""rm -f {receipt}
         exec 5>>/run/pvegen/lock
@@ -199,8 +199,8 @@ def test_a_look_waits_for_whoever_changes_the_node(alone: Sandbox) -> None:
     assert (left.call, left.status, left.every) == ("verify", 0, 86400)
 
 
-def test_a_look_that_has_waited_for_another_build_goes_by_that(alone: Sandbox) -> None:
-    alone.put("/root/other.sh", support.build(text().replace("Europe/Moscow", "Asia/Omsk"))["pve1"])
+def test_a_waiting_check_uses_the_script_that_was_applied_in_the_meantime(alone: Sandbox) -> None:
+    alone.put("/root/other.sh", support.build(build_description().replace("Europe/Moscow", "Asia/Omsk"))["pve1"])
     alone.run(f"""exec 5>>/run/pvegen/watch
         flock 5
         sh {NEWEST} watch now 5>&- >/run/said 2>&1 &
@@ -212,21 +212,23 @@ def test_a_look_that_has_waited_for_another_build_goes_by_that(alone: Sandbox) -
 
 
 @pytest.mark.parametrize("watch", [WATCH, ""])
-def test_nothing_is_applied_through_a_pipe_where_there_is_a_watch(alone: Sandbox, watch: str) -> None:
-    """It would leave no script that could look."""
-    alone.put("/root/other.sh", support.build(text(watch=watch).replace("Europe/Moscow", "Asia/Tomsk"))["pve1"])
+def test_apply_from_a_pipe_is_refused_when_drift_detection_is_on(alone: Sandbox, watch: str) -> None:
+    """It would leave no copy of the script for the scheduled checks."""
+    alone.put(
+        "/root/other.sh", support.build(build_description(watch=watch).replace("Europe/Moscow", "Asia/Tomsk"))["pve1"]
+    )
     piped = alone.run("cat /root/other.sh | sh -s apply --only time")
     assert piped.status == 78 and "drift detection needs a copy of this script" in piped.stdout
     assert (look(alone).status, mails(alone)) == (0, [])
 
 
-def test_wrong_words_are_told(alone: Sandbox) -> None:
+def test_invalid_watch_arguments_are_usage_errors(alone: Sandbox) -> None:
     for words in (["accept"], ["accept", "nams"], ["on"], ["now", "--only", "time"], ["off", "off"]):
         wrong = support.run(alone, "watch", *words, tap=False)
         assert (wrong.status, wrong.stdout) == (64, "") and f"sh {support.PLACE} help" in wrong.stderr, words
 
 
-def test_node_exporter_gets_a_whole_file(alone: Sandbox) -> None:
+def test_the_node_exporter_file_has_all_metrics_and_is_never_partly_written(alone: Sandbox) -> None:
     place = "/var/lib/prometheus/node-exporter"
     alone.run(f"mkdir -p {place}").check()
     with broken(alone, "systemctl stop cron", "systemctl start cron"):
@@ -250,7 +252,7 @@ def test_the_file_for_node_exporter_moves_with_its_directory(alone: Sandbox) -> 
     places = ["/var/lib/prometheus/node-exporter", "/srv/metrics"]
     alone.run(["mkdir", "-p", *places]).check()
     look(alone)
-    alone.put("/root/other.sh", support.build(text(watch=f'{WATCH}textfiles = "{places[1]}"\n'))["pve1"])
+    alone.put("/root/other.sh", support.build(build_description(watch=f'{WATCH}textfiles = "{places[1]}"\n'))["pve1"])
     support.apply(alone, path="/root/other.sh").expect(0)
     look(alone)
     assert [alone.exists(f"{place}/pvegen.prom") for place in places] == [False, True]
@@ -260,8 +262,8 @@ def test_the_file_for_node_exporter_moves_with_its_directory(alone: Sandbox) -> 
     assert mails(alone) == []
 
 
-def test_it_says_nothing_for_a_month(alone: Sandbox) -> None:
-    """Of nodes that are as described, with an update each week that restarts services, and reboots."""
+def test_a_healthy_node_sends_no_mail_for_a_month(alone: Sandbox) -> None:
+    """The month includes reboots and weekly updates that restart services."""
     for day in range(30):
         if day % 7 == 3:
             alone.run("sed -i 's/^\\(pve-manager [0-9.]*\\)$/\\1.1/' /var/lib/standin/packages").check()
@@ -272,12 +274,12 @@ def test_it_says_nothing_for_a_month(alone: Sandbox) -> None:
 
 
 @pytest.mark.ci
-def test_check_says_what_comes_and_rollback_takes_it_away() -> None:
+def test_check_announces_drift_detection_and_rollback_removes_it() -> None:
     with Sandbox("pve-8") as box:
         before = support.picture(box, skip=[support.LOG])
-        box.put(support.PLACE, support.build(text())["pve1"])
-        said = support.check(box).expect(2).stdout
-        assert "scheduled drift check (daily), with mail to root # TODO enable" in said
+        box.put(support.PLACE, support.build(build_description())["pve1"])
+        output = support.check(box).expect(2).stdout
+        assert "scheduled drift check (daily), with mail to root # TODO enable" in output
         support.apply(box).expect(0)
         with broken(box, "systemctl stop cron", "systemctl start cron"):
             assert look(box).status == 1
@@ -295,12 +297,12 @@ def test_check_says_what_comes_and_rollback_takes_it_away() -> None:
 
 def test_findings_accepted_before_failure_ids_stay_accepted() -> None:
     with Sandbox("pve-8") as box:
-        box.put(support.PLACE, build_with_release("9929fbd0", text())["pve1"])
+        box.put(support.PLACE, build_with_release("9929fbd0", build_description())["pve1"])
         support.apply(box).expect(0)
         box.run("echo Europe/Berlin >/etc/timezone; systemctl stop cron").check()
         for step in "time", "services":
             support.run(box, "watch", "accept", step, tap=False).expect(0)
-        box.put(support.PLACE, support.build(text())["pve1"])
+        box.put(support.PLACE, support.build(build_description())["pve1"])
         support.apply(box, "--only", "watch").expect(0)
         assert (look(box).status, mails(box)) == (0, [])
         assert "cron is not running: accepted" in support.run(box, "watch", tap=False).expect(0).stdout
@@ -308,11 +310,11 @@ def test_findings_accepted_before_failure_ids_stay_accepted() -> None:
         assert told(box) == ["pve1 (alone): not as described: time"]
 
 
-def test_a_later_description_without_it_ends_it() -> None:
+def test_removing_the_watch_table_disables_drift_detection() -> None:
     with Sandbox("pve-8") as box:
-        box.put(support.PLACE, support.build(text())["pve1"])
+        box.put(support.PLACE, support.build(build_description())["pve1"])
         support.apply(box).expect(0)
-        without = support.build(text(watch=""))["pve1"]
+        without = support.build(build_description(watch=""))["pve1"]
         assert "pvegen-watch" not in without and "# CHAPTER watch" not in without
         box.put(support.PLACE, without)
         refused = support.run(box, "watch", tap=False)
@@ -325,9 +327,9 @@ def test_a_later_description_without_it_ends_it() -> None:
         support.verify(box).expect(0)
 
 
-def test_the_build_that_was_applied_last_looks(alone: Sandbox) -> None:
-    """What it has changed is as described, also where it was applied in part; what it says to type is its own."""
-    other = support.build(text().replace("Europe/Moscow", "Europe/Berlin"))["pve1"]
+def test_scheduled_checks_use_the_script_that_was_applied_last(alone: Sandbox) -> None:
+    """Its changes count as described, even after a partial apply, and suggested commands refer to that script."""
+    other = support.build(build_description().replace("Europe/Moscow", "Europe/Berlin"))["pve1"]
     alone.put("/root/other.sh", other)
     support.apply(alone, "--only", "time", path="/root/other.sh").expect(0)
     assert (look(alone).status, mails(alone)) == (0, [])

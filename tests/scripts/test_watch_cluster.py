@@ -1,4 +1,4 @@
-"""Nodes of a cluster that watch themselves: of what several see one speaks, and a node that cannot is spoken for."""
+"""Tests drift detection in a cluster: one node reports a shared problem, and others report for a node that cannot."""
 
 from __future__ import annotations
 
@@ -23,8 +23,8 @@ NAMES = ("pve1", "pve2", "pve3")
 
 
 @pytest.fixture(scope="module")
-def formed() -> Iterator[Nodes]:
-    """Three nodes with two links, each as described."""
+def cluster() -> Iterator[Nodes]:
+    """Yields a cluster of three nodes with two corosync links. Every node is as described."""
     text = description(
         "alt-p11",
         [OWN.format(250 + number) for number in (1, 2, 3)],
@@ -32,120 +32,120 @@ def formed() -> Iterator[Nodes]:
     )
     with Nodes(text, more_nics={"eth1": []}) as nodes:
         nodes.form()
-        assert everybody_hears(nodes) == {}
+        assert collect_reports(nodes) == {}
         yield nodes
 
 
-def everybody_hears(nodes: Nodes, *names: str) -> dict[str, list[str]]:
-    """{node: the subjects of its mails} after looks of these nodes, all at the same moment, as timers have it."""
+def collect_reports(nodes: Nodes, *names: str) -> dict[str, list[str]]:
+    """Runs the check on these nodes simultaneously, as the timers do, and returns {node: the subjects of its mails}."""
     with ThreadPoolExecutor() as pool:
         heard = {name: pool.submit(told, nodes[name]) for name in names or NAMES}
     return {name: found for name in heard if (found := heard[name].result())}
 
 
-def one_hears(nodes: Nodes, words: str, *names: str) -> str:
-    """The one node that tells it, in these words; nobody tells it again."""
-    heard = everybody_hears(nodes, *names)
+def assert_reported_once(nodes: Nodes, words: str, *names: str) -> str:
+    """Asserts that exactly one node reports these words, and only once. Returns that node's name."""
+    heard = collect_reports(nodes, *names)
     ((name, (subject,)),) = heard.items()
     assert subject.startswith(f"{name} (mypve): {words}")
-    assert everybody_hears(nodes, *names) == {}
+    assert collect_reports(nodes, *names) == {}
     return name
 
 
-def test_a_link_that_is_down_is_told_by_one(formed: Nodes) -> None:
-    formed.switch.cable("pve2", "eth1", plugged=False)
+def test_a_corosync_link_that_is_down_is_reported_by_one_node(cluster: Nodes) -> None:
+    cluster.switch.cable("pve2", "eth1", plugged=False)
     for name in NAMES:
-        wait(formed[name], "corosync-cmapctl -m stats | grep 'link1.connected.* 0'")
-    teller = one_hears(formed, "link 1 to pve")
-    formed.switch.cable("pve2", "eth1", plugged=True)
+        wait(cluster[name], "corosync-cmapctl -m stats | grep 'link1.connected.* 0'")
+    reporter = assert_reported_once(cluster, "link 1 to pve")
+    cluster.switch.cable("pve2", "eth1", plugged=True)
     for name in NAMES:
-        wait(formed[name], "! corosync-cmapctl -m stats | grep 'link1.connected.* 0'")
-    assert one_hears(formed, "as described again") == teller
+        wait(cluster[name], "! corosync-cmapctl -m stats | grep 'link1.connected.* 0'")
+    assert assert_reported_once(cluster, "as described again") == reporter
 
 
-def test_an_option_of_the_cluster_is_told_by_one(formed: Nodes) -> None:
-    """As often as it changes; whoever is to accept it does so on the node that tells it."""
-    formed["pve2"].run(KEYBOARD.format("fr")).check()
-    teller = one_hears(formed, "not as described: datacenter")
-    support.run(formed[teller], "watch", "accept", "datacenter", path=f"/root/{teller}.sh", tap=False).expect(0)
-    assert everybody_hears(formed) == {}
-    formed["pve2"].run(KEYBOARD.format("it")).check()
-    assert one_hears(formed, "not as described: datacenter")
-    formed["pve2"].run(KEYBOARD.format("de")).check()
-    assert one_hears(formed, "as described again")
+def test_a_changed_cluster_option_is_reported_by_one_node(cluster: Nodes) -> None:
+    """Every change is reported. The finding is accepted on the node that reported it."""
+    cluster["pve2"].run(KEYBOARD.format("fr")).check()
+    reporter = assert_reported_once(cluster, "not as described: datacenter")
+    support.run(cluster[reporter], "watch", "accept", "datacenter", path=f"/root/{reporter}.sh", tap=False).expect(0)
+    assert collect_reports(cluster) == {}
+    cluster["pve2"].run(KEYBOARD.format("it")).check()
+    assert assert_reported_once(cluster, "not as described: datacenter")
+    cluster["pve2"].run(KEYBOARD.format("de")).check()
+    assert assert_reported_once(cluster, "as described again")
 
 
-def test_a_node_that_is_off_is_told_by_another_which_goes_on_for_it(formed: Nodes) -> None:
-    """What that one had told is not told again."""
-    formed["pve2"].run(KEYBOARD.format("fr")).check()
-    first = one_hears(formed, "not as described: datacenter")
+def test_an_offline_node_is_reported_by_another_that_takes_over_its_findings(cluster: Nodes) -> None:
+    """Findings that the offline node had reported are not reported again."""
+    cluster["pve2"].run(KEYBOARD.format("fr")).check()
+    first = assert_reported_once(cluster, "not as described: datacenter")
     left = [name for name in NAMES if name != first]
-    formed[first].power_off()
+    cluster[first].power_off()
     try:
         for name in left:
-            wait(formed[name], f"""tr -d ' \\n\\t' </etc/pve/.members | grep '"{first}":{{"id":.,"online":0'""")
-        second = one_hears(formed, f"{first} is offline", *left)
-        formed[second].run(KEYBOARD.format("de")).check()
-        assert everybody_hears(formed, *left) == {}, "not all is well yet"
+            wait(cluster[name], f"""tr -d ' \\n\\t' </etc/pve/.members | grep '"{first}":{{"id":.,"online":0'""")
+        second = assert_reported_once(cluster, f"{first} is offline", *left)
+        cluster[second].run(KEYBOARD.format("de")).check()
+        assert collect_reports(cluster, *left) == {}, "not all is well yet"
     finally:
-        formed[first].boot()
+        cluster[first].boot()
     for name in NAMES:
-        wait(formed[name], """! tr -d ' \\n\\t' </etc/pve/.members | grep '"online":0'""")
-    assert everybody_hears(formed) == {name: [f"{name} (mypve): as described again"] for name in (first, second)}
+        wait(cluster[name], """! tr -d ' \\n\\t' </etc/pve/.members | grep '"online":0'""")
+    assert collect_reports(cluster) == {name: [f"{name} (mypve): as described again"] for name in (first, second)}
 
 
-def test_findings_that_were_accepted_under_a_release_stay_accepted(formed: Nodes) -> None:
-    box = formed["pve1"]
-    box.put("/root/released.sh", build_with_release("9929fbd0", formed.text)["pve1"])
+def test_findings_that_were_accepted_under_a_release_stay_accepted(cluster: Nodes) -> None:
+    box = cluster["pve1"]
+    box.put("/root/released.sh", build_with_release("9929fbd0", cluster.text)["pve1"])
     support.apply(box, path="/root/released.sh").expect(0)
-    formed.switch.cable("pve2", "eth1", plugged=False)
-    formed["pve3"].power_off()
+    cluster.switch.cable("pve2", "eth1", plugged=False)
+    cluster["pve3"].power_off()
     try:
         wait(box, "corosync-cmapctl -m stats | grep 'node2.link1.connected.* 0'")
         wait(box, """tr -d ' \\n\\t' </etc/pve/.members | grep '"online":0'""")
         with broken(box, "systemctl stop crond", "systemctl start crond"):
             for step in ("create", "services", "watch"):
                 support.run(box, "watch", "accept", step, path="/root/released.sh", tap=False).expect(0)
-            formed.apply("pve1", "--only", "time", "--take-back").expect(0)
+            cluster.apply("pve1", "--only", "time", "--take-back").expect(0)
             assert (look(box).status, mails(box)) == (0, [])
-            report = " ".join(formed.call("pve1", "watch", tap=False).expect(0).stdout.split())
+            report = " ".join(cluster.call("pve1", "watch", tap=False).expect(0).stdout.split())
             for finding in ("link 1 to pve2 is down", "crond is not running", "pve3 is offline"):
                 assert f"{finding}: accepted" in report
     finally:
-        formed.switch.cable("pve2", "eth1", plugged=True)
-        formed["pve3"].boot()
+        cluster.switch.cable("pve2", "eth1", plugged=True)
+        cluster["pve3"].boot()
     for name in NAMES:
-        wait(formed[name], """! tr -d ' \\n\\t' </etc/pve/.members | grep '"online":0'""")
-        wait(formed[name], "! corosync-cmapctl -m stats | grep 'link1.connected.* 0'")
-    assert everybody_hears(formed) == {}
+        wait(cluster[name], """! tr -d ' \\n\\t' </etc/pve/.members | grep '"online":0'""")
+        wait(cluster[name], "! corosync-cmapctl -m stats | grep 'link1.connected.* 0'")
+    assert collect_reports(cluster) == {}
 
 
-def test_who_dies_while_it_shares_out_keeps_nobody_waiting(formed: Nodes) -> None:
-    """Its lock is taken from it, and another one tells what it has not."""
-    formed["pve1"].run("mkdir -p /etc/pve/priv/lock/pvegen-watch").check()
-    formed["pve2"].run(KEYBOARD.format("fr")).check()
-    one_hears(formed, "not as described: datacenter")
-    formed["pve2"].run(KEYBOARD.format("de")).check()
-    one_hears(formed, "as described again")
+def test_a_stale_cluster_lock_does_not_block_reports(cluster: Nodes) -> None:
+    """The lock of a node that died is broken, and another node reports the remaining findings."""
+    cluster["pve1"].run("mkdir -p /etc/pve/priv/lock/pvegen-watch").check()
+    cluster["pve2"].run(KEYBOARD.format("fr")).check()
+    assert_reported_once(cluster, "not as described: datacenter")
+    cluster["pve2"].run(KEYBOARD.format("de")).check()
+    assert_reported_once(cluster, "as described again")
 
 
-def test_a_mail_that_cannot_be_sent_goes_out_from_another_node(formed: Nodes) -> None:
-    """It says so itself, and what to look at."""
-    formed["pve2"].fail("mail")
-    with broken(formed["pve2"], "systemctl stop crond", "systemctl start crond"):
-        assert look(formed["pve2"]).status == 1
-        (mail,) = [mail for name in NAMES for mail in mails(formed[name])]
+def test_a_mail_that_cannot_be_sent_goes_out_from_another_node(cluster: Nodes) -> None:
+    """The mail states that the node cannot send mail, and what to check."""
+    cluster["pve2"].fail("mail")
+    with broken(cluster["pve2"], "systemctl stop crond", "systemctl start crond"):
+        assert look(cluster["pve2"]).status == 1
+        (mail,) = [mail for name in NAMES for mail in mails(cluster[name])]
         flat = " ".join(mail.split())
         assert "Subject: pve2 (mypve): not as described: services" in flat
         assert "pve2 cannot send mail: postdrop: warning: mail_queue_enter" in flat and "mailq" in flat
-        assert everybody_hears(formed) == {}
-    formed["pve2"].fail("mail", on=False)
-    assert everybody_hears(formed) == {"pve2": ["pve2 (mypve): as described again"]}
+        assert collect_reports(cluster) == {}
+    cluster["pve2"].fail("mail", on=False)
+    assert collect_reports(cluster) == {"pve2": ["pve2 (mypve): as described again"]}
 
 
 @contextmanager
-def apart(nodes: Nodes, *alone: str) -> Iterator[None]:
-    """For a while corosync does not reach these nodes, nor from there any other. Root still gets in."""
+def isolate_nodes(nodes: Nodes, *alone: str) -> Iterator[None]:
+    """Temporarily blocks corosync traffic to and from these nodes. Root can still log in."""
     rule = "ip rule {} pref 5 to 10.{}.0.{} ipproto udp dport 5405 blackhole"
     ends = [(name, other) for name in NAMES for other in NAMES if name != other and {name, other} & {*alone}]
 
@@ -165,37 +165,37 @@ def apart(nodes: Nodes, *alone: str) -> Iterator[None]:
         wait(nodes[name], """! tr -d ' \\n\\t' </etc/pve/.members | grep -e '"online":0' -e '"quorate":0'""")
 
 
-def test_a_node_without_quorum_is_told_by_those_that_have_it(formed: Nodes) -> None:
-    with apart(formed, "pve3"):
-        assert one_hears(formed, "pve3 is offline") != "pve3"
-    one_hears(formed, "as described again")
+def test_a_node_without_quorum_is_reported_by_a_quorate_node(cluster: Nodes) -> None:
+    with isolate_nodes(cluster, "pve3"):
+        assert assert_reported_once(cluster, "pve3 is offline") != "pve3"
+    assert_reported_once(cluster, "as described again")
 
 
-def test_nodes_of_which_none_has_quorum_leave_it_to_the_first(formed: Nodes) -> None:
-    with apart(formed, *NAMES):
-        assert one_hears(formed, "pve1 has no quorum, pve2 is offline, pve3 is offline") == "pve1"
-    assert one_hears(formed, "as described again") == "pve1"
+def test_only_the_first_node_reports_when_no_node_has_quorum(cluster: Nodes) -> None:
+    with isolate_nodes(cluster, *NAMES):
+        assert assert_reported_once(cluster, "pve1 has no quorum, pve2 is offline, pve3 is offline") == "pve1"
+    assert assert_reported_once(cluster, "as described again") == "pve1"
 
 
-def test_a_node_whose_postfix_does_not_run_has_another_one_send_its_mail(formed: Nodes) -> None:
-    formed["pve2"].fail("mail-stopped")
-    with broken(formed["pve2"], "systemctl stop crond", "systemctl start crond"):
-        assert look(formed["pve2"]).status == 1
-        (mail,) = [mail for name in NAMES for mail in mails(formed[name])]
+def test_a_node_whose_postfix_does_not_run_has_another_one_send_its_mail(cluster: Nodes) -> None:
+    cluster["pve2"].fail("mail-stopped")
+    with broken(cluster["pve2"], "systemctl stop crond", "systemctl start crond"):
+        assert look(cluster["pve2"]).status == 1
+        (mail,) = [mail for name in NAMES for mail in mails(cluster[name])]
         assert "Subject: pve2 (mypve): not as described: services" in mail and "Mail system is down" in " ".join(
             mail.split()
         )
-        said = support.run(formed["pve2"], "watch", path="/root/pve2.sh", tap=False).expect(1).stdout
-        assert "was not sent" not in said, "it has"
-    formed["pve2"].fail("mail-stopped", on=False)
-    assert everybody_hears(formed) == {"pve2": ["pve2 (mypve): as described again"]}
+        output = support.run(cluster["pve2"], "watch", path="/root/pve2.sh", tap=False).expect(1).stdout
+        assert "was not sent" not in output, "it has"
+    cluster["pve2"].fail("mail-stopped", on=False)
+    assert collect_reports(cluster) == {"pve2": ["pve2 (mypve): as described again"]}
 
 
-def test_a_node_whose_pmxcfs_hangs_speaks_for_itself(formed: Nodes) -> None:
-    with broken(formed["pve2"], "pkill -STOP -x pmxcfs", "pkill -CONT -x pmxcfs"):
-        look(formed["pve2"])
-        (mail,) = mails(formed["pve2"])
+def test_a_node_whose_pmxcfs_hangs_sends_its_own_report(cluster: Nodes) -> None:
+    with broken(cluster["pve2"], "pkill -STOP -x pmxcfs", "pkill -CONT -x pmxcfs"):
+        look(cluster["pve2"])
+        (mail,) = mails(cluster["pve2"])
         assert "Subject: pve2 (mypve): not as described: watch\n" in mail and "pmxcfs hangs" in mail
     for name in NAMES:
-        wait(formed[name], """! tr -d ' \\n\\t' </etc/pve/.members | grep -e '"online":0' -e '"quorate":0'""")
-    assert everybody_hears(formed) == {"pve2": ["pve2 (mypve): as described again"]}
+        wait(cluster[name], """! tr -d ' \\n\\t' </etc/pve/.members | grep -e '"online":0' -e '"quorate":0'""")
+    assert collect_reports(cluster) == {"pve2": ["pve2 (mypve): as described again"]}

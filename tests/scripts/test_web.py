@@ -1,4 +1,4 @@
-"""Who reaches the web interface: what PVE reads of it, and that nobody shuts himself out."""
+"""Tests web interface access rules: the values that PVE reads, and that the administrator is not locked out."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ TEXT = support.ONE.format(target="pve-9") + '[web]\nallow = ["10.0.0.0/24"]\n'
 FILE = "/etc/default/pveproxy"
 
 
-def test_whoever_applies_it_is_let_in() -> None:
+def test_web_access_rules_are_applied_unless_they_lock_out_the_administrator() -> None:
     def apply(admin: str) -> str:
-        """As over ssh from there (read_proxy_config of PVE::APIServer::Utils has bash read the file)."""
+        """Applies as if over ssh from ADMIN. read_proxy_config of PVE::APIServer::Utils reads the file with bash."""
         words = (
             f"SSH_CONNECTION='{admin} 50022 10.0.0.251 22' sh {support.PLACE} apply --only web --tap; echo status $?"
         )

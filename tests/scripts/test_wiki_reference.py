@@ -1,4 +1,4 @@
-"""The wiki's own commands at one fresh node, our script at another: the same is there, but for a written list."""
+"""Runs the wiki's commands on one fresh node and the script on another. Only the listed differences may occur."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ from .join_support import wait
 
 pytestmark = pytest.mark.sandbox
 
-WANTED = tomllib.loads((Path(__file__).parent / "wiki-differences.toml").read_text("utf-8"))
-OUR_OWN = (support.STATE, support.LOG, support.PLACE)
+KNOWN_DIFFERENCES = tomllib.loads((Path(__file__).parent / "wiki-differences.toml").read_text("utf-8"))
+PVEGEN_PATHS = (support.STATE, support.LOG, support.PLACE)
 WIKI_UNITS = "syslogd ntpd rrdcached ksmtuned crond lxcfs cgmanager nfslock rpcbind corosync pve-cluster pve-manager"
 
 
 @dataclass
 class Nodes:
-    """Both nodes after all was done and a reboot: their disks and what runs."""
+    """The files and the running state of both nodes, after setup and a reboot."""
 
     wiki: Tree
     ours: Tree
@@ -44,50 +44,52 @@ def nodes() -> Iterator[Nodes]:
         support.apply(ours).expect(0)
         for box in (wiki, ours):
             box.reboot()
-        # The wiki's own node comes to none.
+        # The node that was set up with the wiki's commands never reaches quorum.
         wait(ours, "grep -q '\"quorate\": 1' /etc/pve/.members")
-        yield Nodes(wiki.changes(), ours.changes(), running(wiki), running(ours))
+        yield Nodes(wiki.changes(), ours.changes(), read_running_state(wiki), read_running_state(ours))
 
 
-def running(box: Sandbox) -> dict[str, str]:
-    """What a reboot left: addresses, ports, routes, units, what sshd and ssh make of their files, the cluster."""
+def read_running_state(box: Sandbox) -> dict[str, str]:
+    """Returns the state after a reboot: addresses, ports, routes, units, effective SSH settings and the cluster."""
 
-    def said(command: str) -> str:
+    def read_output(command: str) -> str:
         return box.run(command).stdout
 
-    addresses = said("ip -o -4 addr")
+    addresses = read_output("ip -o -4 addr")
     found = {
         "addresses": re.sub(r" brd \S+", "", addresses),
         "broadcast": " ".join(re.findall(r" brd (\S+)", addresses)),
-        "routes": said("ip -4 route"),
-        "ports": said("ls /sys/class/net/*/brif/"),
-        "bridge": said("cat /sys/class/net/vmbr0/bridge/forward_delay /sys/class/net/vmbr0/bridge/stp_state"),
-        "time zone": said("readlink -f /etc/localtime; cat /etc/timezone"),
-        "names": said("getent ahosts pve1; getent hosts 10.0.0.251 10.0.0.252"),
-        "sshd accepts": " ".join(sorted(re.findall(r"(?mi)^acceptenv (\S+)", said("sshd -T")))),
-        "root login": "".join(re.findall(r"(?mi)^permitrootlogin (\S+)", said("sshd -T"))),
-        "ssh sends": " ".join(sorted(re.findall(r"(?mi)^sendenv (\S+)", said("ssh -G pve2")))),
+        "routes": read_output("ip -4 route"),
+        "ports": read_output("ls /sys/class/net/*/brif/"),
+        "bridge": read_output("cat /sys/class/net/vmbr0/bridge/forward_delay /sys/class/net/vmbr0/bridge/stp_state"),
+        "time zone": read_output("readlink -f /etc/localtime; cat /etc/timezone"),
+        "names": read_output("getent ahosts pve1; getent hosts 10.0.0.251 10.0.0.252"),
+        "sshd accepts": " ".join(sorted(re.findall(r"(?mi)^acceptenv (\S+)", read_output("sshd -T")))),
+        "root login": "".join(re.findall(r"(?mi)^permitrootlogin (\S+)", read_output("sshd -T"))),
+        "ssh sends": " ".join(sorted(re.findall(r"(?mi)^sendenv (\S+)", read_output("ssh -G pve2")))),
         "gateway": str(box.run("ping -c 1 -W 2 10.0.0.1").status),
-        "cluster": said("grep -o '\"quorate\": [01]' /etc/pve/.members; cat /etc/pve/corosync.conf"),
+        "cluster": read_output("grep -o '\"quorate\": [01]' /etc/pve/.members; cat /etc/pve/corosync.conf"),
     }
-    names = [line.split(".service")[0] for line in said("systemctl list-unit-files --no-legend").splitlines()]
+    names = [line.split(".service")[0] for line in read_output("systemctl list-unit-files --no-legend").splitlines()]
     for name in names:
-        found[f"unit {name}"] = said(f"systemctl is-enabled {name}; systemctl is-active {name}").replace("\n", " ")
+        found[f"unit {name}"] = read_output(f"systemctl is-enabled {name}; systemctl is-active {name}").replace(
+            "\n", " "
+        )
     return found
 
 
-def excused(name: str, patterns: Iterable[str]) -> bool:
+def matches_any(name: str, patterns: Iterable[str]) -> bool:
     return any(fnmatch.fnmatchcase(name, pattern) for pattern in patterns)
 
 
-def test_the_same_files(nodes: Nodes) -> None:
+def test_files_differ_from_the_wiki_node_only_as_listed(nodes: Nodes) -> None:
     """Every difference is in the list, and every entry of the list is a difference."""
     differences = {
         change.path: change.what
         for change in diff_trees(nodes.wiki, nodes.ours)
-        if not change.path.startswith(OUR_OWN) and (change.after or change.before).kind != "directory"  # type: ignore[union-attr]
+        if not change.path.startswith(PVEGEN_PATHS) and (change.after or change.before).kind != "directory"  # type: ignore[union-attr]
     }
-    listed = {(entry["path"], entry["change"]) for entry in WANTED["file"]}
+    listed = {(entry["path"], entry["change"]) for entry in KNOWN_DIFFERENCES["file"]}
     surprises = [
         f"{what} {path}"
         for path, what in differences.items()
@@ -102,32 +104,32 @@ def test_the_same_files(nodes: Nodes) -> None:
     assert idle == [], "these do not differ any more"
 
 
-def test_the_same_is_running(nodes: Nodes) -> None:
+def test_the_running_state_differs_from_the_wiki_node_only_as_listed(nodes: Nodes) -> None:
     names = {
         name
         for name in nodes.wiki_running.keys() | nodes.ours_running.keys()
         if nodes.wiki_running.get(name) != nodes.ours_running.get(name)
     }
-    listed = [entry["name"] for entry in WANTED["running"]]
+    listed = [entry["name"] for entry in KNOWN_DIFFERENCES["running"]]
     assert [
-        f"{n}: {nodes.wiki_running.get(n)!r} {nodes.ours_running.get(n)!r}" for n in names if not excused(n, listed)
+        f"{n}: {nodes.wiki_running.get(n)!r} {nodes.ours_running.get(n)!r}" for n in names if not matches_any(n, listed)
     ] == []
     assert [pattern for pattern in listed if not any(fnmatch.fnmatchcase(name, pattern) for name in names)] == []
 
 
-def test_every_unit_of_the_wiki_is_on(nodes: Nodes) -> None:
+def test_every_unit_that_the_wiki_names_is_enabled_and_active(nodes: Nodes) -> None:
     for name in WIKI_UNITS.split():
         assert nodes.ours_running[f"unit {name}"] in ("enabled active ", "alias active "), name
 
 
-def test_what_the_wiki_wanted_holds(nodes: Nodes) -> None:
-    """Where the two differ, ours is what the page is after."""
+def test_the_script_achieves_what_the_wiki_intends(nodes: Nodes) -> None:
+    """Where the two nodes differ, the script's node has the state that the wiki page aims for."""
     ours = nodes.ours_running
     assert "LC_PVE_TICKET" in ours["sshd accepts"] and "LC_PVE_TICKET" in ours["ssh sends"]
     assert '"quorate": 1' in ours["cluster"] and "cluster_name: mypve" in ours["cluster"]
     assert ours["broadcast"] == "10.0.0.255" and ours["gateway"] == "0"
 
 
-def test_every_difference_has_its_reason() -> None:
-    for entry in WANTED["file"] + WANTED["running"]:
+def test_every_listed_difference_has_a_reason() -> None:
+    for entry in KNOWN_DIFFERENCES["file"] + KNOWN_DIFFERENCES["running"]:
         assert len(entry["reason"].split()) >= 2

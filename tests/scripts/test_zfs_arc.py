@@ -27,7 +27,7 @@ def shared_box() -> Iterator[Sandbox]:
 
 @pytest.fixture
 def box(shared_box: Sandbox) -> Sandbox:
-    """A node with 64 GiB of memory, whose running kernel already has the described limit."""
+    """Returns a node with 64 GiB of memory, whose running kernel already has the described limit."""
     shared_box.run("rm -rf /etc/modprobe.d /var/lib/pvegen /root/zfs_arc_m??; mkdir /etc/modprobe.d").check()
     shared_box.put(support.PLACE, support.build(support.ONE.format(target="pve-9") + 'zfs_arc_max = "8GiB"\n')["pve1"])
     support.edit(shared_box, ("/proc/spl/kstat/zfs/", "/root/"), ("/sys/module/zfs/parameters/", "/root/"))
