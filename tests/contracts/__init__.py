@@ -1,4 +1,4 @@
-"""Contract tests: what the scripts assume about outside programs.
+"""Contract tests check the scripts' assumptions about external programs.
 
-Each test runs against the mocks, and with PVEGEN_ROOT against real Proxmox VE. Where they differ, the mock is wrong.
+Each test runs against the mocks, and with PVEGEN_ROOT against real Proxmox VE. If they differ, the mock is wrong.
 """

@@ -31,7 +31,7 @@ def shared_cluster() -> Iterator[Lab]:
 
 @pytest.fixture
 def cluster(shared_cluster: Lab, request: pytest.FixtureRequest) -> Iterator[Lab]:
-    """The quorate nodes pve1, pve2 and pve3, without guests or HA resources.
+    """Yields the quorate nodes pve1, pve2 and pve3, without guests or HA resources.
 
     The mocks behave as the version of the test's parameter or marker `target`, by default as the newest. After the
     test, nodes and HA services are started again, and guests, HA configuration and added storages are removed.

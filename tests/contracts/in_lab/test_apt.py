@@ -39,7 +39,10 @@ def run(node: Node, command: str) -> Result:
 
 @pytest.fixture(scope="module")
 def mirror(tmp_path_factory: pytest.TempPathFactory) -> bytes:
-    """Version 1 of `tool` and `driver` in the suite `old`; version 2, of which `driver` cannot be configured, in `new`."""
+    """Returns a mirror with `tool` and `driver`: version 1 in the suite `old`, and version 2 in the suite `new`.
+
+    Version 2 of `driver` cannot be configured.
+    """
     folder = tmp_path_factory.mktemp("packages")
     conffile = f"{TOP}/tool.conf"
     tools = [packages.build(folder, "tool", version, {conffile: version}, kept=[conffile]) for version in "12"]
@@ -52,7 +55,7 @@ def mirror(tmp_path_factory: pytest.TempPathFactory) -> bytes:
 
 @pytest.fixture
 def node(shared_cluster: Lab, mirror: bytes) -> Iterator[Node]:
-    """A node with version 1 of both packages installed, and the package lists of version 2."""
+    """Yields a node with version 1 of both packages installed, and the package lists of version 2."""
     pve3 = shared_cluster["pve3"]
     folders = (
         "etc/apt.conf.d etc/preferences.d etc/sources.list.d state/lists/partial cache/archives/partial dpkg mirror"
@@ -62,7 +65,7 @@ def node(shared_cluster: Lab, mirror: bytes) -> Iterator[Node]:
     ).check()
     pve3.put(f"{TOP}/apt.conf", CONFIG)
     pve3.put(f"{TOP}/etc/sources.list", f"deb [trusted=yes] copy:{TOP}/mirror new main\n")
-    if not shared_cluster.is_real:  # the node's own is a mock
+    if not shared_cluster.is_real:  # the node's dpkg-query is a mock
         pve3.put(f"{TOP}/bin/dpkg-query", (rootfs.root() / "usr/bin/dpkg-query").read_bytes(), 0o755)
     run(pve3, f"dpkg -i {TOP}/mirror/pool/old/*.deb && apt-get -q update").check()
     yield pve3

@@ -24,7 +24,7 @@ EBUSY, EINVAL = 16, 22
 
 
 class Cluster:
-    """What a test does to either Ceph. `undo` collects the commands that restore it."""
+    """A mock or real Ceph cluster. `undo` collects the commands that restore its state."""
 
     def __init__(self, run: Callable[..., Result], stop: Callable[[str, str], object]) -> None:
         self.run, self.stop = run, stop
@@ -84,19 +84,19 @@ def ceph(request: pytest.FixtureRequest, start_lab: Callable[[], CephLab], tmp_p
         run(command).check()
 
 
-def test_it_needs_a_configuration_file(ceph: Cluster) -> None:
+def test_ceph_fails_without_a_configuration_file(ceph: Cluster) -> None:
     done = ceph.run("status", with_conf=False)
     assert (done.status, done.stdout) == (1, "") and "conf_read_file" in done.stderr
 
 
-def test_the_status_of_a_healthy_cluster(ceph: Cluster) -> None:
+def test_a_healthy_cluster_reports_a_manager_and_clean_placement_groups(ceph: Cluster) -> None:
     status = ceph.read("status")
     assert status["health"]["status"] in ("HEALTH_OK", "HEALTH_WARN") and status["mgrmap"]["available"] is True
     assert list(status["pgmap"]["pgs_by_state"][0]) == ["state_name", "count"]
     assert ceph.read_pg_states() == {"active+clean"}
 
 
-def test_the_maps_as_json(ceph: Cluster) -> None:
+def test_json_maps_list_monitors_osds_and_pools(ceph: Cluster) -> None:
     assert [monitor["name"] for monitor in ceph.read("mon dump")["mons"]] == ["pve1", "pve2", "pve3"]
     assert ceph.read("osd ls-tree pve2") == [1]
     assert {node["name"]: node["children"] for node in ceph.read("osd tree")["nodes"] if node["type"] == "host"}[
@@ -111,7 +111,7 @@ def test_the_maps_as_json(ceph: Cluster) -> None:
     assert (unknown.status, unknown.stdout.strip()) == (2, "")
 
 
-def test_the_maps_as_text(ceph: Cluster) -> None:
+def test_text_maps_have_the_format_that_the_scripts_parse(ceph: Cluster) -> None:
     dump = ceph.run("osd dump").check().stdout
     assert re.search(r"(?m)^osd\.1 up +in +weight 1 .* exists,up \S+$", dump), dump
     pool = r"(?m)^pool \d+ 'guests' replicated size 3 min_size 2 crush_rule 0 .* application rbd\b"
@@ -125,7 +125,7 @@ def test_the_maps_as_text(ceph: Cluster) -> None:
     assert ceph.run("osd ls-tree pve2").check().stdout == "1\n"
 
 
-def test_a_new_size_resets_min_size(ceph: Cluster) -> None:
+def test_changing_the_pool_size_resets_min_size(ceph: Cluster) -> None:
     ceph.change("osd pool set guests min_size 3", "osd pool set guests min_size 2")
     ceph.change("osd pool set guests size 4", "osd pool set guests size 3")
     assert re.search(
@@ -133,7 +133,7 @@ def test_a_new_size_resets_min_size(ceph: Cluster) -> None:
     )
 
 
-def test_a_rule_for_a_device_class(ceph: Cluster) -> None:
+def test_a_new_crush_rule_selects_its_device_class_and_an_existing_rule_is_unchanged(ceph: Cluster) -> None:
     def read_steps(name: str) -> list[Any]:
         (rule,) = (rule for rule in ceph.read("osd crush rule dump") if rule["rule_name"] == name)
         return [value for step in rule["steps"] for key, value in step.items() if key != "item"]
@@ -145,7 +145,7 @@ def test_a_rule_for_a_device_class(ceph: Cluster) -> None:
         assert read_steps(name) == ["take", root, "chooseleaf_firstn", 0, "host", "emit"]
 
 
-def test_the_space_in_use(ceph: Cluster) -> None:
+def test_df_reports_osd_capacity_and_pool_usage(ceph: Cluster) -> None:
     osds = [node for node in ceph.read("osd df tree")["nodes"] if node["type"] == "osd"]
     assert len(osds) == 3 and all(
         osd["kb"] > osd["kb_used"] and osd["crush_weight"] * osd["reweight"] > 0 for osd in osds
@@ -155,7 +155,7 @@ def test_the_space_in_use(ceph: Cluster) -> None:
     assert ceph.read("osd pool application get guests") == {"rbd": {}}
 
 
-def test_flags(ceph: Cluster) -> None:
+def test_osd_flags_appear_in_the_dump_and_raise_a_warning(ceph: Cluster) -> None:
     assert "noout" not in ceph.read("osd dump")["flags"]
     ceph.change("osd set noout", "osd unset noout")
     assert "noout" in ceph.read("osd dump")["flags"].split(",")
@@ -173,7 +173,7 @@ def test_a_registered_osd_is_new_and_does_not_count_as_down(ceph: Cluster) -> No
     assert "OSD_DOWN" not in ceph.read("status")["health"]["checks"]
 
 
-def test_one_of_three_daemons_may_stop(ceph: Cluster) -> None:
+def test_ok_to_stop_allows_one_of_three_daemons_unless_min_size_forbids_it(ceph: Cluster) -> None:
     assert [
         ceph.run(command).status for command in ("osd ok-to-stop 1", "osd ok-to-stop 1 2", "mon ok-to-stop pve2")
     ] == [0, EBUSY, 0]
@@ -181,7 +181,7 @@ def test_one_of_three_daemons_may_stop(ceph: Cluster) -> None:
     until(lambda: ceph.run("osd ok-to-stop 1").status == EBUSY, "a pool that needs all its copies forbids it", every=2)
 
 
-def test_an_error(ceph: Cluster) -> None:
+def test_full_ratios_out_of_order_cause_health_err(ceph: Cluster) -> None:
     ceph.change("osd set-nearfull-ratio 0.96", "osd set-nearfull-ratio 0.85")
     ceph.wait_for_check("OSD_OUT_OF_ORDER_FULL")
     assert ceph.read("status")["health"]["status"] == "HEALTH_ERR"
@@ -212,12 +212,12 @@ def test_unreadable_data_is_only_a_warning(ceph: Cluster) -> None:
     )
 
 
-def test_without_a_manager_the_last_state_of_the_data_stays(ceph: Cluster) -> None:
+def test_status_keeps_the_last_placement_group_states_without_a_manager(ceph: Cluster) -> None:
     ceph.stop("mgr", "pve1")
     assert ceph.read("status")["mgrmap"]["available"] is False and ceph.read_pg_states() == {"active+clean"}
 
 
-def test_without_a_quorum_of_monitors_there_is_no_answer(ceph: Cluster) -> None:
+def test_commands_fail_without_monitor_quorum(ceph: Cluster) -> None:
     ceph.stop("mon", "pve3")
     until(lambda: ceph.run("mon ok-to-stop pve2").status == EBUSY, "a second monitor may not stop", 120, every=2)
     assert ceph.wait_for_check("MON_DOWN").startswith("1/3 mons down")
@@ -227,7 +227,7 @@ def test_without_a_quorum_of_monitors_there_is_no_answer(ceph: Cluster) -> None:
     assert (done.status, done.stdout) == (1, "")
 
 
-def test_an_erasure_coded_pool(ceph: Cluster) -> None:
+def test_an_erasure_coded_pool_is_listed_with_its_sizes_and_rule(ceph: Cluster) -> None:
     ceph.change("osd pool create bulk 1 1 erasure", "osd pool rm bulk bulk --yes-i-really-really-mean-it")
     assert re.search(
         r"(?m)^pool \d+ 'bulk' erasure .*size \d min_size \d crush_rule \d ",

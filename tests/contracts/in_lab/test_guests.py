@@ -92,7 +92,7 @@ def test_conntrack_state_is_an_option_since_version_9(cluster: Lab, target: str)
 
 
 @each_version
-def test_preconditions_name_the_nodes_without_a_storage(cluster: Lab, target: str) -> None:
+def test_migration_preconditions_list_the_nodes_that_lack_a_storage(cluster: Lab, target: str) -> None:
     """An allowed node is also a key of not_allowed_nodes. Before 8.4, a running VM gets neither list."""
     pve1 = cluster["pve1"]
     add_storage(cluster, "san", "shared 1", "nodes pve1,pve2")
@@ -175,7 +175,7 @@ def test_a_replicated_vm_only_migrates_live_to_its_replica(cluster: Lab) -> None
     assert refused.status != 0 and "not a replication target" in refused.stderr
 
 
-def test_a_locked_vm_has_no_preconditions(cluster: Lab) -> None:
+def test_a_locked_vm_refuses_the_precondition_query_migration_and_start(cluster: Lab) -> None:
     guest(cluster, "pve1", 100, "lock: backup\n", start=False)
     for command in (
         "pvesh get /nodes/pve1/qemu/100/migrate --output-format json",
@@ -187,7 +187,7 @@ def test_a_locked_vm_has_no_preconditions(cluster: Lab) -> None:
 
 
 @each_version
-def test_container_preconditions_do_not_know_bind_mounts(cluster: Lab, target: str) -> None:
+def test_container_migration_preconditions_ignore_bind_mounts(cluster: Lab, target: str) -> None:
     """The path exists since version 9, and its keys have hyphens."""
     pve1 = cluster["pve1"]
     guest(cluster, "pve1", 100, "mp0: /mnt/here,mp=/data\n", tool="pct", start=False)

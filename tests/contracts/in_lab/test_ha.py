@@ -125,7 +125,7 @@ def test_maintenance_moves_guests_away_and_back(cluster: Lab) -> None:
     assert pve1.run("qm status 100").stdout == "status: paused\n"
 
 
-def test_a_guest_that_cannot_migrate_is_retried_for_ever(cluster: Lab) -> None:
+def test_a_failed_migration_is_retried_indefinitely(cluster: Lab) -> None:
     pve1 = cluster["pve1"]
     guest(cluster, "pve1", 100, "ide2: local:iso/a.iso,media=cdrom\n")
     add_to_ha(cluster, "vm:100")
@@ -254,7 +254,7 @@ def test_services_are_frozen_while_the_lrm_is_stopped(cluster: Lab) -> None:
     wait_for_service(cluster, "vm:100", state="started", node="pve2", running=1)
 
 
-def test_a_guest_that_starts_nowhere_ends_in_the_error_state(cluster: Lab) -> None:
+def test_a_guest_that_cannot_start_enters_the_error_state(cluster: Lab) -> None:
     """Only the state `disabled` clears the error."""
     pve1 = cluster["pve1"]
     guest(cluster, "pve1", 100, "# broken\nargs: -no-such-option\n", start=False)

@@ -1,4 +1,4 @@
-"""What HA does with the guests of a node that reboots or loses power. These tests boot nodes, so CI leaves them out."""
+"""HA's handling of guests on a node that reboots or loses power. These tests boot nodes, so CI skips them."""
 
 import pytest
 from lab.cluster import Lab
@@ -19,7 +19,7 @@ pytestmark = [mark for mark in ON_CLUSTER if mark.name != "ci"]
 
 @pytest.fixture
 def victim(cluster: Lab) -> str:
-    """A node that is not the HA master, and runs the HA guest vm:100."""
+    """Returns the name of a node that is not the HA master and runs the HA guest vm:100."""
     guest(cluster, "pve1", 101)
     add_to_ha(cluster, "vm:101")
     name = "pve3" if read_manager_status(cluster["pve1"])["master_node"] == "pve2" else "pve2"
@@ -51,7 +51,7 @@ def test_guests_are_recovered_after_a_power_cut(cluster: Lab, victim: str) -> No
     assert read_service(cluster["pve1"], "vm:100")["node"] != victim
 
 
-def test_maintenance_lasts_over_a_reboot(cluster: Lab, victim: str) -> None:
+def test_maintenance_mode_persists_across_a_reboot(cluster: Lab, victim: str) -> None:
     pve1 = cluster["pve1"]
     pve1.run(f"ha-manager crm-command node-maintenance enable {victim}").check()
     (other,) = cluster.node.keys() - {"pve1", victim}

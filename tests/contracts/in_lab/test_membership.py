@@ -24,7 +24,7 @@ def stop_corosync(lab: Lab, *names: str) -> None:
     lab.until(lambda: not any(members(lab["pve1"])[name] for name in names), f"{names} are offline")
 
 
-def test_members_has_a_fixed_order_of_keys(cluster: Lab) -> None:
+def test_the_members_file_has_a_fixed_key_order(cluster: Lab) -> None:
     """The scripts match this text without white space (pmxcfs/status.c: cfs_create_memberlist_msg)."""
     text = cluster["pve2"].run("tr -d ' \\t\\n' </etc/pve/.members").check().stdout
     name = cluster.view.description.cluster.name
@@ -66,7 +66,7 @@ def test_corosync_reports_votes_and_links(cluster: Lab) -> None:
     assert re.search(r"(?m)^Quorate: +Yes$", pve2.run("pvecm status").check().stdout)
 
 
-def test_writes_on_all_nodes_are_kept_and_one_mkdir_wins(cluster: Lab) -> None:
+def test_concurrent_writes_are_kept_and_only_one_mkdir_succeeds(cluster: Lab) -> None:
     """The update lock is a directory, and each node writes its own files in it."""
     folder = "/etc/pve/contract"
     script = f"mkdir {folder} && touch {folder}/won-$(hostname); for i in 1 2 3 4 5; do echo $i >{folder}/$(hostname)-$i; done; touch /run/written"
@@ -85,7 +85,7 @@ def test_writes_on_all_nodes_are_kept_and_one_mkdir_wins(cluster: Lab) -> None:
         cluster["pve1"].run(f"rm -r {folder}")
 
 
-def test_expected_votes_restore_quorum(cluster: Lab) -> None:
+def test_lowering_the_expected_votes_restores_quorum(cluster: Lab) -> None:
     pve1, pve2 = cluster["pve1"], cluster["pve2"]
     guest(cluster, "pve1", 100, start=False)
     guest(cluster, "pve2", 101, start=False)

@@ -10,7 +10,7 @@ from .support import ON_CLUSTER, pvesh_get
 pytestmark = ON_CLUSTER
 
 
-def test_cluster_resources_have_memory_and_state(cluster: Lab) -> None:
+def test_cluster_resources_report_memory_and_state(cluster: Lab) -> None:
     """The state of a guest is as old as the last report of pvestatd, which reports every 10 s."""
     guest(cluster, "pve1", 100, memory=256)
     guest(cluster, "pve2", 101, memory=128)

@@ -16,7 +16,7 @@ FAULT = "FAIL: systemd unit 'pvescheduler.service' is in state 'inactive'"
 
 @pytest.fixture
 def node(cluster: Lab) -> Iterator[Node]:
-    """A node on which the checker finds FAULT."""
+    """Yields a node on which the checker finds FAULT."""
     pve1 = cluster["pve1"]
     if not cluster.is_real:
         pve1.put("/usr/bin/pve8to9", render_checker(8), 0o755)

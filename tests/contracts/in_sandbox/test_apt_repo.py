@@ -32,7 +32,7 @@ def box(shared_box: Sandbox) -> Sandbox:
     return shared_box
 
 
-def test_rm_all_deletes_from_the_main_list_and_comments_elsewhere(box: Sandbox) -> None:
+def test_rm_all_deletes_lines_in_the_main_list_and_comments_them_out_in_other_lists(box: Sandbox) -> None:
     assert list_repositories(box) == [MAIN, EXTRA]
     box.run("apt-repo rm all && apt-repo rm all").check()
     assert (box.read(MAIN_LIST), box.read(EXTRA_LIST), list_repositories(box)) == ("# mirror\n", f"#{EXTRA}\n", [])
@@ -61,7 +61,7 @@ def test_add_shortens_a_long_url_and_refuses_a_comment(box: Sandbox) -> None:
     assert refused.status != 0 and "Nothing to add" in refused.stderr
 
 
-def test_apt_config_redirects_it_to_other_lists(box: Sandbox) -> None:
+def test_apt_config_redirects_apt_repo_to_other_source_lists(box: Sandbox) -> None:
     box.put("/etc/apt/staged/sources.list", f"{MAIN}\n")
     box.put("/run/apt.conf", 'Dir::Etc::SourceList "/dev/null";\nDir::Etc::SourceParts "/etc/apt/staged/";\n')
     box.run("apt-repo set p10 && apt-repo rm all", env={"APT_CONFIG": "/run/apt.conf"}).check()

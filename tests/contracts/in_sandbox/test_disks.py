@@ -26,7 +26,10 @@ pytestmark = pytest.mark.xdist_group("disk-contracts")
     ],
 )
 def node(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
-    """A node with the mirror `tank` on A and B, the thin pool `thin-a` on C, the directory `dir-a` on D, and empty E, F."""
+    """Yields a node with the ZFS mirror `tank` on disks A and B, and the thin pool `thin-a` on C.
+
+    The directory `dir-a` is on D. E and F are empty.
+    """
     made: Node
     if request.param == "real":
         require_vm()
@@ -92,7 +95,7 @@ def test_a_zfs_pool_has_the_defaults_of_the_api(node: Node) -> None:
     assert read_rows(node, f"{command}; zfs set compression=lz4 tank; {command}") == [["on"], ["lz4"]]
 
 
-def test_a_mirror_without_one_disk_is_degraded(node: Node) -> None:
+def test_a_mirror_with_an_offline_disk_is_degraded(node: Node) -> None:
     health = "zpool list -H -o health tank"
     assert read_rows(node, f"{health}; zpool offline tank {B}; {health}") == [["ONLINE"], ["DEGRADED"]]
 

@@ -52,7 +52,7 @@ def describe_guest_status(guest: Guest) -> dict[str, Any]:
     return status | ({"qmpstatus": guest.read_state()} if guest.kind == "vm" else {})
 
 
-def get(path: str, words: list[str]) -> Any:
+def read_api_path(path: str, words: list[str]) -> Any:
     """Return the data of a path, or None if this module does not serve it."""
 
     def read_option(name: str) -> str:
@@ -82,7 +82,7 @@ def get(path: str, words: list[str]) -> Any:
 
 
 def main(words: list[str]) -> None:
-    data = get(words[1], words[2:]) if len(words) > 1 and words[0] == "get" else None
+    data = read_api_path(words[1], words[2:]) if len(words) > 1 and words[0] == "get" else None
     if data is None:
         from pve import groups
 

@@ -147,7 +147,7 @@ def main(kind: str, words: list[str]) -> None:
 def start_at_boot() -> None:
     """Start the guests with onboot that HA does not manage, once there is quorum (PVE::API2::Nodes, startall).
 
-    The real one waits for ever; this one gives up after 60 s, so that the lab sees the boot end.
+    The real service waits indefinitely. The mock gives up after 60 s, so that the lab sees the boot end.
     """
     deadline = time.monotonic() + 60
     while not is_quorate():

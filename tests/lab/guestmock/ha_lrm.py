@@ -29,7 +29,7 @@ class LocalResourceManager(Daemon):
         if self.stopping and not self.stop_reason:
             self._begin_stop()
         if not is_quorate():
-            # The real one loses its lock here, and the watchdog resets a node with active services.
+            # The real LRM loses its lock here, and the watchdog resets a node with active services.
             return not self.stopping
         status = ha_config.read_manager_status()
         self.services = status.get("service_status", {})

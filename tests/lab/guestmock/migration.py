@@ -70,7 +70,7 @@ def _add_ha_dependents(guest: Guest, result: dict[str, Any]) -> dict[str, list[d
 
 
 def check_request(guest: Guest, target: str, options: dict[str, str]) -> None:
-    """Raise what the API refuses before it asks HA or starts a task (migrate_vm of PVE::API2::Qemu and LXC)."""
+    """Raise the errors that the API reports before it asks HA or starts a task (migrate_vm of PVE::API2::Qemu and LXC)."""
     if target == HERE:
         raise Failure("400 Parameter verification failed.\ntarget: target is local node.")
     require_quorum()

@@ -1,7 +1,7 @@
-"""What pmxcfs, pvecm and pveproxy have to do with corosync, here with the stand-in (totem.py).
+"""The interface of pmxcfs, pvecm and pveproxy to corosync, implemented with the mock (totem.py).
 
-Nothing else of theirs asks or tells corosync anything, so that another corosync needs another module of this name
-and no more: CONF, view, reload, expect, kill, make_key, quorumtool.
+They use corosync only through this module. To use another corosync, replace it with a module that defines CONF,
+view, reload, expect, kill, make_key and quorumtool.
 """
 
 import contextlib
@@ -12,29 +12,29 @@ from typing import Any
 
 from . import quorumtool as imitation
 from .settings import complain, die, era, say
-from .totem import CONF, EXPECTED, VIEW, tell_to_end
+from .totem import CONF, EXPECTED, VIEW, send_kill_request
 from .wire import AUTHKEY
 
 __all__ = ["CONF", "expect", "kill", "make_key", "quorumtool", "reload", "view"]
 
 
 def view() -> dict[str, Any] | None:
-    """What the running corosync sees; None where none runs.
+    """Returns the state of the running corosync, or None if it is not running.
 
-    {"cluster": its name, "version": of its configuration, "nodeid": our own, "members": the numbers of the nodes that
-    are there, "votes": theirs together, "expected": all, "quorum": how many it takes, "quorate": whether they do}.
+    The keys are "cluster" (name), "version" (of the configuration), "nodeid" (of this node), "members" (IDs of the
+    online nodes), "votes" (their total), "expected" (expected votes), "quorum" (required votes) and "quorate".
     """
-    found = _process()
+    found = _read_state()
     return None if found is None else {key: value for key, value in found.items() if key not in ("pid", "links")}
 
 
 def reload() -> None:
-    """Has a running corosync read its configuration again."""
+    """Makes a running corosync reload its configuration."""
     _send(signal.SIGHUP)
 
 
 def expect(votes: str) -> int:
-    """Sets the votes that corosync expects, until its configuration changes; gives the exit status."""
+    """Sets the expected votes until the configuration changes. Returns the exit status."""
     if view() is None:
         die("Cannot initialize CMAP service\n", 1)
     EXPECTED.write_text(votes)
@@ -43,18 +43,18 @@ def expect(votes: str) -> int:
 
 
 def kill(nodeid: int) -> bool:
-    """Has a member's corosync end; False where it is none (tools/corosync-cfgtool.c: killnode_do)."""
+    """Terminates corosync on a member. Returns False for a non-member (tools/corosync-cfgtool.c: killnode_do)."""
     say(f"Killing node {nodeid}")
     seen = view()
     if seen is None or nodeid not in seen["members"]:
         complain("Could not kill node (error = CS_ERR_NOT_EXIST)")
         return False
-    tell_to_end(nodeid)
+    send_kill_request(nodeid)
     return True
 
 
 def make_key() -> None:
-    """Writes a new AUTHKEY, with the words of corosync-keygen."""
+    """Writes a new AUTHKEY and prints the messages of corosync-keygen."""
     size = 128 if era() < (6,) else 256
     say("Corosync Cluster Engine Authentication key generator.")
     say(f"Gathering {size * 8} bits for key from /dev/urandom.")
@@ -64,16 +64,16 @@ def make_key() -> None:
 
 
 def quorumtool(option: str) -> int:
-    """Runs corosync-quorumtool with -siH or -l; gives its exit status."""
+    """Runs corosync-quorumtool with -siH or -l, and returns its exit status."""
     return imitation.run(option, CONF, view())
 
 
 def cmapctl(words: list[str]) -> int:
-    """`corosync-cmapctl -m stats`: whether each link to each other node works (exec/stats.c: cs_knet_stats).
+    """Runs `corosync-cmapctl -m stats`, which prints the state of each link (exec/stats.c: cs_knet_stats).
 
-    A word behind it would be one whole key (tools/corosync-cmapctl.c: ACTION_GET).
+    The real program would treat a further argument as a complete key name (tools/corosync-cmapctl.c: ACTION_GET).
     """
-    found = _process()
+    found = _read_state()
     if found is None:
         complain("Failed to initialize the cmap API. Error CS_ERR_LIBRARY")
         return 1
@@ -86,7 +86,7 @@ def cmapctl(words: list[str]) -> int:
     return 0
 
 
-def _process() -> dict[str, Any] | None:
+def _read_state() -> dict[str, Any] | None:
     try:
         found: dict[str, Any] = json.loads(VIEW.read_text())
         os.kill(int(found["pid"]), 0)
@@ -96,7 +96,7 @@ def _process() -> dict[str, Any] | None:
 
 
 def _send(number: signal.Signals) -> None:
-    found = _process()
+    found = _read_state()
     if found is not None:
-        with contextlib.suppress(ProcessLookupError):  # it has ended since
+        with contextlib.suppress(ProcessLookupError):  # it has exited in the meantime
             os.kill(int(found["pid"]), number)

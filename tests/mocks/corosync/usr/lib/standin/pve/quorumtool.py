@@ -1,4 +1,4 @@
-"""corosync-quorumtool: the two of its outputs that pvecm shows."""
+"""Mock of the two corosync-quorumtool outputs that pvecm shows."""
 
 from pathlib import Path
 from typing import Any
@@ -10,19 +10,22 @@ _HEADING = "Membership information\n----------------------"
 
 
 def run(option: str, conf: Path, view: dict[str, Any] | None) -> int:
-    """Prints what `corosync-quorumtool -siH` or `-l` does; 0 with quorum, 2 without, 1 where no corosync runs."""
+    """Prints the output of `corosync-quorumtool -siH` or `-l`.
+
+    Returns 1 if corosync is not running. Otherwise -l returns 0, and -siH returns 0 with quorum and 2 without.
+    """
     if view is None:
         complain("Cannot initialize CMAP service")
         return 1
     if option == "-l":
-        _members(f"\n{_HEADING}", conf, view)
+        _print_members(f"\n{_HEADING}", conf, view)
         return 0
-    _status(view)
-    _members(_HEADING, conf, view)
+    _print_status(view)
+    _print_members(_HEADING, conf, view)
     return 0 if view["quorate"] else 2
 
 
-def _status(view: dict[str, Any]) -> None:
+def _print_status(view: dict[str, Any]) -> None:
     blocked = "" if view["quorate"] else " Activity blocked"
     say("Quorum information\n------------------")
     say(f"Quorum provider:  corosync_votequorum\nNodes:            {len(view['members'])}")
@@ -34,7 +37,7 @@ def _status(view: dict[str, Any]) -> None:
     say(f"Quorum:           {view['quorum']}{blocked}\nFlags:            {'Quorate' if view['quorate'] else ''}\n")
 
 
-def _members(heading: str, conf: Path, view: dict[str, Any]) -> None:
+def _print_members(heading: str, conf: Path, view: dict[str, Any]) -> None:
     say(f"{heading}\n    Nodeid      Votes Name")
     for node in parse(conf.read_text()).nodes.values():
         if node.nodeid in view["members"]:

@@ -1,10 +1,12 @@
-"""corosync: who of the nodelist is there, and whether that is a quorum.
+"""Mock of corosync: determines which nodes of the nodelist are online, and whether they have quorum.
 
-Real datagrams on UDP 5405 between the nodes' addresses, on each link by itself: a cut cable, a wrong address, another authkey
-are seen. A link works where both hear one another on it, as by knet's pings, and a node is there while one of its links does.
-The view is a file for those who want to know (corosyncd.py). SIGHUP has it read its configuration again, SIGUSR1 the votes
-that it expects. Settings: "token" is how long a silent node counts as there (0.6 s; facts: "A cut cable shows after 7 s"),
-"corosync-interval" the pause between two datagrams (0.05 s).
+Nodes exchange real datagrams on UDP 5405, separately on each link, so a cut cable, a wrong address or a different
+authkey is detected. As with knet's pings, a link is up if both ends hear each other. A node is online while one of
+its links is up. The state is published in a file that corosyncd.py reads. SIGHUP reloads the configuration, and
+SIGUSR1 the expected votes.
+
+The setting "token" is how long a silent node counts as online (0.6 s; facts: "A cut cable shows after 7 s").
+"corosync-interval" is the interval between datagrams (0.05 s).
 """
 
 import contextlib
@@ -24,8 +26,8 @@ from .settings import RUNNING, complain, seconds
 from .wire import is_local, resolve, seal, unseal
 
 CONF = Path("/etc/corosync/corosync.conf")
-VIEW = RUNNING / "corosync.json"  # what corosync sees of the cluster
-EXPECTED = RUNNING / "corosync.expected"  # where `pvecm expected` leaves its number before it wakes corosync
+VIEW = RUNNING / "corosync.json"  # corosync's view of the cluster
+EXPECTED = RUNNING / "corosync.expected"  # `pvecm expected` writes its number here, then signals corosync
 PORT = 5405
 
 
@@ -34,23 +36,23 @@ class Corosync:
 
     def __init__(self) -> None:
         self.load()
-        self.expected: int | None = None  # what `pvecm expected` asked for
-        self.heard: dict[tuple[int, int], float] = {}  # by number of the node and of the link
-        self.answered: dict[tuple[int, int], float] = {}  # the same, of those that had heard us
-        self.todo: list[Callable[[], None]] = []  # what signals ask for, one after the other
+        self.expected: int | None = None  # set by `pvecm expected`
+        self.heard: dict[tuple[int, int], float] = {}  # time of the last datagram, by node ID and link number
+        self.answered: dict[tuple[int, int], float] = {}  # the same, for peers that had heard this node
+        self.todo: list[Callable[[], None]] = []  # actions requested by signals, in order
         self.shown = ""
         self.token = seconds("token", 0.6)
         self.interval = seconds("corosync-interval", 0.05)
 
     def load(self) -> None:
-        """Reads the configuration; ends the process where it is of no use."""
+        """Reads the configuration, and exits if it is unusable."""
         if not CONF.exists():
             complain(f"Can't read file {CONF} reason = (No such file or directory)")
             raise SystemExit(8)
         self.conf: Conf = parse(CONF.read_text())
-        self.me = next((n for n in self.conf.nodes.values() if self._mine(n.addresses)), None)
+        self.me = next((n for n in self.conf.nodes.values() if self._is_local_node(n.addresses)), None)
         if self.conf.nodes and self.me is None:
-            # corosync 3 says so and ends; 2 would bind to any interface of the network. The worse is taken.
+            # corosync 3 exits with this error, which is the worst case. Version 2 would bind to any interface in the network.
             complain("No valid name found for local host")
             raise SystemExit(8)
         self.expected = None
@@ -61,36 +63,40 @@ class Corosync:
             if node is not self.me and (address := resolve(name))
         }
 
-    def _mine(self, addresses: dict[int, str]) -> bool:
+    def _is_local_node(self, addresses: dict[int, str]) -> bool:
         own = resolve(addresses.get(0, ""))
         return own is not None and not own.startswith("127.") and is_local(own)
 
     def serve(self) -> None:
-        """Sends and listens for ever."""
+        """Sends and receives datagrams until the process exits."""
         with contextlib.ExitStack() as stack:
-            wires = {link: stack.enter_context(self._wire(name)) for link, name in self._own().items()}
+            wires = {
+                link: stack.enter_context(self._open_socket(name)) for link, name in self._get_own_addresses().items()
+            }
             due = 0.0
             while True:
-                # What came while this process was kept from running counts before anybody is called gone.
+                # Read the datagrams that arrived while this process was not scheduled before declaring a node offline.
                 while ready := select.select(wires.values(), [], [], 0)[0]:
                     for wire in ready:
-                        self._hear(wire.recv(65536))
+                        self._receive(wire.recv(65536))
                 while self.todo:
                     self.todo.pop(0)()
-                for link in self._own().keys() - wires.keys():  # one that was added to the configuration
-                    wires[link] = stack.enter_context(self._wire(self._own()[link]))
+                for link in (
+                    self._get_own_addresses().keys() - wires.keys()
+                ):  # a link that was added to the configuration
+                    wires[link] = stack.enter_context(self._open_socket(self._get_own_addresses()[link]))
                 now = time.monotonic()
                 if now >= due:
                     self._send(wires)
-                    self._show()
+                    self._publish_state()
                     due = now + self.interval
                 select.select(wires.values(), [], [], max(0.0, due - now))
 
-    def _own(self) -> dict[int, str]:
+    def _get_own_addresses(self) -> dict[int, str]:
         return self.me.addresses if self.me else {0: "127.0.0.1"}
 
-    def _wire(self, name: str) -> socket.socket:
-        """A socket on one of our addresses; where that is on no interface it hears nothing."""
+    def _open_socket(self, name: str) -> socket.socket:
+        """Returns a socket bound to a local address. It receives nothing if no interface has that address."""
         own = resolve(name)
         wire = socket.socket(socket.AF_INET6 if own and ":" in own else socket.AF_INET, socket.SOCK_DGRAM)
         wire.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
@@ -108,12 +114,12 @@ class Corosync:
             with contextlib.suppress(OSError, KeyError):  # no route, the cable is cut: the others will notice
                 wires[link].sendto(message, (address, PORT))
 
-    def _hear(self, data: bytes) -> None:
+    def _receive(self, data: bytes) -> None:
         message = unseal(data)
         if message is None or message["cluster"] != self.conf.cluster:
             return
         if message.get("kill") and self.me is not None and message["kill"] == self.me.nodeid:
-            # What `corosync-cfgtool -k` does: the service is failed afterwards (exec/cfg.c: message_handler_req_exec_cfg_killnode).
+            # As with `corosync-cfgtool -k`, the service fails (exec/cfg.c: message_handler_req_exec_cfg_killnode).
             complain("corosync was killed by a node of its cluster")
             VIEW.unlink(missing_ok=True)
             os._exit(1)
@@ -122,7 +128,7 @@ class Corosync:
             if message["heard"]:
                 self.answered[message["nodeid"], message["link"]] = time.monotonic()
 
-    def _show(self) -> None:
+    def _publish_state(self) -> None:
         now = time.monotonic()
         links = {key: int(now - self.answered.get(key, -1e9) < self.token) for key in self.addresses}
         members = {nodeid for (nodeid, _), works in links.items() if works}
@@ -151,7 +157,7 @@ class Corosync:
 
 
 def start() -> int:
-    """Starts corosync in the background; gives the exit status."""
+    """Starts corosync in the background and returns the exit status."""
     corosync = Corosync()
 
     def set_expected() -> None:
@@ -165,15 +171,15 @@ def start() -> int:
         on_signal(signal.SIGHUP, lambda: corosync.todo.append(corosync.load))
         on_signal(signal.SIGUSR1, lambda: corosync.todo.append(set_expected))
         on_signal(signal.SIGTERM, stop)
-        corosync._show()
+        corosync._publish_state()
         ready()  # type: ignore[operator]
         corosync.serve()
 
     return daemonize("corosync", serve)
 
 
-def tell_to_end(nodeid: int) -> None:
-    """Has another node's corosync end."""
+def send_kill_request(nodeid: int) -> None:
+    """Asks corosync on another node to terminate."""
     conf = parse(CONF.read_text())
     message = seal({"cluster": conf.cluster, "kill": nodeid, "nodeid": 0})
     for node in conf.nodes.values():

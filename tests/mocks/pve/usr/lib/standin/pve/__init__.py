@@ -1,1 +1,1 @@
-"""Stand-ins for corosync, pmxcfs, pvecm and pveproxy: a cluster of sandboxes that really talk to one another."""
+"""Mocks of corosync, pmxcfs, pvecm and pveproxy, with which sandboxes form a cluster over a real network."""

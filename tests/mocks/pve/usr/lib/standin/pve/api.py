@@ -1,8 +1,8 @@
-"""pveproxy: https on 8006, and of the API what a join and a look need.
+"""Mock of pveproxy: HTTPS on port 8006, with the API paths that a join and a status check need.
 
-GET / is 200; /api2/json/... without a ticket 401. A ticket is given for root@pam and the password in the node's own
-/etc/shadow; the time of the node is in it, as eight hexadecimal digits (from memory, as is the answer of
-/cluster/status). What is asked of the cluster runs pvecm's own code on this node, as on the real one.
+GET / returns 200, and /api2/json/... returns 401 without a ticket. root@pam gets a ticket with the password in the
+node's /etc/shadow. The ticket contains the node's time as eight hexadecimal digits (written from memory, like the
+response of /cluster/status). As on a real node, cluster requests run the same code as pvecm.
 """
 
 import base64
@@ -28,8 +28,8 @@ PORT = 8006
 _tickets: set[str] = set()
 
 
-def password_right(password: str) -> bool:
-    """Whether PASSWORD is root's in /etc/shadow."""
+def is_root_password(password: str) -> bool:
+    """Returns whether PASSWORD matches root's entry in /etc/shadow."""
     for line in Path("/etc/shadow").read_text().splitlines():
         name, secret = line.split(":")[:2]
         if name == "root" and secret.startswith("$"):
@@ -39,8 +39,8 @@ def password_right(password: str) -> bool:
     return False
 
 
-def status() -> list[dict[str, Any]]:
-    """What /cluster/status says: the cluster, where the node is in one, and the nodes, each in no certain order."""
+def list_cluster_status() -> list[dict[str, Any]]:
+    """Returns the data of /cluster/status: the nodes, and the cluster if there is one, in no defined order."""
     known = json.loads((certificates.PVE / ".members").read_text())
     own = {"id": 0, "online": 1, "ip": ""}
     nodes = known.get("nodelist") or {nodename(): own}
@@ -58,8 +58,8 @@ def status() -> list[dict[str, Any]]:
     return found
 
 
-class Refusal(Exception):
-    """An answer that is not 200."""
+class HttpError(Exception):
+    """An HTTP response with a status other than 200."""
 
     def __init__(self, status: int, reason: str) -> None:
         super().__init__(reason)
@@ -67,7 +67,7 @@ class Refusal(Exception):
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
-    """One request."""
+    """Handles one HTTP request."""
 
     server_version = "pve-api-daemon/3.0"
     sys_version = ""
@@ -93,10 +93,10 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 self._answer(200, "OK", f"<title>{nodename()} - Proxmox Virtual Environment</title>\n", "text/html")
                 return
             if not path.startswith("/api2/json/"):
-                raise Refusal(404, "no such file")
-            data = self._api(self.command, path.removeprefix("/api2/json"), fields)
+                raise HttpError(404, "no such file")
+            data = self._handle_api(self.command, path.removeprefix("/api2/json"), fields)
             self._answer(200, "OK", json.dumps({"data": data}), "application/json")
-        except Refusal as refusal:
+        except HttpError as refusal:
             self._answer(refusal.status, refusal.reason, '{"data":null}', "application/json")
 
     def _answer(self, status: int, reason: str, body: str, kind: str) -> None:
@@ -106,10 +106,10 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(body.encode())
 
-    def _api(self, method: str, path: str, fields: dict[str, str]) -> Any:
+    def _handle_api(self, method: str, path: str, fields: dict[str, str]) -> Any:
         if (method, path) == ("POST", "/access/ticket"):
-            if fields.get("username") != "root@pam" or not password_right(fields.get("password", "")):
-                raise Refusal(401, "authentication failure")
+            if fields.get("username") != "root@pam" or not is_root_password(fields.get("password", "")):
+                raise HttpError(401, "authentication failure")
             signature = base64.b64encode(secrets.token_bytes(256)).decode()
             if setting("second-factor"):
                 partial = f"PVE:!tfa!root@pam:{int(time.time()):08X}::{signature}"
@@ -118,22 +118,22 @@ class Handler(http.server.BaseHTTPRequestHandler):
             _tickets.add(ticket)
             return {"username": "root@pam", "ticket": ticket, "CSRFPreventionToken": "standin"}
         if self.headers.get("Cookie", "").removeprefix("PVEAuthCookie=") not in _tickets:
-            raise Refusal(401, "No ticket")
+            raise HttpError(401, "No ticket")
         if method != "GET" and self.headers.get("CSRFPreventionToken") != "standin":
-            raise Refusal(401, "Permission denied - invalid csrf token")
+            raise HttpError(401, "Permission denied - invalid csrf token")
         if path == "/access/groups" or path.startswith("/access/groups/"):
-            return self._group(method, path.removeprefix("/access/groups").removeprefix("/"), fields)
+            return self._handle_group(method, path.removeprefix("/access/groups").removeprefix("/"), fields)
         if path == "/version":
             return {"version": setting("pve-version").partition("/")[0]}
         if path == "/cluster/config/apiversion":
             return 1
         if method == "POST" and path.startswith("/cluster/config/nodes/"):
-            return self._take_in(path.rpartition("/")[2], fields)
+            return self._add_node(path.rpartition("/")[2], fields)
         if path == "/storage":  # PVE/API2/Storage/Config.pm: index
             found = sections.read(command.content("storage.cfg"))
             return [{"storage": name, "type": options.pop(""), **options} for name, options in found.items()]
         if path == "/cluster/status":
-            return status()
+            return list_cluster_status()
         if path == "/cluster/config/nodes":  # PVE/API2/ClusterConfig.pm: nodes
             conf = parse(membership.PVE_CONF.read_text()) if membership.PVE_CONF.exists() else Conf("", 0, {})
             return [
@@ -141,9 +141,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 | {f"ring{link}_addr": address for link, address in node.addresses.items()}
                 for node in conf.nodes.values()
             ]
-        raise Refusal(501, f"Method '{method} {path}' not implemented")
+        raise HttpError(501, f"Method '{method} {path}' not implemented")
 
-    def _group(self, method: str, name: str, fields: dict[str, str]) -> Any:
+    def _handle_group(self, method: str, name: str, fields: dict[str, str]) -> Any:
         try:
             if method == "POST":
                 return groups.create(fields["groupid"], fields.get("comment", ""))
@@ -151,21 +151,21 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 return groups.delete(name)
             return groups.read(name)
         except (Failure, OSError) as failure:
-            raise Refusal(500, str(failure).strip()) from failure
+            raise HttpError(500, str(failure).strip()) from failure
 
-    def _take_in(self, name: str, fields: dict[str, str]) -> dict[str, str]:
+    def _add_node(self, name: str, fields: dict[str, str]) -> dict[str, str]:
         try:
             with membership.lock():
-                return membership.take_in(name, fields, fields.get("new_node_ip"))
+                return membership.add_node(name, fields, fields.get("new_node_ip"))
         except Failure as failure:
-            raise Refusal(500, str(failure).strip()) from failure
+            raise HttpError(500, str(failure).strip()) from failure
 
 
 def start() -> int:
-    """Starts pveproxy in the background; from 6.0-8 on its ExecStartPre is `pvecm updatecerts --silent`.
+    """Starts pveproxy in the background. Since 6.0-8 its ExecStartPre is `pvecm updatecerts --silent`.
 
-    Without certificates (pve-cluster is not running) the real unit is active and answers nothing, its workers ending
-    one after another: from memory, and the worse of what may be.
+    Without certificates (pve-cluster is not running), the real unit is active but does not respond, because its
+    workers keep exiting. This is from memory, and assumes the worst case.
     """
     if pmxcfs.running() and era() >= (6, 0, 8):
         with contextlib.suppress(Failure):
@@ -173,12 +173,12 @@ def start() -> int:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
 
     def load() -> bool:
-        """Whether key and certificate are there, whole, and belong together."""
+        """Loads the key and the certificate. Returns whether both exist, are intact and match."""
         nonlocal context
         # A context keeps one certificate for each key type, but a reloaded pveproxy has only the new one.
         new_context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         try:
-            certificates.www_files()
+            certificates.copy_proxy_certificate()
             new_context.load_cert_chain("/run/standin/pveproxy/pve-ssl.pem", "/run/standin/pveproxy/pve-ssl.key")
         except (OSError, ssl.SSLError):
             return False

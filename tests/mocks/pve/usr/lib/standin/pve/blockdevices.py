@@ -2,7 +2,7 @@
 
 A disk is a device node, and a JSON file of the same name in /var/lib/standin/disks. Its keys:
 
-    other        the type of a signature on the whole disk
+    other        the type of a signature on the disk itself
     partitions   {number: {"fstype": ..., "label": ...}}; the disk then has a GPT
     group        its LVM volume group; "thinpool" and "health" describe a thin pool in it
     partlabel    the label of a partition of ceph-disk
@@ -84,7 +84,7 @@ def lsblk(words: list[str]) -> None:
 
 
 def _list_rows(path: str) -> list[dict[str, str]]:
-    """Returns lsblk's columns for a device and for all devices that lie on it."""
+    """Returns lsblk's columns for a device and for all devices that are built on it."""
     (name, wanted), disk = split_device(path), read_disk(path)
     mounts = dict(line.split()[:2] for line in Path("/proc/self/mounts").read_text().splitlines())
     rows = [{"NAME": name, "TYPE": "disk", "FSTYPE": disk.get("other", ""), "PARTLABEL": disk.get("partlabel", "")}]

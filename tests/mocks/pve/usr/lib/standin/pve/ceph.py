@@ -1,6 +1,6 @@
-"""pveceph. Its settings are in /etc/pve; `cephmon` is the Ceph behind it, and `cephdisks` has the disks.
+"""Mock of pveceph. Its configuration is in /etc/pve. `cephmon` models Ceph itself, and `cephdisks` the disks.
 
-PVE/API2/Ceph.pm, Ceph/MON.pm, Ceph/MGR.pm, Ceph/MDS.pm, Ceph/FS.pm, Ceph/OSD.pm, Ceph/Pool.pm of pve-manager.
+It follows PVE/API2/Ceph.pm and Ceph/{MON,MGR,MDS,FS,OSD,Pool}.pm of pve-manager.
 """
 
 import re
@@ -17,16 +17,23 @@ USAGE = "pveceph <COMMAND> [ARGS] [OPTIONS]"
 
 
 def main(words: list[str]) -> None:
-    """One call of pveceph."""
+    """Runs one pveceph command."""
     if words[:1] == ["init"]:
         return _init(words[1:])
     if words[1:2] != ["create"] or words[0] not in ("mon", "mgr", "mds", "osd", "pool", "fs"):
         die(f"ERROR: unknown command\n{USAGE}\n")
     if not SETTINGS.exists():
         die(f"pveceph configuration not initialized - missing '{SETTINGS}'\n")
-    if (words[0] != "mon" or _monitors()) and not Ceph().has_quorum():
+    if (words[0] != "mon" or _has_monitors()) and not Ceph().has_quorum():
         die("Could not connect to ceph cluster despite configured monitors\n")
-    calls = {"mon": _monitor, "mgr": _manager, "mds": _metadata_server, "osd": _disk, "pool": _pool, "fs": _file_system}
+    calls = {
+        "mon": _create_monitor,
+        "mgr": _create_manager,
+        "mds": _create_metadata_server,
+        "osd": _create_osd,
+        "pool": _create_pool,
+        "fs": _create_file_system,
+    }
     return calls[words[0]](words[2:])
 
 
@@ -45,35 +52,35 @@ def _init(words: list[str]) -> None:
     (command.PVE / "ceph").mkdir(exist_ok=True)
 
 
-def _monitors() -> bool:
+def _has_monitors() -> bool:
     return SETTINGS.exists() and "mon_host" in SETTINGS.read_text()
 
 
-def _monitor(words: list[str]) -> None:
+def _create_monitor(words: list[str]) -> None:
     if (DATA / f"mon/ceph-{nodename()}").exists():
         die(f"monitor '{nodename()}' already exists\n")
-    is_first = not _monitors()
-    _make("mon")
+    is_first = not _has_monitors()
+    _create_daemon("mon")
     if is_first:
         command.store("ceph.conf", SETTINGS.read_text() + "\tmon_host = 10.0.0.251\n")
-        _make("mgr")
+        _create_daemon("mgr")
 
 
-def _manager(words: list[str]) -> None:
+def _create_manager(words: list[str]) -> None:
     if (DATA / f"mgr/ceph-{nodename()}").exists():
         die(f"ceph manager directory '{DATA}/mgr/ceph-{nodename()}' already exists\n")
-    _make("mgr")
+    _create_daemon("mgr")
 
 
-def _metadata_server(words: list[str]) -> None:
+def _create_metadata_server(words: list[str]) -> None:
     if f"[mds.{nodename()}]" in SETTINGS.read_text():
         die(f"MDS '{nodename()}' already referenced in ceph config, abort!\n")
     command.store("ceph.conf", SETTINGS.read_text() + f"[mds.{nodename()}]\n\thost = {nodename()}\n")
-    _make("mds")
+    _create_daemon("mds")
     (DATA / f"mds/ceph-{nodename()}/keyring").write_text(f"[mds.{nodename()}]\n")
 
 
-def _file_system(words: list[str]) -> None:
+def _create_file_system(words: list[str]) -> None:
     _, found = command.options(words, {"name", "pg_num"}, USAGE)
     ceph, name = Ceph(), found["name"]
     if any(pool["pool_name"] in (f"{name}_data", f"{name}_metadata") for pool in ceph.pools):
@@ -86,7 +93,7 @@ def _file_system(words: list[str]) -> None:
     ceph.save()
 
 
-def _make(kind: str) -> None:
+def _create_daemon(kind: str) -> None:
     (DATA / f"{kind}/ceph-{nodename()}").mkdir(parents=True)
     unit = f"ceph-{kind}@{nodename()}"
     cephdisks.install_unit(unit, f"{kind}.{nodename()}")
@@ -94,18 +101,18 @@ def _make(kind: str) -> None:
     cephdisks.systemctl("start", unit)
 
 
-def _disk(words: list[str]) -> None:
+def _create_osd(words: list[str]) -> None:
     (disk,), _ = command.options(words, set(), USAGE)
     if cephdisks.read_disk(disk):
         die(f"device '{disk}' is already in use\n")
     cephdisks.create_osd(disk, re.findall(r"fsid = (.*)", SETTINGS.read_text())[0])
 
 
-def _pool(words: list[str]) -> None:
-    """Of one that is there it changes the settings (PVE::Ceph::Tools, create_pool).
+def _create_pool(words: list[str]) -> None:
+    """Creates a pool, or changes the settings of an existing one (PVE::Ceph::Tools, create_pool).
 
-    Unsaid it has 128 placement groups (PVE/API2/Ceph/Pool.pm); three copies of each, and 250 for each of at least three
-    disks is the most (Ceph, OSDMonitor::check_pg_num).
+    The default is 128 placement groups (PVE/API2/Ceph/Pool.pm). Each has three copies, and the limit is 250 copies
+    per OSD, counting at least three OSDs (Ceph, OSDMonitor::check_pg_num).
     """
     settings = ("size", "min_size", "crush_rule", "pg_autoscale_mode")
     (name,), found = command.options(words, {"pg_num", "application", *settings}, USAGE)

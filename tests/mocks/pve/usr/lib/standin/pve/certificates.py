@@ -1,7 +1,7 @@
-"""What `pvecm updatecerts` makes below /etc/pve: directories, keys and certificates.
+"""The directories, keys and certificates that `pvecm updatecerts` creates in /etc/pve.
 
-Certificates begin a day back, as `faketime yesterday` makes them, and pvecm does not start without it; whether the
-sandbox has a faketime is not looked at.
+The real pvecm backdates certificates by one day with `faketime yesterday`, and does not start without faketime. The
+mock does not check whether the sandbox has faketime.
 """
 
 import fcntl
@@ -21,41 +21,41 @@ def _openssl(*words: str, stdin: str = "") -> str:
     return done.stdout
 
 
-def _write(path: Path, text: str) -> None:
+def _write_if_missing(path: Path, text: str) -> None:
     if not path.exists():
         replace(path, text)
 
 
-def _new_key(kind: tuple[str, str] = scale.CERTIFICATE_KEY) -> str:
+def _generate_key(kind: tuple[str, str] = scale.CERTIFICATE_KEY) -> str:
     algorithm, option = kind
     return _openssl("genpkey", "-algorithm", algorithm, "-pkeyopt", option)
 
 
-def _authority() -> None:
+def _create_ca() -> None:
     key = PVE / "priv/pve-root-ca.key"
     if key.exists() and (PVE / "pve-root-ca.pem").exists():
         return
-    import tempfile  # takes long to load, as the next, and is seldom needed
+    import tempfile  # like uuid, slow to import and rarely needed
     from uuid import uuid4
 
-    text = _new_key(scale.AUTHORITY_KEY)
+    text = _generate_key(scale.AUTHORITY_KEY)
     # PVE/Cluster/Setup.pm: gen_pveca_cert
     subject = f"/CN=Proxmox Virtual Environment/OU={uuid4()}/O=PVE Cluster Manager CA"
     with tempfile.NamedTemporaryFile("w") as file:
         file.write(text)
         file.flush()
         certificate = _openssl("req", "-batch", "-new", "-x509", "-days", "3650", "-key", file.name, "-subj", subject)
-    _write(key, text)
-    _write(PVE / "pve-root-ca.pem", certificate)
+    _write_if_missing(key, text)
+    _write_if_missing(PVE / "pve-root-ca.pem", certificate)
 
 
-def _node_certificate(*, force: bool) -> None:
+def _create_node_certificate(*, force: bool) -> None:
     folder = PVE / "nodes" / nodename()
     if (folder / "pve-ssl.pem").exists() and not force:
         return
-    import tempfile  # takes long to load, and is seldom needed
+    import tempfile  # slow to import and rarely needed
 
-    text = _new_key()
+    text = _generate_key()
     with tempfile.TemporaryDirectory() as scratch:
         for name, content in (
             ("key", text),
@@ -66,7 +66,7 @@ def _node_certificate(*, force: bool) -> None:
             Path(scratch, name).write_text(content)
         subject = f"/OU=PVE Cluster Node/O=Proxmox Virtual Environment/CN={nodename()}"
         request = _openssl("req", "-batch", "-new", "-key", f"{scratch}/key", "-subj", subject)
-        # The number of each certificate is one more than that of the one before (gen_pve_ssl_cert).
+        # The serial number increases by one with each certificate (gen_pve_ssl_cert).
         serial = int(SERIAL.read_text(), 16) + 1 if SERIAL.exists() else 1
         words = ["x509", "-req", "-days", "730", "-CA", f"{scratch}/ca.pem", "-CAkey", f"{scratch}/ca.key"]
         words += ["-set_serial", str(serial), "-extfile", f"{scratch}/extensions"]
@@ -77,9 +77,10 @@ def _node_certificate(*, force: bool) -> None:
 
 
 def update(*, force: bool = False) -> None:
-    """Makes what is missing below /etc/pve; with force a new certificate for this node.
+    """Creates the missing files in /etc/pve. With force, it also renews this node's certificate.
 
-    One after the other: of two authorities made at once the key of one would stay and the certificate of the other.
+    Calls are serialized. Two concurrent calls could otherwise leave the key of one CA and the certificate of
+    another.
     """
     with open("/run/standin/certificates", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
@@ -91,26 +92,26 @@ def _update(*, force: bool) -> None:
     for folder in (PVE / "priv", PVE / "nodes", own, own / "priv", own / "qemu-server", own / "lxc", own / "openvz"):
         if not folder.is_dir():
             folder.mkdir()
-    _authority()
+    _create_ca()
     for private, public in (("priv/authkey.key", "authkey.pub"),):
         if not (PVE / private).exists():
-            text = _new_key()
-            _write(PVE / private, text)
-            _write(PVE / public, _openssl("pkey", "-pubout", stdin=text))
+            text = _generate_key()
+            _write_if_missing(PVE / private, text)
+            _write_if_missing(PVE / public, _openssl("pkey", "-pubout", stdin=text))
     if not (PVE / "pve-www.key").exists():
-        _write(PVE / "pve-www.key", _new_key())
-    _node_certificate(force=force)
+        _write_if_missing(PVE / "pve-www.key", _generate_key())
+    _create_node_certificate(force=force)
 
 
 def fingerprint(certificate: str) -> str:
-    """The SHA-256 fingerprint of a certificate in PEM, as 32 pairs joined by ':'."""
+    """Returns the SHA-256 fingerprint of a PEM certificate, as 32 hexadecimal pairs joined by ':'."""
     shown = _openssl("x509", "-noout", "-fingerprint", "-sha256", stdin=certificate)
     return shown.partition("=")[2].strip()
 
 
-def www_files() -> None:
-    """pveproxy reads a copy that only it can, here root's as well; the administrator's own certificate goes first."""
-    import shutil  # takes long to load, and is seldom needed
+def copy_proxy_certificate() -> None:
+    """Copies the key and certificate to files that only pveproxy (root here) can read. A custom certificate wins."""
+    import shutil  # slow to import and rarely needed
 
     Path("/run/standin/pveproxy").mkdir(parents=True, exist_ok=True)
     folder = PVE / "nodes" / nodename()

@@ -1,9 +1,9 @@
-"""What /etc/pve shows and allows: pmxcfs's rules over the database's items.
+"""The content and access rules of /etc/pve, which pmxcfs derives from its database.
 
-Modes and owners are made up from the path, chmod and chown can change nothing, links cannot be made, and without
-quorum nothing can be written (facts: "Without quorum a write below /etc/pve gives Permission denied / Operation not
-permitted"; "Quorum test used by PVE: owner-write bit of the symlink /etc/pve/local"). Which calls pmxcfs refuses
-beyond that is from memory of its sources; where unsure the refusal was chosen.
+Modes and owners are derived from the path, chmod and chown cannot change them, and links cannot be created. Nothing
+can be written without quorum (facts: "Without quorum a write below /etc/pve gives Permission denied / Operation not
+permitted"; "Quorum test used by PVE: owner-write bit of the symlink /etc/pve/local"). The other restrictions are
+from memory of the pmxcfs source. In doubtful cases the mock refuses the call.
 """
 
 import errno
@@ -19,17 +19,18 @@ from .settings import era, nodename
 
 
 def is_private(path: str) -> bool:
-    """Whether PATH is for root alone: priv/ at the top and in each node's directory."""
+    """Returns whether only root may access PATH: priv/ at the top level and in each node's directory."""
     parts = path.split("/")
     return parts[0] == "priv" or (len(parts) > 2 and parts[0] == "nodes" and parts[2] == "priv")
 
 
 class ClusterFiles:
-    """The file system below /etc/pve.
+    """The file system in /etc/pve.
 
-    quorate() says whether it may be written, members() gives the text of .members, changed(path) is called after
-    each change; forward(operation, *arguments) has another node make a change, and is false where this one decides.
-    The names at the top that are no items are links into the node's own directory and virtual files.
+    quorate() returns whether it is writable, and members() returns the content of .members. changed(path) is called
+    after each change. forward(operation, *arguments) passes a change to another node, and returns False if this node
+    must make it. Top-level names that are not in the database are virtual files, or symlinks into the node's
+    directory.
     """
 
     def __init__(
@@ -50,14 +51,14 @@ class ClusterFiles:
         self._virtual: dict[str, Callable[[], str]] = {
             ".members": members,
             ".version": lambda: f'{{\n"starttime": 1,\n"clinfo": 1,\n"version": {database.version}\n}}\n',
-            ".vmlist": self._guests,
+            ".vmlist": self._format_vmlist,
             ".rrd": str,
             ".clusterlog": lambda: '{\n"data": [\n]\n}\n',
         }
         self._group = grp.getgrnam("www-data").gr_gid
         self._limit = 1 << 20 if era() >= (7,) else 512 << 10 if era() >= (4, 0, 45) else 128 << 10
 
-    # Looking ----------------------------------------------------------------------------------------------------
+    # Reading ----------------------------------------------------------------------------------------------------
 
     def _item(self, path: str) -> Item:
         item = self.database.items.get(path)
@@ -97,8 +98,8 @@ class ClusterFiles:
         data = self._virtual[path]().encode() if path in self._virtual else self._item(path).data or b""
         return data[offset : offset + size]
 
-    def _guests(self) -> str:
-        """The text of .vmlist: every guest's configuration file of every node."""
+    def _format_vmlist(self) -> str:
+        """Returns the content of .vmlist, which lists the guests of all nodes."""
         found = []
         for path in self.database.items:
             parts = path.split("/")
@@ -108,9 +109,9 @@ class ClusterFiles:
                     found.append(f'"{parts[3][:-5]}": {{ "node": "{parts[1]}", "type": "{kind}", "version": 1 }}')
         return '{\n"version": 1,\n"ids": {\n' + ",\n".join(found) + "}\n}\n"
 
-    # Changing ---------------------------------------------------------------------------------------------------
+    # Writing ----------------------------------------------------------------------------------------------------
 
-    def _writable(self, path: str) -> None:
+    def _require_writable(self, path: str) -> None:
         if not self._quorate():
             raise OSError(errno.EACCES, path)
         if path in self._links or path in self._virtual or path == "":
@@ -122,7 +123,7 @@ class ClusterFiles:
         self._changed(path)
 
     def _put(self, path: str, data: bytes | None) -> None:
-        self._writable(path)
+        self._require_writable(path)
         parent = path.rpartition("/")[0]
         if parent and self._item(parent).data is not None:
             raise OSError(errno.ENOTDIR, path)
@@ -133,53 +134,53 @@ class ClusterFiles:
 
     def write(self, path: str, offset: int, data: bytes) -> None:
         old = self._item(path).data or b""
-        self._writable(path)
+        self._require_writable(path)
         if not self._forward("write", path, offset, data):
             self._put(path, old[:offset].ljust(offset, bytes(1)) + data + old[offset + len(data) :])
 
     def truncate(self, path: str, size: int) -> None:
         old = self._item(path).data or b""
-        self._writable(path)
+        self._require_writable(path)
         if not self._forward("truncate", path, size):
             self._put(path, old[:size].ljust(size, bytes(1)))
 
     def create(self, path: str) -> None:
         if path in self.database.items:
             raise OSError(errno.EEXIST, path)
-        self._writable(path)
+        self._require_writable(path)
         if not self._forward("create", path):
             self._put(path, b"")
 
     def mkdir(self, path: str) -> None:
-        """On all nodes together it succeeds once (pmxcfs/dcdb.c: DCDB_MESSAGE_CFS_MKDIR): locks rest on that."""
+        """Succeeds only once across the cluster, which locks rely on (pmxcfs/dcdb.c: DCDB_MESSAGE_CFS_MKDIR)."""
         if path in self.database.items:
             raise OSError(errno.EEXIST, path)
-        self._writable(path)
+        self._require_writable(path)
         if not self._forward("mkdir", path):
             self._put(path, None)
 
     def touch(self, path: str, mtime: int) -> None:
-        """A time of 1970 asks for the end of a lock, which is let go when it is old (pmxcfs/memdb.c: memdb_lock_expired)."""
+        """Releases a lock if MTIME is 0 and the lock has expired (pmxcfs/memdb.c: memdb_lock_expired)."""
         if mtime == 0 and path.startswith("priv/lock/") and time.time() - self._item(path).mtime > scale.LOCK:
             self.rmdir(path)
             raise OSError(errno.ENOENT, path)
 
     def unlink(self, path: str) -> None:
-        self._writable(path)
+        self._require_writable(path)
         self._item(path)
         if not self._forward("unlink", path):
             del self.database.items[path]
             self._commit(path)
 
     def rmdir(self, path: str) -> None:
-        self._writable(path)
+        self._require_writable(path)
         if self.names(path):
             raise OSError(errno.ENOTEMPTY, path)
         self.unlink(path)
 
     def rename(self, old: str, new: str) -> None:
-        self._writable(old)
-        self._writable(new)
+        self._require_writable(old)
+        self._require_writable(new)
         self._item(old)
         if self._forward("rename", old, new):
             return

@@ -1,4 +1,4 @@
-"""What PVE's commands have in common: options, the lock of a file, text that a locale destroys."""
+"""Code shared by the Proxmox VE commands: option parsing, file locks and locale-dependent decoding."""
 
 import os
 import random
@@ -15,7 +15,7 @@ CHANCE = random.Random()
 
 
 def text(word: str) -> str:
-    """A word of the command line as Perl takes it: without a locale of UTF-8 each other byte is lost (facts-tried 2)."""
+    """Decodes an argument as Perl does. Without a UTF-8 locale, all non-ASCII bytes are lost (facts-tried 2)."""
     locale = next((os.environ[name] for name in ("LC_ALL", "LC_CTYPE", "LANG") if os.environ.get(name)), "C")
     raw = os.fsencode(word)
     if locale in ("C.UTF-8", "C.utf8", "en_US.UTF-8", "ru_RU.UTF-8"):
@@ -26,7 +26,7 @@ def text(word: str) -> str:
 def options(
     words: list[str], known: set[str], usage: str, flags: frozenset[str] = frozenset()
 ) -> tuple[list[str], dict[str, str]]:
-    """The arguments and {option: value}; an unknown option is an error. flags: those that may stand without a value."""
+    """Returns the arguments and {option: value}. An unknown option is an error. FLAGS need no value."""
     arguments: list[str] = []
     found: dict[str, str] = {}
     rest = [text(word) for word in words]
@@ -48,13 +48,13 @@ def options(
 
 
 def quorate() -> bool:
-    """Whether /etc/pve may be written to: the owner's bit of this link (facts: "owner-write bit")."""
+    """Returns whether /etc/pve is writable, from the mode of its symlink `local` (facts: "owner-write bit")."""
     return bool(os.lstat(PVE / "local").st_mode & 0o200)
 
 
 @contextmanager
-def locked(name: str, failed: str = "") -> Iterator[None]:
-    """The lock of one of PVE's files, which all members share; without quorum it is tried for 10 seconds."""
+def lock_file(name: str, failed: str = "") -> Iterator[None]:
+    """Holds the cluster-wide lock of a configuration file. Without quorum, it retries for 10 seconds."""
     lock = PVE / "priv" / "lock" / f"file-{name}"
     end = time.monotonic() + 10
     while True:
@@ -76,7 +76,7 @@ def locked(name: str, failed: str = "") -> Iterator[None]:
 
 
 def content(path: str) -> str:
-    """A file below /etc/pve; nothing where there is none, as on a new cluster."""
+    """Returns the content of a file in /etc/pve, or "" if it does not exist, as on a new cluster."""
     try:
         return (PVE / path).read_text(_encoding(path))
     except FileNotFoundError:
@@ -84,19 +84,19 @@ def content(path: str) -> str:
 
 
 def _encoding(path: str) -> str:
-    """PVE::Cluster reads and writes a letter as a byte; where people stand, only their names have any beyond ASCII."""
+    """Returns a file's encoding. PVE::Cluster stores one byte per character; in user files only names are non-ASCII."""
     return "latin-1" if path in ("user.cfg", "priv/shadow.cfg") else "utf-8"
 
 
 def store(path: str, new: str, encoding: str = "") -> None:
-    """Writes a file below /etc/pve whole."""
+    """Replaces a file in /etc/pve atomically."""
     encoding = encoding or _encoding(path)
     (PVE / path).parent.mkdir(parents=True, exist_ok=True)
     replace(PVE / path, new, encoding)
 
 
 def secret_line() -> str:
-    """A line of standard input, which is what a password without a value on the command line comes from."""
+    """Reads a line from standard input, which supplies a password that has no value on the command line."""
     line = sys.stdin.readline()
     if not line.endswith("\n"):
         die("EOF while reading password\n")
@@ -104,7 +104,7 @@ def secret_line() -> str:
 
 
 def run(name: str, call: Callable[[list[str]], None]) -> int:
-    """One call of a command: noted for tests, its failure said on standard error."""
+    """Runs a command, records the call for tests, and prints a failure to standard error."""
     words = sys.argv[1:]
     record(
         name,

@@ -1,4 +1,4 @@
-"""corosync.conf: reading what matters of it, writing it as pvecm does."""
+"""Parses the relevant parts of corosync.conf, and writes the file as pvecm does."""
 
 import re
 from typing import NamedTuple
@@ -7,7 +7,7 @@ Section = dict[str, list["str | Section"]]
 
 
 class Node(NamedTuple):
-    """One entry of the nodelist; addresses by link (or ring) number."""
+    """An entry of the nodelist. Its addresses are indexed by link or ring number."""
 
     name: str
     nodeid: int
@@ -16,13 +16,13 @@ class Node(NamedTuple):
 
 
 class Conf(NamedTuple):
-    """What corosync.conf says: the cluster's name and version, its nodes in their order, old rings or new links."""
+    """The content of corosync.conf: the cluster's name and version, its nodes in order, and its rings or links."""
 
     cluster: str
     version: int
     nodes: dict[str, Node]
-    bindnet: dict[int, str] | None = None  # corosync 2: bindnetaddr by ring; None for links of corosync 3
-    coefficient: str = ""  # totem.token_coefficient in milliseconds; "" where the file says nothing
+    bindnet: dict[int, str] | None = None  # corosync 2: bindnetaddr by ring; None for corosync 3
+    coefficient: str = ""  # totem.token_coefficient in milliseconds; "" if it is not set
     interfaces: tuple[int, ...] = ()  # the links that totem has an interface for; render() writes one for each link
 
     def with_node(self, node: Node) -> "Conf":
@@ -37,7 +37,7 @@ class Conf(NamedTuple):
         return sum(node.votes for node in self.nodes.values())
 
 
-def _sections(text: str) -> Section:
+def _parse_sections(text: str) -> Section:
     top: Section = {}
     stack = [top]
     for raw in text.splitlines():
@@ -56,14 +56,14 @@ def _sections(text: str) -> Section:
     return top
 
 
-def _first(section: Section, key: str, default: str = "") -> str:
+def _get_first_value(section: Section, key: str, default: str = "") -> str:
     values = [value for value in section.get(key, []) if isinstance(value, str)]
     return values[0] if values else default
 
 
 def parse(text: str) -> Conf:
-    """Reads a corosync.conf; one without a nodelist (the packaged example) has no nodes and version 0."""
-    top = _sections(text)
+    """Parses corosync.conf. A file without a nodelist (the packaged example) has no nodes and version 0."""
+    top = _parse_sections(text)
     totem = next((s for s in top.get("totem", []) if isinstance(s, dict)), {})
     nodes = {}
     bindnet: dict[int, str] = {}
@@ -72,22 +72,22 @@ def parse(text: str) -> Conf:
             if not isinstance(entry, dict):
                 continue
             found = [(re.fullmatch(r"ring(\d)_addr", key), key) for key in entry]
-            addresses = {int(match[1]): _first(entry, key) for match, key in found if match}
-            name = _first(entry, "name", addresses.get(0, ""))
-            votes = int(_first(entry, "quorum_votes", "1"))
-            nodes[name] = Node(name, int(_first(entry, "nodeid", "0")), votes, addresses)
+            addresses = {int(match[1]): _get_first_value(entry, key) for match, key in found if match}
+            name = _get_first_value(entry, "name", addresses.get(0, ""))
+            votes = int(_get_first_value(entry, "quorum_votes", "1"))
+            nodes[name] = Node(name, int(_get_first_value(entry, "nodeid", "0")), votes, addresses)
     for interface in totem.get("interface", []):
         if isinstance(interface, dict) and "bindnetaddr" in interface:
-            bindnet[int(_first(interface, "ringnumber", "0"))] = _first(interface, "bindnetaddr")
-    found_links = [_first(one, "linknumber") for one in totem.get("interface", []) if isinstance(one, dict)]
+            bindnet[int(_get_first_value(interface, "ringnumber", "0"))] = _get_first_value(interface, "bindnetaddr")
+    found_links = [_get_first_value(one, "linknumber") for one in totem.get("interface", []) if isinstance(one, dict)]
     interfaces = tuple(int(number) for number in found_links if number)
-    version = int(_first(totem, "config_version", "0"))
-    coefficient = _first(totem, "token_coefficient")
-    return Conf(_first(totem, "cluster_name"), version, nodes, bindnet or None, coefficient, interfaces)
+    version = int(_get_first_value(totem, "config_version", "0"))
+    coefficient = _get_first_value(totem, "token_coefficient")
+    return Conf(_get_first_value(totem, "cluster_name"), version, nodes, bindnet or None, coefficient, interfaces)
 
 
 def render(conf: Conf) -> str:
-    """Writes CONF as pvecm does."""
+    """Returns the text that pvecm writes for CONF."""
     lines = ["logging {", "  debug: off", "  to_syslog: yes", "}", "", "nodelist {"]
     for node in conf.nodes.values():
         lines += ["  node {", f"    name: {node.name}", f"    nodeid: {node.nodeid}", f"    quorum_votes: {node.votes}"]

@@ -1,4 +1,4 @@
-"""Going into the background, seen by whoever started us as systemd sees it."""
+"""Runs a mock as a daemon, and reports its readiness to the caller as systemd expects."""
 
 import contextlib
 import ctypes
@@ -13,15 +13,15 @@ _PR_SET_NAME = 15
 
 
 def daemonize(name: str, serve: Callable[[Callable[[], None]], None]) -> int:
-    """Runs SERVE(ready) in a background process called NAME; gives the exit status for the foreground.
+    """Runs SERVE(ready) in a background process called NAME. Returns the exit status of the foreground process.
 
-    The foreground waits until SERVE calls ready() (status 0) or ends (status 1). The process's number is then in its
-    pid file, and where the systemctl stand-in looks for that of the unit that it is starting. Under systemd itself
-    what the process writes goes to the journal.
+    The foreground waits until SERVE calls ready() (status 0) or exits (status 1). The PID is then in the daemon's
+    PID file, and in the file where the systemctl mock expects the PID of the starting unit. Under real systemd, the
+    output goes to the journal.
     """
-    waiting, told = os.pipe()
+    waiting, ready_pipe = os.pipe()
     if os.fork() > 0:
-        os.close(told)
+        os.close(ready_pipe)
         return 0 if os.read(waiting, 1) else 1
     os.close(waiting)
     os.setsid()
@@ -38,8 +38,8 @@ def daemonize(name: str, serve: Callable[[Callable[[], None]], None]) -> int:
         if unit:
             replace(RUNNING / "pids" / unit, f"{os.getpid()}\n")
         replace(pid_file(name), f"{os.getpid()}\n")
-        os.write(told, b"\n")
-        os.close(told)
+        os.write(ready_pipe, b"\n")
+        os.close(ready_pipe)
 
     try:
         serve(ready)
@@ -50,11 +50,11 @@ def daemonize(name: str, serve: Callable[[Callable[[], None]], None]) -> int:
 
         traceback.print_exc()
         os._exit(1)
-    os._exit(0)  # the pid file stays: what it has open, its port too, is free only when the process is gone
+    os._exit(0)  # keep the PID file: open files and ports are only released once the process has exited
 
 
 def pid_file(name: str) -> Path:
-    """Where the number of the process called NAME is while it runs."""
+    """Returns the path of the PID file of the daemon NAME."""
     RUNNING.mkdir(exist_ok=True)
     return RUNNING / f"{name}.pid"
 
@@ -65,12 +65,12 @@ def _log(name: str) -> Path:
 
 
 def on_signal(number: signal.Signals, act: Callable[[], None]) -> None:
-    """Calls ACT when the signal comes."""
+    """Calls ACT when the signal arrives."""
     signal.signal(number, lambda *_: act())
 
 
 def alive(name: str) -> int:
-    """The number of the process called NAME that daemonize() has started and that lives, else 0."""
+    """Returns the PID of the daemon NAME that daemonize() started, or 0 if it is not running."""
     with contextlib.suppress(OSError, ValueError):
         pid = int(pid_file(name).read_text())
         os.kill(pid, 0)

@@ -1,4 +1,4 @@
-"""The database of pmxcfs: /var/lib/pve-cluster/config.db, a table `tree` as the real one has."""
+"""The pmxcfs database /var/lib/pve-cluster/config.db. Like the real one, it has a table `tree`."""
 
 import sqlite3
 import time
@@ -21,7 +21,7 @@ class Item(NamedTuple):
 
 
 class Database:
-    """All that is in the cluster file system: {path without a leading slash: Item}, and a version that grows."""
+    """The content of the cluster file system as {path without a leading slash: Item}, and an increasing version."""
 
     def __init__(self) -> None:
         FILE.parent.mkdir(parents=True, exist_ok=True)
@@ -63,8 +63,8 @@ class Database:
 
 
 def back_up() -> Path:
-    """Leaves a dump of the database beside it, ten at most (facts: "What they change"); gives the dump's path."""
-    import gzip  # takes long to load, and is seldom needed
+    """Dumps the database and returns the dump's path. At most ten dumps are kept (facts: "What they change")."""
+    import gzip  # slow to import and rarely needed
 
     BACKUPS.mkdir(parents=True, exist_ok=True)
     backup = BACKUPS / f"config-{int(time.time())}.sql.gz"

@@ -20,26 +20,26 @@ JOB = {
 SYNC = {"schedule", "scope", "remove-vanished", "enable-new", "comment", "enabled", "delete"}
 LOCKS = Path("/var/lock/pve-manager")
 DAYS = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"]
-# What stands without its name from the second write on.
+# The key prefixes that are dropped from the second write on.
 SHORT = {"migration": "type="}
 
 
 def read_options(text: str) -> dict[str, str]:
-    """The options; the lines with # are the description."""
+    """Parses datacenter.cfg. Lines that start with # form the description."""
     found = dict(line.split(": ", 1) for line in text.splitlines() if re.match(r"[a-z_-]+: ", line))
     notes = [sections.decoded(line[1:]) for line in text.splitlines() if line.startswith("#")]
     return found | ({"description": "\n".join(notes)} if notes else {})
 
 
 def written_options(options: dict[str, str]) -> str:
-    """The file's text."""
+    """Returns the text of datacenter.cfg."""
     notes = options.get("description", "")
     head = "".join(f"#{sections.encoded(line)}\n" for line in notes.split("\n")) if notes else ""
     return head + "\n" + "".join(f"{key}: {value}\n" for key, value in sorted(options.items()) if key != "description")
 
 
 def evened(options: dict[str, str]) -> dict[str, str]:
-    """What was written before, as the next write by anybody has it."""
+    """Returns existing options in the normalized form that any later write gives them."""
     return {key: value.removeprefix(SHORT.get(key, "\0")) for key, value in options.items()}
 
 
@@ -48,31 +48,31 @@ def set_options(_: str, words: list[str]) -> None:
     _, found = command.options(words, OPTIONS, USAGE)
     if "migration" in found and "type=" not in found["migration"]:
         die("400 Parameter verification failed.\nmigration.type: property is missing and it is not optional\n")
-    with command.locked("datacenter_cfg"):
+    with command.lock_file("datacenter_cfg"):
         options = evened(read_options(command.content("datacenter.cfg"))) | found
         if options.get("mac_prefix") == "BC:24:11":
             del options["mac_prefix"]
         command.store("datacenter.cfg", written_options(options))
 
 
-def _has_names() -> bool:
-    """Whether jobs have names: from 7.1 on."""
+def _has_job_ids() -> bool:
+    """Returns whether backup jobs have IDs, which they do since 7.1."""
     return version(setting("pve-version", "8.4.1")) >= (7, 1)
 
 
 def new_job(_: str, words: list[str]) -> None:
     """`pvesh create /cluster/backup`."""
-    _, found = command.options(words, JOB if _has_names() else JOB - {"id", "schedule", "comment"}, USAGE)
-    pvesm.checked_retention(found)
-    if not _has_names():
-        with command.locked("vzdump_cron"):
+    _, found = command.options(words, JOB if _has_job_ids() else JOB - {"id", "schedule", "comment"}, USAGE)
+    pvesm.validate_retention(found)
+    if not _has_job_ids():
+        with command.lock_file("vzdump_cron"):
             command.store("vzdump.cron", command.content("vzdump.cron") + cron_line(found))
         return
-    # Only the start of pvescheduler makes that directory (facts-tried 2).
+    # The lock directory is only created when pvescheduler starts (facts-tried 2).
     if subprocess.run(["systemctl", "is-active", "-q", "pvescheduler"], check=False).returncode:
         die(f"can't lock file '{LOCKS}/vzdump-{found['id']}.lck' - can't open file - No such file or directory\n", 2)
     name = found.pop("id")
-    with command.locked("jobs_cfg"):
+    with command.lock_file("jobs_cfg"):
         jobs = sections.read(command.content("jobs.cfg"))
         if name in jobs:
             die(f"Job '{name}' already exists\n")
@@ -81,18 +81,18 @@ def new_job(_: str, words: list[str]) -> None:
 
 
 def set_job(name: str, words: list[str]) -> None:
-    """`pvesh set /cluster/backup/ID`: of all, vmid and pool the one that is set drops the others.
+    """Runs `pvesh set /cluster/backup/ID`. Setting one of all, vmid and pool removes the other two.
 
-    What a call has to say together is told by PVE::VZDump::Common ("requires") and, before pve-manager 7.1-13, by
+    PVE::VZDump::Common ("requires") defines which options must be given together. Before pve-manager 7.1-13, so does
     $schedule_param_check of PVE::API2::Backup.
     """
     _, found = command.options(words, JOB - {"id"}, USAGE)
-    pvesm.checked_retention(found)
+    pvesm.validate_retention(found)
     if "notes-template" in found and "storage" not in found:
         die("400 Parameter verification failed.\nstorage: missing property - 'notes-template' requires this property\n")
     if version(setting("pve-version", "8.4.1")) < (7, 1, 13) and not found.keys() & {"schedule", "starttime"}:
         die("400 Parameter verification failed.\nschedule: neither 'starttime' nor 'schedule' were set\n")
-    with command.locked("jobs_cfg"):
+    with command.lock_file("jobs_cfg"):
         jobs = sections.read(command.content("jobs.cfg"))
         if name not in jobs:
             die(f"No such job '{name}'\n")
@@ -104,8 +104,8 @@ def set_job(name: str, words: list[str]) -> None:
         command.store("jobs.cfg", sections.written(jobs, "jobs", command.CHANCE))
 
 
-def _job_id(name: str) -> None:
-    """pve-configid of PVE::JSONSchema."""
+def _validate_job_id(name: str) -> None:
+    """Validates a job ID against the format pve-configid of PVE::JSONSchema."""
     if not re.fullmatch("[A-Za-z][A-Za-z0-9_-]+", name):
         die(f"400 Parameter verification failed.\nid: invalid format - invalid configuration ID '{name}'\n")
 
@@ -113,14 +113,14 @@ def _job_id(name: str) -> None:
 def new_sync(name: str, words: list[str]) -> None:
     """`pvesh create /cluster/jobs/realm-sync/ID`: PVE::API2::Jobs::RealmSync, create_job."""
     _, found = command.options(words, SYNC | {"realm"}, USAGE)
-    _job_id(name)
+    _validate_job_id(name)
     for needed in ("realm", "schedule", "scope"):
         if needed not in found:
             die(f"400 Parameter verification failed.\n{needed}: property is missing and it is not optional\n")
     realm = sections.read(command.content("domains.cfg")).get(found["realm"], {"": ""})
     if realm[""] not in ("ad", "ldap"):
         die("400 Parameter verification failed.\nrealm: Only LDAP/AD realms can be synced.\n")
-    with command.locked("jobs_cfg"):
+    with command.lock_file("jobs_cfg"):
         jobs = sections.read(command.content("jobs.cfg"))
         if name in jobs:
             die(f"Job '{name}' already exists\n")
@@ -129,15 +129,16 @@ def new_sync(name: str, words: list[str]) -> None:
 
 
 def set_sync(name: str, words: list[str]) -> None:
-    """`pvesh set /cluster/jobs/realm-sync/ID`: update_job there; the realm is fixed, the schedule always needed.
+    """Runs `pvesh set /cluster/jobs/realm-sync/ID` (update_job). The realm is fixed, and the schedule is required.
 
-    PVE::SectionConfig, updateSchema: what PVE::Job::Registry does not call optional is needed at each change.
+    PVE::SectionConfig, updateSchema: each update requires the options that PVE::Job::Registry does not mark
+    optional.
     """
     _, found = command.options(words, SYNC, USAGE)
-    _job_id(name)
+    _validate_job_id(name)
     if "schedule" not in found:
         die("400 Parameter verification failed.\nschedule: property is missing and it is not optional\n")
-    with command.locked("jobs_cfg"):
+    with command.lock_file("jobs_cfg"):
         jobs = sections.read(command.content("jobs.cfg"))
         if jobs.get(name, {"": ""})[""] != "realm-sync":
             die("no such realm-sync job\n")
@@ -146,13 +147,13 @@ def set_sync(name: str, words: list[str]) -> None:
 
 
 def cron_line(options: dict[str, str]) -> str:
-    """A job as a line of vzdump.cron, its options in any order."""
+    """Returns a job as a line of vzdump.cron, with its options in random order."""
     hour, minute = options["starttime"].split(":")
     days = sorted(str(DAYS.index(day) + 1) for day in options.get("dow", "").split(",") if day)
     guests = "".join(f" {guest}" for guest in options.get("vmid", "").split(",") if guest)
     rest = {k: v for k, v in options.items() if k not in ("starttime", "dow", "vmid", "enabled")} | {"quiet": "1"}
     if "prune-backups" in rest and version(setting("pve-version", "8.4.1")) < (6, 4):
-        # PVE::VZDump::Common::command_line before 3.1-5 prints what it has in memory.
+        # PVE::VZDump::Common::command_line before 3.1-5 prints the hash reference.
         rest["prune-backups"] = "HASH(0x55906ab5bce8)"
     names = list(rest)
     command.CHANCE.shuffle(names)

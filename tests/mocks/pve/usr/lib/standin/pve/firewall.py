@@ -1,7 +1,7 @@
 """/etc/pve/firewall/cluster.fw, as `pvesh` changes it (PVE::Firewall, save_clusterfw_conf; facts-tried 5 and 7).
 
-New rules are put on top. `enable 2` is written as the time: it counts as on for 60 seconds. Of what the firewall drops,
-only pings are, and only on the node that turns it on (enable_host_firewall lets none in).
+New rules are inserted at the top. `enable 2` is stored as a timestamp, and counts as enabled for 60 seconds. The
+mock firewall only drops pings, and only on the node that enables it (enable_host_firewall accepts no pings).
 """
 
 import re
@@ -14,13 +14,13 @@ from .settings import die
 FILE = "firewall/cluster.fw"
 PINGS = Path("/proc/sys/net/ipv4/icmp_echo_ignore_all")
 USAGE = "pvesh <COMMAND> [ARGS] [OPTIONS]"
-# PVE::Firewall, parse_fw_rule: all other lines are passed over, and gone with the next change.
+# PVE::Firewall, parse_fw_rule: all other lines are ignored, and dropped by the next change.
 READABLE = re.compile(r"\|?\S+\s+\S+(\s+(-i|-p|--?(proto|dport|sport|source|dest|log|icmp-type)) \S+)*\s*")
 RULE = {"type", "action", "source", "dest", "proto", "dport", "sport", "enable", "comment"}
 
 
 class Rules:
-    """The file: options, IP sets, rules, and groups of rules."""
+    """The content of cluster.fw: options, IP sets, rules and security groups."""
 
     def __init__(self, text: str) -> None:
         self.options: dict[str, str] = {}
@@ -52,18 +52,18 @@ class Rules:
         return "".join(f"{head}\n\n" + "".join(f"{line}\n" for line in lines) + "\n" for head, lines in parts)
 
 
-def _rule(found: dict[str, str]) -> str:
+def _format_rule(found: dict[str, str]) -> str:
     words = [found["type"].upper(), found["action"]]
     for key, option in (("source", "source"), ("dest", "dest"), ("proto", "p"), ("dport", "dport"), ("sport", "sport")):
         words += [f"-{option}", found[key]] if key in found else []
     return ("" if found.get("enable") == "1" else "|") + " ".join(words)
 
 
-def firewall(path: str, words: list[str], call: str) -> None:
-    """A call below /cluster/firewall/."""
+def handle_call(path: str, words: list[str], call: str) -> None:
+    """Handles an API call below /cluster/firewall/."""
     _, found = command.options(words, RULE | {"name", "group", "cidr", "policy_in", "policy_out", "delete"}, USAGE)
     table, *name = path.split("/")
-    with command.locked("clusterfw"):
+    with command.lock_file("clusterfw"):
         rules = Rules(command.content(FILE))
         if table == "options":
             value = found.get("enable")
@@ -84,20 +84,20 @@ def firewall(path: str, words: list[str], call: str) -> None:
         elif call == "delete":
             del rules.groups[name[0]][int(name[1])]
         else:
-            rules.groups[name[0] if name else ""].insert(0, _rule(found))
+            rules.groups[name[0] if name else ""].insert(0, _format_rule(found))
         command.store(FILE, str(rules))
 
 
 def new(path: str, words: list[str]) -> None:
     """`pvesh create`."""
-    firewall(path, words, "create")
+    handle_call(path, words, "create")
 
 
 def change(path: str, words: list[str]) -> None:
     """`pvesh set`."""
-    firewall(path, words, "set")
+    handle_call(path, words, "set")
 
 
 def delete(path: str, words: list[str]) -> None:
     """`pvesh delete`."""
-    firewall(path, words, "delete")
+    handle_call(path, words, "delete")

@@ -1,4 +1,4 @@
-"""The kernel's FUSE protocol, as much of it as a small file system needs: one request after another, no cache."""
+"""The subset of the kernel's FUSE protocol that a small file system needs. Requests are serial and uncached."""
 
 import ctypes
 import errno
@@ -18,7 +18,7 @@ _NOBODY = 0xFFFFFFFF
 
 
 class Attributes(NamedTuple):
-    """What stat shows of one path."""
+    """The stat attributes of a path."""
 
     mode: int
     size: int
@@ -28,7 +28,7 @@ class Attributes(NamedTuple):
 
 
 class FileSystem(Protocol):
-    """What a file system has to do: paths have no leading slash, failures are OSError with an errno."""
+    """The interface of a file system. Paths have no leading slash, and failures raise OSError with an errno."""
 
     def attributes(self, path: str) -> Attributes: ...
     def names(self, path: str) -> list[str]: ...
@@ -46,9 +46,9 @@ class FileSystem(Protocol):
 
 
 def mount(directory: str, name: str) -> int:
-    """Mounts an empty FUSE file system; gives the descriptor to serve."""
+    """Mounts an empty FUSE file system and returns the descriptor to serve."""
     libc = ctypes.CDLL(None, use_errno=True)
-    # Who asked may be killed before the request is read: a read would wait for the next one, and all else with it.
+    # Non-blocking: if a client is killed before its request is read, a blocking read would stall the daemon.
     fd = os.open("/dev/fuse", os.O_RDWR | os.O_CLOEXEC | os.O_NONBLOCK)
     options = f"fd={fd},rootmode=40000,user_id=0,group_id=0,default_permissions,allow_other"
     nosuid_nodev = 6
@@ -59,13 +59,13 @@ def mount(directory: str, name: str) -> int:
 
 
 def unmount(directory: str) -> None:
-    """Takes the file system away at once, whoever still stands in it."""
+    """Detaches the file system immediately, even if it is in use."""
     detach = 2
     ctypes.CDLL(None).umount2(directory.encode(), detach)
 
 
 def unmount_stale(directory: str) -> None:
-    """Takes away what a process that was killed has left (from memory of pmxcfs's sources, which do so first)."""
+    """Removes a mount left by a killed process, as pmxcfs does at startup (from memory of its source)."""
     try:
         os.stat(directory)
     except OSError as error:
@@ -74,7 +74,7 @@ def unmount_stale(directory: str) -> None:
 
 
 class Server:
-    """Answers the kernel's requests on a descriptor out of a FileSystem."""
+    """Answers the kernel's requests on a descriptor, using a FileSystem."""
 
     def __init__(self, fd: int, files: FileSystem) -> None:
         self.fd = fd
@@ -85,13 +85,13 @@ class Server:
         self._answers: dict[int, Callable[[int, bytes], bytes]] = {
             1: self._lookup, 3: self._getattr, 4: self._setattr, 5: self._readlink, 8: self._mknod, 9: self._mkdir,
             10: self._unlink, 11: self._rmdir, 12: self._rename, 14: self._open, 15: self._read, 16: self._write,
-            17: self._statfs, 18: self._nothing, 20: self._nothing, 25: self._nothing, 26: self._init,
-            27: self._open, 28: self._readdir, 29: self._nothing, 30: self._nothing, 35: self._create,
+            17: self._statfs, 18: self._acknowledge, 20: self._acknowledge, 25: self._acknowledge, 26: self._init,
+            27: self._open, 28: self._readdir, 29: self._acknowledge, 30: self._acknowledge, 35: self._create,
             45: self._rename2,
         }  # fmt: skip
 
     def handle(self) -> None:
-        """Reads one request and answers it; OSError ENODEV when the file system was unmounted."""
+        """Reads and answers one request. Raises OSError ENODEV if the file system was unmounted."""
         try:
             request = os.read(self.fd, 1 << 18)
         except OSError as error:
@@ -113,10 +113,10 @@ class Server:
         try:
             os.write(self.fd, _OUT.pack(_OUT.size + len(body), code, unique) + body)
         except OSError as error:
-            if error.errno != errno.ENOENT:  # the one who asked has gone
+            if error.errno != errno.ENOENT:  # the client has exited
                 raise
 
-    # Paths and what is told of them -------------------------------------------------------------------------------
+    # Paths and attributes --------- -------------------------------------------------------------------------------
 
     def _path(self, node: int) -> str:
         path = self._paths.get(node)
@@ -124,7 +124,7 @@ class Server:
             raise OSError(errno.ESTALE, "")
         return path
 
-    def _below(self, node: int, name: bytes) -> str:
+    def _resolve_child(self, node: int, name: bytes) -> str:
         return f"{self._path(node)}/{name.rstrip(bytes(1)).decode(errors='surrogateescape')}".lstrip("/")
 
     def _id(self, path: str) -> int:
@@ -151,11 +151,11 @@ class Server:
     def _init(self, _node: int, _body: bytes) -> bytes:
         return struct.pack("<IIIIHHIIHHI7I", 7, 31, 0, 0, 12, 9, 1 << 17, 1, 32, 0, 0, *([0] * 7))
 
-    def _nothing(self, _node: int, _body: bytes) -> bytes:
+    def _acknowledge(self, _node: int, _body: bytes) -> bytes:
         return b""
 
     def _lookup(self, node: int, body: bytes) -> bytes:
-        return self._entry(self._below(node, body))
+        return self._entry(self._resolve_child(node, body))
 
     def _getattr(self, node: int, _body: bytes) -> bytes:
         return struct.pack("<QII", 0, 0, 0) + self._attr(self._path(node))
@@ -180,27 +180,27 @@ class Server:
         mode = struct.unpack_from("<I", body)[0]
         if mode & 0o170000 not in (0, 0o100000):
             raise OSError(errno.EPERM, "")
-        path = self._below(node, body[16:])
+        path = self._resolve_child(node, body[16:])
         self.files.create(path)
         return self._entry(path)
 
     def _mkdir(self, node: int, body: bytes) -> bytes:
-        path = self._below(node, body[8:])
+        path = self._resolve_child(node, body[8:])
         self.files.mkdir(path)
         return self._entry(path)
 
     def _unlink(self, node: int, body: bytes) -> bytes:
-        self.files.unlink(self._below(node, body))
+        self.files.unlink(self._resolve_child(node, body))
         return b""
 
     def _rmdir(self, node: int, body: bytes) -> bytes:
-        self.files.rmdir(self._below(node, body))
+        self.files.rmdir(self._resolve_child(node, body))
         return b""
 
     def _rename(self, node: int, body: bytes, header: int = 8) -> bytes:
         directory = struct.unpack_from("<Q", body)[0]
         old_name, new_name = body[header:].split(bytes(1))[:2]
-        old, new = self._below(node, old_name), self._below(directory, new_name)
+        old, new = self._resolve_child(node, old_name), self._resolve_child(directory, new_name)
         self.files.rename(old, new)
         for path in [p for p in self._ids if p == old or p.startswith(f"{old}/")]:
             number = self._ids.pop(path)
@@ -218,7 +218,7 @@ class Server:
         return _OPEN.pack(0, _DIRECT_IO, 0)
 
     def _create(self, node: int, body: bytes) -> bytes:
-        path = self._below(node, body[16:])
+        path = self._resolve_child(node, body[16:])
         self.files.create(path)
         return self._entry(path) + _OPEN.pack(0, _DIRECT_IO, 0)
 

@@ -1,8 +1,7 @@
-"""Groups of users in /etc/pve/user.cfg, as pveproxy's /access/groups and `pvesh delete` change them.
+"""User groups in /etc/pve/user.cfg, as pveproxy's /access/groups and `pvesh delete` change them.
 
-The API makes a group that is not there yet and says so of one that is, under a lock that all members share; without
-quorum nothing is changed (from pve-access-control's API2/Group.pm). Here all members ask for one directory in
-/etc/pve, which mkdir makes once.
+The API creates a group under a cluster-wide lock, and fails if the group exists. Nothing changes without quorum
+(pve-access-control, API2/Group.pm). In the mock, the lock is a directory in /etc/pve that only one mkdir can create.
 """
 
 import time
@@ -45,7 +44,7 @@ def _write(lines: list[str]) -> None:
 
 
 def read(name: str) -> dict[str, object]:
-    """The group, with its comment; dies where there is none."""
+    """Returns a group with its comment. Dies if it does not exist."""
     for line in _lines():
         kind, *rest = line.split(":")
         if kind == "group" and rest[0] == name:
@@ -54,7 +53,7 @@ def read(name: str) -> dict[str, object]:
 
 
 def create(name: str, comment: str) -> None:
-    """Makes a group; dies where there is one of this name."""
+    """Creates a group. Dies if it already exists."""
     with _lock("create"):
         lines = _lines()
         if any(line.startswith(f"group:{name}:") for line in lines):
@@ -63,7 +62,7 @@ def create(name: str, comment: str) -> None:
 
 
 def delete(name: str) -> None:
-    """Takes a group away; dies where there is none."""
+    """Deletes a group. Dies if it does not exist."""
     with _lock("delete"):
         lines = _lines()
         rest = [line for line in lines if not line.startswith(f"group:{name}:")]
@@ -73,7 +72,7 @@ def delete(name: str) -> None:
 
 
 def pvesh(words: list[str]) -> int:
-    """`pvesh delete /access/groups/NAME`; gives the exit status."""
+    """Runs `pvesh delete /access/groups/NAME`, or passes any other call to the pvesh mock. Returns the exit status."""
     if len(words) != 2 or words[0] != "delete" or not words[1].startswith("/access/groups/"):
         from . import command
         from . import pvesh as api

@@ -1,4 +1,4 @@
-"""`pvecm add`: the joiner's side of the two ways, over ssh and over the API."""
+"""The joining node's side of `pvecm add`, over SSH or over the API."""
 
 import http.client
 import json
@@ -23,20 +23,20 @@ def _link_options(options: dict[str, str]) -> dict[str, str]:
 
 
 def over_ssh(host: str, options: dict[str, str]) -> None:
-    """PVE 4.x to 5.1, and `--use_ssh` after that.
+    """Joins over SSH, as PVE 4.x to 5.1 do, and later versions with `--use_ssh`.
 
-    4.0-46 had rewritten sshd_config and the keys before it looked whether it may join (facts: "note that it has
-    ALREADY rewritten sshd_config and ssh keys before checking"); that is done here in every era.
+    4.0-46 rewrote sshd_config and the keys before it checked whether the node may join (facts: "note that it has
+    ALREADY rewritten sshd_config and ssh keys before checking"). The mock does so for every version.
     """
     ssh.allow_root()
-    ssh.own_keys()
+    ssh.create_root_keys()
     ssh.setup_keys()
     membership.check_joinable(options, force="force" in options)
     ssh.unshare_known_hosts()
     ssh.copy_id(host)
     words = ["pvecm", "addnode", nodename(), "--force", "1"]
     if era() >= (6, 1, 5) and not any(key.startswith("link") for key in options):
-        # No --apiversion: the API alone is told it (PVE/CLI/pvecm.pm: add).
+        # No --apiversion: it is only sent over the API (PVE/CLI/pvecm.pm: add).
         words += ["--new_node_ip", membership.local_address()]
     for key, value in _link_options(options).items():
         words += [f"--{key}", value]
@@ -44,12 +44,12 @@ def over_ssh(host: str, options: dict[str, str]) -> None:
     sys.stdout.write(done.stdout.decode())
     sys.stdout.flush()
     if done.returncode != 0:
-        # facts: "before create 25" on 5.0, where the codes are honest
+        # facts: "before create 25" on 5.0, where the exit status reports failures
         sys.stderr.write(done.stderr.decode())
         die(f"unable to add node: command failed (ssh {host} -o BatchMode=yes {' '.join(words)})\n", 25)
     say("copy corosync auth key")
     if ssh.call(host, "true").stdout:
-        # rsync (compat.c: setup_protocol) where the login prints something.
+        # rsync (compat.c: setup_protocol) fails if the login prints anything.
         sys.stderr.write("protocol version mismatch -- is your shell clean?\n")
         die(f"can't rsync data from host '{host}'\n")
     authkey, conf = (ssh.call(host, "cat", path) for path in ("/etc/corosync/authkey", "/etc/pve/corosync.conf"))
@@ -137,7 +137,9 @@ class Api:
 
 
 def client(host: str, fingerprint: str, method: str, path: str) -> int:
-    """One call of PVE::APIClient::LWP: fields and ticket are read as JSON, the answer is printed so."""
+    """Performs one call of PVE::APIClient::LWP. Reads the fields and ticket as JSON, and prints the response as
+    JSON.
+    """
     asked = json.load(sys.stdin)
     api = Api(host, fingerprint)
     if asked["ticket"]:
@@ -150,12 +152,12 @@ def client(host: str, fingerprint: str, method: str, path: str) -> int:
 
 
 def over_api(host: str, options: dict[str, str]) -> None:
-    """PVE from 5.2 on (pve-cluster 5.0-21); texts as in facts, "Real p11 transcript"."""
+    """Joins over the API, as PVE does since 5.2 (pve-cluster 5.0-21). Messages follow facts, "Real p11 transcript"."""
     password = read_password(f"Please enter superuser (root) password for '{host}': ")
     with membership.lock():
         membership.check_joinable(options, force="force" in options)
         ssh.allow_root()
-        ssh.own_keys()
+        ssh.create_root_keys()
         ssh.setup_keys()
         ssh.unshare_known_hosts()
         say(f"Establishing API connection with host '{host}'")
@@ -174,6 +176,6 @@ def over_api(host: str, options: dict[str, str]) -> None:
         say("Request addition of this node")
         answer = api.post(f"/cluster/config/nodes/{nodename()}", {**fields, "apiversion": "1"})
         say("Join request OK, finishing setup locally")
-        if failing("pvecm-add-copy"):  # the member lists the node, and the node has got nothing
+        if failing("pvecm-add-copy"):  # the member lists the node, but the node has received nothing
             die("500 got no data\n")
         membership.finish_join(answer["corosync_conf"], bytes.fromhex(answer["corosync_authkey"]))

@@ -1,4 +1,4 @@
-"""Creating a cluster, adding and removing nodes: what happens on whichever node it happens on."""
+"""Creates a cluster, and adds and removes nodes. It covers the side of the member and that of the joining node."""
 
 import fcntl
 import os
@@ -70,7 +70,9 @@ def lock(path: Path = LOCK, limit: float = 10) -> Iterator[None]:
 
 
 def local_address() -> str:
-    """The own address by name; dies with the text of the era (facts: "hostname -> loopback")."""
+    """Returns the address that the host name resolves to, or dies as this version does (facts: "hostname ->
+    loopback").
+    """
     name = nodename()
     address = resolve(name)
     if address is None:
@@ -82,8 +84,8 @@ def local_address() -> str:
     return address
 
 
-def addresses(options: Options, default: str) -> dict[int, str]:
-    """The addresses by link number out of --link0 (ADDRESS[,priority=N]) or --ring0_addr and so on."""
+def parse_link_addresses(options: Options, default: str) -> dict[int, str]:
+    """Returns the addresses by link number, from --link0 (ADDRESS[,priority=N]), --ring0_addr and so on."""
     found = {}
     for key, value in options.items():
         match = re.fullmatch(r"link(\d)|ring(\d)_addr", key)
@@ -96,7 +98,7 @@ def addresses(options: Options, default: str) -> dict[int, str]:
 
 
 def check_creatable(name: str) -> None:
-    """What `create` looks at before anything: the name, and whether there is a cluster."""
+    """Runs the initial checks of `create`: the name must be valid, and no cluster may exist."""
     if len(name) > 15:
         die(f"400 Parameter verification failed.\nclustername: value may only be 15 characters long\n{USAGE_CREATE}\n")
     if not NAME.fullmatch(name):
@@ -111,9 +113,9 @@ USAGE_CREATE = "pvecm create <clustername> [OPTIONS]"
 
 
 def create(name: str, options: Options) -> None:
-    """Makes a cluster of this node alone (PVE/API2/ClusterConfig.pm: create)."""
+    """Creates a cluster with this node as its only member (PVE/API2/ClusterConfig.pm: create)."""
     ssh.allow_root()
-    ssh.own_keys()
+    ssh.create_root_keys()
     certificates.update()
     ssh.setup_keys()
     ssh.merge_keys()
@@ -124,7 +126,7 @@ def create(name: str, options: Options) -> None:
         AUTHKEY.parent.mkdir(exist_ok=True)
         corosyncd.make_key()
     default = nodename() if era() < (5, 0, 21) else address
-    links = addresses(options, default)
+    links = parse_link_addresses(options, default)
     node = Node(nodename(), int(options.get("nodeid", "1")), int(options.get("votes", "1")), links)
     bindnet = {n: options.get(f"bindnet{n}_addr", resolve(a) or a) for n, a in links.items()} if era() < (6,) else None
     time.sleep(scale.CREATE)
@@ -149,20 +151,21 @@ def restart_cluster() -> None:
             die(f"command 'systemctl {' '.join(words)}' failed: exit code 1\n")
 
 
-# A member takes a node in ---------------------------------------------------------------------------------------------
+# Adding a node on a member ---------------------------------------------------------------------------------------------
 
 
-def take_in(name: str, options: Options, new_address: str | None = None) -> dict[str, str]:
-    """What `pvecm addnode` does on a member: lists node NAME in the cluster's configuration (PVE/API2/ClusterConfig.pm: addnode).
+def add_node(name: str, options: Options, new_address: str | None = None) -> dict[str, str]:
+    """Adds node NAME to the cluster configuration, as `pvecm addnode` does (PVE/API2/ClusterConfig.pm: addnode).
 
-    new_address is the joiner's own address, for where no link is named. Gives {"corosync_conf", "corosync_authkey"}.
+    new_address is the joining node's address, used if no link is given. Returns {"corosync_conf",
+    "corosync_authkey"}.
     """
     conf = need_conf()
     if not quorate():
         die("cluster not ready - no quorum?\n", 25 if era() < (5, 0, 21) else 255)
     force = options.get("force", "0") not in ("0", "")
     old = conf.nodes.get(name)
-    links = addresses(options, name if era() < (5, 0, 21) else (new_address or name))
+    links = parse_link_addresses(options, name if era() < (5, 0, 21) else (new_address or name))
     if era() >= (4, 0, 49):
         for other in conf.nodes.values():
             for number, address in other.addresses.items():
@@ -184,15 +187,15 @@ def take_in(name: str, options: Options, new_address: str | None = None) -> dict
         say(f"forcing overwrite of configured node '{name}'")
     conf = conf.with_node(Node(name, nodeid, votes, links))
     write_conf(conf)
-    _note_parallel(name, {node.name: node.nodeid for node in conf.nodes.values()})
+    _hang_on_parallel_add(name, {node.name: node.nodeid for node in conf.nodes.values()})
     return _join_data(conf)
 
 
-def _note_parallel(name: str, nodeids: dict[str, int]) -> None:
-    """Hangs this member, and with it all who join it, where the node taken in before NAME is not there yet.
+def _hang_on_parallel_add(name: str, nodeids: dict[str, int]) -> None:
+    """Hangs this member, and all nodes that join through it, if the previously added node is not online yet.
 
-    Facts: "PARALLEL ADDS hang both nodes". Which nodes and how is not known; that the member never gives its files to
-    a joiner again until its pmxcfs is restarted is the worse of what may be.
+    Facts: "PARALLEL ADDS hang both nodes". Which nodes hang, and how, is unknown. The mock assumes the worst case:
+    the member sends no files to a joining node until its pmxcfs is restarted.
     """
     last = RUNNING / "taken-in"
     view = corosyncd.view()
@@ -204,9 +207,10 @@ def _note_parallel(name: str, nodeids: dict[str, int]) -> None:
 
 
 def _check_links(conf: Conf, links: dict[int, str], options: Options) -> dict[int, str]:
-    """The node's links as the cluster numbers them; dies where they do not fit (PVE/API2/ClusterConfig.pm: addnode).
+    """Returns the node's links with the cluster's numbers, or dies on a mismatch (PVE/API2/ClusterConfig.pm:
+    addnode).
 
-    A join over ssh tells no apiversion: its only link takes the number of the cluster's only one.
+    A join over SSH sends no apiversion. Its single link gets the number of the cluster's single link.
     """
     known = {number for node in conf.nodes.values() for number in node.addresses}
     if era() >= (6, 1, 5):
@@ -237,7 +241,7 @@ def _join_data(conf: Conf) -> dict[str, str]:
 
 
 def check_joinable(links: Options, *, force: bool) -> None:
-    """Dies where this node must not join (PVE/Cluster/Setup.pm: assert_joinable; facts: "add, 4.0-46", "add, 4.0-49+")."""
+    """Dies if this node must not join (PVE/Cluster/Setup.pm: assert_joinable; facts: "add, 4.0-46", "add, 4.0-49+")."""
     found = []
     if AUTHKEY.exists():
         found.append(f"authentication key '{AUTHKEY}' already exists")
@@ -248,7 +252,7 @@ def check_joinable(links: Options, *, force: bool) -> None:
     if corosyncd.view() is not None:
         found.append("corosync is already running, is this node already in a cluster?!")
     if era() >= (5, 0, 37):
-        found += _bad_addresses(links)
+        found += _list_address_errors(links)
     if not found:
         return
     if era() < (4, 0, 49):
@@ -267,7 +271,7 @@ def check_joinable(links: Options, *, force: bool) -> None:
     complain("WARNING : detected error but forced to continue!")
 
 
-def _bad_addresses(links: Options) -> list[str]:
+def _list_address_errors(links: Options) -> list[str]:
     """Facts: "* [local node address|ring0|link0]: cannot use IP 'X', ..."."""
     named = {key: value for key, value in links.items() if re.match(r"link|ring", key)}
     if named:
@@ -290,7 +294,7 @@ def _bad_addresses(links: Options) -> list[str]:
 
 
 def finish_join(conf: str, authkey: bytes) -> None:
-    """The joiner's half after a member has taken it in (PVE/Cluster/Setup.pm: finish_join)."""
+    """Completes the join on the new node after a member has added it (PVE/Cluster/Setup.pm: finish_join)."""
     AUTHKEY.parent.mkdir(exist_ok=True)
     AUTHKEY.unlink(missing_ok=True)
     AUTHKEY.touch(0o400)
@@ -329,11 +333,11 @@ def finish_join(conf: str, authkey: bytes) -> None:
 
 
 def update_files(*, force: bool = False) -> None:
-    """What `pvecm updatecerts` does on any node, in a cluster or not, and a join at its end from 5.0-22 on.
+    """Updates keys and certificates, as `pvecm updatecerts` does on any node, and as a join does since 5.0-22.
 
     PVE/Cluster/Setup.pm: updatecerts_and_ssh; before 5.0-22 PVE/CLI/pvecm.pm: updatecerts.
     """
-    ssh.own_keys()
+    ssh.create_root_keys()
     ssh.setup_keys()
     certificates.update(force=force)
     ssh.merge_keys()
@@ -341,10 +345,10 @@ def update_files(*, force: bool = False) -> None:
 
 
 def updatecerts(*, force: bool = False, silent: bool = False) -> None:
-    """`pvecm updatecerts`; pveproxy's start calls it (pve-cluster's before 6.0-8), and its failure is not looked at.
+    """Runs `pvecm updatecerts`. pveproxy (before 6.0-8, pve-cluster) calls it at startup and ignores a failure.
 
-    PVE/CLI/pvecm.pm: updatecerts. From 8.0.2 on it waits for a quorum, and with it pveproxy's start; before 5.0-16 it sets
-    PermitRootLogin, as a create and a join do.
+    PVE/CLI/pvecm.pm: updatecerts. Since 8.0.2 it waits for quorum, which delays the start of pveproxy. Before 5.0-16
+    it sets PermitRootLogin, as create and join do.
     """
     if era() < (5, 0, 16):
         ssh.allow_root()
@@ -365,21 +369,21 @@ TIMEOUT = (
 
 
 def _wait_for_quorum() -> None:
-    """WITHOUT TIMEOUT, as facts say of `while !quorum sleep 1`; in a sandbox it looks more often."""
+    """Waits for quorum without a timeout (facts: `while !quorum sleep 1`). A sandbox polls more often."""
     print("waiting for quorum...", end="", flush=True)
     while not quorate() or failing("pvecm-hang"):
-        time.sleep(scale.QUORUM_LOOK)
+        time.sleep(scale.QUORUM_POLL)
     say("OK")
 
 
-# Looking and leaving --------------------------------------------------------------------------------------------------
+# Removal and status - --------------------------------------------------------------------------------------------------
 
 
 def delnode(name: str) -> None:
-    """Takes a node out of the configuration (PVE/API2/ClusterConfig.pm: delnode).
+    """Removes a node from the configuration (PVE/API2/ClusterConfig.pm: delnode).
 
-    From 7.1-1 on corosync is told to end the node before the node is forgotten, so that its corosync.service is failed then;
-    that it cannot be told is printed, and no error. Before, it is one (facts: "of a stopped one removed but rc 1").
+    Since 7.1-1 the node's corosync is killed before the node is removed, so its corosync.service fails. If the kill
+    fails, that is only printed. In earlier versions it is an error (facts: "of a stopped one removed but rc 1").
     """
     conf = need_conf()
     if name == nodename():
@@ -400,8 +404,8 @@ def delnode(name: str) -> None:
         die(f"command 'corosync-cfgtool -k {nodeid}' failed: exit code 1\n", 1)
 
 
-def expected(number: str) -> int:
-    """Sets the votes that corosync expects, until its configuration changes; gives the exit status."""
+def set_expected_votes(number: str) -> int:
+    """Sets the expected votes until the corosync configuration changes. Returns the exit status."""
     need_conf()
     return corosyncd.expect(number)
 
@@ -416,6 +420,6 @@ def status() -> int:
 
 
 def nodes() -> int:
-    """Prints who is there."""
+    """Prints the online members."""
     need_conf()
     return corosyncd.quorumtool("-l")

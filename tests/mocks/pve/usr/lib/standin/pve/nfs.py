@@ -1,6 +1,6 @@
-"""Storages of type nfs that are really mounted, where the setting `nfs` is `real`.
+"""Mounts NFS storages for real if the setting `nfs` is `real`. The kernel needs an NFS client.
 
-PVE/Storage/NFSPlugin.pm, by its functions' names; the kernel has to have a client of NFS.
+The functions are named after those in PVE/Storage/NFSPlugin.pm.
 """
 
 import contextlib
@@ -21,8 +21,8 @@ FOLDERS = {
     "images": "images", "rootdir": "private", "iso": "template/iso", "vztmpl": "template/cache", "backup": "dump",
     "snippets": "snippets",
 }  # fmt: skip
-PATIENCE = 2
-"""Seconds that PVE gives a path of a storage: one on a dead server never answers."""
+PATH_TIMEOUT = 2
+"""The seconds that PVE waits for a storage path. A path on a dead server never responds."""
 
 
 def real() -> bool:
@@ -30,11 +30,11 @@ def real() -> bool:
 
 
 def check_connection(section: sections.Section) -> bool:
-    """check_connection: a server of NFS 4 alone is asked for its program, any other for its exports."""
+    """Returns whether the server responds. An NFS 4 server is asked for its RPC program, any other for its exports."""
     server, options = section["server"], section.get("options", "")
     if not re.search("vers=4", options):
-        return _runs(["/sbin/showmount", "--no-headers", "--exports", server])
-    if _runs(["/usr/sbin/rpcinfo", "-T", "tcp6" if ":" in server else "tcp", server, "nfs", "4"]):
+        return _succeeds(["/sbin/showmount", "--no-headers", "--exports", server])
+    if _succeeds(["/usr/sbin/rpcinfo", "-T", "tcp6" if ":" in server else "tcp", server, "nfs", "4"]):
         return True
     stated = re.search(r"port=(\d+)", options)
     port = int(stated[1]) if stated else 2049
@@ -47,12 +47,12 @@ def check_connection(section: sections.Section) -> bool:
 
 
 def activate_storage(name: str, section: sections.Section) -> None:
-    """activate_storage: mounted where it is not; then what PVE/Storage/Plugin.pm does for each storage of files."""
+    """Mounts the storage if necessary, then creates its directories as PVE/Storage/Plugin.pm does."""
     path = section["path"]
     if not nfs_is_mounted(section):
         Path(path).mkdir(parents=True, exist_ok=True)
         nfs_mount(section)
-    if not run_fork_with_timeout(PATIENCE, lambda: "yes" * os.path.isdir(path)):
+    if not run_fork_with_timeout(PATH_TIMEOUT, lambda: "yes" * os.path.isdir(path)):
         die(f"unable to activate storage '{name}' - directory '{path}' does not exist or is unreachable\n")
     for content in section["content"].split(","):
         if content in FOLDERS:
@@ -60,15 +60,15 @@ def activate_storage(name: str, section: sections.Section) -> None:
 
 
 def status(section: sections.Section) -> tuple[int, int, int] | None:
-    """status: (total, used, available) in KiB by PVE::Tools::df; None where the storage is not active."""
+    """Returns (total, used, available) in KiB, as PVE::Tools::df does, or None if the storage is inactive."""
     if not nfs_is_mounted(section):
         return None
-    found = run_fork_with_timeout(PATIENCE, lambda: " ".join(map(str, _df(section["path"])))).split()
+    found = run_fork_with_timeout(PATH_TIMEOUT, lambda: " ".join(map(str, _df(section["path"])))).split()
     return (int(found[0]), int(found[1]), int(found[2])) if found else None
 
 
 def nfs_is_mounted(section: sections.Section) -> bool:
-    """nfs_is_mounted, by /proc/mounts alone."""
+    """Returns whether /proc/mounts lists the storage."""
     lines = [line.split() for line in Path("/proc/mounts").read_text().splitlines()]
     return any(
         kind.startswith("nfs") and source.rstrip("/") == _source(section) and place == section["path"]
@@ -77,7 +77,7 @@ def nfs_is_mounted(section: sections.Section) -> bool:
 
 
 def nfs_mount(section: sections.Section) -> None:
-    """nfs_mount."""
+    """Mounts the storage."""
     words = ["/bin/mount", "-t", "nfs", _source(section), section["path"]]
     if section.get("options"):
         words += ["-o", section["options"]]
@@ -86,13 +86,13 @@ def nfs_mount(section: sections.Section) -> None:
         raise Failure(f"mount error: {done.stderr.strip()}\n", 32)
 
 
-def run_fork_with_timeout(seconds: float, look: Callable[[], str]) -> str:
-    """PVE::Tools::run_fork_with_timeout: what a child finds, which is killed where that takes too long."""
+def run_fork_with_timeout(seconds: float, function: Callable[[], str]) -> str:
+    """Returns the result of FUNCTION from a child that is killed on timeout (PVE::Tools::run_fork_with_timeout)."""
     reading, writing = os.pipe()
     child = os.fork()
     if child == 0:
         with contextlib.suppress(OSError):
-            os.write(writing, look().encode())
+            os.write(writing, function().encode())
         os._exit(0)
     os.close(writing)
     answers, _, _ = select.select([reading], [], [], seconds)
@@ -117,8 +117,8 @@ def _source(section: sections.Section) -> str:
     return f"{f'[{server}]' if ':' in server else server}:{section['export']}".rstrip("/")
 
 
-def _runs(words: list[str]) -> bool:
-    """PVE::Tools::run_command with the limit that check_connection gives it."""
+def _succeeds(words: list[str]) -> bool:
+    """Returns whether a command succeeds within the timeout of check_connection (PVE::Tools::run_command)."""
     try:
         done = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, timeout=10, check=False)
     except subprocess.TimeoutExpired:

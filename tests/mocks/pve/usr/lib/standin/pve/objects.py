@@ -1,7 +1,7 @@
-"""pvesh for high availability, notifications and all else that PVE keeps in files of sections (objects.toml).
+"""Mock of pvesh for HA, notifications and the other objects that PVE stores in section files (objects.toml).
 
-The forms are PVE::SectionConfig's: createSchema and updateSchema say what a call has to have, check_config what a type
-takes, write_config how it is kept. Where an API module differs, the place names it.
+It follows PVE::SectionConfig: createSchema and updateSchema define the required options, check_config the options of
+each type, and write_config the file format. Comments name the API modules that differ.
 """
 
 import json
@@ -19,12 +19,12 @@ from .settings import STANDIN, die, failing, nodename, setting, version
 
 USAGE = "pvesh <COMMAND> [ARGS] [OPTIONS]"
 Values = dict[str, list[str]]
-"""The options of an object; the type of its section under ""."""
+"""The options of an object. The key "" holds its section type."""
 MISSING = "400 Parameter verification failed.\n{}: property is missing and it is not optional\n"
 
 
 def main(call: str, path: str, words: list[str]) -> bool:
-    """One call, where its path is one of these collections'."""
+    """Runs a call if its path belongs to one of the collections. Returns whether it does."""
     known = tomllib.loads(Path(__file__).with_name("objects.toml").read_text())
     pve = version(setting("pve-version", "8.4.1"))
     for one in known.values():
@@ -34,9 +34,9 @@ def main(call: str, path: str, words: list[str]) -> bool:
             continue
         name = found[found.re.groups]
         if (call == "create" and bool(name) == ("make" in one)) or (call == "set" and name):
-            options = _options(one, words, call == "set", pve)
+            options = _parse_options(one, words, call == "set", pve)
             if "{vnet}" in one["path"] and call == "create":
-                # PVE::API2::Network::SDN::Subnets: a new one is called by its zone, and keeps its vnet.
+                # PVE::API2::Network::SDN::Subnets: a new subnet is named after its zone, and records its vnet.
                 zone = dict(_read(known["sdn-vnet"]))[found[1]]["zone"][0]
                 name, options["vnet"] = f"{zone}-{options.pop('subnet')[0].replace('/', '-')}", [found[1]]
             _change(one, call, name, options, pve)
@@ -44,8 +44,8 @@ def main(call: str, path: str, words: list[str]) -> bool:
     return False
 
 
-def _options(one: dict[str, Any], words: list[str], changes: bool, pve: tuple[int, ...]) -> Values:
-    """--OPTION VALUE; PVE::CLIHandler knows those of the schema alone."""
+def _parse_options(one: dict[str, Any], words: list[str], changes: bool, pve: tuple[int, ...]) -> Values:
+    """Parses --OPTION VALUE pairs. PVE::CLIHandler only accepts the options in the schema."""
     fixed = set(one.get("fixed", [])) - set(one.get("always", [])) if changes else set()
     newer = {key for series, keys in one.get("newer", {}).items() if pve < (int(series),) for key in keys}
     known = {*one["options"], *one.get("constant", {}), "type", "delete" if changes else one["name"]} - fixed - newer
@@ -63,15 +63,15 @@ def _options(one: dict[str, Any], words: list[str], changes: bool, pve: tuple[in
 
 
 def _change(one: dict[str, Any], call: str, name: str | None, found: Values, pve: tuple[int, ...]) -> None:
-    """Makes or changes an object, under the lock of its file."""
+    """Creates or updates an object while holding the lock of its file."""
     name = name or found.pop(one["name"])[0]
     kind = found.pop("type", [""])[0]
-    with command.locked(one["file"].replace("/", "_").replace(".", "_")):
+    with command.lock_file(one["file"].replace("/", "_").replace(".", "_")):
         objects = dict(_read(one))
         if (call == "create") == (name in objects):
             die(f"'{name}' already defined\n" if call == "create" else f"no such object '{name}'\n")
         if call == "create":
-            objects[name] = {"": [kind or _own_type(one, name)]}
+            objects[name] = {"": [kind or _get_default_type(one, name)]}
         before = objects[name]
         kind = before[""][0]
         _check(one, name, kind, found if call == "create" else {})
@@ -90,15 +90,15 @@ def _change(one: dict[str, Any], call: str, name: str | None, found: Values, pve
         if low <= pve <= (*high, 99):
             before = {"": before[""]}
         objects[name] = before | found
-        _refer(one, objects[name])
+        _check_references(one, objects[name])
         _connect(one, objects[name])
-        command.store(one["file"], "".join(_written(one, objects)))
+        command.store(one["file"], "".join(_format_file(one, objects)))
 
 
 def reload(_: str, words: list[str]) -> None:
-    """`pvesh set /cluster/sdn`: PVE::API2::Network::SDN, reload: commit_config counts up, then each node is told.
+    """Runs `pvesh set /cluster/sdn` (PVE::API2::Network::SDN, reload).
 
-    How it goes there changes nothing here.
+    commit_config increments the version, then each node reloads its network. Failures on the nodes are ignored.
     """
     running = command.content("sdn/.running-config")
     number = int(re.sub(r"\D", "", running) or 0) + 1
@@ -108,17 +108,18 @@ def reload(_: str, words: list[str]) -> None:
         if name == nodename():
             subprocess.run(words, check=False)
         else:
-            # PVE::SSHInfo: from pve-cluster 8.0.6 on by the host key in the cluster's own file.
+            # PVE::SSHInfo: since pve-cluster 8.0.6, the host key comes from the node's file in /etc/pve.
             keys = command.PVE / "nodes" / name / "ssh_known_hosts"
             host = ["-o", f"HostKeyAlias={name}", "-o", f"UserKnownHostsFile={keys}", "-o", "GlobalKnownHostsFile=none"]
             ssh.call(known["ip"], *(host if keys.exists() else []), *words)
 
 
 def reload_node(_: str, words: list[str]) -> None:
-    """`pvesh set /nodes/NODE/network`: PVE::API2::Network, reload_network_config: takes over what waits, too.
+    """Runs `pvesh set /nodes/NODE/network`, which also applies pending changes (PVE::API2::Network,
+    reload_network_config).
 
-    The version is written first; then PVE::Network::SDN::Dhcp::Dnsmasq, before_regenerate, dies without its package where a
-    zone needs it; ifreload comes last.
+    The version is written first. Then PVE::Network::SDN::Dhcp::Dnsmasq, before_regenerate, dies if a zone needs
+    dnsmasq and the package is missing. ifreload runs last.
     """
     if failing("network-reload"):
         die("command 'ifreload -a' failed: exit code 1\n")
@@ -138,13 +139,13 @@ def reload_node(_: str, words: list[str]) -> None:
 
 
 def _members() -> dict[str, dict[str, str]]:
-    """The cluster's nodes; this one alone where it is in none."""
+    """Returns the cluster's nodes, or only this node if it is standalone."""
     known: dict[str, dict[str, str]] = json.loads((command.PVE / ".members").read_text()).get("nodelist", {})
     return known or {nodename(): {"ip": "127.0.0.1"}}
 
 
-def _refer(one: dict[str, Any], values: Values) -> None:
-    """Nothing is written that names what is not there: create and update of the API's modules, hooks of the plugins."""
+def _check_references(one: dict[str, Any], values: Values) -> None:
+    """Dies if an option refers to a missing object, as the API's create and update and the plugins' hooks do."""
     for key in one.get("members", []):
         for name in _split(values.get(key, [])):
             if name.partition(":")[0] not in _members():
@@ -168,15 +169,15 @@ def _split(values: list[str]) -> list[str]:
     return [part for value in values for part in value.split(",") if part]
 
 
-def _own_type(one: dict[str, Any], name: str) -> str:
-    """The type of a section where no option says it: PVE::HA::Resources has it in the id."""
+def _get_default_type(one: dict[str, Any], name: str) -> str:
+    """Returns the section type when no option gives it. PVE::HA::Resources takes it from the ID."""
     if one["name"] == "sid":
         return name.partition(":")[0]
     return str(one.get("sections", [one["name"]])[0])
 
 
 def _check(one: dict[str, Any], name: str, kind: str, found: Values) -> None:
-    """What else a new object has to have."""
+    """Checks the type-specific required options of a new object, and that its guest exists."""
     for needed in one.get("needs", {}).get(kind, []) if found else []:
         if needed not in found:
             die(MISSING.format(needed))
@@ -193,7 +194,7 @@ def _check(one: dict[str, Any], name: str, kind: str, found: Values) -> None:
 
 
 def _connect(one: dict[str, Any], values: Values) -> None:
-    """PVE::API2::Cluster::MetricServer: nothing is written where test_connection fails."""
+    """Dies if a metric server is unreachable (PVE::API2::Cluster::MetricServer, test_connection)."""
     if one["path"] != "/cluster/metrics/server" or values.get("disable") == ["1"]:
         return
     spoken = [*values.get("proto", []), *values.get("influxdbproto", []), *values.get("otel-protocol", [])]
@@ -205,7 +206,7 @@ def _connect(one: dict[str, Any], values: Values) -> None:
 
 
 def _read(one: dict[str, Any]) -> Iterator[tuple[str, Values]]:
-    """The objects of its file, others' too."""
+    """Yields all objects in the collection's file, including those of other collections."""
     for part in command.content(one["file"]).split("\n\n"):
         head, *lines = part.strip("\n").split("\n")
         kind, _, name = head.rpartition(": ")
@@ -217,13 +218,13 @@ def _read(one: dict[str, Any]) -> Iterator[tuple[str, Values]]:
             yield (f"{kind}:{name}" if one["name"] == "sid" else name), values
 
 
-def _written(one: dict[str, Any], objects: dict[str, Values]) -> Iterator[str]:
-    """The file: lists that are sets come out in any order."""
+def _format_file(one: dict[str, Any], objects: dict[str, Values]) -> Iterator[str]:
+    """Yields the lines of the file. Lists that are sets are written in random order."""
     for name, values in objects.items():
         kind = values[""][0]
         yield f"{name}\n" if one["path"].startswith("/cluster/mapping/") else f"{kind}: {name.rpartition(':')[2]}\n"
         for key in sorted(values.keys() - {""}):
-            lines = [_text(one, key, value) for value in values[key]]
+            lines = [_format_value(one, key, value) for value in values[key]]
             if key in one.get("sets", []):
                 command.CHANCE.shuffle(lines)
                 lines = (
@@ -235,8 +236,8 @@ def _written(one: dict[str, Any], objects: dict[str, Values]) -> Iterator[str]:
         yield "\n"
 
 
-def _text(one: dict[str, Any], key: str, value: str) -> str:
-    """A value as it is kept; letters beyond ASCII get lost in some files (facts-api: "Values")."""
+def _format_value(one: dict[str, Any], key: str, value: str) -> str:
+    """Returns a value as it is stored. Some files lose non-ASCII characters (facts-api: "Values")."""
     if key in one.get("switches", []) and one["file"] == "notifications.cfg":
         return "true" if value in ("1", "true") else "false"
     if key in ("comment", "description", "alias") and not value.isascii():

@@ -1,13 +1,15 @@
-"""pmxcfs: the cluster file system on /etc/pve, kept alike on all nodes that see one another.
+"""Mock of pmxcfs: the cluster file system on /etc/pve, replicated between all connected nodes.
 
-A change goes at once to the other members over TCP 5406, a port of the stand-in's own; now and then (scale.COMPARE) the
-members compare versions, and the lower takes over the higher one's files whole. The first member that is up makes the folders
-of all, so that only one of two can make one. With scale.ORDERED_WRITES it makes every change, so concurrent writes are all kept. Who comes to a quorum has to be alike with
-all that are there before it may write.
+A change is sent to the other members immediately over TCP 5406, a port that only the mock uses. The members also
+compare versions periodically (scale.COMPARE), and a member with a lower version copies all files from one with a
+higher version. The first online member creates all directories, so only one of two concurrent mkdir calls succeeds.
+With scale.ORDERED_WRITES it makes every change, so concurrent writes are all kept. A node that gains quorum must
+synchronize with all online members before it may write.
 
-Settings: "quorum-delay" (0.3 s) is how long a pmxcfs that has not found corosync waits before it looks again, 5 s in truth
-(pmxcfs/loop.c: service_start_job). It starts before corosync: so after a boot and a create it knows nothing of the cluster for
-as long as that (facts: "for 4.7-5.1 s after create, `pvecm status` already says Quorate: Yes while /etc/pve is not yet writable").
+The setting "quorum-delay" (0.3 s) is how long pmxcfs waits before it retries to connect to corosync. The real delay
+is 5 s (pmxcfs/loop.c: service_start_job). pmxcfs starts before corosync, so it is unaware of the cluster for that
+long after a boot or a create (facts: "for 4.7-5.1 s after create, `pvecm status` already says Quorate: Yes while
+/etc/pve is not yet writable").
 """
 
 import base64
@@ -31,13 +33,13 @@ from .wire import resolve, seal, unseal
 
 MOUNTPOINT = "/etc/pve"
 HOST_CONF = corosyncd.CONF
-HUNG = RUNNING / "hung"  # while it is there a member of a cluster is not quorate, whatever corosync says
+HUNG = RUNNING / "hung"  # while this file exists, a cluster member is not quorate, regardless of corosync
 PORT = 5406
-LOCK_WAIT = 30.0  # seconds for another pmxcfs to end; 10 in truth, where none is kept from running by other tests
+LOCK_WAIT = 30.0  # seconds to wait for another pmxcfs to exit; really 10, but parallel tests can delay it
 
 
 def own_address() -> str:
-    """The node's address by its name; ends the process as pmxcfs does where there is none but loopback.
+    """Returns the address of the host name. Like pmxcfs, it exits if there is only a loopback address.
 
     Facts: "pve-cluster starts only if the short host name's FIRST getaddrinfo answer is not 127.* or ::1"; "4.x looks
     only at the FIRST getaddrinfo answer, 8.0.2+ at all".
@@ -62,7 +64,7 @@ def own_address() -> str:
 
 
 class Pmxcfs:
-    """One running pmxcfs; local means without corosync, whatever the configuration says."""
+    """A running pmxcfs. In local mode it ignores corosync, regardless of the configuration."""
 
     def __init__(self, *, local: bool) -> None:
         self.address = own_address()
@@ -70,17 +72,17 @@ class Pmxcfs:
         if self.database.created:
             self._first_start(local)
         self.clustered = not local and self._conf() is not None
-        self.files = ClusterFiles(self.database, self.quorate, self.members, self.changed, self.forward)
+        self.files = ClusterFiles(self.database, self.quorate, self.members, self.publish_change, self.forward)
         self.quorum_since: float | None = None
         self.heard: dict[str, int] = {}  # versions of the others, since quorum was lost
         self.synced = False
         self.delay = seconds("quorum-delay", scale.QUORUM_DELAY)
-        self.looked = -self.delay  # when corosync was last looked for
+        self.last_poll = -self.delay  # time of the last attempt to connect to corosync
         self.view: dict[str, Any] | None = None
-        self.seen: tuple[object, ...] = ()  # what .members last said of the cluster
+        self.seen: tuple[object, ...] = ()  # the cluster state that .members last showed
         self.changes = 0  # how often that has changed
-        self.found = False  # whether corosync ever was
-        self.addresses = {nodename(): self.address}  # of the nodes that have told theirs since this pmxcfs started
+        self.found = False  # whether corosync has ever been reached
+        self.addresses = {nodename(): self.address}  # announced by the nodes since this pmxcfs started
         if self.clustered:
             self._copy_conf(wake=False)
 
@@ -98,9 +100,9 @@ class Pmxcfs:
         return parse((item.data or b"").decode()) if item else None
 
     def _copy_conf(self, *, wake: bool) -> None:
-        """Copies corosync.conf to the host where it is newer.
+        """Copies corosync.conf to the host if it is newer.
 
-        Corosync is told ONLY IF an old local file existed (facts: "calls corosync-cfgtool -R ONLY IF an old local
+        Corosync is notified only if an old local file existed (facts: "calls corosync-cfgtool -R ONLY IF an old local
         file existed (`notify_corosync && old_version`)").
         """
         conf = self._conf()
@@ -123,11 +125,11 @@ class Pmxcfs:
             return True
         return self.quorum_since is not None and self.synced and not HUNG.exists()
 
-    def look(self) -> None:
-        """Takes in what corosync sees."""
-        if not self.clustered or (self.view is None and time.monotonic() - self.looked < self.delay):
+    def poll_corosync(self) -> None:
+        """Updates the membership and quorum state from corosync."""
+        if not self.clustered or (self.view is None and time.monotonic() - self.last_poll < self.delay):
             return
-        self.looked = time.monotonic() if self.view is None else self.looked
+        self.last_poll = time.monotonic() if self.view is None else self.last_poll
         self.view = corosyncd.view()
         self.found = self.found or self.view is not None
         if self.view is None or not self.view["quorate"]:
@@ -142,7 +144,7 @@ class Pmxcfs:
             self.synced = all(v is not None and v <= self.database.version for v in versions)
 
     def members(self) -> str:
-        """The text of .members (pmxcfs/status.c: cfs_create_memberlist_msg)."""
+        """Returns the content of .members (pmxcfs/status.c: cfs_create_memberlist_msg)."""
         conf = self._conf() if self.clustered else None
         if conf is not None and self.view is not None:
             seen = (conf, tuple(self.view["members"]), self.quorate(), tuple(self.addresses.items()))
@@ -165,7 +167,7 @@ class Pmxcfs:
     # The other nodes --------------------------------------------------------------------------------------------
 
     def _others(self) -> dict[str, str]:
-        """The other nodes that are there: {name: what resolves to the ring address}."""
+        """Returns the other online nodes as {name: ring address or host name}."""
         conf = self._conf()
         if conf is None or self.view is None:
             return {}
@@ -175,7 +177,7 @@ class Pmxcfs:
     def _peers(self) -> list[str]:
         return [address for name in self._others().values() if (address := resolve(name))]
 
-    def _tell(self, address: str, message: dict[str, Any]) -> None:
+    def _send(self, address: str, message: dict[str, Any]) -> None:
         with contextlib.suppress(OSError), socket.create_connection((address, PORT), timeout=0.3) as wire:
             wire.sendall(seal(message))
 
@@ -186,36 +188,36 @@ class Pmxcfs:
         }
         return {"version": self.database.version, "items": items}
 
-    def changed(self, path: str) -> None:
-        """After each change of our own: on to the others, and corosync.conf to the host."""
+    def publish_change(self, path: str) -> None:
+        """Sends a local change to the other members, and copies a changed corosync.conf to the host."""
         if not self.clustered:
             return
         message = self._files_message()
         for address in self._peers():
-            self._tell(address, message)
+            self._send(address, message)
         if path == "corosync.conf":
             self._copy_conf(wake=True)
 
     def forward(self, operation: str, *arguments: Any) -> bool:
         """Have the first quorate member make a change. Return False if that is this node; raise its OSError.
 
-        Changes that one member makes have one order, as corosync gives them (pmxcfs/dcdb.c: dcdb_send_fuse_message).
+        Using one member orders all changes, as corosync does (pmxcfs/dcdb.c: dcdb_send_fuse_message).
         """
         if operation != "mkdir" and not scale.ORDERED_WRITES:
             return False
         encoded = [{"bytes": base64.b64encode(one).decode()} if isinstance(one, bytes) else one for one in arguments]
         request = {"operation": operation, "arguments": encoded, "version": self.database.version}
-        for address in self._before():
+        for address in self._list_preceding_members():
             answer = _request(address, request)
             if answer is not None and "error" in answer:
-                self._take(answer)
+                self._adopt_newer_files(answer)
                 if answer["error"]:
                     raise OSError(answer["error"], arguments[0])
                 return True
         return False
 
-    def _before(self) -> list[str]:
-        """Where the members are that come before this one."""
+    def _list_preceding_members(self) -> list[str]:
+        """Returns the addresses of the online members with a lower node ID."""
         conf = self._conf() if self.clustered else None
         if conf is None:
             return []
@@ -237,30 +239,30 @@ class Pmxcfs:
         return {"error": error, **self._files_message()}
 
     def compare(self) -> None:
-        """Tells the others our version; who has a higher one sends its files."""
+        """Announces the local version. A member with a higher version responds with its files."""
         for address in self._peers():
-            self._tell(address, {"version": self.database.version, "reply": self.address, "node": nodename()})
+            self._send(address, {"version": self.database.version, "reply": self.address, "node": nodename()})
 
-    def hear(self, listener: socket.socket) -> None:
+    def receive(self, listener: socket.socket) -> None:
         connection, _ = listener.accept()
         connection.settimeout(0.3)
         message = None
         with contextlib.suppress(OSError), connection:
-            message = unseal(_all_of(connection))
+            message = unseal(_read_all(connection))
             if message is not None and "operation" in message:
                 connection.sendall(seal(self._answer(message)))
                 return
         if message is None:
             return
         if "items" in message:
-            self._take(message)
+            self._adopt_newer_files(message)
             return
         self.heard[message["node"]] = message["version"]
         self.addresses[message["node"]] = message["reply"]
         if message["version"] < self.database.version and self.quorate():
-            self._tell(message["reply"], self._files_message())
+            self._send(message["reply"], self._files_message())
 
-    def _take(self, message: dict[str, Any]) -> None:
+    def _adopt_newer_files(self, message: dict[str, Any]) -> None:
         if message["version"] <= self.database.version:
             return
         self.database.version = message["version"]
@@ -270,25 +272,25 @@ class Pmxcfs:
         self.database.save()
         self._copy_conf(wake=True)
 
-    # Life -------------------------------------------------------------------------------------------------------
+    # Main loop --------------------------------------------------------------------------------------------------
 
     def serve(self, fd: int, listener: socket.socket) -> None:
-        """Answers the kernel and the other nodes until the file system is taken away."""
+        """Answers the kernel and the other nodes until the file system is unmounted."""
         server = fuse.Server(fd, self.files)
-        look = compare = 0.0
+        poll = compare = 0.0
         while True:
             now = time.monotonic()
             settled = self.synced or not self.clustered
-            if now >= look:
-                self.look()
-                look = now + (0.1 if settled else 0.03)
+            if now >= poll:
+                self.poll_corosync()
+                poll = now + (0.1 if settled else 0.03)
             if now >= compare:
                 if self.clustered:
                     self.compare()
                 compare = now + (scale.COMPARE if settled else scale.COMPARE / 3)
-            ready = select.select([fd, listener], [], [], max(0.0, min(look, compare) - now))[0]
+            ready = select.select([fd, listener], [], [], max(0.0, min(poll, compare) - now))[0]
             if listener in ready:
-                self.hear(listener)
+                self.receive(listener)
             if fd in ready:
                 try:
                     server.handle()
@@ -305,15 +307,15 @@ def _request(address: str, request: dict[str, Any]) -> dict[str, Any] | None:
             with socket.create_connection((address, PORT), timeout=5) as wire, contextlib.suppress(ConnectionError):
                 wire.sendall(seal(request))
                 wire.shutdown(socket.SHUT_WR)
-                if (answer := unseal(_all_of(wire))) is not None:
+                if (answer := unseal(_read_all(wire))) is not None:
                     return answer
         except OSError:
             break
     return None
 
 
-def _all_of(wire: socket.socket) -> bytes:
-    """What comes until the other side has said all."""
+def _read_all(wire: socket.socket) -> bytes:
+    """Reads from a socket until the peer closes it."""
     data = b""
     while piece := wire.recv(65536):
         data += piece
@@ -321,7 +323,7 @@ def _all_of(wire: socket.socket) -> bytes:
 
 
 def start(*, local: bool) -> int:
-    """Mounts /etc/pve and serves it in the background; gives the exit status."""
+    """Mounts /etc/pve and serves it in the background. Returns the exit status."""
     if alive("pmxcfs"):
         complain("[main] notice: unable to acquire pmxcfs lock - trying again")
         end = time.monotonic() + LOCK_WAIT  # facts: "unable to acquire pmxcfs lock" after 10 s
@@ -343,7 +345,7 @@ def start(*, local: bool) -> int:
     def serve(ready: Any) -> None:
         on_signal(signal.SIGTERM, stop)
         fd = fuse.mount(MOUNTPOINT, "pmxcfs")
-        filesystem.look()
+        filesystem.poll_corosync()
         ready()
         filesystem.serve(fd, listener)
 
@@ -351,7 +353,7 @@ def start(*, local: bool) -> int:
 
 
 def running() -> bool:
-    """Whether a pmxcfs serves /etc/pve."""
+    """Returns whether pmxcfs is running."""
     return alive("pmxcfs") != 0
 
 

@@ -1,4 +1,4 @@
-"""pvecm's command line, with the options of the version that is played (facts: "Options per era")."""
+"""The pvecm command line, with the options of the simulated version (facts: "Options per era")."""
 
 import os
 import sys
@@ -9,16 +9,16 @@ from .settings import Failure, complain, die, era, failing, record
 FLAGS = {"force", "use_ssh", "silent", "unmerge-known-hosts"}
 
 
-def _links() -> list[str]:
+def _list_link_options() -> list[str]:
     if era() < (6,):
         return ["ring0_addr", "ring1_addr"]
     count = 8 if era() >= (6, 1, 5) else 2
     return [f"link{number}" for number in range(count)]
 
 
-def _known(command: str) -> set[str]:
-    """The options that COMMAND has in this era."""
-    links = set(_links())
+def _list_options(command: str) -> set[str]:
+    """Returns the options that COMMAND has in the simulated version."""
+    links = set(_list_link_options())
     if command == "create":
         known = {"nodeid", "votes"} | links
         if era() < (6,):
@@ -48,10 +48,12 @@ ARGUMENTS = {"create": 1, "add": 1, "addnode": 1, "delnode": 1, "expected": 1}
 
 
 def parse(command: str, words: list[str]) -> tuple[list[str], dict[str, str]]:
-    """The arguments and {option: value}; an option that the era has not is an error (facts: "fails at once")."""
+    """Returns the arguments and {option: value}. An option that the version lacks is an error (facts: "fails at
+    once").
+    """
     arguments: list[str] = []
     options: dict[str, str] = {}
-    known = _known(command)
+    known = _list_options(command)
     rest = list(words)
     while rest:
         word = rest.pop(0)
@@ -78,11 +80,11 @@ def parse(command: str, words: list[str]) -> tuple[list[str], dict[str, str]]:
     return arguments, options
 
 
-def _worker(work: object, *arguments: object) -> int:
-    """Runs what real pvecm runs in a worker.
+def _run_in_worker(work: object, *arguments: object) -> int:
+    """Runs a function that the real pvecm runs in a worker.
 
     Facts: "`pvecm add` runs everything in a synced worker (`fork_worker`) and then returns undef: rc 0 even when the
-    join failed, in all eras with the worker (5.0-21+)". Before that a failure is one.
+    join failed, in all eras with the worker (5.0-21+)". Earlier versions exit with an error.
     """
     try:
         work(*arguments)  # type: ignore[operator]
@@ -103,23 +105,23 @@ def _create(name: str, options: dict[str, str]) -> int:
             die("rrp_mode 'none' is not allowed when using multiple interfaces\n")
     if era() < (5, 0, 21):
         membership.local_address()  # dies before the worker
-        return _worker(membership.create, name, options)
+        return _run_in_worker(membership.create, name, options)
     with membership.lock():
-        return _worker(membership.create, name, options)
+        return _run_in_worker(membership.create, name, options)
 
 
 def _add(host: str, options: dict[str, str]) -> int:
     if era() >= (7, 3, 3) and (os.getcwd() + "/").startswith("/etc/pve/"):
         die("Navigate out of /etc/pve before running 'pvecm add', for example by running 'cd'.\n")
     membership.need_pmxcfs()
-    from . import joining  # takes long to load, and no other command needs it
+    from . import joining  # slow to import, and no other command needs it
 
     if (5, 0, 21) <= era() < (6, 1, 5):
         # facts: "In 5.0-21..6.1-4 the pre-checks ran before the worker (rc != 0)"
         membership.check_joinable(options, force="force" in options)
     if era() < (5, 0, 21) or "use_ssh" in options:
-        return _worker(joining.over_ssh, host, options)
-    return _worker(joining.over_api, host, options)
+        return _run_in_worker(joining.over_ssh, host, options)
+    return _run_in_worker(joining.over_api, host, options)
 
 
 def _addnode(name: str, options: dict[str, str]) -> int:
@@ -127,10 +129,10 @@ def _addnode(name: str, options: dict[str, str]) -> int:
     if failing("pvecm-addnode"):
         die("cfs-lock 'file-corosync_conf' error: got lock request timeout\n")
     if era() < (4, 0, 49):  # facts: "addnode takes no lock"
-        membership.take_in(name, options, options.get("new_node_ip"))
+        membership.add_node(name, options, options.get("new_node_ip"))
     else:
         with membership.lock():
-            membership.take_in(name, options, options.get("new_node_ip"))
+            membership.add_node(name, options, options.get("new_node_ip"))
     return 0
 
 
@@ -158,7 +160,7 @@ def _dispatch(words: list[str]) -> int:
     if command == "delnode":
         membership.delnode(arguments[0])
     elif command == "expected":
-        return membership.expected(arguments[0])
+        return membership.set_expected_votes(arguments[0])
     elif command == "status":
         return membership.status()
     elif command == "nodes":
@@ -167,7 +169,7 @@ def _dispatch(words: list[str]) -> int:
 
 
 def main(words: list[str]) -> int:
-    """Runs pvecm; gives its exit status."""
+    """Runs pvecm and returns its exit status."""
     record("pvecm", *words)
     try:
         return _dispatch(words)

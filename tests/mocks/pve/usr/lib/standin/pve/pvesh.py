@@ -1,4 +1,4 @@
-"""pvesh: the API's calls that have no command of their own: realms, pools, options, jobs, the firewall."""
+"""Mock of pvesh for API calls that have no dedicated command: realms, pools, options, jobs and the firewall."""
 
 from collections.abc import Callable
 
@@ -16,7 +16,7 @@ OWN_REALMS = {"pam": "Linux PAM standard authentication", "pve": "Proxmox VE aut
 
 
 def main(words: list[str]) -> None:
-    """One call."""
+    """Runs one pvesh command."""
     if len(words) < 2:
         die(f"ERROR: not enough arguments\n{USAGE}\n")
     call, path, rest = words[0], words[1], words[2:]
@@ -28,8 +28,8 @@ def main(words: list[str]) -> None:
         die(f"No '{call}' handler defined for '{path}'\n", 2)
 
 
-def _realms(change: Callable[[dict[str, sections.Section]], None], what: str) -> None:
-    with command.locked("domains_cfg", f"{what} failed: "):
+def _update_realms(change: Callable[[dict[str, sections.Section]], None], what: str) -> None:
+    with command.lock_file("domains_cfg", f"{what} failed: "):
         realms = sections.read(command.content("domains.cfg"))
         for name, comment in OWN_REALMS.items():
             realms.setdefault(name, {"": name, "comment": comment})
@@ -45,9 +45,9 @@ def _new_realm(_: str, words: list[str]) -> None:
         if name in realms:
             die(f"add auth server failed: domain '{name}' already exists\n")
         realms[name] = {"": found.pop("type")} | found
-        _one_default(realms, name)
+        _clear_other_defaults(realms, name)
 
-    _realms(change, "add auth server")
+    _update_realms(change, "add auth server")
 
 
 def _set_realm(name: str, words: list[str]) -> None:
@@ -57,13 +57,13 @@ def _set_realm(name: str, words: list[str]) -> None:
         if name not in realms:
             die(f"update auth server failed: domain '{name}' does not exist\n")
         realms[name].update(found)
-        _one_default(realms, name)
+        _clear_other_defaults(realms, name)
 
-    _realms(change, "update auth server")
+    _update_realms(change, "update auth server")
 
 
-def _one_default(realms: dict[str, sections.Section], name: str) -> None:
-    """Making one the default takes that from the others."""
+def _clear_other_defaults(realms: dict[str, sections.Section], name: str) -> None:
+    """Clears the default flag of all other realms if this realm is the default."""
     if realms[name].get("default") == "1":
         for other, realm in realms.items():
             if other != name:
@@ -71,16 +71,16 @@ def _one_default(realms: dict[str, sections.Section], name: str) -> None:
 
 
 def _new_pool(_: str, words: list[str]) -> None:
-    _pool("", words, is_new=True)
+    _save_pool("", words, is_new=True)
 
 
-def _pool(name: str, words: list[str], is_new: bool = False) -> None:
-    """PVE::API2::Pool: a pool in another one is named by --poolid, never in the path; the outer one is there first."""
+def _save_pool(name: str, words: list[str], is_new: bool = False) -> None:
+    """Creates or updates a pool (PVE::API2::Pool). A nested pool needs --poolid instead of a path, and its parent."""
     if "/" in name:
         die(f"No 'set' handler defined for '/pools/{name}'\n", 2)
     _, found = command.options(words, {"poolid", "comment", "storage", "vms", "delete"}, USAGE)
     name = name or found.pop("poolid")
-    with command.locked("user_cfg", "update pools failed: "):
+    with command.lock_file("user_cfg", "update pools failed: "):
         users = Users(command.content("user.cfg"))
         if is_new and name in users.pools:
             die(f"create pool failed: pool '{name}' already exists\n")
@@ -105,8 +105,8 @@ CALLS: dict[tuple[str, str], Callable[[str, list[str]], None]] = {
     ("create", "/cluster/jobs/realm-sync/"): datacenter.new_sync,
     ("set", "/cluster/jobs/realm-sync/"): datacenter.set_sync,
     ("create", "/pools"): _new_pool,
-    ("set", "/pools"): _pool,
-    ("set", "/pools/"): _pool,
+    ("set", "/pools"): _save_pool,
+    ("set", "/pools/"): _save_pool,
     ("set", "/cluster/options"): datacenter.set_options,
     ("create", "/cluster/backup"): datacenter.new_job,
     ("set", "/cluster/backup/"): datacenter.set_job,

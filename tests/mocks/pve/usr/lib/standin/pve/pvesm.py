@@ -1,6 +1,6 @@
-"""pvesm: storages in /etc/pve/storage.cfg (facts-cluster 2, facts-tried 3 and 4).
+"""Mock of pvesm, which manages the storages in /etc/pve/storage.cfg (facts-cluster 2, facts-tried 3 and 4).
 
-`Sandbox.fail("storage-ID")` lets what a storage stands on be down: its server, its disk.
+`Sandbox.fail("storage-ID")` takes the server or disk of a storage offline.
 """
 
 import os
@@ -29,15 +29,15 @@ SECRETS = frozenset({"password"})
 
 
 def main(words: list[str]) -> None:
-    """One call."""
+    """Runs one pvesm command."""
     calls = {"add": _add, "set": _set, "remove": _remove, "status": _status}
     if not words or words[0] not in calls:
         die(f"ERROR: unknown command\n{USAGE}\n")
     calls[words[0]](words[1:])
 
 
-def _known() -> dict[str, sections.Section]:
-    """All storages; PVE has `local` in any case, and what its file leaves unsaid in memory."""
+def _read_storages() -> dict[str, sections.Section]:
+    """Returns all storages. PVE always adds `local`, and fills in the defaults that the file omits."""
     found = sections.read(command.content(FILE))
     local = {"": "dir", "path": "/var/lib/vz", "content": "backup,iso,vztmpl"}
     for section in found.values():
@@ -60,12 +60,12 @@ def _add(words: list[str]) -> None:
     for needed in FIXED[kind]:
         if needed not in found:
             die(f"400 Parameter verification failed.\n{needed}: property is missing and it is not optional\n")
-    checked_retention(found)
+    validate_retention(found)
     password = command.secret_line() if found.pop("password", None) == "" else None
     # PVE::CephConfig::ceph_create_keyfile.
     keyring = Path(found.pop("keyring")).read_text() if "keyring" in found else None
-    with command.locked("storage_cfg", "create storage failed: "):
-        storages = _known()
+    with command.lock_file("storage_cfg", "create storage failed: "):
+        storages = _read_storages()
         if name in storages and name in sections.read(command.content(FILE)):
             die(f"create storage failed: storage ID '{name}' already defined\n")
         section = {"": kind} | {key: value for key, value in found.items() if value != ""}
@@ -73,18 +73,18 @@ def _add(words: list[str]) -> None:
             section["path"] = f"/mnt/pve/{name}"
         _activate(name, section, "create storage failed: ")
         if password is not None:
-            _keep_password(name, kind, password)
+            _store_password(name, kind, password)
         if kind in ("rbd", "cephfs"):
-            _keep_key(name, kind, keyring)
+            _store_key(name, kind, keyring)
         if kind == "cephfs" and not command.content(f"priv/ceph/{name}.secret"):
-            # cephfs_mount of PVE::Storage::CephFSPlugin: Ceph lets nobody in without a key.
+            # cephfs_mount of PVE::Storage::CephFSPlugin: Ceph refuses clients without a key.
             die("create storage failed: mount error: exit code 13\n", 13)
         storages[name] = section
         _write(storages)
 
 
-def _keep_key(name: str, kind: str, keyring: str | None) -> None:
-    """PVE::CephConfig::ceph_create_keyfile: without a key that of the nodes' own Ceph is copied, where there is one."""
+def _store_key(name: str, kind: str, keyring: str | None) -> None:
+    """Stores the keyring, by default that of the cluster's own Ceph, if any (PVE::CephConfig::ceph_create_keyfile)."""
     kept = f"priv/ceph/{name}.{'keyring' if kind == 'rbd' else 'secret'}"
     if keyring is None and command.content(kept):
         die(f"ceph authx keyring file for storage '{name}' already exists!\n")
@@ -97,22 +97,22 @@ def _keep_key(name: str, kind: str, keyring: str | None) -> None:
 
 def _set(words: list[str]) -> None:
     name = words[0] if words else ""
-    kind = _known().get(name, {"": ""})[""]
+    kind = _read_storages().get(name, {"": ""})[""]
     (_, *_), found = command.options(
         words, {*MORE.get(kind, []), *COMMON, "delete", "keyring", *SECRETS}, USAGE, SECRETS
     )
     if "keyring" in found:
-        _keep_key(name, kind, Path(found.pop("keyring")).read_text())
-    checked_retention(found)
+        _store_key(name, kind, Path(found.pop("keyring")).read_text())
+    validate_retention(found)
     if "password" in found:
         found.pop("password")
-        _keep_password(name, kind, command.secret_line())
-    with command.locked("storage_cfg", "update storage failed: "):
-        storages = _known()
+        _store_password(name, kind, command.secret_line())
+    with command.lock_file("storage_cfg", "update storage failed: "):
+        storages = _read_storages()
         if name not in storages:
             die(f"update storage failed: storage '{name}' does not exist\n")
         for key, value in found.items():
-            # What is empty is as good as unsaid.
+            # An empty value is the same as an unset option.
             if value == "" or (key == "disable" and value == "0"):
                 storages[name].pop(key, None)
             else:
@@ -120,7 +120,7 @@ def _set(words: list[str]) -> None:
         _write(storages)
 
 
-def checked_retention(found: dict[str, str]) -> None:
+def validate_retention(found: dict[str, str]) -> None:
     """PVE::Storage::Plugin, validate_prune_backups."""
     parts = dict(part.split("=") for part in found.get("prune-backups", "").split(",") if part)
     if parts.pop("keep-all", "0") == "1" and any(int(count) for count in parts.values()):
@@ -128,38 +128,41 @@ def checked_retention(found: dict[str, str]) -> None:
 
 
 def _remove(words: list[str]) -> None:
-    with command.locked("storage_cfg", "delete storage failed: "):
-        storages = _known()
+    with command.lock_file("storage_cfg", "delete storage failed: "):
+        storages = _read_storages()
         if storages.pop(words[0], None) is None:
             die(f"delete storage failed: storage '{words[0]}' does not exist\n")
         _write(storages)
 
 
-def _here(section: sections.Section) -> bool:
+def _is_enabled_here(section: sections.Section) -> bool:
     return "disable" not in section and nodename() in section.get("nodes", nodename()).split(",")
 
 
-def _keep_password(name: str, kind: str, password: str) -> None:
-    """PVE::Tools::file_set_contents: letters of Latin 1 alone become a byte each, others are UTF-8. PVE 9 asks for UTF-8 in
-    PVE::Storage::PBSPlugin::pbs_set_password, but not in PVE::Storage::CIFSPlugin::cifs_set_credentials."""
+def _store_password(name: str, kind: str, password: str) -> None:
+    """Stores a password as PVE::Tools::file_set_contents does: in Latin-1 if possible, otherwise in UTF-8.
+
+    PVE 9 requests UTF-8 in PVE::Storage::PBSPlugin::pbs_set_password, but not in
+    PVE::Storage::CIFSPlugin::cifs_set_credentials.
+    """
     text = f"password={password}\n" if kind == "cifs" else f"{password}\n"
     in_utf8 = max(text) > "\u00ff" or (kind == "pbs" and version(setting("pve-version")) >= (9,))
     command.store(f"priv/storage/{name}.pw", text, "utf-8" if in_utf8 else "latin-1")
 
 
 def _activate(name: str, section: sections.Section, failed: str) -> None:
-    """What using a storage does on this node; dies where it cannot be used."""
-    if not _here(section):
+    """Activates a storage on this node. Dies if it is unusable."""
+    if not _is_enabled_here(section):
         return
-    if section[""] in ("nfs", "cifs", "cephfs") and not _mounts(section):
-        # Left over also where it fails.
+    if section[""] in ("nfs", "cifs", "cephfs") and not _uses_real_mount(section):
+        # The directory remains even if the activation fails.
         Path("/mnt/pve", name).mkdir(parents=True, exist_ok=True)
-    if failing(f"storage-{name}") or (_mounts(section) and not nfs.check_connection(section)):
+    if failing(f"storage-{name}") or (_uses_real_mount(section) and not nfs.check_connection(section)):
         die(f"{failed}storage '{name}' is not online\n", 4)
-    if _mounts(section):
+    if _uses_real_mount(section):
         nfs.activate_storage(name, section)
     if section[""] == "dir":
-        # PVE::Storage::DirPlugin, parse_is_mountpoint: a path, or whether the storage's own is one.
+        # PVE::Storage::DirPlugin, parse_is_mountpoint: the value is a path, or a boolean for the storage's own path.
         mounted = section.get("is_mountpoint", "no")
         mounted = {"yes": section["path"], "1": section["path"], "no": "", "0": ""}.get(mounted, mounted)
         if mounted and not os.path.ismount(mounted):
@@ -170,18 +173,20 @@ def _activate(name: str, section: sections.Section, failed: str) -> None:
         Path(section["path"]).mkdir(parents=True, exist_ok=True)
 
 
-def _mounts(section: sections.Section) -> bool:
+def _uses_real_mount(section: sections.Section) -> bool:
     return section[""] == "nfs" and nfs.real()
 
 
 def _status(words: list[str]) -> None:
-    """PVE/API2/Storage/Status.pm: index tries all storages of the node, also where one alone is asked for."""
+    """Prints the status. It activates all storages even if only one is requested (PVE/API2/Storage/Status.pm:
+    index).
+    """
     _, found = command.options(words, {"storage", "content"}, USAGE)
     lines = ["Name             Type     Status           Total            Used       Available        %"]
-    for name, section in sorted(_known().items()):
+    for name, section in sorted(_read_storages().items()):
         state, sizes = "disabled", None
-        if _here(section):
-            state, sizes = "inactive", _sizes(name, section)
+        if _is_enabled_here(section):
+            state, sizes = "inactive", _read_sizes(name, section)
         if sizes:
             state = "active"
         total, used, free = sizes or (0, 0, 0)
@@ -190,11 +195,11 @@ def _status(words: list[str]) -> None:
     say("\n".join(lines))
 
 
-def _sizes(name: str, section: sections.Section) -> tuple[int, int, int] | None:
-    """PVE::Storage::storage_info: what an active storage has; None where it is not, with the reason as a warning."""
+def _read_sizes(name: str, section: sections.Section) -> tuple[int, int, int] | None:
+    """Returns the sizes of an active storage. Otherwise it warns and returns None (PVE::Storage::storage_info)."""
     try:
         _activate(name, section, "")
     except Failure as failure:
         complain(str(failure).strip())
         return None
-    return nfs.status(section) if _mounts(section) else (1000, 100, 900)
+    return nfs.status(section) if _uses_real_mount(section) else (1000, 100, 900)

@@ -1,4 +1,4 @@
-"""pveum: users, groups, roles, rights and tokens in /etc/pve/user.cfg (facts-cluster 4, facts-tried 3 and 5)."""
+"""Mock of pveum: users, groups, roles, ACLs and tokens in /etc/pve/user.cfg (facts-cluster 4, facts-tried 3 and 5)."""
 
 import uuid
 
@@ -29,7 +29,7 @@ LONG = {
 
 
 def main(words: list[str]) -> None:
-    """One call."""
+    """Runs one pveum command."""
     calls = {
         "useradd": _user, "usermod": _user, "userdel": _userdel, "groupadd": _group, "groupmod": _group,
         "roleadd": _role, "rolemod": _role, "aclmod": _acl, "acldel": _acl, "passwd": _passwd,
@@ -44,9 +44,9 @@ def main(words: list[str]) -> None:
     calls[name](name, rest)
 
 
-def _changed(what: str, change: object) -> None:
-    """Reads user.cfg under its lock, lets it be changed, and writes it as a whole."""
-    with command.locked("user_cfg", f"{what} failed: "):
+def _update_user_cfg(what: str, change: object) -> None:
+    """Reads user.cfg under its lock, applies CHANGE, and rewrites the file."""
+    with command.lock_file("user_cfg", f"{what} failed: "):
         users = Users(command.content(FILE))
         change(users)  # type: ignore[operator]
         command.store(FILE, str(users))
@@ -70,11 +70,11 @@ def _user(call: str, words: list[str]) -> None:
                 members = [user for user in one["users"].split(",") if user not in ("", name)]
                 one["users"] = ",".join([*members, name] if group in groups.split(",") else members)
 
-    _changed("create user" if call == "useradd" else "update user", change)
+    _update_user_cfg("create user" if call == "useradd" else "update user", change)
 
 
 def _userdel(_: str, words: list[str]) -> None:
-    _changed("delete user", lambda users: users.users.pop(words[0], None))
+    _update_user_cfg("delete user", lambda users: users.users.pop(words[0], None))
 
 
 def _group(call: str, words: list[str]) -> None:
@@ -85,7 +85,7 @@ def _group(call: str, words: list[str]) -> None:
             die(f"create group failed: group '{name}' already exists\n")
         users.groups.setdefault(name, {"users": "", "comment": ""}).update(found)
 
-    _changed("create group", change)
+    _update_user_cfg("create group", change)
 
 
 def _role(call: str, words: list[str]) -> None:
@@ -97,7 +97,7 @@ def _role(call: str, words: list[str]) -> None:
         # Without --privs a role is emptied.
         users.roles[name] = found.get("privs", "")
 
-    _changed("create role", change)
+    _update_user_cfg("create role", change)
 
 
 def _acl(call: str, words: list[str]) -> None:
@@ -114,10 +114,10 @@ def _acl(call: str, words: list[str]) -> None:
                     if call == "acldel":
                         users.rights.pop((path, at + who, role), None)
                     elif who != "root@pam":
-                        # Of root@pam nothing is kept, without a word.
+                        # ACL entries for root@pam are silently dropped.
                         users.rights[path, at + who, role] = found.get("propagate", "1")
 
-    _changed("ACL update", change)
+    _update_user_cfg("ACL update", change)
 
 
 def _passwd(_: str, words: list[str]) -> None:
@@ -142,7 +142,7 @@ def _token(call: str, words: list[str]) -> None:
             die("400 Parameter verification failed.\ntokenid: Token already exists.\n")
         users.tokens.setdefault(full, {"privsep": "1", "expire": "0", "comment": ""}).update(found)
 
-    _changed(f"{call} token", change)
+    _update_user_cfg(f"{call} token", change)
     if call == "add":
         command.store("priv/token.cfg", command.content("priv/token.cfg") + f"{full} {value}\n")
         if form == "json":

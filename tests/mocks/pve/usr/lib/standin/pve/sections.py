@@ -1,8 +1,8 @@
-"""PVE's files of sections (storage.cfg, domains.cfg, jobs.cfg), written whole and in orders of their own.
+"""Reads and writes PVE's section files (storage.cfg, domains.cfg, jobs.cfg). Each write reorders the entire file.
 
-The form is PVE::SectionConfig's: "type: id", then TAB key BLANK value, and an empty line (facts-tried 5). Sets come out
-in another order at each write (facts-tried 1); `disable` is a bare word; comments are written as %XX; what was left
-unsaid is there from the second write on.
+The format is that of PVE::SectionConfig: "type: id", then lines of TAB key SPACE value, then an empty line
+(facts-tried 5). The order of a set changes with each write (facts-tried 1). `disable` has no value, and comments are
+percent-encoded. Omitted defaults appear from the second write on.
 """
 
 import random
@@ -17,7 +17,9 @@ FIRST = {"storage": ("path", "pool", "vgname"), "jobs": ("schedule",), "domains"
 
 
 def encoded(text: str) -> str:
-    """PVE::Tools::encode_text: `:`, control characters and all that is not ASCII; `%` since pve-common 8.2.2."""
+    """Percent-encodes `:`, control and non-ASCII characters, and `%` since pve-common 8.2.2
+    (PVE::Tools::encode_text).
+    """
     unsafe = "%:" if version(setting("pve-version", "8.4.1")) >= (8, 3) else ":"
     return "".join(
         chr(byte) if 32 <= byte < 127 and chr(byte) not in unsafe else f"%{byte:02X}" for byte in text.encode()
@@ -25,13 +27,13 @@ def encoded(text: str) -> str:
 
 
 def decoded(text: str) -> str:
-    """The text that was encoded."""
+    """Decodes percent-encoded text."""
     plain = re.sub(rb"%([0-9A-Fa-f]{2})", lambda found: bytes([int(found[1], 16)]), text.encode())
     return plain.decode("utf-8", "replace")
 
 
 def read(text: str) -> dict[str, Section]:
-    """{id: keys with their values}, the type under ""; lines of ours and unknown ones are dropped."""
+    """Returns {id: {key: value}}, with the type under "". Comment lines and unknown lines are dropped."""
     found: dict[str, Section] = {}
     section: Section | None = None
     for line in text.split("\n"):
@@ -45,7 +47,7 @@ def read(text: str) -> dict[str, Section]:
 
 
 def written(sections: dict[str, Section], kind: str, chance: random.Random) -> str:
-    """The file's text; kind: its name without .cfg."""
+    """Returns the text of a section file. KIND is the file name without .cfg."""
     names = list(sections)
     if kind == "storage":
         # "local" comes first, the others as they are numbered in memory.

@@ -1,4 +1,4 @@
-"""What tests tell the stand-ins, and what the stand-ins note for tests."""
+"""The settings that tests pass to the mocks, and the call log that the mocks write for tests."""
 
 import os
 import re
@@ -12,7 +12,7 @@ RUNNING = Path("/run/standin")
 
 
 def setting(name: str, default: str = "") -> str:
-    """The text of a setting without the blanks around it."""
+    """Returns the value of a setting without surrounding white space."""
     try:
         return (STANDIN / "settings" / name).read_text().strip()
     except FileNotFoundError:
@@ -20,40 +20,40 @@ def setting(name: str, default: str = "") -> str:
 
 
 def seconds(name: str, default: float) -> float:
-    """A setting that is a length of time."""
+    """Returns a setting as a duration in seconds."""
     return float(setting(name, str(default)))
 
 
 def replace(path: Path, text: str, encoding: str = "utf-8") -> None:
-    """Writes a file so that nobody ever sees a part of it, as PVE's file_set_contents does."""
+    """Replaces a file atomically, as PVE's file_set_contents does."""
     new = path.with_name(f"{path.name}.tmp.{os.getpid()}")
     new.write_text(text, encoding)
     new.rename(path)
 
 
 def failing(name: str) -> bool:
-    """Whether a test has switched this failure on."""
+    """Returns whether a test has enabled this failure."""
     return (STANDIN / "fail" / name).exists()
 
 
 def record(*words: str) -> None:
-    """Adds a call to the list of calls."""
+    """Appends a command line to the call log."""
     with open(STANDIN / "calls", "a") as file:
         file.write(shlex.join(words) + "\n")
 
 
 def version(text: str) -> tuple[int, ...]:
-    """A version as numbers to compare: 4.0-49 is (4, 0, 49)."""
+    """Returns a version as a comparable tuple: 4.0-49 becomes (4, 0, 49)."""
     return tuple(int(number) for number in re.findall(r"\d+", text))
 
 
 def era() -> tuple[int, ...]:
-    """The version of pve-cluster that is played."""
+    """Returns the simulated version of pve-cluster."""
     return version(setting("pve-cluster", "8.1.2"))
 
 
 def nodename() -> str:
-    """The node's name: `uname -n` cut at the first dot (facts: "Names and limits")."""
+    """Returns the node name, which is `uname -n` up to the first dot (facts: "Names and limits")."""
     return os.uname().nodename.partition(".")[0]
 
 
@@ -62,7 +62,7 @@ def ssh_dir() -> str:
 
 
 def say(text: str) -> None:
-    """Writes a line to standard output at once."""
+    """Prints a line to standard output and flushes it."""
     print(text, flush=True)
 
 
@@ -71,7 +71,7 @@ def complain(text: str) -> None:
 
 
 class Failure(Exception):
-    """What Perl's die is: a text for the user, and an exit status."""
+    """The equivalent of Perl's die: an error message and an exit status."""
 
     def __init__(self, text: str, status: int = 255) -> None:
         super().__init__(text)

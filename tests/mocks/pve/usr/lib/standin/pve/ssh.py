@@ -1,4 +1,4 @@
-"""What pvecm does to ssh on a node, and how it calls another node by it (facts: "What they change")."""
+"""The changes that pvecm makes to a node's SSH setup, and its SSH calls to other nodes (facts: "What they change")."""
 
 import os
 import re
@@ -12,8 +12,8 @@ ROOT = Path("/root/.ssh")
 BACKUP = ROOT / "authorized_keys.org"
 CLUSTER_KEYS = Path("/etc/pve/priv/authorized_keys")
 CLUSTER_KNOWN = Path("/etc/pve/priv/known_hosts")
-NAMED_TO_SSH = (8, 0, 6)
-"""The pve-cluster from which on each node has a file of its host key in /etc/pve, which PVE names to ssh."""
+PER_NODE_KNOWN_HOSTS_SINCE = (8, 0, 6)
+"""The first pve-cluster version in which each node has a known_hosts file in /etc/pve, which PVE passes to ssh."""
 
 
 def allow_root() -> None:
@@ -29,8 +29,8 @@ def allow_root() -> None:
     subprocess.run(["systemctl", "reload-or-restart", "sshd"], check=False)
 
 
-def own_keys() -> None:
-    """Root's RSA key and client configuration where there are none yet."""
+def create_root_keys() -> None:
+    """Creates root's RSA key and SSH client configuration if they are missing."""
     ROOT.mkdir(mode=0o700, exist_ok=True)
     key = ROOT / "id_rsa"
     if not key.exists():
@@ -44,9 +44,11 @@ def own_keys() -> None:
 
 
 def setup_keys() -> None:
-    """Makes authorized_keys a link to the cluster's, in a cluster or not (PVE/Cluster/Setup.pm: setup_ssh_keys).
+    """Links authorized_keys to the file in /etc/pve, even on a standalone node (PVE/Cluster/Setup.pm:
+    setup_ssh_keys).
 
-    What stood there goes into the cluster's where that is new; else it waits in authorized_keys.org to be merged.
+    If the file in /etc/pve is new, it gets the existing keys. Otherwise they stay in authorized_keys.org until
+    merged.
     """
     CLUSTER_KEYS.parent.mkdir(exist_ok=True)
     mine = ROOT / "authorized_keys"
@@ -62,9 +64,9 @@ def setup_keys() -> None:
 
 
 def merge_keys() -> None:
-    """The cluster's keys with those of authorized_keys.org and our own (PVE/Cluster/Setup.pm: ssh_merge_keys).
+    """Merges authorized_keys.org and root's own key into the cluster's keys (PVE/Cluster/Setup.pm: ssh_merge_keys).
 
-    Of RSA and DSA keys the first line stays, of others each.
+    Duplicate RSA and DSA keys are removed, keeping the first line. Other key types are not deduplicated.
     """
     texts = [path.read_text().rstrip("\n") for path in (CLUSTER_KEYS, BACKUP, ROOT / "id_rsa.pub") if path.exists()]
     seen: set[str] = set()
@@ -84,9 +86,12 @@ def merge_keys() -> None:
 
 
 def share_host_key(address: str, *, link: bool) -> None:
-    """What a join and updatecerts do: at first what create does, where LINK with a link to the cluster's list; from 8.0.6 on
-    our RSA host key stands in a file of our own, by our name alone (PVE/Cluster/Setup.pm: ssh_create_node_known_hosts)."""
-    if era() < NAMED_TO_SSH:
+    """Publishes the node's RSA host key, as a join and updatecerts do.
+
+    Before 8.0.6 it calls share_known_hosts with LINK, as create does. Later versions write the key to a per-node
+    file, under the node name only (PVE/Cluster/Setup.pm: ssh_create_node_known_hosts).
+    """
+    if era() < PER_NODE_KNOWN_HOSTS_SINCE:
         share_known_hosts(address, link=link)
         return
     path = Path(f"/etc/pve/nodes/{nodename()}/ssh_known_hosts")
@@ -96,7 +101,7 @@ def share_host_key(address: str, *, link: bool) -> None:
 
 
 def _host_key() -> list[str]:
-    """Type and data of our RSA host key."""
+    """Returns the type and data of the node's RSA host key."""
     public = Path(ssh_dir(), "ssh_host_rsa_key.pub")
     words = public.read_text().split() if public.exists() else []
     if len(words) < 2 or words[0] != "ssh-rsa":
@@ -105,7 +110,7 @@ def _host_key() -> list[str]:
 
 
 def share_known_hosts(address: str, *, link: bool = True) -> None:
-    """Puts our RSA host key among the cluster's known hosts; LINK has the machine's list be a link to them."""
+    """Adds the RSA host key to the cluster's known_hosts. With LINK, the node's ssh_known_hosts links to that file."""
     words = _host_key()
     lines = CLUSTER_KNOWN.read_text().splitlines() if CLUSTER_KNOWN.exists() else []
     for name in (nodename().lower(), address):
@@ -119,7 +124,7 @@ def share_known_hosts(address: str, *, link: bool = True) -> None:
 
 
 def unshare_known_hosts() -> None:
-    """Makes the list of known hosts a file again, for the time in which /etc/pve is away."""
+    """Turns ssh_known_hosts back into a regular file, for the time when /etc/pve is unmounted."""
     path = Path(ssh_dir(), "ssh_known_hosts")
     if path.is_symlink():
         text = path.read_text() if path.exists() else ""
@@ -137,7 +142,7 @@ def _link(path: Path, target: str) -> None:
 
 
 def copy_id(host: str) -> None:
-    """Lets root in over there by key: by ssh-copy-id, which asks for a password on the terminal."""
+    """Authorizes root's key on HOST with ssh-copy-id, which prompts for a password on the terminal."""
     words = ["ssh-copy-id", "-i", str(ROOT / "id_rsa.pub"), f"root@{host}"]
     done = subprocess.run(words, check=False)
     if done.returncode != 0:
@@ -146,6 +151,6 @@ def copy_id(host: str) -> None:
 
 
 def call(host: str, *words: str) -> subprocess.CompletedProcess[bytes]:
-    """Runs a command on another node, by key alone."""
+    """Runs a command on another node, using only key authentication."""
     command = ["ssh", f"root@{host}", "-o", "BatchMode=yes", *words]
     return subprocess.run(command, capture_output=True, stdin=subprocess.DEVNULL, check=False)

@@ -1,7 +1,7 @@
-"""/etc/pve/user.cfg: users, tokens, groups, pools, roles and rights, written as PVE::AccessControl does.
+"""/etc/pve/user.cfg: users, tokens, groups, pools, roles and ACLs, written as PVE::AccessControl does.
 
-Sorted, with empty lines between the kinds whether there are any or not (facts-tried 5); those who have the same roles on a
-path share a line. Rights of what is gone are dropped at the next write.
+Entries are sorted. Empty lines separate the kinds, even if a kind has no entries (facts-tried 5). Users, groups and
+tokens with the same roles on a path share a line. The ACL entries of deleted ones are dropped by the next write.
 """
 
 from collections.abc import Iterator
@@ -13,7 +13,9 @@ Fields = dict[str, str]
 
 
 class Users:
-    """What the file says: users, tokens, pools, roles and groups by name; rights as (path, who, role) -> propagate."""
+    """The content of user.cfg: users, tokens, pools, roles and groups by name; ACLs as (path, who, role) ->
+    propagate.
+    """
 
     def __init__(self, text: str) -> None:
         self.users: dict[str, Fields] = {}
@@ -48,7 +50,7 @@ class Users:
             return ":".join(fields) + ":\n"
 
         kinds = [
-            "".join(self._people()),
+            "".join(self._format_users()),
             "".join(
                 line("group", name, ",".join(sorted(filter(None, one["users"].split(",")))), encoded(one["comment"]))
                 for name, one in sorted(self.groups.items())
@@ -66,11 +68,11 @@ class Users:
             "".join(
                 line("role", name, ",".join(sorted(privs.split(",")))) for name, privs in sorted(self.roles.items())
             ),
-            "".join(self._rights()),
+            "".join(self._format_acls()),
         ]
         return "\n".join(kinds)
 
-    def _people(self) -> Iterator[str]:
+    def _format_users(self) -> Iterator[str]:
         for name, user in sorted(self.users.items()):
             names = ("firstname", "lastname", "email", "comment", "keys")
             rest = [encoded(user.get(key, "")) for key in names]
@@ -79,17 +81,17 @@ class Users:
                 if token.startswith(f"{name}!"):
                     yield f"token:{token}:{one.get('expire') or 0}:{one['privsep']}:{encoded(one['comment'])}:\n"
 
-    def _known(self, who: str) -> bool:
+    def _exists(self, who: str) -> bool:
         return who[1:] in self.groups if who.startswith("@") else who in self.users or who in self.tokens
 
-    def _rights(self) -> Iterator[str]:
-        """On each path, those with the same roles in one line."""
-        kept = {key: value for key, value in self.rights.items() if self._known(key[1])}
-        for (path, propagate), rights in groupby(
+    def _format_acls(self) -> Iterator[str]:
+        """Yields the ACL lines. Users, groups and tokens with the same roles on a path share a line."""
+        kept = {key: value for key, value in self.rights.items() if self._exists(key[1])}
+        for (path, propagate), entries in groupby(
             sorted(kept, key=lambda k: (k[0], kept[k])), key=lambda k: (k[0], kept[k])
         ):
             roles: dict[str, list[str]] = {}
-            for _, who, role in rights:
+            for _, who, role in entries:
                 roles.setdefault(who, []).append(role)
             alike: dict[str, list[str]] = {}
             for who, his in roles.items():

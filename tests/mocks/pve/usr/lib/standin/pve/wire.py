@@ -1,4 +1,4 @@
-"""Messages between nodes: JSON sealed with the cluster's authkey, so that strangers are not heard."""
+"""Messages between nodes: JSON signed with the cluster's authkey, so that nodes with another key are ignored."""
 
 import hashlib
 import hmac
@@ -23,7 +23,7 @@ def seal(message: dict[str, Any]) -> bytes:
 
 
 def unseal(data: bytes) -> dict[str, Any] | None:
-    """The message, or None where it was sealed with another key or is none."""
+    """Returns the message, or None if it is invalid or was signed with another key."""
     seal_found, text = data[:32], data[32:]
     if not hmac.compare_digest(seal_found, hmac.new(_key(), text, hashlib.sha256).digest()):
         return None
@@ -32,7 +32,7 @@ def unseal(data: bytes) -> dict[str, Any] | None:
 
 
 def resolve(name: str) -> str | None:
-    """The first address that NAME has; None where there is none."""
+    """Returns the first address of NAME, or None if it does not resolve."""
     try:
         return str(socket.getaddrinfo(name, None, type=socket.SOCK_DGRAM)[0][4][0])
     except OSError:
@@ -40,7 +40,7 @@ def resolve(name: str) -> str | None:
 
 
 def is_local(address: str) -> bool:
-    """Whether ADDRESS is on one of this node's interfaces."""
+    """Returns whether ADDRESS is on one of this node's interfaces."""
     family = socket.AF_INET6 if ":" in address else socket.AF_INET
     with socket.socket(family, socket.SOCK_DGRAM) as probe:
         try:

@@ -1,7 +1,7 @@
-"""What pmxcfs, pvecm and pveproxy have to do with corosync, here with the real one.
+"""The interface of pmxcfs, pvecm and pveproxy to corosync, implemented with the real corosync.
 
-What pmxcfs looks at ten times a second comes from corosync's library (votequorum.py); the rest is done by corosync's
-own programs, whose words and exit statuses are thereby the real ones.
+pmxcfs polls the quorum state ten times a second, so that state comes from corosync's library (votequorum.py). All
+other operations run corosync's own programs, so their messages and exit statuses are the real ones.
 """
 
 import functools
@@ -24,10 +24,10 @@ def _votequorum() -> Votequorum:
 
 
 def view() -> dict[str, Any] | None:
-    """What the running corosync sees; None where none runs.
+    """Returns the state of the running corosync, or None if it is not running.
 
-    {"cluster": its name, "version": of its configuration, "nodeid": our own, "members": the numbers of the nodes that
-    are there, "votes": theirs together, "expected": all, "quorum": how many it takes, "quorate": whether they do}.
+    The keys are "cluster" (name), "version" (of the configuration), "nodeid" (of this node), "members" (IDs of the
+    online nodes), "votes" (their total), "expected" (expected votes), "quorum" (required votes) and "quorate".
     """
     try:
         votes = _votequorum().votes()
@@ -48,29 +48,29 @@ def view() -> dict[str, Any] | None:
 
 
 def reload() -> None:
-    """Has every running corosync of the cluster read its configuration again."""
+    """Makes corosync reload its configuration on all nodes."""
     _run("corosync-cfgtool", "-R")
 
 
 def expect(votes: str) -> int:
-    """Sets the votes that corosync expects, until its configuration changes; gives the exit status."""
+    """Sets the expected votes until the configuration changes. Returns the exit status."""
     return _run("corosync-quorumtool", "-e", votes)
 
 
 def kill(nodeid: int) -> bool:
-    """Has a member's corosync end; False where it is none."""
+    """Terminates corosync on a member. Returns False if the node is not a member."""
     return _run("corosync-cfgtool", "-k", str(nodeid)) == 0
 
 
 def make_key() -> None:
-    """Writes a new AUTHKEY; dies where there is none then."""
+    """Writes a new AUTHKEY, and dies if that fails."""
     size = ["-s", "128"] if era() < (6,) else []
     if _run("corosync-keygen", "-l", "-k", str(AUTHKEY), *size) != 0:
         die("no authentication key available\n")  # facts: create: "no authentication key available"
 
 
 def quorumtool(option: str) -> int:
-    """Runs corosync-quorumtool with -siH or -l; gives its exit status."""
+    """Runs corosync-quorumtool with -siH or -l, and returns its exit status."""
     return _run("corosync-quorumtool", option)
 
 

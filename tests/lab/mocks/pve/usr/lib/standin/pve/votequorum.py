@@ -1,4 +1,4 @@
-"""Corosync's votequorum service through its library: one question is a few microseconds, where a program is 10 ms."""
+"""Queries corosync's votequorum service through its library. A query takes microseconds; a program takes 10 ms."""
 
 import ctypes
 import time
@@ -29,7 +29,7 @@ class _Info(ctypes.Structure):
 
 @dataclass(frozen=True)
 class Votes:
-    """What the service says of the cluster, as seen from this node."""
+    """The cluster's votes and quorum, as seen from this node."""
 
     nodeid: int
     votes: int
@@ -39,32 +39,32 @@ class Votes:
 
 
 class Unavailable(Exception):
-    """No corosync runs, or it has no votequorum, or does not answer now."""
+    """Corosync is not running, has no votequorum service, or does not respond."""
 
 
 class Votequorum:
-    """A connection, made when it is first needed and again after corosync has gone."""
+    """A connection that is opened on first use, and reopened after corosync has stopped."""
 
     def __init__(self) -> None:
         self._library = ctypes.CDLL("libvotequorum.so.8")
         self._handle: ctypes.c_uint64 | None = None
 
     def votes(self) -> Votes:
-        info = self._ask(0)
+        info = self._query_node(0)
         if info is None:
             raise Unavailable("no votes")
         expected = int(info.highest_expected)
         return Votes(info.node_id, info.total_votes, expected, info.quorum, bool(info.flags & _QUORATE))
 
     def is_member(self, nodeid: int) -> bool:
-        info = self._ask(nodeid)
+        info = self._query_node(nodeid)
         return info is not None and info.node_state == _MEMBER
 
-    def _ask(self, nodeid: int) -> _Info | None:
-        """What there is on a node (0: on this one and the cluster); None where the service does not know it."""
+    def _query_node(self, nodeid: int) -> _Info | None:
+        """Returns a node's information, or None if the node is unknown. ID 0 means this node and the cluster."""
         info = _Info()
         for _ in range(_TRIES):
-            status = self._library.votequorum_getinfo(self._connection(), ctypes.c_uint(nodeid), ctypes.byref(info))
+            status = self._library.votequorum_getinfo(self._connect(), ctypes.c_uint(nodeid), ctypes.byref(info))
             if status != TRY_AGAIN:
                 break
             time.sleep(0.01)
@@ -73,11 +73,11 @@ class Votequorum:
         if status == NOT_EXIST:
             return None
         if status != TRY_AGAIN:
-            self._library.votequorum_finalize(self._connection())
+            self._library.votequorum_finalize(self._connect())
             self._handle = None
         raise Unavailable(f"error {status}")
 
-    def _connection(self) -> ctypes.c_uint64:
+    def _connect(self) -> ctypes.c_uint64:
         if self._handle is None:
             handle = ctypes.c_uint64()
             status = self._library.votequorum_initialize(ctypes.byref(handle), None)

@@ -1,7 +1,7 @@
 package PVE::APIClient::LWP;
 
-# Proxmox VE's client of its API, as far as scripts use it (PVE/APIClient/LWP.pm: new, login, call). The one certificate in
-# cached_fingerprints is trusted, and nobody else is told the password. A second factor is asked for on a terminal alone.
+# Mock of the parts of Proxmox VE's API client that the scripts use (PVE/APIClient/LWP.pm: new, login, call). The
+# password is only sent to a server with the certificate in cached_fingerprints. A second factor requires a terminal.
 use strict;
 use warnings;
 
@@ -29,7 +29,7 @@ sub _call {
     my ($self, $method, $path, $fields) = @_;
     my ($print) = keys %{ $self->{cached_fingerprints} };
     my $pid = open2(my $answers, my $asks, "/usr/lib/standin/pve-apiclient", $self->{host}, $print, $method, "/$path");
-    # Bytes that nobody has decoded go out as they are (URI::Escape: escape_char), and JSON has letters.
+    # The real client sends undecoded bytes unchanged (URI::Escape: escape_char), but JSON needs characters.
     my %letters = %{ $fields // {} };
     utf8::decode($_) for grep { !utf8::is_utf8($_) } values %letters;
     print {$asks} encode_json({ fields => \%letters, ticket => $self->{ticket} });
